@@ -175,10 +175,10 @@ function filesOf(...patterns: readonly string[]): string[] {
     .sort();
 }
 
-/** Every exported constant of a `limits.ts`, with its doc comment. */
+/** Every exported constant of a `limits.ts` or of a file in `src/limits/`, with its doc comment. */
 function limitsDocument(): string {
   const parts: string[] = [];
-  for (const path of filesOf('packages/**/limits.ts')) {
+  for (const path of [...filesOf('packages/**/limits.ts'), ...filesOf('packages/**/src/limits/*.ts')].sort()) {
     const text = readFileSync(`${root}${path}`, 'utf8');
     const rows = [
       ...text.matchAll(/\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*export const (\w+)(?:: [\w<>[\] ]+)? = ([^;]+);/g),
@@ -189,7 +189,10 @@ function limitsDocument(): string {
     ]);
     if (rows.length > 0)
       parts.push(
-        `## ${path.replace('packages/', '').replace('/src/limits.ts', '')}`,
+        `## ${path
+          .replace('packages/', '')
+          .replace('/src/limits.ts', '')
+          .replace(/\/src\/limits\/(.*)\.ts/, ': $1')}`,
         table(['limit', 'value', 'what happens at the bound'], rows),
       );
   }
