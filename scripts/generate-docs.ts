@@ -1,10 +1,10 @@
 /**
  * Generates documents from code: settings, topic configs, error codes, API versions, metrics and limits. Fills in the
- * tests of docs/FAULTS.md. With `--check` it writes nothing, and fails if one is out of date.
+ * tests of docs/internals/faults.md. With `--check` it writes nothing, and fails if one is out of date.
  */
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { allErrors, formatSetting, type MetricDeclaration, type SettingDeclaration, silentLogger } from '@ottla/base';
 import { brokerSettingDeclarations, servedApis } from '@ottla/broker';
 import { findApi } from '@ottla/kafka-protocol';
@@ -22,13 +22,13 @@ const root = new URL('..', import.meta.url).pathname;
 const check = process.argv.includes('--check');
 let stale = 0;
 
-write('docs/generated/SETTINGS.md', settingsDocument());
-write('docs/generated/TOPIC_CONFIGS.md', topicConfigsDocument());
-write('docs/generated/ERRORS.md', errorsDocument());
-write('docs/generated/API_VERSIONS.md', apisDocument());
-write('docs/generated/METRICS.md', await metricsDocument());
-write('docs/LIMITS.md', limitsDocument());
-write('docs/FAULTS.md', faultsDocument());
+write('docs/reference/settings.md', settingsDocument());
+write('docs/reference/topic-configs.md', topicConfigsDocument());
+write('docs/reference/errors.md', errorsDocument());
+write('docs/reference/kafka-apis.md', apisDocument());
+write('docs/reference/metrics.md', await metricsDocument());
+write('docs/reference/limits.md', limitsDocument());
+write('docs/internals/faults.md', faultsDocument());
 process.exit(stale === 0 ? 0 : 1);
 
 function write(path: string, content: string): void {
@@ -39,7 +39,6 @@ function write(path: string, content: string): void {
     stale += 1;
     return;
   }
-  mkdirSync(`${root}docs/generated`, { recursive: true });
   writeFileSync(`${root}${path}`, content);
 }
 
@@ -128,7 +127,7 @@ async function metricsDocument(): Promise<string> {
   const lists = declared.filter(({ type }) => type === 'histogram');
   return page(
     'Metrics of a node',
-    'The metrics of `GET /metrics` on the HTTP port, in the Prometheus format. Times are in seconds, sizes in bytes. A metric has at most `metricSeriesMax` label combinations (docs/LIMITS.md); further ones are counted under `overflow`. docs/OPERATIONS.md lists the metrics to monitor.',
+    'The metrics of `GET /metrics` on the HTTP port, in the Prometheus format. Times are in seconds, sizes in bytes. A metric has at most `metricSeriesMax` label combinations (docs/reference/limits.md); further ones are counted under `overflow`. docs/operations/monitor.md lists the metrics to monitor.',
     table(['metric', 'type', 'labels', 'meaning'], declared.map(metricRow)),
     '## Buckets',
     table(
@@ -147,12 +146,12 @@ function faultsDocument(): string {
   const tests = filesOf('packages/*.test.ts', 'packages/*/contracts/*.ts', 'test-e2e/*.ts', 'fuzz/*.ts').map(
     (path) => ({ path, text: readFileSync(`${root}${path}`, 'utf8') }),
   );
-  return readFileSync(`${root}docs/FAULTS.md`, 'utf8').replace(
+  return readFileSync(`${root}docs/internals/faults.md`, 'utf8').replace(
     /^(\| (FAULT-\d+) \| .* \|).*\|$/gm,
     (_, line: string, fault: string) => {
       const links = tests
         .filter(({ text }) => new RegExp(`${fault}\\b`).test(text))
-        .map(({ path }) => `[${shortNameOf(path)}](../${path})`);
+        .map(({ path }) => `[${shortNameOf(path)}](../../${path})`);
       return `${line} ${links.join(', ')} |`;
     },
   );

@@ -93,7 +93,7 @@ function checkReadmes() {
 
 /** Paths in backticks in the architecture document exist. */
 function checkJourneys() {
-  const document = 'docs/ARCHITECTURE.md';
+  const document = 'docs/internals/architecture.md';
   if (!existsSync(join(root, document))) return;
   for (const [, path] of read(document).matchAll(
     /`((?:packages|proto|scripts|docs|test-e2e|deploy|examples)\/[^`\s*]+)`/g,
@@ -102,14 +102,14 @@ function checkJourneys() {
   }
 }
 
-/** Each fault number in the repository is explained in docs/FAULTS.md, and each fault there links a test that names it. */
+/** Each fault number in the repository is explained in docs/internals/faults.md, and each fault there links a test that names it. */
 function checkFaults() {
-  const page = 'docs/FAULTS.md';
+  const page = 'docs/internals/faults.md';
   const explained = new Set();
   for (const [, fault, tests] of read(page).matchAll(/^\| (FAULT-\d+) \| .* \| (.*) \|$/gm)) {
     if (explained.has(fault)) problems.push(`${page}: ${fault} has two lines`);
     explained.add(fault);
-    const links = [...tests.matchAll(/\]\(\.\.\/([^)]+)\)/g)].map(([, path]) => path);
+    const links = [...tests.matchAll(/\]\(\.\.\/\.\.\/([^)]+)\)/g)].map(([, path]) => path);
     if (links.length === 0) problems.push(`${page}: no test names ${fault}; name it in one and run npm run fix`);
     for (const path of links) {
       if (!files.includes(path) || !new RegExp(`${fault}\\b`).test(read(path)))

@@ -1,4 +1,4 @@
-# Alerts for Prometheus. The table in docs/RUNBOOK.md#alerts says what to do for each.
+# Alerts for Prometheus. The table in docs/operations/runbook.md#alerts says what to do for each.
 groups:
   - name: ottla-cluster
     rules:
@@ -8,87 +8,87 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Node {{ $labels.instance }} is down.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaNoMetadataLeader
         expr: max(ottla_raft_is_leader) == 0
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: The metadata has no leader. Topics and partition leaders cannot change.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaTwoMetadataLeaders
         expr: sum(ottla_raft_is_leader) > 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: Two nodes lead the metadata, or the query covers two clusters.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMetadataLeaderChanges
         expr: max(increase(ottla_raft_leader_changes_total[10m])) > 3
         labels: { severity: warning }
         annotations:
           summary: The leader of the metadata changes often.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaElectionsRepeated
         expr: increase(ottla_raft_elections_total[10m]) > 5
         labels: { severity: warning }
         annotations:
           summary: Node {{ $labels.instance }} starts elections again and again.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMemberWithoutContact
         expr: ottla_raft_follower_silence_seconds > 10
         labels: { severity: warning }
         annotations:
           summary: Member {{ $labels.node }} does not answer the metadata leader.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMemberLag
         expr: ottla_raft_follower_lag_entries > 1000
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: Member {{ $labels.node }} is behind in the metadata.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMetadataApplyLag
         expr: ottla_raft_apply_lag_entries > 1000
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: Node {{ $labels.instance }} applies changes of the metadata slowly.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMetadataSyncSlow
         expr: histogram_quantile(0.99, sum by (le, instance) (rate(ottla_raft_sync_seconds_bucket[5m]))) > 0.1
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: The disk of {{ $labels.instance }} syncs the metadata slowly.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMetadataChangesQueue
         expr: ottla_raft_proposals_in_flight > 1000
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: Changes of the metadata queue up on {{ $labels.instance }}.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMetadataLogLarge
         expr: ottla_raft_log_bytes > 256e6
         labels: { severity: warning }
         annotations:
           summary: The metadata log of {{ $labels.instance }} is not truncated.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaBrokerFenced
         expr: max(ottla_brokers_fenced) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: 'Registered brokers that are not active: {{ $value }}.'
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaBrokerNotReady
         expr: ottla_broker_ready == 0
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: Broker {{ $labels.instance }} is not ready. Its /readyz has the reason.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
 
   - name: ottla-partitions
     rules:
@@ -98,53 +98,53 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Partitions without a leader, which cannot be written or read: {{ $value }}.'
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaPartitionsUnderMinIsr
         expr: ottla_partitions_under_min_isr > 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: 'Partitions on {{ $labels.instance }} that refuse writes with acks=all: {{ $value }}.'
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaPartitionsUnderReplicated
         expr: ottla_partitions_under_replicated > 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: 'Partitions on {{ $labels.instance }} with replicas that are not in sync: {{ $value }}.'
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaPartitionsFailed
         expr: ottla_partitions_failed + ottla_partitions_offline > 0
         labels: { severity: critical }
         annotations:
           summary: 'Partitions on {{ $labels.instance }} that cannot be written: {{ $value }}.'
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaDiskSpaceLow
         expr: (ottla_disk_free_bytes >= 0) < 2 * ottla_disk_min_free_bytes
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: The disk of {{ $labels.instance }} is nearly full.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaWritesRefused
         expr: (ottla_disk_free_bytes >= 0) < ottla_disk_min_free_bytes
         labels: { severity: critical }
         annotations:
           summary: Node {{ $labels.instance }} refuses the writes of clients, because its disk has too little space.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaDiskFull
         expr: ottla_partitions_no_space > 0
         labels: { severity: critical }
         annotations:
           summary: The disk of {{ $labels.instance }} is full.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaCompactionFails
         expr: ottla_log_compaction_failing_partitions > 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: 'Partitions on {{ $labels.instance }} that are not compacted: {{ $value }}.'
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
 
   - name: ottla-load
     rules:
@@ -154,46 +154,46 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The disk of {{ $labels.instance }} syncs records slowly.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaWritesQueue
         expr: ottla_log_pending_bytes > 16e6
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: Writes queue up on {{ $labels.instance }}, and producers are slowed down.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaRequestsSlow
         expr: histogram_quantile(0.99, sum by (le, api) (rate(ottla_request_seconds_bucket{api!~"Fetch|Subscribe|JoinGroup|SyncGroup"}[5m]))) > 0.5
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.api }} requests are slow.'
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaRequestsFail
         expr: sum by (api, error) (rate(ottla_partition_errors_total{error!~"NOT_LEADER_OR_FOLLOWER|OFFSET_OUT_OF_RANGE"}[5m])) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.api }} requests get the error {{ $labels.error }}.'
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaEventLoopBlocked
         expr: ottla_event_loop_delay_max_seconds > 0.2
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: The event loop of {{ $labels.instance }} is blocked for {{ $value | humanizeDuration }} at a time.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaRequestMemoryShort
         expr: ottla_request_memory_bytes / ottla_request_memory_max_bytes > 0.9 or ottla_response_memory_bytes / ottla_response_memory_max_bytes > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: Requests on {{ $labels.instance }} wait for memory.
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaConnectionsRefused
         expr: rate(ottla_connections_refused_total[5m]) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} refuses connections because of the limit {{ $labels.reason }}.'
-          runbook: docs/RUNBOOK.md#alerts
+          runbook: docs/operations/runbook.md#alerts

@@ -1,5 +1,5 @@
 /**
- * The intended differences from docs/DIVERGENCE.md: a table with the columns API, versions, case, difference and reason.
+ * The intended differences from docs/reference/kafka-compatibility.md: a table with the columns API, versions, case, difference and reason.
  * `cases.ts` has the cases. A difference is a path and the values of Kafka and Ottla, each a value, `*` for any, or
  * `missing`: `` `results.configs[flush.ms].value: "1" → "2"` ``. Brackets may have several elements, each of which must
  * occur, or `*`. The path `*` is the whole response.
@@ -38,10 +38,12 @@ export function readAllowed(document: string): Allowed[] {
 
 function readRow(line: string): Allowed[] {
   const found = /^\| (\w+) \| (\d+)(?:-(\d+))? \| ([^|`]+) \| `([^`]+): ([^`]+) → ([^`]+)` \| ([^|]*\S) \|$/.exec(line);
-  if (found === null) throw new Error(`this row of docs/DIVERGENCE.md breaks the form of its table: ${line}`);
+  if (found === null)
+    throw new Error(`this row of docs/reference/kafka-compatibility.md breaks the form of its table: ${line}`);
   const [, api = '', min = '', max = min, kind = '', path = '', kafka = '', ottla = ''] = found;
   const isCase = cases.get(kind);
-  if (isCase === undefined) throw new Error(`docs/DIVERGENCE.md names a case that does not exist: ${kind}`);
+  if (isCase === undefined)
+    throw new Error(`docs/reference/kafka-compatibility.md names a case that does not exist: ${kind}`);
   return expanded(path).map((one) => ({
     api,
     minVersion: Number(min),

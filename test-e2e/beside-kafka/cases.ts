@@ -1,4 +1,4 @@
-/** Kinds of requests in the column "case" of docs/DIVERGENCE.md. */
+/** Kinds of requests in the column "case" of docs/reference/kafka-compatibility.md. */
 
 type Structure = Readonly<Record<string, unknown>>;
 

@@ -1,5 +1,5 @@
 /**
- * Requests for rows of docs/DIVERGENCE.md that random requests reach too rarely. Some histories end with one of these
+ * Requests for rows of docs/reference/kafka-compatibility.md that random requests reach too rarely. Some histories end with one of these
  * sequences. They use a topic of their own, because the brokers may have different states by then.
  */
 import { ApiKey } from '@ottla/kafka-protocol';

@@ -1,6 +1,6 @@
 /**
  * Compares Ottla with Apache Kafka: both get the same generated requests of every API and version that Ottla supports,
- * and the responses are compared field by field. docs/DIVERGENCE.md lists the intended differences. Any other
+ * and the responses are compared field by field. docs/reference/kafka-compatibility.md lists the intended differences. Any other
  * difference is a failure.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -105,7 +105,7 @@ function runningKafka(): Pick<KafkaProcess, 'port' | 'ended' | 'stop'> | undefin
 }
 
 async function compareAll(stage: Stage, { firstSeed, requests }: BesideKafkaOptions): Promise<Verdict> {
-  const allowed = readAllowed(readFileSync(join(root, 'docs/DIVERGENCE.md'), 'utf8'));
+  const allowed = readAllowed(readFileSync(join(root, 'docs/reference/kafka-compatibility.md'), 'utf8'));
   const report = new Report();
   let next = firstSeed;
   const playOn = async (): Promise<void> => {
@@ -138,7 +138,7 @@ function titlesOf({ unexplained }: Evaluated): ReadonlySet<string> {
 function unused(allowed: readonly Allowed[]): string[] {
   return allowed
     .filter(({ matches }) => matches === 0)
-    .map(({ line }) => `docs/DIVERGENCE.md lists a difference that never occurred: ${line}`);
+    .map(({ line }) => `docs/reference/kafka-compatibility.md lists a difference that never occurred: ${line}`);
 }
 
 /** The first FindCoordinator request creates the topic of the groups, which their coordinator then loads. */

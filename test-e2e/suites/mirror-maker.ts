@@ -1,5 +1,5 @@
 /**
- * Moves topics from a running Apache Kafka to Ottla with MirrorMaker 2, as docs/FROM_KAFKA.md describes: records with
+ * Moves topics from a running Apache Kafka to Ottla with MirrorMaker 2, as docs/guides/from-kafka.md describes: records with
  * their keys and headers, settings of topics, and committed offsets of groups.
  */
 import { type ChildProcess, spawn } from 'node:child_process';

@@ -1,5 +1,5 @@
 /**
- * Two of three nodes are lost with their disks. The commands of the runbook (docs/RUNBOOK.md, "A lost majority") make a cluster from the
+ * Two of three nodes are lost with their disks. The commands of the runbook (docs/operations/runbook.md, "A lost majority") make a cluster from the
  * third one, add two new nodes, and give the topics their replicas back. Everything that the third node had is there.
  */
 import { addressOf, type Member, RealCluster } from '../cluster/real-cluster.ts';

@@ -1,4 +1,4 @@
-/** Nodes are replaced by a new one with a single command, as docs/RUNBOOK.md describes it. */
+/** Nodes are replaced by a new one with a single command, as docs/operations/runbook.md describes it. */
 import { createServer } from 'node:net';
 import { Admin } from '@ottla/admin';
 import { Coordination } from '@ottla/coordination';

@@ -1,4 +1,4 @@
-/** The topics of a lost cluster accept records again after `ottla snapshot restore`, with the steps of docs/RUNBOOK.md. */
+/** The topics of a lost cluster accept records again after `ottla snapshot restore`, with the steps of docs/operations/runbook.md. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

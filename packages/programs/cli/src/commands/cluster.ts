@@ -75,7 +75,7 @@ function quorumLine({ asked, quorum, noQuorumBecause }: ClusterHealth): string {
 
 const outsiderAdvice = 'It is not a member, or not yet: connect to a member.';
 const majorityAdvice =
-  'Without a majority of the members nothing can be changed: start them, and see docs/RUNBOOK.md for a lost majority.';
+  'Without a majority of the members nothing can be changed: start them, and see docs/operations/runbook.md for a lost majority.';
 
 function printBrokers(
   flags: ClientFlags,

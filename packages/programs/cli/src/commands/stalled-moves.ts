@@ -35,7 +35,7 @@ export function stalledText({ withoutSource, withoutTarget }: StalledMoves): str
       `${placesText(withoutSource)} cannot be copied, because all complete replicas are out of service, on ${nodes}.`,
     );
     lines.push(
-      'If the records are lost, "ottla topic elect-leaders TOPIC --unclean" continues without them: see "A partition without a leader" in docs/RUNBOOK.md',
+      'If the records are lost, "ottla topic elect-leaders TOPIC --unclean" continues without them: see "A partition without a leader" in docs/operations/runbook.md',
     );
   }
   return lines.join(' ');

@@ -21,7 +21,7 @@ export function checkCluster(health: ClusterHealth, nodes: readonly ExaminedNode
 function checkQuorum({ quorum, noQuorumBecause }: ClusterHealth): Finding {
   const check = 'metadata quorum';
   if (quorum === undefined) {
-    const remedy = 'start the members that are down; for a lost majority see docs/RUNBOOK.md';
+    const remedy = 'start the members that are down; for a lost majority see docs/operations/runbook.md';
     return { level: 'problem', check, node: undefined, found: `no leader: ${noQuorumBecause ?? ''}`, remedy };
   }
   const voters = quorum.members.filter(({ role }) => role === 'voter');

@@ -40,7 +40,7 @@ function away(lost: readonly Leaderless[], active: ReadonlySet<number>, { quorum
       : `; for ${placesText(alone)}, "ottla cluster decommission" of ${nodesText(alone.flatMap(({ replicaIds }) => replicaIds))} must add one first`;
   return problem(
     `none for ${placesText(lost)}: all complete replicas are out of service, on ${nodesText(complete)}`,
-    `${start}restore the logs: see "A partition without a leader" in docs/RUNBOOK.md. If the records are lost, "ottla topic elect-leaders TOPIC --unclean" elects a replica without them${first}`,
+    `${start}restore the logs: see "A partition without a leader" in docs/operations/runbook.md. If the records are lost, "ottla topic elect-leaders TOPIC --unclean" elects a replica without them${first}`,
   );
 }
 

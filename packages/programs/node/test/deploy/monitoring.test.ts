@@ -88,11 +88,13 @@ it.each(files)('%s works with any data source for Prometheus', (file) => {
 });
 
 it('the runbook has an entry for each alert, to which the alert leads', () => {
-  const section = read('docs/RUNBOOK.md').split('\n## Alerts\n')[1]?.split('\n## ')[0] ?? '';
+  const section = read('docs/operations/runbook.md').split('\n## Alerts\n')[1]?.split('\n## ')[0] ?? '';
   const entries = [...section.matchAll(/^\| `(\w+)` \| .+ \| .+ \|$/gm)].map(([, name]) => name);
 
   expect(entries).toEqual(rules.map(({ alert }) => alert));
-  expect(new Set(rules.map(({ annotations }) => annotations.runbook))).toEqual(new Set(['docs/RUNBOOK.md#alerts']));
+  expect(new Set(rules.map(({ annotations }) => annotations.runbook))).toEqual(
+    new Set(['docs/operations/runbook.md#alerts']),
+  );
 });
 
 function histogramOf(name: string): MetricDeclaration | undefined {
