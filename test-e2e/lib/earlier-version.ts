@@ -1,5 +1,5 @@
 /** An earlier version of Ottla, built once from the history of this repository with the installed npm packages. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { root, runToEnd } from './processes.ts';
@@ -7,9 +7,8 @@ import type { Found } from './requirements.ts';
 
 /** The last version without containers, named listeners and nodes that are only brokers. */
 const commit = '380b161515d0e3ebd1ebb0ad252135c2ac8e4989';
-const folder = join(root, '.cache', 'versions', commit.slice(0, 8));
-/** Bundled last. */
-const program = join(folder, 'dist', 'main.js');
+/** The first release has no worker threads. */
+const workerModule = 'programs/node/src/workers/worker-main.ts';
 
 /**
  * The file that Node runs as `ottla`, or the reason why there is none. `OTTLA_E2E_OLD_PROGRAM` can name another version. A shallow
@@ -17,23 +16,53 @@ const program = join(folder, 'dist', 'main.js');
  */
 export async function findEarlierVersion(): Promise<Found<string>> {
   const given = process.env['OTTLA_E2E_OLD_PROGRAM'];
-  if (given !== undefined) return { found: given };
+  return given === undefined ? findVersion(commit) : { found: given };
+}
+
+/** The file that Node runs as `ottla` for a commit, a tag or a branch, or the reason why there is none. */
+export async function findVersion(revision: string): Promise<Found<string>> {
+  const parsed = await runToEnd([
+    'git',
+    'rev-parse',
+    '--verify',
+    '--quiet',
+    '--end-of-options',
+    `${revision}^{commit}`,
+  ]);
+  if (parsed.code !== 0) return { missing: `the history of this clone has no commit ${revision}` };
+  const id = parsed.stdout.trim();
+  const folder = join(root, '.cache', 'versions', id.slice(0, 8));
+  // Bundled last.
+  const program = join(folder, 'dist', 'main.js');
   if (existsSync(program)) return { found: program };
-  if ((await runToEnd(['git', 'cat-file', '-e', `${commit}^{commit}`])).code !== 0)
-    return { missing: `the history of this clone has no commit ${commit.slice(0, 8)}` };
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  const unpack = ['sh', '-c', 'git archive "$0" packages | tar -x -C "$1" --exclude test', commit, folder];
+  const unpack = ['sh', '-c', 'git archive "$0" packages | tar -x -C "$1" --exclude test', id, folder];
   const { code, stderr } = await runToEnd(unpack);
-  if (code !== 0) throw new Error(`the earlier version could not be unpacked: ${stderr}`);
-  await bundle('worker-main', 'programs/node/src/workers/worker-main.ts');
-  await bundle('main', 'programs/cli/src/main.ts');
+  if (code !== 0) throw new Error(`the commit ${revision} could not be unpacked: ${stderr}`);
+  await installMissing(folder);
+  if (existsSync(join(folder, 'packages', workerModule))) await bundle(folder, 'worker-main', workerModule);
+  await bundle(folder, 'main', 'programs/cli/src/main.ts');
   // Linters would find the sources.
   rmSync(join(folder, 'packages'), { recursive: true });
   return { found: program };
 }
 
-async function bundle(name: string, module: string): Promise<void> {
+/** Installs the npm packages that this version needs and the present one does not have. */
+async function installMissing(folder: string): Promise<void> {
+  const manifests = [...manifestsOf(join(folder, 'packages')).values()];
+  const own = new Set(manifests.map(({ name }) => name));
+  const missing = manifests
+    .flatMap(({ dependencies = {} }) => Object.entries(dependencies))
+    .filter(([name]) => !own.has(name) && !existsSync(join(root, 'node_modules', name)))
+    .map(([name, range]) => `${name}@${range}`);
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
+  if (missing.length === 0) return;
+  const { code, stderr } = await runToEnd(['npm', 'install', '--prefix', folder, '--ignore-scripts', ...missing]);
+  if (code !== 0) throw new Error(`${missing.join(', ')} could not be installed: ${stderr}`);
+}
+
+async function bundle(folder: string, name: string, module: string): Promise<void> {
   await build({
     entryPoints: { [name]: join(folder, 'packages', module) },
     outdir: join(folder, 'dist'),
@@ -62,13 +91,20 @@ function ownPackages(sources: ReadonlyMap<string, string>): Plugin {
 
 /** The first source file of each package, by the package's name. */
 function sourcesOf(packages: string): ReadonlyMap<string, string> {
+  return new Map([...manifestsOf(packages)].map(([folder, { name }]) => [name, join(folder, 'src', 'index.ts')]));
+}
+
+interface Manifest {
+  readonly name: string;
+  readonly dependencies?: Readonly<Record<string, string>>;
+}
+
+/** The manifest of each package, by its folder. */
+function manifestsOf(packages: string): ReadonlyMap<string, Manifest> {
   const folders = readdirSync(packages).flatMap((group) =>
     readdirSync(join(packages, group)).map((name) => join(packages, group, name)),
   );
   return new Map(
-    folders.map((each) => {
-      const { name } = JSON.parse(readFileSync(join(each, 'package.json'), 'utf8')) as { readonly name: string };
-      return [name, join(each, 'src', 'index.ts')];
-    }),
+    folders.map((each) => [each, JSON.parse(readFileSync(join(each, 'package.json'), 'utf8')) as Manifest]),
   );
 }
