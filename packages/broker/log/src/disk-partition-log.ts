@@ -1,14 +1,6 @@
 /** The log of one partition on a file system. This class connects the parts; the rules are in the parts. */
-import {
-  FileSystemError,
-  type LeaderEpoch,
-  messageOf,
-  type Offset,
-  type PartitionIndex,
-  type TopicId,
-} from '@ottla/base';
+import type { LeaderEpoch, Offset, PartitionIndex, TopicId } from '@ottla/base';
 import { abortedBetween } from './indexes/transaction-index.ts';
-import { CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS } from './limits.ts';
 import { LogCore, type LogPlace, type LogShared } from './log-core.ts';
 import type { LogDescription, LogListener, LogState, PartitionLog } from './partition-log.ts';
 import { readLog } from './reading/read.ts';
@@ -21,16 +13,17 @@ import type {
   TimestampedOffset,
 } from './reading/read-outcome.ts';
 import { findByOffset, findByTime, findMaxTimestamp } from './reading/time-lookup.ts';
-import { makeCheckpoint, writePartitionFile } from './recovery/checkpoint.ts';
-import { type CleanStopEntry, cleanStopEntry } from './recovery/clean-stop-entry.ts';
+import { writePartitionFile } from './recovery/checkpoint.ts';
+import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
+import { closeLog } from './recovery/close-log.ts';
 import { beginLog, recoverLog } from './recovery/recovery.ts';
 import type { LogSettings } from './settings.ts';
 import { LogCompaction } from './upkeep/compaction/log-compaction.ts';
-import { removeDue } from './upkeep/deletion.ts';
-import { dropBelowStart, isRetentionDue, raiseStart, retain } from './upkeep/retention.ts';
+import { LogUpkeep, quietly } from './upkeep/log-upkeep.ts';
+import { dropBelowStart, raiseStart } from './upkeep/retention.ts';
 import { appendBatches, noteRefused } from './writing/append.ts';
 import type { AppendOptions, AppendOutcome } from './writing/append-outcome.ts';
-import { failLog, probeSpace, rewindAfterNoSpace } from './writing/failure.ts';
+import { failLog, rewindAfterNoSpace } from './writing/failure.ts';
 import { isNoSpace } from './writing/file-shortage.ts';
 import { startLogAt, truncateLog } from './writing/follower-log.ts';
 import { GroupWriter } from './writing/group-writer.ts';
@@ -38,19 +31,17 @@ import { GroupWriter } from './writing/group-writer.ts';
 export class DiskPartitionLog implements PartitionLog {
   readonly #core: LogCore;
   readonly #writer: GroupWriter;
+  readonly #upkeep: LogUpkeep;
   readonly compaction: LogCompaction;
-  #checkpointWanted = false;
-  #checkpointing: Promise<void> | undefined;
-  #syncedAtMs = 0;
-  #checkpointedAtMs = 0;
 
   private constructor(core: LogCore) {
     this.#core = core;
     this.#writer = new GroupWriter(core, {
       writeFailed: (error) => this.#writeFailed(error),
       syncFailed: (error) => failLog(core, this.#writer, error),
-      wantCheckpoint: () => this.#wantCheckpoint(),
+      wantCheckpoint: () => this.#upkeep.wantCheckpoint(),
     });
+    this.#upkeep = new LogUpkeep(core, this.#writer);
     this.compaction = new LogCompaction(core, this.#writer);
   }
 
@@ -75,9 +66,7 @@ export class DiskPartitionLog implements PartitionLog {
     if (!(await recoverLog(core, entry))) return undefined;
     const log = new DiskPartitionLog(core);
     await dropBelowStart(core);
-    // The recovered part would be read again after the next crash. A checkpoint is worthwhile only if that part is
-    // large.
-    if (log.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN) log.#wantCheckpoint();
+    log.#upkeep.recovered();
     return log;
   }
 
@@ -140,7 +129,7 @@ export class DiskPartitionLog implements PartitionLog {
       core.flushPolicy = 'group';
       core.osEndOffset = core.endOffset;
       void this.#writer.syncWritten();
-      this.#wantCheckpoint();
+      this.#upkeep.wantCheckpoint();
     }
   }
 
@@ -234,72 +223,17 @@ export class DiskPartitionLog implements PartitionLog {
     };
   }
 
-  /** Periodic maintenance of the log. The manager calls it, one run at a time. It ends early if `isStopped` says so. */
-  async upkeep(nowMs: number, isStopped: () => boolean): Promise<void> {
-    const core = this.#core;
-    if (this.#isQuiet(nowMs)) {
-      this.#syncedAtMs = nowMs;
-      return;
-    }
-    await this.#quietly('log.probe_failed', () => probeSpace(core));
-    await this.#quietly('log.file_not_removed', () => removeDue(core));
-    if ((core.state !== 'open' && core.state !== 'noSpace') || core.rewinding) return;
-    this.#syncIfDue(nowMs);
-    core.producers.expire(nowMs - core.settings.producerIdExpirationMs);
-    // On a full volume, retention is what frees space.
-    await this.#quietly('log.retention_failed', () =>
-      core.tasks.run(() => retain(core, this.#writer, { nowMs, isStopped })),
-    );
-    if (this.#isCheckpointDue()) this.#checkpointWanted = true;
-    if (this.#checkpointWanted) await this.#checkpoint();
+  /** See `LogUpkeep.run`. */
+  upkeep(nowMs: number, isStopped: () => boolean): Promise<void> {
+    return this.#upkeep.run(nowMs, isStopped);
   }
 
-  /**
-   * Syncs everything and closes all files. Appends are refused from the call on. Returns the entry for the file of the
-   * clean shutdown; undefined if the next start must recover the log itself.
-   */
-  async close(): Promise<CleanStopEntry | undefined> {
-    const core = this.#core;
-    const wasOpen = core.state === 'open' || core.state === 'noSpace';
-    core.state = 'closed';
-    await this.#writer.idle();
-    await this.#checkpointing;
-    await this.compaction.ended();
-    const isWhole = wasOpen && this.state !== 'failed';
-    const entry = isWhole ? await this.#finish() : undefined;
-    core.shared.writeFiles.left(this.#writer);
-    await core.tasks.run(async () => {
-      core.tail.clear();
-      core.ahead?.clear();
-      for (const segment of core.segments) await this.#release(segment);
+  /** See `closeLog`. */
+  close(): Promise<CleanStopEntry | undefined> {
+    return closeLog(this.#core, this.#writer, async () => {
+      await this.#upkeep.checkpointing;
+      await this.compaction.ended();
     });
-    core.state = 'closed';
-    return entry;
-  }
-
-  /** Syncs everything. Makes a checkpoint if more data follows the last one than an entry can describe. */
-  async #finish(): Promise<CleanStopEntry | undefined> {
-    const core = this.#core;
-    let entry: CleanStopEntry | undefined;
-    await this.#quietly('log.checkpoint_failed', () =>
-      core.tasks.run(async () => {
-        await this.#writer.flush();
-        entry = await cleanStopEntry(core);
-        if (entry !== undefined) return;
-        await makeCheckpoint(core, this.#writer);
-        entry = await cleanStopEntry(core);
-      }),
-    );
-    // A log that is being truncated changes for a little longer.
-    return core.rewinding ? undefined : entry;
-  }
-
-  async #release(segment: LogCore['active']): Promise<void> {
-    const { file } = segment;
-    segment.file = undefined;
-    this.#core.shared.indexCache.forget(segment);
-    await this.#core.shared.filePool.forget(this.#core.pathOf(segment));
-    await this.#quietly('log.close_failed', async () => file?.close());
   }
 
   #writeFailed(error: unknown): void {
@@ -310,7 +244,7 @@ export class DiskPartitionLog implements PartitionLog {
   /** The partition file must say `os` before an append is acknowledged without a sync. */
   #allowOs(): Promise<boolean> {
     const core = this.#core;
-    return this.#quietly('log.flush_policy_not_changed', () =>
+    return quietly(core, 'log.flush_policy_not_changed', () =>
       core.tasks.run(async () => {
         if (core.settings.flushPolicy !== 'os') return;
         await writePartitionFile(core, core.checkpoint, core.startOffset);
@@ -318,83 +252,5 @@ export class DiskPartitionLog implements PartitionLog {
         core.advanceDurable();
       }),
     );
-  }
-
-  #syncIfDue(nowMs: number): void {
-    const core = this.#core;
-    if (core.flushPolicy !== 'os' || core.syncedEndOffset >= core.writtenEndOffset) this.#syncedAtMs = nowMs;
-    else if (nowMs - this.#syncedAtMs >= core.settings.flushMs) void this.#writer.syncWritten();
-  }
-
-  /** Whether maintenance has nothing to do. This is the case for most logs, so the check must be cheap. */
-  #isQuiet(nowMs: number): boolean {
-    const core = this.#core;
-    if (core.state !== 'open' || core.rewinding || core.deletions.length > 0) return false;
-    if (this.#checkpointWanted || this.#isCheckpointDue()) return false;
-    if (core.flushPolicy === 'os' && core.syncedEndOffset < core.writtenEndOffset) return false;
-    return core.producers.count === 0 && !isRetentionDue(core, nowMs);
-  }
-
-  /** A log that grows slowly also gets checkpoints. Otherwise many such logs together would need a long recovery. */
-  #isCheckpointDue(): boolean {
-    const now = this.#core.shared.ports.clock.monotonicMs();
-    return (
-      this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN && now - this.#checkpointedAtMs >= CHECKPOINT_INTERVAL_MS
-    );
-  }
-
-  get #bytesBehindCheckpoint(): number {
-    const { checkpoint, segments } = this.#core;
-    let bytes = 0;
-    for (let at = segments.length - 1; at >= 0; at -= 1) {
-      const segment = segments[at];
-      if (segment === undefined || segment.baseOffset < checkpoint.segment) break;
-      bytes += segment.sizeBytes - (segment.baseOffset === checkpoint.segment ? checkpoint.position : 0);
-    }
-    return bytes;
-  }
-
-  #wantCheckpoint(): void {
-    this.#checkpointWanted = true;
-    // The checkpoint must include the current append, and a listener must not be called during an append.
-    this.#core.shared.ports.timers.soon(() => void this.#checkpoint());
-  }
-
-  /** One checkpoint at a time. A request during a checkpoint causes another one afterwards. */
-  #checkpoint(): Promise<void> {
-    this.#checkpointing ??= this.#makeCheckpoints().finally(() => {
-      this.#checkpointing = undefined;
-    });
-    return this.#checkpointing;
-  }
-
-  async #makeCheckpoints(): Promise<void> {
-    const core = this.#core;
-    while (this.#checkpointWanted && core.state === 'open' && !core.rewinding) {
-      this.#checkpointWanted = false;
-      this.#checkpointedAtMs = core.shared.ports.clock.monotonicMs();
-      const isDone = await this.#quietly('log.checkpoint_failed', () =>
-        core.tasks.run(() => makeCheckpoint(core, this.#writer)),
-      );
-      if (isDone) continue;
-      // The next maintenance run tries again. Until then a recovery would have to read more.
-      this.#checkpointWanted = true;
-      return;
-    }
-  }
-
-  /** Runs background work. If it fails, the log continues, and the next maintenance run tries again. */
-  async #quietly(event: string, work: () => Promise<void>): Promise<boolean> {
-    try {
-      await work();
-      return true;
-    } catch (error) {
-      const { topicId, partition } = this;
-      const isKnown = error instanceof FileSystemError;
-      const fields = { topicId, partition, reason: messageOf(error) };
-      if (isKnown) this.#core.shared.ports.logger.warn(event, fields);
-      else this.#core.shared.ports.logger.error(event, { ...fields, error });
-      return false;
-    }
   }
 }

@@ -1,27 +1,16 @@
 import type { BrokerId, ErrorCode, LeaderEpoch, Offset, PartitionIndex, TopicId } from '@ottla/base';
 import { ErrorCode as Code } from '@ottla/base';
 import type { AppendOutcome, LogListener, PartitionLog } from '@ottla/log';
-import { type PartitionState, replicaCountOf } from '@ottla/metadata-core';
-import {
-  canCommit,
-  knowsCommitted,
-  type LeaderEffect,
-  type LeaderInput,
-  type LeaderState,
-  type ReplicationRules,
-  replicationRules,
-  type WaitId,
-} from '@ottla/replication';
+import type { PartitionState } from '@ottla/metadata-core';
+import { canCommit, knowsCommitted, type ReplicationRules, replicationRules, type WaitId } from '@ottla/replication';
 import type { TopicTraffic } from '../measuring/topic-traffic.ts';
 import type { Acks, CurrentLeader, IsolationLevel } from '../services/request-types.ts';
 import { AppendQueue } from './append-queue.ts';
 import { Following } from './following.ts';
+import { Leading } from './leading.ts';
 import type { AppendWaiter, KnownOfBatch, PartitionContext, PartitionIdentity, ReadWaiter } from './partition-types.ts';
-import { isrOf, ReplicaTracker } from './replica-tracker.ts';
-
-/** Shared by all partitions without waiting requests. These collections always stay empty. */
-const noAppendWaiters = new Map<WaitId, { readonly waiter: AppendWaiter; readonly slot: number }>();
-const noReadWaiters = new Set<ReadWaiter>();
+import { ReadWaiters } from './read-waiters.ts';
+import type { ReplicaTracker } from './replica-tracker.ts';
 
 /**
  * One partition that this broker stores. It connects the log with the replication rules. Each event is handled in one
@@ -42,19 +31,14 @@ export class Partition implements LogListener {
   /** A stored batch is damaged or unreadable. Another replica leads then, if there is one, until this broker has restarted. */
   isDamaged = false;
   readonly #context: PartitionContext<Partition>;
+  readonly #readers = new ReadWaiters();
+  readonly #leading: Leading;
   #state: PartitionState;
-  #leader: LeaderState | undefined;
-  #replicas: ReplicaTracker | undefined;
   #following: Following | undefined;
   /** A role that waits for the end of a truncation. */
   #nextRole: (() => void) | undefined;
   #isTruncating = false;
   #closed = false;
-  #appendWaiters = noAppendWaiters;
-  #readWaiters = noReadWaiters;
-  #nextWait = 0;
-  #appendedBytes = 0;
-  #announcedBytes = 0;
 
   constructor(identity: PartitionIdentity, state: PartitionState, context: PartitionContext<Partition>) {
     this.topicId = identity.topicId;
@@ -65,6 +49,7 @@ export class Partition implements LogListener {
     this.#state = state;
     this.#context = context;
     this.rules = context.rules ?? replicationRules;
+    this.#leading = new Leading(this.log, this.#readers, context, this.rules);
     this.log.listen(this);
   }
 
@@ -74,7 +59,7 @@ export class Partition implements LogListener {
   }
 
   get isLeader(): boolean {
-    return this.#leader !== undefined && !this.#leader.resigned;
+    return this.#leading.state?.resigned === false;
   }
 
   get leaderEpoch(): LeaderEpoch {
@@ -87,7 +72,7 @@ export class Partition implements LogListener {
 
   /** The end of what readers may see (INV-HW-1). On a follower: the last value from the leader, within its own log. */
   get highWatermark(): Offset {
-    return (this.#leader ?? this.#following ?? this.log).highWatermark;
+    return (this.#leading.state ?? this.#following ?? this.log).highWatermark;
   }
 
   /** The state as a follower. */
@@ -101,12 +86,12 @@ export class Partition implements LogListener {
    * have. Until then its high watermark may be lower than one that clients have seen (KIP-207).
    */
   get knowsCommitted(): boolean {
-    return this.#leader !== undefined && knowsCommitted(this.#leader);
+    return this.#leading.state !== undefined && knowsCommitted(this.#leading.state);
   }
 
   /** The followers; undefined if this broker does not lead, or if there is no other replica. */
   get replicas(): ReplicaTracker | undefined {
-    return this.#replicas;
+    return this.#leading.replicas;
   }
 
   /** The end of what a reader with this isolation level may see. */
@@ -118,7 +103,7 @@ export class Partition implements LogListener {
 
   /** The number of waiting requests, for tests and metrics. */
   get waiting(): { readonly appends: number; readonly reads: number } {
-    return { appends: this.#appendWaiters.size, reads: this.#readWaiters.size };
+    return { appends: this.#leading.waiting, reads: this.#readers.count };
   }
 
   /** Applies the leader, epoch and ISR from the metadata. */
@@ -130,8 +115,9 @@ export class Partition implements LogListener {
       this.#nextRole = () => this.takeRole(this.#state, minInsyncReplicas);
       return;
     }
-    if (state.leader === this.#context.nodeId && this.#mayLead(state)) this.#lead(state, minInsyncReplicas, isNew);
-    else this.#stepDown();
+    if (state.leader === this.#context.nodeId && this.#mayLead(state))
+      this.#leading.lead(state, minInsyncReplicas, isNew, this.#following);
+    else this.#leading.stepDown(this.#following);
     this.#context.roleChanged(this);
     this.wakeReaders();
   }
@@ -152,19 +138,17 @@ export class Partition implements LogListener {
 
   /** The leader has proposed this ISR to the metadata service. */
   proposeIsr(isr: readonly BrokerId[]): void {
-    if (this.#leader !== undefined)
-      this.#run(this.rules.stepLeader(this.#leader, { kind: 'isrProposed', isr: new Set(isr) }));
+    this.#leading.step({ kind: 'isrProposed', isr: new Set(isr) });
   }
 
   /** The proposed ISR was refused, or is in effect already. */
   dropProposedIsr(): void {
-    if (this.#leader?.proposedIsr !== undefined) this.#run(this.rules.stepLeader(this.#leader, { kind: 'isrRefused' }));
+    if (this.#leading.state?.proposedIsr !== undefined) this.#leading.step({ kind: 'isrRefused' });
   }
 
   /** Applies `min.insync.replicas`. */
   requireReplicas(minInsyncReplicas: number): void {
-    if (this.#leader !== undefined)
-      this.#run(this.rules.stepLeader(this.#leader, { kind: 'minInsyncReplicasChanged', minInsyncReplicas }));
+    this.#leading.step({ kind: 'minInsyncReplicasChanged', minInsyncReplicas });
   }
 
   /**
@@ -179,7 +163,7 @@ export class Partition implements LogListener {
 
   /** Whether the ISR is large enough for `acks=all`. */
   get hasEnoughReplicas(): boolean {
-    return this.#leader !== undefined && canCommit(this.#leader);
+    return this.#leading.state !== undefined && canCommit(this.#leading.state);
   }
 
   /**
@@ -192,7 +176,7 @@ export class Partition implements LogListener {
     const { leaderEpoch } = this.#state;
     const outcome = this.log.append(batches, { leaderEpoch, origin: 'client', nowMs, ...known });
     if (outcome.kind === 'appended') {
-      this.#appendedBytes += bytes;
+      this.#readers.appended(bytes);
       this.traffic.bytesIn.add(bytes);
       this.traffic.messagesIn.add(outcome.endOffset - outcome.startOffset);
     }
@@ -209,59 +193,46 @@ export class Partition implements LogListener {
     waiter: AppendWaiter,
     slot: number,
   ): WaitId | undefined {
-    const leader = this.#leader;
-    if (leader === undefined) return undefined;
-    const wait = acks === 'none' ? undefined : this.#park(waiter, slot);
-    const { endOffset } = outcome;
-    const awaited = acks === 'none' ? undefined : acks;
-    if (outcome.kind === 'appended')
-      this.#run(this.rules.stepLeader(leader, { kind: 'appended', endOffset, wait, acks: awaited }));
-    else if (wait !== undefined && awaited !== undefined)
-      this.#run(this.rules.stepLeader(leader, { kind: 'awaited', endOffset, wait, acks: awaited }));
-    return wait;
+    return this.#leading.noteAppended(outcome, acks, waiter, slot);
   }
 
   /** Calls the waiter when everything below `endOffset` is committed. That may be immediately. */
   whenCommitted(endOffset: Offset, waiter: AppendWaiter, slot: number): void {
-    if (this.#leader === undefined) return;
-    const wait = this.#park(waiter, slot);
-    this.#run(this.rules.stepLeader(this.#leader, { kind: 'awaited', endOffset, wait, acks: 'all' }));
+    this.#leading.whenCommitted(endOffset, waiter, slot);
   }
 
   /** The request has stopped waiting for this append. */
   forget(wait: WaitId): void {
-    if (!this.#appendWaiters.delete(wait) || this.#leader === undefined) return;
-    this.#run(this.rules.stepLeader(this.#leader, { kind: 'waitCancelled', wait }));
+    this.#leading.forget(wait);
   }
 
   /** Calls `waiter` when there are new records, until `unwatch`. */
   watch(waiter: ReadWaiter): void {
-    if (this.#readWaiters === noReadWaiters) this.#readWaiters = new Set();
-    this.#readWaiters.add(waiter);
+    this.#readers.add(waiter);
   }
 
   unwatch(waiter: ReadWaiter): void {
-    this.#readWaiters.delete(waiter);
+    this.#readers.delete(waiter);
   }
 
   /** The offset below which no replica that can lead has records. Only a leader knows it. */
   get lowWatermark(): Offset {
-    return this.#replicas?.lowWatermark(this.#state.eligibleLeaders) ?? this.log.startOffset;
+    return this.#leading.replicas?.lowWatermark(this.#state.eligibleLeaders) ?? this.log.startOffset;
   }
 
   /** Raises the log start offset. The caller has checked that `offset` is not above the high watermark. */
   async deleteRecordsBefore(offset: Offset): Promise<Offset> {
     const startOffset = await this.log.deleteRecordsBefore(offset);
-    if (this.#leader !== undefined && startOffset > this.#leader.logStart)
-      this.#run(this.rules.stepLeader(this.#leader, { kind: 'logStartMoved', to: startOffset }));
-    this.#replicas?.progressed();
+    if (this.#leading.state !== undefined && startOffset > this.#leading.state.logStart)
+      this.#leading.step({ kind: 'logStartMoved', to: startOffset });
+    this.#leading.replicas?.progressed();
     this.wakeReaders();
     return startOffset;
   }
 
   /** This broker gives the partition up: all waiting requests are informed. */
   close(): void {
-    this.#stepDown();
+    this.#leading.stepDown(this.#following);
     this.#closed = true;
     this.#context.roleChanged(this);
     this.wakeReaders();
@@ -269,7 +240,7 @@ export class Partition implements LogListener {
 
   /** The state of this partition has changed, so readers and deletions that wait must check it again. */
   wakeReaders(): void {
-    for (const waiter of [...this.#readWaiters]) waiter.changed();
+    this.#readers.changed();
   }
 
   /** Whether the partition was closed. */
@@ -278,18 +249,18 @@ export class Partition implements LogListener {
   }
 
   onWritten(): void {
-    this.#replicas?.written();
+    this.#leading.replicas?.written();
   }
 
   onDurable(endOffset: Offset): void {
-    if (this.#leader !== undefined) this.#run(this.rules.stepLeader(this.#leader, { kind: 'ownDurable', endOffset }));
+    if (this.#leading.state !== undefined) this.#leading.step({ kind: 'ownDurable', endOffset });
     else this.#following?.durable(endOffset);
     this.#context.writesSettled();
   }
 
   onRolledBack(endOffset: Offset, _error: Error): void {
     this.#giveUp(endOffset);
-    this.#replicas?.rolledBack(endOffset);
+    this.#leading.replicas?.rolledBack(endOffset);
   }
 
   onFailed(endOffset: Offset, _error: Error): void {
@@ -303,8 +274,8 @@ export class Partition implements LogListener {
   }
 
   #giveUp(endOffset: Offset): void {
-    if (this.#leader !== undefined)
-      this.#run(this.rules.stepLeader(this.#leader, { kind: 'rolledBack', endOffset, code: Code.KAFKA_STORAGE_ERROR }));
+    if (this.#leading.state !== undefined)
+      this.#leading.step({ kind: 'rolledBack', endOffset, code: Code.KAFKA_STORAGE_ERROR });
     else this.#following?.reportRange();
     this.#context.writesSettled();
   }
@@ -312,86 +283,5 @@ export class Partition implements LogListener {
   /** Without other replicas, no log can differ from this one. */
   #mayLead({ replicas }: PartitionState): boolean {
     return this.isLeader || replicas.length === 1 || this.#context.isRegistered?.() !== false;
-  }
-
-  #lead(state: PartitionState, minInsyncReplicas: number, isNew: boolean): void {
-    const committed = { isr: isrOf(state.isr), minInsyncReplicas, replicaCount: replicaCountOf(state) };
-    const leader = this.#leader;
-    if (leader === undefined || leader.resigned) {
-      this.log.startEpoch(state.leaderEpoch);
-      this.#leader = this.rules.openLeader({
-        self: this.#context.nodeId,
-        leaderEpoch: state.leaderEpoch,
-        logStart: this.log.startOffset,
-        logEnd: this.log.endOffset,
-        ownDurable: this.log.durableEndOffset,
-        highWatermark: this.highWatermark,
-        ...committed,
-      });
-      this.log.noteHighWatermark(this.#leader.highWatermark);
-      this.#trackReplicas(this.#leader);
-    } else if (state.leaderEpoch > leader.leaderEpoch) {
-      this.log.startEpoch(state.leaderEpoch);
-      this.#run(this.rules.stepLeader(leader, { kind: 'epochChanged', leaderEpoch: state.leaderEpoch, ...committed }));
-      this.#trackReplicas(leader);
-    } else if (isNew) {
-      // A change of the ISR, the replicas or the recovery. A proposal that is based on the previous state is refused.
-      this.#run(this.rules.stepLeader(leader, { kind: 'isrCommitted', ...committed }));
-      if (this.#replicas === undefined) this.#trackReplicas(leader);
-    }
-  }
-
-  /** Followers subscribe again in each leader epoch. */
-  #trackReplicas(leader: LeaderState): void {
-    this.#replicas?.end(Code.FENCED_LEADER_EPOCH);
-    this.#replicas = undefined;
-    if (this.#state.replicas.length === 1) return;
-    const step = (input: LeaderInput): void => this.#run(this.rules.stepLeader(leader, input));
-    this.#replicas = new ReplicaTracker(leader, step, this.#context.nowMs(), this.rules);
-  }
-
-  #stepDown(): void {
-    if (this.#leader === undefined) return;
-    const { highWatermark } = this.#leader;
-    this.#run(this.rules.stepLeader(this.#leader, { kind: 'resigned' }));
-    this.#leader = undefined;
-    this.#following?.led(highWatermark);
-    this.#replicas?.end(Code.NOT_LEADER_OR_FOLLOWER);
-    this.#replicas = undefined;
-  }
-
-  #park(waiter: AppendWaiter, slot: number): WaitId {
-    this.#nextWait += 1;
-    const wait = this.#nextWait as WaitId;
-    if (this.#appendWaiters === noAppendWaiters) this.#appendWaiters = new Map();
-    this.#appendWaiters.set(wait, { waiter, slot });
-    return wait;
-  }
-
-  /** Applies the effects in their order. */
-  #run(effects: readonly LeaderEffect[]): void {
-    for (const effect of effects) {
-      if (effect.kind === 'advanceHighWatermark') {
-        this.#advanced(effect.to);
-        continue;
-      }
-      const found = this.#appendWaiters.get(effect.wait);
-      this.#appendWaiters.delete(effect.wait);
-      if (effect.kind === 'acknowledge') found?.waiter.acknowledged(found.slot);
-      else found?.waiter.rejected(found.slot, effect.code);
-    }
-  }
-
-  /**
-   * Wakes waiting readers. Appended bytes that are not visible yet are counted with the next advance of the high
-   * watermark. A reader that wakes too early finds too little and waits again.
-   */
-  #advanced(to: Offset): void {
-    this.log.noteHighWatermark(to);
-    this.#replicas?.progressed();
-    const bytes = Math.max(1, this.#appendedBytes - this.#announcedBytes);
-    this.#announcedBytes = this.#appendedBytes;
-    if (this.#readWaiters.size === 0) return;
-    for (const waiter of [...this.#readWaiters]) waiter.moreBytes(bytes);
   }
 }

@@ -1,24 +1,14 @@
-import { type BufferRef, CodecId, ErrorCode, releaseAll } from '@ottla/base';
-import type { ReadBatches, ReadOutcome } from '@ottla/log';
-import type { Admission } from '../admission/admission.ts';
+import { type BufferRef, ErrorCode, releaseAll } from '@ottla/base';
 import type { Caller } from '../admission/principal.ts';
-import { fetchGrantBytesMin, fetchWaitMsMax, partitionsReadPerTurnMax, reservedGrantShare } from '../limits.ts';
+import { fetchWaitMsMax, partitionsReadPerTurnMax } from '../limits.ts';
 import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
 import { findPartition } from '../partitions/lookup.ts';
-import type { Partition } from '../partitions/partition.ts';
-import type { PartitionTable } from '../partitions/partition-table.ts';
 import { DelayedFetch } from '../waiting/delayed-fetch.ts';
 import type { Purgatory } from '../waiting/purgatory.ts';
-import {
-  failedFetch,
-  foundFetch,
-  type Reading,
-  type ReplicaSelection,
-  readingAt,
-  unreadAt,
-  withoutLeader,
-} from './fetch-results.ts';
-import type { FetchAnswer, FetchedAbort, FetchPartition, FetchRequest, FetchResult } from './fetch-types.ts';
+import { FetchMemory } from './fetch-memory.ts';
+import { type ReadContext, readPartition } from './fetch-partition.ts';
+import { failedFetch, withoutLeader } from './fetch-results.ts';
+import type { FetchAnswer, FetchRequest, FetchResult } from './fetch-types.ts';
 import { type Cancel, nothingToCancel } from './request-types.ts';
 
 /** A fetch that may still wait. After its answer neither function has an effect. */
@@ -31,9 +21,7 @@ export interface OpenFetch {
 const answeredFetch: OpenFetch = Object.freeze({ cancel: nothingToCancel, answerNow: () => undefined });
 
 /** The collaborators and settings of the service. */
-export interface FetchContext extends ReplicaSelection {
-  readonly partitions: PartitionTable;
-  readonly admission: Admission;
+export interface FetchContext extends ReadContext {
   readonly waiting: Purgatory;
   readonly refusals: RefusalMetrics;
   /** Runs a task after other work had its turn. */
@@ -84,25 +72,18 @@ class Fetch {
   readonly #call: FetchCall;
   readonly #request: FetchRequest;
   readonly #deadlineMs: number;
+  readonly #memory: FetchMemory;
   #delayed: DelayedFetch | undefined;
-  #leaveLine: (() => void) | undefined;
   #over = false;
   #reading = false;
   /** The current or last read had to wait for the disk. */
   #slow = false;
   /** The current read is answered, whatever it finds. */
   #last = false;
-  /** Too little memory outside the reserve was free. */
-  #lacksMemory = false;
-  /** The memory comes from the reserve, so batches larger than the granted memory are not read. */
-  #fromReserve = false;
-  /** Too little memory in the reserve was free, too. */
-  #lacksReserve = false;
   /** The fetch should have waited, but there was no room for another waiting request. */
   #hadNoRoom = false;
   #results: FetchResult[] = [];
   #bytes = 0;
-  #heldBytes = 0;
   /** The pooled memory of the batches, if any. */
   #bufferRefs: BufferRef[] = [];
 
@@ -110,6 +91,7 @@ class Fetch {
     this.#context = context;
     this.#call = call;
     this.#request = call.request;
+    this.#memory = new FetchMemory(context.admission.responseMemory, call.request, context.bytesMax);
     this.#deadlineMs = context.waiting.after(Math.min(Math.max(call.request.maxWaitMs, 0), fetchWaitMsMax));
   }
 
@@ -127,36 +109,20 @@ class Fetch {
   #cancel(): void {
     if (this.#over) return;
     this.#over = true;
-    this.#giveBack();
+    this.#memory.giveBack();
     this.#drop();
     this.#unpark();
   }
 
   /** Reads all partitions, and then answers or waits. */
   #read(last: boolean): void {
-    this.#takeMemory(this.#wantedBytes);
+    this.#memory.take();
     this.#results = [];
     this.#bytes = 0;
     this.#last = last;
     this.#slow = false;
     this.#reading = true;
     this.#readFrom(0);
-  }
-
-  /**
-   * Takes response memory: all that is wanted, if that much is free outside the reserve. Otherwise a client that holds
-   * none gets a small part of the reserve.
-   */
-  #takeMemory(wanted: number): void {
-    const { responseMemory } = this.#context.admission;
-    this.#heldBytes = responseMemory.takeUpTo(wanted);
-    this.#lacksMemory = this.#hasTooLittleMemory;
-    this.#fromReserve = this.#lacksMemory && this.#request.mayUseReserve !== false;
-    this.#lacksReserve = false;
-    if (!this.#fromReserve) return;
-    responseMemory.give(this.#heldBytes);
-    this.#heldBytes = responseMemory.takeReserved(wanted, reservedGrantShare);
-    this.#lacksReserve = this.#hasTooLittleMemory;
   }
 
   /**
@@ -175,7 +141,7 @@ class Fetch {
       }
       const item = partitions[next];
       if (item === undefined) break;
-      const result = this.#readOne(item);
+      const result = readPartition(this.#context, this.#call, item, this.#memory.roomAfter(this.#bytes));
       if (result instanceof Promise) {
         this.#slow = true;
         void result.catch(() => failedFetch(ErrorCode.KAFKA_STORAGE_ERROR)).then((found) => this.#readOn(next, found));
@@ -203,72 +169,13 @@ class Fetch {
     if (error !== ErrorCode.NONE || divergingEpoch !== undefined || preferredReplica !== undefined) this.#last = true;
   }
 
-  #readOne(item: FetchPartition): FetchResult | Promise<FetchResult> {
-    const found = findPartition(this.#context, item.topic, item.partition);
-    if (found.topicName !== undefined && !this.#mayRead(found.topicName))
-      return failedFetch(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-    const { partition } = found;
-    if (partition === undefined) return failedFetch(found.error, found.currentLeader);
-    if (this.#request.knowsZstd === false && partition.log.settings.compressionCodec === CodecId.zstd)
-      return failedFetch(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
-    const { isolation, rack } = this.#request;
-    const reading = readingAt(partition, item, { isolation, rack, caller: this.#call.caller }, this.#context);
-    if ('error' in reading) return reading;
-    const bytesMax = Math.max(0, Math.min(item.bytesMax, this.#heldBytes - this.#bytes));
-    const minOneBatch = this.#bytes === 0 && !this.#hasTooLittleMemory && !this.#fromReserve;
-    // With no memory left nothing is read, but an offset out of range is still reported.
-    const endOffsetMax = bytesMax === 0 && !minOneBatch ? reading.startOffset : reading.endOffsetMax;
-    const outcome = partition.log.read({ ...reading, endOffsetMax, bytesMax, minOneBatch });
-    if (outcome instanceof Promise) return outcome.then((read) => this.#found(partition, reading, read));
-    return this.#found(partition, reading, outcome);
-  }
-
-  #mayRead(topic: string): boolean {
-    return this.#context.admission.authorize(this.#call.caller, 'read', { kind: 'topic', name: topic });
-  }
-
-  /** Whether too little response memory is left for a useful read. */
-  get #hasTooLittleMemory(): boolean {
-    return this.#heldBytes < Math.min(fetchGrantBytesMin, this.#wantedBytes);
-  }
-
-  /** The maximum size that the client and the broker allow. */
-  get #wantedBytes(): number {
-    return Math.max(0, Math.min(this.#request.bytesMax, this.#context.bytesMax));
-  }
-
-  #found(partition: Partition, reading: Reading, outcome: ReadOutcome): FetchResult | Promise<FetchResult> {
-    if (outcome.kind !== 'batches') return unreadAt(partition, reading, outcome.errorCode as ErrorCode, this.#context);
-    if (this.#request.isolation === 'readUncommitted' || outcome.bytes === 0)
-      return foundFetch(partition, outcome, undefined, reading.startOffset);
-    return this.#withAborts(partition, reading, outcome);
-  }
-
-  async #withAborts(partition: Partition, reading: Reading, outcome: ReadBatches): Promise<FetchResult> {
-    const aborted = await partition.log.abortedTransactions(reading.startOffset, outcome.nextOffset);
-    const aborts: FetchedAbort[] = aborted.map((one) => ({ producerId: one.producerId, firstOffset: one.startOffset }));
-    return foundFetch(partition, outcome, aborts, reading.startOffset);
-  }
-
   #finish(): void {
     this.#reading = false;
     const { minBytes, partitions } = this.#request;
     if (!this.#last && this.#bytes < minBytes && partitions.length > 0) this.#wait(minBytes - this.#bytes);
-    else if (this.#holdAll()) this.#complete();
+    else if (this.#memory.holdAll(this.#bytes)) this.#complete();
     else if (this.#last) this.#withhold();
     else this.#wait(minBytes);
-  }
-
-  /**
-   * Counts the memory of a first batch that is larger than the grant. False: other requests have taken too much memory
-   * in the meantime, and the batch must be read again later.
-   */
-  #holdAll(): boolean {
-    const lackingBytes = this.#bytes - this.#heldBytes;
-    if (lackingBytes <= 0) return true;
-    this.#lacksMemory = !this.#context.admission.responseMemory.tryExceed(lackingBytes);
-    if (!this.#lacksMemory) this.#heldBytes = this.#bytes;
-    return !this.#lacksMemory;
   }
 
   #complete(): void {
@@ -278,9 +185,7 @@ class Fetch {
       this.#withhold();
       return;
     }
-    const spareBytes = this.#heldBytes - this.#bytes;
-    this.#heldBytes = 0;
-    this.#context.admission.responseMemory.give(spareBytes);
+    this.#memory.handOver(this.#bytes);
     if (this.#context.isSilent()) this.#results = withoutLeader(this.#context, this.#request, this.#results);
     this.#measure();
     const bufferRefs = this.#bufferRefs;
@@ -298,7 +203,7 @@ class Fetch {
   #withhold(): void {
     this.#over = true;
     this.#unpark();
-    this.#giveBack();
+    this.#memory.giveBack();
     this.#drop();
     this.#call.answer({ isWithheld: true, results: [], bytes: 0, heldBytes: 0, bufferRefs: [] });
   }
@@ -314,8 +219,8 @@ class Fetch {
 
   /** Drops the batches and waits for `lackingBytes` more, a change, free memory, or the end of the wait time. */
   #wait(lackingBytes: number): void {
-    const lacksMemory = this.#lacksMemory;
-    this.#giveBack();
+    const { lacksMemory } = this.#memory;
+    this.#memory.giveBack();
     this.#drop();
     const { waiting } = this.#context;
     if (this.#delayed === undefined) {
@@ -326,7 +231,7 @@ class Fetch {
     } else {
       this.#delayed.rearm(lackingBytes);
     }
-    if (lacksMemory && !this.#over && !this.#reading) this.#awaitMemory();
+    if (lacksMemory && !this.#over && !this.#reading) this.#memory.whenFree(() => this.#delayed?.wakeNow());
   }
 
   /** Releases the batches. */
@@ -356,45 +261,11 @@ class Fetch {
     else this.#read(true);
   }
 
-  /**
-   * Reads again when response memory is free. A fetch that may use the reserve, and found it empty, waits only for the
-   * reserve.
-   */
-  #awaitMemory(): void {
-    const { responseMemory } = this.#context.admission;
-    const readAgain = (): void => {
-      this.#leaveLine = undefined;
-      this.#delayed?.wakeNow();
-    };
-    if (this.#lacksReserve) {
-      this.#leaveLine?.();
-      if (responseMemory.hasReserved(fetchGrantBytesMin, reservedGrantShare)) readAgain();
-      else this.#leaveLine = responseMemory.waitReserved(fetchGrantBytesMin, reservedGrantShare, readAgain);
-      return;
-    }
-    if (this.#leaveLine !== undefined) return;
-    if (responseMemory.tryTake(fetchGrantBytesMin)) {
-      responseMemory.give(fetchGrantBytesMin);
-      readAgain();
-      return;
-    }
-    this.#leaveLine = responseMemory.wait(fetchGrantBytesMin, () => {
-      responseMemory.give(fetchGrantBytesMin);
-      readAgain();
-    });
-  }
-
   #unpark(): void {
-    this.#leaveLine?.();
-    this.#leaveLine = undefined;
+    this.#memory.stopWaiting();
     if (this.#delayed === undefined) return;
     this.#context.waiting.leave(this.#delayed);
     this.#delayed.stop();
     this.#delayed = undefined;
-  }
-
-  #giveBack(): void {
-    this.#context.admission.responseMemory.give(this.#heldBytes);
-    this.#heldBytes = 0;
   }
 }

@@ -1,0 +1,54 @@
+/** Reads one partition of a fetch. */
+import { CodecId, ErrorCode } from '@ottla/base';
+import type { ReadBatches, ReadOutcome } from '@ottla/log';
+import type { Admission } from '../admission/admission.ts';
+import type { Caller } from '../admission/principal.ts';
+import { findPartition } from '../partitions/lookup.ts';
+import type { Partition } from '../partitions/partition.ts';
+import type { PartitionTable } from '../partitions/partition-table.ts';
+import type { ReadRoom } from './fetch-memory.ts';
+import { failedFetch, foundFetch, type Reading, type ReplicaSelection, readingAt, unreadAt } from './fetch-results.ts';
+import type { FetchedAbort, FetchPartition, FetchRequest, FetchResult } from './fetch-types.ts';
+
+/** The parts of the broker that a read uses. */
+export interface ReadContext extends ReplicaSelection {
+  readonly partitions: PartitionTable;
+  readonly admission: Admission;
+}
+
+/** The result is a promise only if the read must wait. */
+export function readPartition(
+  context: ReadContext,
+  { caller, request }: { readonly caller: Caller; readonly request: FetchRequest },
+  item: FetchPartition,
+  room: ReadRoom,
+): FetchResult | Promise<FetchResult> {
+  const found = findPartition(context, item.topic, item.partition);
+  const { partition, topicName } = found;
+  if (topicName !== undefined && !context.admission.authorize(caller, 'read', { kind: 'topic', name: topicName }))
+    return failedFetch(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  if (partition === undefined) return failedFetch(found.error, found.currentLeader);
+  if (request.knowsZstd === false && partition.log.settings.compressionCodec === CodecId.zstd)
+    return failedFetch(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
+  const { isolation, rack } = request;
+  const reading = readingAt(partition, item, { isolation, rack, caller }, context);
+  if ('error' in reading) return reading;
+  const bytesMax = Math.max(0, Math.min(item.bytesMax, room.bytesMax));
+  const { minOneBatch } = room;
+  // With no memory left nothing is read, but an offset out of range is still reported.
+  const endOffsetMax = bytesMax === 0 && !minOneBatch ? reading.startOffset : reading.endOffsetMax;
+  const resultOf = (outcome: ReadOutcome): FetchResult | Promise<FetchResult> => {
+    if (outcome.kind !== 'batches') return unreadAt(partition, reading, outcome.errorCode as ErrorCode, context);
+    if (isolation === 'readUncommitted' || outcome.bytes === 0)
+      return foundFetch(partition, outcome, undefined, reading.startOffset);
+    return withAborts(partition, reading, outcome);
+  };
+  const outcome = partition.log.read({ ...reading, endOffsetMax, bytesMax, minOneBatch });
+  return outcome instanceof Promise ? outcome.then(resultOf) : resultOf(outcome);
+}
+
+async function withAborts(partition: Partition, reading: Reading, outcome: ReadBatches): Promise<FetchResult> {
+  const aborted = await partition.log.abortedTransactions(reading.startOffset, outcome.nextOffset);
+  const aborts: FetchedAbort[] = aborted.map((one) => ({ producerId: one.producerId, firstOffset: one.startOffset }));
+  return foundFetch(partition, outcome, aborts, reading.startOffset);
+}

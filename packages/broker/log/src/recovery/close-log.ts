@@ -1,0 +1,57 @@
+/** The clean shutdown of one log. */
+import type { LogCore } from '../log-core.ts';
+import type { LogState } from '../partition-log.ts';
+import type { Segment } from '../segments/segment.ts';
+import { quietly } from '../upkeep/log-upkeep.ts';
+import type { GroupWriter } from '../writing/group-writer.ts';
+import { makeCheckpoint } from './checkpoint.ts';
+import { type CleanStopEntry, cleanStopEntry } from './clean-stop-entry.ts';
+
+/**
+ * Syncs everything and closes all files. Appends are refused from the call on. Returns the entry for the file of the
+ * clean shutdown; undefined if the next start must recover the log itself.
+ */
+export async function closeLog(
+  core: LogCore,
+  writer: GroupWriter,
+  backgroundEnded: () => Promise<void>,
+): Promise<CleanStopEntry | undefined> {
+  const wasOpen = core.state === 'open' || core.state === 'noSpace';
+  core.state = 'closed';
+  await writer.idle();
+  await backgroundEnded();
+  const isWhole = wasOpen && (core.state as LogState) !== 'failed';
+  const entry = isWhole ? await finish(core, writer) : undefined;
+  core.shared.writeFiles.left(writer);
+  await core.tasks.run(async () => {
+    core.tail.clear();
+    core.ahead?.clear();
+    for (const segment of core.segments) await release(core, segment);
+  });
+  core.state = 'closed';
+  return entry;
+}
+
+/** Syncs everything. Makes a checkpoint if more data follows the last one than an entry can describe. */
+async function finish(core: LogCore, writer: GroupWriter): Promise<CleanStopEntry | undefined> {
+  let entry: CleanStopEntry | undefined;
+  await quietly(core, 'log.checkpoint_failed', () =>
+    core.tasks.run(async () => {
+      await writer.flush();
+      entry = await cleanStopEntry(core);
+      if (entry !== undefined) return;
+      await makeCheckpoint(core, writer);
+      entry = await cleanStopEntry(core);
+    }),
+  );
+  // A log that is being truncated changes for a little longer.
+  return core.rewinding ? undefined : entry;
+}
+
+async function release(core: LogCore, segment: Segment): Promise<void> {
+  const { file } = segment;
+  segment.file = undefined;
+  core.shared.indexCache.forget(segment);
+  await core.shared.filePool.forget(core.pathOf(segment));
+  await quietly(core, 'log.close_failed', async () => file?.close());
+}

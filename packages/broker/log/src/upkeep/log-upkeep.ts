@@ -1,0 +1,131 @@
+/** The background work of one log: checkpoints, periodic syncs, retention and the expiry of producers. */
+import { FileSystemError, messageOf } from '@ottla/base';
+import { CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS } from '../limits.ts';
+import type { LogCore } from '../log-core.ts';
+import { makeCheckpoint } from '../recovery/checkpoint.ts';
+import { probeSpace } from '../writing/failure.ts';
+import type { GroupWriter } from '../writing/group-writer.ts';
+import { removeDue } from './deletion.ts';
+import { isRetentionDue, retain } from './retention.ts';
+
+export class LogUpkeep {
+  readonly #core: LogCore;
+  readonly #writer: GroupWriter;
+  #checkpointWanted = false;
+  #checkpointing: Promise<void> | undefined;
+  #syncedAtMs = 0;
+  #checkpointedAtMs = 0;
+
+  constructor(core: LogCore, writer: GroupWriter) {
+    this.#core = core;
+    this.#writer = writer;
+  }
+
+  /** The running checkpoint, if any. */
+  get checkpointing(): Promise<void> | undefined {
+    return this.#checkpointing;
+  }
+
+  /** Periodic maintenance of the log. The manager calls it, one run at a time. It ends early if `isStopped` says so. */
+  async run(nowMs: number, isStopped: () => boolean): Promise<void> {
+    const core = this.#core;
+    if (this.#isQuiet(nowMs)) {
+      this.#syncedAtMs = nowMs;
+      return;
+    }
+    await quietly(core, 'log.probe_failed', () => probeSpace(core));
+    await quietly(core, 'log.file_not_removed', () => removeDue(core));
+    if ((core.state !== 'open' && core.state !== 'noSpace') || core.rewinding) return;
+    this.#syncIfDue(nowMs);
+    core.producers.expire(nowMs - core.settings.producerIdExpirationMs);
+    // On a full volume, retention is what frees space.
+    await quietly(core, 'log.retention_failed', () =>
+      core.tasks.run(() => retain(core, this.#writer, { nowMs, isStopped })),
+    );
+    if (this.#isCheckpointDue()) this.#checkpointWanted = true;
+    if (this.#checkpointWanted) await this.#checkpoint();
+  }
+
+  /** The recovered part would be read again after the next crash. A checkpoint is worthwhile only if that part is large. */
+  recovered(): void {
+    if (this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN) this.wantCheckpoint();
+  }
+
+  wantCheckpoint(): void {
+    this.#checkpointWanted = true;
+    // The checkpoint must include the current append, and a listener must not be called during an append.
+    this.#core.shared.ports.timers.soon(() => void this.#checkpoint());
+  }
+
+  #syncIfDue(nowMs: number): void {
+    const core = this.#core;
+    if (core.flushPolicy !== 'os' || core.syncedEndOffset >= core.writtenEndOffset) this.#syncedAtMs = nowMs;
+    else if (nowMs - this.#syncedAtMs >= core.settings.flushMs) void this.#writer.syncWritten();
+  }
+
+  /** Whether maintenance has nothing to do. This is the case for most logs, so the check must be cheap. */
+  #isQuiet(nowMs: number): boolean {
+    const core = this.#core;
+    if (core.state !== 'open' || core.rewinding || core.deletions.length > 0) return false;
+    if (this.#checkpointWanted || this.#isCheckpointDue()) return false;
+    if (core.flushPolicy === 'os' && core.syncedEndOffset < core.writtenEndOffset) return false;
+    return core.producers.count === 0 && !isRetentionDue(core, nowMs);
+  }
+
+  /** A log that grows slowly also gets checkpoints. Otherwise many such logs together would need a long recovery. */
+  #isCheckpointDue(): boolean {
+    const now = this.#core.shared.ports.clock.monotonicMs();
+    return (
+      this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN && now - this.#checkpointedAtMs >= CHECKPOINT_INTERVAL_MS
+    );
+  }
+
+  get #bytesBehindCheckpoint(): number {
+    const { checkpoint, segments } = this.#core;
+    let bytes = 0;
+    for (let at = segments.length - 1; at >= 0; at -= 1) {
+      const segment = segments[at];
+      if (segment === undefined || segment.baseOffset < checkpoint.segment) break;
+      bytes += segment.sizeBytes - (segment.baseOffset === checkpoint.segment ? checkpoint.position : 0);
+    }
+    return bytes;
+  }
+
+  /** One checkpoint at a time. A request during a checkpoint causes another one afterwards. */
+  #checkpoint(): Promise<void> {
+    this.#checkpointing ??= this.#makeCheckpoints().finally(() => {
+      this.#checkpointing = undefined;
+    });
+    return this.#checkpointing;
+  }
+
+  async #makeCheckpoints(): Promise<void> {
+    const core = this.#core;
+    while (this.#checkpointWanted && core.state === 'open' && !core.rewinding) {
+      this.#checkpointWanted = false;
+      this.#checkpointedAtMs = core.shared.ports.clock.monotonicMs();
+      const isDone = await quietly(core, 'log.checkpoint_failed', () =>
+        core.tasks.run(() => makeCheckpoint(core, this.#writer)),
+      );
+      if (isDone) continue;
+      // The next maintenance run tries again. Until then a recovery would have to read more.
+      this.#checkpointWanted = true;
+      return;
+    }
+  }
+}
+
+/** Runs background work. If it fails, the log continues, and the next maintenance run tries again. */
+export async function quietly(core: LogCore, event: string, work: () => Promise<void>): Promise<boolean> {
+  try {
+    await work();
+    return true;
+  } catch (error) {
+    const { topicId, partition } = core.place;
+    const isKnown = error instanceof FileSystemError;
+    const fields = { topicId, partition, reason: messageOf(error) };
+    if (isKnown) core.shared.ports.logger.warn(event, fields);
+    else core.shared.ports.logger.error(event, { ...fields, error });
+    return false;
+  }
+}
