@@ -5,7 +5,6 @@ export * from './acls/filter.ts';
 export * from './brokers/broker.ts';
 export * from './brokers/commands.ts';
 export * from './cluster/cluster.ts';
-export { metadataLevel } from './cluster/plan.ts';
 export * from './collections/ordered-map.ts';
 export * from './collections/persistent-map.ts';
 export * from './command.ts';
@@ -33,13 +32,11 @@ export * from './elections/read.ts';
 export * from './encoding/encode-records.ts';
 export * from './encoding/record-format-error.ts';
 export * from './features/feature.ts';
+export { hasCapability, levelOf, levelProblem, metadataFeature, metadataLevel } from './features/levels.ts';
 export {
-  coordinationLevel,
   featureLevel,
   type ReachableLevel,
   reachableLevels,
-  replicationLevel,
-  restorationLevel,
 } from './features/plan.ts';
 export * from './generation/commands.ts';
 export * from './generation/generation.ts';

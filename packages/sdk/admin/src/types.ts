@@ -248,6 +248,8 @@ export interface FeatureLevel {
    * respond.
    */
   readonly olderBrokerIds: readonly number[];
+  /** What the levels above `level` up to `highest` enable, in words for people. */
+  readonly enables?: readonly string[];
 }
 
 /** A snapshot of a node's metadata up to a position. */

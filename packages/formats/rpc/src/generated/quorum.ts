@@ -967,6 +967,8 @@ export interface FeatureLevel {
    * respond. Sorted.
    */
   readonly olderBrokerIds: readonly number[];
+  /** What the levels above `level` up to `highest` enable, in words for people. */
+  readonly enables: readonly string[];
 }
 
 /** Encodes and decodes {@link FeatureLevel}. */
@@ -976,6 +978,10 @@ export const FeatureLevel: MessageCodec<FeatureLevel> = {
 };
 
 export function writeFeatureLevel(writer: ProtoWriter, message: FeatureLevel): void {
+  for (let index = message.enables.length - 1; index >= 0; index -= 1) {
+    writer.string(message.enables[index] as string);
+    writer.tag(42);
+  }
   if (message.olderBrokerIds.length > 0) {
     const mark4 = writer.written;
     for (let index = message.olderBrokerIds.length - 1; index >= 0; index -= 1)
@@ -1002,6 +1008,7 @@ export function readFeatureLevel(reader: ProtoReader): FeatureLevel {
   let level: number = 0;
   let highest: number = 0;
   const olderBrokerIds: number[] = [];
+  const enables: string[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1027,11 +1034,15 @@ export function readFeatureLevel(reader: ProtoReader): FeatureLevel {
         reader.leave(outer);
         break;
       }
+      case 42:
+        reader.element();
+        enables.push(reader.string());
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { name, level, highest, olderBrokerIds };
+  return { name, level, highest, olderBrokerIds, enables };
 }
 
 /** The methods of the service ottla.v1.Quorum. */

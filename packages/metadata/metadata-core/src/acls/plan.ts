@@ -1,6 +1,6 @@
 /** Plans the creation and deletion of ACLs. */
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
-import { coordinationLevel, levelProblem } from '../features/plan.ts';
+import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { aclFiltersPerCommandMax, aclsMax, aclTextCharsMax, itemsPerCommandMax } from '../limits.ts';
 import type { Plan } from '../plan-context.ts';
@@ -11,7 +11,7 @@ import type { AclSet } from './records.ts';
 
 export function planCreateAcls(image: MetadataImage, command: CreateAcls): Plan<CreateAclsReply> {
   const records = new Map<string, AclSet>();
-  const level = levelProblem(image, coordinationLevel, 'ACLs');
+  const level = levelProblem(image, 'acls');
   const acls = command.acls.map((named, index) => {
     const problem = level ?? aclProblem(named) ?? limitProblem(image, records.size, index);
     if (problem !== undefined) return { outcome: problem };

@@ -3,8 +3,8 @@
  * feature level.
  */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
-import { metadataFeature, supportedFeatures, supportsLevel } from '../features/feature.ts';
-import { coordinationLevel, levelProblem } from '../features/plan.ts';
+import { supportedFeatures, supportsLevel } from '../features/feature.ts';
+import { levelProblem, metadataFeature } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { brokerTextCharsMax, endpointsPerBrokerMax, featuresPerBrokerMax } from '../limits.ts';
 import { sessionGone } from '../sessions/session-gone.ts';
@@ -21,7 +21,7 @@ function sessionProblem(image: MetadataImage, command: RegisterBroker): Protocol
   const { brokerId, incarnationId, sessionId } = command;
   const { sessions } = image.coordination;
   if (sessionId !== undefined) {
-    const problem = levelProblem(image, coordinationLevel, 'Registrations on a session');
+    const problem = levelProblem(image, 'sessionRegistrations');
     if (problem !== undefined) return problem;
     if (!sessions.has(sessionId)) return sessionGone(sessionId);
   }

@@ -1,12 +1,10 @@
 /** Plans and replays the initialisation of a cluster. */
 import { ErrorCode, outcome, success } from '@ottla/base';
+import { metadataLevel } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan } from '../plan-context.ts';
 import type { ClusterInitialised } from '../record.ts';
 import type { InitialiseCluster, InitialiseClusterReply } from './cluster.ts';
-
-/** The level of records that this version writes. */
-export const metadataLevel = 4;
 
 export function planInitialiseCluster(image: MetadataImage, command: InitialiseCluster): Plan<InitialiseClusterReply> {
   const { clusterId } = command;

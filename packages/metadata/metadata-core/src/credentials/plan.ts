@@ -1,6 +1,6 @@
 /** Plans changes of SCRAM credentials. */
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
-import { coordinationLevel, levelProblem } from '../features/plan.ts';
+import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import {
   credentialsMax,
@@ -20,7 +20,7 @@ type Change = CredentialChange & { readonly mechanism: ScramMechanism };
 
 export function planAlterCredentials(image: MetadataImage, command: AlterCredentials): Plan<AlterCredentialsReply> {
   const records: (CredentialSet | CredentialDeleted)[] = [];
-  const level = levelProblem(image, coordinationLevel, 'Credentials');
+  const level = levelProblem(image, 'credentials');
   let count = image.credentials.size;
   const isTooLong = command.changes.length > itemsPerCommandMax;
   const users = [...byUser(command.changes)].map(([user, changes]) => {

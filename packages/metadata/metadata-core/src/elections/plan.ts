@@ -3,7 +3,7 @@ import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { holdingCount } from '../coordination/coordination-state.ts';
 import { nextRevision, type Revision, sortable } from '../coordination/revision.ts';
 import { sameBytes } from '../coordination/same-bytes.ts';
-import { coordinationLevel, levelProblem } from '../features/plan.ts';
+import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import {
   candidatesMax,
@@ -22,7 +22,7 @@ const never = 0 as Revision;
 
 export function planCampaign(image: MetadataImage, command: Campaign): Plan<CampaignReply> {
   const leader = leaderOf(image, command);
-  const problem = levelProblem(image, coordinationLevel, 'Elections and locks') ?? requestProblem(image, command);
+  const problem = levelProblem(image, 'elections') ?? requestProblem(image, command);
   if (problem !== undefined) return refused(problem, leader);
   const present = candidateOf(image, command, command.sessionId);
   if (present !== undefined) return planAgain(image, command, present);

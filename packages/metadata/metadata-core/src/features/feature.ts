@@ -1,5 +1,6 @@
 /** Features: ranges, levels, and the command and record that change a level. */
 import type { ProtocolOutcome } from '@ottla/base';
+import { metadataFeature, metadataLevel } from './levels.ts';
 
 /** The levels of one feature that a version or a broker supports. */
 export interface FeatureRange {
@@ -8,12 +9,9 @@ export interface FeatureRange {
   readonly max: number;
 }
 
-/** The feature that controls which kinds of metadata records exist. `ClusterState` contains its level. */
-export const metadataFeature = 'metadata.version';
-
 /** The features of this version. The cluster is at one level of each. */
 export const supportedFeatures: readonly FeatureRange[] = Object.freeze([
-  Object.freeze({ name: metadataFeature, min: 1, max: 4 }),
+  Object.freeze({ name: metadataFeature, min: 1, max: metadataLevel }),
 ]);
 
 /** The features of a broker whose registration names none, because its version is older than features. */

@@ -6,13 +6,13 @@ import type { Plan } from '../plan-context.ts';
 import {
   type FeatureLevelSet,
   type FeatureUpdate,
-  metadataFeature,
   supportedFeatures,
   supportsLevel,
   type UpdateFeatures,
   type UpdateFeaturesReply,
   unreportedFeatures,
 } from './feature.ts';
+import { enabledBetween, metadataFeature } from './levels.ts';
 
 export function planUpdateFeatures(image: MetadataImage, command: UpdateFeatures): Plan<UpdateFeaturesReply> {
   const seen = new Set<string>();
@@ -57,6 +57,8 @@ export interface ReachableLevel {
   readonly highest: number;
   /** The nodes that do not support the highest level of this version. Sorted. */
   readonly olderNodes: readonly number[];
+  /** What the levels above `level` up to `highest` enable. */
+  readonly enables: readonly string[];
 }
 
 /** `others`: the highest metadata level of each node that is no broker. */
@@ -72,34 +74,13 @@ export function reachableLevels(
     for (const broker of image.brokers.values()) levels.set(broker.id, maxOf(broker));
     const olderNodes = [...levels].filter(([, own]) => own < max).map(([id]) => id);
     const highest = Math.max(level, Math.min(max, ...levels.values()));
-    return { name, level, highest, olderNodes: olderNodes.sort((one, other) => one - other) };
+    const enables = name === metadataFeature ? enabledBetween(level, highest) : [];
+    return { name, level, highest, olderNodes: olderNodes.sort((one, other) => one - other), enables };
   });
 }
 
 function reportedFeatures(features: readonly { name: string; min: number; max: number }[]): typeof features {
   return features.length === 0 ? unreportedFeatures : features;
-}
-
-/** The lowest metadata level with sessions, keys, elections, ACLs and credentials. */
-export const coordinationLevel = 2;
-
-/** The lowest metadata level with replicated request ids and with generations. */
-export const restorationLevel = 3;
-
-/** The lowest metadata level with partitions that have more than one replica. */
-export const replicationLevel = 4;
-
-/**
- * The reason to refuse a command that needs a higher metadata level than the cluster has, because older nodes could not
- * read its records. `what` is the plural subject of the message.
- */
-export function levelProblem(image: MetadataImage, needed: number, what: string): ProtocolOutcome | undefined {
-  const level = image.cluster.metadataLevel;
-  if (level >= needed) return undefined;
-  return outcome(
-    ErrorCode.UNSUPPORTED_VERSION,
-    `${what} need level ${needed} of ${metadataFeature}, and the cluster is at ${level}; when every node runs a version that has it, raise it with "ottla cluster upgrade --execute".`,
-  );
 }
 
 /**

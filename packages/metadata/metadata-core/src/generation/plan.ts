@@ -1,7 +1,7 @@
 import { ErrorCode, outcome, success } from '@ottla/base';
 import { fencingRecords } from '../brokers/fence.ts';
 import type { Revision } from '../coordination/revision.ts';
-import { levelProblem, restorationLevel } from '../features/plan.ts';
+import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { BeginGeneration, BeginGenerationReply } from './commands.ts';
@@ -18,7 +18,7 @@ export function planBeginGeneration(
   context: PlanContext,
 ): Plan<BeginGenerationReply> {
   const { generation, nowMs } = command;
-  const problem = levelProblem(image, restorationLevel, 'Generations');
+  const problem = levelProblem(image, 'generations');
   if (problem !== undefined) return { records: [], reply: { outcome: problem } };
   if (!Number.isSafeInteger(generation) || !Number.isSafeInteger(nowMs * revisionsPerMs) || nowMs < 0)
     return { records: [], reply: { outcome: outcome(ErrorCode.INVALID_REQUEST, 'A generation is a whole number.') } };

@@ -2,7 +2,7 @@
 import { type ProtocolOutcome, success } from '@ottla/base';
 import type { CoordinationState } from '../coordination/coordination-state.ts';
 import { nextRevision, type Revision } from '../coordination/revision.ts';
-import { coordinationLevel, levelProblem } from '../features/plan.ts';
+import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { keyBytesMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
@@ -17,7 +17,7 @@ import { requestProblem, writtenPath } from './request-problem.ts';
 
 export function planTransact(image: MetadataImage, command: Transact, context: PlanContext): Plan<TransactReply> {
   const revision = nextRevision(image.coordination.revision);
-  const problem = levelProblem(image, coordinationLevel, 'Keys') ?? requestProblem(command, revision);
+  const problem = levelProblem(image, 'keys') ?? requestProblem(command, revision);
   if (problem !== undefined) return refused(image, problem);
   const held = command.conditions.every((condition) => conditionHolds(image, condition));
   const bytesMax = Math.min(keyBytesMax, context.node.keyBytesMax ?? keyBytesMax);

@@ -4,8 +4,7 @@
  */
 import { type BrokerId, ErrorCode, type LeaderEpoch, outcome, type ProtocolOutcome } from '@ottla/base';
 import { isActive, noBroker } from '../brokers/broker.ts';
-import { metadataFeature } from '../features/feature.ts';
-import { replicationLevel } from '../features/plan.ts';
+import { hasCapability, levelOf, metadataFeature } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { replicasPerPartitionMax } from '../limits.ts';
 import type { PlanContext } from '../plan-context.ts';
@@ -98,10 +97,10 @@ function replicasProblem(
  */
 function replicationProblem(image: MetadataImage, replicationFactor: number): Assigned | undefined {
   const level = image.cluster.metadataLevel;
-  if (level >= replicationLevel || replicationFactor <= 1) return undefined;
+  if (hasCapability(image, 'replication') || replicationFactor <= 1) return undefined;
   return refused(
     ErrorCode.INVALID_REPLICATION_FACTOR,
-    `The replication factor is ${replicationFactor}, but a partition has one replica at level ${level} of ${metadataFeature}. Raise it to ${replicationLevel} once every node runs this version.`,
+    `The replication factor is ${replicationFactor}, but a partition has one replica at level ${level} of ${metadataFeature}. Raise it to ${levelOf('replication')} once every node runs this version.`,
   );
 }
 

@@ -7,7 +7,7 @@ import type { BrokerId, PartitionIndex } from '@ottla/base';
 import { isActive, noBroker } from '../brokers/broker.ts';
 import type { MissingLogs } from '../brokers/commands.ts';
 import { topicConfigDeclarations } from '../configs/topic-configs.ts';
-import { coordinationLevel } from '../features/plan.ts';
+import { hasCapability } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { electionsPerCommandMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
@@ -43,7 +43,7 @@ export function electionRecords(
 ): MetadataRecord[] {
   const removals = incomplete === undefined ? [] : removalRecords(image, context, incomplete);
   const reduced = replayAll(image, removals);
-  const soleRecords = image.cluster.metadataLevel < coordinationLevel ? [] : soleElectionRecords(reduced);
+  const soleRecords = hasCapability(image, 'soleElections') ? soleElectionRecords(reduced) : [];
   const resumed = replayAll(reduced, soleRecords);
   const rules = new ElectionRules(resumed, context);
   const elected = changeRecords(resumed, (state, topic) => electLeader(state, topic, rules), electionsPerCommandMax);

@@ -5,7 +5,7 @@ import { isActive } from '../brokers/broker.ts';
 import { allBrokers, ConfigResourceType } from '../configs/config-resource.ts';
 import { topicConfigValue } from '../configs/effective-config.ts';
 import { topicConfigDeclarations } from '../configs/topic-configs.ts';
-import { replicationLevel } from '../features/plan.ts';
+import { hasCapability } from '../features/levels.ts';
 import { configOf, type MetadataImage } from '../image.ts';
 import type { PlanContext } from '../plan-context.ts';
 import type { PartitionRules } from './next-state.ts';
@@ -62,7 +62,7 @@ export class ElectionRules {
    * here, so without a value in the metadata this is 1, and the partition has no eligible leaders.
    */
   #minOf(topic: string): number {
-    if (this.#image.cluster.metadataLevel < replicationLevel) return 1;
+    if (!hasCapability(this.#image, 'replication')) return 1;
     const own = this.#minIn({ type: ConfigResourceType.topic, name: topic });
     if (own !== undefined) return own;
     this.#minOfBrokers ??= this.#lowestMinOfBrokers();

@@ -3,7 +3,7 @@
  * old and the new replicas. `nextState` ends the reassignment.
  */
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
-import { levelProblem, replicationLevel } from '../features/plan.ts';
+import { levelProblem } from '../features/levels.ts';
 import { type MetadataImage, topicByName } from '../image.ts';
 import { itemsPerCommandMax, replicasPerPartitionMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
@@ -45,7 +45,7 @@ function itemProblem(image: MetadataImage, index: number, isRepeated: boolean): 
   if (index >= itemsPerCommandMax)
     return outcome(ErrorCode.POLICY_VIOLATION, `One request reassigns at most ${itemsPerCommandMax} partitions.`);
   if (isRepeated) return outcome(ErrorCode.INVALID_REQUEST, 'The request has this partition more than once.');
-  return levelProblem(image, replicationLevel, 'Reassignments');
+  return levelProblem(image, 'reassignments');
 }
 
 interface Request {

@@ -3,7 +3,7 @@ import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { fencingRecords } from '../brokers/fence.ts';
 import { holdingCount } from '../coordination/coordination-state.ts';
 import { nextRevision, type Revision } from '../coordination/revision.ts';
-import { coordinationLevel, levelProblem } from '../features/plan.ts';
+import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import {
   holdingsPerCommandMax,
@@ -20,7 +20,7 @@ import type { SessionId } from './session.ts';
 import { sessionGone } from './session-gone.ts';
 
 export function planOpenSession(image: MetadataImage, command: OpenSession): Plan<OpenSessionReply> {
-  const problem = levelProblem(image, coordinationLevel, 'Sessions') ?? openingProblem(image, command);
+  const problem = levelProblem(image, 'sessions') ?? openingProblem(image, command);
   if (problem !== undefined) return { records: [], reply: { outcome: problem, sessionId: 0 as SessionId } };
   const id = nextRevision(image.coordination.revision) as number as SessionId;
   const { owner, timeoutMs } = command;

@@ -2,7 +2,7 @@
 import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { brokerConfigValue, isBrokerConfigSet, type NodeDefaults } from '../configs/effective-config.ts';
 import { topicConfigDeclarations } from '../configs/topic-configs.ts';
-import { replicationLevel } from '../features/plan.ts';
+import { hasCapability } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { replicaBrokers } from '../partitions/replica-brokers.ts';
 import type { NewTopic } from './commands.ts';
@@ -23,7 +23,7 @@ export function withReplication(
   if (topic.replicationFactor !== -1 || topic.assignments.length > 0) return topic;
   const { defaultReplicationFactor } = clusterConfigDeclarations;
   const isAutomatic =
-    image.cluster.metadataLevel >= replicationLevel &&
+    hasCapability(image, 'replication') &&
     !isBrokerConfigSet(image, node, defaultReplicationFactor) &&
     replicaBrokers(image).length >= replicas;
   if (!isAutomatic) return { ...topic, replicationFactor: brokerConfigValue(image, node, defaultReplicationFactor) };

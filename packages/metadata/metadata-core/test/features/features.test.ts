@@ -76,7 +76,11 @@ test('the highest reachable level is that of the oldest node', () => {
     }).image;
   const mixed = register(register(atLevel1, 2, metadataLevel), 1, 2);
 
-  expect(reachableLevels(mixed)).toEqual([{ name: 'metadata.version', level: 1, highest: 2, olderNodes: [1] }]);
+  const enables = expect.arrayContaining(['Sessions', 'Keys']) as unknown;
+  expect(reachableLevels(mixed)).toEqual([
+    { name: 'metadata.version', level: 1, highest: 2, olderNodes: [1], enables },
+  ]);
+  expect(reachableLevels(mixed)[0]?.enables).not.toContain('Generations');
   expect(reachableLevels(register(mixed, 1, metadataLevel))).toMatchObject([
     { highest: metadataLevel, olderNodes: [] },
   ]);

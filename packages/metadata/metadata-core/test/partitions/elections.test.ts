@@ -7,11 +7,11 @@ import { expect, test } from 'vitest';
 import {
   electionsPerCommandMax,
   lacksElections,
+  levelOf,
   type MetadataCommand,
   type MetadataImage,
   type PartitionState,
   type RegisterBroker,
-  replicationLevel,
   topicByName,
 } from '../../src/index.ts';
 import { clusterOf, context, createTopics, incarnation, newTopic, run } from '../cluster-of-tests.ts';
@@ -88,7 +88,7 @@ test('a replica that leaves an ISR of min.insync.replicas members is an eligible
 
 test('below level 4, no replica outside of the ISR is eligible, because older leaders commit records alone', () => {
   const two = fence(replicated(), 1);
-  const level3 = { ...two, cluster: { ...two.cluster, metadataLevel: replicationLevel - 1 } };
+  const level3 = { ...two, cluster: { ...two.cluster, metadataLevel: levelOf('replication') - 1 } };
 
   expect(partition(fence(level3, 2))).toMatchObject({ leader: 3, isr: [3], eligibleLeaders: [] });
 });

@@ -4,10 +4,11 @@
  */
 import { type BrokerId, ErrorCode, type PartitionIndex } from '@ottla/base';
 import { expect, test } from 'vitest';
-import { type MetadataImage, type NewTopic, replicationLevel, topicByName } from '../../src/index.ts';
+import { levelOf, type MetadataImage, type NewTopic, topicByName } from '../../src/index.ts';
 import { clusterOf, context, createTopics, newTopic, run } from '../cluster-of-tests.ts';
 
 const three = clusterOf([undefined, undefined, undefined]);
+const replicationLevel = levelOf('replication');
 const atLevel = (metadataLevel: number): MetadataImage => ({
   ...three,
   cluster: { clusterId: 'tests', metadataLevel },

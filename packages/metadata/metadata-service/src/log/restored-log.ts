@@ -4,11 +4,12 @@ import {
   decodeRecords,
   emptyImage,
   encodeRecords,
+  hasCapability,
+  levelOf,
   type MetadataRecord,
   metadataFeature,
   RecordFormatError,
   replayAll,
-  restorationLevel,
 } from '@ottla/metadata-core';
 import { type LogIndex, membershipOf, type NodeId, type Term } from '@ottla/raft-core';
 import { openRaftStorage } from '@ottla/raft-node';
@@ -71,10 +72,10 @@ function generationDue({ path, clusterId, parts }: RestoredLogOptions): Metadata
       'foreign',
       `The saved metadata is of cluster "${cluster.clusterId}", not of ${clusterId}; nothing was written to ${path}.`,
     );
-  const level: MetadataRecord = { kind: 'featureLevelSet', name: metadataFeature, level: restorationLevel };
+  const level: MetadataRecord = { kind: 'featureLevelSet', name: metadataFeature, level: levelOf('generations') };
   const due = Math.max(generation.number, generation.due) + 1;
   return [
-    ...(cluster.metadataLevel < restorationLevel ? [level] : []),
+    ...(hasCapability({ cluster }, 'generations') ? [] : [level]),
     { kind: 'generationReached', generation: generation.number, due },
   ];
 }

@@ -24,6 +24,7 @@ import {
 import {
   decodeRecords,
   encodeRecords,
+  hasCapability,
   type MetadataCommand,
   type MetadataImage,
   type MetadataRecord,
@@ -35,7 +36,6 @@ import {
   rememberedReply,
   replayAll,
   requestDone,
-  restorationLevel,
   type SubmitResult,
 } from '@ottla/metadata-core';
 import { bytesInFlightMax, commandsInFlightMax, requestIdCharsMax } from '../limits.ts';
@@ -183,7 +183,7 @@ export class CommandGate {
 
   /** Whether request ids can be stored. Nodes of older versions cannot read these records. */
   get #storesRequestIds(): boolean {
-    return this.#speculative.cluster.metadataLevel >= restorationLevel;
+    return hasCapability(this.#speculative, 'requestIds');
   }
 
   /**

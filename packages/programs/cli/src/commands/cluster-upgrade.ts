@@ -24,7 +24,7 @@ async function upgrade(flags: UpgradeFlags): Promise<void> {
   say(flags, upgradeText(levels, execute), levels);
 }
 
-/** One line for each feature, and the next step. */
+/** One line for each feature, one for each function that the higher levels enable, and the next step. */
 export function upgradeText(levels: readonly FeatureLevel[], execute: boolean): string {
   const lines = levels.map(({ name, level, highest, olderBrokerIds }) => {
     const change = highest === level ? `stays at level ${level}` : `level ${level} -> ${highest}`;
@@ -36,5 +36,6 @@ export function upgradeText(levels: readonly FeatureLevel[], execute: boolean): 
   const next = execute
     ? 'Earlier versions can no longer run in this cluster.'
     : 'Nothing was changed. Run it again with --execute when no node has to return to its earlier version.';
-  return [...lines, next].join('\n');
+  const enabled = levels.flatMap(({ enables = [] }) => enables.map((words) => `  + ${words}`));
+  return [...lines, ...enabled, next].join('\n');
 }

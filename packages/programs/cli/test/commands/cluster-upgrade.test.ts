@@ -19,3 +19,13 @@ it('has no next step if every level is the highest one', () => {
     'metadata.version: stays at level 4',
   );
 });
+
+it('lists what the higher level enables', () => {
+  const levels = [{ name, level: 4, highest: 5, olderBrokerIds: [], enables: ['Transactions'] }];
+
+  expect(upgradeText(levels, true).split('\n')).toEqual([
+    'metadata.version: level 4 -> 5',
+    '  + Transactions',
+    'Earlier versions can no longer run in this cluster.',
+  ]);
+});

@@ -34,6 +34,7 @@ test('a cluster of an earlier version keeps its feature levels until they are ra
 
   expect(before).toMatchObject({ name: 'metadata.version', highest: metadataLevel, olderBrokerIds: [] });
   expect(before?.level).toBeLessThan(metadataLevel);
+  expect(before?.enables).toContain('Transactions');
   expect(raised).toEqual(before);
-  expect(after).toEqual({ ...before, level: metadataLevel });
+  expect(after).toEqual({ ...before, level: metadataLevel, enables: [] });
 });

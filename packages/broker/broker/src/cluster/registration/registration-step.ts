@@ -13,7 +13,7 @@
 import type { BrokerEpoch, BrokerId } from '@ottla/base';
 import {
   type BrokerRegistration,
-  coordinationLevel,
+  hasCapability,
   isActive,
   type MetadataImage,
   type PartitionState,
@@ -80,7 +80,7 @@ export function ownRegistration(self: BrokerSelf, image: MetadataImage): BrokerR
 }
 
 function towardsActive(self: BrokerSelf, state: RegistrationState, image: MetadataImage): RegistrationStep {
-  const hasSessions = image.cluster.metadataLevel >= coordinationLevel;
+  const hasSessions = hasCapability(image, 'sessionRegistrations');
   if (hasSessions && !isOpen(state.session, image)) {
     const dead = state.wasRegistered ? sessionOwner(self) : ownerPrefixOf(self);
     return ending(sessionsOf(image, dead)) ?? { kind: 'openSession' };

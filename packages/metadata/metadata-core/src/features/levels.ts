@@ -1,0 +1,61 @@
+/**
+ * The levels of `metadata.version`. This table is their only definition: the supported range, the level of a new
+ * cluster, each check of a level and the output of `ottla cluster upgrade` follow from it.
+ *
+ * A capability needs a level if a node of an earlier version would misread its records or ignore its rules. The level of
+ * a released capability never changes.
+ */
+import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import type { MetadataImage } from '../image.ts';
+
+/** The feature that controls which kinds of metadata records exist. `ClusterState` contains its level. */
+export const metadataFeature = 'metadata.version';
+
+/** In the order of the levels. `words` is a plural subject, because a refusal begins with it. */
+const capabilities = {
+  sessions: { level: 2, words: 'Sessions' },
+  sessionRegistrations: { level: 2, words: 'Registrations on a session' },
+  keys: { level: 2, words: 'Keys' },
+  elections: { level: 2, words: 'Elections and locks' },
+  acls: { level: 2, words: 'ACLs' },
+  credentials: { level: 2, words: 'Credentials' },
+  soleElections: { level: 2, words: 'Combined elections of unreplicated partitions' },
+  requestIds: { level: 3, words: 'Replicated request ids' },
+  generations: { level: 3, words: 'Generations' },
+  replication: { level: 4, words: 'Partitions with more than one replica' },
+  reassignments: { level: 4, words: 'Reassignments' },
+  transactions: { level: 5, words: 'Transactions' },
+} as const;
+
+/** A function of the cluster that needs a level above 1. */
+export type Capability = keyof typeof capabilities;
+
+/** The highest level of this version. A new cluster begins with it. */
+export const metadataLevel: number = Math.max(...Object.values(capabilities).map(({ level }) => level));
+
+/** The lowest level with this capability. */
+export function levelOf(capability: Capability): number {
+  return capabilities[capability].level;
+}
+
+/** Whether the level of the cluster enables this capability. */
+export function hasCapability(image: Pick<MetadataImage, 'cluster'>, capability: Capability): boolean {
+  return image.cluster.metadataLevel >= levelOf(capability);
+}
+
+/** The reason to refuse a request that needs this capability, or undefined if the cluster has it. */
+export function levelProblem(image: MetadataImage, capability: Capability): ProtocolOutcome | undefined {
+  if (hasCapability(image, capability)) return undefined;
+  const { level, words } = capabilities[capability];
+  return outcome(
+    ErrorCode.UNSUPPORTED_VERSION,
+    `${words} need level ${level} of ${metadataFeature}, and the cluster is at ${image.cluster.metadataLevel}; when every node runs a version that has it, raise it with "ottla cluster upgrade --execute".`,
+  );
+}
+
+/** The words for the capabilities that a cluster gains when its level rises from `level` to `raised`. */
+export function enabledBetween(level: number, raised: number): string[] {
+  return Object.values(capabilities)
+    .filter((capability) => capability.level > level && capability.level <= raised)
+    .map(({ words }) => words);
+}
