@@ -15,6 +15,7 @@ export * from './ids.ts';
 export { workerTasksWaitingMax } from './limits.ts';
 export * from './memory/buffer-pool.ts';
 export * from './memory/buffer-ref.ts';
+export * from './message-text.ts';
 export * from './murmur2.ts';
 export * from './ports/byte-network.ts';
 export * from './ports/checksum.ts';

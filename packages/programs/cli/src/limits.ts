@@ -17,14 +17,5 @@ export const shownValueCharsMax = 60;
  */
 export const keysPerDeletion = 128;
 
-/** Partitions whose replicas `ottla cluster decommission` and the like copy at the same time. The others wait. */
-export const movesInFlightMax = 20;
-
-/** Milliseconds that `ottla cluster decommission` and the like wait for nodes out of service, when all other moves are complete. */
-export const stalledMsMax = 30_000;
-
-/** Milliseconds for which `ottla cluster members add --remove` waits until a new member is a broker. Afterwards other nodes get the replicas. */
-export const replacementMsMax = 30_000;
-
-/** Milliseconds after which `doctor` reports an address as unreachable. */
-export const connectTimeoutMs = 3_000;
+/** Milliseconds that interrupted moves have to end their session. Then the process exits, and the session expires. */
+export const interruptedMsMax = 2_000;

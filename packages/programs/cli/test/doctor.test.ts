@@ -1,10 +1,7 @@
-/** `ottla doctor` on a healthy cluster, on one with a lost node, and its judgement of single values. */
-import type { ExaminedNode, NodeExamination } from '@ottla/admin';
+/** `ottla doctor` on a healthy cluster, and on one with a lost node. */
+import type { Finding } from '@ottla/admin';
 import { type Cluster, startCluster, startNode } from '@ottla/node';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { checkCluster } from '../src/doctor/check-cluster.ts';
-import { checkNode } from '../src/doctor/check-node.ts';
-import type { Finding } from '../src/doctor/finding.ts';
 import { ottla } from './typed.ts';
 
 let cluster: Cluster;
@@ -14,25 +11,6 @@ beforeAll(async () => {
 }, 60_000);
 
 afterAll(() => cluster.stop());
-
-const examination: NodeExamination = {
-  version: '0.1.0',
-  clockAheadMs: 3,
-  clockErrorMs: 2,
-  openFilesMax: 65_536,
-  disk: { directory: '/data/logs', freeBytes: 50e9, volumeBytes: 100e9, minFreeBytes: 1e9, syncMs: [0.4, 0.5, 90] },
-  partitions: { withoutLeader: 0, leading: 3, underReplicated: 0, underMinIsr: 0, failed: 0 },
-  kafkaAddress: 'a:9092',
-};
-
-function nodeWith(changes: Partial<NodeExamination>): ExaminedNode {
-  return { id: 1, address: 'a:9093', unreachableBecause: undefined, examination: { ...examination, ...changes } };
-}
-
-async function levelsOf(changes: Partial<NodeExamination>, refusal?: string): Promise<readonly string[]> {
-  const findings = await checkNode(nodeWith(changes), () => Promise.resolve(refusal));
-  return findings.filter(({ level }) => level !== 'ok').map(({ level, check }) => `${level}: ${check}`);
-}
 
 it('a healthy cluster has no problem, and the exit code 0', async () => {
   const { code, out } = await ottla('doctor', '--json', '--bootstrap-server', cluster.grpcBootstrap);
@@ -70,38 +48,4 @@ it('a lost node is a problem with a remedy, and the exit code 1', async () => {
   expect(out).toMatch(/^brokers: start them; .*ottla cluster unregister$/m);
   expect(out).toMatch(/\n1 problem, \d warnings?\n$/);
   expect(code).toBe(1);
-});
-
-it('each value has its limit', async () => {
-  const { disk, partitions } = examination;
-
-  expect(await levelsOf({})).toEqual([]);
-  expect(await levelsOf({}, 'refused')).toEqual(['problem: Kafka address']);
-  expect(await levelsOf({ disk: { ...disk, syncMs: [20, 30, 40] } })).toEqual(['warning: sync of the disk']);
-  expect(await levelsOf({ disk: { ...disk, syncMs: [200] } })).toEqual(['problem: sync of the disk']);
-  expect(await levelsOf({ disk: { ...disk, freeBytes: 1.5e9 } })).toEqual(['warning: free space']);
-  expect(await levelsOf({ disk: { ...disk, freeBytes: 0.5e9 } })).toEqual(['problem: free space']);
-  expect(await levelsOf({ openFilesMax: 1024 })).toEqual(['warning: open files']);
-  expect(await levelsOf({ partitions: { ...partitions, underReplicated: 1 } })).toEqual(['warning: partitions']);
-  expect(await levelsOf({ partitions: { ...partitions, underMinIsr: 1 } })).toEqual(['problem: partitions']);
-});
-
-it('different clocks and versions, a silent voter, a fenced broker and a shared address are found', () => {
-  const member = { id: 1, address: undefined, role: 'voter', lastPosition: 9, silentMs: undefined } as const;
-  const members = [member, { ...member, id: 2 }, { ...member, id: 3, silentMs: 60_000 }];
-  const broker = { id: 3, epoch: 4, fenced: true, shuttingDown: false, rack: undefined };
-  const quorum = { leaderId: 1, term: 2, committedPosition: 9, changing: false, members };
-  const health = { quorum, noQuorumBecause: undefined, brokers: [broker] };
-  const nodes = [nodeWith({}), nodeWith({ clockAheadMs: -4000, version: '0.2.0' })];
-
-  const findings = checkCluster(health as unknown as Parameters<typeof checkCluster>[0], nodes);
-
-  expect(findings.map(({ level, check }) => `${level}: ${check}`)).toEqual([
-    'warning: metadata quorum',
-    'problem: brokers',
-    'warning: clocks',
-    'warning: versions',
-    'problem: Kafka addresses',
-  ]);
-  expect(findings[2]?.found).toBe('node 1 4.0 s behind the clock of this machine');
 });

@@ -5,8 +5,7 @@ import { Coordination } from '@ottla/coordination';
 import { type Cluster, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { MoveThrottle } from '../src/commands/move-throttle.ts';
-import { cancelMoves } from '../src/commands/moves.ts';
+import { leaveThrottle } from './interrupted-move.ts';
 import { ottla } from './typed.ts';
 
 const values = Array.from({ length: 300 }, (_, index) => `value ${index}`);
@@ -82,7 +81,7 @@ test('a misspelled topic is an error at once', async () => {
 
 test('a repeated command restores the settings from before the one that was interrupted', async () => {
   const coordination = new Coordination({ bootstrapServers: server });
-  await new MoveThrottle(admin, coordination, 1_000_000).include(['orders']);
+  await leaveThrottle(admin, 'orders', 2);
   const whileThrottled = await throttle();
   const repeated = await ottla('cluster', 'rebalance', '--execute', '--throttle', '10MiB');
 
@@ -129,8 +128,7 @@ test.each([
 ])(
   'cluster %s %s ends the throttle of an interrupted command',
   async (...command) => {
-    const coordination = new Coordination({ bootstrapServers: server });
-    await new MoveThrottle(admin, coordination, 1_000_000).include(['orders']);
+    await leaveThrottle(admin, 'orders', 2);
     const shown = await ottla('cluster', 'moves');
     const ended = await ottla('cluster', ...command);
 
@@ -138,14 +136,13 @@ test.each([
     expect(ended.code).toBe(0);
     expect(await throttle()).toEqual(['leader.replication.throttled.rate=5000000']);
     expect((await ottla('cluster', 'moves')).err).toBe('');
-    await coordination.close();
   },
   60_000,
 );
 
 test('a move that ends before it is cancelled is no error', async () => {
-  await expect(cancelMoves(admin, [{ topic: 'orders', partition: 0 }])).resolves.toBeUndefined();
-  await expect(cancelMoves(admin, [{ topic: 'ordres', partition: 0 }])).rejects.toThrow('ordres');
+  await expect(admin.moves.cancel([{ topic: 'orders', partition: 0 }])).resolves.toMatchObject({ cancelled: 0 });
+  await expect(admin.moves.cancel([{ topic: 'ordres', partition: 0 }])).rejects.toThrow('ordres');
 });
 
 test('the configs of a broker are shown also if the command is connected to another one', async () => {

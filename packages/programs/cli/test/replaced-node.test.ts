@@ -1,11 +1,10 @@
 /** Nodes are replaced by a new one with a single command, as docs/operations/runbook.md describes it. */
 import { createServer } from 'node:net';
 import { Admin } from '@ottla/admin';
-import { Coordination } from '@ottla/coordination';
 import { type Cluster, startCluster, startNode } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { expect, test } from 'vitest';
-import { isThrottled, MoveThrottle } from '../src/commands/move-throttle.ts';
+import { leaveThrottle } from './interrupted-move.ts';
 import { ottla } from './typed.ts';
 
 /** A port that was free a moment ago. The new node waits on it until the members know its address. */
@@ -86,11 +85,10 @@ test('a repeated command ends the throttle of an interrupted one whose moves are
   await using cluster = await startCluster({ brokers: 3 });
   const server = cluster.nodes[0]?.grpcBootstrap ?? '';
   const admin = new Admin({ bootstrapServers: server });
-  const coordination = new Coordination({ bootstrapServers: server });
   await admin.createTopics([{ name: 'orders', partitions: 1, replicationFactor: 2 }]);
-  await new MoveThrottle(admin, coordination, 3_000_000).include(['orders']);
+  await leaveThrottle(admin, 'orders', 3);
   const [, second] = cluster.nodes;
-  const before = await isThrottled(coordination);
+  const before = (await admin.moves.status()).throttled;
 
   const repeated = await ottla(
     ...[
@@ -106,6 +104,6 @@ test('a repeated command ends the throttle of an interrupted one whose moves are
   );
 
   expect(repeated.out).toMatch('node 9 is no member (already removed)');
-  expect([before, await isThrottled(coordination)]).toEqual([true, false]);
-  await Promise.all([admin.close(), coordination.close()]);
+  expect([before, (await admin.moves.status()).throttled]).toEqual([true, false]);
+  await admin.close();
 }, 120_000);

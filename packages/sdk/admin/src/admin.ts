@@ -4,7 +4,9 @@
  * method throws a typed error that says what, why, and what to do.
  */
 import {
+  addressText,
   type ClientOptions,
+  ClosedError,
   Connection,
   defaultClientPlatform,
   LeaderCalls,
@@ -12,14 +14,20 @@ import {
   parseAddress,
   resolveClientOptions,
 } from '@ottla/client-core';
+import { Coordination } from '@ottla/coordination';
 import { adminService, clusterService, quorumService, replicasService } from '@ottla/rpc';
+import { type AbortOptions, abortable } from './abortable.ts';
 import type { Call } from './call.ts';
 import { ConfigAdmin } from './config-admin.ts';
+import { diagnose } from './doctor/diagnose.ts';
+import type { Finding } from './doctor/finding.ts';
 import { examineNodes } from './examine-nodes.ts';
 import { GroupAdmin } from './group-admin.ts';
 import type { GroupDescription, GroupListings, NewGroupOffset } from './group-types.ts';
 import { leadersTimeoutMsDefault } from './limits.ts';
+import { ReplicaMoves } from './moves/replica-moves.ts';
 import { OffsetAdmin } from './offset-admin.ts';
+import { type OffsetReset, type OffsetResetPlan, planOffsetReset } from './offset-reset.ts';
 import { PartitionSizes } from './partition-sizes.ts';
 import { QuorumAdmin } from './quorum-admin.ts';
 import { QuotaAdmin } from './quota-admin.ts';
@@ -65,6 +73,8 @@ import type {
  * ```
  */
 export class Admin {
+  /** Moves of replicas with throttle and progress: rebalance, decommission, replacement, replication factor. */
+  readonly moves: ReplicaMoves;
   readonly #connection: Connection;
   readonly #topics: TopicAdmin;
   readonly #configs: ConfigAdmin;
@@ -73,6 +83,7 @@ export class Admin {
   readonly #quorum: QuorumAdmin;
   readonly #groups: GroupAdmin;
   readonly #replicas: ReplicaAdmin;
+  #coordination: Coordination | undefined;
 
   /** Throws an `InvalidOptionError`. Connects at the first use. */
   constructor(options: ClientOptions = {}) {
@@ -88,6 +99,18 @@ export class Admin {
     this.#replicas = new ReplicaAdmin(call, replicasService);
     this.#offsets = new OffsetAdmin(this.#connection, leaders);
     this.#groups = new GroupAdmin(this.#connection, metadata, leaders);
+    this.moves = new ReplicaMoves({
+      platform: this.#connection.platform,
+      topics: this.#topics,
+      configs: this.#configs,
+      quorum: this.#quorum,
+      replicas: this.#replicas,
+      coordination: () => {
+        if (this.#connection.isClosed) throw new ClosedError('move replicas: the client is closed');
+        this.#coordination ??= new Coordination(options);
+        return this.#coordination;
+      },
+    });
   }
 
   /** Creates topics. Resolves when they accept writes. With `validateOnly` nothing is created. */
@@ -208,6 +231,19 @@ export class Admin {
     return this.#groups.setOffsets(groupId, offsets);
   }
 
+  /** The offsets that `resetOffsets` would set now. Changes nothing, and accepts a group with members. */
+  previewOffsetReset(groupId: string, reset: OffsetReset, { signal }: AbortOptions = {}): Promise<OffsetResetPlan> {
+    return abortable(signal, () => planOffsetReset(this, groupId, reset, 'preview'));
+  }
+
+  /** Sets where a group without members continues. After an abort or an `OffsetResetError`, nothing was changed. */
+  async resetOffsets(groupId: string, reset: OffsetReset, { signal }: AbortOptions = {}): Promise<OffsetResetPlan> {
+    const plan = await abortable(signal, () => planOffsetReset(this, groupId, reset, 'reset'));
+    const offsets = plan.offsets.map(({ topic, partition, newOffset }) => ({ topic, partition, offset: newOffset }));
+    await this.setGroupOffsets(groupId, offsets);
+    return plan;
+  }
+
   /** Deletes committed offsets of topics that no member of the group subscribes to. */
   deleteGroupOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
     return this.#groups.deleteOffsets(groupId, partitions);
@@ -300,6 +336,15 @@ export class Admin {
     return examineNodes(this.#connection, nodes, servers.map(parseAddress));
   }
 
+  /**
+   * Runs the checks of `ottla doctor`. Addresses and clocks are judged from this machine. `servers` is as for
+   * `examineNodes`; default: the bootstrap servers.
+   */
+  diagnose(options: AbortOptions & { readonly servers?: readonly string[] } = {}): Promise<readonly Finding[]> {
+    const { signal, servers = this.#connection.settings.bootstrapServers.map(addressText) } = options;
+    return abortable(signal, () => diagnose(this, servers));
+  }
+
   /** Unregisters a broker that will not return. */
   unregisterBroker(id: number): Promise<void> {
     return this.#quorum.unregister(id);
@@ -320,5 +365,6 @@ export class Admin {
   /** Disconnects. Calls in flight fail. */
   async close(): Promise<void> {
     this.#connection.close();
+    await this.#coordination?.close();
   }
 }

@@ -1,3 +1,16 @@
+export type { AbortOptions } from './abortable.ts';
 export * from './admin.ts';
+export type { Finding } from './doctor/finding.ts';
+export { isTransient } from './error-kinds.ts';
 export * from './group-types.ts';
+export * from './moves/move-types.ts';
+export type { ReplicaMoves } from './moves/replica-moves.ts';
+export { MovesStalledError, type StalledMoves } from './moves/stalled-moves.ts';
+export {
+  type OffsetReset,
+  OffsetResetError,
+  type OffsetResetPlan,
+  type ResetOffset,
+  type ResetTopic,
+} from './offset-reset.ts';
 export * from './types.ts';

@@ -14,3 +14,24 @@ export const sizesTimeoutMsMax = 3_000;
 
 /** Milliseconds to wait for the examination of one node. Then it counts as unreachable. */
 export const examinationTimeoutMs = 5_000;
+
+/** Milliseconds after which `diagnose` reports an address as unreachable. */
+export const connectTimeoutMs = 3_000;
+
+/** Partitions whose replicas one call copies at the same time. The others wait. */
+export const movesInFlightMax = 20;
+
+/** Milliseconds between two steps of moves. */
+export const movePollMs = 500;
+
+/** Milliseconds for which failing steps of moves are repeated. Then the call rejects with the last error. */
+export const moveFailuresMsMax = 60_000;
+
+/** Milliseconds that moves wait for nodes out of service, when all other moves are complete. Then the call rejects. */
+export const stalledMsMax = 30_000;
+
+/** Milliseconds that a replacement waits until a new member is a broker. Afterwards other nodes get the replicas. */
+export const replacementMsMax = 30_000;
+
+/** Milliseconds to wait while another call changes the throttle. Then the step fails and is repeated. */
+export const throttleLockWaitMs = 15_000;

@@ -56,7 +56,8 @@ export class ReplicaAdmin {
     }));
   }
 
-  async reassign(partitions: readonly Reassignment[]): Promise<void> {
+  /** Rejects with the first error of a partition, unless that is the Kafka error `tolerated`. */
+  async reassign(partitions: readonly Reassignment[], tolerated?: string): Promise<void> {
     const request = {
       partitions: listArgument('partitions', partitions).map((partition) => ({
         partition: wireName(partition),
@@ -64,8 +65,11 @@ export class ReplicaAdmin {
       })),
     };
     const answer = await this.#call(this.#methods.reassignPartitions, request, 'move replicas', notHere);
-    for (const { partition, error } of answer.partitions)
-      if (error !== undefined) throw errorOfItem(error, `move replicas of ${textOf(nameOf(partition))}`);
+    for (const { partition, error } of answer.partitions) {
+      if (error === undefined) continue;
+      const refusal = errorOfItem(error, `move replicas of ${textOf(nameOf(partition))}`);
+      if (tolerated === undefined || refusal.kafkaError !== tolerated) throw refusal;
+    }
   }
 
   async list(): Promise<readonly OngoingReassignment[]> {

@@ -3,6 +3,8 @@ import { Admin } from '@ottla/admin';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { printableLines, table } from '../output/table.ts';
 
+export { counted } from '@ottla/base';
+
 /** Flags of every client command. */
 export interface ClientFlags {
   readonly bootstrapServer: string;
@@ -76,9 +78,4 @@ function jsonValue(_key: string, value: unknown): unknown {
 /** Collects the values of an option that may be repeated. */
 export function repeated(text: string, before: readonly string[]): readonly string[] {
   return [...before, text];
-}
-
-/** `1 partition`, `2 partitions`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -1,12 +1,12 @@
 /** `ottla cluster status | members | transfer-leader | decommission | rebalance | moves | upgrade | snapshot`. */
-import type { Admin, BrokerHealth, ClusterDescription, ClusterHealth } from '@ottla/admin';
+import type { BrokerHealth, ClusterDescription, ClusterHealth } from '@ottla/admin';
 import { hostAndPort } from '@ottla/base';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
 import { addMemberCommands, printMembers } from './cluster-members.ts';
 import { addUpgradeCommand } from './cluster-upgrade.ts';
-import { addThrottle, kafkaErrorOf, type MoveFlags, planOrMove, showMoves } from './moves.ts';
+import { addThrottle, type MoveFlags, planOrMove, showMoves, uncordonCommand } from './moves.ts';
 import { queryServers } from './query-servers.ts';
 
 /** Adds the commands. */
@@ -109,50 +109,15 @@ async function unregister(id: number, flags: ClientFlags): Promise<void> {
 }
 
 async function decommission(nodeId: number, flags: MoveFlags): Promise<void> {
-  const done = `node ${nodeId} has no replicas`;
-  await planOrMove(flags, { kind: 'decommission', nodeId }, done, (admin) => cordon(admin, nodeId, flags));
-}
-
-/** Otherwise new topics would be placed on the node during the moves and afterwards. */
-async function cordon(admin: Admin, nodeId: number, flags: ClientFlags): Promise<void> {
-  const { brokers } = await admin.describeQuorum();
-  const isRegistered = brokers.some(({ id }) => id === nodeId);
-  const note = isRegistered ? await cordonRegistered(admin, nodeId) : `no broker ${nodeId} is registered`;
-  if (flags.json !== true) process.stderr.write(`ottla: ${note}\n`);
-}
-
-/** With this setting, a broker gets no new replicas. */
-const cordoned = 'cordoned.log.dirs';
-
-async function cordonRegistered(admin: Admin, nodeId: number): Promise<string> {
-  try {
-    const resource = { type: 'broker', name: String(nodeId) } as const;
-    await admin.alterConfigs(resource, [{ name: cordoned, operation: 'set', value: '*' }]);
-    return `node ${nodeId} gets no new replicas until "ottla config unset broker ${nodeId} ${cordoned}"`;
-  } catch (error) {
-    // During an upgrade, the metadata leader may not know the setting.
-    if (kafkaErrorOf(error) !== 'INVALID_CONFIG') throw error;
-    return `new topics may still be placed on node ${nodeId}, because the metadata leader has an earlier version`;
-  }
+  await planOrMove(flags, { kind: 'decommission', nodeId }, `node ${nodeId} has no replicas`);
 }
 
 async function rebalance(flags: MoveFlags): Promise<void> {
-  if (flags.json !== true) await withAdmin(flags, nameCordoned);
+  // A node that was decommissioned stays empty.
+  const cordoned = flags.json === true ? [] : await withAdmin(flags, (admin) => admin.moves.cordonedBrokers());
+  for (const id of cordoned)
+    process.stderr.write(`ottla: node ${id} gets no replicas; to use it again, run "${uncordonCommand(id)}"\n`);
   await planOrMove(flags, { kind: 'rebalance' }, 'replicas and leaders are distributed evenly');
-  if (flags.execute === true) await withAdmin(flags, (admin) => admin.electLeaders('preferred', 'all'));
-}
-
-/** A node that was decommissioned stays empty. */
-async function nameCordoned(admin: Admin): Promise<void> {
-  const { brokers } = await admin.describeQuorum();
-  for (const { id } of brokers.filter(({ fenced }) => !fenced)) {
-    const configs = await admin.describeConfigs({ type: 'broker', name: String(id) });
-    const isCordoned = configs.some(({ name, value }) => name === cordoned && (value ?? '') !== '');
-    if (isCordoned)
-      process.stderr.write(
-        `ottla: node ${id} gets no replicas; to use it again, run "ottla config unset broker ${id} ${cordoned}"\n`,
-      );
-  }
 }
 
 async function snapshot(flags: ClientFlags): Promise<void> {

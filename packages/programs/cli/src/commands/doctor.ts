@@ -1,11 +1,6 @@
 /** `ottla doctor`. */
-import { connect } from 'node:net';
+import type { Finding } from '@ottla/admin';
 import type { Command } from 'commander';
-import { checkCluster } from '../doctor/check-cluster.ts';
-import { checkLeaders } from '../doctor/check-leaders.ts';
-import { checkNode } from '../doctor/check-node.ts';
-import type { Finding } from '../doctor/finding.ts';
-import { connectTimeoutMs } from '../limits.ts';
 import { table } from '../output/table.ts';
 import { type ClientFlags, clientCommand, counted } from './client-options.ts';
 import { queryServers, serversOf } from './query-servers.ts';
@@ -23,12 +18,7 @@ export function addDoctorCommand(program: Command): void {
 
 async function doctor(flags: ClientFlags): Promise<void> {
   const servers = serversOf(flags);
-  const { health, result } = await queryServers(flags, (admin) =>
-    Promise.all([admin.examineNodes(servers), admin.describeTopics([], { sizes: false })]),
-  );
-  const [nodes, topics] = result;
-  const perNode = await Promise.all(nodes.map((node) => checkNode(node, whyUnreachable)));
-  const findings = [...checkCluster(health, nodes), ...checkLeaders(health, topics), ...perNode.flat()];
+  const { result: findings } = await queryServers(flags, (admin) => admin.diagnose({ servers }));
   if (findings.some(({ level }) => level === 'problem')) process.exitCode = 1;
   if (flags.json === true) process.stdout.write(`${JSON.stringify(findings)}\n`);
   else report(findings);
@@ -46,18 +36,3 @@ function report(findings: readonly Finding[]): void {
 }
 
 const marks = { ok: 'ok', warning: 'WARNING', problem: 'PROBLEM' } as const;
-
-/** Opens a connection and closes it again. */
-function whyUnreachable(address: string): Promise<string | undefined> {
-  const { hostname, port } = new URL(`tcp://${address}`);
-  return new Promise((resolve) => {
-    const socket = connect({ host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) });
-    const end = (reason: string | undefined): void => {
-      socket.destroy();
-      resolve(reason);
-    };
-    socket.setTimeout(connectTimeoutMs, () => end('no answer'));
-    socket.once('connect', () => end(undefined));
-    socket.once('error', (error) => end(error.message));
-  });
-}

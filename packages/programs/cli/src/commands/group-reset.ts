@@ -1,7 +1,7 @@
 /** `ottla group reset-offsets`: plans new offsets for a group, and sets them with `--execute`. */
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { Admin, GroupDescription, OffsetQuestion, TopicPartition } from '@ottla/admin';
+import { type Admin, type OffsetReset, OffsetResetError, type ResetTopic } from '@ottla/admin';
 import { type Command, InvalidArgumentError } from 'commander';
 import { homePath } from '../input/home-path.ts';
 import { explainNamedFile } from '../input/input-file.ts';
@@ -11,7 +11,7 @@ import { wholeNumber } from '../input/typed-values.ts';
 import { printableLines } from '../output/table.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, print, repeated, say, withAdmin } from './client-options.ts';
-import { findGroup, missingGroup } from './missing-group.ts';
+import { missingGroup } from './missing-group.ts';
 
 interface ResetFlags extends ClientFlags {
   readonly topic: readonly string[];
@@ -46,149 +46,71 @@ export function addResetCommand(group: Command): void {
     .action(reset);
 }
 
-/** A partition with its committed and its new offset; the committed one is -1 if there is none. */
-interface Step extends TopicPartition {
-  readonly offset: number;
-  readonly newOffset: number;
-  /** Offsets from the new one to the end. */
-  readonly newLag: number;
-}
-
 async function reset(groupId: string, flags: ResetFlags): Promise<void> {
-  const target = await targetOf(flags);
-  await withAdmin(flags, async (admin) => {
-    const group = await findGroup(admin, groupId);
-    if (group === undefined && flags.topic.length === 0 && target.kind !== 'file')
-      throw await missingGroup(admin, groupId);
-    const members = group?.members.length ?? 0;
-    const running = `group ${groupId} has ${counted(members, 'member')}: stop ${members === 1 ? 'it' : 'them'} first`;
-    if (members > 0 && flags.execute === true) throw new Error(`${running}; nothing was changed`);
-    const places = await chosenPlaces(admin, group, target.kind === 'file' ? target.topics : topicsFrom(flags.topic));
-    const steps = await planned(admin, { group, places, target });
-    if (flags.execute === true)
-      await admin.setGroupOffsets(
-        groupId,
-        steps.map(({ topic, partition, newOffset }) => ({ topic, partition, offset: newOffset })),
-      );
-    if (flags.json === true) {
-      say(flags, '', { groupId, executed: flags.execute === true, offsets: steps });
-      return;
+  const wanted = await resetOf(flags);
+  const executed = flags.execute === true;
+  const { groupExists, memberCount, offsets } = await withAdmin(flags, async (admin) => {
+    try {
+      return await (executed ? admin.resetOffsets(groupId, wanted) : admin.previewOffsetReset(groupId, wanted));
+    } catch (error) {
+      throw error instanceof OffsetResetError ? await commandError(admin, groupId, error) : error;
     }
-    print<Step>(flags, steps, {
-      topic: ({ topic }) => topic,
-      partition: ({ partition }) => partition,
-      committed: ({ offset }) => (offset < 0 ? '-' : offset),
-      new: ({ newOffset }) => newOffset,
-      'new lag': ({ newLag }) => newLag,
-    });
-    const isNew = group === undefined ? `; group ${groupId} does not exist and would be created` : '';
-    const advice = members > 0 ? `${running}, and add --execute` : 'add --execute to set these offsets';
-    const done = `set ${counted(steps.length, 'offset')} of group ${groupId}`;
-    const sentence = flags.execute === true ? done : `nothing was changed${isNew}; ${advice}`;
-    process.stderr.write(`ottla: ${printableLines(sentence)}\n`);
   });
+  if (flags.json === true) {
+    say(flags, '', { groupId, executed, offsets });
+    return;
+  }
+  print(flags, offsets, {
+    topic: ({ topic }) => topic,
+    partition: ({ partition }) => partition,
+    committed: ({ offset }) => (offset < 0 ? '-' : offset),
+    new: ({ newOffset }) => newOffset,
+    'new lag': ({ newLag }) => newLag,
+  });
+  const isNew = groupExists ? '' : `; group ${groupId} does not exist and would be created`;
+  const running = `group ${groupId} has ${counted(memberCount, 'member')}: stop ${memberCount === 1 ? 'it' : 'them'} first`;
+  const advice = memberCount > 0 ? `${running}, and add --execute` : 'add --execute to set these offsets';
+  const done = `set ${counted(offsets.length, 'offset')} of group ${groupId}`;
+  process.stderr.write(`ottla: ${printableLines(executed ? done : `nothing was changed${isNew}; ${advice}`)}\n`);
 }
 
-/** The option that determines the new offsets. */
-type Target =
-  | { readonly kind: 'question'; readonly question: OffsetQuestion }
-  | { readonly kind: 'offset'; readonly offset: number }
-  | { readonly kind: 'by'; readonly count: number }
-  | { readonly kind: 'file'; readonly topics: Topics; readonly offsets: ReadonlyMap<string, number> };
+/** The same error with the options and the exit code of this command. */
+async function commandError(admin: Admin, groupId: string, error: OffsetResetError): Promise<Error> {
+  const { reason, message, partition } = error;
+  switch (reason) {
+    case 'noGroup':
+      return missingGroup(admin, groupId);
+    case 'hasMembers':
+      return new Error(message);
+    case 'noOffsets':
+      return new UsageError(`${message} with --topic`);
+    case 'noPartition':
+      return new UsageError(message);
+    case 'notCommitted':
+      return new UsageError(
+        `--by needs a committed offset, and ${partition?.topic}-${partition?.partition} has none; use --to or --time`,
+      );
+  }
+}
 
-/** The partitions to reset, by topic. */
-type Topics = ReadonlyMap<string, ReadonlySet<number> | 'all'>;
-
-async function targetOf({ to, time, by, fromFile, topic }: ResetFlags): Promise<Target> {
+async function resetOf({ to, time, by, fromFile, topic }: ResetFlags): Promise<OffsetReset> {
   if ([to, time, by, fromFile].filter((value) => value !== undefined).length !== 1)
     throw new UsageError('give one of --to, --time, --by and --from-file');
-  if (typeof to === 'number') return { kind: 'offset', offset: to };
-  if (to !== undefined) return { kind: 'question', question: to };
-  if (by !== undefined) return { kind: 'by', count: by };
-  if (time !== undefined) return { kind: 'question', question: { timestampMs: timeFrom(time, Date.now()) } };
+  const topics = topic.map(topicFrom);
+  if (to !== undefined) return { topics, to: typeof to === 'number' ? { offset: to } : to };
+  if (by !== undefined) return { topics, to: { by } };
+  if (time !== undefined) return { topics, to: { timestampMs: timeFrom(time, Date.now()) } };
   if (topic.length > 0) throw new UsageError('--topic and --from-file exclude each other; the file names the topics');
   const path = resolve(homePath('--from-file', fromFile ?? ''));
-  const lines = offsetsFrom(await readFile(path).catch(explainNamedFile('read', path)));
-  const topics = new Map<string, Set<number>>();
-  for (const { topic: name, partition } of lines) topics.set(name, (topics.get(name) ?? new Set()).add(partition));
-  return { kind: 'file', topics, offsets: new Map(lines.map((line) => [placeName(line), line.offset])) };
+  return { offsets: offsetsFrom(await readFile(path).catch(explainNamedFile('read', path))) };
 }
 
-/** The partitions with a committed offset, or those of the given topics. */
-async function chosenPlaces(
-  admin: Admin,
-  group: GroupDescription | undefined,
-  wanted: Topics,
-): Promise<readonly TopicPartition[]> {
-  if (wanted.size === 0) {
-    const places = (group?.offsets ?? []).filter(({ offset }) => offset >= 0);
-    if (places.length > 0) return places;
-    throw new UsageError(`group ${group?.groupId ?? ''} has no committed offsets; name its topics with --topic`);
-  }
-  const described = await admin.describeTopics([...wanted.keys()], { sizes: false });
-  return described.flatMap(({ name, partitions }) => {
-    const numbers = wanted.get(name) ?? 'all';
-    if (numbers === 'all') return partitions.map(({ partition }) => ({ topic: name, partition }));
-    const missing = [...numbers].find((partition) => partition >= partitions.length);
-    if (missing !== undefined)
-      throw new UsageError(
-        `topic ${name} has no partition ${missing}; it has the partitions 0 to ${partitions.length - 1}`,
-      );
-    return [...numbers].map((partition) => ({ topic: name, partition }));
-  });
-}
-
-/** Reads `orders` and `orders:0,2`. The partitions of a topic that is given several times are added up. */
-function topicsFrom(texts: readonly string[]): Topics {
-  const topics = new Map<string, ReadonlySet<number> | 'all'>();
-  for (const text of texts) {
-    const [topic = '', partitions] = text.split(':');
-    if (partitions !== undefined && !/^\d+(,\d+)*$/.test(partitions))
-      throw new UsageError(`--topic ${text} has no list of partitions behind the colon; write ${topic}:0,2`);
-    const known = topics.get(topic) ?? [];
-    const isWhole = partitions === undefined || known === 'all';
-    topics.set(topic, isWhole ? 'all' : new Set([...known, ...partitions.split(',').map(Number)]));
-  }
-  return topics;
-}
-
-function placeName({ topic, partition }: TopicPartition): string {
-  return `${topic}/${partition}`;
-}
-
-/** The new offset of each partition, within the records that can be read. */
-async function planned(
-  admin: Admin,
-  of: {
-    readonly group: GroupDescription | undefined;
-    readonly places: readonly TopicPartition[];
-    readonly target: Target;
-  },
-): Promise<readonly Step[]> {
-  const { group, places, target } = of;
-  const committed = new Map(group?.offsets.map((place) => [placeName(place), place.offset]));
-  const [starts, ends, found] = await Promise.all([
-    admin.listOffsets(places, 'earliest'),
-    admin.listOffsets(places, 'latest'),
-    target.kind === 'question' ? admin.listOffsets(places, target.question) : [],
-  ]);
-  return places.map(({ topic, partition }, index) => {
-    const offset = committed.get(placeName({ topic, partition })) ?? -1;
-    const start = starts[index]?.offset ?? 0;
-    const end = ends[index]?.offset ?? 0;
-    const wanted = (): number => {
-      if (target.kind === 'offset') return target.offset;
-      if (target.kind === 'file') return target.offsets.get(placeName({ topic, partition })) ?? end;
-      if (target.kind === 'by') return offset + target.count;
-      // No record is late enough.
-      const at = found[index]?.offset ?? -1;
-      return at < 0 ? end : at;
-    };
-    if (target.kind === 'by' && offset < 0)
-      throw new UsageError(`--by needs a committed offset, and ${topic}-${partition} has none; use --to or --time`);
-    const newOffset = Math.min(Math.max(wanted(), start), end);
-    return { topic, partition, offset, newOffset, newLag: end - newOffset };
-  });
+/** Reads `orders` and `orders:0,2`. */
+function topicFrom(text: string): ResetTopic {
+  const [topic = '', partitions] = text.split(':');
+  if (partitions === undefined) return { topic };
+  if (/^\d+(,\d+)*$/.test(partitions)) return { topic, partitions: partitions.split(',').map(Number) };
+  throw new UsageError(`--topic ${text} has no list of partitions behind the colon; write ${topic}:0,2`);
 }
 
 function targetFrom(text: string): number | 'earliest' | 'latest' {

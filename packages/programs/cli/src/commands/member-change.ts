@@ -2,9 +2,8 @@
  * A complete membership change. It is requested again while new members catch up or the leader changes. The progress
  * goes to standard error.
  */
-import type { Admin, MemberChange } from '@ottla/admin';
+import { type Admin, isTransient, type MemberChange } from '@ottla/admin';
 import { isThrough, progressLine } from './member-progress.ts';
-import { mayPass } from './until-reached.ts';
 
 export interface ChangeOptions {
   readonly timeoutMs: number;
@@ -35,7 +34,7 @@ export async function changeUntilDone(
         await admin.changeMembers(change);
         return;
       } catch (error) {
-        if (!(mayPass(error) || (attempt > 1 && isNoMember(error))) || performance.now() >= endMs) throw error;
+        if (!(isTransient(error) || (attempt > 1 && isNoMember(error))) || performance.now() >= endMs) throw error;
         await new Promise((resolve) => setTimeout(resolve, retryAfterMs));
       }
     }

@@ -1,15 +1,19 @@
-/** Moves of replicas: the plan, its execution with progress, and the cancellation. */
-import type { Admin, MoveAim, OngoingReassignment, ProposedMove, TopicPartition } from '@ottla/admin';
-import { messageOf } from '@ottla/base';
+/** The output of moves of replicas: the plan, the progress, and the cancellation. */
+import {
+  type CordonOutcome,
+  type MoveAim,
+  type MoveEvent,
+  type MoveOptions,
+  MovesStalledError,
+  type OngoingReassignment,
+  type ProposedMove,
+} from '@ottla/admin';
+import { messageOf, nodesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { size } from '../input/typed-values.ts';
-import { movesInFlightMax, stalledMsMax } from '../limits.ts';
+import { interruptedMsMax } from '../limits.ts';
 import { printableLines } from '../output/table.ts';
 import { type ClientFlags, counted, print, say, withAdmin } from './client-options.ts';
-import { endThrottle, isThrottled, MoveThrottle } from './move-throttle.ts';
-import { stalledMoves, stalledText } from './stalled-moves.ts';
-import { untilReached } from './until-reached.ts';
-import { withCoordination } from './with-coordination.ts';
 
 export interface MoveFlags extends ClientFlags {
   readonly execute?: boolean;
@@ -17,49 +21,26 @@ export interface MoveFlags extends ClientFlags {
   readonly throttle?: number;
 }
 
+const throttleRemains =
+  'the throttle remains until the command is repeated, or until "ottla cluster moves --cancel" cancels all moves';
+
 /** The option that limits the moves. */
 export function addThrottle(command: Command): Command {
   return command.option('--throttle <bytes>', 'bytes per second that each node may send and receive for this', size(1));
 }
 
-/**
- * Prints the moves for an aim. With `--execute` makes them, and waits until all replicas are copied. `prepare` runs before the
- * first move, if the moves are possible.
- */
-export async function planOrMove(
-  flags: MoveFlags,
-  aim: MoveAim,
-  done: string,
-  prepare: (admin: Admin) => Promise<void> = () => Promise.resolve(),
-): Promise<void> {
+/** Prints the moves for an aim. With `--execute` makes them, and waits until all replicas are copied. */
+export async function planOrMove(flags: MoveFlags, aim: MoveAim, done: string): Promise<void> {
   await withAdmin(flags, async (admin) => {
-    const moves = await proposedMoves(admin, [aim]);
-    if (flags.execute !== true) {
-      const ongoing = moves.length > 0 ? [] : await admin.listReassignments();
-      const begun = `moves of ${counted(ongoing.length, 'partition')} have begun; see "ottla cluster moves"`;
-      printPlan(flags, moves, ongoing.length > 0 ? begun : done);
+    if (flags.execute === true) {
+      say(flags, done, await withProgress(flags, (options) => admin.moves.run(aim, options)));
       return;
     }
-    await prepare(admin);
-    await moveAll(admin, flags, [aim]);
-    say(flags, done, { moved: moves.length });
+    const moves = await admin.moves.plan(aim);
+    const ongoing = moves.length > 0 ? [] : await admin.listReassignments();
+    const begun = `moves of ${counted(ongoing.length, 'partition')} have begun; see "ottla cluster moves"`;
+    printPlan(flags, moves, ongoing.length > 0 ? begun : done);
   });
-}
-
-/**
- * The moves for the first aim that needs any. A node that is not registered any more and has no replicas has reached the aim of a
- * decommission.
- */
-async function proposedMoves(admin: Admin, aims: readonly MoveAim[]): Promise<readonly ProposedMove[]> {
-  for (const aim of aims) {
-    try {
-      const moves = await admin.proposeMoves(aim);
-      if (moves.length > 0) return moves;
-    } catch (error) {
-      if (kafkaErrorOf(error) !== 'BROKER_ID_NOT_REGISTERED') throw error;
-    }
-  }
-  return [];
 }
 
 function printPlan(flags: ClientFlags, moves: readonly ProposedMove[], done: string): void {
@@ -73,121 +54,81 @@ function printPlan(flags: ClientFlags, moves: readonly ProposedMove[], done: str
     'replicas now': ({ presentReplicaIds }) => presentReplicaIds.join(','),
     'replicas then': ({ replicaIds }) => replicaIds.join(','),
   });
-  if (flags.json !== true)
-    process.stderr.write(`ottla: ${counted(moves.length, 'partition')} to move; --execute moves them\n`);
+  if (flags.json !== true) notice(`${counted(moves.length, 'partition')} to move; --execute moves them`);
 }
 
-/**
- * Moves replicas until all aims are reached. They do not wait for each other: a partition with replicas on two lost nodes is complete only
- * when both are replaced. The plan is computed again each time, so an interrupted command can be repeated, and topics that are created
- * meanwhile are included.
- */
-export async function moveAll(admin: Admin, flags: MoveFlags, aims: readonly MoveAim[]): Promise<void> {
-  const { throttle } = flags;
-  const progress = new MoveProgress(flags.json !== true);
-  if (throttle === undefined) {
-    // That of an interrupted command would also slow these moves.
-    await withCoordination(flags, (coordination) => endThrottle(admin, coordination));
-    await moveWith(undefined, admin, progress, aims);
-    return;
-  }
-  await withCoordination(flags, async (coordination) => {
-    try {
-      await moveWith(new MoveThrottle(admin, coordination, throttle), admin, progress, aims);
-      await untilReached(
-        () => endThrottle(admin, coordination).then(() => true),
-        (error) => progress.failed(error),
-      );
-    } catch (error) {
-      process.stderr.write(`ottla: ${throttleRemains}\n`);
-      throw error;
-    }
-  });
-}
-
-const throttleRemains =
-  'the throttle remains until the command is repeated, or until "ottla cluster moves --cancel" cancels all moves';
-
-async function moveWith(
-  throttle: MoveThrottle | undefined,
-  admin: Admin,
-  progress: MoveProgress,
-  aims: readonly MoveAim[],
-): Promise<void> {
-  const interrupted = (): void => {
-    process.stderr.write(
-      '\nottla: interrupted; moves that have begun continue. Repeat the command for the others, or cancel with "ottla cluster moves --cancel"\n',
+/** Runs moves with the throttle of the flags, and prints their events on standard error. Ctrl-C ends the process. */
+export async function withProgress<Result>(
+  flags: MoveFlags,
+  move: (options: MoveOptions) => Promise<Result>,
+): Promise<Result> {
+  const interruption = new AbortController();
+  const interrupt = (): void => {
+    process.stderr.write('\n');
+    notice(
+      'interrupted; moves that have begun continue. Repeat the command for the others, or cancel with "ottla cluster moves --cancel"',
     );
-    if (throttle !== undefined) process.stderr.write(`ottla: ${throttleRemains}\n`);
-    process.exit(130);
+    if (flags.throttle !== undefined) notice(throttleRemains);
+    // The abort ends the session of the throttle, so that the next command can take over at once.
+    interruption.abort();
+    setTimeout(() => process.exit(130), interruptedMsMax);
   };
-  process.once('SIGINT', interrupted);
-  let progressMs = performance.now();
+  const seen = { line: '', hasBegun: false };
+  const onEvent = (event: MoveEvent): void => {
+    const line = eventText(event);
+    if (line !== seen.line && (flags.json !== true || event.kind === 'brokersMissing')) notice(line);
+    seen.line = line;
+    seen.hasBegun ||= event.kind === 'progress';
+  };
+  process.once('SIGINT', interrupt);
   try {
-    await untilReached(
-      async () => {
-        const ongoing = await admin.listReassignments();
-        const moves = await proposedMoves(admin, aims);
-        if (moves.length + ongoing.length === 0) return true;
-        const stalled = stalledMoves(ongoing, (await admin.describeQuorum()).brokers);
-        const copying = ongoing.length - stalled.withoutSource.length - stalled.withoutTarget.length;
-        // A node may only restart.
-        if (moves.length + copying > 0) progressMs = performance.now();
-        else if (performance.now() - progressMs >= stalledMsMax) throw new Error(stalledText(stalled));
-        progress.report(moves.length, ongoing.length);
-        const next = moves.slice(0, Math.max(0, movesInFlightMax - copying));
-        await throttle?.include([...ongoing, ...next].map(({ topic }) => topic));
-        if (next.length > 0) await admin.reassignPartitions(next);
-        return false;
-      },
-      (error) => progress.failed(error),
-    );
+    return await move({ throttleBytesPerSecond: flags.throttle, signal: interruption.signal, onEvent });
+  } catch (error) {
+    if (interruption.signal.aborted) process.exit(130);
+    if (flags.throttle !== undefined && seen.hasBegun) notice(throttleRemains);
+    // With `--json`, its code is `failed`.
+    throw error instanceof MovesStalledError ? new Error(error.message, { cause: error }) : error;
   } finally {
-    process.off('SIGINT', interrupted);
+    process.off('SIGINT', interrupt);
   }
 }
 
-/** Prints the progress on standard error when it changes. */
-class MoveProgress {
-  readonly #isOn: boolean;
-  #total = 0;
-  #last = '';
-
-  constructor(isOn: boolean) {
-    this.#isOn = isOn;
+function eventText(event: MoveEvent): string {
+  switch (event.kind) {
+    case 'progress':
+      return `${event.moved} of ${counted(event.total, 'partition')} moved, ${event.copying} being copied`;
+    case 'retrying':
+      return `${messageOf(event.error)}; trying again`;
+    case 'cordon':
+      return cordonTexts[event.outcome](event.nodeId);
+    case 'brokersMissing':
+      return `no broker runs on ${nodesText(event.nodeIds)}, so other nodes get the replicas`;
   }
+}
 
-  report(waiting: number, ongoing: number): void {
-    this.#total = Math.max(this.#total, waiting + ongoing);
-    this.#print(
-      `${this.#total - waiting - ongoing} of ${counted(this.#total, 'partition')} moved, ${ongoing} being copied`,
-    );
-  }
+const cordonTexts: Readonly<Record<CordonOutcome, (nodeId: number) => string>> = {
+  cordoned: (id) => `node ${id} gets no new replicas until "${uncordonCommand(id)}"`,
+  notRegistered: (id) => `no broker ${id} is registered`,
+  unsupported: (id) =>
+    `new topics may still be placed on node ${id}, because the metadata leader has an earlier version`,
+};
 
-  /** The step will be repeated. */
-  failed(error: unknown): void {
-    this.#print(`${printableLines(messageOf(error))}; trying again`);
-  }
-
-  #print(line: string): void {
-    if (this.#isOn && line !== this.#last) process.stderr.write(`ottla: ${line}\n`);
-    this.#last = line;
-  }
+/** The command that lets a decommissioned node get replicas again. */
+export function uncordonCommand(nodeId: number): string {
+  return `ottla config unset broker ${nodeId} cordoned.log.dirs`;
 }
 
 /** Prints the current moves, or cancels them and ends their throttle. */
 export async function showMoves(flags: ClientFlags & { readonly cancel?: boolean }): Promise<void> {
+  if (flags.cancel === true) {
+    const { cancelled, throttleEnded } = await withAdmin(flags, (admin) => admin.moves.cancel());
+    const rest = throttleEnded ? ', and ended their throttle' : '';
+    say(flags, `cancelled the moves of ${counted(cancelled, 'partition')}${rest}`, { cancelled });
+    return;
+  }
   await withAdmin(flags, async (admin) => {
-    const ongoing = await admin.listReassignments();
-    if (flags.cancel === true) {
-      await cancelMoves(admin, ongoing);
-      const wasThrottled = await withCoordination(flags, (coordination) => endThrottle(admin, coordination));
-      const rest = wasThrottled ? ', and ended their throttle' : '';
-      say(flags, `cancelled the moves of ${counted(ongoing.length, 'partition')}${rest}`, {
-        cancelled: ongoing.length,
-      });
-      return;
-    }
+    const { ongoing, throttled } =
+      flags.json === true ? { ongoing: await admin.listReassignments(), throttled: false } : await admin.moves.status();
     print<OngoingReassignment>(flags, ongoing, {
       topic: ({ topic }) => topic,
       partition: ({ partition }) => partition,
@@ -196,24 +137,10 @@ export async function showMoves(flags: ClientFlags & { readonly cancel?: boolean
       removing: ({ removingReplicaIds }) => removingReplicaIds.join(',') || '-',
       'in sync': ({ inSyncReplicaIds }) => inSyncReplicaIds.join(','),
     });
-    if (flags.json !== true && (await withCoordination(flags, isThrottled)))
-      process.stderr.write(`ottla: moves are throttled; if no command moves replicas, ${throttleRemains}\n`);
+    if (throttled) notice(`moves are throttled; if no command moves replicas, ${throttleRemains}`);
   });
 }
 
-/** Cancels these moves. Some of them may have ended meanwhile. */
-export async function cancelMoves(admin: Admin, moves: readonly TopicPartition[]): Promise<void> {
-  if (moves.length === 0) return;
-  try {
-    await admin.reassignPartitions(moves.map(({ topic, partition }) => ({ topic, partition, replicaIds: undefined })));
-  } catch (error) {
-    // The other partitions were handled too. This also reports their errors.
-    if (kafkaErrorOf(error) !== 'NO_REASSIGNMENT_IN_PROGRESS') throw error;
-    await cancelMoves(admin, await admin.listReassignments());
-  }
-}
-
-/** The name of the error with which a broker has refused a request. */
-export function kafkaErrorOf(error: unknown): unknown {
-  return error instanceof Error ? (error as { kafkaError?: unknown }).kafkaError : undefined;
+function notice(text: string): void {
+  process.stderr.write(`ottla: ${printableLines(text)}\n`);
 }

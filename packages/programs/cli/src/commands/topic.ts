@@ -8,7 +8,7 @@ import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, print, repeated, say, withAdmin } from './client-options.ts';
 import { forEachName, reportFailure } from './each-name.ts';
 import { addElectLeaders } from './elect-leaders.ts';
-import { addThrottle, type MoveFlags, moveAll } from './moves.ts';
+import { addThrottle, type MoveFlags, withProgress } from './moves.ts';
 
 interface CreateFlags extends ClientFlags {
   readonly partitions?: number;
@@ -151,9 +151,7 @@ async function alter(name: string, flags: AlterFlags): Promise<void> {
     // With a higher min.insync.replicas, writes would be refused until the new replicas are in sync.
     if (replicationFactor !== undefined) {
       const aim = { kind: 'replicationFactor', topic: name, replicationFactor } as const;
-      // Fails immediately if there is no such topic. Later, failures are repeated for a while.
-      await admin.proposeMoves(aim);
-      await moveAll(admin, flags, [aim]);
+      await withProgress(flags, (options) => admin.moves.run(aim, options));
     }
     if (changes.length > 0) await admin.alterConfigs({ type: 'topic', name }, changes);
     if (partitions !== undefined) await admin.createPartitions(name, partitions);

@@ -1,5 +1,5 @@
 /** Checks of one node: its addresses, its disk, its limits and its partitions. */
-import type { ExaminedNode, NodeExamination } from '@ottla/admin';
+import type { ExaminedNode, NodeExamination } from '../types.ts';
 import { type Finding, fine } from './finding.ts';
 
 /** A sync that takes longer is slow for an SSD, or the disk is busy. */

@@ -1,4 +1,4 @@
-/** One result of `ottla doctor`. */
+/** One result of `admin.diagnose` and `ottla doctor`. */
 export interface Finding {
   /** `problem`: something does not work. `warning`: it works, but may fail soon or is slow. */
   readonly level: 'ok' | 'warning' | 'problem';

@@ -1,5 +1,5 @@
 /** Checks of the whole cluster: its quorum, its brokers, and the clocks and versions of its nodes. */
-import type { ClusterHealth, ExaminedNode } from '@ottla/admin';
+import type { ClusterHealth, ExaminedNode } from '../types.ts';
 import { type Finding, fine } from './finding.ts';
 
 /** Longer silence than this is no lost message. */

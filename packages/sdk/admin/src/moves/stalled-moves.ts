@@ -1,12 +1,25 @@
 /** Moves of replicas that cannot be completed, because the nodes that they need are out of service. Pure. */
-import type { BrokerHealth, OngoingReassignment } from '@ottla/admin';
-import { nodesText, placesText } from '../output/partition-list.ts';
 
+import { nodesText, placesText } from '@ottla/base';
+import { InvalidStateError } from '@ottla/client-core';
+import type { BrokerHealth, OngoingReassignment } from '../types.ts';
+
+/** The moves that cannot continue. */
 export interface StalledMoves {
   /** All replicas with all records are out of service, so nothing can be copied. */
   readonly withoutSource: readonly OngoingReassignment[];
   /** Only replicas on nodes that are out of service are missing. */
   readonly withoutTarget: readonly OngoingReassignment[];
+}
+
+/** All remaining moves need nodes that are out of service. They continue when the nodes are back. */
+export class MovesStalledError extends InvalidStateError {
+  readonly stalled: StalledMoves;
+
+  constructor(stalled: StalledMoves) {
+    super(stalledText(stalled));
+    this.stalled = stalled;
+  }
 }
 
 export function stalledMoves(ongoing: readonly OngoingReassignment[], brokers: readonly BrokerHealth[]): StalledMoves {
@@ -21,7 +34,7 @@ export function stalledMoves(ongoing: readonly OngoingReassignment[], brokers: r
 }
 
 /** The partitions, and what the operator can do. */
-export function stalledText({ withoutSource, withoutTarget }: StalledMoves): string {
+function stalledText({ withoutSource, withoutTarget }: StalledMoves): string {
   const lines = ['All other moves are complete, and these continue when the nodes are back.'];
   if (withoutTarget.length > 0) {
     const nodes = nodesText(withoutTarget.flatMap(missingIn));

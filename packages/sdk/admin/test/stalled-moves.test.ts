@@ -1,6 +1,6 @@
-import type { BrokerHealth, OngoingReassignment } from '@ottla/admin';
 import { expect, test } from 'vitest';
-import { stalledMoves, stalledText } from '../../src/commands/stalled-moves.ts';
+import type { BrokerHealth, OngoingReassignment } from '../src/index.ts';
+import { MovesStalledError, stalledMoves } from '../src/moves/stalled-moves.ts';
 
 const brokers = [1, 2, 3].map(
   (id): BrokerHealth => ({ id, epoch: 1, fenced: id === 3, shuttingDown: false, rack: undefined }),
@@ -20,7 +20,7 @@ test('a move is stalled if only nodes out of service could copy the records, or 
   const stalled = stalledMoves([copying, complete, withoutSource, withoutTarget], brokers);
 
   expect(stalled).toEqual({ withoutSource: [withoutSource], withoutTarget: [withoutTarget] });
-  expect(stalledText(stalled)).toMatch(
+  expect(new MovesStalledError(stalled).message).toMatch(
     /^partition 2 of orders cannot be copied, .* on node 4\. partition 3 of orders cannot be copied to node 3, .* other moves/,
   );
 });

@@ -1,6 +1,7 @@
 /** Partitions without a leader, and how they get one. */
-import type { ClusterHealth, PartitionDescription, TopicDescription, TopicPartition } from '@ottla/admin';
-import { completeOf, nodesText, placesText } from '../output/partition-list.ts';
+
+import { nodesText, placesText } from '@ottla/base';
+import type { ClusterHealth, PartitionDescription, TopicDescription, TopicPartition } from '../types.ts';
 import { type Finding, fine } from './finding.ts';
 
 type Leaderless = PartitionDescription & TopicPartition;
@@ -42,6 +43,11 @@ function away(lost: readonly Leaderless[], active: ReadonlySet<number>, { quorum
     `none for ${placesText(lost)}: all complete replicas are out of service, on ${nodesText(complete)}`,
     `${start}restore the logs: see "A partition without a leader" in docs/operations/runbook.md. If the records are lost, "ottla topic elect-leaders TOPIC --unclean" elects a replica without them${first}`,
   );
+}
+
+/** The replicas that have all records. */
+function completeOf({ inSyncReplicaIds, eligibleLeaderReplicaIds }: PartitionDescription): readonly number[] {
+  return [...inSyncReplicaIds, ...eligibleLeaderReplicaIds];
 }
 
 function problem(found: string, remedy: string): Finding {

@@ -1,6 +1,6 @@
-import type { ClusterHealth, PartitionDescription, TopicDescription } from '@ottla/admin';
 import { expect, test } from 'vitest';
 import { checkLeaders } from '../src/doctor/check-leaders.ts';
+import type { ClusterHealth, PartitionDescription, TopicDescription } from '../src/index.ts';
 
 function leaderless(name: string, replica: number): TopicDescription {
   const ids = { replicaIds: [replica], inSyncReplicaIds: [replica], eligibleLeaderReplicaIds: [] };

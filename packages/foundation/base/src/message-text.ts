@@ -1,0 +1,36 @@
+/** Partitions, nodes and counts in messages for people. */
+
+interface NamedPartition {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+/** Partitions named in one sentence. The others are only counted. */
+const namedMax = 12;
+
+/** `partitions 1, 4 of orders`. All partitions must be of one topic. */
+export function partitionsText(places: readonly NamedPartition[]): string {
+  const numbers = places.map(({ partition }) => partition).sort((one, other) => one - other);
+  const more = numbers.length > namedMax ? ` and ${numbers.length - namedMax} more` : '';
+  const named = numbers.slice(0, namedMax).join(', ');
+  return `partition${numbers.length === 1 ? '' : 's'} ${named}${more} of ${places[0]?.topic ?? ''}`;
+}
+
+/** `partitions 1, 4 of orders, partition 0 of payments`. */
+export function placesText(places: readonly NamedPartition[]): string {
+  const topics = new Map<string, NamedPartition[]>();
+  for (const place of places) topics.set(place.topic, [...(topics.get(place.topic) ?? []), place]);
+  const named = [...topics.values()].slice(0, namedMax).map(partitionsText).join(', ');
+  return topics.size > namedMax ? `${named} and partitions of ${topics.size - namedMax} more topics` : named;
+}
+
+/** `node 2`, `nodes 2, 3`, each once and in order. */
+export function nodesText(nodeIds: readonly number[]): string {
+  const ids = [...new Set(nodeIds)].sort((one, other) => one - other);
+  return `node${ids.length === 1 ? '' : 's'} ${ids.join(', ')}`;
+}
+
+/** `1 partition`, `2 partitions`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}

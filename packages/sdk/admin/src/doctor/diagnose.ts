@@ -1,0 +1,40 @@
+/** `admin.diagnose`: collects the state of the cluster and runs all checks. */
+import { connect } from 'node:net';
+import { parseAddress } from '@ottla/client-core';
+import { connectTimeoutMs } from '../limits.ts';
+import type { ClusterHealth, ExaminedNode, TopicDescription } from '../types.ts';
+import { checkCluster } from './check-cluster.ts';
+import { checkLeaders } from './check-leaders.ts';
+import { checkNode } from './check-node.ts';
+import type { Finding } from './finding.ts';
+
+/** The calls of the admin client that the checks need. */
+interface Source {
+  describeQuorum(): Promise<ClusterHealth>;
+  examineNodes(servers: readonly string[]): Promise<readonly ExaminedNode[]>;
+  describeTopics(names: readonly string[], options: { readonly sizes: boolean }): Promise<readonly TopicDescription[]>;
+}
+
+export async function diagnose(admin: Source, servers: readonly string[]): Promise<readonly Finding[]> {
+  const [health, nodes, topics] = await Promise.all([
+    admin.describeQuorum(),
+    admin.examineNodes(servers),
+    admin.describeTopics([], { sizes: false }),
+  ]);
+  const perNode = await Promise.all(nodes.map((node) => checkNode(node, whyUnreachable)));
+  return [...checkCluster(health, nodes), ...checkLeaders(health, topics), ...perNode.flat()];
+}
+
+/** Opens a connection and closes it again. */
+function whyUnreachable(address: string): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    const socket = connect(parseAddress(address));
+    const end = (reason: string | undefined): void => {
+      socket.destroy();
+      resolve(reason);
+    };
+    socket.setTimeout(connectTimeoutMs, () => end('no answer'));
+    socket.once('connect', () => end(undefined));
+    socket.once('error', (error) => end(error.message));
+  });
+}

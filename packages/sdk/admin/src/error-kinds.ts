@@ -1,0 +1,13 @@
+/** The kinds of errors that decide how an operation continues. */
+import { OttlaClientError } from '@ottla/client-core';
+
+/** Whether a retry can succeed, for example because new members were still catching up or there was no leader. */
+export function isTransient(error: unknown): boolean {
+  if (!(error instanceof OttlaClientError)) return false;
+  return error.retriable || error.code === 'timedOut' || error.kafkaError === 'REQUEST_TIMED_OUT';
+}
+
+/** The name of the error with which a broker has refused a request. */
+export function kafkaErrorOf(error: unknown): string | undefined {
+  return error instanceof OttlaClientError ? error.kafkaError : undefined;
+}

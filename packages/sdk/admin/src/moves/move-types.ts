@@ -1,0 +1,66 @@
+/** The parameters and results of `admin.moves`. */
+import type { AbortOptions } from '../abortable.ts';
+import type { OngoingReassignment } from '../types.ts';
+
+/**
+ * The options of moves. After an abort or an error, moves that have begun continue with their throttle. The same call
+ * resumes the others, and `cancel` cancels all.
+ */
+export interface MoveOptions extends AbortOptions {
+  /**
+   * The bytes per second that each node may send and receive for the moves. A cluster has one rate, so concurrent
+   * throttled calls share the lowest. Default: no limit.
+   */
+  readonly throttleBytesPerSecond?: number | undefined;
+  readonly onEvent?: ((event: MoveEvent) => void) | undefined;
+}
+
+/** Something that has happened during moves. */
+export type MoveEvent =
+  /** Numbers of partitions, about twice a second. `total` grows if topics are created meanwhile. */
+  | { readonly kind: 'progress'; readonly total: number; readonly moved: number; readonly copying: number }
+  /** A step has failed, and will be repeated. */
+  | { readonly kind: 'retrying'; readonly error: unknown }
+  /** Before the first move of a decommission. */
+  | { readonly kind: 'cordon'; readonly nodeId: number; readonly outcome: CordonOutcome }
+  /** These new nodes of a replacement have not become brokers, so other nodes get the replicas. */
+  | { readonly kind: 'brokersMissing'; readonly nodeIds: readonly number[] };
+
+/**
+ * `cordoned`: the node gets no new replicas until its config `cordoned.log.dirs` is deleted. `unsupported`: the metadata
+ * leader has an earlier version without this config.
+ */
+export type CordonOutcome = 'cordoned' | 'notRegistered' | 'unsupported';
+
+/** The result of complete moves. */
+export interface MovesDone {
+  /** The number of partitions in the first plan. */
+  readonly moved: number;
+}
+
+/** The node ids of a completed `changeMembers`. */
+export interface Replacement {
+  readonly added: readonly number[];
+  readonly removed: readonly number[];
+}
+
+/** A node with the number of partitions that have a replica on it. */
+export interface NodeReplicas {
+  readonly nodeId: number;
+  readonly partitions: number;
+}
+
+/** The moves of the whole cluster. */
+export interface MovesStatus {
+  readonly ongoing: readonly OngoingReassignment[];
+  /** Whether a call has set a throttle that has not ended. */
+  readonly throttled: boolean;
+}
+
+/** The result of a cancellation. */
+export interface MovesCancelled {
+  /** The number of partitions. */
+  readonly cancelled: number;
+  /** False if there was no throttle, or if a running call still needs it. */
+  readonly throttleEnded: boolean;
+}

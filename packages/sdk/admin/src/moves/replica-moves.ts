@@ -1,0 +1,166 @@
+/** `admin.moves`: complete procedures that move replicas between brokers. */
+import { integerArgument, integerOption, listArgument } from '@ottla/client-core';
+import { abortable } from '../abortable.ts';
+import { kafkaErrorOf } from '../error-kinds.ts';
+import { replacementMsMax } from '../limits.ts';
+import type { MoveAim, ProposedMove, TopicPartition } from '../types.ts';
+import type { MoveParts } from './move-parts.ts';
+import { MoveThrottle } from './move-throttle.ts';
+import type {
+  CordonOutcome,
+  MoveOptions,
+  MovesCancelled,
+  MovesDone,
+  MovesStatus,
+  NodeReplicas,
+  Replacement,
+} from './move-types.ts';
+import { proposedMoves, runMoves } from './run-moves.ts';
+import { untilReached } from './until-reached.ts';
+
+/** With this config, a broker gets no new replicas. */
+const cordonConfig = 'cordoned.log.dirs';
+
+/**
+ * Plans, runs and cancels moves of replicas.
+ *
+ * ```ts
+ * const preview = await admin.moves.plan({ kind: 'rebalance' });
+ * await admin.moves.run({ kind: 'rebalance' }, { throttleBytesPerSecond: 50_000_000, onEvent: console.log, signal });
+ * ```
+ */
+export class ReplicaMoves {
+  readonly #parts: MoveParts;
+
+  /** @internal */
+  constructor(parts: MoveParts) {
+    this.#parts = parts;
+  }
+
+  /** The moves that `run` would begin. Partitions that are being moved are left out. Changes nothing. */
+  plan(aim: MoveAim): Promise<readonly ProposedMove[]> {
+    return proposedMoves(this.#parts, [aim]);
+  }
+
+  /**
+   * Moves replicas, and resolves when the aim is reached. A decommission first cordons its node, and a rebalance ends with
+   * the election of the preferred leaders. Rejects before any change if the aim is impossible, and with a
+   * `MovesStalledError` if the remaining moves need nodes that stay out of service.
+   */
+  async run(aim: MoveAim, options: MoveOptions = {}): Promise<MovesDone> {
+    checkOptions(options);
+    const moves = await abortable(options.signal, () => this.plan(aim));
+    if (aim.kind === 'decommission') {
+      const outcome = await this.#cordon(aim.nodeId);
+      options.onEvent?.({ kind: 'cordon', nodeId: aim.nodeId, outcome });
+    }
+    await runMoves(this.#parts, [aim], options);
+    if (aim.kind === 'rebalance') await this.#parts.replicas.elect('preferred', 'all');
+    return { moved: moves.length };
+  }
+
+  /**
+   * After `changeMembers`: copies the replicas of the removed nodes to the other brokers. Returns the removed nodes that had
+   * replicas. The client must not be connected to a removed node, because that answers with old metadata.
+   */
+  async replace(replacement: Replacement, options: MoveOptions = {}): Promise<readonly NodeReplicas[]> {
+    checkOptions(options);
+    for (const id of listArgument('added', replacement.added)) integerOption('the id of a node', id, 0);
+    const held = await abortable(options.signal, () => this.replicasOn(replacement.removed));
+    if (held.length > 0) await this.#untilExchanged(replacement, options);
+    const aims = held.map(({ nodeId }): MoveAim => ({ kind: 'decommission', nodeId }));
+    await runMoves(this.#parts, aims, options);
+    return held;
+  }
+
+  /** Those of the nodes that have replicas. */
+  async replicasOn(nodeIds: readonly number[]): Promise<readonly NodeReplicas[]> {
+    for (const id of listArgument('nodes', nodeIds)) integerOption('the id of a node', id, 0);
+    const all = (await this.#parts.topics.describe([], false)).flatMap(({ partitions }) => partitions);
+    return nodeIds
+      .map((nodeId) => ({ nodeId, partitions: all.filter(({ replicaIds }) => replicaIds.includes(nodeId)).length }))
+      .filter(({ partitions }) => partitions > 0);
+  }
+
+  /** The active brokers that get no new replicas, for example after a decommission. */
+  async cordonedBrokers(): Promise<readonly number[]> {
+    const { brokers } = await this.#parts.quorum.describe();
+    const cordoned: number[] = [];
+    for (const { id } of brokers.filter(({ fenced }) => !fenced)) {
+      const configs = await this.#parts.configs.describe({ type: 'broker', name: String(id) }, []);
+      if (configs.some(({ name, value = '' }) => name === cordonConfig && value !== '')) cordoned.push(id);
+    }
+    return cordoned;
+  }
+
+  /** The current moves of all clients, and whether they are throttled. */
+  async status(): Promise<MovesStatus> {
+    return { ongoing: await this.#parts.replicas.list(), throttled: await new MoveThrottle(this.#parts).isSet() };
+  }
+
+  /**
+   * Cancels the moves of these partitions, by default of all, and ends a throttle that no move needs. The partitions keep
+   * their earlier replicas. A `run` that is not aborted begins its moves again.
+   */
+  async cancel(partitions?: readonly TopicPartition[]): Promise<MovesCancelled> {
+    const cancelled = await this.#cancel(partitions);
+    const throttle = new MoveThrottle(this.#parts);
+    try {
+      const wasSet = await throttle.isSet();
+      await throttle.claim([]);
+      return { cancelled, throttleEnded: wasSet && !(await throttle.isSet()) };
+    } finally {
+      await throttle.close();
+    }
+  }
+
+  async #cancel(partitions: readonly TopicPartition[] | undefined): Promise<number> {
+    const { replicas } = this.#parts;
+    const ongoing = await replicas.list();
+    const isMoving = ({ topic, partition }: TopicPartition): boolean =>
+      ongoing.some((move) => move.topic === topic && move.partition === partition);
+    const chosen = listArgument('partitions', partitions ?? ongoing);
+    if (chosen.length === 0) return 0;
+    const cancellations = chosen.map(({ topic, partition }) => ({ topic, partition, replicaIds: undefined }));
+    // A move may have ended meanwhile.
+    await replicas.reassign(cancellations, 'NO_REASSIGNMENT_IN_PROGRESS');
+    return partitions === undefined ? chosen.length : chosen.filter(isMoving).length;
+  }
+
+  /** Otherwise new topics would be placed on the node during the moves and afterwards. */
+  async #cordon(nodeId: number): Promise<CordonOutcome> {
+    const { brokers } = await this.#parts.quorum.describe();
+    if (!brokers.some(({ id }) => id === nodeId)) return 'notRegistered';
+    try {
+      const resource = { type: 'broker', name: String(nodeId) } as const;
+      await this.#parts.configs.alter(resource, [{ name: cordonConfig, operation: 'set', value: '*' }]);
+      return 'cordoned';
+    } catch (error) {
+      if (kafkaErrorOf(error) !== 'INVALID_CONFIG') throw error;
+      return 'unsupported';
+    }
+  }
+
+  /**
+   * New members become brokers a moment after the change. One that has only the metadata never does, so the wait is
+   * limited. Removed brokers are fenced a moment after it, and until then replicas could be copied to them.
+   */
+  #untilExchanged({ added, removed }: Replacement, { signal, onEvent }: MoveOptions): Promise<void> {
+    const { platform, quorum } = this.#parts;
+    const endMs = platform.clock.monotonicMs() + replacementMsMax;
+    const step = async (): Promise<boolean> => {
+      const { brokers } = await quorum.describe();
+      const isActive = (id: number): boolean => brokers.some((broker) => broker.id === id && !broker.fenced);
+      const missing = added.filter((id) => !isActive(id));
+      if (missing.length === 0 && !removed.some(isActive)) return true;
+      if (platform.clock.monotonicMs() < endMs) return false;
+      if (missing.length > 0) onEvent?.({ kind: 'brokersMissing', nodeIds: missing });
+      return true;
+    };
+    return untilReached(platform, step, { signal });
+  }
+}
+
+function checkOptions({ throttleBytesPerSecond }: MoveOptions): void {
+  if (throttleBytesPerSecond !== undefined) integerArgument('throttleBytesPerSecond', throttleBytesPerSecond, 1);
+}

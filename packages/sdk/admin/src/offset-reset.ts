@@ -1,0 +1,181 @@
+/** Computes new offsets for a consumer group. */
+import { counted } from '@ottla/base';
+import {
+  InvalidOptionError,
+  InvalidStateError,
+  integerArgument,
+  listArgument,
+  objectArgument,
+  placesArgument,
+} from '@ottla/client-core';
+import { kafkaErrorOf } from './error-kinds.ts';
+import type { GroupDescription, NewGroupOffset } from './group-types.ts';
+import type { OffsetAnswer, OffsetQuestion, TopicDescription, TopicPartition } from './types.ts';
+
+/** Where a group shall continue. Each new offset is limited to the records that can be read. */
+export type OffsetReset =
+  | {
+      /** A position or time, an offset, or a distance from the committed offset, which is negative for earlier records. */
+      readonly to: OffsetQuestion | { readonly offset: number } | { readonly by: number };
+      /** Default: all partitions with a committed offset. */
+      readonly topics?: readonly ResetTopic[];
+    }
+  /** An offset for each partition, for example those of a preview. */
+  | { readonly offsets: readonly NewGroupOffset[] };
+
+/** A topic whose offsets are reset. The partitions of a topic that is given several times are added up. */
+export interface ResetTopic {
+  readonly topic: string;
+  /** Default: all. */
+  readonly partitions?: readonly number[];
+}
+
+/** A partition with its committed and its new offset. */
+export interface ResetOffset extends TopicPartition {
+  /** The committed offset; -1 if there is none. */
+  readonly offset: number;
+  readonly newOffset: number;
+  /** Offsets from the new one to the end. */
+  readonly newLag: number;
+}
+
+/** The new offsets of a group, and its state before the reset. */
+export interface OffsetResetPlan {
+  readonly groupId: string;
+  /** A reset creates a group that does not exist. */
+  readonly groupExists: boolean;
+  /** A group with members cannot be reset. */
+  readonly memberCount: number;
+  readonly offsets: readonly ResetOffset[];
+}
+
+/** A reset is not possible, and nothing was changed. */
+export class OffsetResetError extends InvalidStateError {
+  /** `noGroup`, `noOffsets`: the topics must be named. `notCommitted`: a distance needs a committed offset. */
+  readonly reason: 'noGroup' | 'noOffsets' | 'hasMembers' | 'noPartition' | 'notCommitted';
+  /** The partition of `notCommitted`. */
+  readonly partition: TopicPartition | undefined;
+
+  constructor(reason: OffsetResetError['reason'], message: string, partition?: TopicPartition) {
+    super(message);
+    this.reason = reason;
+    this.partition = partition;
+  }
+}
+
+/** The calls of the admin client that a plan needs. */
+interface Source {
+  describeGroups(ids: readonly string[], options: { readonly lag: boolean }): Promise<readonly GroupDescription[]>;
+  describeTopics(names: readonly string[], options: { readonly sizes: boolean }): Promise<readonly TopicDescription[]>;
+  listOffsets(partitions: readonly TopicPartition[], at: OffsetQuestion): Promise<readonly OffsetAnswer[]>;
+}
+
+/** Changes nothing. Only a preview accepts a group with members. */
+export async function planOffsetReset(
+  admin: Source,
+  groupId: string,
+  reset: OffsetReset,
+  purpose: 'preview' | 'reset',
+): Promise<OffsetResetPlan> {
+  const topics = topicsOf(reset);
+  const [group] = await admin.describeGroups([groupId], { lag: false }).catch((error: unknown) => {
+    if (kafkaErrorOf(error) !== 'GROUP_ID_NOT_FOUND') throw error;
+    return [];
+  });
+  const memberCount = group?.members.length ?? 0;
+  if (memberCount > 0 && purpose === 'reset') {
+    const advice = `stop ${memberCount === 1 ? 'it' : 'them'} first; nothing was changed`;
+    throw new OffsetResetError('hasMembers', `group ${groupId} has ${counted(memberCount, 'member')}: ${advice}`);
+  }
+  const committed = (group?.offsets ?? []).filter(({ offset }) => offset >= 0);
+  if (topics.length === 0 && group === undefined)
+    throw new OffsetResetError('noGroup', `there is no group ${groupId}; to create it, name its topics`);
+  if (topics.length === 0 && committed.length === 0)
+    throw new OffsetResetError('noOffsets', `group ${groupId} has no committed offsets; name its topics`);
+  const partitions = topics.length === 0 ? committed : await partitionsOf(admin, topics);
+  const offsets = await newOffsets(admin, partitions, byPartition(committed), reset);
+  return { groupId, groupExists: group !== undefined, memberCount, offsets };
+}
+
+/** Also checks the argument. */
+function topicsOf(reset: OffsetReset): readonly ResetTopic[] {
+  objectArgument('reset', reset, "an object, for example { to: 'earliest' }");
+  if ('offsets' in reset) {
+    for (const { offset } of placesArgument('offsets', reset.offsets)) integerArgument('offset', offset, 0);
+    if (reset.offsets.length === 0) throw new InvalidOptionError('offsets is empty; give at least one');
+    return reset.offsets.map(({ topic, partition }) => ({ topic, partitions: [partition] }));
+  }
+  const { to, topics = [] } = reset;
+  if (typeof to !== 'string') {
+    objectArgument('to', to, "'earliest', 'latest', { timestampMs }, { offset } or { by }");
+    if ('offset' in to) integerArgument('offset', to.offset, 0);
+    if ('by' in to) integerArgument('by', to.by, Number.MIN_SAFE_INTEGER);
+  }
+  for (const { partitions = [] } of listArgument('topics', topics))
+    for (const partition of listArgument('partitions', partitions)) integerArgument('partition', partition, 0);
+  return topics;
+}
+
+async function partitionsOf(admin: Source, topics: readonly ResetTopic[]): Promise<readonly TopicPartition[]> {
+  const described = await admin.describeTopics([...new Set(topics.map(({ topic }) => topic))], { sizes: false });
+  return described.flatMap(({ name, partitions: all }) => {
+    const given = topics.filter(({ topic }) => topic === name);
+    const numbers = given.some(({ partitions }) => partitions === undefined)
+      ? all.map(({ partition }) => partition)
+      : [...new Set(given.flatMap(({ partitions = [] }) => partitions))];
+    const missing = numbers.find((partition) => partition >= all.length);
+    if (missing === undefined) return numbers.map((partition) => ({ topic: name, partition }));
+    const message = `topic ${name} has no partition ${missing}; it has the partitions 0 to ${all.length - 1}`;
+    throw new OffsetResetError('noPartition', message);
+  });
+}
+
+async function newOffsets(
+  admin: Source,
+  partitions: readonly TopicPartition[],
+  committed: ReadonlyMap<string, number>,
+  reset: OffsetReset,
+): Promise<readonly ResetOffset[]> {
+  const [starts, ends, wanted] = await Promise.all([
+    admin.listOffsets(partitions, 'earliest'),
+    admin.listOffsets(partitions, 'latest'),
+    wantedOffsets(admin, partitions, committed, reset),
+  ]);
+  return partitions.map(({ topic, partition }, index) => {
+    const offset = committed.get(nameOf({ topic, partition })) ?? -1;
+    const end = ends[index]?.offset ?? 0;
+    const newOffset = Math.min(Math.max(wanted[index] ?? end, starts[index]?.offset ?? 0), end);
+    return { topic, partition, offset, newOffset, newLag: end - newOffset };
+  });
+}
+
+/** Undefined means the end of the partition, because no record is late enough. */
+async function wantedOffsets(
+  admin: Source,
+  partitions: readonly TopicPartition[],
+  committed: ReadonlyMap<string, number>,
+  reset: OffsetReset,
+): Promise<readonly (number | undefined)[]> {
+  if ('offsets' in reset) {
+    const given = byPartition(reset.offsets);
+    return partitions.map((partition) => given.get(nameOf(partition)));
+  }
+  const { to } = reset;
+  if (typeof to === 'object' && 'offset' in to) return partitions.map(() => to.offset);
+  if (typeof to === 'object' && 'by' in to)
+    return partitions.map(({ topic, partition }) => {
+      const offset = committed.get(nameOf({ topic, partition }));
+      if (offset !== undefined) return offset + to.by;
+      const message = `${topic}-${partition} has no committed offset to move from; give an offset or a time`;
+      throw new OffsetResetError('notCommitted', message, { topic, partition });
+    });
+  return (await admin.listOffsets(partitions, to)).map(({ offset }) => (offset < 0 ? undefined : offset));
+}
+
+function byPartition(offsets: readonly NewGroupOffset[]): ReadonlyMap<string, number> {
+  return new Map(offsets.map((one) => [nameOf(one), one.offset]));
+}
+
+function nameOf({ topic, partition }: TopicPartition): string {
+  return `${topic}/${partition}`;
+}
