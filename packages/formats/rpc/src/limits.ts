@@ -98,6 +98,12 @@ export const streamsPerOpenCall = 2;
  */
 export const nameResolutionIntervalMs = 1_000;
 
+/** Milliseconds that a connection waits for the look-up of a host name that was found before. Then it uses the last good addresses. */
+export const lookupWaitMsMax = 200;
+
+/** Host names whose last good addresses a process keeps. Above: the name with the oldest look-up is forgotten. */
+export const hostNamesKeptMax = 1_000;
+
 /** The pause before a server is contacted again, in milliseconds: before the first retry, and the maximum. */
 export const reconnectBackoffMs = { first: 50, most: 2_000 } as const;
 

@@ -24,6 +24,7 @@ import {
 import { unaryCall } from '../stream/unary-call.ts';
 import { GrpcClientStream } from './client-stream.ts';
 import { ConnectingSockets } from './connecting-sockets.ts';
+import type { HostNames } from './host-names.ts';
 import { MonitoredConnections } from './monitored-connections.ts';
 import { ResetCount } from './reset-count.ts';
 
@@ -31,6 +32,7 @@ import { ResetCount } from './reset-count.ts';
 export interface GrpcChannelPorts {
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly hostNames: HostNames;
   /** The pool for large responses of calls with `borrowsResponses`. */
   readonly buffers?: BufferPool;
 }
@@ -119,6 +121,7 @@ export class GrpcChannel implements RpcChannel {
     const channel = new Channel(addressText(host, port), connections.credentials(), settings(this.#options));
     const connecting = new ConnectingSockets();
     connecting.serve(channel);
+    this.#ports.hostNames.serve(channel, port, this.#ports.timers);
     return { channel, connecting, connections, resets: new ResetCount(), openCalls: 0 };
   }
 

@@ -3,6 +3,7 @@ import { logVerbosity, setLogVerbosity } from '@grpc/grpc-js';
 import type { BufferPool, Clock, RpcChannel, RpcNetwork, Timers } from '@ottla/base';
 import { standardServices } from '../standard/standard-services.ts';
 import { GrpcChannel } from './channel.ts';
+import { type HostLookup, HostNames, systemHostNames } from './host-names.ts';
 import { listenGrpc } from './server.ts';
 
 /** The ports that the network uses. The clock must be the real one, because gRPC deadlines use it too. */
@@ -11,18 +12,21 @@ export interface GrpcNetworkOptions {
   readonly timers: Timers;
   /** The pool for large messages. Without it, the library allocates their memory. */
   readonly buffers?: BufferPool;
+  /** Finds the addresses of host names. Default: the operating system. */
+  readonly lookup?: HostLookup;
 }
 
 /** Creates the network. Only listeners and channels keep connections open. */
 export function createGrpcNetwork(options: GrpcNetworkOptions): RpcNetwork {
   // The library also prints the errors that it throws, so its own output is disabled.
   setLogVerbosity(logVerbosity.NONE);
+  const hostNames = options.lookup === undefined ? systemHostNames : new HostNames(options.lookup);
   return {
     listen: (server, registrations) => {
       const standard = server.healthAndReflection ? standardServices(registrations) : undefined;
       const all = [...registrations, ...(standard?.registrations ?? [])];
       return listenGrpc(options, server, all, () => standard?.closing());
     },
-    channel: (channel): RpcChannel => new GrpcChannel(options, channel),
+    channel: (channel): RpcChannel => new GrpcChannel({ ...options, hostNames }, channel),
   };
 }
