@@ -221,7 +221,6 @@ class AssembledBroker implements Broker {
       traffic: this.metrics.traffic,
       soon: (task) => platform.timers.soon(task),
       nowMs: () => platform.clock.monotonicMs(),
-      writesSettled: () => this.admission.writeBacklog.check(),
       roleChanged: (partition) => this.#replication?.roleChanged(partition),
       isRegistered: () => metadata.image().brokers.get(nodeId)?.incarnationId === this.#incarnationId,
       rules: this.#options.replicationRules,
@@ -352,7 +351,7 @@ function admissionOf(options: BrokerOptions, settings: BrokerSettings): Admissio
     requestMemoryBytes: settings.memory.requestBytes,
     readAheadMemoryBytes: settings.memory.readAheadBytes,
     responseMemoryBytes: settings.memory.responseBytes,
-    pendingWriteBytes: () => options.logManager.pendingBytes,
+    pendingWrites: options.logManager.pendingWrites,
     pendingWriteBytesMax: settings.memory.writeQueueBytes,
     quotas: {
       clock: options.platform.clock,

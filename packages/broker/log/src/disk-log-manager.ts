@@ -45,6 +45,7 @@ import { Compactor } from './upkeep/compaction/compactor.ts';
 import { createLogMetrics, declareCaches } from './upkeep/log-metrics.ts';
 import { withDirectorySyncs } from './writing/directory-syncs.ts';
 import { waitingForFiles } from './writing/file-shortage.ts';
+import { PendingTotal, type PendingWrites } from './writing/pending-total.ts';
 import { forEachParallel, SerialQueue } from './writing/serial-queue.ts';
 import { WriteFiles } from './writing/write-files.ts';
 
@@ -93,7 +94,7 @@ class DiskLogManager implements LogManager {
       metrics: createLogMetrics(options.metrics),
       cleanStopLineBytesMax: options.cleanStopLineBytesMax ?? CLEAN_STOP_LINE_BYTES_MAX,
       writeAheadBytes: options.writeAheadBytes ?? WRITE_AHEAD_BYTES,
-      totals: { pendingBytes: 0, failingCompactions: 0 },
+      totals: { pending: new PendingTotal(ports.timers), failingCompactions: 0 },
     };
     const keysMax = options.compactionKeysMax ?? COMPACTION_KEYS_MAX;
     this.#compactor = new Compactor(clock, () => this.logs.values(), keysMax);
@@ -109,7 +110,11 @@ class DiskLogManager implements LogManager {
   }
 
   get pendingBytes(): number {
-    return this.#shared.totals.pendingBytes;
+    return this.pendingWrites.bytes;
+  }
+
+  get pendingWrites(): PendingWrites {
+    return this.#shared.totals.pending;
   }
 
   get sizeBytes(): number {

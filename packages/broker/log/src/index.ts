@@ -5,3 +5,4 @@ export * from './partition-log.ts';
 export * from './reading/read-outcome.ts';
 export * from './settings.ts';
 export * from './writing/append-outcome.ts';
+export * from './writing/pending-total.ts';

@@ -24,6 +24,7 @@ import type { Segment } from './segments/segment.ts';
 import type { FlushPolicy, LogPorts, LogSettings } from './settings.ts';
 import type { LogMetrics } from './upkeep/log-metrics.ts';
 import type { RefusedAppend } from './writing/append-outcome.ts';
+import type { PendingTotal } from './writing/pending-total.ts';
 import { SerialQueue } from './writing/serial-queue.ts';
 import type { WriteFiles } from './writing/write-files.ts';
 
@@ -41,7 +42,7 @@ export interface LogShared {
   /** From this many bytes on, a group is written while the previous one is being synced. */
   readonly writeAheadBytes: number;
   /** Sums over all logs, so that no caller has to add up thousands of logs. */
-  readonly totals: { pendingBytes: number; failingCompactions: number };
+  readonly totals: { readonly pending: PendingTotal; failingCompactions: number };
 }
 
 /** The identity of the log and its directory. */
@@ -169,7 +170,7 @@ export class LogCore {
   }
 
   set pendingBytes(bytes: number) {
-    this.shared.totals.pendingBytes += bytes - this.#pendingBytes;
+    this.shared.totals.pending.add(bytes - this.#pendingBytes);
     this.#pendingBytes = bytes;
   }
 

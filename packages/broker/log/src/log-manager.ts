@@ -1,6 +1,7 @@
 import type { Metrics, PartitionIndex, TopicId } from '@ottla/base';
 import type { PartitionLog } from './partition-log.ts';
 import type { LogPorts, LogSettings } from './settings.ts';
+import type { PendingWrites } from './writing/pending-total.ts';
 
 /** The options for opening a manager. */
 export interface LogManagerOptions {
@@ -57,6 +58,8 @@ export interface LogManager {
   noteLossReported(): void;
   /** Queued bytes of all logs that are not durable yet. */
   readonly pendingBytes: number;
+  /** The same sum, for callers that wait until it has fallen. */
+  readonly pendingWrites: PendingWrites;
   readonly sizeBytes: number;
   /**
    * Partitions whose directory could not be opened at start, with the reason. They stay offline until they are

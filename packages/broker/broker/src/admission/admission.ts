@@ -1,3 +1,4 @@
+import type { PendingWrites } from '@ottla/log';
 import { responseReserveShare } from '../limits.ts';
 import { ConnectionLimits } from './connection-limits.ts';
 import { FrameMemory } from './frame-memory.ts';
@@ -17,7 +18,7 @@ export interface AdmissionOptions {
   /** Memory for fetched batches, from the log to the socket. */
   readonly responseMemoryBytes: number;
   /** Bytes in the write queues of all logs. */
-  readonly pendingWriteBytes: () => number;
+  readonly pendingWrites: PendingWrites;
   /** The same above which producers pause. */
   readonly pendingWriteBytesMax: number;
   readonly quotas: ClientQuotasOptions;
@@ -45,7 +46,7 @@ export class Admission {
     this.readAheadMemory = new MemoryBudget(options.readAheadMemoryBytes);
     const { responseMemoryBytes } = options;
     this.responseMemory = new MemoryBudget(responseMemoryBytes, responseMemoryBytes * responseReserveShare);
-    this.writeBacklog = new WriteBacklog(options.pendingWriteBytes, options.pendingWriteBytesMax);
+    this.writeBacklog = new WriteBacklog(options.pendingWrites, options.pendingWriteBytesMax);
     this.quotas = new ClientQuotas(options.quotas);
   }
 

@@ -27,8 +27,6 @@ export interface PartitionContext<Partition> {
   readonly nodeId: BrokerId;
   /** Monotonic time. */
   readonly nowMs: () => number;
-  /** Appended data became durable or was given up. */
-  readonly writesSettled: () => void;
   /** The partition follows another broker, leads in another epoch, or is closed. */
   readonly roleChanged: (partition: Partition) => void;
   /**

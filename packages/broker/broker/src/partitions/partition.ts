@@ -255,7 +255,6 @@ export class Partition implements LogListener {
   onDurable(endOffset: Offset): void {
     if (this.#leading.state !== undefined) this.#leading.step({ kind: 'ownDurable', endOffset });
     else this.#following?.durable(endOffset);
-    this.#context.writesSettled();
   }
 
   onRolledBack(endOffset: Offset, _error: Error): void {
@@ -277,7 +276,6 @@ export class Partition implements LogListener {
     if (this.#leading.state !== undefined)
       this.#leading.step({ kind: 'rolledBack', endOffset, code: Code.KAFKA_STORAGE_ERROR });
     else this.#following?.reportRange();
-    this.#context.writesSettled();
   }
 
   /** Without other replicas, no log can differ from this one. */

@@ -172,7 +172,6 @@ export class ProduceService {
     const recompressed = prepared?.recompressed;
     const known = { recordTimes: prepared, bufferRef: recompressed === undefined ? bufferRef : undefined };
     const outcome = partition.append(recompressed ?? batches, this.#context.clock.wallMs(), known);
-    this.#context.admission.writeBacklog.note(batches.length);
     if (outcome.kind === 'refused')
       return { result: failure(safeCode(outcome.errorCode), outcome.message), outcome: undefined };
     const result: ProduceResult = {

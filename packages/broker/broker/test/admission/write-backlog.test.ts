@@ -1,26 +1,25 @@
+import { PendingTotal } from '@ottla/log';
+import { VirtualTime } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { WriteBacklog } from '../../src/admission/write-backlog.ts';
 
-test('producers pause above the memory of the write queues, and continue at half of it', () => {
-  let pendingBytes = 0;
+test('producers pause above the memory of the write queues, and continue at half of it', async () => {
+  const time = new VirtualTime();
+  const pending = new PendingTotal(time.timers);
+  const backlog = new WriteBacklog(pending, 1000);
   let resumed = 0;
-  const backlog = new WriteBacklog(() => pendingBytes, 1000);
-  const write = (bytes: number): void => {
-    pendingBytes += bytes;
-    backlog.note(bytes);
-  };
 
-  write(1000);
+  pending.add(1000);
   expect(backlog.isHigh).toBe(false);
-  write(1);
+  pending.add(1);
   expect(backlog.isHigh).toBe(true);
 
   backlog.whenLow(() => (resumed += 1));
-  pendingBytes = 501;
-  backlog.check();
+  pending.add(-500);
+  await time.advance(0);
   expect(resumed).toBe(0);
-  pendingBytes = 500;
-  backlog.check();
+  pending.add(-1);
+  await time.advance(0);
   expect(resumed).toBe(1);
   expect(backlog.isHigh).toBe(false);
 });

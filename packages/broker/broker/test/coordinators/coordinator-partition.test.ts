@@ -70,7 +70,6 @@ async function setUp(tailCacheBytesMax?: number) {
   const partition = new Partition(identity, stateOf(self, 0), {
     nodeId: self,
     nowMs: () => node.time.clock.monotonicMs(),
-    writesSettled: () => undefined,
     roleChanged: () => undefined,
   });
   partition.takeRole(stateOf(self, 0), 1);

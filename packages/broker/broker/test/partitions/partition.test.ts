@@ -49,7 +49,6 @@ async function setUp(): Promise<{ node: TestNode; partition: Partition; fetch: F
   const context = {
     nodeId: self,
     nowMs: () => node.time.clock.monotonicMs(),
-    writesSettled: () => undefined,
     roleChanged: () => undefined,
   };
   const { traffic, refusals } = new BrokerMetrics(node.metrics, node.time.clock);
@@ -65,7 +64,7 @@ async function setUp(): Promise<{ node: TestNode; partition: Partition; fetch: F
     requestMemoryBytes: 1 << 20,
     readAheadMemoryBytes: 1 << 20,
     responseMemoryBytes: 1 << 20,
-    pendingWriteBytes: () => 0,
+    pendingWrites: { bytes: 0, whenAtMost: () => undefined },
     pendingWriteBytesMax: 1 << 20,
   });
   const waiting = new Purgatory(node.time);
@@ -179,7 +178,6 @@ test('a restarted leader does not lead in the epoch of its earlier process', asy
     {
       nodeId: self,
       nowMs: () => 0,
-      writesSettled: () => undefined,
       roleChanged: () => undefined,
       isRegistered: () => isRegistered,
     },

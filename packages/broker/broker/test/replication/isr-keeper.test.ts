@@ -64,7 +64,6 @@ async function setUp() {
   const partition = new Partition({ topicId: state.id, topicName: 't', index, log, traffic }, first, {
     nodeId: leader,
     nowMs: () => clock.monotonicMs(),
-    writesSettled: () => undefined,
     roleChanged: () => undefined,
   });
   partition.takeRole(first, 1);

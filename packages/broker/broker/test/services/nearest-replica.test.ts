@@ -65,7 +65,6 @@ beforeEach(async () => {
     {
       nodeId: self,
       nowMs: () => node.time.clock.monotonicMs(),
-      writesSettled: () => undefined,
       roleChanged: () => undefined,
     },
   );
@@ -81,7 +80,7 @@ beforeEach(async () => {
       requestMemoryBytes: 1 << 20,
       readAheadMemoryBytes: 1 << 20,
       responseMemoryBytes: 1 << 20,
-      pendingWriteBytes: () => 0,
+      pendingWrites: { bytes: 0, whenAtMost: () => undefined },
       pendingWriteBytesMax: 1 << 20,
     }),
     waiting: new Purgatory(node.time),

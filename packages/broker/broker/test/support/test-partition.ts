@@ -25,7 +25,6 @@ export async function testPartition(node: TestNode, leader: BrokerId, index = 0)
   const partition = new Partition(identity, state, {
     nodeId: self,
     nowMs: () => node.time.clock.monotonicMs(),
-    writesSettled: () => undefined,
     roleChanged: () => undefined,
   });
   partition.takeRole(state, 1);

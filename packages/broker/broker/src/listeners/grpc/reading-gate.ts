@@ -2,16 +2,23 @@
  * Decides when a stream with incoming data is read. It is paused while the client does not read its responses, too many
  * of its requests are in flight, the request memory is used up, the disk is behind, or the client exceeds a quota.
  */
-import type { Clock, RpcStream, Timer, Timers } from '@ottla/base';
+import type { Clock, RpcStream, Timers } from '@ottla/base';
 import type { Admission } from '../../admission/admission.ts';
+import { Throttle } from '../../admission/quotas/throttle.ts';
 import { streamRequestsInFlightMax } from '../../limits.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
+
+export interface GateOptions {
+  readonly inFlightMax?: number;
+  /** Whether the requests append to logs. Other streams are read while the disk is behind. */
+  readonly appends?: boolean;
+}
 
 export class ReadingGate {
   readonly #stream: Pick<RpcStream<never>, 'pause' | 'resume'>;
   readonly #admission: Admission;
-  readonly #clock: Clock;
-  readonly #timers: Timers;
+  readonly #throttle: Throttle;
+  readonly #appends: boolean;
   readonly #inFlightMax: number;
   #paused = false;
   #writable = true;
@@ -19,8 +26,6 @@ export class ReadingGate {
   #inFlight = 0;
   readonly #memory = { waiting: false, leave: (): void => undefined };
   #waitsForDisk = false;
-  #throttle: Timer | undefined;
-  #throttledUntilMs = 0;
   #closed = false;
 
   constructor(
@@ -28,13 +33,13 @@ export class ReadingGate {
     parts: Pick<GrpcListenerParts, 'admission'> & {
       readonly platform: { readonly clock: Clock; readonly timers: Timers };
     },
-    inFlightMax: number = streamRequestsInFlightMax,
+    { inFlightMax = streamRequestsInFlightMax, appends = false }: GateOptions = {},
   ) {
+    this.#appends = appends;
     this.#inFlightMax = inFlightMax;
     this.#stream = stream;
     this.#admission = parts.admission;
-    this.#clock = parts.platform.clock;
-    this.#timers = parts.platform.timers;
+    this.#throttle = new Throttle(parts.platform, () => this.#evaluate());
   }
 
   /** The number of requests without a response. */
@@ -75,15 +80,7 @@ export class ReadingGate {
    * longer.
    */
   throttle(ms: number): void {
-    const untilMs = this.#clock.monotonicMs() + ms;
-    if (ms <= 0 || this.#closed || (this.#throttle !== undefined && untilMs <= this.#throttledUntilMs)) return;
-    this.#throttle?.cancel();
-    this.#throttledUntilMs = untilMs;
-    this.#throttle = this.#timers.after(ms, () => {
-      this.#throttle = undefined;
-      this.#evaluate();
-    });
-    this.#evaluate();
+    if (!this.#closed && this.#throttle.extend(ms)) this.#evaluate();
   }
 
   /** The stream accepts data again. */
@@ -96,7 +93,7 @@ export class ReadingGate {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#throttle?.cancel();
+    this.#throttle.cancel();
     if (this.#memory.waiting) this.#memory.leave();
     this.#admission.requestMemory.give(this.#held);
     this.#held = 0;
@@ -106,7 +103,7 @@ export class ReadingGate {
     if (this.#closed) return;
     const hold =
       !this.#writable ||
-      this.#throttle !== undefined ||
+      this.#throttle.isActive ||
       this.#inFlight >= this.#inFlightMax ||
       this.#mustWaitForMemory() ||
       this.#mustWaitForDisk();
@@ -132,7 +129,7 @@ export class ReadingGate {
 
   #mustWaitForDisk(): boolean {
     if (this.#waitsForDisk) return true;
-    if (!this.#admission.writeBacklog.isHigh) return false;
+    if (!this.#appends || !this.#admission.writeBacklog.isHigh) return false;
     this.#waitsForDisk = true;
     this.#admission.writeBacklog.whenLow(() => {
       this.#waitsForDisk = false;

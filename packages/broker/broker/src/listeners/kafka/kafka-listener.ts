@@ -153,10 +153,9 @@ export class KafkaListener {
     const { timers, clock } = this.#options.platform;
     this.#sweep = timers.after(connectionSweepMs, () => {
       const nowMs = clock.monotonicMs();
-      const { responseMemory, frameMemory, writeBacklog } = this.#options.admission;
+      const { responseMemory, frameMemory } = this.#options.admission;
       const pressed = { answers: responseMemory.waiting > 0, frames: frameMemory.isShort };
       for (const connection of [...this.#connections]) connection.sweep(nowMs, pressed);
-      writeBacklog.check();
       this.#sweepLater();
     });
   }

@@ -81,7 +81,7 @@ test('a longer throttle time replaces a shorter one, but not vice versa', async 
     requestMemoryBytes: 1000,
     readAheadMemoryBytes: 1000,
     responseMemoryBytes: 1000,
-    pendingWriteBytes: () => 0,
+    pendingWrites: { bytes: 0, whenAtMost: () => undefined },
     pendingWriteBytesMax: 1 << 20,
     quotas: { clock: time.clock, metrics: createRecordingMetrics(), samples: 11, sampleMs: 1000 },
   });

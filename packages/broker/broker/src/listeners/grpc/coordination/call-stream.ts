@@ -53,7 +53,7 @@ class CallStream implements RpcStreamHandler<CallRequests> {
     this.#stream = stream;
     this.#caller = caller;
     this.#meter = parts.metrics.api('Call');
-    this.#gate = new ReadingGate(stream, parts, coordinationCallsInFlightMax);
+    this.#gate = new ReadingGate(stream, parts, { inFlightMax: coordinationCallsInFlightMax });
     this.#longReads = new LongReads(() => this.#gate.isWritable);
     this.#answers = new PackWriter({
       timers: parts.platform.timers,

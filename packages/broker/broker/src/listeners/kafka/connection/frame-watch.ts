@@ -15,6 +15,8 @@ import {
 export class FrameWatch {
   #lastByteMs: number;
   #lastFrameByteMs: number;
+  /** Bytes in the socket's send buffer at the last check. */
+  #bufferedBytes = 0;
   /** Since when the current frame is incomplete without a pause by the broker; undefined if there is no such frame. */
   #frameSinceMs: number | undefined;
   /** Since when the broker waits for bytes of the frame and is not paused itself; undefined if it does not. */
@@ -34,6 +36,12 @@ export class FrameWatch {
   /** The client read data, or could not send any, so it is not idle. This does not count as progress of a frame. */
   noteActivity(nowMs: number): void {
     this.#lastByteMs = nowMs;
+  }
+
+  /** The socket's send buffer has this many bytes. If they are fewer than at the last check, the client has read. */
+  noteBuffered(nowMs: number, bytes: number): void {
+    if (bytes < this.#bufferedBytes) this.noteActivity(nowMs);
+    this.#bufferedBytes = bytes;
   }
 
   /** A frame is incomplete, and the broker is ready to read. */

@@ -1,7 +1,7 @@
-import type { ByteConnection, ConnectionHandler, Timer } from '@ottla/base';
+import type { ByteConnection, ConnectionHandler } from '@ottla/base';
 import type { Principal } from '../../../admission/principal.ts';
+import { Throttle } from '../../../admission/quotas/throttle.ts';
 import {
-  answerStallMsMax,
   fetchesWaitingPerConnectionMax,
   requestBytesInFlightPerConnectionMax,
   requestsInFlightPerConnectionMax,
@@ -12,26 +12,9 @@ import { AnswerQueue } from './answer-queue.ts';
 import type { CloseReason, ConnectionParts } from './connection-parts.ts';
 import { FrameReader } from './frame-reader.ts';
 import { FrameWatch } from './frame-watch.ts';
+import { Hold, mustPause } from './holds.ts';
+import { overdue, type Pressure } from './overdue.ts';
 import { ReadAhead } from './read-ahead.ts';
-
-/** Reasons to stop reading from the socket, as bits. */
-const Hold = {
-  inFlight: 1,
-  output: 2,
-  memory: 4,
-  disk: 8,
-  exclusive: 16,
-  finishing: 32,
-  throttled: 64,
-  waits: 128,
-} as const;
-type Hold = (typeof Hold)[keyof typeof Hold];
-
-/**
- * While only these apply, the socket is read ahead, to notice that the client disconnects. The others mean that memory
- * is short, or that the connection is ending.
- */
-const readsAhead: number = Hold.inFlight | Hold.exclusive | Hold.throttled | Hold.waits;
 
 /**
  * One client's connection. Requests are served in the order of their arrival, and responses are sent in the same order.
@@ -48,6 +31,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   readonly #watch: FrameWatch;
   readonly #answers: AnswerQueue;
   readonly #ahead: ReadAhead;
+  readonly #throttle: Throttle;
   /** The authenticated user; undefined until a required authentication has succeeded. */
   principal: Principal | undefined;
   /** The client has closed its write side. */
@@ -62,15 +46,12 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   #flushSoon = false;
   /** When the last bytes arrived. The difference to the start of a request is its waiting time. */
   #chunkMs = 0;
-  /** Bytes in the socket's send buffer at the last check. */
-  #bufferedBytes = 0;
   #closed = false;
   /** The broker has closed its write side, and further input is dropped. */
   #isEnded = false;
   #closeReason: CloseReason | undefined;
   #closeDetail: string | undefined;
   #leaveMemoryLine: (() => void) | undefined;
-  #throttle: { readonly timer: Timer; readonly untilMs: number } | undefined;
 
   constructor(bytes: ByteConnection, parts: ConnectionParts<KafkaConnection>) {
     this.#bytes = bytes;
@@ -79,6 +60,10 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
     this.#watch = new FrameWatch(parts.clock.monotonicMs());
     this.#answers = new AnswerQueue(bytes, parts.admission.responseMemory, parts.clock);
     this.#ahead = new ReadAhead(parts.admission.readAheadMemory);
+    this.#throttle = new Throttle(parts, () => {
+      this.#watch.noteActivity(parts.clock.monotonicMs());
+      this.#release(Hold.throttled);
+    });
     this.principal = parts.admission.identify();
   }
 
@@ -141,7 +126,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   closed(error: Error | undefined): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#throttle?.timer.cancel();
+    this.#throttle.cancel();
     this.#dropFrame();
     this.#parts.admission.requestMemory.give(this.#answers.abandon());
     this.#parts.gone(this, this.#closeReason, this.#closeDetail ?? error?.message);
@@ -180,62 +165,22 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
    * overlap, the longest applies.
    */
   throttle(ms: number): void {
-    if (ms <= 0 || this.#closed) return;
-    const untilMs = this.#parts.clock.monotonicMs() + ms;
-    if (this.#throttle !== undefined && untilMs <= this.#throttle.untilMs) return;
-    this.#throttle?.timer.cancel();
-    const timer = this.#parts.timers.after(ms, () => {
-      this.#throttle = undefined;
-      this.#watch.noteActivity(this.#parts.clock.monotonicMs());
-      this.#release(Hold.throttled);
-    });
-    this.#throttle = { timer, untilMs };
-    this.#hold(Hold.throttled);
+    if (!this.#closed && this.#throttle.extend(ms)) this.#hold(Hold.throttled);
   }
 
-  /**
-   * Closes the connection if the client is too slow or idle for too long. `pressed` says whether other requests wait
-   * for the memory of responses or of frames.
-   */
-  sweep(nowMs: number, pressed: { readonly answers: boolean; readonly frames: boolean }): void {
+  /** Closes the connection if the client is too slow or idle for too long. */
+  sweep(nowMs: number, pressed: Pressure): void {
     if (this.#closed) return;
-    const slow = this.#slowFrame(nowMs, pressed.frames);
-    if (slow !== undefined) this.close('frameTooSlow', slow);
-    else if ((this.#holds & Hold.output) !== 0) this.#sweepOutput(nowMs, pressed.answers);
-    else if (this.#isIdle(nowMs)) this.close('idle');
-  }
-
-  /**
-   * Why the current frame is too slow, or undefined. If other requests wait for the frame's memory, the time also
-   * counts while the socket is paused because the client does not read its responses or is over its quota. (The
-   * broker's own reasons to pause begin only between two frames.)
-   */
-  #slowFrame(nowMs: number, pressed: boolean): string | undefined {
-    const { granted, filledBytes, inFrame } = this.#reader;
-    const slow = pressed && granted ? this.#watch.tooSlowForOthers(nowMs, filledBytes) : undefined;
-    if (slow !== undefined || !inFrame || this.#holds !== 0) return slow;
-    return this.#watch.tooSlow(nowMs, filledBytes);
-  }
-
-  #isIdle(nowMs: number): boolean {
-    if (this.#throttle !== undefined || this.#answers.length > 0) return false;
-    if (this.#reader.inFrame && this.#holds === 0) return false;
-    return this.#watch.silentMs(nowMs) > this.#parts.idleMsMax;
-  }
-
-  /**
-   * A client that does not read its responses may stay as long as an idle one, unless other requests need the memory.
-   */
-  #sweepOutput(nowMs: number, pressed: boolean): void {
-    const { bufferedBytes } = this.#bytes;
-    if (bufferedBytes < this.#bufferedBytes) this.#watch.noteActivity(nowMs);
-    this.#bufferedBytes = bufferedBytes;
-    const silentMs = this.#watch.silentMs(nowMs);
-    if (silentMs <= (pressed ? answerStallMsMax : this.#parts.idleMsMax)) return;
-    this.close(
-      'answersNotTaken',
-      `the client read no bytes for ${Math.round(silentMs)} ms, while ${bufferedBytes} bytes of responses were waiting`,
-    );
+    const state = {
+      reader: this.#reader,
+      watch: this.#watch,
+      holds: this.#holds,
+      inFlight: this.#answers.length,
+      bufferedBytes: this.#bytes.bufferedBytes,
+      idleMsMax: this.#parts.idleMsMax,
+    };
+    const found = overdue(state, nowMs, pressed);
+    if (found !== undefined) this.close(found.reason, found.detail);
   }
 
   answerFilled(answer: Answer): void {
@@ -372,7 +317,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   }
 
   #pauseOrResume(): void {
-    const pause = (this.#holds & ~readsAhead) !== 0 || (this.#holds !== 0 && this.#ahead.isFull);
+    const pause = mustPause(this.#holds, this.#ahead.isFull);
     if (this.#closed || this.#isEnded || pause === this.#paused) return;
     this.#paused = pause;
     if (pause) this.#bytes.pause();
