@@ -5,6 +5,7 @@ import { describeMachine } from './lib/machine.ts';
 import { type BenchOptions, readOptions, usage } from './lib/options.ts';
 import { writeDocuments } from './report/documents.ts';
 import type { BenchRun } from './report/result.ts';
+import { currentCommit, sourceDigest } from './report/sources.ts';
 import { resultText } from './report/text.ts';
 import { commitsScenario } from './scenarios/commits.ts';
 import { compactionScenario } from './scenarios/compaction.ts';
@@ -22,10 +23,9 @@ import { sessionsScenario } from './scenarios/sessions.ts';
 import { soakScenario } from './scenarios/soak.ts';
 import { startScenario } from './scenarios/start.ts';
 import { timestampsScenario } from './scenarios/timestamps.ts';
-import { clusterParts, clusterScenario } from './versus/cluster-scenario.ts';
+import { commitScenario } from './versus/commit-scenario.ts';
 import { etcdScenario } from './versus/etcd/etcd-scenario.ts';
-import { kafkaGroupsScenario } from './versus/groups.ts';
-import { kafkaParts, kafkaScenario } from './versus/kafka-scenario.ts';
+import { besideOneNode, besideThreeNodes } from './versus/kafka-scenario.ts';
 
 const scenarios: readonly Scenario[] = [
   limitsScenario,
@@ -44,9 +44,6 @@ const scenarios: readonly Scenario[] = [
   groupsScenario,
   soakScenario,
 ];
-
-/** The name of the rebalance after `--vs kafka`. */
-const groupsPart = 'groups';
 
 cleanUpAtEnd();
 process.exit(await main(process.argv.slice(2)));
@@ -67,47 +64,43 @@ async function main(parameters: readonly string[]): Promise<number> {
   }
 }
 
-function choose({ names, versus, nodes }: BenchOptions): readonly Scenario[] {
-  if (versus !== undefined && versus !== 'kafka' && versus !== 'etcd')
-    throw new Error(`--vs must be kafka or etcd, not ${versus}`);
-  if (nodes !== 1 && (nodes !== 3 || versus !== 'kafka')) throw new Error('--nodes is 3, and needs --vs kafka');
-  const isCluster = nodes === 3;
-  const besideKafka = isCluster ? clusterParts : [...kafkaParts, groupsPart];
-  const known: readonly string[] =
-    versus === undefined ? scenarios.map(({ name }) => name) : versus === 'kafka' ? besideKafka : [];
-  const unknown = names.filter((name) => !known.includes(name));
-  if (unknown.length > 0)
-    throw new Error(
-      `there is no ${unknown.join(', ')} here: ${known.length === 0 ? 'it has no parts' : `one of ${known.join(', ')}`}`,
-    );
-  if (versus === 'kafka') return isCluster ? [clusterScenario] : besideOneKafka(names);
-  if (versus === 'etcd') return [etcdScenario];
-  return names.length === 0 ? scenarios : scenarios.filter(({ name }) => names.includes(name));
+function choose(options: BenchOptions): readonly Scenario[] {
+  const offered = offeredWith(options);
+  const nameOf = ({ name, part }: Scenario): string => part ?? name;
+  const known = offered.map(nameOf);
+  const unknown = options.names.filter((name) => !known.includes(name));
+  if (unknown.length > 0) throw new Error(`there is no ${unknown.join(', ')} here: one of ${known.join(', ')}`);
+  return offered.filter((scenario) => options.names.length === 0 || options.names.includes(nameOf(scenario)));
 }
 
-/** The rebalance is a scenario of its own, so its figures can be measured and stored without the others. */
-function besideOneKafka(names: readonly string[]): readonly Scenario[] {
-  const [groups, others] = [names.includes(groupsPart), names.some((name) => name !== groupsPart)];
-  if (groups === others) return [kafkaScenario, kafkaGroupsScenario];
-  return [groups ? kafkaGroupsScenario : kafkaScenario];
+function offeredWith({ versus, versusCommit, nodes }: BenchOptions): readonly Scenario[] {
+  if (nodes !== 1 && (nodes !== 3 || versus !== 'kafka')) throw new Error('--nodes is 3, and needs --vs kafka');
+  if (versus === undefined) return versusCommit === undefined ? scenarios : [commitScenario(versusCommit)];
+  if (versusCommit !== undefined) throw new Error('--vs and --vs-commit exclude each other: run one after the other');
+  if (versus === 'kafka') return nodes === 3 ? besideThreeNodes : besideOneNode;
+  if (versus === 'etcd') return [etcdScenario];
+  throw new Error(`--vs must be kafka or etcd, not ${versus}; --vs-commit compares with a commit`);
 }
 
 async function runAll(chosen: readonly Scenario[], options: BenchOptions): Promise<number> {
   const machine = describeMachine();
+  const commit = currentCommit();
   const found: BenchRun['scenarios'][number][] = [];
   const failed: string[] = [];
   console.log(
-    Object.entries(machine)
+    Object.entries({ ...machine, commit })
       .map(([name, value]) => `${name}: ${value}`)
       .join('\n'),
   );
   for (const scenario of chosen) {
     console.log(`\n== ${scenario.name}: ${scenario.about}`);
+    const { name, part } = scenario;
+    const source = sourceDigest(name);
     const started = performance.now();
     try {
       const result = await scenario.run({ options, progress: (line) => console.log(`  … ${line}`) });
       const seconds = (performance.now() - started) / 1_000;
-      found.push({ name: scenario.name, seconds, result });
+      found.push({ name, part, source, seconds, result });
       console.log(`\n${resultText(result)}\n\n${scenario.name}: ${seconds.toFixed(0)} s`);
     } catch (error) {
       failed.push(scenario.name);
@@ -117,9 +110,10 @@ async function runAll(chosen: readonly Scenario[], options: BenchOptions): Promi
     }
   }
   const run: BenchRun = {
-    version: 1,
+    version: 2,
     startedAt: new Date().toISOString(),
     quick: options.quick,
+    commit,
     machine,
     options,
     scenarios: found,

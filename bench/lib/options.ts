@@ -19,6 +19,8 @@ export interface BenchOptions {
   readonly json: string | undefined;
   readonly writeDocs: boolean;
   readonly versus: string | undefined;
+  /** The commit to compare with. */
+  readonly versusCommit: string | undefined;
   /** The nodes of each compared cluster; 1 for single servers. */
   readonly nodes: number;
   readonly help: boolean;
@@ -42,6 +44,7 @@ export function readOptions(parameters: readonly string[]): BenchOptions {
       json: { type: 'string' },
       'write-docs': { type: 'boolean', default: false },
       vs: { type: 'string' },
+      'vs-commit': { type: 'string' },
       nodes: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
@@ -61,6 +64,7 @@ export function readOptions(parameters: readonly string[]): BenchOptions {
     json: values.json,
     writeDocs: values['write-docs'],
     versus: values.vs,
+    versusCommit: values['vs-commit'],
     nodes: numberOf('nodes', values.nodes, 1, 1),
     help: values.help,
   };
@@ -89,11 +93,13 @@ export const usage = `npm run bench -- [options] [scenario …]
   --gigabytes N      what kcat sends of records of 1 KiB, and 3 million records of 100 B each (default 1)
   --only TEXT        only cases whose line of progress contains this text
   --json FILE        writes everything that was measured
-  --write-docs       stores the figures of this run in bench/figures and generates docs/performance/README.md
+  --write-docs       stores the figures of this run in bench/figures and generates docs/performance
   --vs kafka         beside Apache Kafka, which is fetched from Maven Central; needs java, mvn and kcat; all of it, or the
-                     named parts: throughput, latency, groups, start (memory is told with any of the first two)
+                     named parts: throughput, latency, groups, start (memory is told with throughput)
   --nodes 3          with --vs kafka: three nodes of each, three replicas, acks=all; all of it, or the named parts:
                      throughput, latency, stall
+  --vs-commit REV    beside another commit of Ottla, with default settings: 512 MB for each case, one node and three;
+                     needs kcat, and takes about five minutes
   --vs etcd          the metadata quorum beside etcd (Debian package etcd-server; its own client where there is Go)
   --help             this text
 

@@ -1,15 +1,16 @@
 /**
- * Generates `docs/performance/README.md` and its pictures. `bench/figures` has the latest figures of each scenario, one
- * file each. A run replaces the files of its scenarios, and the page is generated from all of them. The figures of
+ * Generates the pages of `docs/performance` and their pictures. `bench/figures` has the latest figures of each scenario, one
+ * file each. A run replaces the files of its scenarios, and the pages are generated from all of them. The figures of
  * tests and simulations are files in the same format, written by hand.
  */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../test-e2e/lib/processes.ts';
 import { type BenchOptions, readOptions } from '../lib/options.ts';
 import { drawBars } from './bars.ts';
 import { drawCurve } from './curve.ts';
-import type { BenchRun, Figure, Table } from './result.ts';
+import { mainPage, type Section, tablesPage } from './pages.ts';
+import type { BenchRun, Figure } from './result.ts';
 import { measuresTable } from './text.ts';
 
 const pageFolder = join(root, 'docs', 'performance');
@@ -17,18 +18,7 @@ const figuresFolder = join(root, 'bench', 'figures');
 
 type Scenario = BenchRun['scenarios'][number];
 
-/** The text of the page about one scenario. */
-interface Section {
-  readonly name: string;
-  /** The command that repeats the measurement. */
-  readonly command: string;
-  readonly machine: string;
-  readonly tables: readonly Table[];
-  readonly pictures: ReadonlyArray<Pick<Figure, 'id' | 'title'>>;
-  readonly skipped: readonly string[];
-}
-
-/** Stores the figures of these runs and generates the page. Returns the files of the page. */
+/** Stores the figures of these runs and generates the pages. Returns their files. */
 export function writeDocuments(runs: readonly BenchRun[]): readonly string[] {
   mkdirSync(pageFolder, { recursive: true });
   const pictures = runs.flatMap((run) =>
@@ -38,25 +28,42 @@ export function writeDocuments(runs: readonly BenchRun[]): readonly string[] {
       return scenario.result.figures.map(writePicture);
     }),
   );
-  const page = join(pageFolder, 'README.md');
-  writeFileSync(page, pageText(readSections()));
-  return [page, ...pictures];
+  const pages = generatePages();
+  for (const [file, text] of pages) writeFileSync(file, text);
+  return [...pages.keys(), ...pictures];
+}
+
+/** The pages that differ from what `writeDocuments` would write. */
+export function changedPages(): readonly string[] {
+  return [...generatePages()]
+    .filter(([file, text]) => !existsSync(file) || readFileSync(file, 'utf8') !== text)
+    .map(([file]) => file);
+}
+
+function generatePages(): ReadonlyMap<string, string> {
+  const sections = readSections();
+  return new Map([
+    [join(pageFolder, 'README.md'), mainPage(sections)],
+    [join(pageFolder, 'tables.md'), tablesPage(sections)],
+  ]);
 }
 
 /** Reads the output of `--json`. */
 export function readRun(file: string): BenchRun {
   const run = JSON.parse(readFileSync(file, 'utf8')) as Partial<BenchRun>;
-  if (run.version !== 1)
-    throw new Error(`${file} is no JSON of this bench: its version is ${String(run.version)}, 1 was expected`);
+  if (run.version !== 2)
+    throw new Error(`${file} is no JSON of this bench: its version is ${String(run.version)}, 2 was expected`);
   return run as BenchRun;
 }
 
-function sectionOf({ name, result }: Scenario, { machine, options, quick }: BenchRun): Section {
+function sectionOf({ name, part, source, result }: Scenario, { machine, commit, options, quick }: BenchRun): Section {
   const figures = result.measures.length === 0 ? [] : [{ ...measuresTable(result.measures), title: '' }];
   return {
     name,
-    command: commandOf(name, options as BenchOptions),
+    command: commandOf(part ?? name, options as BenchOptions),
     machine: `${Object.values(machine).join(', ')}${quick ? '; sizes of --quick, so the figures mean nothing' : ''}`,
+    commit,
+    source,
     tables: [...figures, ...result.tables],
     pictures: result.figures.map(({ id, title }) => ({ id, title })),
     skipped: result.skipped,
@@ -70,9 +77,10 @@ function commandOf(name: string, options: BenchOptions): string {
     (size) => options[size] !== usual[size],
   );
   const parts = [
-    ...(options.versus === undefined ? [name] : [`--vs ${options.versus}`]),
+    ...(options.versus === undefined ? [] : [`--vs ${options.versus}`]),
     ...(options.nodes > 1 ? [`--nodes ${options.nodes}`] : []),
-    ...(options.versus === undefined ? [] : options.names),
+    ...(options.versusCommit === undefined ? [] : [`--vs-commit ${options.versusCommit}`]),
+    ...(options.versusCommit !== undefined || name === options.versus ? [] : [name]),
     ...(options.quick ? ['--quick'] : []),
     ...(options.full ? ['--full'] : []),
     ...(options.inFlight === usual.inFlight ? [] : [`--in-flight ${options.inFlight}`]),
@@ -92,30 +100,3 @@ const readSections = (): readonly Section[] =>
   readdirSync(figuresFolder)
     .sort()
     .map((file) => JSON.parse(readFileSync(join(figuresFolder, file), 'utf8')) as Section);
-
-function pageText(sections: readonly Section[]): string {
-  const head = [
-    '# Measured figures',
-    'Generated by `bench/report/documents.ts` from `bench/figures`; do not edit. [bench/README.md](../../bench/README.md) describes the scenarios, and',
-    '[NOTES.md](NOTES.md) gives the reasons for the design. A figure with a spread is a median with the minimum and the maximum. Compare ratios',
-    'rather than absolute figures, because those depend on the machine.',
-  ];
-  return `${head.join('\n').replace('\n', '\n\n')}\n\n${sections.map(sectionText).join('\n\n')}\n`;
-}
-
-const sectionText = ({ name, command, machine, tables, pictures, skipped }: Section): string =>
-  [
-    `## ${name}`,
-    `\`${command}\` on ${machine}.`,
-    ...tables.map(markdownTable),
-    ...pictures.map(({ id, title }) => `![${title}](${id}.svg)`),
-    ...skipped.map((reason) => `Left out: ${reason}.`),
-  ].join('\n\n');
-
-function markdownTable({ title, note, columns, rows }: Table): string {
-  const row = (cells: readonly string[]): string =>
-    `| ${cells.map((cell) => cell.replace(/\|/g, '\\|')).join(' | ')} |`;
-  const ruler = columns.map((_, index) => (index === 0 ? '---' : '---:'));
-  const body = [row(columns), row(ruler), ...rows.map(row)].join('\n');
-  return [...(title === '' ? [] : [`**${title}**`]), ...(note === undefined ? [] : [`${note}.`]), body].join('\n\n');
-}

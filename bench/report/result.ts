@@ -53,13 +53,17 @@ export interface ScenarioResult {
 
 /** A whole run. */
 export interface BenchRun {
-  readonly version: 1;
+  readonly version: 2;
   readonly startedAt: string;
   readonly quick: boolean;
+  readonly commit: string;
   readonly machine: Readonly<Record<string, string>>;
   readonly options: object;
   readonly scenarios: ReadonlyArray<{
     readonly name: string;
+    readonly part?: string | undefined;
+    /** The digest of the measured source. */
+    readonly source: string;
     readonly seconds: number;
     readonly result: ScenarioResult;
   }>;

@@ -6,20 +6,10 @@ import { withProgram } from '../lib/programs.ts';
 import { spreadOf } from '../lib/statistics.ts';
 import type { SdkMembersLoad } from '../loads/sdk-members.ts';
 import type { Measure } from '../report/result.ts';
+import { type GroupSize, groupSizes } from './group-size.ts';
 import { measureKafkaMembers } from './kafka-members.ts';
 import type { BenchContext, Scenario } from './scenario.ts';
 
-/** The size of a group and of its topic. */
-export interface GroupSize {
-  readonly members: number;
-  readonly partitions: number;
-}
-
-/** Also of the comparison with Kafka. */
-export const groupSizes: Readonly<Record<'usual' | 'quick', GroupSize>> = {
-  usual: { members: 10, partitions: 900 },
-  quick: { members: 2, partitions: 10 },
-};
 const topic = 'shared';
 /** Kafka clients learn of a new assignment with their next heartbeat. */
 const heartbeatMs = { usual: 5_000, quick: 100 };

@@ -8,7 +8,7 @@ import { GroupMember } from '../../test-e2e/groups/group-member.ts';
 import type { MemberProgram } from '../../test-e2e/groups/member-programs.ts';
 import { waitUntil } from '../../test-e2e/lib/processes.ts';
 import type { BenchNode } from '../lib/nodes.ts';
-import type { GroupSize } from './groups.ts';
+import type { GroupSize } from './group-size.ts';
 
 /** Ten processes may need this long to start on a busy machine. */
 const timeoutMs = 240_000;

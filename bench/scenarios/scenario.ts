@@ -12,6 +12,8 @@ export interface BenchContext {
 /** Measures and returns the result. Throws if an operation failed or a count was wrong. */
 export interface Scenario {
   readonly name: string;
+  /** Its name after `--vs kafka`. */
+  readonly part?: string;
   readonly about: string;
   readonly run: (context: BenchContext) => Promise<ScenarioResult>;
 }

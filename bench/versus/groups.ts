@@ -10,7 +10,7 @@ import { ratiosOf, spreadOf } from '../lib/statistics.ts';
 import type { ClassicMembersLoad, RebalanceOutcome } from '../loads/classic-members.ts';
 import { nothing, type ScenarioResult } from '../report/result.ts';
 import { spreadText } from '../report/text.ts';
-import { type GroupSize, groupSizes } from '../scenarios/groups.ts';
+import { type GroupSize, groupSizes } from '../scenarios/group-size.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import type { Candidate } from './candidate.ts';
 import type { Match } from './throughput.ts';
@@ -25,6 +25,7 @@ const fillTimeoutMs = 240_000;
 
 export const kafkaGroupsScenario: Scenario = {
   name: 'kafka-groups',
+  part: 'groups',
   about: `a member leaves a large group, beside Apache Kafka ${kafkaVersion}`,
   run: async (context) => {
     const kafka = await findKafka(context.progress);

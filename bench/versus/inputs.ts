@@ -42,7 +42,7 @@ const poolBytes = 1024 * 1024;
 const linesPerWrite = 4_096;
 
 /** Writes lines that start with their number and continue with text. */
-function writeInput(folder: string, recordBytes: number, records: number): Input {
+export function writeInput(folder: string, recordBytes: number, records: number): Input {
   const file = join(folder, `lines-${recordBytes}.txt`);
   const pool = valueOf(poolBytes);
   const textBytes = recordBytes - numberDigits;

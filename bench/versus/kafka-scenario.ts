@@ -1,5 +1,6 @@
 /**
- * Ottla compared with Apache Kafka: both are started and warmed up, and the same independent clients use them in turn.
+ * Ottla compared with Apache Kafka, on one node and on three: both are started and warmed up, and the same independent
+ * clients use them in turn. Each part is a scenario of its own, so that its figures are stored with their own commit.
  */
 import { findKafka, kafkaVersion } from '../../test-e2e/lib/kafka-distribution.ts';
 import { type Found, findKcat } from '../../test-e2e/lib/requirements.ts';
@@ -7,62 +8,83 @@ import { sleep } from '../lib/pace.ts';
 import { merged, nothing, type ScenarioResult } from '../report/result.ts';
 import type { BenchContext, Scenario } from '../scenarios/scenario.ts';
 import { measureStart, reportMemory, residentNow, residentPeak } from './footprint.ts';
+import { kafkaGroupsScenario } from './groups.ts';
 import { onInputs } from './inputs.ts';
 import { measureLatency } from './latency.ts';
 import { findOpenLoop } from './open-loop-client.ts';
-import { type Match, measureThroughput } from './throughput.ts';
+import { measureStall } from './stall.ts';
+import { withClusters } from './three-nodes.ts';
+import { measureThroughput, type ThroughputPlan } from './throughput.ts';
 import { withServers } from './two-servers.ts';
 
-const times = {
-  usual: { idleMs: 10_000, latency: { seconds: 15, warmupSeconds: 5 } },
-  quick: { idleMs: 500, latency: { seconds: 0.5, warmupSeconds: 0.2 } },
+const idleMs = { usual: 10_000, quick: 500 };
+const stallRounds = { usual: 3, quick: 1 };
+const sizeOf = ({ options }: BenchContext): 'usual' | 'quick' => (options.quick ? 'quick' : 'usual');
+
+const replicated: ThroughputPlan = {
+  id: 'kafka-cluster',
+  produce: [{ acks: 'all', wanted: '>= 0.8' }],
+  consumes: false,
+  topics: 'one partition with three replicas',
 };
 
-/** The parts of this scenario, which can be named after `--vs kafka`. */
-export const kafkaParts = ['throughput', 'latency', 'start'] as const;
-type Part = (typeof kafkaParts)[number];
+/** The parts of `--vs kafka`. */
+export const besideOneNode: readonly Scenario[] = [
+  besideKafka({ name: 'kafka', part: 'throughput', findClient: findKcat }, (context, kafka) =>
+    withServers(kafka, context, async (match) => {
+      await sleep(idleMs[sizeOf(context)]);
+      const idle = residentNow(match);
+      const throughput = await onInputs(context, (inputs) => measureThroughput(match, inputs));
+      return merged([throughput, reportMemory(idle, residentPeak(match))]);
+    }),
+  ),
+  besideKafka({ name: 'kafka-latency', part: 'latency', findClient: findOpenLoop }, (context, kafka, program) =>
+    withServers(kafka, context, (match) => measureLatency(match, { id: 'kafka', program, size: sizeOf(context) })),
+  ),
+  besideKafka({ name: 'kafka-start', part: 'start' }, ({ options }, kafka) => measureStart(kafka, options.pairs)),
+  kafkaGroupsScenario,
+];
 
-export const kafkaScenario: Scenario = {
-  name: 'kafka',
-  about: `beside Apache Kafka ${kafkaVersion}`,
-  run: async (context) => {
-    const missing = (found: Found<string>): string[] => ('missing' in found ? [found.missing] : []);
-    const [kafka, kcat, openLoop] = [await findKafka(context.progress), await findKcat(), await findOpenLoop()];
-    if ('missing' in kafka) return { ...nothing, skipped: missing(kafka) };
-    const parts: ScenarioResult[] = [];
-    const { names } = context.options;
-    const wants = (part: Part): boolean => names.length === 0 || names.includes(part);
-    if (wants('throughput') || wants('latency'))
-      parts.push(
-        ...(await withServers(kafka.found, context, (match) =>
-          measureLive(context, match, {
-            throughput: wants('throughput') && 'found' in kcat,
-            openLoop: wants('latency') && 'found' in openLoop ? openLoop.found : undefined,
-          }),
-        )),
-      );
-    if (wants('start')) {
-      context.progress('start from an empty directory');
-      parts.push(await measureStart(kafka.found, context.options.pairs));
-    }
-    return merged([...parts, { ...nothing, skipped: [...missing(kcat), ...missing(openLoop)] }]);
-  },
-};
+/** The parts of `--vs kafka --nodes 3`: three replicas and `acks=all`. */
+export const besideThreeNodes: readonly Scenario[] = [
+  besideKafka({ name: 'kafka-cluster', part: 'throughput', findClient: findKcat }, (context, kafka) =>
+    withClusters(kafka, context, (match) =>
+      onInputs(context, (inputs) => measureThroughput(match, inputs, replicated)),
+    ),
+  ),
+  besideKafka({ name: 'kafka-cluster-latency', part: 'latency', findClient: findOpenLoop }, (context, kafka, program) =>
+    withClusters(kafka, context, (match) =>
+      measureLatency(match, { id: 'kafka-cluster', program, size: sizeOf(context) }),
+    ),
+  ),
+  besideKafka({ name: 'kafka-cluster-stall', part: 'stall', findClient: findOpenLoop }, (context, kafka, program) =>
+    withClusters(kafka, context, (match) =>
+      measureStall(match, { program, rounds: stallRounds[sizeOf(context)], progress: context.progress }),
+    ),
+  ),
+];
 
-interface Live {
-  readonly throughput: boolean;
-  /** The client for latency, if that is measured. */
-  readonly openLoop: string | undefined;
+interface Part {
+  readonly name: string;
+  readonly part: string;
+  readonly findClient?: () => Promise<Found<string>>;
 }
 
-/** The measurements while both servers run. */
-async function measureLive(context: BenchContext, match: Match, wanted: Live): Promise<ScenarioResult[]> {
-  const { idleMs, latency } = context.options.quick ? times.quick : times.usual;
-  await sleep(idleMs);
-  const idle = residentNow(match);
-  const parts: ScenarioResult[] = [];
-  if (wanted.throughput) parts.push(await onInputs(context, (inputs) => measureThroughput(match, inputs)));
-  if (wanted.openLoop !== undefined) parts.push(await measureLatency(match, wanted.openLoop, latency));
-  if (wanted.throughput || wanted.openLoop !== undefined) parts.push(reportMemory(idle, residentPeak(match)));
-  return parts;
+/** A scenario that is left out if Kafka or its client is missing. */
+function besideKafka(
+  { name, part, findClient }: Part,
+  measure: (context: BenchContext, classPath: string, client: string) => Promise<ScenarioResult>,
+): Scenario {
+  return {
+    name,
+    part,
+    about: `${part} beside Apache Kafka ${kafkaVersion}`,
+    run: async (context) => {
+      const kafka = await findKafka(context.progress);
+      if ('missing' in kafka) return { ...nothing, skipped: [kafka.missing] };
+      const client = (await findClient?.()) ?? { found: '' };
+      if ('missing' in client) return { ...nothing, skipped: [client.missing] };
+      return measure(context, kafka.found, client.found);
+    },
+  };
 }

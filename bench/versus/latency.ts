@@ -1,132 +1,149 @@
-/** One open-loop librdkafka client with both servers, in turn. Ours syncs each group of records. */
+/**
+ * One open-loop librdkafka client with both servers, in turn, each with its default settings. The latency of an
+ * overloaded server only tells how long the run was, so a rate is compared only if both sustain it. The highest
+ * sustained rate is a figure of its own.
+ */
 import { atPercentile, type Percentiles } from '../lib/latencies.ts';
 import { inTurn, type Pairs } from '../lib/pace.ts';
 import { ratiosOf, spreadOf } from '../lib/statistics.ts';
-import type { Measure, ScenarioResult } from '../report/result.ts';
-import { spreadText } from '../report/text.ts';
+import type { Figure, Measure, ScenarioResult, Table } from '../report/result.ts';
+import { short, spreadText } from '../report/text.ts';
 import { medianPoints } from '../scenarios/latency.ts';
 import { type Candidate, dropTopic, makeTopic } from './candidate.ts';
-import { type OpenLoopLatencies, runOpenLoop } from './open-loop-client.ts';
+import { type OpenLoopLatencies, type OpenLoopRun, runOpenLoop } from './open-loop-client.ts';
 import type { Match } from './throughput.ts';
 
-/** The loads and the targets. */
 export interface LatencyPlan {
   /** Begins the ids of the pictures. */
   readonly id: string;
-  readonly ratesPerSecond: readonly number[];
-  /** The target for each percentile. */
-  readonly wanted: ReadonlyArray<readonly [percentile: number, wanted: string]>;
-  /** The settings of Kafka's topic. Ours has the defaults. */
-  readonly kafkaTopic: Readonly<Record<string, string>>;
-  /** Describes these settings. */
-  readonly kafkaLabel: string;
+  /** The open-loop client. */
+  readonly program: string;
+  readonly size: keyof typeof sizes;
 }
 
-/** Two single servers: Kafka syncs each message, as ours does by default. */
-export const syncedServers: LatencyPlan = {
-  id: 'kafka',
-  ratesPerSecond: [1_000, 2_500],
-  wanted: [
-    [50, '<= 1.0'],
-    [99, '<= 0.5'],
-  ],
-  kafkaTopic: { 'flush.messages': '1' },
-  kafkaLabel: 'Kafka with flush.messages=1',
+type Load = Pick<OpenLoopRun, 'recordsPerSecond' | 'seconds' | 'warmupSeconds'>;
+
+const sizes = {
+  usual: { warmSeconds: 80, run: { seconds: 10, warmupSeconds: 2 }, step: { seconds: 4, warmupSeconds: 1 }, steps: 7 },
+  quick: {
+    warmSeconds: 0.5,
+    run: { seconds: 0.5, warmupSeconds: 0.2 },
+    step: { seconds: 0.2, warmupSeconds: 0 },
+    steps: 1,
+  },
 };
-
+const recordsPerSecond = 1_000;
 const recordBytes = 1024;
+/** The search for the highest sustained rate starts here, and doubles the rate with each step. */
+const firstStepPerSecond = 10_000;
+/** A server that falls 10 % behind exceeds this within a run. A single pause does not, because it affects few records. */
+const sustainedP90MsMax = 200;
+const wanted = [
+  [50, '<= 1.0'],
+  [99, '<= 0.5'],
+] as const;
 const reported = [50, 90, 99, 99.9, 100];
+const client = 'one open-loop librdkafka client, idempotent, linger.ms=5, acks=all, 1 KiB; Ottla syncs, Kafka does not';
 
-interface Row {
-  readonly recordsPerSecond: number;
-  readonly runs: Pairs<OpenLoopLatencies>;
-}
-
-/** The duration of one run in seconds, and that of its warm-up. */
-export interface LatencyTimes {
-  readonly seconds: number;
-  readonly warmupSeconds: number;
-}
-
-export async function measureLatency(
-  match: Match,
-  program: string,
-  times: LatencyTimes,
-  plan: LatencyPlan = syncedServers,
-): Promise<ScenarioResult> {
-  const rows: Row[] = [];
-  for (const recordsPerSecond of plan.ratesPerSecond) {
-    const label = `latency at ${recordsPerSecond} records/s`;
-    if (!match.isChosen(label)) continue;
-    match.progress(label);
-    const measureOne = async (to: Candidate): Promise<OpenLoopLatencies> => {
-      await makeTopic(to, 'latency', to.name === 'Kafka' ? plan.kafkaTopic : {});
-      const latencies = await runOpenLoop(program, {
-        bootstrap: to.bootstrap,
-        topic: 'latency',
-        recordsPerSecond,
-        recordBytes,
-        ...times,
-      });
-      await dropTopic(to, 'latency');
-      return latencies;
-    };
-    rows.push({
-      recordsPerSecond,
-      runs: await inTurn(
-        match.pairs,
-        () => measureOne(match.kafka),
-        () => measureOne(match.ottla),
-      ),
-    });
-  }
+export async function measureLatency(match: Match, { id, program, size }: LatencyPlan): Promise<ScenarioResult> {
+  const { warmSeconds, run, step, steps } = sizes[size];
+  const { kafka, ottla, pairs, progress } = match;
+  const measure = async (to: Candidate, load: Load): Promise<OpenLoopLatencies> => {
+    await makeTopic(to, 'latency', {});
+    const latencies = await runOpenLoop(program, { ...load, bootstrap: to.bootstrap, topic: 'latency', recordBytes });
+    await dropTopic(to, 'latency');
+    return latencies;
+  };
+  progress(`warming both servers for ${warmSeconds} s`);
+  await Promise.all(
+    [kafka, ottla].map((to) => measure(to, { recordsPerSecond, seconds: warmSeconds, warmupSeconds: 0 })),
+  );
+  progress(`latency at ${recordsPerSecond} records/s`);
+  const load = { ...run, recordsPerSecond };
+  const runs = await inTurn(
+    pairs,
+    () => measure(kafka, load),
+    () => measure(ottla, load),
+  );
+  const highestRate = async (to: Candidate): Promise<number> => {
+    let highest = 0;
+    for (let rate = firstStepPerSecond; rate < firstStepPerSecond * 2 ** steps; rate *= 2) {
+      progress(`${to.name} at ${rate} records/s`);
+      // The second attempt keeps a slow start at a new rate from ending the search.
+      const attempt = async (): Promise<boolean> => isSustained(await measure(to, { ...step, recordsPerSecond: rate }));
+      if (!(await attempt()) && !(await attempt())) break;
+      highest = rate;
+    }
+    return highest;
+  };
+  const rates = { kafka: await highestRate(kafka), ottla: await highestRate(ottla) };
+  const isComparable = [...runs.first, ...runs.second].every(isSustained);
   return {
-    measures: rows.flatMap((row) => measuresOf(row, plan)),
+    measures: [...(isComparable ? ratios(runs) : []), ...rateRatio(rates)],
     tables: [
-      table('produce to consume', rows, { plan, pick: ({ toConsume }) => toConsume }),
-      table('produce to acknowledgement', rows, { plan, pick: ({ toAck }) => toAck }),
+      table('produce to consume', runs, ({ toConsume }) => toConsume),
+      table('produce to acknowledgement', runs, ({ toAck }) => toAck),
+      {
+        title: 'Highest sustained rate, records/s',
+        note: `the rate doubles from ${short(firstStepPerSecond)}; it is sustained if p90 from produce to consume stays below ${sustainedP90MsMax} ms`,
+        columns: ['Kafka', 'Ottla'],
+        rows: [
+          [rates.kafka, rates.ottla].map((rate) => (rate === 0 ? `below ${short(firstStepPerSecond)}` : short(rate))),
+        ],
+      },
     ],
-    figures: rows.map(({ recordsPerSecond, runs }) => ({
-      kind: 'curve',
-      id: `${plan.id}-latency-${recordsPerSecond}`,
-      title: `Produce to consume, ${recordsPerSecond} records of 1 KiB a second`,
-      xTitle: 'percentile',
-      yTitle: 'ms',
-      axes: 'percentiles',
-      lines: [
-        { label: plan.kafkaLabel, points: medianPoints(runs.first.map(({ toConsume }) => toConsume)) },
-        { label: 'Ottla, synced by default', points: medianPoints(runs.second.map(({ toConsume }) => toConsume)) },
-      ],
-    })),
-    skipped: [],
+    figures: isComparable ? [curve(id, runs)] : [],
+    skipped: isComparable
+      ? []
+      : [`the ratios of latency, because a server did not sustain ${recordsPerSecond} records/s`],
   };
 }
 
-function measuresOf({ recordsPerSecond, runs }: Row, { wanted }: LatencyPlan): Measure[] {
-  const at = (runsOfOne: readonly OpenLoopLatencies[], percentile: number): number[] =>
-    runsOfOne.map(({ toConsume }) => atPercentile(toConsume, percentile));
+const isSustained = ({ toConsume }: OpenLoopLatencies): boolean => atPercentile(toConsume, 90) < sustainedP90MsMax;
+
+function ratios({ first, second }: Pairs<OpenLoopLatencies>): Measure[] {
+  const at = (runs: readonly OpenLoopLatencies[], percentile: number): number[] =>
+    runs.map(({ toConsume }) => atPercentile(toConsume, percentile));
   return wanted.map(([percentile, bound]) => ({
     name: `produce to consume at ${recordsPerSecond}/s, p${percentile}`,
     unit: 'of Kafka',
-    value: ratiosOf(at(runs.second, percentile), at(runs.first, percentile)),
+    value: ratiosOf(at(second, percentile), at(first, percentile)),
     wanted: bound,
   }));
 }
 
-function table(
-  title: string,
-  rows: readonly Row[],
-  { plan, pick }: { readonly plan: LatencyPlan; readonly pick: (latencies: OpenLoopLatencies) => Percentiles },
-): ScenarioResult['tables'][number] {
-  const cells = (runs: readonly OpenLoopLatencies[]): string[] =>
-    reported.map((percentile) => spreadText(spreadOf(runs.map((run) => atPercentile(pick(run), percentile)))));
+function rateRatio({ kafka, ottla }: { readonly kafka: number; readonly ottla: number }): Measure[] {
+  if (kafka === 0 || ottla === 0) return [];
+  return [
+    { name: 'highest sustained rate, in steps of a factor of 2', unit: 'of Kafka', value: ratiosOf([ottla], [kafka]) },
+  ];
+}
+
+function table(title: string, runs: Pairs<OpenLoopLatencies>, pick: (run: OpenLoopLatencies) => Percentiles): Table {
+  const cells = (runsOfOne: readonly OpenLoopLatencies[]): string[] =>
+    reported.map((percentile) => spreadText(spreadOf(runsOfOne.map((run) => atPercentile(pick(run), percentile)))));
   return {
     title: `Latency, ${title}, milliseconds`,
-    note: `one open-loop librdkafka client, acks=all, 1 KiB; Ottla synced by default, ${plan.kafkaLabel}`,
+    note: client,
     columns: ['load', ...reported.map((percentile) => (percentile === 100 ? 'max' : `p${percentile}`))],
-    rows: rows.flatMap(({ recordsPerSecond, runs }) => [
+    rows: [
       [`Kafka, ${recordsPerSecond}/s`, ...cells(runs.first)],
       [`Ottla, ${recordsPerSecond}/s`, ...cells(runs.second)],
-    ]),
+    ],
+  };
+}
+
+function curve(id: string, { first, second }: Pairs<OpenLoopLatencies>): Figure {
+  return {
+    kind: 'curve',
+    id: `${id}-latency-${recordsPerSecond}`,
+    title: `Produce to consume, ${recordsPerSecond} records of 1 KiB a second`,
+    xTitle: 'percentile',
+    yTitle: 'ms',
+    axes: 'percentiles',
+    lines: [
+      { label: 'Kafka, not synced', points: medianPoints(first.map(({ toConsume }) => toConsume)) },
+      { label: 'Ottla, synced', points: medianPoints(second.map(({ toConsume }) => toConsume)) },
+    ],
   };
 }

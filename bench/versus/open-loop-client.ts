@@ -16,7 +16,7 @@ export interface OpenLoopRun {
   readonly seconds: number;
   readonly warmupSeconds: number;
   readonly recordBytes: number;
-  /** Without a consumer, and with an idempotent producer, which may repeat records after the loss of a server. */
+  /** Without a consumer. */
   readonly producesOnly?: boolean;
 }
 

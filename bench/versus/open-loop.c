@@ -5,7 +5,7 @@
  *   open-loop BROKERS TOPIC RECORDS_PER_SECOND RECORDS WARMUP_RECORDS RECORD_BYTES [produce]
  *
  * The topic has one partition and is empty. Prints a line for each record after the warm-up: microseconds until it was
- * acknowledged, microseconds until it was consumed. With `produce` there is no consumer, and the producer is idempotent.
+ * acknowledged, microseconds until it was consumed. With `produce` there is no consumer.
  */
 #include <librdkafka/rdkafka.h>
 #include <pthread.h>
@@ -60,15 +60,18 @@ static rd_kafka_t *open_handle(rd_kafka_type_t type) {
   set(conf, "bootstrap.servers", brokers);
   set(conf, "socket.nagle.disable", "true");
   if (type == RD_KAFKA_PRODUCER) {
-    set(conf, "linger.ms", "0");
+    set(conf, "linger.ms", "5");
     set(conf, "acks", "all");
-    if (produces_only) set(conf, "enable.idempotence", "true");
+    set(conf, "enable.idempotence", "true");
     rd_kafka_conf_set_dr_msg_cb(conf, delivered);
   } else {
     set(conf, "group.id", "bench");
     set(conf, "enable.auto.commit", "false");
     set(conf, "fetch.min.bytes", "1");
     set(conf, "fetch.wait.max.ms", "500");
+    /* With a full local queue the client would rest for a second, which is no latency of the server. */
+    set(conf, "queued.min.messages", "10000000");
+    set(conf, "queued.max.messages.kbytes", "2000000");
   }
   rd_kafka_t *handle = rd_kafka_new(type, conf, error, sizeof(error));
   if (handle == NULL) {

@@ -10,7 +10,10 @@ import { startNodeProcess } from '../../test-e2e/lib/node-process.ts';
 import { waitUntil } from '../../test-e2e/lib/processes.ts';
 import { withAdmin } from '../../test-e2e/lib/topics.ts';
 import { makeFolder, removeFolder } from '../lib/cleanup.ts';
+import { isChosen } from '../lib/options.ts';
+import type { BenchContext } from '../scenarios/scenario.ts';
 import type { Candidate } from './candidate.ts';
+import type { Match } from './throughput.ts';
 
 const nodeIds = [1, 2, 3] as const;
 const readyTimeoutMs = 180_000;
@@ -65,23 +68,36 @@ export interface Cluster extends Candidate {
 /** Starts both clusters for one function. */
 export async function withClusters<Result>(
   kafkaClassPath: string,
-  use: (clusters: { readonly kafka: Cluster; readonly ottla: Cluster }) => Promise<Result>,
+  { options, progress }: BenchContext,
+  use: (match: Match & { readonly kafka: Cluster; readonly ottla: Cluster }) => Promise<Result>,
 ): Promise<Result> {
   const folder = makeFolder('clusters');
-  const started: Cluster[] = [];
-  const start = async (cluster: Cluster): Promise<Cluster> => {
-    started.push(cluster);
-    await Promise.all(cluster.nodes.map((node) => node.start()));
-    await untilRegistered(cluster);
-    return cluster;
-  };
   try {
-    const kafka = await start(await kafkaCluster(kafkaClassPath, join(folder, 'kafka')));
-    const ottla = await start(await ottlaCluster(join(folder, 'ottla')));
-    return await use({ kafka, ottla });
+    const kafka = await kafkaCluster(kafkaClassPath, join(folder, 'kafka'));
+    const ottla = await ottlaCluster(join(folder, 'ottla'), { nodes: nodeIds.length });
+    const match = {
+      kafka,
+      ottla,
+      pairs: options.pairs,
+      progress,
+      isChosen: (label: string) => isChosen(options, label),
+    };
+    return await whileRunning([kafka, ottla], () => use(match));
   } finally {
-    await Promise.all(started.map((cluster) => cluster.stop()));
     removeFolder(folder);
+  }
+}
+
+/** Starts the clusters one after the other, and stops them after the function. */
+export async function whileRunning<Result>(clusters: readonly Cluster[], use: () => Promise<Result>): Promise<Result> {
+  try {
+    for (const cluster of clusters) {
+      await Promise.all(cluster.nodes.map((node) => node.start()));
+      await untilRegistered(cluster);
+    }
+    return await use();
+  } finally {
+    await Promise.all(clusters.map((cluster) => cluster.stop()));
   }
 }
 
@@ -124,19 +140,24 @@ async function kafkaCluster(classPath: string, folder: string): Promise<Cluster>
   return clusterOf('Kafka', nodes);
 }
 
-async function ottlaCluster(folder: string): Promise<Cluster> {
+/** One node or three, not started yet. `program` names another build. */
+export async function ottlaCluster(
+  folder: string,
+  { nodes: count, program }: { readonly nodes: number; readonly program?: string },
+): Promise<Cluster> {
   const peerPorts = await portsOfNodes();
   const voters = nodeIds.map((id, index) => `${id}@127.0.0.1:${peerPorts[index]}`).join(',');
   const ports = await portsOfNodes();
-  const nodes = nodeIds.map((id, index) => {
+  const nodes = nodeIds.slice(0, count).map((id, index) => {
     const port = ports[index] ?? 0;
-    const identity = ['--node-id', String(id), '--cluster-id', 'bench', '--metadata-nodes', voters];
+    const identity = count === 1 ? [] : ['--node-id', String(id), '--cluster-id', 'bench', '--metadata-nodes', voters];
     return new ClusterNode(id, port, () =>
       startNodeProcess({
         dataDir: join(folder, String(id)),
         ports: { kafka: port, grpc: 0, peer: peerPorts[index] ?? 0, http: 0 },
         flags: [...identity, '--log-level', 'error'],
         readyTimeoutMs,
+        program,
       }),
     );
   });
