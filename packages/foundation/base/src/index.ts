@@ -30,6 +30,7 @@ export * from './ports/randomness.ts';
 export * from './ports/rpc.ts';
 export * from './ports/timers.ts';
 export * from './ports/worker-pool.ts';
+export * from './printable.ts';
 export * from './random-id.ts';
 export * from './settings/declaration.ts';
 export * from './settings/nearest-name.ts';

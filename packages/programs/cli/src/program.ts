@@ -1,6 +1,7 @@
 /**
  * One run of the `ottla` command. Loads only the given command, and converts errors to one sentence and an exit code.
  */
+import { printable } from '@ottla/base';
 import { Command, CommanderError } from 'commander';
 import { namesExcessArguments } from './excess-arguments.ts';
 import { reportError } from './output/report-error.ts';
@@ -35,7 +36,7 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
     .exitOverride()
     .configureOutput({
       outputError: (text, write) => {
-        write(text);
+        write(text.split('\n').map(printable).join('\n'));
       },
     })
     .showHelpAfterError('(add --help for the commands and options)');

@@ -3,7 +3,7 @@
  * output.
  */
 import { isatty } from 'node:tty';
-import { hostAndPort, messageOf } from '@ottla/base';
+import { hostAndPort, messageOf, printable } from '@ottla/base';
 import { createPinoLogger } from '@ottla/platform-node';
 import { NodeError } from './node/node-error.ts';
 import type { ClientListener } from './settings/client-listeners.ts';
@@ -23,7 +23,7 @@ export async function runNode(settings: NodeSettings, output: { readonly json: b
   process.stdout.write(output.json ? `${JSON.stringify(listenerOf(node, settings))}\n` : banner(node, settings));
   const reason = await Promise.race([signal, node.failed]);
   if (reason instanceof Error) {
-    process.stderr.write(`ottla: the node has to stop: ${reason.message}\n`);
+    process.stderr.write(`ottla: the node has to stop: ${printable(reason.message)}\n`);
     await node.stop().catch(() => undefined);
     return 1;
   }
@@ -31,7 +31,9 @@ export async function runNode(settings: NodeSettings, output: { readonly json: b
     await node.stop();
     return 0;
   } catch (error) {
-    process.stderr.write(`ottla: the node did not stop cleanly: ${messageOf(error)}; acknowledged records are safe\n`);
+    process.stderr.write(
+      `ottla: the node did not stop cleanly: ${printable(messageOf(error))}; acknowledged records are safe\n`,
+    );
     return 1;
   }
 }
@@ -83,7 +85,9 @@ export function banner(node: Node, settings: NodeSettings): string {
     ...remarks,
     'Stop it with Ctrl-C.',
     '',
-  ].join('\n');
+  ]
+    .map(printable)
+    .join('\n');
 }
 
 /** One line for the only listener, or one for each named one. */

@@ -2,7 +2,7 @@
  * The default logger of clients: warnings and errors go to standard error, so that a wrong port or a misspelled topic is noticed. An
  * event that repeats is printed less and less often.
  */
-import { type LogFields, type Logger, silentLogger, ThrottledRepeater } from '@ottla/base';
+import { type LogFields, type Logger, printableJson, silentLogger, ThrottledRepeater } from '@ottla/base';
 
 /** Milliseconds until an event that repeats is printed again; the last one repeats. */
 const printIntervalsMs = [10_000, 60_000];
@@ -17,7 +17,7 @@ export function createConsoleLogger({ nowMs, print }: ConsoleLoggerOptions): Log
   const report = (event: string, fields: LogFields = {}): void => {
     const repeater = repeated.get(event) ?? new ThrottledRepeater(printIntervalsMs);
     repeated.set(event, repeater);
-    if (repeater.happened(nowMs()) !== undefined) print(`ottla: ${event} ${JSON.stringify(fields)}`);
+    if (repeater.happened(nowMs()) !== undefined) print(`ottla: ${event} ${printableJson(JSON.stringify(fields))}`);
   };
   return { ...silentLogger, warn: report, error: report };
 }

@@ -5,7 +5,7 @@
 import { mkdirSync, openSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
-import { fileSystemError, type LogFields, type Logger } from '@ottla/base';
+import { fileSystemError, type LogFields, type Logger, printableJson } from '@ottla/base';
 import type * as PinoModule from 'pino';
 import { LineWriter } from './line-writer.ts';
 import { readableLine } from './readable-line.ts';
@@ -41,7 +41,7 @@ export function createPinoLogger(options: PinoLoggerOptions = {}): FlushingLogge
   const isPretty = options.pretty === true;
   const sink = sinkOf(options.destination ?? 'stdout', isPretty);
   const serializers: Record<string, PinoModule.SerializerFn> = { error: stdSerializers.err, cause: stdSerializers.err };
-  const lines: Sink = isPretty ? { write: (line) => sink.write(readableLine(line)) } : sink;
+  const lines: Sink = { write: (line) => sink.write(isPretty ? readableLine(line) : printableJson(line)) };
   const root = pino(
     {
       level: options.level ?? 'info',

@@ -1,6 +1,7 @@
 /** Converts a JSON log line to one for people: `12:30:21.123 INFO  segment.rolled topic=orders offset=42`. */
+import { printable } from '@ottla/base';
 
-/** The line for people. A line that is no JSON object stays unchanged. */
+/** The line for people, with control characters escaped. A line that is no JSON object stays unchanged. */
 export function readableLine(line: string): string {
   const fields = fieldsOf(line);
   if (fields === undefined) return line;
@@ -10,7 +11,7 @@ export function readableLine(line: string): string {
   const event = textOf(rest.get('event'));
   for (const name of ['time', 'level', 'event']) rest.delete(name);
   const words = [...rest].map(([name, value]) => `${name}=${textOf(value)}`);
-  return `${[time, level, event, ...words].join(' ')}\n`;
+  return `${printable([time, level, event, ...words].join(' '))}\n`;
 }
 
 function fieldsOf(line: string): [string, unknown][] | undefined {

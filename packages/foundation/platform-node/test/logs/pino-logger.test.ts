@@ -57,6 +57,17 @@ test('in a terminal, a line has the time, the level, the event and its fields', 
   expect(written[0]).toMatch(/^\d\d:\d\d:\d\d\.\d{3} INFO {2}segment\.rolled topic=orders offset=42\n$/);
 });
 
+test('control characters in a field neither reach the terminal nor begin a line', () => {
+  const group = 'a\u001b[2J\nb\u009b';
+  const readable = lines({ pretty: true });
+  const json = lines({ pretty: false });
+
+  for (const { logger } of [readable, json]) logger.info('group.created', { group, members: [group] });
+
+  expect(readable.written[0]).toContain(' group=a\\x1b[2J\\x0ab\\x9b members=["a\\u001b[2J\\nb\\x9b"]\n');
+  expect(json.written[0]).toContain('"group":"a\\u001b[2J\\nb\\u009b"');
+});
+
 test('a file has the lines after a flush, and its directory is created', async () => {
   const root = await mkdtemp(join(tmpdir(), 'ottla-'));
   const logger = createPinoLogger({ destination: { file: `${root}/logs/node.log` } });

@@ -1,7 +1,8 @@
 /** Options and output functions that all client commands share. */
+
 import { Admin } from '@ottla/admin';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { printableLines, table } from '../output/table.ts';
+import { printJson, printLines, printTable } from '../output/print.ts';
 
 export { counted } from '@ottla/base';
 
@@ -57,22 +58,17 @@ export function print<Item>(
   columns: Readonly<Record<string, (item: Item) => string | number | boolean>>,
 ): void {
   if (flags.json === true) {
-    process.stdout.write(`${JSON.stringify(items, jsonValue)}\n`);
+    printJson(items);
     return;
   }
   const rows = items.map((item) => Object.values(columns).map((column) => column(item)));
-  process.stdout.write(table(Object.keys(columns), rows));
+  printTable(Object.keys(columns), rows);
 }
 
-/** Prints the result: a sentence, or an object with `--json`. */
-export function say(flags: ClientFlags, sentence: string, result: object): void {
-  process.stdout.write(
-    flags.json === true ? `${JSON.stringify(result, jsonValue)}\n` : `${printableLines(sentence)}\n`,
-  );
-}
-
-function jsonValue(_key: string, value: unknown): unknown {
-  return value instanceof Map ? Object.fromEntries(value) : value;
+/** Prints the result: one line or several, or an object with `--json`. */
+export function say(flags: ClientFlags, text: string | readonly string[], result: object): void {
+  if (flags.json === true) printJson(result);
+  else printLines(...[text].flat());
 }
 
 /** Collects the values of an option that may be repeated. */

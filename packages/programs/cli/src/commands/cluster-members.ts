@@ -1,8 +1,10 @@
 /** `ottla cluster members [add | remove]`: the members of the metadata quorum. */
+
 import type { MemberChange, QuorumView } from '@ottla/admin';
 import type { Command } from 'commander';
 import { duration } from '../input/typed-values.ts';
 import { completeOf, nodesText, placesText } from '../output/partition-list.ts';
+import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, print, repeated, say, withAdmin } from './client-options.ts';
 import { changeUntilDone, isNoMember } from './member-change.ts';
@@ -90,10 +92,10 @@ async function change(given: ChangeFlags, wanted: Required<MemberChange>): Promi
   }
   const quorum = await quorumOf(flags);
   const voters = quorum.members.filter(({ role }) => role === 'voter').map(({ id }) => id);
-  say(flags, [...done, `the voters of the metadata quorum are now ${voters.join(', ')}`].join('\n'), quorum);
+  say(flags, [...done, `the voters of the metadata quorum are now ${voters.join(', ')}`], quorum);
   if (voters.length % 2 === 0 && flags.json !== true)
-    process.stderr.write(
-      `ottla: ${voters.length} voters tolerate the failure of ${voters.length / 2 - 1}, as many as ${voters.length - 1} would; an odd number is better\n`,
+    notice(
+      `${voters.length} voters tolerate the failure of ${voters.length / 2 - 1}, as many as ${voters.length - 1} would; an odd number is better`,
     );
   await replaceReplicas(flags, wanted);
 }

@@ -21,7 +21,7 @@ export function addUpgradeCommand(cluster: Command): void {
 async function upgrade(flags: UpgradeFlags): Promise<void> {
   const { execute = false } = flags;
   const levels = await withAdmin(flags, (admin) => admin.raiseFeatureLevels({ validateOnly: !execute }));
-  say(flags, upgradeText(levels, execute), levels);
+  say(flags, upgradeText(levels, execute).split('\n'), levels);
 }
 
 /** One line for each feature, one for each function that the higher levels enable, and the next step. */

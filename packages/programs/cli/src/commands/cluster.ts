@@ -1,8 +1,10 @@
 /** `ottla cluster status | members | transfer-leader | decommission | rebalance | moves | upgrade | snapshot`. */
+
 import type { BrokerHealth, ClusterDescription, ClusterHealth } from '@ottla/admin';
 import { hostAndPort } from '@ottla/base';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
+import { notice, printLines } from '../output/print.ts';
 import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
 import { addMemberCommands, printMembers } from './cluster-members.ts';
 import { addUpgradeCommand } from './cluster-upgrade.ts';
@@ -53,24 +55,24 @@ async function status(flags: ClientFlags): Promise<void> {
     say(flags, '', { ...cluster, topics: topics.length, ...health });
     return;
   }
-  process.stdout.write(`cluster ${cluster.clusterId}  version ${cluster.version}  topics ${topics.length}\n\n`);
-  process.stdout.write(`${quorumLine(health)}\n`);
+  printLines(`cluster ${cluster.clusterId}  version ${cluster.version}  topics ${topics.length}`, '');
+  printLines(...quorumLines(health));
   if (health.quorum !== undefined) printMembers(flags, health.quorum);
-  process.stdout.write('\nbrokers\n');
+  printLines('', 'brokers');
   printBrokers(flags, cluster, health.brokers);
 }
 
-function quorumLine({ asked, quorum, noQuorumBecause }: ClusterHealth): string {
+function quorumLines({ asked, quorum, noQuorumBecause }: ClusterHealth): readonly string[] {
   if (quorum !== undefined) {
     const { leaderId, term, committedPosition, changing } = quorum;
     const change = changing ? '  members are being changed' : '';
-    return `metadata quorum  leader ${leaderId}  term ${term}  committed ${committedPosition}${change}`;
+    return [`metadata quorum  leader ${leaderId}  term ${term}  committed ${committedPosition}${change}`];
   }
   const { nodeId, role, term, lastPosition } = asked;
   return [
     `metadata quorum  NO LEADER: ${noQuorumBecause ?? ''}`,
     `Node ${nodeId}, which responded, is ${role} in term ${term} and has entries up to ${lastPosition}; the data below is from its metadata. ${role === 'outsider' ? outsiderAdvice : majorityAdvice}`,
-  ].join('\n');
+  ];
 }
 
 const outsiderAdvice = 'It is not a member, or not yet: connect to a member.';
@@ -115,8 +117,7 @@ async function decommission(nodeId: number, flags: MoveFlags): Promise<void> {
 async function rebalance(flags: MoveFlags): Promise<void> {
   // A node that was decommissioned stays empty.
   const cordoned = flags.json === true ? [] : await withAdmin(flags, (admin) => admin.moves.cordonedBrokers());
-  for (const id of cordoned)
-    process.stderr.write(`ottla: node ${id} gets no replicas; to use it again, run "${uncordonCommand(id)}"\n`);
+  for (const id of cordoned) notice(`node ${id} gets no replicas; to use it again, run "${uncordonCommand(id)}"`);
   await planOrMove(flags, { kind: 'rebalance' }, 'replicas and leaders are distributed evenly');
 }
 

@@ -1,7 +1,9 @@
 /** `ottla config describe, set, unset`: settings of topics and nodes. */
+
 import type { ConfigChange, ConfigResource } from '@ottla/admin';
 import type { Command } from 'commander';
 import { configsFrom } from '../input/typed-configs.ts';
+import { printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
 
@@ -33,7 +35,7 @@ async function describe(type: string, name: string, flags: DescribeFlags): Promi
       flags.all === true
         ? 'nothing is set for all brokers; give the id of a node to see what is in effect there'
         : `${type} ${name} has only defaults; ${name === 'all' ? 'give the id of a node and --all' : 'add --all'} to see them`;
-    process.stdout.write(`${advice}\n`);
+    printLines(advice);
     return;
   }
   print(flags, shown, {

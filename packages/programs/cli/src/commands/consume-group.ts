@@ -1,7 +1,9 @@
 /** `ottla consume --group`: prints records as a member of a consumer group, and commits the offsets of those that were written. */
+
 import { Consumer, type ConsumerRecord, type OffsetToCommit } from '@ottla/consumer';
 import type { RecordFormat } from '../output/format.ts';
 import { partitionsText } from '../output/partition-list.ts';
+import { notice } from '../output/print.ts';
 import { stopWithOutput, written } from '../output/standard-streams.ts';
 import { Fault } from '../output/trouble.ts';
 import { GroupEnds } from '../reading/group-ends.ts';
@@ -26,8 +28,7 @@ const giveUpMs = 10_000;
 export async function consumeAsMember(topic: string, flags: ConsumeFlags, format: RecordFormat): Promise<void> {
   const group = flags.group ?? '';
   mustFit(group, flags);
-  const notify = (sentence: string): void => void process.stderr.write(`ottla: ${sentence}\n`);
-  const notices = new GroupNotices(group, notify);
+  const notices = new GroupNotices(group, notice);
   const consumer = new Consumer<Bytes, Bytes>({
     bootstrapServers: flags.bootstrapServer,
     clientId: 'ottla-cli',
@@ -68,7 +69,7 @@ interface Printing {
 }
 
 async function print(consumer: Consumer<Bytes, Bytes>, how: Printing): Promise<void> {
-  const fault = new Fault((line) => process.stderr.write(line), 'read');
+  const fault = new Fault(notice, 'read');
   let left = how.flags.maxMessages ?? Infinity;
   while (left > 0 && !how.isStopped() && !how.ends.areReached()) {
     const polled = await consumer.poll(pollMs).catch(nothingAfterWakeup);

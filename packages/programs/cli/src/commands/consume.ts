@@ -1,10 +1,12 @@
 /** `ottla consume`: prints records of a topic, from the beginning, an offset, a time, or the end. */
+
 import { silentLogger } from '@ottla/base';
 import { Consumer, type TopicPartition } from '@ottla/consumer';
 import { type Command, InvalidArgumentError } from 'commander';
 import { timeFrom } from '../input/time.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { defaultFormat, type RecordFormat, recordFormat, recordJson } from '../output/format.ts';
+import { notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { Fault } from '../output/trouble.ts';
 import { Reading } from '../reading/reading.ts';
@@ -77,7 +79,7 @@ async function consume(topic: string, flags: ConsumeFlags): Promise<void> {
       offset: typeof flags.offset === 'number' ? flags.offset : undefined,
       timestamp,
       exitAtEnd: flags.exitAtEnd === true,
-      notify: (sentence: string) => void process.stderr.write(`ottla: ${sentence}\n`),
+      notify: notice,
     };
     await printRecords(consumer, new Reading(consumer, partitions, range), { maxMessages: flags.maxMessages, format });
   } catch (error) {
@@ -93,7 +95,7 @@ async function printRecords(
   reading: Reading,
   how: { readonly maxMessages: number | undefined; readonly format: RecordFormat },
 ): Promise<void> {
-  const fault = new Fault((line) => process.stderr.write(line), 'read');
+  const fault = new Fault(notice, 'read');
   let left = how.maxMessages ?? Infinity;
   while (left > 0 && !reading.isDone()) {
     const polled = await consumer.poll(pollMs);

@@ -1,5 +1,7 @@
 /** Tells the user of `ottla produce` that the topic did not exist, because its name may be misspelled. */
+
 import { type Logger, nearestName, silentLogger } from '@ottla/base';
+import { notice } from '../output/print.ts';
 import { type ClientFlags, counted, withAdmin } from './client-options.ts';
 
 export class CreatedTopic {
@@ -31,8 +33,6 @@ export class CreatedTopic {
     const others = topics.map(({ name }) => name).filter((name) => name !== topic);
     const similar = nearestName(topic, others);
     const question = similar === undefined ? '' : `. Did you mean ${similar}?`;
-    process.stderr.write(
-      `ottla: topic ${topic} did not exist and was created with ${counted(partitions, 'partition')}${question}\n`,
-    );
+    notice(`topic ${topic} did not exist and was created with ${counted(partitions, 'partition')}${question}`);
   }
 }

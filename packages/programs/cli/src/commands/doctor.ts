@@ -1,7 +1,8 @@
 /** `ottla doctor`. */
+
 import type { Finding } from '@ottla/admin';
 import type { Command } from 'commander';
-import { table } from '../output/table.ts';
+import { printJson, printLines, printTable } from '../output/print.ts';
 import { type ClientFlags, clientCommand, counted } from './client-options.ts';
 import { queryServers, serversOf } from './query-servers.ts';
 
@@ -20,19 +21,20 @@ async function doctor(flags: ClientFlags): Promise<void> {
   const servers = serversOf(flags);
   const { result: findings } = await queryServers(flags, (admin) => admin.diagnose({ servers }));
   if (findings.some(({ level }) => level === 'problem')) process.exitCode = 1;
-  if (flags.json === true) process.stdout.write(`${JSON.stringify(findings)}\n`);
+  if (flags.json === true) printJson(findings);
   else report(findings);
 }
 
 function report(findings: readonly Finding[]): void {
   const rows = findings.map(({ level, check, node, found }) => [marks[level], check, node ?? '-', found]);
-  process.stdout.write(table(['', 'check', 'node', 'found'], rows));
+  printTable(['', 'check', 'node', 'found'], rows);
   const open = findings.filter(({ remedy }) => remedy !== undefined);
+  if (open.length > 0) printLines('');
   for (const { check, node, remedy } of open)
-    process.stdout.write(`\n${check}${node === undefined ? '' : ` of node ${node}`}: ${remedy ?? ''}`);
+    printLines(`${check}${node === undefined ? '' : ` of node ${node}`}: ${remedy ?? ''}`);
   const problems = findings.filter(({ level }) => level === 'problem').length;
   const summary = `${counted(problems, 'problem')}, ${counted(open.length - problems, 'warning')}`;
-  process.stdout.write(`${open.length > 0 ? '\n' : ''}\n${summary}\n`);
+  printLines('', summary);
 }
 
 const marks = { ok: 'ok', warning: 'WARNING', problem: 'PROBLEM' } as const;

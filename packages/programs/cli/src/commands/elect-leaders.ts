@@ -1,6 +1,8 @@
 /** `ottla topic elect-leaders`. */
+
 import type { ElectedPartition, TopicPartition } from '@ottla/admin';
 import type { Command } from 'commander';
+import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
 
@@ -42,5 +44,5 @@ function report(flags: ClientFlags, elected: readonly ElectedPartition[]): void 
     partitions: elected,
   });
   if (flags.json === true) return;
-  for (const { refusedBecause = '' } of refused) process.stderr.write(`ottla: ${refusedBecause}\n`);
+  for (const { refusedBecause = '' } of refused) notice(refusedBecause);
 }

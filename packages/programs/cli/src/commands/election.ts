@@ -2,12 +2,14 @@
  * `ottla lock list, release` and `ottla election list`: the holders of locks, the leaders of elections and their
  * queues.
  */
+
 import { spellingAdvice } from '@ottla/base';
 import type { CandidateInfo, Coordination, ElectionInfo } from '@ottla/coordination';
 import type { Command } from 'commander';
 import { comparedKeysMax } from '../limits.ts';
 import { ageText, remainingText } from '../output/duration-text.ts';
 import { jsonField } from '../output/format.ts';
+import { printLines } from '../output/print.ts';
 import { shortValue } from '../output/value.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, print, say, staleOption } from './client-options.ts';
@@ -66,7 +68,7 @@ async function list(prefix: string | undefined, flags: ListFlags, lock: boolean)
   }
   if (found.length === 0) {
     const begins = prefix === undefined || prefix === '' ? '' : ` with the prefix ${prefix}`;
-    process.stdout.write(`there are no ${lock ? 'locks' : 'elections'}${begins}\n`);
+    printLines(`there are no ${lock ? 'locks' : 'elections'}${begins}`);
     return;
   }
   const rows = found.flatMap((election) =>

@@ -1,4 +1,5 @@
 /** `ottla group reset-offsets`: plans new offsets for a group, and sets them with `--execute`. */
+
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { type Admin, type OffsetReset, OffsetResetError, type ResetTopic } from '@ottla/admin';
@@ -8,7 +9,7 @@ import { explainNamedFile } from '../input/input-file.ts';
 import { offsetsFrom } from '../input/offsets-file.ts';
 import { timeFrom } from '../input/time.ts';
 import { wholeNumber } from '../input/typed-values.ts';
-import { printableLines } from '../output/table.ts';
+import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, print, repeated, say, withAdmin } from './client-options.ts';
 import { missingGroup } from './missing-group.ts';
@@ -71,7 +72,7 @@ async function reset(groupId: string, flags: ResetFlags): Promise<void> {
   const running = `group ${groupId} has ${counted(memberCount, 'member')}: stop ${memberCount === 1 ? 'it' : 'them'} first`;
   const advice = memberCount > 0 ? `${running}, and add --execute` : 'add --execute to set these offsets';
   const done = `set ${counted(offsets.length, 'offset')} of group ${groupId}`;
-  process.stderr.write(`ottla: ${printableLines(executed ? done : `nothing was changed${isNew}; ${advice}`)}\n`);
+  notice(executed ? done : `nothing was changed${isNew}; ${advice}`);
 }
 
 /** The same error with the options and the exit code of this command. */

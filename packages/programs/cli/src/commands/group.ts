@@ -1,8 +1,9 @@
 /** `ottla group list, describe, delete, reset-offsets`: consumer groups and their committed offsets. */
+
 import type { GroupDescription, GroupOffset } from '@ottla/admin';
 import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
-import { printableLines } from '../output/table.ts';
+import { notice, printLines } from '../output/print.ts';
 import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
 import { forEachName, reportFailure } from './each-name.ts';
 import { addResetCommand } from './group-reset.ts';
@@ -25,7 +26,7 @@ async function list(flags: ClientFlags): Promise<void> {
   const { groups, incompleteBecause } = await withAdmin(flags, (admin) => admin.listGroups());
   if (incompleteBecause !== undefined) reportFailure(new Error(`some groups are missing: ${incompleteBecause}`), flags);
   if (groups.length === 0 && flags.json !== true) {
-    process.stdout.write('there are no consumer groups\n');
+    printLines('there are no consumer groups');
     return;
   }
   print(flags, groups, {
@@ -66,7 +67,7 @@ function describeOne(flags: ClientFlags, { groupId, state, protocol, members, of
     member: ({ topic, partition }) => owners.get(`${topic}/${partition}`) ?? '-',
   });
   for (const reason of new Set(offsets.flatMap(({ unknownBecause }) => unknownBecause ?? [])))
-    process.stderr.write(`ottla: the lag is not known: ${printableLines(reason)}\n`);
+    notice(`the lag is not known: ${reason}`);
 }
 
 function knownOrDash(value: number): number | string {

@@ -1,10 +1,12 @@
 /** `ottla key watch`: prints changes of keys until Ctrl-C. */
+
+import { printable } from '@ottla/base';
 import { Coordination, type KeyChange } from '@ottla/coordination';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { jsonField } from '../output/format.ts';
+import { jsonText, notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
-import { printable } from '../output/table.ts';
 import { shortValue } from '../output/value.ts';
 import { KnownKeys } from '../reading/known-keys.ts';
 import { type ClientFlags, clientCommand, counted } from './client-options.ts';
@@ -41,9 +43,7 @@ async function watch(prefixes: readonly string[], flags: WatchFlags): Promise<vo
     for await (const event of coordination.watch({ prefixes: watched, signal: stopped.signal })) {
       const changes = known.changesOf(event).slice(0, left);
       if (isFirst && flags.json !== true)
-        process.stderr.write(
-          `ottla: watching ${watched.join(', ')}: ${counted(known.size, 'key')} now; stop with Ctrl-C\n`,
-        );
+        notice(`watching ${watched.join(', ')}: ${counted(known.size, 'key')} now; stop with Ctrl-C`);
       isFirst = false;
       const show = flags.json === true ? changeJson : changeLine;
       if (changes.length > 0) await writeOut(changes.map((change) => show(change, event.revision)).join(''));
@@ -63,7 +63,7 @@ function changeLine({ kind, path, key }: KeyChange, revision: number): string {
 }
 
 function changeJson({ kind, path, key }: KeyChange, revision: number): string {
-  if (key === undefined) return `${JSON.stringify({ kind, path, revision })}\n`;
+  if (key === undefined) return `${jsonText({ kind, path, revision })}\n`;
   const { value, ...rest } = key;
-  return `${JSON.stringify({ kind, ...rest, revision: key.modRevision, ...jsonField('value', value) })}\n`;
+  return `${jsonText({ kind, ...rest, revision: key.modRevision, ...jsonField('value', value) })}\n`;
 }

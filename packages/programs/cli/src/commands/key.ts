@@ -2,12 +2,14 @@
  * `ottla key get, put, list, delete, watch`: the keys in which applications store configuration and register
  * themselves.
  */
+
 import type { Coordination, Key } from '@ottla/coordination';
 import type { Command } from 'commander';
 import { homePath } from '../input/home-path.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { valueFrom } from '../input/value-input.ts';
 import { jsonField } from '../output/format.ts';
+import { jsonText, printLines } from '../output/print.ts';
 import { replaceFile } from '../output/replace-file.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { table } from '../output/table.ts';
@@ -144,9 +146,7 @@ async function* pagesOf(
 async function listJson(coordination: Coordination, prefix: string, flags: ListFlags): Promise<void> {
   let before = '[';
   for await (const page of pagesOf(coordination, prefix, flags)) {
-    const keys = page.map((key) =>
-      JSON.stringify(flags.keysOnly === true ? { ...key, value: undefined } : keyJson(key)),
-    );
+    const keys = page.map((key) => jsonText(flags.keysOnly === true ? { ...key, value: undefined } : keyJson(key)));
     await writeOut(before + keys.join(','));
     before = ',';
   }
@@ -166,7 +166,7 @@ async function listTable(coordination: Coordination, prefix: string, flags: List
     await writeOut(isFirst ? text : text.slice(text.indexOf('\n') + 1));
     isFirst = false;
   }
-  if (isFirst) process.stdout.write(prefix === '/' ? 'there are no keys\n' : `no key begins with ${prefix}\n`);
+  if (isFirst) printLines(prefix === '/' ? 'there are no keys' : `no key begins with ${prefix}`);
 }
 
 /** A key as JSON. */
@@ -188,7 +188,7 @@ async function remove(paths: readonly string[], flags: DeleteFlags): Promise<voi
       if (flags.prefix !== true) await deleteOne(coordination, path, force);
       deleted += count;
       const what = flags.prefix === true ? `${counted(count, 'key')} that began with ${path}` : path;
-      if (flags.json !== true) process.stdout.write(`deleted ${what}\n`);
+      if (flags.json !== true) printLines(`deleted ${what}`);
     }
     if (flags.json === true) say(flags, '', { deleted });
   });

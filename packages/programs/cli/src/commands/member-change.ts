@@ -2,7 +2,9 @@
  * A complete membership change. It is requested again while new members catch up or the leader changes. The progress
  * goes to standard error.
  */
+
 import { type Admin, isTransient, type MemberChange } from '@ottla/admin';
+import { notice, noticeInterruption } from '../output/print.ts';
 import { isThrough, progressLine } from './member-progress.ts';
 
 export interface ChangeOptions {
@@ -22,7 +24,7 @@ export async function changeUntilDone(
 ): Promise<void> {
   const endMs = performance.now() + timeoutMs;
   const interrupted = (): void => {
-    process.stderr.write(`\nottla: interrupted; ${afterInterruption(change)}\n`);
+    noticeInterruption(afterInterruption(change));
     process.exit(130);
   };
   process.once('SIGINT', interrupted);
@@ -92,6 +94,6 @@ class ChangeProgress {
   #notify(line: string): void {
     if (line === this.#reported) return;
     this.#reported = line;
-    process.stderr.write(`ottla: ${line}\n`);
+    notice(line);
   }
 }

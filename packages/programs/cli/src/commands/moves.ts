@@ -1,4 +1,5 @@
 /** The output of moves of replicas: the plan, the progress, and the cancellation. */
+
 import {
   type CordonOutcome,
   type MoveAim,
@@ -12,7 +13,7 @@ import { messageOf, nodesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { size } from '../input/typed-values.ts';
 import { interruptedMsMax } from '../limits.ts';
-import { printableLines } from '../output/table.ts';
+import { notice, noticeInterruption } from '../output/print.ts';
 import { type ClientFlags, counted, print, say, withAdmin } from './client-options.ts';
 
 export interface MoveFlags extends ClientFlags {
@@ -64,9 +65,8 @@ export async function withProgress<Result>(
 ): Promise<Result> {
   const interruption = new AbortController();
   const interrupt = (): void => {
-    process.stderr.write('\n');
-    notice(
-      'interrupted; moves that have begun continue. Repeat the command for the others, or cancel with "ottla cluster moves --cancel"',
+    noticeInterruption(
+      'moves that have begun continue. Repeat the command for the others, or cancel with "ottla cluster moves --cancel"',
     );
     if (flags.throttle !== undefined) notice(throttleRemains);
     // The abort ends the session of the throttle, so that the next command can take over at once.
@@ -139,8 +139,4 @@ export async function showMoves(flags: ClientFlags & { readonly cancel?: boolean
     });
     if (throttled) notice(`moves are throttled; if no command moves replicas, ${throttleRemains}`);
   });
-}
-
-function notice(text: string): void {
-  process.stderr.write(`ottla: ${printableLines(text)}\n`);
 }

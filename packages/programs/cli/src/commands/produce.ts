@@ -2,6 +2,7 @@
  * `ottla produce`: sends lines or documents from standard input, shows the progress, and reports the number of stored
  * records.
  */
+
 import { createReadStream } from 'node:fs';
 import { messageOf } from '@ottla/base';
 import { type CompressionType, Producer, type ProducerRecord } from '@ottla/producer';
@@ -12,6 +13,7 @@ import { inputError, mustBeReadable } from '../input/input-file.ts';
 import { type Extract, extractor, nameAndRest } from '../input/pattern.ts';
 import { textInput } from '../input/text-input.ts';
 import { duration, size, wholeNumber, word } from '../input/typed-values.ts';
+import { notice, printJson, progressOutput } from '../output/print.ts';
 import { type Progress, startProgress } from '../output/progress.ts';
 import { Fault } from '../output/trouble.ts';
 import { UsageError } from '../usage-error.ts';
@@ -101,12 +103,12 @@ async function produce(topic: string, flags: ProduceFlags): Promise<void> {
     lingerMs: flags.lingerMs,
     maxRequestSize: flags.maxRequestSize,
   });
-  const output = { isTerminal: process.stderr.isTTY, write: (text: string) => void process.stderr.write(text) };
+  const output = progressOutput();
   const quiet = flags.quiet === true || flags.json === true;
   const progress = quiet ? undefined : startProgress(topic, output, () => performance.now());
   const sending = new Sending(producer, progress);
   const started = performance.now();
-  const fault = new Fault((line) => process.stderr.write(line), 'written');
+  const fault = new Fault(notice, 'written');
   const looking = setInterval(() => fault.look(producer.unreachable()), lookMs);
   try {
     const raw = flags.raw === true;
@@ -126,13 +128,9 @@ async function produce(topic: string, flags: ProduceFlags): Promise<void> {
   if (flags.json === true) {
     const seconds = Math.round(performance.now() - started) / 1000;
     const { stored: records, storedBytes: bytes } = sending;
-    process.stdout.write(
-      `${JSON.stringify({ topic, topicCreated, records, bytes, seconds, withoutKeyMatch: withoutKey.count })}\n`,
-    );
+    printJson({ topic, topicCreated, records, bytes, seconds, withoutKeyMatch: withoutKey.count });
   } else if (withoutKey.count > 0) {
-    process.stderr.write(
-      `ottla: ${counted(withoutKey.count, 'record')} had no match of --key-pattern, and so no key\n`,
-    );
+    notice(`${counted(withoutKey.count, 'record')} had no match of --key-pattern, and so no key`);
   }
   sending.throwFailure();
 }
@@ -243,7 +241,7 @@ function recordMaker(
 function explainHowToEnd({ file, delimiter }: ProduceFlags): void {
   if (file !== undefined || !process.stdin.isTTY) return;
   const unit = delimiter === '\\n' ? 'one record a line' : `records with ${delimiter} between them`;
-  process.stderr.write(`ottla: type ${unit}; Ctrl-D on an empty line ends\n`);
+  notice(`type ${unit}; Ctrl-D on an empty line ends`);
 }
 
 /** The input. Ctrl-C ends it, and the records that were read are still sent and counted. */

@@ -1,8 +1,10 @@
 /** `ottla quota list, set, delete`: limits for the use per second by users and client ids. */
+
 import type { QuotaChange, QuotaEntity } from '@ottla/admin';
 import { parseTypedSetting, spellingAdvice } from '@ottla/base';
 import type { Command } from 'commander';
 import { nameAndRest } from '../input/pattern.ts';
+import { printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
 
@@ -35,7 +37,7 @@ function entityCommand(command: Command): Command {
 async function list(flags: ClientFlags): Promise<void> {
   const quotas = await withAdmin(flags, (admin) => admin.listQuotas());
   if (quotas.length === 0 && flags.json !== true) {
-    process.stdout.write('there are no limits\n');
+    printLines('there are no limits');
     return;
   }
   print(flags, quotas, {

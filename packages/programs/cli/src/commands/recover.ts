@@ -26,7 +26,7 @@ export function addRecoverCommand(program: Command): void {
 async function recover({ dataDir, execute = false, json = false }: RecoverFlags): Promise<void> {
   const found = await recoverNode({ dataDir, execute });
   const text = [stateText(found), ...lossText(found), '', execute ? doneText(found, dataDir) : nextText(found)];
-  say({ bootstrapServer: '', json }, text.join('\n'), found);
+  say({ bootstrapServer: '', json }, text.join('\n').split('\n'), found);
 }
 
 function stateText({ nodeId, clusterId, members, term, position }: RecoveredNode): string {

@@ -1,7 +1,8 @@
 /** After the removal of nodes from the quorum: their replicas are copied to other nodes, or the operator learns how. */
+
 import type { MemberChange, NodeReplicas, Replacement } from '@ottla/admin';
 import { messageOf, nodesText } from '@ottla/base';
-import { printableLines } from '../output/table.ts';
+import { notice } from '../output/print.ts';
 import { counted, withAdmin } from './client-options.ts';
 import { type MoveFlags, withProgress } from './moves.ts';
 import { queryServers, serversBut } from './query-servers.ts';
@@ -48,8 +49,4 @@ async function copyFrom(flags: ReplaceFlags, held: readonly NodeReplicas[], repl
     notice(
       `${counted(partitions, 'partition')} of node ${nodeId} have all replicas again; "ottla cluster unregister ${nodeId}" removes it from the list of brokers`,
     );
-}
-
-function notice(text: string): void {
-  process.stderr.write(`ottla: ${printableLines(text)}\n`);
 }

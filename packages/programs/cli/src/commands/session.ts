@@ -1,9 +1,11 @@
 /** `ottla session list, close`: the sessions of running clients and what belongs to them. */
+
 import { spellingAdvice } from '@ottla/base';
 import type { Coordination, SessionInfo } from '@ottla/coordination';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { ageText, durationText, remainingText } from '../output/duration-text.ts';
+import { printLines } from '../output/print.ts';
 import { type ClientFlags, clientCommand, counted, print, say, staleOption } from './client-options.ts';
 import { withCoordination } from './with-coordination.ts';
 
@@ -37,8 +39,8 @@ async function list(flags: ListFlags): Promise<void> {
   const found = all.filter((session) => owner === undefined || [session.owner, ownerText(session)].includes(owner));
   if (found.length === 0 && flags.json !== true) {
     const owners = all.map(ownerText);
-    process.stdout.write(
-      owner === undefined ? 'there are no sessions\n' : `${owner} has no session. ${spellingAdvice(owner, owners)}\n`,
+    printLines(
+      owner === undefined ? 'there are no sessions' : `${owner} has no session. ${spellingAdvice(owner, owners)}`,
     );
     return;
   }

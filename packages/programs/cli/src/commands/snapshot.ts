@@ -1,9 +1,11 @@
 /** `ottla snapshot save | restore`: saves all metadata of a cluster to a file, and creates a new node from it. */
+
 import type { Admin } from '@ottla/admin';
 import { restoreSnapshot, type SnapshotWriter, snapshotWriter } from '@ottla/node';
 import type { Command } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { wholeNumber } from '../input/typed-values.ts';
+import { progressOutput } from '../output/print.ts';
 import { startProgress } from '../output/progress.ts';
 import { replaceFile } from '../output/replace-file.ts';
 import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
@@ -49,7 +51,7 @@ async function save(file: string, flags: ClientFlags): Promise<void> {
 }
 
 async function saveTo(file: string, admin: Admin): Promise<Saved> {
-  const stderr = { isTerminal: process.stderr.isTTY, write: (text: string) => void process.stderr.write(text) };
+  const stderr = progressOutput();
   const progress = startProgress('saved', stderr, () => performance.now());
   const saved = await replaceFile(file, async (append) => {
     let writer: SnapshotWriter | undefined;

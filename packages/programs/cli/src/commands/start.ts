@@ -1,4 +1,5 @@
 /** `ottla start`: runs a node until it gets a signal. It loads no client packages, so that the node starts fast. */
+
 import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import {
@@ -25,6 +26,7 @@ import type { Command } from 'commander';
 import { homePath } from '../input/home-path.ts';
 import { nameAndRest } from '../input/pattern.ts';
 import { warnOfShortTime } from '../input/short-times.ts';
+import { notice } from '../output/print.ts';
 import { boundYoungGeneration } from '../young-generation.ts';
 
 interface StartFlags {
@@ -103,9 +105,7 @@ const foreignVariable = /^OTTLA_(BOOTSTRAP_SERVER$|SEEDS?$|E2E_|BENCH_)|_SERVICE
 function warnOfUnknown(variables: readonly string[]): void {
   const known = allSettings.map(({ name }) => environmentNameOf(name));
   for (const variable of variables.filter((name) => !foreignVariable.test(name))) {
-    process.stderr.write(
-      `ottla: the environment variable ${variable} names no setting and is ignored. ${spellingAdvice(variable, known)}\n`,
-    );
+    notice(`the environment variable ${variable} names no setting and is ignored. ${spellingAdvice(variable, known)}`);
   }
 }
 

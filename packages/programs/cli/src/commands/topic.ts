@@ -1,9 +1,11 @@
 /** `ottla topic create, list, describe, alter, elect-leaders, delete`. */
+
 import type { Admin, PartitionDescription, TopicDescription, TopicPartition } from '@ottla/admin';
 import type { Command } from 'commander';
 import { configsFrom } from '../input/typed-configs.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { partitionsText } from '../output/partition-list.ts';
+import { notice, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, print, repeated, say, withAdmin } from './client-options.ts';
 import { forEachName, reportFailure } from './each-name.ts';
@@ -103,9 +105,7 @@ async function describe(names: readonly string[], flags: ClientFlags): Promise<v
 
 function describeOne(flags: ClientFlags, topic: TopicDescription): void {
   const configs = [...topic.configs].map(([name, value]) => `${name}=${value}`).join(', ');
-  process.stdout.write(
-    `topic ${topic.name}  id ${topic.topicId}  settings ${configs === '' ? '(defaults)' : configs}\n`,
-  );
+  printLines(`topic ${topic.name}  id ${topic.topicId}  settings ${configs === '' ? '(defaults)' : configs}`);
   print<PartitionDescription>(flags, topic.partitions, {
     partition: ({ partition }) => partition,
     leader: ({ leaderId }) => (leaderId < 0 ? 'none' : leaderId),
@@ -129,7 +129,7 @@ function reportUnknown({ name, partitions }: TopicDescription): void {
     byReason.set(reason, [...(byReason.get(reason) ?? []), { topic: name, partition }]);
   }
   for (const [reason, places] of byReason)
-    process.stderr.write(`ottla: ${partitionsText(places)}: offsets and size are not known: ${reason}\n`);
+    notice(`${partitionsText(places)}: offsets and size are not known: ${reason}`);
 }
 
 /** Only the leader of the partition knows them. */
@@ -165,8 +165,8 @@ async function warnOfMinIsr(admin: Admin, name: string, replicas: number): Promi
   const [config] = await admin.describeConfigs({ type: 'topic', name }, ['min.insync.replicas']);
   const required = Number(config?.value ?? 1);
   if (replicas === 1 || required < replicas) return;
-  process.stderr.write(
-    `ottla: topic ${name} has min.insync.replicas=${required} and ${counted(replicas, 'replica')}, so writes with acks=all are refused while one node is away; "ottla topic alter ${name} --config min.insync.replicas=${replicas - 1}" changes that\n`,
+  notice(
+    `topic ${name} has min.insync.replicas=${required} and ${counted(replicas, 'replica')}, so writes with acks=all are refused while one node is away; "ottla topic alter ${name} --config min.insync.replicas=${replicas - 1}" changes that`,
   );
 }
 
@@ -176,7 +176,7 @@ async function remove(names: readonly string[], flags: ClientFlags): Promise<voi
     forEachName(names, flags, async (name) => {
       await admin.deleteTopics([name]);
       deleted.push(name);
-      if (flags.json !== true) process.stdout.write(`deleted topic ${name}\n`);
+      if (flags.json !== true) printLines(`deleted topic ${name}`);
     }),
   );
   if (flags.json === true) say(flags, '', { deleted });

@@ -1,4 +1,5 @@
 /** Warns of times that are a few milliseconds because their unit was forgotten. */
+import { notice } from '../output/print.ts';
 
 /** Settings that are hours or days in practice, of topics and of nodes. */
 const longTimes: ReadonlySet<string> = new Set([
@@ -23,7 +24,7 @@ export function warnOfShortTime(name: string, text: string): void {
   if (!longTimes.has(name) || !/^\d+$/.test(typed)) return;
   const ms = Number(typed);
   if (ms < suspiciousMs.from || ms > suspiciousMs.to) return;
-  process.stderr.write(
-    `ottla: ${name}=${ms} means ${ms} milliseconds; write ${name}=${ms}d for days or ${ms}h for hours, or ${ms}ms if this is intended\n`,
+  notice(
+    `${name}=${ms} means ${ms} milliseconds; write ${name}=${ms}d for days or ${ms}h for hours, or ${ms}ms if this is intended`,
   );
 }

@@ -1,5 +1,7 @@
 /** Parses the value of `--time`: a date, milliseconds since 1970, or an age. */
+
 import { parseTypedSetting } from '@ottla/base';
+import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 
 /** From this value on, a number is considered to be seconds since 1970 (a time from 2001 on) … */
@@ -27,9 +29,7 @@ export function timeFrom(text: string, nowMs: number): number {
 function numberOf(digits: string): number {
   const value = Number(digits);
   if (value > 0 && value < secondsFrom)
-    process.stderr.write(
-      `ottla: --time ${digits} is in January 1970; an age has a unit, such as ${digits}h or ${digits}d\n`,
-    );
+    notice(`--time ${digits} is in January 1970; an age has a unit, such as ${digits}h or ${digits}d`);
   if (value >= secondsFrom && value < millisecondsFrom)
     throw new UsageError(
       `--time ${digits} looks like seconds since 1970; write milliseconds, ${digits}000, or ${new Date(value * 1000).toISOString()}`,

@@ -1,6 +1,8 @@
 /** The value of a key, byte for byte: from the command line, a file, or standard input. */
+
 import { createReadStream } from 'node:fs';
 import { keyValueBytesMax } from '../limits.ts';
+import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { inputError } from './input-file.ts';
 
@@ -15,8 +17,7 @@ export async function valueFrom({ text, file }: ValueSource): Promise<Uint8Array
   if (text !== undefined && file !== undefined)
     throw new UsageError('the value is given twice, on the command line and with --file; give one of them');
   if (text !== undefined) return checked(Buffer.from(text, 'utf8'));
-  if (file === undefined && process.stdin.isTTY)
-    process.stderr.write('ottla: type the value; Ctrl-D on an empty line ends\n');
+  if (file === undefined && process.stdin.isTTY) notice('type the value; Ctrl-D on an empty line ends');
   const input = file === undefined ? process.stdin : createReadStream(file);
   const chunks: Buffer[] = [];
   let bytes = 0;

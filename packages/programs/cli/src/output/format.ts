@@ -1,4 +1,5 @@
 /** Writes records as text by a format such as `%t [%p] at %o: %k %s\n`, with the letters of kcat. */
+import { printableJson } from '@ottla/base';
 import { unescapeText } from '../input/documents.ts';
 import { UsageError } from '../usage-error.ts';
 
@@ -55,7 +56,7 @@ export function recordFormat(text: string): RecordFormat {
 
 /** A record as one line of JSON. */
 export function recordJson(record: FormattedRecord): string {
-  return `${JSON.stringify({
+  const json = JSON.stringify({
     topic: record.topic,
     partition: record.partition,
     offset: record.offset,
@@ -63,7 +64,8 @@ export function recordJson(record: FormattedRecord): string {
     ...jsonField('key', record.key),
     ...jsonField('value', record.value),
     headers: record.headers.map(({ key, value }) => ({ key, ...jsonField('value', value) })),
-  })}\n`;
+  });
+  return `${printableJson(json)}\n`;
 }
 
 /** Bytes as a JSON field: text if they are valid UTF-8, otherwise base64 with `…Encoding` as a second field. */

@@ -2,6 +2,7 @@
  * The progress of a long operation on standard error. A terminal shows a line that is redrawn. Other outputs get only
  * the last line.
  */
+import { printable } from '@ottla/base';
 
 /** The counters of a progress line. */
 export interface Progress {
@@ -29,7 +30,7 @@ export function startProgress(
     const perSecond = records / seconds;
     const rate = perSecond < 10 ? Number(perSecond.toFixed(1)) : Math.round(perSecond);
     const size = bytes < 1e6 ? `${bytes} bytes` : `${(bytes / 1e6).toFixed(1)} MB`;
-    return `${label}: ${records === 1 ? '1 record' : `${records} records`}, ${size}, ${rate} records/s, ${seconds.toFixed(1)} s`;
+    return `${printable(label)}: ${records === 1 ? '1 record' : `${records} records`}, ${size}, ${rate} records/s, ${seconds.toFixed(1)} s`;
   };
 
   return {

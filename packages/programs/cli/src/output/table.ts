@@ -1,19 +1,5 @@
 /** Tables as text. Programs use `--json` instead. */
-
-/**
- * Replaces control characters, which could move the cursor or change colours, by visible ones. Names of topics and
- * clients can contain any text.
- */
-export function printable(text: string): string {
-  return text.replace(/[\u0000-\u001f\u007f-\u009f]/g, (character) => {
-    return `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
-  });
-}
-
-/** A message of one or more lines. Names of clients in it cannot control the terminal. */
-export function printableLines(text: string): string {
-  return text.split('\n').map(printable).join('\n');
-}
+import { printable } from '@ottla/base';
 
 /** The number of columns between two cells. */
 const gap = 2;

@@ -29,7 +29,7 @@ export class Fault {
       if (groups.has(brokers)) continue;
       this.#notices.delete(brokers);
       // Do not report a recovery of writes: the producer may have dropped the records.
-      if (this.#verb === 'read') this.#notify(`ottla: ${notice.what} can be read again\n`);
+      if (this.#verb === 'read') this.#notify(`${notice.what} can be read again`);
     }
     for (const [brokers, group] of groups) this.#notice(brokers, group);
   }
@@ -39,7 +39,7 @@ export class Fault {
     notice.what = `${partitionsText(group)} (${brokersText(group[0]?.nodeIds ?? [])})`;
     this.#notices.set(brokers, notice);
     if (notice.repeater.happened(this.#nowMs()) === undefined) return;
-    this.#notify(`ottla: ${notice.what} cannot be ${this.#verb}, trying again: ${group[0]?.reason ?? ''}\n`);
+    this.#notify(`${notice.what} cannot be ${this.#verb}, trying again: ${group[0]?.reason ?? ''}`);
   }
 }
 

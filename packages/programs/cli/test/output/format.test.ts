@@ -1,6 +1,6 @@
+import { printable } from '@ottla/base';
 import { describe, expect, it } from 'vitest';
 import { recordFormat, recordJson } from '../../src/output/format.ts';
-import { printable } from '../../src/output/table.ts';
 
 const record = {
   topic: 'orders',

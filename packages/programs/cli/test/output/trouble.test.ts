@@ -7,7 +7,7 @@ function hearing(): { readonly fault: Fault; readonly lines: string[]; readonly 
   const lines: string[] = [];
   const clock = { nowMs: 0 };
   const fault = new Fault(
-    (line) => lines.push(line.trimEnd()),
+    (line) => lines.push(line),
     'read',
     () => clock.nowMs,
   );
@@ -27,8 +27,8 @@ it('the unavailable partitions and their broker are reported after a second, and
   fault.look([]);
 
   expect(lines).toEqual([
-    'ottla: partitions 1, 4 of t (broker 2) cannot be read, trying again: connection refused',
-    'ottla: partitions 1, 4 of t (broker 2) can be read again',
+    'partitions 1, 4 of t (broker 2) cannot be read, trying again: connection refused',
+    'partitions 1, 4 of t (broker 2) can be read again',
   ]);
 });
 

@@ -37,7 +37,7 @@ export class ReplicaMoves {
     this.#parts = parts;
   }
 
-  /** The moves that `run` would begin. Partitions that are being moved are left out. Changes nothing. */
+  /** The moves that `run` would begin. A partition that is being moved counts with its new replicas. Changes nothing. */
   plan(aim: MoveAim): Promise<readonly ProposedMove[]> {
     return proposedMoves(this.#parts, [aim]);
   }
