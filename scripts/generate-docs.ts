@@ -1,10 +1,10 @@
 /**
- * Generates documents from code: settings, topic configs, error codes, API versions, metrics and limits. Fills in the
- * tests of docs/internals/faults.md. With `--check` it writes nothing, and fails if one is out of date.
+ * Generates the pages of docs/reference from code, and copies the samples of the guides from their files. With `--check` it
+ * writes nothing, and fails if a page is out of date.
  */
 
-import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { allErrors, formatSetting, type MetricDeclaration, type SettingDeclaration, silentLogger } from '@ottla/base';
 import { brokerSettingDeclarations, servedApis } from '@ottla/broker';
 import { findApi } from '@ottla/kafka-protocol';
@@ -17,8 +17,11 @@ import {
   createPrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
+import { cliDocument } from './documents/cli.ts';
+import { limitsDocument } from './documents/limits.ts';
+import { filesOf, page, read, root, table } from './documents/markdown.ts';
+import { sdkDocument } from './documents/sdk.ts';
 
-const root = new URL('..', import.meta.url).pathname;
 const check = process.argv.includes('--check');
 let stale = 0;
 
@@ -27,19 +30,21 @@ write('docs/reference/topic-configs.md', topicConfigsDocument());
 write('docs/reference/errors.md', errorsDocument());
 write('docs/reference/kafka-apis.md', apisDocument());
 write('docs/reference/metrics.md', await metricsDocument());
-write('docs/reference/limits.md', limitsDocument());
-write('docs/internals/faults.md', faultsDocument());
+write('docs/reference/limits.md', await limitsDocument());
+write('docs/reference/cli.md', await cliDocument());
+write('docs/reference/sdk.md', sdkDocument());
+for (const path of filesOf('README.md', 'docs/guides/*.md')) write(path, withSamples(read(path)));
 process.exit(stale === 0 ? 0 : 1);
 
 function write(path: string, content: string): void {
-  const there = existsSync(`${root}${path}`) ? readFileSync(`${root}${path}`, 'utf8') : '';
+  const there = existsSync(join(root, path)) ? read(path) : '';
   if (there === content) return;
   if (check) {
     console.error(`${path} is stale; run npm run fix`);
     stale += 1;
     return;
   }
-  writeFileSync(`${root}${path}`, content);
+  writeFileSync(join(root, path), content);
 }
 
 function settingsDocument(): string {
@@ -60,7 +65,7 @@ function settingsDocument(): string {
   ]);
   return page(
     'Settings of a node',
-    'Flags override the environment, the environment overrides the file (`--config`), and the file overrides the defaults. Set a setting that has no flag with `--set name=value`. All mistakes are reported at once.',
+    '[Configure](../operations/configure.md) says how to set them, and when to change them.',
     '## Node',
     table(['setting', 'flag', 'environment', 'default', 'bound', 'meaning'], node),
     '## Broker',
@@ -127,7 +132,7 @@ async function metricsDocument(): Promise<string> {
   const lists = declared.filter(({ type }) => type === 'histogram');
   return page(
     'Metrics of a node',
-    'The metrics of `GET /metrics` on the HTTP port, in the Prometheus format. Times are in seconds, sizes in bytes. A metric has at most `metricSeriesMax` label combinations (docs/reference/limits.md); further ones are counted under `overflow`. docs/operations/monitor.md lists the metrics to monitor.',
+    'The metrics of `GET /metrics` on the HTTP port, in the Prometheus format. Times are in seconds, sizes in bytes. A metric has at most [`metricSeriesMax`](limits.md#cluster-quotas-and-metrics) label combinations; further ones are counted under `overflow`. [Monitor](../operations/monitor.md) says which ones to watch.',
     table(['metric', 'type', 'labels', 'meaning'], declared.map(metricRow)),
     '## Buckets',
     table(
@@ -141,65 +146,9 @@ function metricRow({ name, type, labels, help }: MetricDeclaration): string[] {
   return [`\`${name}\``, type, labels.map((label) => `\`${label}\``).join(', '), help];
 }
 
-/** The page with the tests that name each fault in the last column. The rest of the page is written by hand. */
-function faultsDocument(): string {
-  const tests = filesOf('packages/*.test.ts', 'packages/*/contracts/*.ts', 'test-e2e/*.ts', 'fuzz/*.ts').map(
-    (path) => ({ path, text: readFileSync(`${root}${path}`, 'utf8') }),
-  );
-  return readFileSync(`${root}docs/internals/faults.md`, 'utf8').replace(
-    /^(\| (FAULT-\d+) \| .* \|).*\|$/gm,
-    (_, line: string, fault: string) => {
-      const links = tests
-        .filter(({ text }) => new RegExp(`${fault}\\b`).test(text))
-        .map(({ path }) => `[${shortNameOf(path)}](../../${path})`);
-      return `${line} ${links.join(', ')} |`;
-    },
-  );
-}
-
-/** `log/crash` for `packages/broker/log/test/crash.test.ts`, `test-e2e/disk` for `test-e2e/faults/disk.ts`. */
-function shortNameOf(path: string): string {
-  const parts = path.split('/');
-  const home = parts[0] === 'packages' ? parts[2] : parts[0];
-  return `${home}/${parts.at(-1)?.replace(/(\.test)?\.ts$/, '')}`;
-}
-
-function filesOf(...patterns: readonly string[]): string[] {
-  return execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', ...patterns], {
-    cwd: root,
-    encoding: 'utf8',
-  })
-    .split('\n')
-    .filter((path) => path !== '' && existsSync(`${root}${path}`))
-    .sort();
-}
-
-/** Every exported constant of a `limits.ts` or of a file in `src/limits/`, with its doc comment. */
-function limitsDocument(): string {
-  const parts: string[] = [];
-  for (const path of [...filesOf('packages/**/limits.ts'), ...filesOf('packages/**/src/limits/*.ts')].sort()) {
-    const text = readFileSync(`${root}${path}`, 'utf8');
-    const rows = [
-      ...text.matchAll(/\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*export const (\w+)(?:: [\w<>[\] ]+)? = ([^;]+);/g),
-    ].map(([, comment = '', name = '', value = '']) => [
-      `\`${name}\``,
-      `\`${value.replace(/\s+/g, ' ')}\``,
-      comment.replace(/\s*\n\s*\*\s?/g, ' ').trim(),
-    ]);
-    if (rows.length > 0)
-      parts.push(
-        `## ${path
-          .replace('packages/', '')
-          .replace('/src/limits.ts', '')
-          .replace(/\/src\/limits\/(.*)\.ts/, ': $1')}`,
-        table(['limit', 'value', 'what happens at the bound'], rows),
-      );
-  }
-  return page(
-    'Limits',
-    'Every queue, cache, frame, array and loop is bounded; each bound has a name. Settings can move some of them.',
-    ...parts,
-  );
+/** The page with the current text of each file that the opening fence of a sample names. */
+function withSamples(text: string): string {
+  return text.replace(/^(```ts (\S+)\n).*?^```$/gms, (_, fence: string, path: string) => `${fence}${read(path)}\`\`\``);
 }
 
 function defaultOf(setting: SettingDeclaration): string {
@@ -223,14 +172,4 @@ function boundOf(setting: SettingDeclaration): string {
       return `${setting.kind} ${min}${min === '' && max === '' ? '' : '…'}${max}`.trim();
     }
   }
-}
-
-function page(title: string, lead: string, ...parts: readonly string[]): string {
-  return `# ${title}\n\nMade from code by \`scripts/generate-docs.ts\`.\n\n${lead}\n\n${parts.join('\n\n')}\n`;
-}
-
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-  return [line(head), `|${head.map(() => '---').join('|')}|`, ...rows.map(line)].join('\n');
 }

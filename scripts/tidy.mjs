@@ -1,13 +1,13 @@
 /**
  * Checks the repository for problems that no compiler finds: the three lists of dependencies agree, files are not too
- * long, forbidden words are absent, every package has a README, files in documents exist, and fault numbers are
- * explained.
+ * long, forbidden words are absent, every package has a README, and the documents pass `tidy-documents.mjs`.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { layers, packageName, pathOf } from './layers.mjs';
 import { root } from './run.mjs';
+import { documentProblems } from './tidy-documents.mjs';
 
 const problems = [];
 const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
@@ -23,8 +23,7 @@ checkLayers();
 checkLengths();
 checkWords();
 checkReadmes();
-checkJourneys();
-checkFaults();
+problems.push(...documentProblems(files, read));
 
 for (const problem of problems) console.error(problem);
 console.log(problems.length === 0 ? `tidy: ${files.length} files read` : `tidy: ${problems.length} problems`);
@@ -88,36 +87,5 @@ function checkReadmes() {
   for (const layer of layers) {
     if (!existsSync(join(root, 'packages', layer.path, 'README.md')))
       problems.push(`packages/${layer.path}: README.md is missing`);
-  }
-}
-
-/** Paths in backticks in the architecture document exist. */
-function checkJourneys() {
-  const document = 'docs/internals/architecture.md';
-  if (!existsSync(join(root, document))) return;
-  for (const [, path] of read(document).matchAll(
-    /`((?:packages|proto|scripts|docs|test-e2e|deploy|examples)\/[^`\s*]+)`/g,
-  )) {
-    if (!existsSync(join(root, path))) problems.push(`${document}: names ${path}, which does not exist`);
-  }
-}
-
-/** Each fault number in the repository is explained in docs/internals/faults.md, and each fault there links a test that names it. */
-function checkFaults() {
-  const page = 'docs/internals/faults.md';
-  const explained = new Set();
-  for (const [, fault, tests] of read(page).matchAll(/^\| (FAULT-\d+) \| .* \| (.*) \|$/gm)) {
-    if (explained.has(fault)) problems.push(`${page}: ${fault} has two lines`);
-    explained.add(fault);
-    const links = [...tests.matchAll(/\]\(\.\.\/\.\.\/([^)]+)\)/g)].map(([, path]) => path);
-    if (links.length === 0) problems.push(`${page}: no test names ${fault}; name it in one and run npm run fix`);
-    for (const path of links) {
-      if (!files.includes(path) || !new RegExp(`${fault}\\b`).test(read(path)))
-        problems.push(`${page}: ${fault} links ${path}, which does not name it; run npm run fix`);
-    }
-  }
-  for (const path of files.filter((file) => /\.(ts|mjs|cjs|md|proto|py|sh)$/.test(file) && file !== page)) {
-    for (const fault of new Set(read(path).match(/FAULT-\d+/g)))
-      if (!explained.has(fault)) problems.push(`${path}: ${fault} has no line in ${page}`);
   }
 }

@@ -30,6 +30,17 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
 
 /** Runs the command line (`argv` as in `process.argv`). Returns the exit code: 0 success, 1 failure, 2 wrong usage. */
 export async function runProgram(argv: readonly string[]): Promise<number> {
+  try {
+    const program = await createProgram(argv[2]);
+    await program.parseAsync([...argv]);
+    return Number(process.exitCode ?? 0);
+  } catch (error) {
+    return exitCodeOf(error, argv);
+  }
+}
+
+/** The program with the command of this name, or with all commands if there is none. */
+export async function createProgram(name = ''): Promise<Command> {
   const program = namesExcessArguments(new Command('ottla'))
     .description('Ottla: a publish-subscribe commit log for Kafka clients')
     .version(version)
@@ -40,14 +51,9 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
       },
     })
     .showHelpAfterError('(add --help for the commands and options)');
-  const requested = loaders.get(argv[2] ?? '');
-  try {
-    for (const load of requested === undefined ? loaders.values() : [requested]) (await load())(program);
-    await program.parseAsync([...argv]);
-    return Number(process.exitCode ?? 0);
-  } catch (error) {
-    return exitCodeOf(error, argv);
-  }
+  const requested = loaders.get(name);
+  for (const load of requested === undefined ? loaders.values() : [requested]) (await load())(program);
+  return program;
 }
 
 function exitCodeOf(error: unknown, argv: readonly string[]): number {

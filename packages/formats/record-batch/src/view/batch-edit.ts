@@ -2,6 +2,8 @@
  * The changes that a broker makes to a producer's batch. The CRC does not cover the base offset and the leader epoch,
  * so they can be written at no cost. It covers the timestamps, so changing them requires a new CRC over the whole
  * batch.
+ *
+ * INV-BATCH-3: a valid batch stays valid when its base offset and leader epoch are written.
  */
 import type { Crc32c, LeaderEpoch, Offset } from '@ottla/base';
 import { AttributeBit, BatchField } from '../layout.ts';

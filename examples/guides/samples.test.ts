@@ -1,0 +1,104 @@
+/**
+ * Runs the samples of the README and the guides as a reader would: page by page, from the top, with the built package. A
+ * block `text` below a sample is its output.
+ */
+import { spawn } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { transformSync } from 'esbuild';
+import { type Node, startNode } from 'ottla';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+
+interface Sample {
+  readonly language: string;
+  /** The file of a program; empty for commands. */
+  readonly file: string;
+  readonly code: string;
+  readonly output: string | undefined;
+}
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const copies = join(root, '.cache', `samples-${process.pid}`);
+const pages = ['README.md', ...readdirSync(join(root, 'docs/guides')).map((name) => `docs/guides/${name}`)];
+const runMsMax = 60_000;
+
+let node: Node;
+
+beforeAll(async () => {
+  node = await startNode({ memory: true });
+  mkdirSync(copies, { recursive: true });
+});
+
+afterAll(async () => {
+  await node.stop();
+  rmSync(copies, { recursive: true });
+});
+
+it('each program in a guide is a file of the examples, and each file here is in a guide', () => {
+  const programs = pages.flatMap(samplesOf).filter(({ language }) => language === 'ts');
+  const here = readdirSync(join(root, 'examples/guides')).filter((name) => name !== 'samples.test.ts');
+
+  for (const { file, code } of programs) {
+    expect(file, code).toMatch(/^examples\//);
+    expect(code).toBe(readFileSync(join(root, file), 'utf8'));
+  }
+  expect(programs.map(({ file }) => basename(file))).toEqual(expect.arrayContaining(here));
+});
+
+it.each(pages.filter((page) => samplesOf(page).some(isRunHere)))('the samples of %s run', async (page) => {
+  for (const sample of samplesOf(page).filter(isRunHere)) {
+    const { printed, complaints, succeeded } = await run(sample);
+
+    expect(succeeded, `${sample.code}\n${complaints}${printed}`).toBe(true);
+    if (sample.output !== undefined) expect(printed, sample.code).toBe(sample.output);
+  }
+});
+
+function samplesOf(page: string): Sample[] {
+  const blocks = /^```(ts|sh) ?(\S*)\n(.*?)^```\n(?:\n```text\n(.*?)^```)?/gms;
+  return [...readFileSync(join(root, page), 'utf8').matchAll(blocks)].map(
+    ([, language = '', file = '', code = '', output]) => ({ language, file, code, output }),
+  );
+}
+
+/** Vitest runs samples that are tests. Commands run if all of them are clients of one node, and a POSIX shell exists. */
+function isRunHere({ language, file, code }: Sample): boolean {
+  if (language === 'ts') return !file.endsWith('.test.ts');
+  const lines = code.trim().split('\n');
+  return process.platform !== 'win32' && lines.every((line) => /npx ottla (?!start|cluster)/.test(line));
+}
+
+/** A program that calls `run` has no end, so it gets SIGTERM after its output. */
+function run(sample: Sample): Promise<{ printed: string; complaints: string; succeeded: boolean }> {
+  const [command = '', ...args] = commandOf(sample);
+  const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: '0', OTTLA_BOOTSTRAP_SERVER: node.grpcBootstrap };
+  const child = spawn(command, args, { cwd: root, env, timeout: runMsMax, stdio: ['ignore', 'pipe', 'pipe'] });
+  let printed = '';
+  let complaints = '';
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    printed += text;
+    if (sample.code.includes('.run(') && printed === sample.output) child.kill();
+  });
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    complaints += text;
+  });
+  return new Promise((resolve, reject) => {
+    child.once('error', reject);
+    child.once('close', (code) => {
+      const isEnded = code === null && printed === sample.output && !sample.code.includes('SIGTERM');
+      resolve({ printed, complaints, succeeded: code === 0 || isEnded });
+    });
+  });
+}
+
+function commandOf({ language, file, code }: Sample): string[] {
+  if (language === 'sh')
+    return ['sh', '-ec', code.replaceAll('npx ottla', `"${process.execPath}" packages/programs/cli/bin/ottla.js`)];
+  const onThisNode = code
+    .replaceAll('127.0.0.1:9093', node.grpcBootstrap)
+    .replaceAll('127.0.0.1:9092', node.kafkaBootstrap);
+  const copy = join(copies, `${basename(file)}.mjs`);
+  writeFileSync(copy, transformSync(onThisNode, { loader: 'ts', target: 'node20' }).code);
+  return [process.execPath, copy];
+}

@@ -1,0 +1,90 @@
+/** The reference of the limits that a user can meet. The comment of each limit in the source is its text. */
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { filesOf, page, read, root, sentencesOf, table } from './markdown.ts';
+
+/** The names of the limits of each section, by their package. */
+const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'Topics and records': {
+    'metadata/metadata-core':
+      'topicNameCharsMax partitionsPerTopicMax partitionsPerClusterMax partitionsPerCommandMax itemsPerCommandMax replicasPerPartitionMax configValueCharsMax',
+    'formats/record-batch': 'DECOMPRESSION_LIMITS',
+    'broker/log': 'SEGMENT_BYTES_MAX PRODUCERS_MAX COMPACTION_KEYS_MAX',
+  },
+  Requests: {
+    'broker/broker':
+      'plainRequestBytesMax produceWaitMsMax fetchWaitMsMax adminWaitMsMax deletionWaitMsMax autoCreateTopicsPerRequestMax fetchSessionPartitionsMax parkedRequestsMax',
+    'formats/kafka-protocol': 'stringBytesMax requestElementsMax',
+    'programs/node': 'grpcMessageBytesMax grpcStreamsPerConnectionMax',
+    'metadata/metadata-service': 'commandsInFlightMax leaderWaitMsMax',
+  },
+  Connections: {
+    'broker/broker':
+      'connectionsShare requestsInFlightPerConnectionMax frameSilenceMsMax frameBytesPerSecondMin frameSilenceMsPressed frameBytesPerSecondPressed answerStallMsMax',
+    'programs/node': 'listenersPerProtocolMax httpConnectionsMax',
+  },
+  Memory: {
+    'programs/node': 'grantedMemoryShare heapMemoryFactor',
+    'broker/broker':
+      'requestMemoryShare frameShareOfMemory responseMemoryShare tailCacheMemoryShare writeQueueMemoryShare coordinationMemoryShare',
+    'metadata/metadata-core': 'partitionsHeapShare nodeHeapBytes partitionStateHeapBytes partitionLogHeapBytes',
+  },
+  'Consumer groups': {
+    'broker/coordinators':
+      'groupIdCharsMax groupMembersMax groupBytesMax subscribedCharsMax expressionCharsMax expressionWorkMax',
+    'broker/broker': 'groupHeapShare',
+  },
+  Coordination: {
+    'metadata/metadata-core':
+      'keyPathCharsMax keyValueBytesMax keysMax childrenMax keyBytesMax conditionsPerTransactionMax operationsPerTransactionMax transactionBytesMax transactionReplyBytesMax sessionsMax sessionTimeoutMsMin sessionTimeoutMsMax holdingsPerSessionMax electionNameCharsMax candidateValueBytesMax candidatesPerElectionMax candidatesMax',
+    'metadata/metadata-service': 'watchesMax watchHistoryRevisionsMax',
+    'broker/broker': 'watchPartsMax',
+  },
+  'Cluster, quotas and metrics': {
+    'metadata/raft-core': 'membersMax',
+    'metadata/raft-node': 'initialVotersMax',
+    'metadata/metadata-core': 'quotaEntitiesMax',
+    'broker/broker': 'quotaClientIdCharsMax throttleMsMax groupLagPartitionsMax',
+    'foundation/platform-node': 'metricSeriesMax logWaitingBytesMax',
+  },
+  'SDKs and tests': {
+    'sdk/producer': 'idempotentInFlightMax closeTimeoutMsDefault',
+    'sdk/consumer': 'fetchBytesMax leaveTimeoutMsMax',
+    'programs/node': 'clusterNodesMax clusterBrokersMax virtualSettleMsMax',
+  },
+};
+
+export async function limitsDocument(): Promise<string> {
+  const parts: string[] = [];
+  for (const [title, homes] of Object.entries(sections)) {
+    const rows = Object.entries(homes).flatMap(([home, names]) => names.split(' ').map((name) => rowOf(home, name)));
+    parts.push(`## ${title}`, table(['limit', 'value', 'meaning'], await Promise.all(rows)));
+  }
+  return page(
+    'Limits',
+    'The fixed limits that a user can meet. Others are [settings](settings.md), [topic configs](topic-configs.md) or [options of the SDKs](sdk.md). Internal bounds are documented in the `limits.ts` of their package.',
+    ...parts,
+  );
+}
+
+async function rowOf(home: string, name: string): Promise<string[]> {
+  const declared = new RegExp(`(/\\*\\*(?:(?!\\*/).)*\\*/)\\s*export const ${name}\\b`, 's');
+  for (const path of filesOf(`packages/${home}/src/limits*`)) {
+    const comment = declared.exec(read(path))?.[1];
+    if (comment === undefined) continue;
+    const limits = (await import(pathToFileURL(join(root, path)).href)) as Record<string, unknown>;
+    return [`\`${name}\``, shown(name, limits[name]), sentencesOf(comment)];
+  }
+  throw new Error(`packages/${home} has no limit ${name} with a comment; correct scripts/documents/limits.ts`);
+}
+
+function shown(name: string, value: unknown): string {
+  if (typeof value !== 'number')
+    return Object.entries(value as object)
+      .map(([part, number]) => `${part}: ${shown(part, number)}`)
+      .join(', ');
+  if (value < 1) return `${Number((value * 100).toFixed(1))} %`;
+  if (/bytes/i.test(name) && value % 2 ** 20 === 0) return `${value / 2 ** 20} MiB`;
+  if (/bytes/i.test(name) && value % 2 ** 10 === 0) return `${value / 2 ** 10} KiB`;
+  return value.toLocaleString('en-US');
+}

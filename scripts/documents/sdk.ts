@@ -1,0 +1,64 @@
+/** The reference of the SDKs: the public members of their classes and options, with their doc comments. */
+import ts from 'typescript';
+import { filesOf, page, read, sentencesOf, table } from './markdown.ts';
+
+/** The documented classes and interfaces of each import, by their package. */
+const entries = [
+  ['All clients', 'sdk/client-core', ['ClientOptions']],
+  ['ottla/producer', 'sdk/producer', ['Producer', 'ProducerOptions', 'ProducerRecord']],
+  ['ottla/consumer', 'sdk/consumer', ['Consumer', 'ConsumerOptions', 'RunOptions', 'RebalanceListener']],
+  ['ottla/admin', 'sdk/admin', ['Admin', 'NewTopic', 'ReplicaMoves']],
+  [
+    'ottla/coordination',
+    'sdk/coordination',
+    ['Coordination', 'Session', 'SessionOptions', 'PutOptions', 'ListOptions', 'WatchOptions', 'LockOptions'],
+  ],
+  ['ottla', 'programs/node', ['StartNodeOptions', 'Node', 'StartClusterOptions', 'Cluster']],
+] as const;
+
+export function sdkDocument(): string {
+  return page(
+    'SDKs for Node',
+    'Times are in milliseconds. The [guides](../README.md#guides) have samples, and the type declarations of the package have all further types.',
+    ...entries.flatMap(([title, home, names]) => [
+      `## ${title}`,
+      ...names.flatMap((name) => [`### ${name}`, table(['member', 'meaning'], rowsOf(declarationOf(home, name)))]),
+    ]),
+  );
+}
+
+type Declaration = ts.ClassDeclaration | ts.InterfaceDeclaration;
+
+function declarationOf(home: string, name: string): Declaration {
+  const exported = new RegExp(`^export (class|interface) ${name}\\b`, 'm');
+  const text = filesOf(`packages/${home}/src/*.ts`)
+    .map(read)
+    .find((one) => exported.test(one));
+  const found = ts
+    .createSourceFile(name, text ?? '', ts.ScriptTarget.Latest, true)
+    .statements.filter((statement) => ts.isClassDeclaration(statement) || ts.isInterfaceDeclaration(statement))
+    .find((declaration) => declaration.name?.text === name);
+  if (found === undefined) throw new Error(`packages/${home} exports no ${name}; correct scripts/documents/sdk.ts`);
+  return found;
+}
+
+function rowsOf({ members }: Declaration): string[][] {
+  return [...members].flatMap((member) => {
+    if (member.name === undefined || !ts.isIdentifier(member.name)) return [];
+    const comment = ts.getJSDocCommentsAndTags(member).at(-1)?.getText() ?? '';
+    return [[`\`${member.name.text}${signatureOf(member)}\``, sentencesOf(comment)]];
+  });
+}
+
+/** The parameters of a method, or the type of a property. */
+function signatureOf(member: ts.ClassElement | ts.TypeElement): string {
+  if (ts.isMethodDeclaration(member) || ts.isMethodSignature(member)) {
+    const names = member.parameters.map(
+      ({ name, questionToken, initializer }) =>
+        `${ts.isIdentifier(name) ? name.text : 'options'}${(questionToken ?? initializer) ? '?' : ''}`,
+    );
+    return `(${names.join(', ')})`;
+  }
+  if (!ts.isPropertySignature(member)) return '';
+  return `${member.questionToken ? '?' : ''}: ${member.type?.getText().replace(/\s+/g, ' ')}`;
+}

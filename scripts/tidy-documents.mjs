@@ -1,0 +1,114 @@
+/** The checks of `tidy.mjs` for documents: their length, links and paths, and the lists of faults, invariants and limits. */
+import { posix } from 'node:path';
+
+const readmeWordsMax = 800;
+const writtenWordsMax = 45_000;
+
+/** Returns the problems of a repository, given the paths of its files and a function that reads one. */
+export function documentProblems(files, read) {
+  const paths = new Set(files.flatMap(withFolders));
+  const pages = files.filter((path) => path.endsWith('.md'));
+  const code = files.filter((path) => /\.(ts|mjs|cjs|proto|py|sh|ya?ml)$/.test(path));
+  const repository = { paths, pages, code, read };
+  return [lengths, links, namedPaths, faults, invariants, limits].flatMap((check) => [...check(repository)]);
+}
+
+function withFolders(path) {
+  return path === '.' ? [path] : [path, ...withFolders(posix.dirname(path))];
+}
+
+/** Words are counted as `wc -w` does. A generated page says so below its title. */
+function* lengths({ pages, read }) {
+  const wordsOf = (path) => read(path).match(/\S+/g)?.length ?? 0;
+  const written = pages.filter((path) => !/^# .*\s+Generated (by|from) /.test(read(path)));
+  const total = written.reduce((sum, path) => sum + wordsOf(path), 0);
+  if (wordsOf('README.md') > readmeWordsMax)
+    yield `README.md: ${wordsOf('README.md')} words, at most ${readmeWordsMax}; move details to docs/`;
+  if (total > writtenWordsMax)
+    yield `documents that are not generated: ${total} words, at most ${writtenWordsMax}; say each fact once`;
+}
+
+/** Links of pages, and pages that the code names, lead to a file and to one of its headings. */
+function* links({ paths, pages, code, read }) {
+  const isDead = (target, anchor) =>
+    !paths.has(target) || (anchor !== undefined && target.endsWith('.md') && !anchorsOf(read(target)).has(anchor));
+  for (const page of pages) {
+    const text = withoutBlocks(read(page)).replace(/`[^`]*`/g, '');
+    for (const [, link] of text.matchAll(/\]\((?!\w+:)([^)]+)\)/g)) {
+      const [path, anchor] = link.split('#');
+      const target = path === '' ? page : posix.join(posix.dirname(page), path).replace(/\/$/, '');
+      if (isDead(target, anchor)) yield `${page}: the link to ${link} is dead`;
+    }
+  }
+  for (const path of code) {
+    for (const [name, target, anchor] of read(path).matchAll(/(?<![\w/])(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g))
+      if (isDead(target, anchor)) yield `${path}: names ${name}, which does not exist`;
+  }
+}
+
+function withoutBlocks(text) {
+  return text.replace(/^ *```.*?^ *```/gms, '');
+}
+
+/** The anchors of headings, as GitHub makes them: a repeated one gets a number. */
+function anchorsOf(text) {
+  const anchors = new Set();
+  for (const [, title] of withoutBlocks(text).matchAll(/^#+ (.*)$/gm)) {
+    const name = title
+      .toLowerCase()
+      .replace(/[^\p{L}\d _-]/gu, '')
+      .replaceAll(' ', '-');
+    let anchor = name;
+    for (let count = 1; anchors.has(anchor); count += 1) anchor = `${name}-${count}`;
+    anchors.add(anchor);
+  }
+  return anchors;
+}
+
+/** Paths in backticks exist: from the root, or `src/…` and `test/…` in the README of a package. */
+function* namedPaths({ paths, pages, read }) {
+  const named = /`((?:packages|proto|scripts|docs|test-e2e|deploy|examples|bench|fuzz|(src|test))\/[\w./-]+?)\/?`/g;
+  for (const page of pages) {
+    for (const [, path, ofPackage] of read(page).matchAll(named)) {
+      if (ofPackage !== undefined && !page.startsWith('packages/')) continue;
+      if (!paths.has(path) && !paths.has(posix.join(posix.dirname(page), path)))
+        yield `${page}: names ${path}, which does not exist`;
+    }
+  }
+}
+
+/** Each fault number is explained once, and a test names it. */
+function* faults({ pages, code, read }) {
+  const tests = code.filter((path) => /\.test\.ts$|\/contracts\/|^(test-e2e|fuzz)\//.test(path));
+  const list = { page: 'docs/internals/faults.md', id: /FAULT-\d+/g, read };
+  yield* listed(list, { users: [...code, ...pages], keepers: tests, keeper: 'test' });
+}
+
+/** Each invariant is explained once, and the source names it. Those that only the simulator checks are explained there. */
+function* invariants({ pages, code, read }) {
+  const source = code.filter((path) => /^packages\/.*\/src\//.test(path) && !path.includes('/simulator/'));
+  const list = { page: 'docs/internals/invariants.md', id: /INV-[A-Z\d-]*[A-Z\d]/g, read };
+  yield* listed(list, { users: [...source, ...pages], keepers: source, keeper: 'source file' });
+}
+
+/** The page has one line `- ID: …` for each id that `users` name, and one of `keepers` names each of these ids. */
+function* listed({ page, id, read }, { users, keepers, keeper }) {
+  const idsOf = (path) => new Set(read(path).match(id));
+  const lines = [...read(page).matchAll(new RegExp(`^- (${id.source}): `, 'gm'))].map(([, name]) => name);
+  const kept = new Set(keepers.flatMap((path) => [...idsOf(path)]));
+  for (const [index, name] of lines.entries()) {
+    if (lines.indexOf(name) !== index) yield `${page}: ${name} has two lines`;
+    if (!kept.has(name)) yield `${page}: no ${keeper} names ${name}`;
+  }
+  for (const path of users) {
+    for (const name of idsOf(path)) if (!lines.includes(name)) yield `${path}: ${name} has no line in ${page}`;
+  }
+}
+
+/** Each limit has a doc comment, which is its documentation. */
+function* limits({ code, read }) {
+  for (const path of code.filter((file) => /^packages\/.*\/src\/(.*\/)?limits(\/.*)?\.ts$/.test(file))) {
+    for (const [, name] of read(path).matchAll(/(?<!\*\/\s*)^export const (\w+)/gm))
+      yield `${path}: ${name} has no doc comment; say what it bounds and what happens at the bound`;
+  }
+}
