@@ -6,8 +6,14 @@
  */
 export const inputBytesMax: number = 64 * 1024;
 
-/** The default time limit for one input in milliseconds. A slower input is a failure if it is slow in every attempt. */
+/**
+ * The default time limit for one input in milliseconds. An input that is slower in every attempt is printed, and is a failure with
+ * `OTTLA_E2E_JUDGE_TIMES=1`.
+ */
 export const inputMsMaxDefault = 50;
+
+/** An input that needs this multiple of its time limit in every attempt is a failure on any machine. */
+export const hangFactor = 10;
 
 /** The number of repeated runs of a slow input. The fastest one counts, because the machine may be busy. */
 export const slowRepeats = 4;

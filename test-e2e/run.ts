@@ -44,9 +44,7 @@ const bigLogGigabytes = Number(process.env['OTTLA_E2E_BIG_GB'] ?? 10);
 /** The free space that the suite needs, relative to the log. */
 const bigLogSpaceFactor = 2.2;
 
-/**
- * Every suite returns its problems. A suite that measures times also returns those that a busy machine may have caused.
- */
+/** Every suite returns its problems. Measured times go through `tooSlow`. */
 const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'node-clients': () => onNode(async (listeners) => counted(await runNodeMatrix(listeners)), matrixFlags),
   start: runStart,

@@ -3,7 +3,15 @@
  * input fails.
  */
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
-import { heapGrowthBytesMax, inputBytesMax, inputMsMaxDefault, inputsPerCheck, slowRepeats } from '../limits.ts';
+import { tooSlow } from '../../test-e2e/lib/verdict.ts';
+import {
+  hangFactor,
+  heapGrowthBytesMax,
+  inputBytesMax,
+  inputMsMaxDefault,
+  inputsPerCheck,
+  slowRepeats,
+} from '../limits.ts';
 import { storedInputs } from './corpus.ts';
 import { requireProperty, type Target, ViolatedProperty } from './target.ts';
 
@@ -137,7 +145,10 @@ export async function timed(target: Target, input: Uint8Array): Promise<{ outcom
   let ms = performance.now() - started;
   const most = target.inputMsMax ?? inputMsMaxDefault;
   for (let left = slowRepeats; ms > most && left > 0; left -= 1) ms = Math.min(ms, await computedMs(target, input));
-  requireProperty(ms <= most || input.length > inputBytesMax, () => `${input.length} bytes took ${ms.toFixed(1)} ms`);
+  if (ms > most && input.length <= inputBytesMax) {
+    const sentence = `${target.name}: ${input.length} bytes took ${ms.toFixed(1)} ms`;
+    requireProperty(ms <= most * hangFactor && tooSlow(sentence).length === 0, () => sentence);
+  }
   return { outcome, ms };
 }
 

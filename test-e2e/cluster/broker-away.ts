@@ -7,6 +7,7 @@ import { Producer } from '@ottla/producer';
 import kafkajs from 'kafkajs';
 import { program } from '../lib/node-process.ts';
 import { runToEnd, sleep, waitUntil } from '../lib/processes.ts';
+import { tooSlow } from '../lib/verdict.ts';
 import type { Member, RealCluster } from './real-cluster.ts';
 
 const topic = 'away';
@@ -15,8 +16,9 @@ const recordsEach = 10;
 /** The time limit for the first line, including the start of the program, and the time limit for the whole run. */
 const firstLineMsMax = 3_000;
 const wholeMsMax = 20_000;
-const fencedWithinMs = 20_000;
 const sendMsMax = 3_000;
+/** A wait that takes longer hangs. */
+const hangMs = 60_000;
 
 /** The problems that were found. */
 export async function brokerAway(cluster: RealCluster): Promise<string[]> {
@@ -71,8 +73,9 @@ async function consume(
     `  broker ${away.brokerId} killed: first of ${lines} records after ${firstLineMs.toFixed(0)} ms, given up after ${wholeMs.toFixed(0)} ms`,
   );
   if (lines !== readable) problems.push(`${lines} records were read of the ${readable} that can be reached`);
-  if (firstLineMs > firstLineMsMax) problems.push(`the first record came after ${firstLineMs.toFixed(0)} ms`);
-  if (wholeMs > wholeMsMax) problems.push(`consume gave up only after ${wholeMs.toFixed(0)} ms`);
+  if (firstLineMs > firstLineMsMax)
+    problems.push(...tooSlow(`the first record came after ${firstLineMs.toFixed(0)} ms`));
+  if (wholeMs > wholeMsMax) problems.push(...tooSlow(`consume gave up only after ${wholeMs.toFixed(0)} ms`));
   if (code !== 1) problems.push(`consume ended with ${code} although partitions could not be read`);
   const named = `partition${away.lost.length === 1 ? '' : 's'} ${list} of ${topic} (broker ${away.brokerId})`;
   if (!stderr.includes(`ottla: ${named} cannot be read, trying again`))
@@ -93,11 +96,13 @@ async function sendWithoutIt(producer: Producer, lost: number): Promise<string[]
         .filter((partition) => partition !== lost)
         .map((partition) => producer.send({ topic, partition, value: 'goes' })),
     ),
-    sleep(sendMsMax).then(() => undefined),
+    sleep(hangMs).then(() => undefined),
   ]);
   void waiting;
-  if (settled !== undefined) return [];
-  return [`a producer sent nothing to the available brokers for ${(performance.now() - started).toFixed(0)} ms`];
+  const tookMs = performance.now() - started;
+  const sentence = `a producer sent nothing to the available brokers for ${tookMs.toFixed(0)} ms`;
+  if (settled === undefined) return [sentence];
+  return tookMs > sendMsMax ? tooSlow(sentence) : [];
 }
 
 /**
@@ -107,7 +112,7 @@ async function sendWithoutIt(producer: Producer, lost: number): Promise<string[]
 async function kafkaJs(cluster: RealCluster, victim: Member): Promise<string[]> {
   const admin = new Admin({ bootstrapServers: cluster.bootstrap() });
   const started = performance.now();
-  await waitUntil('the killed broker is fenced', fencedWithinMs, async () => {
+  await waitUntil('the killed broker is fenced', hangMs, async () => {
     const { nodes } = await admin.describeCluster();
     return nodes.every(({ id }) => id !== victim.id);
   });

@@ -1,4 +1,6 @@
 /** A node is stopped with SIGTERM under load and started again. */
+
+import { tooSlow } from '../lib/verdict.ts';
 import { graceMs, type Member, type RealCluster } from './real-cluster.ts';
 import type { ReplicatedLoad } from './replicated-load.ts';
 
@@ -36,8 +38,9 @@ export async function restart(cluster: RealCluster, member: Member, load: Replic
 export function restartProblems({ node, code, stopMs, sdkMs }: Restart, mayWait = false): string[] {
   const problems: string[] = [];
   if (code !== 0) problems.push(`node ${node} ended with the exit code ${code} after SIGTERM`);
-  if (stopMs > graceMs) problems.push(`node ${node} needed ${stopMs.toFixed(0)} ms to stop`);
-  if (sdkMs > batchMsMax && !mayWait) problems.push(`a batch took ${sdkMs.toFixed(0)} ms while node ${node} restarted`);
+  if (stopMs > graceMs) problems.push(...tooSlow(`node ${node} needed ${stopMs.toFixed(0)} ms to stop`));
+  if (sdkMs > batchMsMax && !mayWait)
+    problems.push(...tooSlow(`a batch took ${sdkMs.toFixed(0)} ms while node ${node} restarted`));
   return problems;
 }
 

@@ -26,7 +26,7 @@ const sentenceCharactersMin = 20;
  */
 export async function mustRefuse(options: NodeOptions, says: RegExp): Promise<string[]> {
   try {
-    const node = await startNodeProcess({ readyTimeoutMs: 8_000, ...options });
+    const node = await startNodeProcess(options);
     await node.kill();
     return ['the node started although it must refuse'];
   } catch (error) {

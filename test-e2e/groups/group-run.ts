@@ -4,9 +4,8 @@
  */
 import { Admin } from '@ottla/admin';
 import { Producer } from '@ottla/producer';
-import { slownessMax } from '../lib/machine-speed.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
-import type { Verdict } from '../lib/verdict.ts';
+import { tooSlow } from '../lib/verdict.ts';
 import { GroupMember } from './group-member.ts';
 import type { MemberProgram } from './member-programs.ts';
 import { Processed } from './processed.ts';
@@ -38,8 +37,6 @@ const lookPauseMs = 500;
 export class GroupRun {
   readonly #plan: GroupPlan;
   readonly #addresses: GroupAddresses;
-  /** The machine is too slow to judge times. */
-  readonly #isBusy: boolean;
   readonly #startMs: number;
   readonly #stableMs: number;
   readonly #admin: Admin;
@@ -54,7 +51,6 @@ export class GroupRun {
   constructor(plan: GroupPlan, addresses: GroupAddresses, slowness: number) {
     this.#plan = plan;
     this.#addresses = addresses;
-    this.#isBusy = slowness >= slownessMax;
     this.#startMs = startMs * slowness;
     this.#stableMs = stableMs * slowness;
     this.#admin = new Admin({ bootstrapServers: addresses.grpc });
@@ -62,7 +58,7 @@ export class GroupRun {
     this.#written = Array.from({ length: plan.partitions }, () => 0);
   }
 
-  async run(): Promise<Verdict> {
+  async run(): Promise<string[]> {
     const { name, partitions, members } = this.#plan;
     await this.#admin.createTopics([{ name, partitions }]);
     const writing = this.#write();
@@ -80,8 +76,7 @@ export class GroupRun {
     found.push(...this.#processed.problems(this.#written));
     if (codes.includes(128)) found.push('a member did not end');
     const problems = found.map((problem) => `${name}: ${problem}`);
-    const late = this.#late.map((problem) => `${name}: ${problem}`);
-    return this.#isBusy ? { problems, notEvaluated: late } : { problems: [...problems, ...late], notEvaluated: [] };
+    return [...problems, ...this.#late.flatMap((sentence) => tooSlow(`${name}: ${sentence}`))];
   }
 
   async #change(programs: readonly MemberProgram[]): Promise<void> {

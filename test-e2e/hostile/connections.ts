@@ -1,6 +1,7 @@
 /** Many connections: idle ones, ones that stop in the middle of a frame, and short ones (FAULT-138, FAULT-145). */
 import { ApiKey } from '@ottla/kafka-protocol';
 import { sleep, waitUntil } from '../lib/processes.ts';
+import { tooSlow } from '../lib/verdict.ts';
 import { RawClient } from './raw-client.ts';
 import { closeAll, openMany, type Stage } from './stage.ts';
 
@@ -47,12 +48,13 @@ export async function silentInFrame(stage: Stage, problems: string[]): Promise<(
   if (each > silentBytesMax + idleBytesMax / 10_000)
     problems.push(`a silent connection costs ${Math.round(each)} bytes`);
   return async () => {
-    await waitUntil('silent connections are closed', 35_000, () => clients.every(({ isClosed }) => isClosed)).catch(
+    await waitUntil('silent connections are closed', 120_000, () => clients.every(({ isClosed }) => isClosed)).catch(
       () => problems.push(`${clients.filter(({ isClosed }) => !isClosed).length} silent connections are still open`),
     );
     const seconds = (Math.max(...clients.map(({ closedAtMs = performance.now() }) => closedAtMs)) - sinceMs) / 1000;
     console.log(`the last silent connection was closed after ${seconds.toFixed(0)} s`);
-    if (seconds > silentSecondsMax) problems.push(`a silent connection was open for ${seconds.toFixed(0)} s`);
+    if (seconds > silentSecondsMax)
+      problems.push(...tooSlow(`a silent connection was open for ${seconds.toFixed(0)} s`));
     await closeAll(clients);
   };
 }

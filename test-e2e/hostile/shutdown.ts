@@ -8,6 +8,7 @@ import { Consumer } from '@ottla/consumer';
 import { ApiKey } from '@ottla/kafka-protocol';
 import { Producer } from '@ottla/producer';
 import { sleep } from '../lib/processes.ts';
+import { tooSlow } from '../lib/verdict.ts';
 import { batchOf } from './batches.ts';
 import { createTopics, fetchRequest, produceRequest } from './raw-client.ts';
 import { openMany, type Stage } from './stage.ts';
@@ -62,7 +63,7 @@ export async function shutdown(stage: Stage, problems: string[]): Promise<void> 
     `stopped within ${tookMs.toFixed(0)} ms with ${each * kinds} clients; ${answered.produces} of ${each} produces and ${answered.fetches} of ${each} fetches were answered`,
   );
   if (code !== 0) problems.push(`the node ended with code ${code}`);
-  if (tookMs > stopMsMax) problems.push(`stopping took ${tookMs.toFixed(0)} ms`);
+  if (tookMs > stopMsMax) problems.push(...tooSlow(`stopping took ${tookMs.toFixed(0)} ms`));
   if (answered.produces < each) problems.push(`${each - answered.produces} produces under way were not answered`);
   if (answered.fetches < each) problems.push(`${each - answered.fetches} fetches that waited were not answered`);
   if (open.size > 0) problems.push(`still open: ${[...open].slice(0, 5).join(', ')} and others, ${open.size} in all`);

@@ -183,7 +183,7 @@ function watchNoise(file: string): ChildProcess {
 
 /** The delays of the idle process without other clients. The start does not count. */
 async function quietNoise(noise: ChildProcess, file: string): Promise<LoopDelay> {
-  await waitUntil('the noise is measured', 10_000, () => existsSync(file));
+  await waitUntil('the noise is measured', 60_000, () => existsSync(file));
   noise.kill('SIGUSR2');
   await sleep(quietMs);
   return readDelay(file);

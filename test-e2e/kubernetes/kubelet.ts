@@ -4,8 +4,8 @@
  * liveness probe fails, is a problem.
  */
 import { join } from 'node:path';
-import { slowness } from '../lib/machine-speed.ts';
 import { type Finished, sleep, waitUntil } from '../lib/processes.ts';
+import { tooSlow } from '../lib/verdict.ts';
 import { ApiError, type KubernetesApi } from './api.ts';
 import type { Machine } from './machines.ts';
 import { type Container, type Labels, type Pod, type Probe, portNamed, type Service, selects } from './objects.ts';
@@ -172,10 +172,10 @@ export class Kubelet {
     if (before.code !== 0) this.problems.push(`${metadata.name}: preStop ended with ${before.code}: ${before.stderr}`);
     await container.terminate();
     const graceMs = graceSeconds * 1000;
-    const code =
-      (await Promise.race([container.ended, sleep(graceMs - elapsedMs())])) ??
-      (await Promise.race([container.ended, sleep(graceMs * ((await slowness()) - 1))]));
+    // A pod that takes three times its grace period hangs.
+    const code = await Promise.race([container.ended, sleep(3 * graceMs - elapsedMs())]);
     const seconds = (elapsedMs() / 1000).toFixed(1);
+    if (elapsedMs() > graceMs) this.problems.push(...tooSlow(`${metadata.name} needed ${seconds} s to end`));
     if (code !== 0)
       this.problems.push(
         `${metadata.name} ${code === undefined ? 'still runs' : `ended with ${code}`} ${seconds} s after its deletion: ${(await container.output()).slice(-2_000)}`,

@@ -11,7 +11,7 @@ const tries = 5;
  * On a machine that is slower by more than this factor, measurements are not useful, so limits are not extended
  * further.
  */
-export const slownessMax = 3;
+const slownessMax = 3;
 
 /** 1 on a machine with the reference speed, 2 if everything takes twice the time. Printed if it is not 1. */
 export async function slowness(): Promise<number> {

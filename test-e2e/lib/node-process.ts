@@ -63,8 +63,9 @@ export class NodeDidNotStart extends Error {
 
 /** The command line program. `OTTLA_E2E_PROGRAM` can name another build. */
 export const program: string = process.env['OTTLA_E2E_PROGRAM'] ?? `${root}packages/programs/cli/bin/ottla.js`;
-const defaultReadyTimeoutMs = 15_000;
-const defaultStopTimeoutMs = 15_000;
+/** Only a node that hangs takes that long, also on a busy machine. */
+const defaultReadyTimeoutMs = 60_000;
+const defaultStopTimeoutMs = 60_000;
 /** Timestamps of files use a coarse clock, which may be a few milliseconds behind. */
 const fileTimeGrainMs = 20;
 

@@ -1,5 +1,6 @@
 /** Coordination keys with the largest values, until their share of the memory is used. */
 import { Coordination } from '@ottla/coordination';
+import { tooSlow } from '../lib/verdict.ts';
 import { type Load, refusalMsMax } from './load.ts';
 
 const valueBytes = 256 * 1024;
@@ -17,7 +18,8 @@ export const largeValues: Load = {
         const { written, refusal, refusalMs } = await fill(client);
         console.log(`  after ${written} values (${refusalMs.toFixed(0)} ms): ${refusal}`);
         if (!/\d+ bytes/.test(refusal)) problems.push(`the refusal of a value names no size: ${refusal}`);
-        if (refusalMs > refusalMsMax) problems.push(`a value was refused after ${refusalMs.toFixed(0)} ms only`);
+        if (refusalMs > refusalMsMax)
+          problems.push(...tooSlow(`a value was refused after ${refusalMs.toFixed(0)} ms only`));
         await client.deletePrefix('/limits/');
         await client.put('/limits/again', 'x');
       } finally {

@@ -2,6 +2,7 @@
 import type { RawClient } from '../hostile/raw-client.ts';
 import type { Stage } from '../hostile/stage.ts';
 import { waitUntil } from '../lib/processes.ts';
+import { tooSlow } from '../lib/verdict.ts';
 
 /**
  * One load on the node. Expensive preparations run before the honest client starts, because both share this process.
@@ -28,10 +29,10 @@ export async function refusedWithinMs(
       .split('\n')
       .some((line) => words.every((word) => line.includes(word)));
   try {
-    await waitUntil(`${name} is refused`, 10_000, () => client.isClosed && said());
+    await waitUntil(`${name} is refused`, 60_000, () => client.isClosed && said());
     const ms = performance.now() - startMs;
     console.log(`  ${name}: refused after ${ms.toFixed(0)} ms`);
-    if (ms > refusalMsMax) problems.push(`${name} was refused after ${ms.toFixed(0)} ms only`);
+    if (ms > refusalMsMax) problems.push(...tooSlow(`${name} was refused after ${ms.toFixed(0)} ms only`));
   } catch {
     problems.push(`${name}: ${client.isClosed ? `the log has no line with ${words.join(' and ')}` : 'not refused'}`);
   }

@@ -1,6 +1,7 @@
 /** More partitions than the heap of the node has room for: those that fit are created, the others are refused. */
 import { ApiKey } from '@ottla/kafka-protocol';
 import type { RawClient } from '../hostile/raw-client.ts';
+import { tooSlow } from '../lib/verdict.ts';
 import { type Load, refusalMsMax } from './load.ts';
 
 interface Created {
@@ -25,7 +26,8 @@ export const manyPartitions: Load = {
         if (errorCode === 0) continue;
         if (errorCode !== policyViolation || !/needs a heap of \d+ MiB .*--max-old-space-size=\d+/.test(errorMessage))
           problems.push(`too many partitions got error ${errorCode}: ${errorMessage}`);
-        if (ms > refusalMsMax) problems.push(`too many partitions were refused after ${ms.toFixed(0)} ms only`);
+        if (ms > refusalMsMax)
+          problems.push(...tooSlow(`too many partitions were refused after ${ms.toFixed(0)} ms only`));
         return;
       }
       problems.push(`${topicsMax * partitionsEach} partitions were created `);

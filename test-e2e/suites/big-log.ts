@@ -9,6 +9,7 @@ import kafkajs from 'kafkajs';
 import { filesBelow, type RunningNode, startNodeProcess } from '../lib/node-process.ts';
 import { waitUntil } from '../lib/processes.ts';
 import { createTopic, quietKafka, readPartition, withAdmin } from '../lib/topics.ts';
+import { tooSlow } from '../lib/verdict.ts';
 
 const gibibyte = 1024 ** 3;
 const segments = 100;
@@ -158,7 +159,8 @@ class BigLog {
     console.log(
       `  ready ${readyMs.toFixed(0)} ms after a kill -9; resident ${mib(this.current().residentBytes())} MiB`,
     );
-    this.expect(readyMs <= startMsMax, `the start took ${readyMs.toFixed(0)} ms, at most ${startMsMax} are allowed`);
+    if (readyMs > startMsMax)
+      this.problems.push(...tooSlow(`the start took ${readyMs.toFixed(0)} ms, at most ${startMsMax} are allowed`));
   }
 
   private async checkDeleteRecords(): Promise<void> {

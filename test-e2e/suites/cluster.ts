@@ -11,6 +11,7 @@ import { addressOf, type Member, RealCluster } from '../cluster/real-cluster.ts'
 import { missingOf, WriteLoad } from '../cluster/write-load.ts';
 import { NodeDidNotStart } from '../lib/node-process.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
+import { tooSlow } from '../lib/verdict.ts';
 
 const rounds = Number(process.env['OTTLA_E2E_CLUSTER_ROUNDS'] ?? 5);
 const writers = 8;
@@ -90,7 +91,7 @@ async function leadersKilled(cluster: RealCluster): Promise<string[]> {
     `  write gap over ${rounds} kills of a leader: p50 ${at(0.5).toFixed(0)} ms, p99 ${at(0.99).toFixed(0)} ms, most ${at(1).toFixed(0)} ms`,
   );
   if (at(0.99) > gapMsMax)
-    problems.push(`the p99 of the write gap is ${at(0.99).toFixed(0)} ms, more than ${gapMsMax}`);
+    problems.push(...tooSlow(`the p99 of the write gap is ${at(0.99).toFixed(0)} ms, more than ${gapMsMax}`));
   return problems;
 }
 

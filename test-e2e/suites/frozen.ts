@@ -5,9 +5,8 @@
  */
 import { Coordination, type Session } from '@ottla/coordination';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
-import { slowness } from '../lib/machine-speed.ts';
 import { sleep } from '../lib/processes.ts';
-import type { Verdict } from '../lib/verdict.ts';
+import { tooSlow } from '../lib/verdict.ts';
 
 const frozenMs = Number(process.env['OTTLA_E2E_FROZEN_SECONDS'] ?? 20) * 1_000;
 const waitMsMax = 5_000;
@@ -19,8 +18,8 @@ const clientsPerNode = 2;
 /** The time at which each revision of the watched key was acknowledged. */
 const acknowledgedMs = new Map<number, number>();
 
-/** The problems. Waits that a busy machine may have caused do not count. */
-export async function runFrozen(): Promise<Verdict> {
+/** The problems that were found. */
+export async function runFrozen(): Promise<string[]> {
   const cluster = await RealCluster.started();
   const clients: FrozenClient[] = [];
   try {
@@ -36,16 +35,7 @@ export async function runFrozen(): Promise<Verdict> {
       await sleep(betweenMs);
     }
     await beacon.stop();
-    const slow = await slowness();
-    const late = clients.flatMap((client) => client.late);
-    const sentences = (waits: readonly Late[]): string[] => waits.map(({ what, ms }) => `${what} ${ms.toFixed(0)} ms`);
-    return {
-      problems: [
-        ...clients.flatMap((client) => client.problems),
-        ...sentences(late.filter(({ ms }) => ms > waitMsMax * slow)),
-      ],
-      notEvaluated: sentences(late.filter(({ ms }) => ms <= waitMsMax * slow)),
-    };
+    return clients.flatMap((client) => client.problems);
   } finally {
     await Promise.all(clients.map((client) => client.close()));
     await cluster.close();
@@ -95,16 +85,9 @@ interface Waits {
   watch: number;
 }
 
-/** A wait above the limit. */
-interface Late {
-  readonly what: string;
-  readonly ms: number;
-}
-
 /** Writes, reads, watches, and has a session. */
 class FrozenClient {
   readonly problems: string[] = [];
-  readonly late: Late[] = [];
   readonly #name: string;
   readonly #client: Coordination;
   readonly #session: Session;
@@ -169,6 +152,6 @@ class FrozenClient {
   #took(kind: keyof Waits, ms: number): void {
     if (this.#stop.signal.aborted) return;
     this.#longest[kind] = Math.max(this.#longest[kind], ms);
-    if (ms > waitMsMax) this.late.push({ what: `client ${this.#name} waited for a ${kind}`, ms });
+    if (ms > waitMsMax) this.problems.push(...tooSlow(`client ${this.#name} waited ${ms.toFixed(0)} ms for a ${kind}`));
   }
 }

@@ -3,7 +3,6 @@ import { type GroupAddresses, type GroupPlan, GroupRun, sessionMs } from '../gro
 import { memberPrograms } from '../groups/member-programs.ts';
 import { isChosen } from '../lib/chosen.ts';
 import { slowness } from '../lib/machine-speed.ts';
-import type { Verdict } from '../lib/verdict.ts';
 
 /** With server-side assignment, the node determines the session timeout. */
 export const groupFlags: readonly string[] = [
@@ -12,11 +11,11 @@ export const groupFlags: readonly string[] = [
 ];
 
 /** In rounds, because the processes need most of their processor time when they start. */
-export async function runGroups(addresses: GroupAddresses): Promise<Verdict> {
+export async function runGroups(addresses: GroupAddresses): Promise<string[]> {
   const programs = await memberPrograms();
   if (typeof programs === 'string') {
     console.log(`SKIPPED groups: ${programs}`);
-    return { problems: [], notEvaluated: [] };
+    return [];
   }
   const { librdkafka, librdkafkaServer, kafkaPython, kcat, java, javaServer, sdk } = programs;
   const rounds: readonly (readonly GroupPlan[])[] = [
@@ -34,13 +33,10 @@ export async function runGroups(addresses: GroupAddresses): Promise<Verdict> {
     [{ name: 'protocols', partitions: 9, members: [kcat, java, sdk, librdkafka, javaServer] }],
   ];
   const factor = await slowness();
-  const verdicts: Verdict[] = [];
+  const problems: string[][] = [];
   for (const plans of rounds) {
     const chosen = plans.filter(({ name }) => isChosen(name));
-    verdicts.push(...(await Promise.all(chosen.map((plan) => new GroupRun(plan, addresses, factor).run()))));
+    problems.push(...(await Promise.all(chosen.map((plan) => new GroupRun(plan, addresses, factor).run()))));
   }
-  return {
-    problems: verdicts.flatMap(({ problems }) => problems),
-    notEvaluated: verdicts.flatMap(({ notEvaluated }) => notEvaluated),
-  };
+  return problems.flat();
 }

@@ -8,11 +8,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startProbes } from '../hostile-bytes/probe.ts';
-import { machineNoise } from '../lib/machine-noise.ts';
 import { slowness } from '../lib/machine-speed.ts';
 import { type RunningNode, startNodeProcess } from '../lib/node-process.ts';
 import { root, sleep, typescript } from '../lib/processes.ts';
-import type { Verdict } from '../lib/verdict.ts';
+import { tooSlow } from '../lib/verdict.ts';
 
 /** The values from which the result is judged. */
 const loopDelayP999MsMax = 50;
@@ -43,11 +42,10 @@ interface LoopFile {
 }
 
 /** Runs the suite. */
-export async function runHostileBytes(options: HostileOptions): Promise<Verdict> {
+export async function runHostileBytes(options: HostileOptions): Promise<string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-hostile-'));
   const loopFile = join(folder, 'loop.json');
   const loopDelayMsMax = loopDelayP999MsMax * (await slowness());
-  const noise = await machineNoise();
   try {
     const node = await startNodeProcess({
       dataDir: join(folder, 'data'),
@@ -58,10 +56,10 @@ export async function runHostileBytes(options: HostileOptions): Promise<Verdict>
     const code = await node.stop();
     if (code !== 0) problems.push(`the node ended with ${code}: ${node.output().slice(-2_000)}`);
     if (!existsSync(loopFile))
-      return noise.verdict([...problems, 'the node ended without output: it crashed, or did not stop in time'], []);
+      return [...problems, 'the node ended without output: it crashed, or did not stop in time'];
     const loop = JSON.parse(readFileSync(loopFile, 'utf8')) as LoopFile;
     problems.push(...loop.crashes.map((crash) => `the node crashed: ${crash}`));
-    return noise.verdict(problems, lateTurns(loop, loopDelayMsMax));
+    return [...problems, ...lateTurns(loop, loopDelayMsMax)];
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -78,9 +76,8 @@ async function attackNode(node: RunningNode, options: HostileOptions): Promise<s
     console.log(`  ${name}: ${acknowledged} acknowledged, ${read} read, slowest write ${slowestMs.toFixed(0)} ms`);
   const slow = results
     .filter(({ slowestMs }) => slowestMs > probeWriteMsMax)
-    .map(
-      ({ name, slowestMs }) =>
-        `${name}: a write took ${slowestMs.toFixed(0)} ms, at most ${probeWriteMsMax} are allowed`,
+    .flatMap(({ name, slowestMs }) =>
+      tooSlow(`${name}: a write took ${slowestMs.toFixed(0)} ms, at most ${probeWriteMsMax} are allowed`),
     );
   const idle = results.filter(({ acknowledged }) => acknowledged === 0).map(({ name }) => `${name} was not served`);
   const ended = code === 0 ? [] : [`the attacker ended with ${code}`];
@@ -166,5 +163,7 @@ function lateTurns({ delay, own }: LoopFile, delayMsMax: number): string[] {
     `  event-loop delay p50 / p99 / p99.9 / max: ${reported(delay)} ms; of it computing: ${reported(own)} ms`,
   );
   if (delay.p999Ms <= delayMsMax) return [];
-  return [`event-loop delay p99.9 is ${delay.p999Ms.toFixed(1)} ms, at most ${delayMsMax.toFixed(0)} are allowed`];
+  return tooSlow(
+    `event-loop delay p99.9 is ${delay.p999Ms.toFixed(1)} ms, at most ${delayMsMax.toFixed(0)} are allowed`,
+  );
 }

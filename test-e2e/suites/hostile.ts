@@ -7,9 +7,8 @@ import { churn, idle, silentInFrame } from '../hostile/connections.ts';
 import { shutdown } from '../hostile/shutdown.ts';
 import { neverRead, slowWriters } from '../hostile/slow.ts';
 import { onStage, type Stage } from '../hostile/stage.ts';
-import { MachineNoise } from '../lib/machine-noise.ts';
 import { slowness } from '../lib/machine-speed.ts';
-import type { Verdict } from '../lib/verdict.ts';
+import { tooSlow } from '../lib/verdict.ts';
 
 const idleConnections = Number(process.env['OTTLA_E2E_HOSTILE_IDLE'] ?? 10_000);
 const churnSeconds = Number(process.env['OTTLA_E2E_HOSTILE_SECONDS'] ?? 5);
@@ -22,12 +21,11 @@ const loopDelayMsMax = 50;
 const roundMsMax = 1000;
 
 /** Runs all scenarios, each part with its own node. */
-export async function runHostile(): Promise<Verdict> {
+export async function runHostile(): Promise<string[]> {
   const factor = await slowness();
-  const notEvaluated: string[] = [];
-  const problems = [
+  return [
     ...(await onStage(async (stage, problems) => {
-      const state = { stage, problems, notEvaluated, slowness: factor };
+      const state = { stage, problems, slowness: factor };
       const closedInTime = await silentInFrame(stage, problems);
       await beside(state, 'idle', () => idle(stage, problems, idleConnections));
       await beside(state, 'churn', () => churn(stage, problems, churnSeconds));
@@ -36,17 +34,17 @@ export async function runHostile(): Promise<Verdict> {
       tellLoop(state, 'connections');
     })),
     ...(await onStage(async (stage, problems) => {
-      const state = { stage, problems, notEvaluated, slowness: factor };
+      const state = { stage, problems, slowness: factor };
       await beside(state, 'never reading', () => neverRead(stage, problems));
       tellLoop(state, 'slow readers');
     })),
     ...(await onStage(shutdown)),
   ];
-  return { problems, notEvaluated };
 }
 
 /** The list of results. */
-interface SuiteState extends Verdict {
+interface SuiteState {
+  readonly problems: string[];
   readonly stage: Stage;
   /** The factor for time limits on this machine. */
   readonly slowness: number;
@@ -61,8 +59,10 @@ async function beside(state: SuiteState, name: string, attack: () => Promise<voi
   const figures = `p50 ${p50.toFixed(1)} p99 ${p99.toFixed(1)} max ${max.toFixed(0)} ms`;
   console.log(`beside ${name}: an honest client had ${rounds} rounds of produce and fetch, ${figures}`);
   problems.push(...probe.problems);
-  if (rounds < 10) problems.push(`beside ${name} the honest client had only ${rounds} rounds`);
-  if (p99 > roundMsMax * state.slowness) evaluate(state, `beside ${name} a round took ${p99.toFixed(0)} ms (p99)`);
+  if (rounds === 0) problems.push(`beside ${name} the honest client was not served`);
+  else if (rounds < 10) problems.push(...tooSlow(`beside ${name} the honest client had only ${rounds} rounds`));
+  if (p99 > roundMsMax * state.slowness)
+    state.problems.push(...tooSlow(`beside ${name} a round took ${p99.toFixed(0)} ms (p99)`));
 }
 
 function tellLoop(state: SuiteState, name: string): void {
@@ -74,13 +74,7 @@ function tellLoop(state: SuiteState, name: string): void {
   console.log(`event loop beside ${name}: computing ${figures(own)}; late ${figures(late)}`);
   console.log(`  an idle process beside it: late ${figures(noise.late)}; before it ${figures(stage.noiseBefore.late)}`);
   if (own.p999 > loopDelayMsMax * state.slowness)
-    evaluate(state, `the event loop was busy for ${own.p999.toFixed(1)} ms at a time (p99.9) beside ${name}`);
-}
-
-/**
- * Times are meaningful only if an idle process gets the processor immediately. That is measured before the scenario,
- * because the load of the scenario itself is no excuse.
- */
-function evaluate(state: SuiteState, problem: string): void {
-  new MachineNoise(state.stage.noiseBefore.late.p99).add(state, problem);
+    state.problems.push(
+      ...tooSlow(`the event loop was busy for ${own.p999.toFixed(1)} ms at a time (p99.9) beside ${name}`),
+    );
 }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import { type RunningNode, startNodeProcess } from '../lib/node-process.ts';
 import { createTopic, quietKafka, readPartition } from '../lib/topics.ts';
+import { tooSlow } from '../lib/verdict.ts';
 import { runKillRounds, type Victim } from './kill.ts';
 
 const roundsDefault = 50;
@@ -87,6 +88,6 @@ async function killWithLargeLog(dataDir: string): Promise<string[]> {
   const problems =
     node.readyMs <= startMsMax
       ? []
-      : [`the start with 1 GiB of log took ${node.readyMs.toFixed(0)} ms, at most ${startMsMax} are allowed`];
+      : tooSlow(`the start with 1 GiB of log took ${node.readyMs.toFixed(0)} ms, at most ${startMsMax} are allowed`);
   return read >= acknowledged ? problems : [...problems, `${acknowledged} records acknowledged, ${read} read`];
 }

@@ -3,9 +3,8 @@
  * within a second with a useful message, an honest client is still served, and the node never crashes.
  */
 import { type NodeBounds, onStage, type Stage } from '../hostile/stage.ts';
-import { MachineNoise } from '../lib/machine-noise.ts';
 import { sleep } from '../lib/processes.ts';
-import type { Verdict } from '../lib/verdict.ts';
+import { tooSlow } from '../lib/verdict.ts';
 import { fullLog } from '../limits/full-log.ts';
 import { killedWithPartitions } from '../limits/killed-with-partitions.ts';
 import { largeValues } from '../limits/large-values.ts';
@@ -35,14 +34,12 @@ const roundMsMax = 250;
 const figuresMs = 1100;
 
 /** Runs the loads on one node, one after the other, and the last one on a node whose log is on a full volume. */
-export async function runLimits(): Promise<Verdict> {
+export async function runLimits(): Promise<string[]> {
   const chosen = process.env['OTTLA_E2E_LOAD'] ?? '';
-  const notEvaluated: string[] = [];
   const run = (wanted: readonly Load[], nodeBounds: NodeBounds): Promise<string[]> =>
     onStage(
       async (stage, problems) => {
-        for (const load of wanted)
-          if (new RegExp(chosen).test(load.name)) await beside(stage, load, { problems, notEvaluated });
+        for (const load of wanted) if (new RegExp(chosen).test(load.name)) await beside(stage, load, problems);
       },
       [],
       nodeBounds,
@@ -53,11 +50,10 @@ export async function runLimits(): Promise<Verdict> {
     ...(await run([fullLog], { ...bounds, logFile: '/dev/full' })),
   ];
   if (new RegExp(chosen).test('killed')) problems.push(...(await killedWithPartitions(bounds)));
-  return { problems, notEvaluated };
+  return problems;
 }
 
-async function beside(stage: Stage, { name, prepare }: Load, verdict: Verdict): Promise<void> {
-  const { problems } = verdict;
+async function beside(stage: Stage, { name, prepare }: Load, problems: string[]): Promise<void> {
   const begin = await prepare(stage);
   const probe = await stage.probe();
   console.log(`${name}:`);
@@ -73,9 +69,7 @@ async function beside(stage: Stage, { name, prepare }: Load, verdict: Verdict): 
     `  the event loop computed for ${own.p99.toFixed(1)} ms (p99) and ${own.max.toFixed(0)} ms (max) at a time`,
   );
   problems.push(...probe.problems.map((problem) => `beside ${name}: ${problem}`));
-  // Processor time does not depend on other processes.
   if (own.p99 > roundMsMax)
-    problems.push(`beside ${name} the event loop computed for ${own.p99.toFixed(0)} ms (p99) at a time`);
-  const noise = new MachineNoise(stage.noiseBefore.late.p99);
-  if (p99 > roundMsMax) noise.add(verdict, `beside ${name} a round took ${p99.toFixed(0)} ms (p99)`);
+    problems.push(...tooSlow(`beside ${name} the event loop computed for ${own.p99.toFixed(0)} ms (p99) at a time`));
+  if (p99 > roundMsMax) problems.push(...tooSlow(`beside ${name} a round took ${p99.toFixed(0)} ms (p99)`));
 }

@@ -4,6 +4,7 @@
  */
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { ReplicatedLoad } from '../cluster/replicated-load.ts';
+import { tooSlow } from '../lib/verdict.ts';
 
 /** With three replicas on four nodes, each has more than 200. */
 const partitions = 270;
@@ -84,5 +85,5 @@ async function timed(load: ReplicatedLoad, name: string, cluster: RealCluster, f
   const seconds = ((performance.now() - startedMs) / 1_000).toFixed(1);
   const stallMs = await load.served();
   console.log(`  ${name}: ${seconds} s; a producer waited ${stallMs.toFixed(0)} ms`);
-  return stallMs > stallMsMax ? [`${name}: a producer waited ${stallMs.toFixed(0)} ms`] : [];
+  return stallMs > stallMsMax ? tooSlow(`${name}: a producer waited ${stallMs.toFixed(0)} ms`) : [];
 }

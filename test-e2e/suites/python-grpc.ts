@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root, runToEnd } from '../lib/processes.ts';
 import { findPython } from '../lib/requirements.ts';
+import { tooSlow } from '../lib/verdict.ts';
 
 const protoFiles = ['common', 'messages', 'admin', 'cluster', 'log', 'coordination'].map(
   (name) => `ottla/v1/${name}.proto`,
@@ -15,6 +16,7 @@ const protoFiles = ['common', 'messages', 'admin', 'cluster', 'log', 'coordinati
 
 const programs = ['test-e2e/clients/python/grpc_program.py', 'test-e2e/clients/python/coordination_program.py'];
 const example = 'examples/grpc/client.py';
+const firstRecordMsMax = 2_000;
 
 /** Runs it with a node. Returns the problems. */
 export async function runPythonGrpc(grpc: string): Promise<string[]> {
@@ -42,6 +44,8 @@ export async function runPythonGrpc(grpc: string): Promise<string[]> {
         timeoutMs: 120_000,
       });
       process.stdout.write(done.stdout);
+      const [sentence = '', ms = 0] = /first record of a new topic: (\d+) ms/.exec(done.stdout) ?? [];
+      if (Number(ms) > firstRecordMsMax) problems.push(...tooSlow(sentence));
       if (done.code !== 0) problems.push(`${program} ended with ${done.code}: ${done.stderr.trim().slice(-1_500)}`);
     }
     return [...problems, ...(await exampleProblems(python.found, grpc))];

@@ -19,6 +19,7 @@ import { seededRandom } from '../lib/dataset.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
 import { orFail } from '../lib/requirements.ts';
 import { readPartition } from '../lib/topics.ts';
+import { tooSlow } from '../lib/verdict.ts';
 import { loadPrograms, nodePrograms, type RunningWriter, startWriter } from '../load/writers.ts';
 
 const rounds = Number(process.env['OTTLA_E2E_REPLICATION_ROUNDS'] ?? 10);
@@ -152,7 +153,9 @@ async function runRounds(
   );
   if (median > stallMsMax || longest > longestStallMsMax)
     problems.push(
-      `a producer waited ${longest.toFixed(0)} ms after a node was killed or stopped, at most ${stallMsMax} are allowed`,
+      ...tooSlow(
+        `a producer waited ${longest.toFixed(0)} ms after a node was killed or stopped, at most ${stallMsMax} are allowed`,
+      ),
     );
   return problems;
 }
@@ -198,8 +201,9 @@ async function partitionsOf(admin: Admin) {
 
 function lateProblems(when: string, { leaders, whole }: RecoveryTimes): string[] {
   const problems: string[] = [];
-  if (leaders > leaderMsMax) problems.push(`${when}: a partition had no leader for ${leaders.toFixed(0)} ms`);
-  if (whole > wholeMsMax) problems.push(`${when}: a replica was out of sync for ${whole.toFixed(0)} ms`);
+  if (leaders > leaderMsMax)
+    problems.push(...tooSlow(`${when}: a partition had no leader for ${leaders.toFixed(0)} ms`));
+  if (whole > wholeMsMax) problems.push(...tooSlow(`${when}: a replica was out of sync for ${whole.toFixed(0)} ms`));
   return problems;
 }
 

@@ -7,6 +7,7 @@ import { Admin } from '@ottla/admin';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { ReplicatedLoad } from '../cluster/replicated-load.ts';
 import { quietKafka } from '../lib/topics.ts';
+import { tooSlow } from '../lib/verdict.ts';
 
 /** A longer wait of a producer means that a session had to expire. */
 const stallMsMax = 9_000;
@@ -66,7 +67,7 @@ async function faultProblems(cluster: RealCluster, brokers: readonly Member[]): 
     console.log(
       `  ${name} (node ${victim.id}): a producer waited ${stallMs.toFixed(0)} ms, all in sync ${wholeMs.toFixed(0)} ms after its return`,
     );
-    if (stallMs > stallMsMax) problems.push(`${name}: a producer waited ${stallMs.toFixed(0)} ms`);
+    if (stallMs > stallMsMax) problems.push(...tooSlow(`${name}: a producer waited ${stallMs.toFixed(0)} ms`));
   }
   return [...problems, ...(await load.finish())];
 }

@@ -11,7 +11,7 @@ import { histogramLines, percentileOf, Waits } from '../cluster/waits.ts';
 import { slowness } from '../lib/machine-speed.ts';
 import { root, sleep, typescript, waitUntil } from '../lib/processes.ts';
 import { findPython } from '../lib/requirements.ts';
-import type { Verdict } from '../lib/verdict.ts';
+import { tooSlow } from '../lib/verdict.ts';
 import { type LoadProgram, startWriter } from '../load/writers.ts';
 
 const kills = Number(process.env['OTTLA_E2E_STALLS'] ?? 5);
@@ -40,7 +40,7 @@ const series: readonly Series[] = [
 ];
 
 /** The problems. Waits that a busy machine may have caused do not count. */
-export async function runStalls(): Promise<Verdict> {
+export async function runStalls(): Promise<string[]> {
   const programs: LoadProgram[] = [{ name: sdk, listener: 'grpc', command: typescript('test-e2e/load/sdk-waits.ts') }];
   const python = await findPython();
   if ('missing' in python) console.log(`SKIPPED confluent-kafka: ${python.missing}`);
@@ -48,7 +48,7 @@ export async function runStalls(): Promise<Verdict> {
     const command = [python.found, `${root}test-e2e/clients/python/confluent_waits.py`];
     programs.push({ name: 'confluent-kafka', listener: 'kafka', command });
   }
-  const verdict: Verdict = { problems: [], notEvaluated: [] };
+  const problems: string[] = [];
   for (const one of series) {
     const slow = await slowness();
     for (const [name, waits] of await measure(one, programs)) {
@@ -57,11 +57,11 @@ export async function runStalls(): Promise<Verdict> {
       console.log(`  ${text}, median ${percentileOf(waits, 0.5)} ms, ${waits.length} times`);
       for (const line of histogramLines(waits)) console.log(`    ${line}`);
       const limit = name === sdk ? one.sdkMsMax : one.kafkaMsMax;
-      if (p99 > limit) (p99 > limit * slow ? verdict.problems : verdict.notEvaluated).push(text);
+      if (p99 > limit * slow) problems.push(...tooSlow(text));
     }
   }
-  if (busySeconds > 0) verdict.problems.push(...(await busyMachine(busySeconds)));
-  return verdict;
+  if (busySeconds > 0) problems.push(...(await busyMachine(busySeconds)));
+  return problems;
 }
 
 /** The longest wait of each producer for every fault. */

@@ -5,12 +5,11 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
-import { machineNoise } from '../lib/machine-noise.ts';
 import { slowness } from '../lib/machine-speed.ts';
 import { program, startNodeProcess } from '../lib/node-process.ts';
 import { hasProgram, sleep } from '../lib/processes.ts';
 import { quietKafka } from '../lib/topics.ts';
-import type { Verdict } from '../lib/verdict.ts';
+import { tooSlow } from '../lib/verdict.ts';
 
 const starts = 5;
 const anyPorts = ['kafka', 'grpc', 'peer', 'http'].flatMap((listener) => [`--${listener}-port`, '0']);
@@ -20,17 +19,15 @@ const firstProduceMsMax = 1_000;
 const stopMsMax = 20_000;
 
 /** Runs the suite. The best of several starts counts, because the machine may be busy. */
-export async function runStart(): Promise<Verdict> {
-  const noise = await machineNoise();
+export async function runStart(): Promise<string[]> {
   const dataDir = mkdtempSync(join(tmpdir(), 'ottla-start-'));
   const problems: string[] = [];
-  const late: string[] = [];
   const times: number[] = [];
   try {
     for (let count = 0; count < starts; count += 1) {
       const node = await startNodeProcess({ dataDir });
       times.push(node.readyMs);
-      if (count === starts - 1) problems.push(...(await checkRunning(node, late)));
+      if (count === starts - 1) problems.push(...(await checkRunning(node)));
       const code = await node.stop();
       if (code !== 0) problems.push(`the node ended with ${code} after SIGTERM`);
     }
@@ -40,10 +37,12 @@ export async function runStart(): Promise<Verdict> {
       problems.push(...(await stopWithoutTerminal(join(dataDir, how), how)));
     const allowedMs = readyMsMax * (await slowness());
     if (Math.min(...times) > allowedMs)
-      late.push(
-        `the quickest start took ${Math.min(...times).toFixed(0)} ms, at most ${allowedMs.toFixed(0)} are allowed`,
+      problems.push(
+        ...tooSlow(
+          `the quickest start took ${Math.min(...times).toFixed(0)} ms, at most ${allowedMs.toFixed(0)} are allowed`,
+        ),
       );
-    return noise.verdict(problems, late);
+    return problems;
   } finally {
     rmSync(dataDir, { recursive: true, force: true });
   }
@@ -94,7 +93,7 @@ async function untilThere(file: string): Promise<boolean> {
   return existsSync(file);
 }
 
-async function checkRunning(node: Awaited<ReturnType<typeof startNodeProcess>>, late: string[]): Promise<string[]> {
+async function checkRunning(node: Awaited<ReturnType<typeof startNodeProcess>>): Promise<string[]> {
   const problems: string[] = [];
   await sleep(1_000);
   const idle = node.residentBytes();
@@ -112,6 +111,6 @@ async function checkRunning(node: Awaited<ReturnType<typeof startNodeProcess>>, 
   const took = performance.now() - started;
   await producer.disconnect();
   console.log(`  first record of a topic that did not exist: acknowledged after ${took.toFixed(0)} ms`);
-  if (took > firstProduceMsMax) late.push(`the first record of a new topic took ${took.toFixed(0)} ms`);
+  if (took > firstProduceMsMax) problems.push(...tooSlow(`the first record of a new topic took ${took.toFixed(0)} ms`));
   return problems;
 }

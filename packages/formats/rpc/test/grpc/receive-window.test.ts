@@ -1,6 +1,7 @@
 /** A server receives more than the default 64 KiB of HTTP/2 per round trip, on a connection with a delay. */
 import { type MessageCodec, type RpcMethod, serve } from '@ottla/base';
 import { expect, onTestFinished, test } from 'vitest';
+import { ifSlower } from '../../../../../test-e2e/lib/verdict.ts';
 import { createGrpcNetwork } from '../../src/index.ts';
 import { clock, timers } from '../real-ports.ts';
 import { delayingProxy } from './delaying-proxy.ts';
@@ -45,7 +46,8 @@ test('8 MiB reach the server in fewer round trips than 64 KiB windows need', asy
 
   const startedMs = performance.now();
   await send(messages);
-  const roundTrips = (performance.now() - startedMs) / roundTripMs;
+  const tookMs = performance.now() - startedMs;
 
-  expect(roundTrips).toBeLessThan((messages * messageBytes) / 65_535 / 2);
+  expect(proxy.inFlightBytesMax()).toBeGreaterThan(2 * 65_535);
+  expect(ifSlower('8 MiB', tookMs, ((messages * messageBytes) / 65_535 / 2) * roundTripMs)).toEqual([]);
 });

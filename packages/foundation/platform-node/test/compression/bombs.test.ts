@@ -2,13 +2,14 @@
  * FAULT-141: 1,000 small inputs that decompress to large outputs. Each is refused without an allocation of the output,
  * which is measured.
  */
-import { randomInt } from 'node:crypto';
 import { CodecId, CompressionError } from '@ottla/base';
+import { createSeededRandomness } from '@ottla/platform-virtual';
 import { describe, expect, it } from 'vitest';
 import { createNodeCompression } from '../../src/compression/node-compression.ts';
 import { zstdModule } from '../../src/compression/zstd-module.ts';
 import { zstdOfNode } from '../../src/compression/zstd-node.ts';
 
+const chance = createSeededRandomness(1);
 const outputBytesMax = 256 * 1024;
 const limits = { outputBytesMax, ratioMax: 100_000 };
 const bombs = 160;
@@ -81,12 +82,12 @@ function codeOf(codec: CodecId, bytes: Uint8Array): string {
 /** Consecutive members are one gzip stream. */
 function gzipBomb(): () => Buffer {
   const member = Buffer.from(compression.compress(CodecId.gzip, zeros));
-  return () => Buffer.concat(Array.from({ length: 50 + randomInt(20) }, () => member));
+  return () => Buffer.concat(Array.from({ length: 50 + chance.below(20) }, () => member));
 }
 
 /** A literal, then copies of 64 bytes with an offset of one byte. */
 function snappyBomb(): Buffer {
-  const copies = bombBytes / 64 + randomInt(1000);
+  const copies = bombBytes / 64 + chance.below(1000);
   const length = 1 + copies * 64;
   const stated = [
     (length & 0x7f) | 0x80,
@@ -101,13 +102,13 @@ function snappyStreamBomb(): Buffer {
   const block = Buffer.from(compression.compress(CodecId.snappy, zeros));
   const length = Buffer.alloc(4);
   length.writeInt32BE(block.length);
-  const blocks = Array.from({ length: 50 + randomInt(20) }, () => [length, block]).flat();
+  const blocks = Array.from({ length: 50 + chance.below(20) }, () => [length, block]).flat();
   return Buffer.concat([Buffer.from('82534e41505059000000000100000001', 'hex'), ...blocks]);
 }
 
 /** Blocks of at most 4 MiB each, whose only copy has the length that its length bytes encode. */
 function lz4Bomb(): Buffer {
-  const run = 16_000 + randomInt(400);
+  const run = 16_000 + chance.below(400);
   const block = Buffer.concat([
     Buffer.from([0x1f, 0x41, 1, 0]),
     Buffer.alloc(run, 255),
@@ -124,7 +125,7 @@ function lz4Bomb(): Buffer {
 function zstdRepeatBomb(): Buffer {
   const header = (128 * 1024 * 8) | 2;
   const block = Buffer.from([header & 0xff, (header >> 8) & 0xff, header >> 16, 0x41]);
-  return zstdFrame(Array.from({ length: 200 + randomInt(100) }, () => block));
+  return zstdFrame(Array.from({ length: 200 + chance.below(100) }, () => block));
 }
 
 function zstdCompressedBomb(): () => Buffer {

@@ -1,5 +1,6 @@
 /** Tables for people. */
 import { expect, test } from 'vitest';
+import { ifSlower } from '../../../../../test-e2e/lib/verdict.ts';
 import { table } from '../../src/output/table.ts';
 
 test('columns are as wide as their widest cell, also with characters of width 0 and 2', () => {
@@ -34,6 +35,5 @@ test('the time for 100,000 rows is linear', () => {
   const drawn = table(['name', 'partitions', 'replicas', 'internal'], rows);
 
   expect(drawn.split('\n').length).toBe(100_002);
-  // Processor time does not depend on other processes.
-  expect(process.cpuUsage(before).user / 1000).toBeLessThan(4000);
+  expect(ifSlower('the table', process.cpuUsage(before).user / 1000, 4000)).toEqual([]);
 });

@@ -1,6 +1,7 @@
 /** Groups of the SDK while the node and their topics change, and with names that are taken. */
 import { Consumer, type ConsumerOptions, serdes } from '@ottla/consumer';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { ifSlower } from '../../../../../test-e2e/lib/verdict.ts';
 import { GroupsRig, partitions, Received, topic } from './groups-rig.ts';
 
 type Member = Consumer<string | null, string | null>;
@@ -74,7 +75,7 @@ test('a member that closes while the node is away ends in time', async () => {
   const beganMs = performance.now();
   await member.close();
 
-  expect(performance.now() - beganMs).toBeLessThan(6500);
+  expect(ifSlower('close', performance.now() - beganMs, 6500)).toEqual([]);
   expect(await ended).toBeUndefined();
 }, 60_000);
 

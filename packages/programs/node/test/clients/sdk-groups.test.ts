@@ -1,6 +1,7 @@
 /** Consumer groups of the SDK over gRPC. */
 import { Consumer, type ConsumerOptions, serdes } from '@ottla/consumer';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { ifSlower } from '../../../../../test-e2e/lib/verdict.ts';
 import { GroupsRig, partitions, Received, topic } from './groups-rig.ts';
 import { PausablePlatform } from './pausable-platform.ts';
 
@@ -61,7 +62,8 @@ test('two members share the partitions, and when one closes, the other continues
     assigned: () => void setImmediate(shares.changed),
     revoked: () => void setImmediate(shares.changed),
   };
-  const [first, second] = [newMember(), newMember()];
+  // The session outlasts the test, so only a member that leaves gives up its partitions.
+  const [first, second] = [newMember({ sessionTimeoutMs: 120_000 }), newMember()];
   const [ofFirst, ofSecond] = [new Received(), new Received()];
   first.subscribe([topic], listener);
   const reading = [read(first, ofFirst)];
@@ -82,7 +84,7 @@ test('two members share the partitions, and when one closes, the other continues
   const closedAtMs = performance.now();
   await first.close();
   await shares.until(() => second.assignment().length === partitions);
-  expect(performance.now() - closedAtMs).toBeLessThan(3000);
+  expect(ifSlower('the handover', performance.now() - closedAtMs, 3000)).toEqual([]);
   await ofSecond.until(await rig.produce('c'));
 
   const all = [...ofFirst.values, ...ofSecond.values];

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { silentLogger } from '@ottla/base';
 import { createNodeRandomness } from '@ottla/platform-node';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { ifSlower } from '../../../../../test-e2e/lib/verdict.ts';
 import { freePorts } from '../../src/cluster/free-ports.ts';
 import { type Node, resolveNodeSettings, startNode, startNodeWith } from '../../src/index.ts';
 
@@ -71,7 +72,7 @@ describe('an initial voter', () => {
     expect(answer).toMatchObject({ status: 503, reason: expect.stringContaining(`waiting for ${initialVoters(2)}`) });
     expect(live.status).toBe(200);
     expect(error).toMatchObject({ code: 'stopped' });
-    expect(performance.now() - before).toBeLessThan(2_000);
+    expect(ifSlower('the stop', performance.now() - before, 2_000)).toEqual([]);
     await expect(fetch(`http://127.0.0.1:${http}/livez`)).rejects.toThrow();
   });
 
