@@ -9,7 +9,7 @@ const require = createRequire(import.meta.url);
 const name = `@bufbuild/buf-${process.platform}-${process.arch === 'arm64' && process.platform === 'linux' ? 'aarch64' : process.arch}`;
 let binary;
 try {
-  binary = require.resolve(`${name}/bin/buf`);
+  binary = require.resolve(`${name}/bin/buf${process.platform === 'win32' ? '.exe' : ''}`);
 } catch {
   console.log(`skipped: ${name} is not installed, so the proto files were not linted`);
   process.exit(0);

@@ -19,7 +19,7 @@ const steps = [
     args: ['.', '--fix'],
     env: { NODE_OPTIONS: '--max-old-space-size=6144' },
   },
-  { name: 'format', command: tool('biome'), args: ['check', '--write', '.'] },
+  { name: 'format', command: tool('biome', '@biomejs/biome'), args: ['check', '--write', '.'] },
 ];
 
 process.exit((await runSteps(steps, { keepGoing: true })) ? 0 : 1);

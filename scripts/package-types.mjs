@@ -4,7 +4,7 @@
  * module resolution.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { pathOf } from './layers.mjs';
 import { entryPoints } from './package-entries.mjs';
 import { root } from './run.mjs';
@@ -25,7 +25,9 @@ export async function writePackageTypes(target) {
         const wanted = declarationOf(specifier, source);
         if (wanted === undefined) return whole;
         waiting.push(wanted);
-        const path = relative(dirname(from), placeOf(wanted, target)).replace(/\.d\.ts$/, '.js');
+        const path = relative(dirname(from), placeOf(wanted, target))
+          .replaceAll(sep, '/')
+          .replace(/\.d\.ts$/, '.js');
         return `${before}${quote}${path.startsWith('.') ? path : `./${path}`}${quote}`;
       });
     mkdirSync(dirname(from), { recursive: true });
@@ -42,6 +44,6 @@ function declarationOf(specifier, source) {
 
 /** `packages/sdk/producer/dist/options.d.ts` becomes `producer/options.d.ts`. */
 function placeOf(source, target) {
-  const [, name, , ...rest] = relative(join(root, 'packages'), source).split('/');
+  const [, name, , ...rest] = relative(join(root, 'packages'), source).split(sep);
   return join(target, name, ...rest);
 }

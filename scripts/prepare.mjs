@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from './build.mjs';
 import { reportInstallation } from './install-progress.mjs';
-import { root, run } from './run.mjs';
+import { npm, root, run } from './run.mjs';
 
 const [major, minor] = process.versions.node.split('.').map(Number);
 if (major < 20 || (major === 20 && minor < 19)) {
@@ -27,7 +27,7 @@ const installed = existsSync(marker) && readFileSync(marker, 'utf8') === lock;
 if (!installed) {
   console.error('Installing dependencies (once, a minute or more) …');
   const endReports = reportInstallation(root);
-  const code = await run('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], { quiet: true });
+  const code = await run(npm(), ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], { quiet: true });
   endReports();
   if (code !== 0) {
     console.error('npm ci failed: its output above says why. Correct that and run the command again.');

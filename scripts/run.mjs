@@ -3,14 +3,20 @@
  * fails.
  */
 import { spawn } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Runs a command. Returns its exit code. With `quiet` the output is printed only after a failure. */
+/**
+ * Runs a command without a shell: a program, or a program with its first arguments. Returns its exit code. With `quiet` the output is
+ * printed only after a failure.
+ */
 export function run(command, args, { quiet = false, env = {} } = {}) {
+  const [program, ...first] = [command].flat();
   return new Promise((resolve) => {
-    const child = spawn(command, args, {
+    const child = spawn(program, [...first, ...args], {
       cwd: root,
       env: { ...process.env, ...env },
       stdio: quiet ? ['ignore', 'pipe', 'pipe'] : 'inherit',
@@ -19,7 +25,7 @@ export function run(command, args, { quiet = false, env = {} } = {}) {
     child.stdout?.on('data', (chunk) => (output += chunk));
     child.stderr?.on('data', (chunk) => (output += chunk));
     child.on('error', (error) => {
-      console.error(`${command} could not be started: ${error.message}`);
+      console.error(`${program} could not be started: ${error.message}`);
       resolve(127);
     });
     child.on('close', (code, signal) => {
@@ -58,8 +64,24 @@ async function runStep({ name, command, args, env, quiet = true }, count) {
   else count.failed += 1;
 }
 
-/** The compiler. The linter and the search for unused code need the older one, `typescript`, which is a library for them. */
-export const compiler = fileURLToPath(new URL('../node_modules/typescript-native/bin/tsc', import.meta.url));
+/**
+ * The command of a tool in node_modules. Node runs its script, because the files in `node_modules/.bin` need a shell on Windows.
+ * `packageName` is needed if it differs from the name of the tool.
+ */
+export function tool(name, packageName = name) {
+  const folder = join(root, 'node_modules', packageName);
+  const { bin } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  return [process.execPath, join(folder, typeof bin === 'string' ? bin : bin[name])];
+}
 
-/** The path of a tool installed in node_modules. */
-export const tool = (name) => fileURLToPath(new URL(`../node_modules/.bin/${name}`, import.meta.url));
+/** The command of npm, which is a batch file on Windows: the npm that started this script, or the one that came with Node. */
+export function npm() {
+  const scripts = [process.env.npm_execpath, join(dirname(process.execPath), 'node_modules/npm/bin/npm-cli.js')];
+  const script = scripts.find((path) => path?.endsWith('npm-cli.js') && existsSync(path));
+  return script === undefined ? 'npm' : [process.execPath, script];
+}
+
+/** The script of the compiler. The linter and the search for unused code need the older one, `typescript`, which is a library for them. */
+export const compilerScript = join(root, 'node_modules/typescript-native/bin/tsc');
+
+export const compiler = [process.execPath, compilerScript];

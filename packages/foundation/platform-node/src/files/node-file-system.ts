@@ -25,17 +25,22 @@ const flagsOf: Readonly<Record<FileMode, number>> = {
   create: constants.O_RDWR | constants.O_CREAT | constants.O_EXCL,
 };
 
-/** Creates the file port. With `calls`, a test can simulate a failing system. */
-export function createNodeFileSystem(calls: SystemCalls = nodeSystemCalls): FileSystem {
-  return new NodeFileSystem(calls);
+/** Creates the file port. With `calls` and `system`, a test can simulate a failing or another system. */
+export function createNodeFileSystem(
+  calls: SystemCalls = nodeSystemCalls,
+  system: string = process.platform,
+): FileSystem {
+  return new NodeFileSystem(calls, system);
 }
 
 class NodeFileSystem implements FileSystem {
   readonly handlesMax?: number;
   private readonly calls: SystemCalls;
+  private readonly system: string;
 
-  constructor(calls: SystemCalls) {
+  constructor(calls: SystemCalls, system: string) {
     this.calls = calls;
+    this.system = system;
     const handlesMax = openFilesLimit();
     if (handlesMax !== undefined) this.handlesMax = handlesMax;
   }
@@ -106,7 +111,8 @@ class NodeFileSystem implements FileSystem {
   async #syncAll(directory: string): Promise<void> {
     const descriptor = await this.calls.open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
     try {
-      await this.calls.syncAll(descriptor);
+      // Windows cannot sync a directory. The journal of NTFS keeps the names.
+      if (this.system !== 'win32') await this.calls.syncAll(descriptor);
     } finally {
       await this.calls.close(descriptor);
     }

@@ -13,7 +13,7 @@ export interface SystemCalls {
   write(descriptor: number, chunks: readonly Uint8Array[], position: number): Promise<number>;
   /** Makes data and size durable (`fdatasync`). */
   syncData(descriptor: number): Promise<void>;
-  /** Makes everything durable, for directories (`fsync`). */
+  /** Makes everything durable, for directories (`fsync`). Fails with `EPERM` on Windows. */
   syncAll(descriptor: number): Promise<void>;
   truncate(descriptor: number, size: number): Promise<void>;
   size(descriptor: number): Promise<number>;

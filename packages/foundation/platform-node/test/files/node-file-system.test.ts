@@ -169,3 +169,12 @@ test('the error of a rename into a missing directory names that directory', asyn
 
   await expect(files.rename(`${root}/a`, `${root}/no/b`)).rejects.toMatchObject({ path: `${root}/no` });
 });
+
+test('a directory is not synced on Windows, which refuses that, but a missing one is reported', async () => {
+  const calls = callsWith({ syncAll: () => Promise.reject(systemError('EPERM')) });
+  const windows = createNodeFileSystem(calls, 'win32');
+
+  await expect(windows.syncDirectory(root)).resolves.toBeUndefined();
+  await expect(windows.syncDirectory(`${root}/none`)).rejects.toMatchObject({ code: 'notFound' });
+  await expect(createNodeFileSystem(calls, 'linux').syncDirectory(root)).rejects.toThrow('sync the directory');
+});

@@ -39,7 +39,9 @@ async function replaceablePath(path: string): Promise<string> {
   throw new Error(`cannot write ${path}: it is ${what}; name a file`);
 }
 
+/** Windows cannot sync a directory. */
 async function syncDirectory(path: string): Promise<void> {
+  if (process.platform === 'win32') return;
   const directory = await open(path, 'r');
   try {
     await directory.sync();
