@@ -1,8 +1,8 @@
-/** `npm test`: verify, then real Node clients with a running node. */
+/** `npm test`: the tests of all packages, then real Node clients with a running node. `npm run verify` has the other checks. */
 import { runSteps, tool } from './run.mjs';
 
 const steps = [
-  { name: 'verify', command: process.execPath, args: ['scripts/verify.mjs', ...process.argv.slice(2)], quiet: false },
+  { name: 'unit, property, contract, crash tests', command: tool('vitest'), args: ['run'], quiet: false },
   {
     name: 'interop with real Node clients',
     command: tool('tsx'),

@@ -1,4 +1,4 @@
-/** `npm run verify`: all checks of the repository. Writes nothing to it. */
+/** `npm run verify`: all checks of the repository except those of `npm test`. Writes nothing to it. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { compiler, root, runSteps, tool } from './run.mjs';
@@ -12,7 +12,7 @@ const generators = [
 const simulator = 'packages/programs/simulator/dist/main.js';
 
 const typeSteps = [
-  { name: 'format', command: tool('biome'), args: ['check', '.'] },
+  { name: 'format', command: tool('biome', '@biomejs/biome'), args: ['check', '.'] },
   { name: 'types', command: compiler, args: ['-b'] },
   { name: 'types of tests', command: compiler, args: ['-p', 'tsconfig.tests.json', '--noEmit'] },
 ];
@@ -22,7 +22,7 @@ const staticSteps = [
   { name: 'tidy', command: process.execPath, args: ['scripts/tidy.mjs'] },
   {
     name: 'layers',
-    command: tool('depcruise'),
+    command: tool('depcruise', 'dependency-cruiser'),
     args: ['packages', '--config', '.dependency-cruiser.cjs', '--output-type', 'err'],
   },
   { name: 'unused', command: tool('knip'), args: [] },
@@ -46,19 +46,7 @@ const simulationSteps = [
   {
     name: 'fuzzing from a fixed seed',
     command: tool('tsx'),
-    args: [
-      '--expose-gc',
-      '--conditions=@ottla/source',
-      'fuzz/main.ts',
-      '--seed',
-      '1',
-      '--runs',
-      '2000',
-      '--seconds',
-      '5',
-      '--least',
-      '500',
-    ],
+    args: ['--expose-gc', '--conditions=@ottla/source', 'fuzz/main.ts', '--seed', '1', '--runs', '2000'],
   },
   { name: 'fixed simulation seeds', command: process.execPath, args: [simulator, '--seeds', '1-50'] },
   {
@@ -73,10 +61,6 @@ const simulationSteps = [
   },
 ];
 
-const steps = [
-  ...typeSteps,
-  { sideBySide: [staticSteps, simulationSteps] },
-  { name: 'unit, property, contract, crash tests', command: tool('vitest'), args: ['run'], quiet: false },
-];
+const steps = [...typeSteps, { sideBySide: [staticSteps, simulationSteps] }];
 
 process.exit((await runSteps(steps, { keepGoing: process.argv.includes('--keep-going') })) ? 0 : 1);
