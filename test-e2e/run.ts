@@ -28,6 +28,7 @@ import { runMirrorMaker } from './suites/mirror-maker.ts';
 import { runMoves } from './suites/moves.ts';
 import { runPythonGrpc } from './suites/python-grpc.ts';
 import { runRecover } from './suites/recover.ts';
+import { runReleased } from './suites/released.ts';
 import { runReplication } from './suites/replication.ts';
 import { runRoles } from './suites/roles.ts';
 import { runStalls } from './suites/stalls.ts';
@@ -49,6 +50,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'node-clients': () => onNode(async (listeners) => counted(await runNodeMatrix(listeners)), matrixFlags),
   start: runStart,
   install: runInstall,
+  released: runReleased,
   clients: () => onNode(async (listeners) => counted(await runFullMatrix(listeners)), matrixFlags),
   'python-grpc': () => onNode(({ grpc }) => runPythonGrpc(grpc)),
   'group-tool': () => onNode(runGroupTool),

@@ -1,0 +1,60 @@
+#!/usr/bin/env bash
+# check.sh: opens what earlier releases stored with the build of this repository, and compares everything that a user stored.
+# One line a directory; exit 1 when anything differs. `check.sh --write VERSION` makes the directories of a new format version.
+set -euo pipefail
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+write=; [ "${1:-}" = --write ] && write=$2
+project=$here/../..
+work=$(mktemp -d); pids=()
+trap 'for p in "${pids[@]:-}"; do [ -z "$p" ] || kill -9 "$p" 2>/dev/null || true; done; rm -rf "$work"' EXIT
+
+ready() { # ready DIR...: waits until all nodes serve
+  local dir; for dir; do
+    for _ in $(seq 1 600); do
+      [ -s "$dir/ports.json" ] && curl -fsS -o /dev/null "http://127.0.0.1:$(port "$dir" http)/readyz" 2>/dev/null && continue 2
+      sleep 0.1
+    done
+    echo "not ready: $dir: $(tail -n 2 "$dir.log" | tr '\n' ' ')" >&2; return 1
+  done
+}
+port() { node -p "JSON.parse(require('fs').readFileSync('$1/ports.json'))['$2']"; }
+start() { # start DIR [FLAG...]
+  local dir=$1; shift; rm -f "$dir/ports.json"
+  node "$project/packages/programs/cli/bin/ottla.js" start --data-dir "$dir" --kafka-port 0 --grpc-port 0 --http-port 0 --set offsets.retention.minutes=52560000 "$@" >"$dir.log" 2>&1 & pids+=($!); disown $!
+}
+# The stored clusters have these addresses.
+members=1@127.0.0.1:39194,2@127.0.0.1:39294,3@127.0.0.1:39394
+start_kind() { # start_kind KIND DIR
+  if [ "$1" = cluster ]; then
+    for i in 1 2 3; do start "$2/n$i" --node-id $i --cluster-id released --metadata-nodes $members --peer-port "39${i}94"; done
+    ready "$2"/n1 "$2"/n2 "$2"/n3
+  else start "$2/n1" --peer-port 0; ready "$2"/n1; fi
+}
+stop() { # stop SIGNAL
+  for p in "${pids[@]}"; do kill "-$1" "$p" 2>/dev/null || true; done
+  for p in "${pids[@]}"; do while kill -0 "$p" 2>/dev/null; do sleep 0.05; done; done
+  pids=()
+}
+
+if [ -n "$write" ]; then
+  mkdir -p "$here/$write"
+  for kind in clean killed cluster; do
+    dir=$work/$kind; mkdir -p "$dir"/n1 "$dir"/n2 "$dir"/n3
+    start_kind $kind "$dir"
+    node "$here/write.mjs" "127.0.0.1:$(port "$dir/n1" grpc)" "$([ $kind = cluster ] && echo 3 || echo 1)"
+    node "$here/read.mjs" "127.0.0.1:$(port "$dir/n1" grpc)" >"$here/$write/$kind.json"
+    [ $kind = killed ] && stop KILL || stop TERM
+    tar -C "$dir" --sort=name --exclude=ports.json -cJf "$here/$write/$kind.tar.xz" n1 $([ $kind = cluster ] && echo n2 n3)
+  done
+  exit 0
+fi
+
+failed=0
+for archive in "$here"/*/*.tar.xz; do
+  kind=$(basename "$archive" .tar.xz); name=$(basename "$(dirname "$archive")")/$kind; dir=$work/${name/\//-}; mkdir -p "$dir"
+  tar -C "$dir" -xJf "$archive"
+  if start_kind "$kind" "$dir" && node "$here/read.mjs" "127.0.0.1:$(port "$dir/n1" grpc)" >"$dir.json" && diff "${archive%.tar.xz}.json" "$dir.json" >"$dir.diff"; then echo "$name: whole"
+  else echo "$name: DIFFERS: $(head -n 4 "$dir.diff" 2>/dev/null | tr '\n' ' ')"; failed=1; fi
+  stop TERM
+done
+exit $failed

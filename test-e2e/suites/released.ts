@@ -1,0 +1,23 @@
+/**
+ * What people stored with an earlier release opens whole, and what they wrote against it works. `released/` has the data directories of
+ * each format, and the programs that check them.
+ */
+import { root, runToEnd } from '../lib/processes.ts';
+
+const folder = `${root}test-e2e/released`;
+
+const checks: Readonly<Record<string, readonly string[]>> = {
+  'stored data': ['bash', `${folder}/check.sh`],
+  commands: ['bash', `${folder}/commands.sh`],
+  names: [process.execPath, `${folder}/names.cjs`],
+};
+
+/** Runs the suite. Returns the problems. */
+export async function runReleased(): Promise<string[]> {
+  const problems: string[] = [];
+  for (const [name, command] of Object.entries(checks)) {
+    const { code, stdout, stderr } = await runToEnd(command, { onLine: (line) => console.log(`  ${line}`) });
+    if (code !== 0) problems.push(`${name} of earlier releases: ${(stdout + stderr).trim().slice(-1_500)}`);
+  }
+  return problems;
+}
