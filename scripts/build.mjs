@@ -2,13 +2,14 @@
  * Compiles changed packages (`tsc -b`), then builds the package `ottla` in `dist/`: the command, the embedding API and
  * the SDKs as one program with few files, which halves the start time, and their types. npm packages are not included.
  */
-import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { writeCommonJs } from './package-commonjs.mjs';
 import { entryPoints } from './package-entries.mjs';
 import { writePackageTypes } from './package-types.mjs';
-import { compiler, root, run } from './run.mjs';
+import { compiler, compilerScript, root, run } from './run.mjs';
 
 const distribution = join(root, 'dist');
 
@@ -30,10 +31,13 @@ export async function build() {
     target: 'node20',
     logLevel: 'error',
     metafile: true,
+    inject: [join(root, 'scripts/package/module-url.mjs')],
     plugins: [{ name: 'ours', setup: (build) => build.onResolve({ filter: /^[^./]/ }, leaveForeign) }],
   });
   if (errors.length > 0 || !errorsKeepTheirNames() || !installsWhatItImports(metafile)) return 1;
+  copyFileSync(join(root, 'scripts/package/grpc.cjs'), join(distribution, 'grpc.cjs'));
   await writePackageTypes(join(distribution, 'types'));
+  await writeCommonJs(distribution, metafile);
   return 0;
 }
 
@@ -51,7 +55,7 @@ function installsWhatItImports({ outputs }) {
   const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const imported = Object.values(outputs)
     .flatMap(({ imports }) => imports.filter(({ external }) => external).map(({ path }) => path))
-    .filter((path) => !isBuiltin(path))
+    .filter((path) => !isBuiltin(path) && !path.startsWith('.'))
     .map((path) => path.match(/^(@[^/]+\/)?[^/]+/)[0]);
   const missing = [...new Set(imported)].filter((name) => dependencies[name] === undefined);
   if (missing.length > 0)
@@ -61,7 +65,8 @@ function installsWhatItImports({ outputs }) {
 
 /** Packages of the workspace are bundled, all others are not. */
 function leaveForeign({ path, kind }) {
-  const isOurs = kind === 'entry-point' || path.startsWith('@ottla/');
+  if (path === '@grpc/grpc-js') return { path: './grpc.cjs', external: true };
+  const isOurs = kind === 'entry-point' || isAbsolute(path) || path.startsWith('@ottla/');
   return isOurs ? undefined : { path, external: true };
 }
 
@@ -75,7 +80,8 @@ function isStale() {
 
 /** The build script itself: after a change of it, everything is built again. */
 function ownFiles() {
-  return ['build.mjs', 'package-entries.mjs', 'package-types.mjs'].map((name) => join(root, 'scripts', name));
+  const names = readdirSync(join(root, 'scripts'), { recursive: true }).filter((name) => /^(build|package)/.test(name));
+  return names.map((name) => join(root, 'scripts', name));
 }
 
 /** The file that the compiler writes after it has compiled a package. */
@@ -90,7 +96,7 @@ function buildRecords() {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   // `npm install --omit=dev` in a clone runs this too, without a compiler. The installation must not fail then.
-  if (process.env.npm_lifecycle_event === 'prepare' && !existsSync(compiler)) {
+  if (process.env.npm_lifecycle_event === 'prepare' && !existsSync(compilerScript)) {
     console.error(
       'Ottla is not built: the compiler is a development dependency. Run `npm ci` without --omit=dev first.',
     );

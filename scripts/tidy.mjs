@@ -22,6 +22,7 @@ const generated = (path) => path.includes('/generated/') || path.endsWith('packa
 checkLayers();
 checkLengths();
 checkWords();
+checkRealms();
 checkReadmes();
 problems.push(...documentProblems(files, read));
 
@@ -79,6 +80,15 @@ function checkWords() {
       if (found !== null)
         problems.push(`${path}:${text.slice(0, found.index).split('\n').length}: "${found[0]}": ${mend}`);
     }
+  }
+}
+
+/** Code that calls Node's modules for a library recognizes their errors under Jest too. */
+function checkRealms() {
+  const callsNode = /^packages\/(foundation\/(base|platform-node)|formats\/rpc|programs\/node|sdk\/client-core)\/src\//;
+  for (const path of files.filter((file) => callsNode.test(file) && !file.endsWith('/ottla-error.ts'))) {
+    const [found] = /instanceof (Range|Type|Aggregate)?Error\b/.exec(read(path)) ?? [];
+    if (found !== undefined) problems.push(`${path}: "${found}" fails across realms; use isError of @ottla/base`);
   }
 }
 

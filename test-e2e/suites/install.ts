@@ -1,9 +1,10 @@
-/** The package `ottla` in an empty directory, from a git URL and from a tarball: types, embedding, SDKs and the command. */
+/** The package `ottla` in an empty directory, from a git URL and from a tarball: types, embedding, SDKs, the command, and users' tools. */
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { root, runToEnd } from '../lib/processes.ts';
+import { run, tryTools } from '../install/tools.ts';
+import { root } from '../lib/processes.ts';
 
 const compiler = `${root}node_modules/typescript-native/bin/tsc`;
 
@@ -24,7 +25,7 @@ export async function runInstall(): Promise<string[]> {
       'a tarball': join(folder, packed.trim().split('\n').at(-1) ?? ''),
       'a git URL': `git+${pathToFileURL(root).href}`,
     };
-    const problems: string[] = [];
+    const problems = await tryTools(folder, sources['a tarball']);
     for (const [name, source] of Object.entries(sources)) {
       const started = performance.now();
       const project = join(folder, name.replaceAll(' ', '-'));
@@ -53,11 +54,4 @@ async function tryInstallation(project: string, source: string): Promise<string[
   if (JSON.stringify(found) !== JSON.stringify(expected)) problems.push(`the job answered ${JSON.stringify(found)}`);
   if (!String(topics).includes('greetings')) problems.push(`the command listed ${String(topics)}`);
   return problems;
-}
-
-/** Runs a command of a user in a directory. Returns its output, or throws an error with all of it. */
-async function run(folder: string, command: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await runToEnd(command, { cwd: folder });
-  if (code !== 0) throw new Error(`${command.join(' ')} ended with ${code}:\n${stdout}${stderr}`);
-  return stdout;
 }

@@ -3,7 +3,7 @@
  * output.
  */
 import { isatty } from 'node:tty';
-import { hostAndPort, messageOf, printable } from '@ottla/base';
+import { hostAndPort, isError, messageOf, printable } from '@ottla/base';
 import { createPinoLogger } from '@ottla/platform-node';
 import { NodeError } from './node/node-error.ts';
 import type { ClientListener } from './settings/client-listeners.ts';
@@ -22,7 +22,7 @@ export async function runNode(settings: NodeSettings, output: { readonly json: b
   if (node === undefined) return 0;
   process.stdout.write(output.json ? `${JSON.stringify(listenerOf(node, settings))}\n` : banner(node, settings));
   const reason = await Promise.race([signal, node.failed]);
-  if (reason instanceof Error) {
+  if (isError(reason)) {
     process.stderr.write(`ottla: the node has to stop: ${printable(reason.message)}\n`);
     await node.stop().catch(() => undefined);
     return 1;

@@ -3,7 +3,7 @@
  * The files of a node and those that users name on the command line have the same explanations.
  */
 import { FileSystemError, type FileSystemErrorCode } from './file-system-error.ts';
-import { messageOf } from './ottla-error.ts';
+import { isError, messageOf } from './ottla-error.ts';
 
 interface Explanation {
   readonly code: FileSystemErrorCode;
@@ -43,7 +43,7 @@ export function fileSystemError(action: string, path: string, thrown: unknown): 
 
 /** The operating system's name of an error (`ENOENT`); empty if there is none. */
 export function systemCodeOf(thrown: unknown): string {
-  return thrown instanceof Error && 'code' in thrown && typeof thrown.code === 'string' ? thrown.code : '';
+  return isError(thrown) && 'code' in thrown && typeof thrown.code === 'string' ? thrown.code : '';
 }
 
 /** Handles the rejection of one operation on a file: `readFile(path).catch(explainFileError('read', path))`. */

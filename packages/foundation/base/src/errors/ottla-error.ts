@@ -11,7 +11,15 @@ export abstract class OttlaError<Code extends string = string> extends Error {
   }
 }
 
+/**
+ * Whether a value is an error, also of another realm. Jest runs code in a realm of its own, where the errors of Node's modules are no
+ * instances of `Error`.
+ */
+export function isError(thrown: unknown): thrown is Error {
+  return thrown instanceof Error || Object.prototype.toString.call(thrown) === '[object Error]';
+}
+
 /** The message of any thrown value. */
 export function messageOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown);
+  return isError(thrown) ? thrown.message : String(thrown);
 }

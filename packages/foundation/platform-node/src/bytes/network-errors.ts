@@ -1,5 +1,5 @@
 /** Converts socket errors of the operating system to a `NetworkError` with the address and what to do. */
-import { messageOf, NetworkError, type NetworkErrorCode } from '@ottla/base';
+import { isError, messageOf, NetworkError, type NetworkErrorCode } from '@ottla/base';
 
 interface Explanation {
   readonly code: NetworkErrorCode;
@@ -65,7 +65,7 @@ function explain(
   thrown: unknown,
 ): NetworkError {
   if (thrown instanceof NetworkError) return thrown;
-  const systemCode = thrown instanceof Error && 'code' in thrown ? String(thrown.code) : '';
+  const systemCode = isError(thrown) && 'code' in thrown ? String(thrown.code) : '';
   const known = table.get(systemCode);
   const why = known?.why(address.host, address.port) ?? `${address.host}:${address.port}: ${messageOf(thrown)}`;
   return new NetworkError(known?.code ?? 'io', `cannot ${action}: ${why}`, { cause: thrown });

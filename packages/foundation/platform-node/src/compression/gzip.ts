@@ -1,5 +1,6 @@
 /** gzip with Node's zlib, which stops as soon as the output exceeds the limit. */
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { isError } from '@ottla/base';
 import { asBuffer, type Codec, corrupt, tooLarge } from './codec.ts';
 import { GZIP_CHUNK_BYTES } from './limits.ts';
 
@@ -24,5 +25,5 @@ function statedBytes(bytes: Uint8Array, above: number): number | undefined {
 
 /** Whether zlib stopped because of `maxOutputLength`. */
 export function isOverBound(thrown: unknown): boolean {
-  return thrown instanceof RangeError && 'code' in thrown && thrown.code === 'ERR_BUFFER_TOO_LARGE';
+  return isError(thrown) && 'code' in thrown && thrown.code === 'ERR_BUFFER_TOO_LARGE';
 }

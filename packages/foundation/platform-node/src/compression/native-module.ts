@@ -22,7 +22,7 @@ export function requireNative(name: string): unknown {
   } catch (thrown) {
     throw new CompressionError(
       'unsupported',
-      `the module ${name} cannot be loaded on this machine (${messageOf(thrown)}); use another codec`,
+      `the module ${name} cannot be loaded on this machine (${messageOf(thrown)}); use another codec, or install the module where a bundled program finds it`,
       { cause: thrown },
     );
   }

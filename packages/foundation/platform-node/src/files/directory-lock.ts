@@ -10,7 +10,7 @@
  */
 import fs from 'node:fs/promises';
 import os from 'node:os';
-import { type DirectoryLock, FileSystemError, fileSystemError, messageOf, systemCodeOf } from '@ottla/base';
+import { type DirectoryLock, FileSystemError, fileSystemError, isError, messageOf, systemCodeOf } from '@ottla/base';
 import type { Level } from 'level';
 import { lockRepairsMax } from '../limits.ts';
 
@@ -72,7 +72,7 @@ async function openStore(directory: string, place: string): Promise<Store> {
       await store.open();
       return store;
     } catch (thrown) {
-      const reason = thrown instanceof Error ? thrown.cause : undefined;
+      const reason = isError(thrown) ? thrown.cause : undefined;
       if (systemCodeOf(reason) === 'LEVEL_LOCKED') throw await lockedError(directory, place, thrown);
       if (repairs === lockRepairsMax || !(await repaired(StoreClass, place)))
         throw lockFailure(directory, reason ?? thrown);

@@ -1,5 +1,5 @@
 /** The key-value port, implemented with LevelDB. The library is loaded when the first store is opened. */
-import { type KeyValueStore, KeyValueStoreError, type KeyValueStores, messageOf } from '@ottla/base';
+import { isError, type KeyValueStore, KeyValueStoreError, type KeyValueStores, messageOf } from '@ottla/base';
 import { damageOfLevelStore } from './check/check-level-store.ts';
 import { LevelKeyValueStore } from './level-key-value-store.ts';
 import { storeErrorCode } from './store-errors.ts';
@@ -14,7 +14,7 @@ async function open(path: string): Promise<KeyValueStore> {
   try {
     await store.open();
   } catch (thrown) {
-    const reason = thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown;
+    const reason = isError(thrown) && thrown.cause !== undefined ? thrown.cause : thrown;
     throw openError(path, reason);
   }
   return new LevelKeyValueStore(path, store);

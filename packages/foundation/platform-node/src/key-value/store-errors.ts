@@ -1,5 +1,5 @@
 /** Converts errors of LevelDB. */
-import type { KeyValueStoreError } from '@ottla/base';
+import { isError, type KeyValueStoreError } from '@ottla/base';
 
 const codes = new Map<string, KeyValueStoreError['code']>([
   ['LEVEL_LOCKED', 'locked'],
@@ -13,7 +13,7 @@ const codes = new Map<string, KeyValueStoreError['code']>([
  * LevelDB calls it.
  */
 export function storeErrorCode(thrown: unknown): KeyValueStoreError['code'] {
-  if (!(thrown instanceof Error)) return 'io';
+  if (!isError(thrown)) return 'io';
   const code = 'code' in thrown ? codes.get(String(thrown.code)) : undefined;
   return code ?? (thrown.message.includes('Corruption') ? 'corrupt' : 'io');
 }

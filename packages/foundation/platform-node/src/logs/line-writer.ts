@@ -3,6 +3,7 @@
  * lines are dropped and counted. The next successful write begins with a line that contains their number.
  */
 import fs from 'node:fs';
+import { isError } from '@ottla/base';
 import { logFlushMsMax, logRetryMs, logWaitingBytesMax, logWriteBytes } from '../limits.ts';
 
 /** The system calls of a writer, so that a test can simulate failures. */
@@ -171,7 +172,7 @@ function flushAll(): void {
 
 /** Whether the reader accepts no data at the moment. */
 function isBusy(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && (error.code === 'EAGAIN' || error.code === 'EBUSY');
+  return isError(error) && 'code' in error && (error.code === 'EAGAIN' || error.code === 'EBUSY');
 }
 
 /** Blocks the thread. Used only while the process is exiting. */

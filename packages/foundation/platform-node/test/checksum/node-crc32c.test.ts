@@ -1,19 +1,7 @@
-/** Compares the native checksum with a table implementation, which exists only here. */
+/** Compares the native checksum with the one in JavaScript. */
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { nodeCrc32c } from '../../src/checksum/node-crc32c.ts';
-
-const table = Uint32Array.from({ length: 256 }, (_, index) => {
-  let value = index;
-  for (let bit = 0; bit < 8; bit += 1) value = (value & 1) === 0 ? value >>> 1 : (value >>> 1) ^ 0x82f63b78;
-  return value;
-});
-
-function reference(bytes: Uint8Array): number {
-  let crc = 0xffff_ffff;
-  for (const byte of bytes) crc = (table[(crc ^ byte) & 0xff] ?? 0) ^ (crc >>> 8);
-  return (crc ^ 0xffff_ffff) >>> 0;
-}
+import { nodeCrc32c, tableCrc32c } from '../../src/checksum/node-crc32c.ts';
 
 it('has the check value of the algorithm', () => {
   expect(nodeCrc32c(Buffer.from('123456789'))).toBe(0xe3069283);
@@ -24,8 +12,9 @@ it('equals the table implementation for any bytes, at any position of a larger a
   const property = fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(300), fc.nat(300), (bytes, from, cut) => {
     const part = bytes.subarray(Math.min(from, bytes.length));
     const middle = Math.min(cut, part.length);
-    expect(nodeCrc32c(part)).toBe(reference(part));
-    expect(nodeCrc32c(part.subarray(middle), nodeCrc32c(part.subarray(0, middle)))).toBe(reference(part));
+    expect(nodeCrc32c(part)).toBe(tableCrc32c(part));
+    expect(nodeCrc32c(part.subarray(middle), nodeCrc32c(part.subarray(0, middle)))).toBe(tableCrc32c(part));
+    expect(tableCrc32c(part.subarray(middle), tableCrc32c(part.subarray(0, middle)))).toBe(nodeCrc32c(part));
   });
   fc.assert(property, { numRuns: 500 });
 });

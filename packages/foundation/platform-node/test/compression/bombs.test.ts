@@ -3,7 +3,7 @@
  * which is measured.
  */
 import { CodecId, CompressionError } from '@ottla/base';
-import { createSeededRandomness } from '@ottla/platform-virtual';
+import { createSeededRandomness } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
 import { createNodeCompression } from '../../src/compression/node-compression.ts';
 import { zstdModule } from '../../src/compression/zstd-module.ts';

@@ -2,7 +2,7 @@
  * The life of one process. After its end, its promises never settle and its timers do not fire. So the code of a killed
  * process has no effect and needs no checks of its own.
  */
-import type { Timers } from '@ottla/base';
+import { isError, type Timers } from '@ottla/base';
 
 /** One process, from its start to its end. */
 export class Life {
@@ -77,7 +77,7 @@ export class Life {
         },
         (reason: unknown) => {
           this.run(() => {
-            reject(reason instanceof Error ? reason : new Error(String(reason)));
+            reject(isError(reason) ? reason : new Error(String(reason)));
           });
         },
       );

@@ -1,5 +1,5 @@
 /** Creates client errors from errors of the server or the network. */
-import { ErrorCode, errorByCode, RpcError } from '@ottla/base';
+import { ErrorCode, errorByCode, isError, RpcError } from '@ottla/base';
 import type { ItemError } from '@ottla/rpc';
 import { type FailureOutcome, OttlaClientError } from './client-error.ts';
 import { ConnectionFailedError, RequestFailedError, TimedOutError } from './errors.ts';
@@ -70,7 +70,7 @@ export function errorOfRpc(error: RpcError, about: string): OttlaClientError {
 export function asClientError(thrown: unknown, about: string): OttlaClientError {
   if (thrown instanceof OttlaClientError) return thrown as OttlaClientError;
   if (thrown instanceof RpcError) return errorOfRpc(thrown, about);
-  return new RequestFailedError(`${about}: ${thrown instanceof Error ? thrown.message : String(thrown)}`, {
+  return new RequestFailedError(`${about}: ${isError(thrown) ? thrown.message : String(thrown)}`, {
     cause: thrown,
     outcome: 'unknown',
   });

@@ -2,6 +2,8 @@
  * Keeps the view of the cluster up to date. There is at most one metadata request at a time, for all topics in use.
  * Callers that arrive during a request wait for the next one. Nothing is requested before it is needed.
  */
+
+import { isError } from '@ottla/base';
 import { clusterService } from '@ottla/rpc';
 import { textArgument } from '../arguments.ts';
 import type { Connection } from '../connection/connection.ts';
@@ -103,7 +105,7 @@ export class MetadataView {
       this.#forgetUnused(topics);
       this.#failure = undefined;
     } catch (error) {
-      this.#failure = error instanceof Error ? error : new Error(String(error));
+      this.#failure = isError(error) ? error : new Error(String(error));
       throw error;
     } finally {
       this.#refreshing = undefined;

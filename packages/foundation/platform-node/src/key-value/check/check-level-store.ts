@@ -10,6 +10,7 @@
  * | `n.ldb` | all damage except in its index: the checksums of blocks are not checked |
  */
 import fs from 'node:fs/promises';
+import { isError } from '@ottla/base';
 import { type LogContent, readLogFormat } from './log-format.ts';
 import { type Manifest, readManifest } from './manifest.ts';
 import { damageOfTable } from './table.ts';
@@ -36,7 +37,7 @@ async function filesIn(path: string): Promise<ReadonlySet<string>> {
   try {
     return new Set(await fs.readdir(path));
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return new Set();
+    if (isError(error) && 'code' in error && error.code === 'ENOENT') return new Set();
     throw error;
   }
 }

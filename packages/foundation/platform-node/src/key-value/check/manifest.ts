@@ -1,4 +1,6 @@
 /** Reads a manifest of LevelDB: the tables of the store, and the first write-ahead log that follows them. */
+
+import { isError } from '@ottla/base';
 import type { LogRecord } from './log-format.ts';
 import { VarintReader } from './varints.ts';
 
@@ -33,7 +35,7 @@ export function readManifest(records: readonly LogRecord[]): Manifest | undefine
       while (reader.at < bytes.byteLength) if (!readField(reader, reading)) return undefined;
     }
   } catch (error) {
-    if (error instanceof RangeError) return undefined;
+    if (isError(error) && error.name === 'RangeError') return undefined;
     throw error;
   }
   return reading.firstLog < 0 || reading.lastSequence < 0 ? undefined : reading;
