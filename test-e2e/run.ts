@@ -97,7 +97,7 @@ process.exit((await runSuites(process.argv.slice(2))) ? 0 : 1);
 async function runSuites(parameters: readonly string[]): Promise<boolean> {
   const usual = Object.keys(suites).filter((name) => !runByNameOnly.includes(name));
   const [first, ...others] = parameters;
-  const unknown = first === '--except' ? others.filter((name) => !usual.includes(name)) : [];
+  const unknown = first === '--except' ? others.filter((name) => !(name in suites)) : [];
   if (unknown.length > 0) throw new Error(`--except has no suite ${unknown.join(', ')}: ${usual.join(', ')}`);
   const chosen =
     first === undefined ? usual : first === '--except' ? usual.filter((name) => !others.includes(name)) : parameters;
