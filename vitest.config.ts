@@ -17,6 +17,15 @@ const loadingPatches = [
   'examples/grpc/client.test.ts',
 ];
 
+/** Simulation seeds and searches for planted bugs, which `npm run verify` runs instead of `npm test`. */
+const searches = [
+  'packages/programs/simulator/test/**/simulation.test.ts',
+  'packages/metadata/raft-simulation/test/**/*.test.ts',
+  'packages/metadata/raft-node/test/bootstrap/swarm.test.ts',
+];
+
+const frozen = ['scripts/frozen-prototype.mjs', 'scripts/fixed-seeds.mjs'];
+
 export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
@@ -25,8 +34,8 @@ export default defineConfig({
     // Only a test that hangs takes that long, also on a busy machine.
     testTimeout: 120_000,
     hookTimeout: 60_000,
-    // By default, one core remains free, which is half of a small machine.
-    maxWorkers: '100%',
+    // Most objects of a simulation die young, so a large young generation saves most of the garbage collection.
+    execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
     // Test files in one process share the loaded modules. Loading them for each file takes a third of the time.
     isolate: false,
     projects: [
@@ -35,14 +44,15 @@ export default defineConfig({
         test: {
           name: 'frozen prototype',
           include,
-          exclude: ['**/node_modules/**', ...loadingPatches],
-          setupFiles: ['scripts/frozen-prototype.mjs', 'scripts/fixed-seeds.mjs'],
+          exclude: ['**/node_modules/**', ...loadingPatches, ...searches],
+          setupFiles: frozen,
         },
       },
       {
         extends: true,
         test: { name: 'open prototype', include: loadingPatches, setupFiles: ['scripts/fixed-seeds.mjs'] },
       },
+      { extends: true, test: { name: 'searches', include: searches, setupFiles: frozen } },
     ],
   },
 });

@@ -1,15 +1,15 @@
 /** Runs the examples without changes. */
 import { spawn } from 'node:child_process';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { compiled } from '../test-e2e/lib/compiled.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const runMsMax = 60_000;
 
 /** Runs a program with one file. Returns its output. Rejects if it fails. */
-function run(file: string): Promise<string> {
-  const child = spawn(process.execPath, ['--import', 'tsx', '--conditions=@ottla/source', file], {
+function run(file: URL): Promise<string> {
+  const child = spawn(process.execPath, [compiled(file)], {
     cwd: root,
     timeout: runMsMax,
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -26,7 +26,7 @@ function run(file: string): Promise<string> {
     child.once('error', reject);
     child.once('close', (code) => {
       if (code === 0) resolve(printed);
-      else reject(new Error(`${file} ended with ${code}: ${complaints}${printed}`));
+      else reject(new Error(`${file.pathname} ended with ${code}: ${complaints}${printed}`));
     });
   });
 }
@@ -44,7 +44,7 @@ describe('an example', () => {
   ])(
     '%s runs as it stands',
     async (file, printed) => {
-      expect(await run(join(root, 'examples', file))).toMatch(printed);
+      expect(await run(new URL(file, import.meta.url))).toMatch(printed);
     },
     90_000,
   );

@@ -7,6 +7,7 @@ const generators = [
   'packages/formats/kafka-protocol/scripts/generate.ts',
   'packages/formats/rpc/scripts/generate.ts',
   'scripts/generate-docs.ts',
+  'bench/report/render.ts',
 ];
 
 const steps = [

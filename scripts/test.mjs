@@ -1,8 +1,17 @@
 /** `npm test`: the tests of all packages, then real Node clients with a running node. `npm run verify` has the other checks. */
+import { availableParallelism } from 'node:os';
 import { runSteps, tool } from './run.mjs';
 
+/** More than the cores, because tests with real nodes wait for disks and elections. */
+const workers = availableParallelism() + 1;
+
 const steps = [
-  { name: 'unit, property, contract, crash tests', command: tool('vitest'), args: ['run'], quiet: false },
+  {
+    name: 'unit, property, contract, crash tests',
+    command: tool('vitest'),
+    args: ['run', '--project=!searches', `--maxWorkers=${workers}`],
+    quiet: false,
+  },
   {
     name: 'interop with real Node clients',
     command: tool('tsx'),

@@ -7,6 +7,7 @@ const generators = [
   'packages/formats/kafka-protocol/scripts/generate.ts',
   'packages/formats/rpc/scripts/generate.ts',
   'scripts/generate-docs.ts',
+  'bench/report/render.ts',
 ];
 
 const simulator = 'packages/programs/simulator/dist/main.js';
@@ -23,7 +24,7 @@ const staticSteps = [
   {
     name: 'layers',
     command: tool('depcruise', 'dependency-cruiser'),
-    args: ['packages', '--config', '.dependency-cruiser.cjs', '--output-type', 'err'],
+    args: ['packages', 'bench', '--config', '.dependency-cruiser.cjs', '--output-type', 'err'],
   },
   { name: 'unused', command: tool('knip'), args: [] },
   { name: 'proto lint', command: process.execPath, args: ['scripts/buf.mjs', 'lint'] },
@@ -61,6 +62,14 @@ const simulationSteps = [
   },
 ];
 
-const steps = [...typeSteps, { sideBySide: [staticSteps, simulationSteps] }];
+const steps = [
+  ...typeSteps,
+  { sideBySide: [staticSteps, simulationSteps] },
+  {
+    name: 'simulation tests and planted bugs',
+    command: tool('vitest'),
+    args: ['run', '--project=searches', '--maxWorkers=100%'],
+  },
+];
 
 process.exit((await runSteps(steps, { keepGoing: process.argv.includes('--keep-going') })) ? 0 : 1);

@@ -1,14 +1,13 @@
 /** Properties of real timers only. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { nodeTimers } from '../src/index.ts';
 
 test('a timer does not keep the process running', async () => {
-  const index = fileURLToPath(new URL('../src/timers.ts', import.meta.url));
+  const index = new URL('../dist/timers.js', import.meta.url).href;
   const program = `import { nodeTimers } from ${JSON.stringify(index)}; nodeTimers.after(60_000, () => undefined);`;
-  const args = ['--import', 'tsx', '--conditions', '@ottla/source', '--input-type=module', '-e', program];
+  const args = ['--input-type=module', '-e', program];
   const child = spawn(process.execPath, args, { stdio: 'inherit' });
 
   expect(await once(child, 'exit')).toEqual([0, null]);

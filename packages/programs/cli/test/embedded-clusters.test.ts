@@ -18,7 +18,7 @@ class TimerCount implements Disposable {
   readonly #live = new Set<number>();
   readonly #hook = createHook({
     init: (id, type) => {
-      if (type === 'Timeout' && isOurs(new Error().stack)) this.#live.add(id);
+      if (type === 'Timeout' && isOurs(callers())) this.#live.add(id);
     },
     destroy: (id) => void this.#live.delete(id),
   }).enable();
@@ -32,10 +32,17 @@ class TimerCount implements Disposable {
   }
 }
 
-/** The stack begins with the hook. */
-function isOurs(stack = ''): boolean {
-  const [, , ...callers] = stack.split('\n');
-  const caller = callers.find((line) => !line.includes('(node:'));
+/** The files on the stack, from the caller of the hook on. The text of a stack would need the source maps, which takes far longer. */
+function callers(): readonly string[] {
+  const { prepareStackTrace } = Error;
+  Error.prepareStackTrace = (_, sites) => sites.map((site) => site.getFileName() ?? '');
+  const files = new Error().stack as unknown as string[];
+  Error.prepareStackTrace = prepareStackTrace;
+  return files.slice(2);
+}
+
+function isOurs(files: readonly string[]): boolean {
+  const caller = files.find((file) => !file.startsWith('node:'));
   return caller !== undefined && !caller.includes('@grpc/grpc-js');
 }
 

@@ -6,14 +6,13 @@ import { execFile } from 'node:child_process';
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Admin } from '@ottla/admin';
 import { restoreSnapshot, startNode } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { expect, it, onTestFinished } from 'vitest';
+import { main } from './typed.ts';
 
-const main = fileURLToPath(new URL('../src/main.ts', import.meta.url));
 const withinMs = 240_000;
 
 it(
@@ -34,7 +33,7 @@ it(
     const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
     await admin.createTopics([{ name: 'orders', partitions: 1 }]);
     await admin.close();
-    const save = ['--conditions=@ottla/source', '--import', 'tsx', main, 'snapshot', 'save', file];
+    const save = [main, 'snapshot', 'save', file];
     await promisify(execFile)(process.execPath, [...save, '--bootstrap-server', node.grpcBootstrap]);
     for (const value of ['a', 'b']) {
       await node.stop();

@@ -3,13 +3,11 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { Admin } from '@ottla/admin';
 import { restoreSnapshot, startNode } from '@ottla/node';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { main } from './typed.ts';
 
-const main = fileURLToPath(new URL('../src/main.ts', import.meta.url));
-/** A separate process loads hundreds of modules, which takes long on a busy machine. */
 const withinMs = 240_000;
 
 interface Ended {
@@ -21,7 +19,7 @@ interface Ended {
 /** Runs a command in a separate process until it ends. */
 function ottla(...args: readonly string[]): Promise<Ended> {
   return new Promise((resolve) => {
-    const command = ['--conditions=@ottla/source', '--import', 'tsx', main, ...args];
+    const command = [main, ...args];
     execFile(process.execPath, command, (error, out, err) => {
       resolve({ code: error === null ? 0 : Number(error.code), out, err });
     });

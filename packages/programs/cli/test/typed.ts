@@ -34,11 +34,12 @@ export async function ottla(...args: readonly string[]): Promise<Ended> {
   }
 }
 
-const main = fileURLToPath(new URL('../src/main.ts', import.meta.url));
+/** The built command. */
+export const main: string = fileURLToPath(new URL('../bin/ottla.js', import.meta.url));
 
-/** Starts a command in a separate process, which first loads hundreds of modules. */
+/** Starts a command in a separate process. */
 export function spawnOttla(...args: readonly string[]): ChildProcess & { readonly ended: Promise<Ended> } {
-  const child = spawn(process.execPath, ['--conditions=@ottla/source', '--import', 'tsx', main, ...args]);
+  const child = spawn(process.execPath, [main, ...args]);
   let out = '';
   let err = '';
   child.stdout.on('data', (chunk: Buffer) => (out += chunk.toString('utf8')));

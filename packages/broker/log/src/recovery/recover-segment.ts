@@ -88,7 +88,7 @@ interface Unsynced {
 async function syncAnew(core: LogCore, file: FileHandle, what: Unsynced): Promise<void> {
   const { to, flushPolicy } = what;
   const unsyncedBytes = flushPolicy === 'os' ? to : unsyncedBytesMax(core);
-  const chunk = new Uint8Array(SCAN_CHUNK_BYTES);
+  const chunk = new Uint8Array(Math.min(SCAN_CHUNK_BYTES, to));
   for (let from = Math.max(what.from, to - unsyncedBytes); from < to; from += chunk.length) {
     const part = chunk.subarray(0, Math.min(chunk.length, to - from));
     await file.write([part.subarray(0, await file.read(part, from))], from);

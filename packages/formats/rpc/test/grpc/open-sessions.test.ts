@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
+import { compiled } from '../../../../../test-e2e/lib/compiled.ts';
 
 const rounds = 12;
 /** The settings frame of the server, and its acknowledgement of ours. */
@@ -52,8 +52,8 @@ async function destroyer(): Promise<{
   readonly gone: Promise<void>;
   exit(): unknown;
 }> {
-  const program = fileURLToPath(new URL('session-destroyer.ts', import.meta.url));
-  const flags = ['--expose-gc', '--import', 'tsx', '--conditions', '@ottla/source', program];
+  const program = compiled(new URL('session-destroyer.ts', import.meta.url));
+  const flags = ['--expose-gc', program];
   const child = spawn(process.execPath, flags, { stdio: ['ignore', 'pipe', 'pipe'] });
   onTestFinished(() => void child.kill('SIGKILL'));
   let exit: unknown;

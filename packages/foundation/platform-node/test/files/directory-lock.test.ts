@@ -5,11 +5,11 @@ import { mkdtemp, readdir, rm, symlink, truncate, writeFile } from 'node:fs/prom
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { compiled } from '../../../../../test-e2e/lib/compiled.ts';
 import { createNodeFileSystem } from '../../src/index.ts';
 
-const program = fileURLToPath(new URL('lock-holder.ts', import.meta.url));
+const program = compiled(new URL('lock-holder.ts', import.meta.url));
 const files = createNodeFileSystem();
 const children: ChildProcess[] = [];
 let root: string;
@@ -24,8 +24,7 @@ afterEach(async () => {
 
 /** Starts a process that locks the directory. Returns it with its output. */
 async function contender(): Promise<{ readonly child: ChildProcess; readonly said: string }> {
-  const args = ['--import', 'tsx', '--conditions', '@ottla/source', program, root];
-  const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [program, root], { stdio: ['pipe', 'pipe', 'inherit'] });
   children.push(child);
   const [said] = (await once(createInterface(child.stdout), 'line')) as [string];
   return { child, said };

@@ -1,12 +1,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { pathToFileURL } from 'node:url';
 import { createSameThreadPool, type WorkerPool, type WorkerTask } from '@ottla/base';
 import { workerPoolContract } from '@ottla/testing';
 import { afterEach, describe, expect, it } from 'vitest';
+import { compiled } from '../../../../../test-e2e/lib/compiled.ts';
 import { incrementBytes } from '../../../testing/src/contracts/worker-tasks.ts';
 import { createNodeCompression, createNodeWorkerPool, nodeCrc32c, nodeTimers } from '../../src/index.ts';
 
-const entry = new URL('./contract-worker.ts', import.meta.url);
+const entry = pathToFileURL(compiled(new URL('./contract-worker.ts', import.meta.url)));
 const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
 const wait = <Value>(promise: Promise<Value>): Promise<Value> => promise;
 
@@ -66,14 +68,14 @@ describe('worker threads that end', () => {
 });
 
 it('an idle worker does not keep the process running, a running task does', async () => {
-  const child = spawn(process.execPath, ['--import', 'tsx', '--conditions', '@ottla/source', '--input-type=module'], {
+  const child = spawn(process.execPath, ['--input-type=module'], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   let output = '';
   child.stdout.on('data', (chunk: Buffer) => {
     output += chunk.toString();
   });
-  const index = new URL('../../src/index.ts', import.meta.url).href;
+  const index = new URL('../../dist/index.js', import.meta.url).href;
   child.stdin.end(`
     const { createNodeWorkerPool } = await import(${JSON.stringify(index)});
     const pool = createNodeWorkerPool({ entry: new URL(${JSON.stringify(entry.href)}) });
