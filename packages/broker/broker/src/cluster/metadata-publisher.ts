@@ -63,6 +63,7 @@ export class MetadataPublisher {
     this.#removeTopics(delta.topicsDeleted.map(({ id }) => id));
     for (const change of delta.partitions) this.#takeUp(change, image);
     this.#configure(delta, image);
+    for (const { id } of delta.topicsDeleted) this.#context.topicChanged(id);
     if (delta.quotas.length > 0) this.#context.quotasChanged(image.quotas);
   }
 
@@ -197,8 +198,9 @@ export class MetadataPublisher {
         this.#goOffline({ topicId, topic: topicName, partition: index, reason: messageOf(error) });
       }
       this.#noLongerOpening(topicId);
-      if (log === undefined) this.#context.topicChanged(topicId);
-      else this.#opened(log, topicName);
+      if (log !== undefined) this.#opened(log, topicName);
+      // Also if nothing was opened: a partition that changes meanwhile has a second job, which may end last.
+      this.#context.topicChanged(topicId);
     });
   }
 
@@ -245,7 +247,6 @@ export class MetadataPublisher {
     for (const header of partitions.earlyWrites.take(log.topicId, log.partition)) log.noteRefused(header);
     partitions.addTopic(log.topicId, topicName).partitions[log.partition] = partition;
     partitions.comeOnline(log.topicId, log.partition);
-    this.#context.topicChanged(log.topicId);
   }
 
   /** The replica was removed from this broker. */
@@ -272,6 +273,7 @@ export class MetadataPublisher {
       }
     }
     for (const { resource } of delta.configs) {
+      if (resource.type !== ConfigResourceType.topic) continue;
       const local = this.#context.partitions.topicNamed(resource.name);
       if (local === undefined) continue;
       const settings = this.#settings(image, resource.name);
