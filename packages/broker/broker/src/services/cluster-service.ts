@@ -6,6 +6,7 @@ import {
   type MetadataAccess,
   type MetadataImage,
   supportedFeatures,
+  topicByName,
 } from '@ottla/metadata-core';
 import type { Admission } from '../admission/admission.ts';
 import { authorizedOperations } from '../admission/authorized-operations.ts';
@@ -107,6 +108,24 @@ export class ClusterService {
     const image = this.#context.metadata.image();
     const levels = supportedFeatures.map(({ name }) => ({ name, level: featureLevel(image, name) }));
     return { supported: supportedFeatures, finalized: levels.filter(({ level }) => level > 0) };
+  }
+
+  /**
+   * Confirms that a replica is in a log directory. Tools repeat the request after REPLICA_NOT_AVAILABLE, until a
+   * reassignment has created the replica.
+   */
+  placeReplica(
+    caller: Caller,
+    { topic, index }: { readonly topic: string; readonly index: number },
+    path: string,
+  ): ErrorCode {
+    const { admission, logDirectory, metadata, partitions } = this.#context;
+    if (!admission.authorize(caller, 'alter', clusterResource)) return ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+    if (path !== logDirectory) return ErrorCode.LOG_DIR_NOT_FOUND;
+    const found = topicByName(metadata.image(), topic);
+    if (found?.partitions[index] === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    if (partitions.isOffline(found.id, index)) return ErrorCode.KAFKA_STORAGE_ERROR;
+    return partitions.get(found.id, index) === undefined ? ErrorCode.REPLICA_NOT_AVAILABLE : ErrorCode.NONE;
   }
 
   /** The log directory with the sizes of partitions. If `wanted` is undefined, all partitions are included. */

@@ -228,6 +228,7 @@ const requests = new Map<number, Make>([
       validateOnly: true,
     }),
   ],
+  [ApiKey.AlterReplicaLogDirs, () => ({ dirs: [{ path: '/data/logs', topics: [{ name: 't', partitions: [0] }] }] })],
   [ApiKey.DescribeLogDirs, (version) => ({ topics: version === 1 ? [{ topic: 't', partitions: [0, 9] }] : null })],
   [
     ApiKey.CreatePartitions,

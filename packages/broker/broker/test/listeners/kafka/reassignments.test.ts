@@ -2,6 +2,7 @@
 import { ErrorCode } from '@ottla/base';
 import {
   type AlterPartitionReassignmentsResponse,
+  type AlterReplicaLogDirsResponse,
   ApiKey,
   type ListPartitionReassignmentsResponse,
 } from '@ottla/kafka-protocol';
@@ -42,5 +43,26 @@ test('a partition is reassigned to a broker that is down, listed, and the reassi
   expect(await list([{ name: 't', partitionIndexes: [1] }])).toEqual([]);
   expect(await alter(0, null)).toBe(ErrorCode.NONE);
   expect(await list(null)).toEqual([]);
+  await node.stop();
+});
+
+test('a replica can be moved only to the log directory that it is in, as a rollback file demands', async () => {
+  const node = await startTestNode();
+  await node.createTopic('t');
+  const broker = { brokerId: 2 as never, incarnationId: '2'.repeat(32), endpoints: [], rack: undefined, fenced: false };
+  await node.settle(node.metadata.submit({ kind: 'registerBroker', ...broker }));
+  const assignments = [{ partition: 0, replicas: [2] }] as never;
+  const elsewhere = { name: 'elsewhere', partitions: -1, replicationFactor: -1, assignments, configs: new Map() };
+  await node.settle(node.metadata.submit({ kind: 'createTopics', topics: [elsewhere], validateOnly: false }));
+  const client = await node.connect();
+  const move = async (path: string, name: string, partitions: readonly number[]): Promise<readonly number[]> => {
+    const request = { dirs: [{ path, topics: [{ name, partitions }] }] };
+    const sent = client.send<AlterReplicaLogDirsResponse>(ApiKey.AlterReplicaLogDirs, 2, request);
+    return (await node.settle(sent)).results.flatMap((topic) => topic.partitions.map(({ errorCode }) => errorCode));
+  };
+
+  expect(await move('/data/logs', 't', [0, 9])).toEqual([ErrorCode.NONE, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]);
+  expect(await move('/data/logs', 'elsewhere', [0])).toEqual([ErrorCode.REPLICA_NOT_AVAILABLE]);
+  expect(await move('/other', 't', [0, 9])).toEqual([ErrorCode.LOG_DIR_NOT_FOUND, ErrorCode.LOG_DIR_NOT_FOUND]);
   await node.stop();
 });

@@ -1,0 +1,44 @@
+/**
+ * AlterReplicaLogDirs (34), versions 1 to 2. A node has one log directory, so nothing moves. Kafka's reassignment tool
+ * sends it for each replica of a plan that names directories, as its rollback files do.
+ */
+import {
+  type AlterReplicaLogDirsRequest,
+  type AlterReplicaLogDirsResponse,
+  ApiKey,
+  decodeAlterReplicaLogDirsRequest,
+  encodeAlterReplicaLogDirsResponse,
+} from '@ottla/kafka-protocol';
+import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+
+const handler: ApiHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse> = {
+  key: ApiKey.AlterReplicaLogDirs,
+  minVersion: 1,
+  maxVersion: 2,
+  decode: decodeAlterReplicaLogDirsRequest,
+  encode: encodeAlterReplicaLogDirsResponse,
+  handle(call, request, answer) {
+    answer(place(call, request));
+  },
+};
+
+/** AlterReplicaLogDirs. */
+export const alterReplicaLogDirsHandler: AnyApiHandler = sealed(handler);
+
+/** If a partition is listed under several directories, the last one counts. */
+function place({ listener, caller }: KafkaCall, { dirs }: AlterReplicaLogDirsRequest): AlterReplicaLogDirsResponse {
+  const codes = new Map<string, Map<number, number>>();
+  for (const { path, topics } of dirs) {
+    for (const { name, partitions } of topics) {
+      for (const index of partitions) {
+        const code = listener.services.cluster.placeReplica(caller, { topic: name, index }, path);
+        codes.set(name, (codes.get(name) ?? new Map<number, number>()).set(index, code));
+      }
+    }
+  }
+  const results = [...codes].map(([topicName, ofTopic]) => ({
+    topicName,
+    partitions: [...ofTopic].map(([partitionIndex, errorCode]) => ({ partitionIndex, errorCode })),
+  }));
+  return { throttleTimeMs: 0, results };
+}
