@@ -81,5 +81,41 @@ export const groupBytes = 1_500;
 /** The estimated bytes of a member, without its subscription. */
 export const memberBytes = 1_500;
 
+/** The estimated bytes of a topic name in a subscription, of a member id that waits, or of a protocol, without text. */
+export const nameBytes = 120;
+
+/** The estimated bytes of a topic in the target assignment of a member, without its partitions. */
+export const targetTopicBytes = 300;
+
+/** The estimated bytes of a partition in a target assignment. */
+export const targetPartitionBytes = 30;
+
+/** The estimated bytes of a topic whose partitions a member owns, with the index of owners and the member's report. */
+export const ownedTopicBytes = 700;
+
+/** The estimated bytes of a partition that a member owns, with the index of owners and the member's report. */
+export const ownedPartitionBytes = 100;
+
+/**
+ * The multiple of the node's memory for groups from which existing groups do not grow either. New members, larger
+ * subscriptions and more partitions are refused with GROUP_MAX_SIZE_REACHED, first commits with INVALID_COMMIT_OFFSET_SIZE.
+ */
+export const groupGrowthFactorMax = 1.25;
+
+/**
+ * The multiple of the node's memory for groups from which a coordinator loads groups without their members. The members
+ * must join again. Committed offsets are always loaded.
+ */
+export const groupLoadFactorMax = 1.5;
+
+/**
+ * Bytes that the subscription or the assignment of a classic member may reach although groups cannot grow. Both vary from
+ * one rebalance to the next.
+ */
+export const smallMemberBytesMax = 4_096;
+
+/** Topics and partitions that a member may report beyond those that it owns. A longer report is not kept. */
+export const reportedSurplusMax = 100;
+
 /** The estimated bytes of a committed offset, without its text. */
 export const committedOffsetBytes = 250;

@@ -47,7 +47,7 @@ export const watchHistoryMemoryShare: number = 1 / 64;
  */
 export const coordinationMemoryShare: number = 1 / 8;
 /**
- * The share of the heap of Node.js for consumer groups and their committed offsets. Above: new groups are refused with
+ * The share of the heap of Node.js for consumer groups, their members, assignments and offsets. Above: new groups are refused with
  * GROUP_MAX_SIZE_REACHED or INVALID_COMMIT_OFFSET_SIZE, and longer texts of offsets with OFFSET_METADATA_TOO_LARGE.
  */
 export const groupHeapShare: number = 1 / 4;

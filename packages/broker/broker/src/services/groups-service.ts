@@ -216,7 +216,7 @@ export class GroupsService {
 }
 
 const fullHint =
-  'new consumer groups are refused; delete unused groups, or start the node with a larger heap (NODE_OPTIONS=--max-old-space-size)';
+  'new consumer groups are refused; with 25% more, also new members, partitions and offsets; with 50% more, groups are loaded without their members; stop or delete unused groups, or start the node with a larger heap (NODE_OPTIONS=--max-old-space-size)';
 
 /** Requests of the classic protocol contain the message of the client. */
 type AnyRequest = { readonly groupId: string } | { readonly request: { readonly groupId: string } };

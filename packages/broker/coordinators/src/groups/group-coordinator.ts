@@ -8,13 +8,13 @@ import type { CoordinatorEffect, CoordinatorMachine, CoordinatorRecord, Moment }
 import { describeGroup, groupDeletion, listGroup } from './administration.ts';
 import { join } from './classic/joining.ts';
 import { expireMembers, heartbeat, leave, nextDeadlineMs, sync } from './classic/membership.ts';
-import { rebalance } from './classic/rebalancing.ts';
 import { describeConsumers } from './consumer/administration.ts';
 import { heartbeatAsClassic, joinAsClassic, leaveAsClassic, syncAsClassic } from './consumer/classic-members.ts';
 import { checkEpoch } from './consumer/commits.ts';
 import { consumerGroupTombstones } from './consumer/consumer-records.ts';
 import { consumerHeartbeat } from './consumer/heartbeat.ts';
-import { expireConsumerMembers, nextConsumerDeadlineMs, restartTimeouts } from './consumer/membership.ts';
+import { expireConsumerMembers, nextConsumerDeadlineMs } from './consumer/membership.ts';
+import { noMemory } from './consumer/room.ts';
 import { invalidHeartbeat } from './consumer/validation.ts';
 import { extendSessions, type Group, hasMembers, isUnstored, newGroup } from './group.ts';
 import { type GroupMemory, GroupTable } from './group-table.ts';
@@ -24,7 +24,7 @@ import { OffsetKeys } from './offsets/offset-keys.ts';
 import { commitOffsets, deleteOffsets, fetchOffsets } from './offsets/offset-requests.ts';
 import { downgradeIfPossible, reasonAgainstProtocol, upgrade, useClassicProtocol } from './protocols.ts';
 import { groupTombstone, offsetRecord, readGroupRecord } from './records.ts';
-import { replayRecord } from './replay.ts';
+import { replayRecord, resumeGroup } from './replay.ts';
 import type { GroupSettings } from './settings.ts';
 import type { TopicsView } from './topics-view.ts';
 import { Turn } from './turn.ts';
@@ -71,11 +71,8 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
   started(now: Moment): Effects {
     const turn = this.#turn(now);
     for (const group of this.#groups.values()) {
-      for (const member of group.classic.members) member.expiresAtMs = turn.after(member.sessionTimeoutMs);
-      if (group.consumer !== undefined) restartTimeouts(turn, group.consumer);
-      downgradeIfPossible(turn, group);
-      // After a downgrade, the members have not elected a leader yet.
-      if (group.classic.size > 0 && group.classic.leader === undefined) rebalance(turn, group.classic);
+      resumeGroup(turn, group);
+      this.#groups.measure(group.id);
       this.#setTimer(turn, group);
     }
     turn.effects.push({ kind: 'timer', key: expiryTimer, atMs: turn.after(this.#settings.offsetsCheckMs) });
@@ -100,7 +97,10 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
         turn.reply('list', input.to, [...this.#groups.values()].map(listGroup));
         break;
       case 'topicsDeleted':
-        for (const group of this.#groups.values()) forgetTopics(turn, group, input.topics);
+        for (const group of this.#groups.values()) {
+          forgetTopics(turn, group, input.topics);
+          this.#groups.measure(group.id);
+        }
         break;
       case 'topicsChanged':
         for (const { consumer } of this.#groups.values()) consumer?.topicsChanged();
@@ -254,6 +254,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
       case 'leave':
         if (group?.consumer === undefined) leave(turn, (group ?? newGroup(groupId, turn.now.wallMs)).classic, input);
         else leaveAsClassic(turn, group.consumer, input);
+        if (group !== undefined) downgradeIfPossible(turn, group);
     }
     if (group !== undefined) this.#setTimer(turn, group);
   }
@@ -322,14 +323,10 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
   }
 
   #turn(now: Moment): Turn {
-    return new Turn(now, { settings: this.#settings, newId: this.#newId, topics: this.#topics });
+    const { mayGrow } = this.#groups;
+    return new Turn(now, { settings: this.#settings, newId: this.#newId, topics: this.#topics, mayGrow });
   }
 }
-
-const noMemory = {
-  error: ErrorCode.GROUP_MAX_SIZE_REACHED,
-  message: 'The coordinator has no memory for more groups: delete unused groups, or give the node a larger heap.',
-};
 
 function isJoinable(groupId: string): boolean {
   return groupId !== '' && groupId.length <= groupIdCharsMax;

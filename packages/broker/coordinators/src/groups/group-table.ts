@@ -1,4 +1,4 @@
-import { groupBytes, memberBytes } from '../limits.ts';
+import { groupBytes, groupGrowthFactorMax, groupLoadFactorMax } from '../limits.ts';
 import type { Group } from './group.ts';
 
 /** The memory of the groups that all coordinators of a node have. They change `usedBytes`. */
@@ -23,6 +23,16 @@ export class GroupTable {
   /** Whether the node has no memory for more groups, or for more text in committed offsets. */
   get isFull(): boolean {
     return this.#memory.usedBytes >= this.#memory.bytesMax;
+  }
+
+  /** Whether existing groups may get more members, partitions and offsets. */
+  get mayGrow(): boolean {
+    return this.#memory.usedBytes < this.#memory.bytesMax * groupGrowthFactorMax;
+  }
+
+  /** A log can contain more than the limits allow: it may come from a node with a larger heap, or with fewer groups. */
+  get mayLoadMembers(): boolean {
+    return this.#memory.usedBytes < this.#memory.bytesMax * groupLoadFactorMax;
   }
 
   get(id: string): Group | undefined {
@@ -65,6 +75,5 @@ export class GroupTable {
 }
 
 function bytesOf({ id, classic, consumer, offsets }: Group): number {
-  const members = classic.size + (consumer?.size ?? 0);
-  return groupBytes + id.length + offsets.bytes + members * memberBytes + classic.subscriptionBytes;
+  return groupBytes + id.length + offsets.bytes + classic.bytes + (consumer?.bytes ?? 0);
 }

@@ -13,7 +13,13 @@ import type { CoordinatorRecord } from '../machine.ts';
 import { ClassicGroup, GroupState } from './classic/classic-group.ts';
 import { type Member, noAssignment } from './classic/member.ts';
 import { rebalance } from './classic/rebalancing.ts';
-import { consumerProtocolType, readAssignment, readSubscription, writeAssignment } from './consumer/classic-format.ts';
+import {
+  consumerProtocolType,
+  hasUserData,
+  readAssignment,
+  readSubscription,
+  writeAssignment,
+} from './consumer/classic-format.ts';
 import { ConsumerGroup } from './consumer/consumer-group.ts';
 import {
   type ClassicDetails,
@@ -78,9 +84,8 @@ export function useClassicProtocol(turn: Turn, group: Group): void {
 export function upgrade(turn: Turn, group: Group, input: ConsumerHeartbeatInput): void {
   const trial = new Turn(turn.now, turn);
   const consumer = group.classic.size > 0 ? upgraded(trial, group) : withoutMembers(trial, group);
-  if (consumer === undefined) {
-    const message = `Group ${group.id} has a classic member whose subscription or assignment cannot be read.`;
-    turn.refuseConsumerHeartbeat(input.to, { error: ErrorCode.GROUP_ID_NOT_FOUND, message });
+  if (typeof consumer === 'string') {
+    turn.refuseConsumerHeartbeat(input.to, { error: ErrorCode.GROUP_ID_NOT_FOUND, message: consumer });
     return;
   }
   if (!consumerHeartbeat(trial, consumer, input)) {
@@ -102,19 +107,23 @@ function withoutMembers(turn: Turn, { id, classic }: Group): ConsumerGroup {
 }
 
 /**
- * The classic members of a group as members with server-side assignment. Undefined if a subscription cannot be read.
+ * The classic members of a group as members with server-side assignment. Or the reason against that.
  * INV-GROUP-4: the members keep all partitions that they may still read, and give them up
  * with their next JoinGroup.
  */
-function upgraded(turn: Turn, { id, classic }: Group): ConsumerGroup | undefined {
+function upgraded(turn: Turn, { id, classic }: Group): ConsumerGroup | string {
   const group = new ConsumerGroup(id, turn.now.wallMs);
   group.epoch = Math.max(classic.generation, 1);
   group.assignmentEpoch = group.epoch;
   try {
+    // The coordinator could not compute such data, and the members depend on it.
+    if ([...classic.members].some(({ assignment }) => hasUserData(assignment)))
+      return `Group ${id} has classic members whose assignor (${classic.protocolName}) adds data of its own, as that of Kafka Streams does. Use another group, or stop these members first. A Kafka client can join with group.protocol=classic.`;
     for (const member of classic.members) group.add(upgradedMember(turn, member, group.epoch));
     for (const member of [...group.members]) keepUnrevoked(turn, group, member);
   } catch (error) {
-    if (error instanceof ProtocolError) return undefined;
+    if (error instanceof ProtocolError)
+      return `Group ${id} has a classic member whose subscription or assignment cannot be read.`;
     throw error;
   }
   const members = [...group.members];

@@ -4,6 +4,15 @@ import type { GroupReplies, GroupReply } from './messages.ts';
 import type { GroupSettings } from './settings.ts';
 import type { TopicsView } from './topics-view.ts';
 
+/** The surroundings of a step. */
+interface TurnContext {
+  readonly settings: GroupSettings;
+  readonly newId: () => string;
+  readonly topics: TopicsView;
+  /** Default: true. */
+  readonly mayGrow?: boolean;
+}
+
 /** One step of the coordinator: its moment, and the effects so far. */
 export class Turn {
   readonly effects: CoordinatorEffect<GroupReply>[] = [];
@@ -12,15 +21,15 @@ export class Turn {
   /** Creates the random part of a member id. */
   readonly newId: () => string;
   readonly topics: TopicsView;
+  /** Whether the node has memory for more members, partitions and offsets in existing groups. */
+  readonly mayGrow: boolean;
 
-  constructor(
-    now: Moment,
-    { settings, newId, topics }: { settings: GroupSettings; newId: () => string; topics: TopicsView },
-  ) {
+  constructor(now: Moment, { settings, newId, topics, mayGrow = true }: TurnContext) {
     this.now = now;
     this.settings = settings;
     this.newId = newId;
     this.topics = topics;
+    this.mayGrow = mayGrow;
   }
 
   /** The monotonic time after this many milliseconds. */

@@ -10,8 +10,9 @@
  * Groups that do not exist are described as Dead.
  */
 import type { JoinGroupRequestProtocol } from '@ottla/kafka-protocol';
+import { memberIdPrefixCharsMax, nameBytes } from '../../limits.ts';
 import type { RequestId } from '../../machine.ts';
-import { type Member, subscriptionBytes } from './member.ts';
+import { classicMemberBytes, type Member, protocolBytes, subscriptionBytes } from './member.ts';
 import { subscribedTopics } from './subscriptions.ts';
 
 /** The states, with the names that Kafka's tools show. */
@@ -45,12 +46,15 @@ export class ClassicGroup {
   syncDeadlineMs: number | undefined;
   /** Clients that have received a member id and not joined yet, with the end of their sessions. */
   readonly pending: Map<string, number> = new Map<string, number>();
+  /** Whether the load had no memory for the members. */
+  isIncomplete = false;
   readonly #members = new Map<string, Member>();
   readonly #staticIds = new Map<string, string>();
   /** How many members support each protocol. */
   readonly #supporters = new Map<string, number>();
   #joined = 0;
   #subscriptionBytes = 0;
+  #memberBytes = 0;
 
   constructor(id: string, nowWallMs: number) {
     this.id = id;
@@ -95,6 +99,12 @@ export class ClassicGroup {
     return this.#subscriptionBytes;
   }
 
+  /** The estimated memory. */
+  get bytes(): number {
+    const pendingBytes = this.pending.size * (nameBytes + memberIdPrefixCharsMax);
+    return this.#memberBytes + pendingBytes + (this.topics?.size ?? 0) * nameBytes + (this.protocolType?.length ?? 0);
+  }
+
   enter(state: GroupState, nowWallMs: number): void {
     this.state = state;
     this.stateSinceMs = nowWallMs;
@@ -106,6 +116,7 @@ export class ClassicGroup {
     if (member.instanceId !== undefined) this.#staticIds.set(member.instanceId, member.id);
     if (member.joinWait !== undefined) this.#joined += 1;
     this.#support(member.protocols, 1);
+    this.#memberBytes += classicMemberBytes(member);
     this.pending.delete(member.id);
   }
 
@@ -118,6 +129,7 @@ export class ClassicGroup {
     if (instanceId !== undefined && this.#staticIds.get(instanceId) === id) this.#staticIds.delete(instanceId);
     if (member.joinWait !== undefined) this.#joined -= 1;
     this.#support(member.protocols, -1);
+    this.#memberBytes -= classicMemberBytes(member);
     if (this.leader === id) this.leader = undefined;
     return member;
   }
@@ -130,8 +142,14 @@ export class ClassicGroup {
 
   setProtocols(member: Member, protocols: readonly JoinGroupRequestProtocol[]): void {
     this.#support(member.protocols, -1);
+    this.#memberBytes += protocolBytes(protocols) - protocolBytes(member.protocols);
     member.protocols = protocols;
     this.#support(protocols, 1);
+  }
+
+  setAssignment(member: Member, assignment: Uint8Array): void {
+    this.#memberBytes += assignment.length - member.assignment.length;
+    member.assignment = assignment;
   }
 
   /** Whether a client with these protocols can join: all members must have one protocol in common. */

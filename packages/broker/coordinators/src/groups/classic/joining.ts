@@ -7,13 +7,21 @@ import {
   memberIdPrefixCharsMax,
   newMemberJoinMsMax,
   pendingMemberMsMax,
+  smallMemberBytesMax,
 } from '../../limits.ts';
 import type { RequestId } from '../../machine.ts';
 import type { JoinInput } from '../messages.ts';
 import { groupRecord } from '../records.ts';
 import type { Turn } from '../turn.ts';
 import { type ClassicGroup, GroupState } from './classic-group.ts';
-import { copiedProtocols, hasProtocols, type Member, noAssignment, subscriptionBytes } from './member.ts';
+import {
+  copiedProtocols,
+  hasProtocols,
+  type Member,
+  noAssignment,
+  protocolBytes,
+  subscriptionBytes,
+} from './member.ts';
 import { checkMember } from './membership.ts';
 import { answerJoin, extendInitialDelay, joined, rebalance, removeMember, subscriptionsOf } from './rebalancing.ts';
 
@@ -21,7 +29,7 @@ import { answerJoin, extendInitialDelay, joined, rebalance, removeMember, subscr
 export function join(turn: Turn, group: ClassicGroup, input: JoinInput): void {
   const { request, to } = input;
   const { memberId } = request;
-  if (!hasRoom(turn, group, request)) {
+  if (!hasRoom(turn, group, request) || (!turn.mayGrow && grows(group, request))) {
     const known = group.member(memberId);
     removeMember(turn, group, memberId, ErrorCode.GROUP_MAX_SIZE_REACHED);
     turn.refuseJoin(to, ErrorCode.GROUP_MAX_SIZE_REACHED);
@@ -49,6 +57,16 @@ function hasRoom(turn: Turn, group: ClassicGroup, { memberId, protocols }: JoinG
   if (group.state === GroupState.preparing) return known?.joinWait !== undefined || group.joined < membersMax;
   if (known !== undefined || group.pending.has(memberId)) return true;
   return group.size < membersMax && group.size + group.pending.size < groupMembersMax;
+}
+
+/** A static member that replaces its predecessor is not new. */
+function grows(group: ClassicGroup, { memberId, groupInstanceId, protocols }: JoinGroupRequest): boolean {
+  const known = group.member(
+    (groupInstanceId === null ? undefined : group.staticMemberId(groupInstanceId)) ?? memberId,
+  );
+  return (
+    known === undefined || protocolBytes(protocols) > Math.max(protocolBytes(known.protocols), smallMemberBytesMax)
+  );
 }
 
 function joinWithoutId(turn: Turn, group: ClassicGroup, input: JoinInput): void {

@@ -1,4 +1,5 @@
 import type { JoinGroupRequestProtocol } from '@ottla/kafka-protocol';
+import { memberBytes, nameBytes } from '../../limits.ts';
 import type { RequestId } from '../../machine.ts';
 
 /** A member of a group of the classic protocol. Only `ClassicGroup` changes the fields that it counts. */
@@ -52,6 +53,17 @@ export function copiedProtocols(protocols: readonly JoinGroupRequestProtocol[]):
 /** The bytes of a member's subscriptions. */
 export function subscriptionBytes(protocols: readonly JoinGroupRequestProtocol[]): number {
   return protocols.reduce((sum, { name, metadata }) => sum + name.length + metadata.length, 0);
+}
+
+/** The estimated memory of a member's subscriptions. */
+export function protocolBytes(protocols: readonly JoinGroupRequestProtocol[]): number {
+  return subscriptionBytes(protocols) + protocols.length * 2 * nameBytes;
+}
+
+/** The estimated memory of a member. */
+export function classicMemberBytes({ id, instanceId, clientId, protocols, assignment }: Member): number {
+  const chars = id.length + (instanceId?.length ?? 0) + clientId.length;
+  return memberBytes + chars + protocolBytes(protocols) + assignment.length;
 }
 
 function isEqual(one: Uint8Array, other: Uint8Array): boolean {

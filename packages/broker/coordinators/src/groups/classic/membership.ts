@@ -1,7 +1,7 @@
 /** SyncGroup, Heartbeat, LeaveGroup, and the timeouts of members. */
 import { ErrorCode } from '@ottla/base';
 import type { LeaveGroupRequestMemberIdentity, SyncGroupRequest } from '@ottla/kafka-protocol';
-import { groupBytesMax } from '../../limits.ts';
+import { groupBytesMax, smallMemberBytesMax } from '../../limits.ts';
 import type { HeartbeatInput, LeaveInput, SyncInput } from '../messages.ts';
 import { groupRecord } from '../records.ts';
 import type { Turn } from '../turn.ts';
@@ -55,14 +55,14 @@ function reasonAgainstSync(group: ClassicGroup, request: SyncGroupRequest): Erro
  */
 function assign(turn: Turn, group: ClassicGroup, { assignments }: SyncGroupRequest): void {
   const bytes = assignments.reduce((sum, { assignment }) => sum + assignment.length, group.subscriptionBytes);
-  if (bytes > groupBytesMax) {
+  if (bytes > groupBytesMax || (!turn.mayGrow && bytes - group.subscriptionBytes > assignmentBytesKept(group))) {
     const leader = group.member(group.leader ?? '');
     if (leader?.syncWait !== undefined) turn.refuseSync(leader.syncWait, ErrorCode.GROUP_MAX_SIZE_REACHED);
     if (leader !== undefined) leader.syncWait = undefined;
     return;
   }
   const byMember = new Map(assignments.map(({ memberId, assignment }) => [memberId, assignment]));
-  for (const member of group.members) member.assignment = byMember.get(member.id)?.slice() ?? noAssignment;
+  for (const member of group.members) group.setAssignment(member, byMember.get(member.id)?.slice() ?? noAssignment);
   group.enter(GroupState.stable, turn.now.wallMs);
   turn.append([groupRecord(group)]);
   for (const member of group.members) {
@@ -71,6 +71,11 @@ function assign(turn: Turn, group: ClassicGroup, { assignments }: SyncGroupReque
     member.syncWait = undefined;
     member.expiresAtMs = turn.after(member.sessionTimeoutMs);
   }
+}
+
+/** The bytes that all assignments may have if the group must not grow. */
+function assignmentBytesKept({ members }: ClassicGroup): number {
+  return [...members].reduce((sum, { assignment }) => sum + Math.max(assignment.length, smallMemberBytesMax), 0);
 }
 
 function answerSync(turn: Turn, group: ClassicGroup, member: Member, to: SyncInput['to']): void {

@@ -53,6 +53,13 @@ export function readAssignment(assignment: Uint8Array, topics: TopicsView): Topi
   return withIds(decodeConsumerProtocolAssignment(reader, version).assignedPartitions, topics);
 }
 
+/** Whether an assignor has added data of its own to an assignment; throws `ProtocolError`. */
+export function hasUserData(assignment: Uint8Array): boolean {
+  if (assignment.length === 0) return false;
+  const { reader, version } = opened(assignment);
+  return (decodeConsumerProtocolAssignment(reader, version).userData?.length ?? 0) > 0;
+}
+
 /** An assignment, in the version of the client's subscription. */
 export function writeAssignment(metadata: Uint8Array, partitions: OwnedPartitions, topics: TopicsView): Uint8Array {
   const { version } = opened(metadata);

@@ -21,9 +21,16 @@ import type { HeartbeatInput, JoinInput, LeaveInput, SyncInput } from '../messag
 import type { Turn } from '../turn.ts';
 import { type ClassicSubscription, consumerProtocolType, readSubscription, writeAssignment } from './classic-format.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
-import { type ClassicDetails, type ConsumerMember, MemberState, noDetails } from './consumer-member.ts';
-import { addMember, advance, extendSession, removeConsumerMember } from './membership.ts';
+import {
+  type ClassicDetails,
+  type ConsumerMember,
+  type ConsumerMemberDetails,
+  MemberState,
+  noDetails,
+} from './consumer-member.ts';
+import { addMember, advance, extendSession, type Report, removeConsumerMember } from './membership.ts';
 import { listOf } from './partitions.ts';
+import { hasRoomFor } from './room.ts';
 import { refreshEpoch } from './target.ts';
 
 /** A classic client joins, for the first time or again. It never waits for other members. */
@@ -43,8 +50,13 @@ export function joinAsClassic(turn: Turn, group: ConsumerGroup, input: JoinInput
     return;
   }
   const predecessor = groupInstanceId === null ? undefined : group.staticMember(groupInstanceId);
+  const details = detailsOf(input, subscription);
+  if (!hasRoomFor(turn, group, (group.member(memberId) ?? predecessor)?.details, details)) {
+    turn.refuseJoin(to, ErrorCode.GROUP_MAX_SIZE_REACHED, request.memberId);
+    return;
+  }
   const member = group.member(memberId) ?? addMember(turn, group, memberId, predecessor);
-  move(turn, group, member, input, subscription);
+  move(turn, group, member, { details, owned: subscription.owned });
   turn.replyCommitted('join', to, {
     errorCode: ErrorCode.NONE,
     generationId: member.current.epoch,
@@ -94,22 +106,27 @@ function isSupportedByAll(
   return protocols.some(({ name }) => others.every((other) => other.some((protocol) => protocol.name === name)));
 }
 
+function detailsOf(
+  { request, clientId, clientHost }: JoinInput,
+  { topics, rackId }: ClassicSubscription,
+): ConsumerMemberDetails {
+  const { sessionTimeoutMs, rebalanceTimeoutMs } = timeoutsOf(request);
+  const classic: ClassicDetails = { sessionTimeoutMs, protocols: copiedProtocols(request.protocols) };
+  const instanceId = request.groupInstanceId ?? undefined;
+  return { ...noDetails, instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs, topics, classic };
+}
+
 function move(
   turn: Turn,
   group: ConsumerGroup,
   member: ConsumerMember,
-  { request, clientId, clientHost }: JoinInput,
-  { topics, rackId, owned }: ClassicSubscription,
+  { details, owned }: Pick<Report, 'details' | 'owned'>,
 ): void {
-  const { sessionTimeoutMs, rebalanceTimeoutMs } = timeoutsOf(request);
-  const classic: ClassicDetails = { sessionTimeoutMs, protocols: copiedProtocols(request.protocols) };
-  const instanceId = request.groupInstanceId ?? undefined;
-  const details = { ...noDetails, instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs, topics, classic };
   const { assigned, revoking, epoch } = member.current;
   // A client that sends JoinGroup has given up its earlier requests, so its subscription lists all partitions that it has.
   member.reported = [...listOf(assigned), ...listOf(revoking)];
   advance(turn, group, member, { before: member.details, details, epoch, owned });
-  member.rebalancedByMs = turn.after(rebalanceTimeoutMs);
+  member.rebalancedByMs = turn.after(details.rebalanceTimeoutMs);
 }
 
 /** A classic member asks for its partitions. */
@@ -168,7 +185,7 @@ function mustJoinAgain(group: ConsumerGroup, { id, current }: ConsumerMember): b
   return true;
 }
 
-/** Removes classic members at once. Members of the consumer protocol leave with their own request. */
+/** Removes members at once. An administrator can also remove members of the consumer protocol. */
 export function leaveAsClassic(turn: Turn, group: ConsumerGroup, { members, to }: LeaveInput): void {
   const results = members.map((leaving) => ({
     memberId: leaving.memberId,
@@ -182,21 +199,28 @@ function leaveOne(turn: Turn, group: ConsumerGroup, leaving: LeaveGroupRequestMe
   const { memberId, groupInstanceId } = leaving;
   // An administrator removes a static member by its instance id.
   const holder = groupInstanceId === null ? undefined : group.staticMember(groupInstanceId);
-  const { member, error } = find(group, memberId === '' ? (holder?.id ?? '') : memberId, groupInstanceId);
+  const { member, error } = findAny(group, memberId === '' ? (holder?.id ?? '') : memberId, groupInstanceId);
   if (member !== undefined) removeConsumerMember(turn, group, member.id);
   return error;
 }
 
-/** The classic member that sends a request, or the reason against it. */
-function find(
-  group: ConsumerGroup,
-  memberId: string,
-  instanceId: string | null,
-): { readonly member: ConsumerMember | undefined; readonly error: ErrorCode } {
+/** The member that a request names, or the reason against it. */
+interface FoundMember {
+  readonly member: ConsumerMember | undefined;
+  readonly error: ErrorCode;
+}
+
+const unknownMember: FoundMember = { member: undefined, error: ErrorCode.UNKNOWN_MEMBER_ID };
+
+/** Finds only classic members. */
+function find(group: ConsumerGroup, memberId: string, instanceId: string | null): FoundMember {
+  const found = findAny(group, memberId, instanceId);
+  return found.member !== undefined && found.member.details.classic === undefined ? unknownMember : found;
+}
+
+function findAny(group: ConsumerGroup, memberId: string, instanceId: string | null): FoundMember {
   const holder = instanceId === null ? undefined : group.staticMember(instanceId);
   if (holder !== undefined && holder.id !== memberId) return { member: undefined, error: ErrorCode.FENCED_INSTANCE_ID };
   const member = instanceId === null ? group.member(memberId) : holder;
-  return member?.details.classic === undefined
-    ? { member: undefined, error: ErrorCode.UNKNOWN_MEMBER_ID }
-    : { member, error: ErrorCode.NONE };
+  return member === undefined ? unknownMember : { member, error: ErrorCode.NONE };
 }

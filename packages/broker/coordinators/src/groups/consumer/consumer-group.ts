@@ -1,11 +1,13 @@
 /** The members of a group with server-side assignment (KIP-848), without the rules that change them. */
 import type { TopicId } from '@ottla/base';
+import { nameBytes } from '../../limits.ts';
 import {
   type ConsumerMember,
   type ConsumerMemberDetails,
   type MemberAssignment,
   MemberState,
 } from './consumer-member.ts';
+import { consumerMemberBytes, targetBytes } from './member-bytes.ts';
 import { noPartitions, type OwnedPartitions, type Partitions } from './partitions.ts';
 
 /** The topics that match an expression. */
@@ -46,6 +48,11 @@ export class ConsumerGroup {
   readonly matches: Map<string, ExpressionMatches> = new Map<string, ExpressionMatches>();
   /** As of the last target assignment; undefined after a load, and without members. */
   reading: Reading | undefined;
+  /** The partitions of the last target assignment, also those of members that have left since then. */
+  targetPartitions = 0;
+  /** Whether the load had no memory for the subscriptions and partitions of all members. */
+  isIncomplete = false;
+  #memberBytes = 0;
   readonly #members = new Map<string, ConsumerMember>();
   readonly #staticIds = new Map<string, string>();
   readonly #targets = new Map<string, Partitions>();
@@ -63,6 +70,13 @@ export class ConsumerGroup {
 
   get members(): IterableIterator<ConsumerMember> {
     return this.#members.values();
+  }
+
+  /** The estimated memory. */
+  get bytes(): number {
+    let bytes = this.#memberBytes + (this.reading?.sizes.size ?? 0) * nameBytes;
+    for (const [{ length }, { topics }] of this.matches) bytes += length + (1 + topics.length) * nameBytes;
+    return bytes;
   }
 
   /** The state, as Kafka's tools show it. */
@@ -91,6 +105,7 @@ export class ConsumerGroup {
   }
 
   setTarget(memberId: string, target: Partitions | undefined): void {
+    this.#memberBytes += targetBytes(target ?? noPartitions) - targetBytes(this.target(memberId));
     if (target === undefined) this.#targets.delete(memberId);
     else this.#targets.set(memberId, target);
   }
@@ -102,7 +117,12 @@ export class ConsumerGroup {
   /** Adds a member, or replaces the one with the same id. */
   add(member: ConsumerMember): void {
     this.#release(member.id);
+    this.#hold(member);
+  }
+
+  #hold(member: ConsumerMember): void {
     this.#members.set(member.id, member);
+    this.#memberBytes += consumerMemberBytes(member);
     const { instanceId } = member.details;
     if (instanceId !== undefined) this.#staticIds.set(instanceId, member.id);
     this.#setOwner(member.id, member.current);
@@ -111,19 +131,22 @@ export class ConsumerGroup {
   remove(id: string): ConsumerMember | undefined {
     const member = this.#release(id);
     this.#members.delete(id);
-    this.#targets.delete(id);
+    this.setTarget(id, undefined);
     return member;
   }
 
   setDetails(member: ConsumerMember, details: ConsumerMemberDetails): void {
     this.#release(member.id);
     member.details = details;
-    this.add(member);
+    this.#hold(member);
   }
 
   setCurrent(member: ConsumerMember, current: MemberAssignment): void {
+    if (current === member.current) return;
     this.#removeOwner(member.id, member.current);
+    this.#memberBytes -= consumerMemberBytes(member);
     member.current = current;
+    this.#memberBytes += consumerMemberBytes(member);
     this.#setOwner(member.id, current);
   }
 
@@ -152,6 +175,7 @@ export class ConsumerGroup {
     const { instanceId } = member.details;
     if (instanceId !== undefined && this.#staticIds.get(instanceId) === id) this.#staticIds.delete(instanceId);
     this.#removeOwner(id, member.current);
+    this.#memberBytes -= consumerMemberBytes(member);
     return member;
   }
 

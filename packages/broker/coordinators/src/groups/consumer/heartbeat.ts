@@ -14,6 +14,7 @@ import { refreshExpression } from './expressions.ts';
 import { addMember, advance, hasSameSubscription, removeConsumerMember } from './membership.ts';
 import { isSame, listOf, noPartitions, ownsOnly } from './partitions.ts';
 import type { Refusal } from './refusal.ts';
+import { hasRoomFor, noMemory } from './room.ts';
 
 /**
  * Handles a valid request. All replies wait for the records that they depend on. Returns false if the request is refused,
@@ -23,7 +24,12 @@ export function consumerHeartbeat(turn: Turn, group: ConsumerGroup, input: Consu
   const { request, to } = input;
   const known = group.member(request.memberId)?.details.regex;
   const expression = request.memberEpoch < 0 ? '' : (request.subscribedTopicRegex ?? known ?? '');
-  const refusal = reasonAgainst(turn, group, request) ?? refreshExpression(turn, group, expression);
+  const refusal =
+    reasonAgainst(turn, group, request) ??
+    reasonAgainstGrowth(turn, group, input) ??
+    refreshExpression(turn, group, expression) ??
+    // The expression may match more topics now.
+    reasonAgainstGrowth(turn, group, input);
   if (refusal !== undefined) {
     turn.refuseConsumerHeartbeat(to, refusal);
   } else if (request.memberEpoch < 0) {
@@ -82,6 +88,14 @@ function reasonAgainst(turn: Turn, group: ConsumerGroup, request: ConsumerGroupH
     error: ErrorCode.FENCED_MEMBER_EPOCH,
     message: `The member has epoch ${epoch}, not ${memberEpoch}. It must give up its partitions and join again.`,
   };
+}
+
+function reasonAgainstGrowth(turn: Turn, group: ConsumerGroup, input: ConsumerHeartbeatInput): Refusal | undefined {
+  const { memberId, memberEpoch, instanceId } = input.request;
+  if (turn.mayGrow || memberEpoch < 0) return undefined;
+  const before = (group.member(memberId) ?? (instanceId === null ? undefined : group.staticMember(instanceId)))
+    ?.details;
+  return hasRoomFor(turn, group, before, updated(before ?? noDetails, input)) ? undefined : noMemory;
 }
 
 function beat(turn: Turn, group: ConsumerGroup, input: ConsumerHeartbeatInput): void {

@@ -1,4 +1,5 @@
 /** How members of a group with server-side assignment join, move to their target assignment, and leave. */
+import { reportedSurplusMax } from '../../limits.ts';
 import type { Turn } from '../turn.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import {
@@ -12,7 +13,7 @@ import {
 } from './consumer-member.ts';
 import { currentRecord, memberRecord, memberTombstones, targetEpochRecord, targetRecord } from './consumer-records.ts';
 import { forgetExpression } from './expressions.ts';
-import { noPartitions } from './partitions.ts';
+import { countOf, noPartitions } from './partitions.ts';
 import { confirmed, type Reported, reconciled } from './reconciliation.ts';
 import { beginEpoch, refreshEpoch, refreshTarget } from './target.ts';
 
@@ -71,7 +72,7 @@ export function advance(turn: Turn, group: ConsumerGroup, member: ConsumerMember
   const earlier = member.current;
   group.setCurrent(member, confirmed(earlier, epoch, owned));
   const current = reconciled(group, member, owned);
-  member.reported = owned ?? member.reported;
+  if (owned !== null) member.reported = isPlausible(owned, earlier) ? owned : [];
   if (current !== earlier) {
     group.setCurrent(member, current);
     turn.append([currentRecord(group.id, member)]);
@@ -80,6 +81,12 @@ export function advance(turn: Turn, group: ConsumerGroup, member: ConsumerMember
   }
   extendSession(turn, member);
   return earlier;
+}
+
+/** A report is kept in memory, which is counted by the partitions that the member owns. */
+function isPlausible(reported: NonNullable<Reported>, { assigned, revoking }: MemberAssignment): boolean {
+  const owned = assigned.size + countOf(assigned) + revoking.size + countOf(revoking);
+  return reported.reduce((sum, { partitions }) => sum + 1 + partitions.length, 0) <= owned + reportedSurplusMax;
 }
 
 /** The member is alive. Classic members have chosen their session timeout themselves. */
@@ -120,10 +127,16 @@ export function nextConsumerDeadlineMs(group: ConsumerGroup): number {
   return nextMs;
 }
 
-/** The coordinator has loaded the group. All timeouts begin again. */
-export function restartTimeouts(turn: Turn, group: ConsumerGroup): void {
+/** The coordinator has loaded the group. All timeouts begin again. The members of an incomplete group must join again. */
+export function resumeConsumers(turn: Turn, group: ConsumerGroup): void {
+  if (group.isIncomplete) {
+    for (const { id } of [...group.members]) removeConsumerMember(turn, group, id);
+    for (const expression of [...group.matches.keys()]) forgetExpression(turn, group, expression);
+    group.isIncomplete = false;
+  }
   for (const member of group.members) {
     const { current, details } = member;
+    group.targetPartitions += countOf(group.target(member.id));
     extendSession(turn, member);
     member.rebalancedByMs = current.revoking.size > 0 ? turn.after(details.rebalanceTimeoutMs) : Infinity;
   }

@@ -10,6 +10,13 @@ export type OwnedPartitions = ReadonlyMap<TopicId, ReadonlyMap<number, number>>;
 
 export const noPartitions: Partitions & OwnedPartitions = new Map();
 
+/** The number of partitions in all topics. */
+export function countOf(partitions: Partitions | OwnedPartitions): number {
+  let count = 0;
+  for (const { size } of partitions.values()) count += size;
+  return count;
+}
+
 /** The form of requests, responses and records. */
 export function listOf(
   partitions: Partitions | OwnedPartitions,

@@ -5,15 +5,17 @@ import type { ConsumerGroupRecord } from './consumer-records.ts';
 
 /**
  * Applies one record, and returns the group as it is afterwards. The records of a compacted log may begin with any part
- * of a group, so each of them can create it.
+ * of a group, so each of them can create it. Without room, only the ids of members and expressions are kept.
  */
 export function replayConsumerRecord(
   known: ConsumerGroup | undefined,
   record: ConsumerGroupRecord,
+  hasRoom: boolean,
 ): ConsumerGroup | undefined {
   if (record.kind === 'other') return known;
   if (record.value === undefined) return deleted(known, record);
   const group = known ?? new ConsumerGroup(record.groupId, 0);
+  if (!hasRoom && record.kind !== 'epoch' && record.kind !== 'targetEpoch') group.isIncomplete = true;
   switch (record.kind) {
     case 'epoch':
       group.epoch = record.value.epoch;
@@ -24,16 +26,16 @@ export function replayConsumerRecord(
       group.emptySinceMs = Math.max(0, record.value.wallMs);
       break;
     case 'expression':
-      group.matches.set(record.expression, { topics: record.value, revision: -1 });
+      group.matches.set(record.expression, { topics: hasRoom ? record.value : [], revision: -1 });
       break;
     case 'target':
-      group.setTarget(record.memberId, record.value);
+      group.setTarget(record.memberId, hasRoom ? record.value : undefined);
       break;
     case 'member':
-      group.add({ ...memberOf(group, record.memberId), details: record.value });
+      group.add({ ...memberOf(group, record.memberId), details: hasRoom ? record.value : noDetails });
       break;
     case 'current':
-      group.add({ ...memberOf(group, record.memberId), current: record.value });
+      group.add({ ...memberOf(group, record.memberId), current: hasRoom ? record.value : noAssignment });
   }
   return group;
 }
@@ -43,6 +45,8 @@ function deleted(group: ConsumerGroup | undefined, record: ConsumerGroupRecord):
   if (record.kind === 'member' || record.kind === 'current') group?.remove(record.memberId);
   else if (record.kind === 'expression') group?.matches.delete(record.expression);
   else if (record.kind === 'target') group?.setTarget(record.memberId, undefined);
+  // The member record is the last tombstone of a member.
+  if (record.kind === 'member' && group?.size === 0 && group.matches.size === 0) group.isIncomplete = false;
   return group;
 }
 

@@ -46,6 +46,7 @@ export function refreshTarget(turn: Turn, group: ConsumerGroup): void {
     records.push(targetRecord(group.id, id, target));
   }
   group.assignmentEpoch = group.epoch;
+  group.targetPartitions = [...partitionCounts.values()].reduce((sum, count) => sum + count, 0);
   turn.append([...records, targetEpochRecord(group, turn.now.wallMs)]);
 }
 

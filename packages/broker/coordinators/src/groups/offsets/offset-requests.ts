@@ -25,6 +25,7 @@ export function commitOffsets(turn: Turn, group: Group, input: CommitOffsetsInpu
   const codes = input.offsets.map(({ topic, topicId, partition, offset, leaderEpoch, metadata }) => {
     const reason = reasonAgainst(topicId, partition);
     if (reason !== ErrorCode.NONE) return reason;
+    if (!turn.mayGrow && group.offsets.get(topic, partition) === undefined) return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
     const charsMax = isFull ? (group.offsets.get(topic, partition)?.metadata.length ?? 0) : Infinity;
     if (metadata.length > Math.min(charsMax, turn.settings.offsetMetadataCharsMax))
       return ErrorCode.OFFSET_METADATA_TOO_LARGE;
