@@ -31,8 +31,9 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Consumer groups': {
     'broker/coordinators':
-      'groupIdCharsMax groupMembersMax groupBytesMax subscribedCharsMax expressionCharsMax expressionWorkMax',
+      'groupIdCharsMax groupMembersMax groupBytesMax subscribedCharsMax expressionCharsMax expressionWorkMax groupGrowthFactorMax groupLoadFactorMax',
     'broker/broker': 'groupHeapShare',
+    'metadata/metadata-core': 'configuredGroupsMax',
   },
   Coordination: {
     'metadata/metadata-core':

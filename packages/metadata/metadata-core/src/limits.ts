@@ -39,6 +39,10 @@ export const electionsPerBalanceMax = 1_000;
  * planning blocks other requests, and the size of the log entry. The metadata leader then continues with the others.
  */
 export const electionsPerCommandMax = 10_000;
+/** Consumer groups with configs of their own. Above: POLICY_VIOLATION, until the configs of other groups are deleted. */
+export const configuredGroupsMax = 10_000;
+/** Characters of the name of a consumer group with configs. Above: INVALID_REQUEST. */
+export const groupNameCharsMax = 1_024;
 /** Characters of one config value. Above: INVALID_CONFIG. */
 export const configValueCharsMax = 32_768;
 /** Endpoints of a broker. Above: INVALID_REGISTRATION. */

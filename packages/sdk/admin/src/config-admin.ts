@@ -65,6 +65,7 @@ export class ConfigAdmin {
 
 const sources: ReadonlyMap<WireSource, ConfigSource> = new Map<WireSource, ConfigSource>([
   [WireSource.topic, 'topic'],
+  [WireSource.group, 'group'],
   [WireSource.broker, 'broker'],
   [WireSource.cluster, 'cluster'],
   [WireSource.static, 'static'],
@@ -75,7 +76,7 @@ function wireResource(resource: ConfigResource): WireResource {
   const { type, name } = objectArgument('resource', resource, 'an object with type and name');
   if (typeof name !== 'string')
     throw new InvalidOptionError(`the name of a resource is ${shown(name)}; it must be text`);
-  return { type: ConfigResourceType[wordArgument('the type of a resource', type, ['topic', 'broker'])], name };
+  return { type: ConfigResourceType[wordArgument('the type of a resource', type, ['topic', 'broker', 'group'])], name };
 }
 
 function wireChange(change: ConfigChange): WireChange {

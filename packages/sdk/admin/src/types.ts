@@ -51,14 +51,14 @@ export interface PartitionDescription {
   readonly unknownBecause?: string;
 }
 
-/** A resource with configs: a topic by name, a node by id, or all nodes (`name: ''`). */
+/** A resource with configs: a topic or a consumer group by name, a node by id, or all nodes (`name: ''`). */
 export interface ConfigResource {
-  readonly type: 'topic' | 'broker';
+  readonly type: 'topic' | 'broker' | 'group';
   readonly name: string;
 }
 
 /** The source of a value. */
-export type ConfigSource = 'topic' | 'broker' | 'cluster' | 'static' | 'default' | 'unknown';
+export type ConfigSource = 'topic' | 'group' | 'broker' | 'cluster' | 'static' | 'default' | 'unknown';
 
 /** An effective config. */
 export interface ConfigDescription {

@@ -35,7 +35,8 @@ export interface TopicSettings {
 export function nodeDefaults(settings: ResolvedSettings, nodeId: BrokerId): NodeDefaults {
   const texts = new Map<string, string>();
   for (const [name, { value, source }] of settings.values) {
-    if (source !== undefined && brokerConfigsByName.has(name)) texts.set(name, formatSetting(value));
+    const isDefault = brokerConfigsByName.has(name) || name.startsWith('group.consumer.');
+    if (source !== undefined && isDefault) texts.set(name, formatSetting(value));
   }
   return { brokerId: nodeId, texts, keyBytesMax: brokerSettings(settings).memory.coordinationBytes };
 }

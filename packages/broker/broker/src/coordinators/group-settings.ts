@@ -6,6 +6,7 @@ import {
   settingValue,
 } from '@ottla/base';
 import { type GroupSettings, groupSettingsDefault, type MigrationPolicy } from '@ottla/coordinators';
+import { groupConfigs } from '@ottla/metadata-core';
 import type { InternalTopicSettings } from '../services/internal-topic.ts';
 
 /** The settings of consumer groups and their committed offsets, with Kafka's names. */
@@ -133,6 +134,7 @@ export const groupSettingDeclarations: readonly SettingDeclaration[] = Object.fr
   membersMax,
   consumerSessionTimeoutMs,
   consumerHeartbeatMs,
+  ...Object.values(groupConfigs).flatMap(({ min, max }) => [min, max]),
   consumerMembersMax,
   migrationPolicy,
   offsetMetadataCharsMax,

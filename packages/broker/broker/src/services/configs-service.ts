@@ -18,9 +18,13 @@ import {
   type EffectiveConfig,
   effectiveBrokerConfig,
   effectiveConfigOf,
+  effectiveGroupConfig,
+  groupConfigsByName,
+  groupNameProblem,
   type MetadataAccess,
   type NamedResource,
   type NodeDefaults,
+  resourceOfKey,
   topicByName,
   topicNameProblem,
 } from '@ottla/metadata-core';
@@ -68,7 +72,7 @@ export interface AlteredResource extends NamedResource {
   readonly outcome: ProtocolOutcome;
 }
 
-/** Describes and changes the configs of topics and brokers. */
+/** Describes and changes the configs of topics, brokers and consumer groups. */
 export class ConfigsService {
   readonly #context: ConfigsContext;
 
@@ -107,16 +111,17 @@ export class ConfigsService {
   }
 
   /**
-   * All resources with configs: the brokers, then the topics. Returns only an outcome if the caller is not authorized.
+   * All resources with configs: the brokers, the topics, then the groups that have any. Returns only an outcome if the caller is not authorized.
    */
   resources(caller: Caller): readonly NamedResource[] | ProtocolOutcome {
     const { admission, metadata } = this.#context;
     if (!admission.authorize(caller, 'describeConfigs', clusterResource))
       return outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
-    const { brokers, topics } = metadata.image();
+    const { brokers, topics, configs } = metadata.image();
     return [
       ...[...brokers.values()].map(({ id }) => ({ type: ConfigResourceType.broker, name: String(id) })),
       ...[...topics.values()].map(({ name }) => ({ type: ConfigResourceType.topic, name })),
+      ...[...configs.keys()].map(resourceOfKey).filter(({ type }) => type === ConfigResourceType.group),
     ];
   }
 
@@ -158,11 +163,8 @@ export class ConfigsService {
     known: KnownDescriptions,
   ): readonly ConfigDescription[] | ProtocolOutcome {
     if (!this.#may(caller, 'describeConfigs', { type, name }))
-      return outcome(
-        type === ConfigResourceType.topic
-          ? ErrorCode.TOPIC_AUTHORIZATION_FAILED
-          : ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-      );
+      return outcome(denials.get(type) ?? ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    if (type === ConfigResourceType.group) return groupNameProblem(name) ?? this.#groupConfigs(name);
     if (type === ConfigResourceType.topic) return this.#topicConfigs(name, known);
     if (type === ConfigResourceType.broker) {
       const configs = this.#brokerConfigs(name);
@@ -170,7 +172,7 @@ export class ConfigsService {
     }
     return outcome(
       ErrorCode.INVALID_REQUEST,
-      `Resources of type ${type} have no configs; name a topic (2) or a broker (4).`,
+      `Resources of type ${type} have no configs; name a topic (2), a broker (4) or a group (32).`,
     );
   }
 
@@ -186,6 +188,14 @@ export class ConfigsService {
       sorted([...effectiveConfigOf(image, own, this.#context.defaults).values()].map(describeEffective));
     known.set(key, description);
     return description;
+  }
+
+  #groupConfigs(name: string): readonly ConfigDescription[] {
+    const { metadata, defaults } = this.#context;
+    const own = configOf(metadata.image(), { type: ConfigResourceType.group, name });
+    return sorted(
+      [...groupConfigsByName.values()].map((one) => describeEffective(effectiveGroupConfig(own, defaults, one))),
+    );
   }
 
   #brokerConfigs(name: string): ConfigDescription[] | ProtocolOutcome {
@@ -232,10 +242,18 @@ export class ConfigsService {
 
   #may(caller: Caller, operation: Operation, resource: NamedResource): boolean {
     const { admission } = this.#context;
+    if (resource.type === ConfigResourceType.group)
+      return admission.authorize(caller, operation, { kind: 'group', name: resource.name });
     if (resource.type !== ConfigResourceType.topic) return admission.authorize(caller, operation, clusterResource);
     return admission.authorize(caller, operation, { kind: 'topic', name: resource.name });
   }
 }
+
+/** The errors for callers who may not read the configs of a resource. Other types belong to the cluster. */
+const denials: ReadonlyMap<number, ErrorCode> = new Map<number, ErrorCode>([
+  [ConfigResourceType.topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED],
+  [ConfigResourceType.group, ErrorCode.GROUP_AUTHORIZATION_FAILED],
+]);
 
 function sorted(configs: ConfigDescription[]): ConfigDescription[] {
   return configs.sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -9,6 +9,7 @@ import {
   type TopicId,
 } from '@ottla/base';
 import {
+  type ConsumerTimes,
   GroupCoordinator,
   type GroupInput,
   type GroupMemory,
@@ -21,7 +22,16 @@ import {
   type RequestId,
   type TopicsView,
 } from '@ottla/coordinators';
-import type { MetadataAccess, MetadataDelta, NodeDefaults } from '@ottla/metadata-core';
+import {
+  ConfigResourceType,
+  configOf,
+  effectiveGroupConfig,
+  type GroupConfig,
+  groupConfigs,
+  type MetadataAccess,
+  type MetadataDelta,
+  type NodeDefaults,
+} from '@ottla/metadata-core';
 import type { Admission } from '../admission/admission.ts';
 import { authorizedOperations } from '../admission/authorized-operations.ts';
 import { type Caller, clusterResource, type Operation } from '../admission/principal.ts';
@@ -92,8 +102,9 @@ export class GroupsService {
     const newId = (): string => randomUuid(context.randomness);
     this.#memory = { bytesMax: (context.heapBytesMax ?? Infinity) * groupHeapShare, usedBytes: 0 };
     this.#problems = new ThrottledLog(context.logger, context.clock);
+    const settings: GroupSettings = { ...context.groupSettings, timesOf: (groupId) => this.timesOf(groupId) };
     const create = (): GroupCoordinator =>
-      new GroupCoordinator(context.groupSettings, newId, topicsView(context.metadata), this.#memory);
+      new GroupCoordinator(settings, newId, topicsView(context.metadata), this.#memory);
     this.#runtime = new CoordinatorRuntime({ ...context, create, loads: new LoadQueue(), topic: offsetsTopicName });
     this.#topic = new InternalTopic(offsetsTopicName, context.offsetsTopic, context);
   }
@@ -184,9 +195,17 @@ export class GroupsService {
     answer(error === undefined ? { ok: true, reply: groups } : { ok: false, error });
   }
 
-  /** The session timeout of members with server-side assignment. */
-  get sessionTimeoutMs(): number {
-    return this.#context.groupSettings.consumerSessionTimeoutMs;
+  /** The times of a group's members with server-side assignment: from its configs, or from the settings of this node. */
+  timesOf(groupId: string): ConsumerTimes {
+    const { metadata, defaults, groupSettings } = this.#context;
+    const own = configOf(metadata.image(), { type: ConfigResourceType.group, name: groupId });
+    if (own.size === 0) return groupSettings;
+    const msOf = ({ declaration }: GroupConfig): number =>
+      Number(effectiveGroupConfig(own, defaults, declaration).value);
+    return {
+      consumerSessionTimeoutMs: msOf(groupConfigs.sessionTimeoutMs),
+      consumerHeartbeatMs: msOf(groupConfigs.heartbeatMs),
+    };
   }
 
   /** The operations that the caller may perform on a group, as Kafka's bit field. */

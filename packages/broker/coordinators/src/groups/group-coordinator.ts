@@ -208,8 +208,9 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
     if (isUnstored(group)) return;
     if (known === undefined) this.#groups.set(groupId, group);
     if (memberEpoch < 0) downgradeIfPossible(turn, group);
-    // A heartbeat without records only extends a session, so the timer of the group remains valid.
-    if (turn.effects.length > length + 1) this.#setTimer(turn, group);
+    // A heartbeat without records only extends a session. The timer remains valid, unless a config has shortened sessions.
+    const isShorter = turn.after(turn.timesOf(groupId).consumerSessionTimeoutMs) < group.timerMs;
+    if (turn.effects.length > length + 1 || isShorter) this.#setTimer(turn, group);
   }
 
   #handleOfGroup(

@@ -42,7 +42,7 @@ export function isSubscribedTo({ classic, consumer }: Group, topic: string): boo
  * The process was suspended, so the members could not send heartbeats or join again. The timer was late by `lateMs`, and the suspension may
  * have begun long before it was due. So each member also gets this time, up to its whole timeout, for its next request.
  */
-export function extendSessions({ settings }: Turn, { classic, consumer }: Group, lateMs: number): void {
+export function extendSessions(turn: Turn, { id, classic, consumer }: Group, lateMs: number): void {
   const extended = (atMs: number, timeoutMs: number): number => atMs + lateMs + Math.min(lateMs, timeoutMs);
   for (const member of classic.members) member.expiresAtMs = extended(member.expiresAtMs, member.sessionTimeoutMs);
   const { joinDeadlineMs, syncDeadlineMs, rebalanceTimeoutMs: ofAll } = classic;
@@ -50,7 +50,10 @@ export function extendSessions({ settings }: Turn, { classic, consumer }: Group,
   if (syncDeadlineMs !== undefined) classic.syncDeadlineMs = extended(syncDeadlineMs, ofAll);
   for (const member of consumer?.members ?? []) {
     const { classic: own, rebalanceTimeoutMs } = member.details;
-    member.expiresAtMs = extended(member.expiresAtMs, own?.sessionTimeoutMs ?? settings.consumerSessionTimeoutMs);
+    member.expiresAtMs = extended(
+      member.expiresAtMs,
+      own?.sessionTimeoutMs ?? turn.timesOf(id).consumerSessionTimeoutMs,
+    );
     member.rebalancedByMs = extended(member.rebalancedByMs, rebalanceTimeoutMs);
   }
 }

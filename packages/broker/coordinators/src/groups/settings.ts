@@ -1,6 +1,9 @@
 /** Which groups with members may change their protocol. */
 export type MigrationPolicy = 'bidirectional' | 'upgrade' | 'downgrade' | 'disabled';
 
+/** The settings that the configs of a group can replace. */
+export type ConsumerTimes = Pick<GroupSettings, 'consumerSessionTimeoutMs' | 'consumerHeartbeatMs'>;
+
 /** The settings of a group coordinator. */
 export interface GroupSettings {
   /** Joins with a session timeout outside of these bounds are refused. */
@@ -13,6 +16,8 @@ export interface GroupSettings {
   readonly consumerSessionTimeoutMs: number;
   /** The interval at which these members send heartbeats. */
   readonly consumerHeartbeatMs: number;
+  /** The current times of one group. Default: the two above. */
+  readonly timesOf?: (groupId: string) => ConsumerTimes;
   readonly consumerMembersMax: number;
   /**
    * `upgrade`: from the classic protocol to server-side assignment, when the first member of the consumer protocol joins.

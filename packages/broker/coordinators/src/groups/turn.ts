@@ -1,7 +1,7 @@
 import type { ErrorCode } from '@ottla/base';
 import type { CoordinatorEffect, CoordinatorRecord, Moment, RequestId } from '../machine.ts';
 import type { GroupReplies, GroupReply } from './messages.ts';
-import type { GroupSettings } from './settings.ts';
+import type { ConsumerTimes, GroupSettings } from './settings.ts';
 import type { TopicsView } from './topics-view.ts';
 
 /** The surroundings of a step. */
@@ -35,6 +35,11 @@ export class Turn {
   /** The monotonic time after this many milliseconds. */
   after(ms: number): number {
     return this.now.monotonicMs + ms;
+  }
+
+  /** The session timeout and the heartbeat interval of a group with server-side assignment. */
+  timesOf(groupId: string): ConsumerTimes {
+    return this.settings.timesOf?.(groupId) ?? this.settings;
   }
 
   append(records: readonly CoordinatorRecord[]): void {

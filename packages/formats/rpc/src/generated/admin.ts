@@ -12,13 +12,15 @@ export const ConfigResourceType = {
   topic: 1,
   /** A node. The name is its id, or empty for the default of all nodes. */
   broker: 2,
+  /** A consumer group. The name is its id. The group need not exist. */
+  group: 3,
   /** A value that this version does not know. */
   unrecognized: -1,
 } as const;
 export type ConfigResourceType = (typeof ConfigResourceType)[keyof typeof ConfigResourceType];
 
 function knownConfigResourceType(value: number): ConfigResourceType {
-  return value >= 0 && value <= 2 ? (value as ConfigResourceType) : ConfigResourceType.unrecognized;
+  return value >= 0 && value <= 3 ? (value as ConfigResourceType) : ConfigResourceType.unrecognized;
 }
 
 /** The source of a value, in order of priority. */
@@ -34,13 +36,15 @@ export const ConfigSource = {
   static: 4,
   /** The default of the setting. */
   default: 5,
+  /** Set for this consumer group. */
+  group: 8,
   /** A value that this version does not know. */
   unrecognized: -1,
 } as const;
 export type ConfigSource = (typeof ConfigSource)[keyof typeof ConfigSource];
 
 function knownConfigSource(value: number): ConfigSource {
-  return value >= 0 && value <= 5 ? (value as ConfigSource) : ConfigSource.unrecognized;
+  return value >= 0 && value <= 8 ? (value as ConfigSource) : ConfigSource.unrecognized;
 }
 
 /** The type of a value. */

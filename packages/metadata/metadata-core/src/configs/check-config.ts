@@ -14,13 +14,23 @@ import { configValueCharsMax } from '../limits.ts';
 import { brokerConfigsByName } from './broker-configs.ts';
 import { ConfigResourceType } from './config-resource.ts';
 import { cordonProblem } from './cordon-config.ts';
+import { groupConfigsByName } from './group-configs.ts';
 import { inertProblem } from './inert-topic-configs.ts';
+import { settingAdvice } from './kafka-settings.ts';
 import { throttledReplicasProblem } from './throttle-configs.ts';
 import { topicConfigDeclarations, topicConfigsByName } from './topic-configs.ts';
 
 /** The config declarations of a resource type. */
 export function declarationsFor(type: ConfigResourceType): ReadonlyMap<string, SettingDeclaration> {
+  if (type === ConfigResourceType.group) return groupConfigsByName;
   return type === ConfigResourceType.topic ? topicConfigsByName : brokerConfigsByName;
+}
+
+/** The text to append to a message about a config that this type of resource does not have. */
+export function unknownConfigAdvice(type: ConfigResourceType, name: string): string {
+  const known = [...declarationsFor(type).keys()];
+  if (type === ConfigResourceType.group) return `Groups have only ${known.join(' and ')} in Ottla.`;
+  return (type === ConfigResourceType.broker ? settingAdvice : spellingAdvice)(name, known);
 }
 
 /** The reason to refuse one value, or undefined if it is valid. */
@@ -29,11 +39,10 @@ export function configValueProblem(
   name: string,
   value: string | null | undefined,
 ): ProtocolOutcome | undefined {
-  const declarations = declarationsFor(type);
-  const declaration = declarations.get(name);
+  const declaration = declarationsFor(type).get(name);
   if (declaration === undefined) {
-    const owner = type === ConfigResourceType.topic ? 'topic' : 'broker';
-    return invalid(`There is no ${owner} config "${name.slice(0, 100)}". ${spellingAdvice(name, declarations.keys())}`);
+    const [owner] = Object.entries(ConfigResourceType).find(([, known]) => known === type) ?? [];
+    return invalid(`There is no ${owner} config "${name.slice(0, 100)}". ${unknownConfigAdvice(type, name)}`);
   }
   if (value === null || value === undefined) return invalid(`${name} has no value; set one, or omit the config.`);
   if (value.length > configValueCharsMax)

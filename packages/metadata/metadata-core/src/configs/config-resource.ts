@@ -1,8 +1,8 @@
 /** The types of resources that have configs, with Kafka's numbers. */
-export const ConfigResourceType = { topic: 2, broker: 4 } as const;
+export const ConfigResourceType = { topic: 2, broker: 4, group: 32 } as const;
 export type ConfigResourceType = (typeof ConfigResourceType)[keyof typeof ConfigResourceType];
 
-/** A topic by its name, a broker by its id as text, or all brokers (type broker with an empty name). */
+/** A topic or a consumer group by its name, a broker by its id as text, or all brokers (type broker with an empty name). */
 export interface ConfigResource {
   readonly type: ConfigResourceType;
   readonly name: string;
@@ -22,7 +22,5 @@ export function configKey(resource: ConfigResource): string {
 /** The inverse of `configKey`. */
 export function resourceOfKey(key: string): ConfigResource {
   const colon = key.indexOf(':');
-  const type =
-    Number(key.slice(0, colon)) === ConfigResourceType.topic ? ConfigResourceType.topic : ConfigResourceType.broker;
-  return { type, name: key.slice(colon + 1) };
+  return { type: Number(key.slice(0, colon)) as ConfigResourceType, name: key.slice(colon + 1) };
 }

@@ -23,10 +23,11 @@ export const ConfigSource = {
   dynamicDefaultBroker: 3,
   staticBroker: 4,
   default: 5,
+  dynamicGroup: 8,
 } as const;
 export type ConfigSource = (typeof ConfigSource)[keyof typeof ConfigSource];
 
-/** The broker configs in the settings of a node, as strings by name. Unknown names are ignored. */
+/** The broker configs and the settings of groups in the settings of a node, as strings by name. Unknown names are ignored. */
 export interface NodeDefaults {
   readonly brokerId: BrokerId;
   readonly texts: ReadonlyMap<string, string>;
@@ -90,6 +91,21 @@ export function effectiveBrokerConfig(image: MetadataImage, node: NodeDefaults):
       effective(declaration, found(layers, [{ name, factor: 1 }], declaration)),
     ]),
   );
+}
+
+/** One config of a group, given the values that are set on the group. */
+export function effectiveGroupConfig(
+  own: ResourceConfig,
+  node: NodeDefaults,
+  declaration: SettingDeclaration,
+): EffectiveConfig {
+  const { name } = declaration;
+  const synonym = { name: `group.${name}`, factor: 1 };
+  const candidates = [
+    ...found([{ source: ConfigSource.dynamicGroup, texts: own }], [{ name, factor: 1 }], declaration),
+    ...found([{ source: ConfigSource.staticBroker, texts: node.texts }], [synonym], declaration),
+  ];
+  return effective(declaration, candidates, synonym.name);
 }
 
 /** The typed value of one broker config in effect. */

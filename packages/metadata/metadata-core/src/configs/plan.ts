@@ -9,13 +9,15 @@ import {
   type SettingDeclaration,
   success,
 } from '@ottla/base';
+import { levelProblem } from '../features/levels.ts';
 import { configOf, type MetadataImage } from '../image.ts';
-import { itemsPerCommandMax } from '../limits.ts';
+import { configuredGroupsMax, itemsPerCommandMax } from '../limits.ts';
 import { eligibilityRecords } from '../partitions/elect.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { topicNameProblem } from '../topics/topic-name.ts';
 import { configConflict, configValueProblem, declarationsFor } from './check-config.ts';
+import { groupConfigConflict, groupNameProblem } from './check-group-config.ts';
 import {
   type AlterConfigs,
   type AlterConfigsReply,
@@ -25,7 +27,7 @@ import {
   repeatedResources,
   resourceKey,
 } from './commands.ts';
-import { type ConfigResource, ConfigResourceType, type ResourceConfig } from './config-resource.ts';
+import { type ConfigResource, ConfigResourceType, type ResourceConfig, resourceOfKey } from './config-resource.ts';
 
 type Values = Map<string, string>;
 type Worked =
@@ -79,6 +81,7 @@ function planResources<Item extends NamedResource>(
 ): Plan<AlterConfigsReply> {
   const records: MetadataRecord[] = [];
   const repeated = repeatedResources(command.resources);
+  const groupProblem = groupChecker(image, work.context);
   const resources = command.resources.map((item, index) => {
     const { type, name } = item;
     const refusal = refusedUnread(item, index, repeated) ?? work.malformation(item);
@@ -87,12 +90,31 @@ function planResources<Item extends NamedResource>(
     if (!named.ok) return { type, name, outcome: named.outcome };
     const worked = work.apply(named.resource, item);
     const conflict = worked.ok ? configConflict(named.resource.type, worked.values) : worked.outcome;
-    const problem = conflict ?? absence(image, named.resource);
+    const isGroup = worked.ok && type === ConfigResourceType.group;
+    const problem =
+      conflict ?? (isGroup ? groupProblem(named.resource, worked.values) : absence(image, named.resource));
     if (problem !== undefined) return { type, name, outcome: problem };
     if (worked.ok && !command.validateOnly) records.push(...changes(image, named.resource, worked.values));
     return { type, name, outcome: success };
   });
   return { records: [...records, ...eligibilityRecords(image, records, work.context)], reply: { resources } };
+}
+
+/** Returns a check of the new values of a group. It counts the groups that get their first config in this command. */
+function groupChecker(
+  image: MetadataImage,
+  { node }: PlanContext,
+): (group: ConfigResource, values: Values) => ProtocolOutcome | undefined {
+  let count: number | undefined;
+  return (group, values) => {
+    const problem = levelProblem(image, 'groupConfigs') ?? groupConfigConflict(values, node);
+    if (problem !== undefined || values.size === 0 || configOf(image, group).size > 0) return problem;
+    count ??= [...image.configs.keys()].filter((key) => resourceOfKey(key).type === ConfigResourceType.group).length;
+    count += 1;
+    if (count <= configuredGroupsMax) return undefined;
+    const sentence = `At most ${configuredGroupsMax} groups can have configs; delete those of unused groups.`;
+    return outcome(ErrorCode.POLICY_VIOLATION, sentence);
+  };
 }
 
 type Named =
@@ -118,6 +140,10 @@ function knownResource({ type, name }: NamedResource): Named {
     const problem = topicNameProblem(name);
     if (problem !== undefined) return refused(ErrorCode.INVALID_TOPIC_EXCEPTION, problem);
     return { ok: true, resource: { type: ConfigResourceType.topic, name } };
+  }
+  if (type === ConfigResourceType.group) {
+    const problem = groupNameProblem(name);
+    return problem === undefined ? { ok: true, resource: { type, name } } : { ok: false, outcome: problem };
   }
   if (type !== ConfigResourceType.broker)
     return refused(ErrorCode.INVALID_REQUEST, `Resources of type ${type} have no configs that can be changed here.`);

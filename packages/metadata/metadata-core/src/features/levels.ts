@@ -25,6 +25,7 @@ const capabilities = {
   replication: { level: 4, words: 'Partitions with more than one replica' },
   reassignments: { level: 4, words: 'Reassignments' },
   transactions: { level: 5, words: 'Transactions' },
+  groupConfigs: { level: 5, words: 'Configs of consumer groups' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -1,5 +1,4 @@
-/** `ottla config describe, set, unset`: settings of topics and nodes. */
-
+/** `ottla config describe, set, unset`: settings of topics, nodes and consumer groups. */
 import type { ConfigChange, ConfigResource } from '@ottla/admin';
 import type { Command } from 'commander';
 import { configsFrom } from '../input/typed-configs.ts';
@@ -13,8 +12,8 @@ interface DescribeFlags extends ClientFlags {
 
 /** Adds the commands. */
 export function addConfigCommands(program: Command): void {
-  const config = program.command('config').description('settings of topics and nodes');
-  const kinds = '<type>: topic or broker; <name>: a topic, a node id, or "all" for every node';
+  const config = program.command('config').description('settings of topics, nodes and consumer groups');
+  const kinds = '<type>: topic, broker or group; <name>: a topic, a group, a node id, or "all" for every node';
   clientCommand(config.command('describe <type> <name>').description(`show settings in effect. ${kinds}`))
     .option('--all', 'also settings with their defaults')
     .action(describe);
@@ -84,7 +83,7 @@ async function alter(
 }
 
 function resourceOf(type: string, name: string): ConfigResource {
-  if (type === 'topic') return { type, name };
+  if (type === 'topic' || type === 'group') return { type, name };
   if (type === 'broker') return { type, name: name === 'all' ? '' : name };
-  throw new UsageError(`"${type}" has no settings; write topic or broker`);
+  throw new UsageError(`"${type}" has no settings; write topic, broker or group`);
 }

@@ -2,18 +2,11 @@
 
 import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import {
-  fileSystemError,
-  formatSetting,
-  messageOf,
-  type SettingDeclaration,
-  type SettingSource,
-  spellingAdvice,
-} from '@ottla/base';
+import { fileSystemError, formatSetting, messageOf, type SettingDeclaration, type SettingSource } from '@ottla/base';
 import {
   allSettings,
-  environmentNameOf,
   environmentSource,
+  environmentWarnings,
   fileSource,
   flagOf,
   type NodeSettings,
@@ -47,7 +40,7 @@ export function addStartCommand(program: Command): void {
   const command = program
     .command('start')
     .description('run a node in this terminal until Ctrl-C')
-    .option('--config <file>', 'a YAML file with settings (also OTTLA_CONFIG)')
+    .option('--config <file>', "a file with settings, in YAML or as Kafka's server.properties (also OTTLA_CONFIG)")
     .option(
       '--set <name=value>',
       'any setting by its name; may be repeated',
@@ -71,7 +64,7 @@ async function settingsFrom(flags: StartFlags): Promise<NodeSettings> {
   const problems: string[] = [];
   const environment = environmentSource(process.env, allSettings);
   const sources: SettingSource[] = [flagSource(flags, problems), environment.source];
-  warnOfUnknown(environment.unknown);
+  for (const warning of environmentWarnings(process.env)) notice(warning);
   const path = flags.config ?? process.env['OTTLA_CONFIG'];
   if (path !== undefined) {
     const file = await readSettingsFile(resolve(homePath('--config', path)));
@@ -95,17 +88,6 @@ function withHomePath(source: SettingSource, problems: string[]): SettingSource 
   } catch (error) {
     problems.push(messageOf(error));
     return source;
-  }
-}
-
-/** Variables of other Ottla programs, and those that Kubernetes sets for a service named ottla. */
-const foreignVariable = /^OTTLA_(BOOTSTRAP_SERVER$|SEEDS?$|E2E_|BENCH_)|_SERVICE_|_PORT_\d/;
-
-/** Warn about a typo in the environment of a container, but start the node anyway. */
-function warnOfUnknown(variables: readonly string[]): void {
-  const known = allSettings.map(({ name }) => environmentNameOf(name));
-  for (const variable of variables.filter((name) => !foreignVariable.test(name))) {
-    notice(`the environment variable ${variable} names no setting and is ignored. ${spellingAdvice(variable, known)}`);
   }
 }
 

@@ -6,7 +6,7 @@ import { warnOfShortTime } from './short-times.ts';
 /** Converts names and values to the format of the cluster. The declarations of configs load only if one is given. */
 export async function configsFrom(
   option: string,
-  type: 'topic' | 'broker',
+  type: 'topic' | 'broker' | 'group',
   texts: readonly string[],
 ): Promise<readonly (readonly [name: string, value: string])[]> {
   const pairs = texts.map((text) => nameAndRest(option, text));

@@ -56,3 +56,14 @@ test('config unset refuses a value and an unknown name, and changes nothing', as
   expect(misspelled.err).toContain('log.retention.ms');
   expect(withoutValue.err).toContain('write it as config set broker all log.retention.ms=value');
 });
+
+test('a config of a consumer group is shown until it is unset', async () => {
+  const set = await ottla('config', 'set', 'group', 'billing', 'consumer.session.timeout.ms=1m');
+  const shown = await ottla('config', 'describe', 'group', 'billing');
+  const unset = await ottla('config', 'unset', 'group', 'billing', 'consumer.session.timeout.ms');
+  const after = await ottla('config', 'describe', 'group', 'billing');
+
+  expect([set.code, unset.code]).toEqual([0, 0]);
+  expect(shown.out).toMatch(/\nconsumer\.session\.timeout\.ms +60000 +group/);
+  expect(after.out).toContain('has only defaults');
+});

@@ -43,7 +43,37 @@ export function clientListeners(
     problems.push(
       `${listenerSettings.interBrokerListenerName.name} is ${wanted}, but the listeners are ${[...new Set(names)].join(', ')}.`,
     );
+  problems.push(...securityProblems(new Set(names), settingValue(resolved, listenerSettings.securityProtocolMap)));
   return { listeners, problems };
+}
+
+/** The protocol that clients expect of a listener: its name if that is one of Kafka's protocols, or its entry in the map. */
+export function securityProtocolOf(name: string, map: readonly string[]): string {
+  if (['SSL', 'SASL_SSL', 'SASL_PLAINTEXT'].includes(name)) return name;
+  const entries = map.map((item) => item.split(':').map((part) => part.trim().toUpperCase()));
+  return entries.find(([listener, protocol]) => listener === name && protocol !== 'PLAINTEXT')?.[1] ?? 'PLAINTEXT';
+}
+
+/** Kafka's default map has entries for TLS and SASL, so only the entries of existing listeners count. */
+function securityProblems(names: ReadonlySet<string>, map: readonly string[]): readonly string[] {
+  const malformed = map
+    .filter((item) => !/^[\w.-]+\s*:\s*\w+$/.test(item))
+    .map(
+      (item) =>
+        `${listenerSettings.securityProtocolMap.name} has "${item}"; each item is <name>:<protocol>, as EXTERNAL:PLAINTEXT.`,
+    );
+  const unprotected = [...names].flatMap((name) => {
+    const protocol = securityProtocolOf(name, map);
+    if (protocol === 'PLAINTEXT') return [];
+    const remedy =
+      protocol === name
+        ? 'give it another name'
+        : `map it to PLAINTEXT in ${listenerSettings.securityProtocolMap.name}`;
+    return [
+      `The listener ${name} needs the protocol ${protocol}, but Ottla has no TLS or SASL: it would serve plain text to anyone. Remove the listener, or ${remedy} if plain text is what you want.`,
+    ];
+  });
+  return [...malformed, ...unprotected];
 }
 
 /** The listener that the other nodes use. */

@@ -9,7 +9,8 @@ export function logClusterWarnings(
   settings: NodeSettings,
   { nodeId, clusterId, initialised }: Pick<NodeIdentity, 'nodeId' | 'clusterId' | 'initialised'>,
 ): void {
-  const { initialVoters, peerPort } = settings;
+  const { initialVoters, peerPort, warnings = [] } = settings;
+  for (const message of warnings) logger.warn('settings.of_kafka', { message });
   if (settings.clusterId !== undefined && settings.clusterId !== clusterId)
     logger.warn('cluster.id_as_number', {
       message: `cluster.id is ${settings.clusterId}, and the data directory belongs to cluster ${clusterId}, which is the same number; the node continues as a member of ${clusterId}; write cluster.id: "${clusterId}"`,

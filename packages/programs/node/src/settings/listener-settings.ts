@@ -45,6 +45,15 @@ const interBrokerListenerName: StringSetting = {
   applies: 'restart',
 };
 
+const securityProtocolMap: ListSetting = {
+  name: 'listener.security.protocol.map',
+  documentation:
+    'The security protocol of each listener, as `INTERNAL:PLAINTEXT,EXTERNAL:PLAINTEXT`. Only PLAINTEXT exists: a node does not start if one of its listeners has another protocol, or is named SSL, SASL_SSL or SASL_PLAINTEXT.',
+  kind: 'list',
+  default: [],
+  applies: 'restart',
+};
+
 /** One declaration per setting. */
 export interface ListenerSettingDeclarations {
   readonly listeners: ListSetting;
@@ -52,6 +61,7 @@ export interface ListenerSettingDeclarations {
   readonly grpcListeners: ListSetting;
   readonly grpcAdvertisedListeners: ListSetting;
   readonly interBrokerListenerName: StringSetting;
+  readonly securityProtocolMap: ListSetting;
 }
 
 export const listenerSettings: ListenerSettingDeclarations = {
@@ -60,4 +70,5 @@ export const listenerSettings: ListenerSettingDeclarations = {
   grpcListeners,
   grpcAdvertisedListeners,
   interBrokerListenerName,
+  securityProtocolMap,
 };

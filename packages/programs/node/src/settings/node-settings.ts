@@ -29,6 +29,8 @@ export interface NodeSettings {
   readonly advertisedHost: BrokerSettings['advertisedHost'];
   /** The listeners for clients. */
   readonly listeners: ClientListeners;
+  /** One sentence for each source with settings of Apache Kafka that are ignored, and for each port that they move. */
+  readonly warnings?: readonly string[];
   /** All settings, for the broker and for `config describe`. */
   readonly resolved: ResolvedSettings;
 }

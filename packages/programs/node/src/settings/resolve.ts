@@ -21,6 +21,7 @@ import {
 } from './client-listeners.ts';
 import { clusterProblems } from './cluster-problems.ts';
 import { type InitialVoters, parseInitialVoters } from './initial-voters.ts';
+import { translateKafkaSettings } from './kafka-settings.ts';
 import { type NodeSettings, nodeSettings } from './node-settings.ts';
 
 /** All settings of a node, in the order of the documents. */
@@ -30,6 +31,11 @@ export const allSettings: readonly SettingDeclaration[] = [
   ...brokerConfigsOfNodes,
 ];
 
+/** The names of all settings, with their aliases. */
+export const settingNames: ReadonlySet<string> = new Set(
+  allSettings.flatMap(({ name, aliases = [] }) => [name, ...aliases]),
+);
+
 /**
  * Resolves the sources; the first has the highest priority. Throws a `NodeError` (`invalidSettings`) with all mistakes.
  */
@@ -37,14 +43,16 @@ export function resolveNodeSettings(
   sources: readonly SettingSource[],
   sourceProblems: readonly string[] = [],
 ): NodeSettings {
-  const resolved = resolveSettings(allSettings, sources);
+  const kafka = translateKafkaSettings(sources, settingNames);
+  const resolved = resolveSettings(allSettings, kafka.sources);
   const sentences = [...sourceProblems, ...resolved.problems.map((problem) => problem.sentence)];
   const { name } = nodeSettings.metadataNodes;
   const { initialVoters, problems } = parseInitialVoters(name, settingValue(resolved, nodeSettings.metadataNodes));
   if (sentences.length === 0) sentences.push(...problems);
   const client = clientListeners(resolved, unnamedListeners(resolved));
   if (sentences.length === 0) sentences.push(...client.problems);
-  const settings = named(resolved, initialVoters, client.listeners);
+  sentences.push(...kafka.problems);
+  const settings = { ...named(resolved, initialVoters, client.listeners), warnings: kafka.warnings };
   if (sentences.length === 0) sentences.push(...clusterProblems(settings));
   if (sentences.length > 0) {
     const head = sentences.length === 1 ? 'A setting is wrong' : `${sentences.length} settings are wrong`;

@@ -1,10 +1,11 @@
 /**
- * Reads settings as text from the environment and a YAML file. Flags come from the command line program, and defaults
+ * Reads settings as text from the environment and a file. Flags come from the command line program, and defaults
  * from the declarations. Values are not checked here.
  */
 import { isUtf8 } from 'node:buffer';
 import { foreignEncodingOf, messageOf, type SettingDeclaration, type SettingSource } from '@ottla/base';
 import { environmentNameOf } from './node-settings.ts';
+import { isProperties, parseProperties } from './properties.ts';
 import { allSettings } from './resolve.ts';
 
 /** Bytes of a settings file. Above: refused. */
@@ -43,14 +44,21 @@ function isServiceLink(variable: string, text: string): boolean {
 }
 
 /**
- * Returns the settings of a YAML file: `kafka.port: 9092`, or nested as `kafka: { port: 9092 }`; lists as YAML lists.
+ * Returns the settings of a file. YAML: `kafka.port: 9092`, or nested as `kafka: { port: 9092 }`; lists as YAML lists.
+ * Properties: `kafka.port=9092`.
  * `path` is for the messages. Bytes that are not UTF-8 are refused: a wrongly decoded path would create a new, empty
  * store.
  */
 export async function fileSource(path: string, content: string | Uint8Array): Promise<SettingSource | SourceProblem> {
   const encoding = typeof content === 'string' ? undefined : foreignEncodingOf(content, isUtf8);
-  if (encoding !== undefined) return { sentence: `The settings file ${path} is ${encoding}. Save it as UTF-8.` };
   const text = withNewlines(typeof content === 'string' ? content : Buffer.from(content).toString('utf8'));
+  const name = `settings file ${path}`;
+  const texts = isProperties(path, text) ? parseProperties(text) : undefined;
+  // Java reads properties as Latin-1, so their comments may be written in it.
+  const isAscii = texts !== undefined && /^[ -~]*$/.test([...texts].join());
+  if (encoding !== undefined && !isAscii)
+    return { sentence: `The settings file ${path} is ${encoding}. Save it as UTF-8.` };
+  if (texts !== undefined) return { name, texts };
   const { parseDocument } = await import('yaml');
   let parsed: unknown;
   let written: unknown;
@@ -63,7 +71,6 @@ export async function fileSource(path: string, content: string | Uint8Array): Pr
   } catch (error) {
     return { sentence: `The settings file ${path} is not YAML: ${messageOf(error)}` };
   }
-  const name = `settings file ${path}`;
   if (parsed === null || parsed === undefined) return { name, texts: new Map() };
   if (typeof parsed !== 'object' || Array.isArray(parsed)) {
     return { sentence: `The settings file ${path} must contain names with values, such as "kafka.port: 9092".` };

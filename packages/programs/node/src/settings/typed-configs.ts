@@ -1,15 +1,21 @@
 /**
- * Converts configs of topics and brokers from user input. A cluster stores the text of a config and returns it to
+ * Converts configs of topics, brokers and groups from user input. A cluster stores the text of a config and returns it to
  * Kafka's tools, which accept only plain numbers and exact names. So `7d` becomes `604800000`, and `DELETE` becomes
  * `delete`.
  */
-import { formatSetting, parseSetting, parseTypedSetting, spellingAdvice } from '@ottla/base';
-import { brokerConfigsByName, topicConfigsByName } from '@ottla/metadata-core';
+import { formatSetting, parseSetting, parseTypedSetting } from '@ottla/base';
+import {
+  brokerConfigsByName,
+  ConfigResourceType,
+  groupConfigsByName,
+  topicConfigsByName,
+  unknownConfigAdvice,
+} from '@ottla/metadata-core';
 
 /**
  * Returns the text to send. Unknown or invalid input is not changed, so that the server refuses it by its own rules.
  */
-export function typedConfig(type: 'topic' | 'broker', name: string, text: string): string {
+export function typedConfig(type: keyof typeof ConfigResourceType, name: string, text: string): string {
   const declaration = declarationsOf(type).get(name);
   if (declaration === undefined) return text;
   const parsed = parseTypedSetting(declaration, text);
@@ -20,7 +26,11 @@ export function typedConfig(type: 'topic' | 'broker', name: string, text: string
  * Returns the fault in the text of a duration or size, with the accepted formats. The server's
  * own message mentions only plain numbers. Undefined for all other faults, which the server describes.
  */
-export function typedConfigProblem(type: 'topic' | 'broker', name: string, text: string): string | undefined {
+export function typedConfigProblem(
+  type: keyof typeof ConfigResourceType,
+  name: string,
+  text: string,
+): string | undefined {
   const declaration = declarationsOf(type).get(name);
   if (declaration === undefined) return undefined;
   const [plain, typed] = [parseSetting(declaration, text), parseTypedSetting(declaration, text)];
@@ -29,12 +39,12 @@ export function typedConfigProblem(type: 'topic' | 'broker', name: string, text:
 }
 
 /** Undefined if there is such a config, otherwise a sentence with a similar name. */
-export function configNameProblem(type: 'topic' | 'broker', name: string): string | undefined {
-  const declarations = declarationsOf(type);
-  if (declarations.has(name)) return undefined;
-  return `there is no ${type} config "${name.slice(0, 100)}". ${spellingAdvice(name, declarations.keys())}`;
+export function configNameProblem(type: keyof typeof ConfigResourceType, name: string): string | undefined {
+  if (declarationsOf(type).has(name)) return undefined;
+  const advice = unknownConfigAdvice(ConfigResourceType[type], name);
+  return `there is no ${type} config "${name.slice(0, 100)}". ${advice}`;
 }
 
-function declarationsOf(type: 'topic' | 'broker'): typeof topicConfigsByName {
-  return type === 'topic' ? topicConfigsByName : brokerConfigsByName;
+function declarationsOf(type: keyof typeof ConfigResourceType): typeof topicConfigsByName {
+  return { topic: topicConfigsByName, broker: brokerConfigsByName, group: groupConfigsByName }[type];
 }

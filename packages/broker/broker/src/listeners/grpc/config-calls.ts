@@ -63,10 +63,12 @@ function resourceOf(resource: WireResource | undefined): NamedResource {
       return { type: ConfigResourceType.topic, name: resource.name };
     case WireResourceType.broker:
       return { type: ConfigResourceType.broker, name: resource.name };
+    case WireResourceType.group:
+      return { type: ConfigResourceType.group, name: resource.name };
     default:
       throw failureOf(
         ErrorCode.INVALID_REQUEST,
-        'a resource of the request has no type; set CONFIG_RESOURCE_TYPE_TOPIC or CONFIG_RESOURCE_TYPE_BROKER',
+        'a resource of the request has no type; set CONFIG_RESOURCE_TYPE_TOPIC, CONFIG_RESOURCE_TYPE_BROKER or CONFIG_RESOURCE_TYPE_GROUP',
       );
   }
 }

@@ -147,7 +147,7 @@ export function syncAsClassic(turn: Turn, group: ConsumerGroup, { request, to }:
     turn.refuseSync(to, ErrorCode.REBALANCE_IN_PROGRESS);
   } else {
     member.rebalancedByMs = Infinity;
-    extendSession(turn, member);
+    extendSession(turn, group, member);
     turn.replyCommitted('sync', to, {
       errorCode: ErrorCode.NONE,
       protocolType: consumerProtocolType,
@@ -167,7 +167,7 @@ export function heartbeatAsClassic(turn: Turn, group: ConsumerGroup, { request, 
     turn.reply('heartbeat', to, member === undefined ? error : ErrorCode.ILLEGAL_GENERATION);
     return false;
   }
-  extendSession(turn, member);
+  extendSession(turn, group, member);
   refreshEpoch(turn, group, false);
   const mustJoin = mustJoinAgain(group, member);
   turn.reply('heartbeat', to, mustJoin ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE);

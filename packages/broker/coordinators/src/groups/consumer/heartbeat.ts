@@ -117,7 +117,7 @@ function beat(turn: Turn, group: ConsumerGroup, input: ConsumerHeartbeatInput): 
     errorCode: ErrorCode.NONE,
     memberId: member.id,
     memberEpoch: current.epoch,
-    heartbeatIntervalMs: turn.settings.consumerHeartbeatMs,
+    heartbeatIntervalMs: turn.timesOf(group.id).consumerHeartbeatMs,
     assignment: sendsAssignment ? { topicPartitions: listOf(current.assigned) } : null,
     addedFrom: group.reading?.sizes,
   });

@@ -79,7 +79,7 @@ export function advance(turn: Turn, group: ConsumerGroup, member: ConsumerMember
     const mustRevoke = current.state === MemberState.unrevoked;
     member.rebalancedByMs = mustRevoke ? turn.after(details.rebalanceTimeoutMs) : Infinity;
   }
-  extendSession(turn, member);
+  extendSession(turn, group, member);
   return earlier;
 }
 
@@ -90,9 +90,9 @@ function isPlausible(reported: NonNullable<Reported>, { assigned, revoking }: Me
 }
 
 /** The member is alive. Classic members have chosen their session timeout themselves. */
-export function extendSession(turn: Turn, member: ConsumerMember): void {
+export function extendSession(turn: Turn, group: ConsumerGroup, member: ConsumerMember): void {
   const { classic } = member.details;
-  member.expiresAtMs = turn.after(classic?.sessionTimeoutMs ?? turn.settings.consumerSessionTimeoutMs);
+  member.expiresAtMs = turn.after(classic?.sessionTimeoutMs ?? turn.timesOf(group.id).consumerSessionTimeoutMs);
 }
 
 /** Whether both members subscribe to the same topics. */
@@ -137,7 +137,7 @@ export function resumeConsumers(turn: Turn, group: ConsumerGroup): void {
   for (const member of group.members) {
     const { current, details } = member;
     group.targetPartitions += countOf(group.target(member.id));
-    extendSession(turn, member);
+    extendSession(turn, group, member);
     member.rebalancedByMs = current.revoking.size > 0 ? turn.after(details.rebalanceTimeoutMs) : Infinity;
   }
 }

@@ -188,14 +188,17 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     return true;
   }
 
-  #send({ correlationId, sessionTimeoutMs }: JoinRequest): void {
+  #send({ correlationId, groupId, sessionTimeoutMs }: JoinRequest): void {
     this.#answeredId = correlationId;
     if (this.#isAway) return;
     this.#stream.write({
       correlationId,
       memberEpoch: this.#epoch,
       heartbeatIntervalMs: this.#heartbeatIntervalMs,
-      sessionTimeoutMs: Math.min(sessionTimeoutMs, this.#parts.services.groups.sessionTimeoutMs),
+      sessionTimeoutMs: Math.min(
+        sessionTimeoutMs,
+        this.#parts.services.groups.timesOf(groupId).consumerSessionTimeoutMs,
+      ),
       assignment: this.#assignment,
       partitions: this.#partitions,
     });

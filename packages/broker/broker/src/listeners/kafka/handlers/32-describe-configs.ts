@@ -1,5 +1,5 @@
 /**
- * DescribeConfigs (32), versions 1 to 4, for topics and brokers: effective values with their source, type, synonyms and
+ * DescribeConfigs (32), versions 1 to 4, for topics, brokers and groups: effective values with their source, type, synonyms and
  * documentation. Most topics have the same configs. A list of configs is therefore encoded once, and all topics that have
  * it share the bytes.
  */

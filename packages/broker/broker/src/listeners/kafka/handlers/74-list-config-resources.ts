@@ -27,8 +27,8 @@ const handler: ApiHandler<ListConfigResourcesRequest, ListConfigResourcesRespons
 /** ListConfigResources. */
 export const listConfigResourcesHandler: AnyApiHandler = sealed(handler);
 
-/** Broker loggers, client metrics and groups: Kafka lists these types, but they do not exist here. */
-const typesWithoutResources: readonly number[] = [8, 16, 32];
+/** Broker loggers and client metrics: Kafka lists these types, but they do not exist here. */
+const typesWithoutResources: readonly number[] = [8, 16];
 const knownTypes: ReadonlySet<number> = new Set([...Object.values(ConfigResourceType), ...typesWithoutResources]);
 
 function list(call: KafkaCall, request: ListConfigResourcesRequest): ListConfigResourcesResponseInput {

@@ -1,0 +1,39 @@
+/** Validates changes to the configs of a consumer group, beyond the checks of single values. */
+import { ErrorCode, type NumberSetting, outcome, type ProtocolOutcome } from '@ottla/base';
+import { groupNameCharsMax } from '../limits.ts';
+import type { ResourceConfig } from './config-resource.ts';
+import { effectiveGroupConfig, type NodeDefaults } from './effective-config.ts';
+import { type GroupConfig, groupConfigs } from './group-configs.ts';
+
+/** The reason why no group can have this name. As in Kafka, the group need not exist. */
+export function groupNameProblem(name: string): ProtocolOutcome | undefined {
+  if (name === '') return outcome(ErrorCode.INVALID_REQUEST, 'There are no configs for all groups; name a group.');
+  if (name.length <= groupNameCharsMax) return undefined;
+  return outcome(ErrorCode.INVALID_REQUEST, `The name of a group has at most ${groupNameCharsMax} characters.`);
+}
+
+/** The reason to refuse the values of a group on a cluster with the settings of this node. */
+export function groupConfigConflict(values: ResourceConfig, node: NodeDefaults): ProtocolOutcome | undefined {
+  if (values.size === 0) return undefined;
+  const { sessionTimeoutMs: session, heartbeatMs: heartbeat } = groupConfigs;
+  const [sessionMs, heartbeatMs] = [msOf(session, values, node), msOf(heartbeat, values, node)];
+  const problem =
+    boundProblem(session, sessionMs, node) ??
+    boundProblem(heartbeat, heartbeatMs, node) ??
+    (heartbeatMs < sessionMs
+      ? undefined
+      : `${heartbeat.declaration.name} is ${heartbeatMs}; it must be below ${session.declaration.name}, which is ${sessionMs}.`);
+  return problem === undefined ? undefined : outcome(ErrorCode.INVALID_CONFIG, problem);
+}
+
+function msOf({ declaration }: GroupConfig, values: ResourceConfig, node: NodeDefaults): number {
+  return Number(effectiveGroupConfig(values, node, declaration).value);
+}
+
+function boundProblem(config: GroupConfig, ms: number, node: NodeDefaults): string | undefined {
+  const boundOf = (bound: NumberSetting): number => Number(node.texts.get(bound.name) ?? bound.default);
+  const { declaration, min, max } = config;
+  if (ms === msOf(config, new Map(), node) || (ms >= boundOf(min) && ms <= boundOf(max))) return undefined;
+  const broken = ms < boundOf(min) ? min : max;
+  return `${declaration.name} is ${ms}; it must be from ${boundOf(min)} to ${boundOf(max)}. For this value, change ${broken.name} in the settings of the nodes.`;
+}
