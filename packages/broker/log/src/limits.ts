@@ -103,6 +103,9 @@ export const UPKEEP_PARALLEL_MAX = 4;
  */
 export const READ_BYTES_MAX: number = 8 * 1024 * 1024;
 
+/** Bytes of one read that searches the next batch with records. The search continues until it finds one. */
+export const EMPTY_BATCHES_SCAN_BYTES: number = 64 * 1024;
+
 /** Bytes that are read ahead for one reader of a log. A reader that requests more at a time waits for the rest. */
 export const READ_AHEAD_BYTES: number = 2 * 1024 * 1024;
 

@@ -114,6 +114,8 @@ export class LogCore {
   compactionEndOffset = 0;
   /** See `PartitionLog.removedTombstonesEnd`. */
   removedTombstonesEnd = 0;
+  /** The end of the last batch without records that a leader has sent. Above it, the tail cache has no such batch. */
+  appendedEmptyEnd = 0;
   writtenEndOffset = 0;
   syncedEndOffset = 0;
   durableEndOffset = 0;

@@ -43,7 +43,7 @@ export function readPartition(
       return foundFetch(partition, outcome, undefined, reading.startOffset);
     return withAborts(partition, reading, outcome);
   };
-  const outcome = partition.log.read({ ...reading, endOffsetMax, bytesMax, minOneBatch });
+  const outcome = partition.log.read({ ...reading, endOffsetMax, bytesMax, minOneBatch, hidesEmptyBatches: true });
   return outcome instanceof Promise ? outcome.then(resultOf) : resultOf(outcome);
 }
 

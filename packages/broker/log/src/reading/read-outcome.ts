@@ -17,6 +17,11 @@ export interface ReadRequest {
    * false: a follower far behind would replace what was read ahead for consumers.
    */
   readonly readAhead?: boolean;
+  /**
+   * Whether batches without records are left out, except one that ends at `endOffsetMax`. Default: false. For consumers it
+   * is true.
+   */
+  readonly hidesEmptyBatches?: boolean;
 }
 
 /** The result of a read. */

@@ -5,6 +5,7 @@
 import { ErrorCode, FileSystemError, messageOf, type Offset } from '@ottla/base';
 import { READ_ATTEMPTS_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
+import { withoutEmptyBatches } from './empty-batches.ts';
 import { isGone } from './file-pool.ts';
 import { ReadAhead } from './read-ahead.ts';
 import type { ReadDamaged, ReadOutcome, ReadRequest } from './read-outcome.ts';
@@ -12,6 +13,16 @@ import { readSegment } from './read-segment.ts';
 
 /** Implements `PartitionLog.read`. */
 export function readLog(core: LogCore, request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
+  const outcome = readStored(core, request);
+  if (request.hidesEmptyBatches !== true) return outcome;
+  const tailStart = core.tail.startOffset ?? Number.POSITIVE_INFINITY;
+  if (request.startOffset >= Math.max(tailStart, core.appendedEmptyEnd)) return outcome;
+  const hide = (found: ReadOutcome): ReadOutcome | Promise<ReadOutcome> =>
+    withoutEmptyBatches(found, request, (next) => readStored(core, next));
+  return outcome instanceof Promise ? outcome.then(hide) : hide(outcome);
+}
+
+function readStored(core: LogCore, request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
   const outOfRange = checkRange(core, request.startOffset);
   if (outOfRange !== undefined) return outOfRange;
   const endOffsetMax = Math.min(request.endOffsetMax, core.writtenEndOffset) as Offset;

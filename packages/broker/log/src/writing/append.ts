@@ -315,6 +315,7 @@ function assign(core: LogCore, { bytes, latest }: NewBytes, options: AppendOptio
     if (options.origin === 'replica') {
       const expected = active.sizeBytes + at === 0 ? active.baseOffset : end;
       if (batchBaseOffset(bytes, at) > expected || lacksRecords(bytes, at)) active.hasGaps = true;
+      if (batchRecordCount(bytes, at) === 0) core.appendedEmptyEnd = batchEndOffset(bytes, at);
     } else {
       setBatchBaseOffset(bytes, at, end as Offset);
       setBatchLeaderEpoch(bytes, at, options.leaderEpoch);

@@ -94,6 +94,39 @@ test('a node with a small response limit serves clients with a large one', async
   await node.stop();
 });
 
+test.each([
+  ['whole segments have lost their records', { keys: 40, batches: 200, valueBytes: 500, isIdempotent: false }],
+  [
+    'the last batches of a producer have lost their records',
+    { keys: 1, batches: 4, valueBytes: 1, isIdempotent: true },
+  ],
+])('each response has records and no empty batch if %s', async (_, { keys, batches, valueBytes, isIdempotent }) => {
+  const node = await startTestNode();
+  await node.createTopic('t', 1, {
+    'cleanup.policy': 'compact',
+    'segment.bytes': '16384',
+    'max.compaction.lag.ms': '1000',
+  });
+  const client = await node.connect();
+  for (let sequence = 0; sequence < batches; sequence += 1) {
+    const producer = isIdempotent ? { producer: { id: 0, epoch: 0, sequence } } : {};
+    const batch = batchOf({ key: `k${sequence % keys}`, values: ['x'.repeat(valueBytes)], ...producer });
+    expect((await node.settle(client.produce('t', batch))).errorCode).toBe(ErrorCode.NONE);
+  }
+  await node.time.advance(5000);
+
+  const recordCounts: number[] = [];
+  for (let offset = 0; offset < batches; ) {
+    const { responses } = await node.settle(client.fetch([{ topic: 't', offset }]));
+    const found = storedBatches(responses[0]!.partitions[0]!.records);
+    recordCounts.push(...found.map(({ recordCount }) => recordCount));
+    offset = found.at(-1)!.lastOffset + 1;
+  }
+
+  expect(recordCounts).toEqual(Array.from({ length: keys }, () => 1));
+  await node.stop();
+});
+
 test('a fetch waits for enough bytes, but at most for its maximum time', async () => {
   const node = await startTestNode({ syncMs: 2 });
   await node.createTopic('t');
