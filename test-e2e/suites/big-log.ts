@@ -71,7 +71,9 @@ class BigLog {
 
   private async start(): Promise<void> {
     const ports = this.node?.ports;
-    this.node = await startNodeProcess({ dataDir: this.dataDir, ...(ports === undefined ? {} : { ports }) });
+    // The records have old timestamps, and retention must delete them soon after they were written.
+    const flags = ['--set', 'log.retention.check.interval.ms=1000'];
+    this.node = await startNodeProcess({ dataDir: this.dataDir, flags, ...(ports === undefined ? {} : { ports }) });
   }
 
   private current(): RunningNode {

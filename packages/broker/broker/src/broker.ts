@@ -218,6 +218,7 @@ class AssembledBroker implements Broker {
       logger: platform.logger,
       defaults: nodeDefaults(this.#options.settings, nodeId),
       producerIdExpirationMs: settings.producerIdExpirationMs,
+      retentionCheckIntervalMs: settings.retentionCheckIntervalMs,
       traffic: this.metrics.traffic,
       soon: (task) => platform.timers.soon(task),
       nowMs: () => platform.clock.monotonicMs(),

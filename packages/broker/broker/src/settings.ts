@@ -136,6 +136,15 @@ const producerIdExpirationMs: NumberSetting = {
   min: 1,
   applies: 'restart',
 };
+const retentionCheckIntervalMs: NumberSetting = {
+  kind: 'duration',
+  name: 'log.retention.check.interval.ms',
+  documentation:
+    'Records with old timestamps stay for this time after the last append to their segment, or for `retention.ms` if that is shorter.',
+  default: 300_000,
+  min: 1,
+  applies: 'restart',
+};
 const quotaWindowNum: NumberSetting = {
   kind: 'int',
   name: 'quota.window.num',
@@ -221,6 +230,7 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   fetchSessionSlots,
   fetchSessionEvictionMs,
   producerIdExpirationMs,
+  retentionCheckIntervalMs,
   quotaWindowNum,
   quotaWindowSizeSeconds,
   rack,
@@ -248,6 +258,7 @@ export interface BrokerSettings {
   readonly fetchSessionSlots: number;
   readonly fetchSessionEvictionMs: number;
   readonly producerIdExpirationMs: number;
+  readonly retentionCheckIntervalMs: number;
   readonly quotaWindowNum: number;
   readonly quotaWindowSizeSeconds: number;
   readonly rack: string | undefined;
@@ -278,6 +289,7 @@ export function brokerSettings(resolved: ResolvedSettings): BrokerSettings {
     fetchSessionSlots: settingValue(resolved, fetchSessionSlots),
     fetchSessionEvictionMs: settingValue(resolved, fetchSessionEvictionMs),
     producerIdExpirationMs: settingValue(resolved, producerIdExpirationMs),
+    retentionCheckIntervalMs: settingValue(resolved, retentionCheckIntervalMs),
     quotaWindowNum: settingValue(resolved, quotaWindowNum),
     quotaWindowSizeSeconds: settingValue(resolved, quotaWindowSizeSeconds),
     rack: rackName === '' ? undefined : rackName,

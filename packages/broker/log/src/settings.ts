@@ -30,6 +30,11 @@ export interface LogSettings {
   readonly indexIntervalBytes: number;
   /** `retention.ms`; -1: no limit. */
   readonly retentionMs: number;
+  /**
+   * `log.retention.check.interval.ms`: a segment is not deleted for its age within this time after its last append, or
+   * within `retention.ms` if that is shorter.
+   */
+  readonly retentionCheckIntervalMs: number;
   /** `retention.bytes`; -1: no limit. */
   readonly retentionBytes: number;
   /** `max.message.bytes`: the largest batch that a client may append. */
@@ -76,6 +81,7 @@ export const defaultLogSettings: LogSettings = Object.freeze({
   segmentIndexBytes: 10 * 1024 * 1024,
   indexIntervalBytes: 4096,
   retentionMs: 7 * 24 * 3_600_000,
+  retentionCheckIntervalMs: 300_000,
   retentionBytes: -1,
   maxMessageBytes: 1_048_588,
   compressionCodec: undefined,

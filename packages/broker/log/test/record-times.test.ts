@@ -79,7 +79,7 @@ it('unreadable records are refused', async () => {
 });
 
 describe('retention of a segment with wrong timestamps in its headers', () => {
-  const settings = { retentionMs: 7 * dayMs, segmentBytes: 200 };
+  const settings = { retentionMs: 7 * dayMs, retentionCheckIntervalMs: 0, segmentBytes: 200 };
 
   /** An old record, a new one, and a header with the timestamp of the old one. */
   const old = (nowMs: number) =>
@@ -92,6 +92,7 @@ describe('retention of a segment with wrong timestamps in its headers', () => {
     await rig.store(log, bytes, { origin: 'replica', leaderEpoch: 0 as LeaderEpoch });
     log.noteHighWatermark(2 as Offset);
 
+    rig.time.jumpWall(dayMs);
     await rig.run(manager.upkeep());
     expect(log.startOffset).toBe(0);
 
@@ -130,6 +131,7 @@ describe('retention of a segment with wrong timestamps in its headers', () => {
 
     const again = await rig.withManager();
     again.log.noteHighWatermark(2 as Offset);
+    rig.time.jumpWall(dayMs);
     await rig.run(again.manager.upkeep());
     expect(again.log.startOffset).toBe(0);
 
@@ -155,6 +157,7 @@ describe('retention of a segment with wrong timestamps in its headers', () => {
     await storeAll(rig, log, [next(), next(), next()]);
 
     await compact(rig, manager, log);
+    rig.time.jumpWall(dayMs);
     await rig.run(manager.upkeep());
 
     expect((await committedRecords(rig, log)).map(({ offset }) => offset)).toEqual([0, 1, 4, 5]);

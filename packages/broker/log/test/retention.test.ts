@@ -50,6 +50,41 @@ describe('retention', () => {
     }
   });
 
+  it.each([
+    ['the check interval', 168 * hourMs, 300_000, 'none'],
+    ['the check interval, also across a shutdown', 168 * hourMs, 300_000, 'shutdown'],
+    ['the check interval, also across a crash', 168 * hourMs, 300_000, 'crash'],
+    ['retention.ms if that is shorter', 60_000, 60_000, 'none'],
+  ])('keeps records with old timestamps for %s', async (_, retentionMs, keptMs, restart) => {
+    let { rig, manager, log } = await withSegments({ retentionMs }, 1000);
+    const appendedMs = rig.nowMs;
+    if (restart === 'shutdown') await rig.run(manager.close());
+    if (restart !== 'none') {
+      rig = rig.after(rig.disk.killProcess());
+      rig.time.jumpWall(appendedMs - rig.nowMs);
+      ({ manager, log } = await rig.withManager());
+    }
+    log.noteHighWatermark(6 as Offset);
+
+    rig.time.jumpWall(keptMs - 1000);
+    await rig.run(manager.upkeep());
+    const startBefore = log.startOffset;
+    rig.time.jumpWall(2000);
+    await rig.run(manager.upkeep());
+
+    expect([startBefore, log.startOffset]).toEqual([0, 6]);
+  });
+
+  it('deletes old records that were appended while the clock was far ahead', async () => {
+    const { rig, manager, log } = await withSegments({ retentionMs: hourMs }, 1000);
+    log.noteHighWatermark(6 as Offset);
+
+    rig.time.jumpWall(-1000 * hourMs);
+    await rig.run(manager.upkeep());
+
+    expect(log.startOffset).toBe(6);
+  });
+
   it('never deletes above the high watermark (FAULT-79)', async () => {
     const { rig, manager, log } = await withSegments({ retentionMs: hourMs, retentionBytes: 0 });
     log.noteHighWatermark(3 as Offset);
@@ -170,6 +205,7 @@ describe('retention', () => {
       await rig.store(log, bytes, { origin: 'replica', leaderEpoch: 0 as LeaderEpoch });
     }
     log.noteHighWatermark(10 as Offset);
+    time.jumpWall(hourMs);
     await time.advance(100);
     const upkeep = manager.upkeep();
     await time.advance(1500);

@@ -27,6 +27,7 @@ export interface PublisherContext extends PartitionContext<Partition> {
   readonly logger: Logger;
   readonly defaults: NodeDefaults;
   readonly producerIdExpirationMs: number;
+  readonly retentionCheckIntervalMs: number;
   readonly traffic: TrafficMetrics;
   /** Runs a task in a later turn of the event loop. */
   readonly soon: (task: () => void) => void;

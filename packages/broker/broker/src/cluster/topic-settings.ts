@@ -31,6 +31,11 @@ export interface TopicSettings {
   readonly minInsyncReplicas: number;
 }
 
+/** The settings of a node that apply to all of its logs. */
+interface NodeLogSettings extends Pick<LogSettings, 'producerIdExpirationMs' | 'retentionCheckIntervalMs'> {
+  readonly defaults: NodeDefaults;
+}
+
 /** The settings that the node was started with, as far as they are defaults for topics. */
 export function nodeDefaults(settings: ResolvedSettings, nodeId: BrokerId): NodeDefaults {
   const texts = new Map<string, string>();
@@ -42,11 +47,7 @@ export function nodeDefaults(settings: ResolvedSettings, nodeId: BrokerId): Node
 }
 
 /** The effective settings of a topic on this node. */
-export function topicSettings(
-  image: MetadataImage,
-  topic: string,
-  node: { readonly defaults: NodeDefaults; readonly producerIdExpirationMs: number },
-): TopicSettings {
+export function topicSettings(image: MetadataImage, topic: string, node: NodeLogSettings): TopicSettings {
   const config = resolveTopicConfig(image, topic, node.defaults);
   const log: LogSettings = Object.freeze({
     segmentBytes: config.segmentBytes,
@@ -54,6 +55,7 @@ export function topicSettings(
     segmentIndexBytes: config.segmentIndexBytes,
     indexIntervalBytes: config.indexIntervalBytes,
     retentionMs: config.cleanupPolicy.includes('delete') ? config.retentionMs : -1,
+    retentionCheckIntervalMs: node.retentionCheckIntervalMs,
     retentionBytes: config.cleanupPolicy.includes('delete') ? config.retentionBytes : -1,
     maxMessageBytes: config.maxMessageBytes,
     compressionCodec: storedCodecs[config.compressionType],
@@ -75,10 +77,7 @@ export function topicSettings(
 }
 
 /** `topicSettings` with a cache for the last topic, because successive partitions often belong to the same topic. */
-export function rememberedSettings(node: {
-  readonly defaults: NodeDefaults;
-  readonly producerIdExpirationMs: number;
-}): (image: MetadataImage, topic: string) => TopicSettings {
+export function rememberedSettings(node: NodeLogSettings): (image: MetadataImage, topic: string) => TopicSettings {
   let last: { readonly image: MetadataImage; readonly topic: string; readonly settings: TopicSettings } | undefined;
   return (image, topic) => {
     if (last?.image !== image || last.topic !== topic)

@@ -41,8 +41,8 @@ export async function retain(core: LogCore, writer: GroupWriter, run: RetentionR
 export function isRetentionDue(core: LogCore, nowMs: number): boolean {
   const [oldest] = core.segments;
   if (oldest === undefined || !isDeletable(core, oldest)) return false;
-  const { retentionMs, retentionBytes } = core.settings;
-  if (isTooOld(oldest, retentionMs, nowMs)) return true;
+  const { retentionBytes } = core.settings;
+  if (isTooOld(core, oldest, nowMs)) return true;
   return retentionBytes >= 0 && oldest !== core.active && core.sizeBytes - retentionBytes >= oldest.sizeBytes;
 }
 
@@ -50,8 +50,15 @@ function isDeletable(core: LogCore, segment: Segment): boolean {
   return segment.sizeBytes > 0 && segment.endOffset <= Math.min(core.highWatermark, core.durableEndOffset);
 }
 
-function isTooOld(segment: Segment, retentionMs: number, nowMs: number): boolean {
-  return retentionMs >= 0 && nowMs - ageOf(segment, nowMs) > retentionMs;
+/**
+ * Whether the age of a segment has exceeded the limit for `delayMs`. Records that arrive with old timestamps, as in a
+ * backfill, stay for a while, so that consumers can read them. An append time far in the future is from a wrong clock and
+ * keeps nothing.
+ */
+function isTooOld({ settings }: LogCore, segment: Segment, nowMs: number, delayMs = 0): boolean {
+  const { retentionMs, retentionCheckIntervalMs } = settings;
+  if (retentionMs < 0 || nowMs - ageOf(segment, nowMs) <= retentionMs + delayMs) return false;
+  return Math.abs(nowMs - segment.lastAppendMs) >= Math.min(retentionCheckIntervalMs, retentionMs) + delayMs;
 }
 
 /**
@@ -69,7 +76,7 @@ function hasRecordTimes(core: LogCore, segment: Segment): boolean {
 async function readTimesOfDue(core: LogCore, { nowMs, isStopped }: RetentionRun): Promise<void> {
   const unknown = core.segments.find((segment) => !hasRecordTimes(core, segment));
   if (unknown === undefined || !isDeletable(core, unknown)) return;
-  if (!isTooOld(unknown, core.settings.retentionMs, nowMs - RECORD_TIMES_DELAY_MS)) return;
+  if (!isTooOld(core, unknown, nowMs, RECORD_TIMES_DELAY_MS)) return;
   const from = (await indexOf(core, unknown)).positionOfOffset(core.startOffset);
   await visitBatches(core, unknown, from, async (batches) => {
     for (const batch of batches) {
@@ -85,13 +92,13 @@ const wholeBatch = { startOffset: 0, endOffset: Number.MAX_SAFE_INTEGER, timesta
 
 /** The new start offset according to the retention settings. */
 function retainedFrom(core: LogCore, writer: GroupWriter, nowMs: number): number {
-  const { retentionBytes, retentionMs } = core.settings;
+  const { retentionBytes } = core.settings;
   let excess = retentionBytes < 0 ? -1 : core.sizeBytes - retentionBytes;
   let offset = core.startOffset;
   for (const segment of core.segments.slice()) {
     if (!isDeletable(core, segment)) break;
     const isTooMuch = retentionBytes >= 0 && excess - segment.sizeBytes >= 0;
-    const isExpired = hasRecordTimes(core, segment) && isTooOld(segment, retentionMs, nowMs);
+    const isExpired = hasRecordTimes(core, segment) && isTooOld(core, segment, nowMs);
     if (!isExpired && !(isTooMuch && segment !== core.active)) break;
     if (segment === core.active) rollSegment(core, writer, core.endOffset);
     excess -= segment.sizeBytes;
