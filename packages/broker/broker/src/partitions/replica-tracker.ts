@@ -48,6 +48,8 @@ export class ReplicaTracker {
   readonly #readers = new Map<BrokerId, ReplicaReader>();
   /** A client could not write because the volume of this leader has too little free space. */
   hasRefusedWrites = false;
+  /** Followers that need a batch which this leader cannot read. They can catch up only with another leader. */
+  blocked: readonly BrokerId[] = [];
 
   constructor(leader: LeaderState, step: (input: LeaderInput) => void, nowMs: number, rules: ReplicationRules) {
     this.leaderEpoch = leader.leaderEpoch;
@@ -90,7 +92,16 @@ export class ReplicaTracker {
   /** The members of an ISR that have space for records. Undefined if they are too few to commit any. */
   membersWithSpace(isr: readonly BrokerId[]): readonly BrokerId[] | undefined {
     const members = isr.filter((id) => this.#readers.get(id)?.lacksSpace === false);
-    return members.length > 0 && canCommit({ ...this.#leader, isr: new Set(members) }) ? members : undefined;
+    return this.areEnough(members) ? members : undefined;
+  }
+
+  /** Whether an ISR of these replicas could commit records. */
+  areEnough(replicas: readonly BrokerId[]): boolean {
+    return replicas.length > 0 && canCommit({ ...this.#leader, isr: new Set(replicas) });
+  }
+
+  noteBlocked(follower: BrokerId): void {
+    if (!this.blocked.includes(follower)) this.blocked = [...this.blocked, follower];
   }
 
   /** The offset below which no replica that can lead has records. */

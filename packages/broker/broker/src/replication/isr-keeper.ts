@@ -30,9 +30,9 @@ export interface IsrKeeperOptions {
 
 /**
  * Keeps the in-sync replicas of the partitions that this broker leads. It proposes each change to the metadata service. While the result is
- * unknown, the members of both sets count, and the same proposal is repeated. If the disk of this broker has failed, is full or has
- * damaged a batch, it hands the leadership over to another member. If only the reserve of free space is left, it does so when a client wants to write and
- * enough members have space.
+ * unknown, the members of both sets count, and the same proposal is repeated. If the disk of this broker has failed or is full, it
+ * hands the leadership over to another member. After a damaged batch it does so when the others can commit records without it. If only the
+ * reserve of free space is left, it does so when a client wants to write and enough members have space.
  */
 export class IsrKeeper {
   readonly #options: IsrKeeperOptions;
@@ -91,10 +91,14 @@ export class IsrKeeper {
     const { brokers } = metadata.image();
     const others = state.isr.filter((id) => id !== nodeId && next.includes(id));
     const active = others.filter((id) => isActive(brokers.get(id)));
-    if (log.state === 'failed' || log.state === 'noSpace' || partition.isDamaged) {
+    const cannotWrite = log.state === 'failed' || log.state === 'noSpace';
+    if (cannotWrite || partition.isDamaged) {
       // The process of a disconnected member may have crashed and lost records that this replica can still send.
       const complete = active.filter((id) => replicas?.hasCommitted(id) === true);
-      return complete.length > 0 ? complete : undefined;
+      if (complete.length === 0) return undefined;
+      // A damaged replica does not rejoin the ISR, so the others must be enough for `min.insync.replicas`.
+      const joining = replicas?.blocked.filter((id) => state.replicas.includes(id) && isActive(brokers.get(id))) ?? [];
+      return cannotWrite || replicas?.areEnough([...complete, ...joining]) === true ? complete : undefined;
     }
     return lacksSpace() && replicas?.hasRefusedWrites === true ? replicas.membersWithSpace(active) : undefined;
   }

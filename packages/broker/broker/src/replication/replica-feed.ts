@@ -200,6 +200,7 @@ export class ReplicaFeed {
   #send(subscription: FeedSubscription, outcome: ReadOutcome): void {
     subscription.isQueued = false;
     if (outcome.kind !== 'batches') {
+      if (outcome.kind === 'damaged') subscription.partition.replicas?.noteBlocked(subscription.follower);
       // The follower subscribes again, and learns then where the log begins.
       if (!subscription.isOver) this.refuse(subscription, outcome.errorCode as ErrorCode);
       return;

@@ -83,11 +83,14 @@ export function foundFetch(
 /**
  * The result if the log could not be read. Only the leader may answer that an offset is out of range, because clients then reset their
  * position. If a follower does not have the offset, the client returns to the leader, which must not send it here again. If a batch is
- * damaged, the client asks again, because another replica will lead.
+ * damaged, the client asks again if another replica can take over.
  */
 function unreadFetch(partition: Partition, error: ErrorCode): FetchResult {
   if (error === ErrorCode.CORRUPT_MESSAGE) {
-    const isRetriable = partition.state.isr.length > 1 || !partition.isLeader;
+    const { isr, replicas, leader } = partition.state;
+    const mayHandOver =
+      isr.length > 1 && partition.replicas?.areEnough(replicas.filter((id) => id !== leader)) === true;
+    const isRetriable = mayHandOver || !partition.isLeader;
     return failedFetch(isRetriable ? ErrorCode.KAFKA_STORAGE_ERROR : error, undefined, partition);
   }
   if (error !== ErrorCode.OFFSET_OUT_OF_RANGE || partition.isLeader) return failedFetch(error, undefined, partition);

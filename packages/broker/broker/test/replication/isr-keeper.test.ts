@@ -26,28 +26,31 @@ import { PartitionTable } from '../../src/partitions/partition-table.ts';
 import type { ReplicaReader } from '../../src/partitions/replica-tracker.ts';
 import { IsrKeeper } from '../../src/replication/isr-keeper.ts';
 import { OfflineLeaders } from '../../src/replication/offline-leaders.ts';
+import { unreadAt } from '../../src/services/fetch-results.ts';
 import { RegistrationRig } from '../cluster/registration/rig.ts';
 import { batchOf } from '../support/batches.ts';
 
 const leader = 1 as BrokerId;
 const follower = 2 as BrokerId;
+const third = 3 as BrokerId;
 const index = 0 as PartitionIndex;
 
-/** A partition of broker 1 in a cluster where broker 2 has a replica and is not in the ISR. */
-async function setUp() {
+/** A partition of broker 1 in a cluster where the followers have replicas and are not in the ISR. */
+async function setUp({ followers = [follower], minInsyncReplicas = 1 } = {}) {
   const rig = await RegistrationRig.started();
   const { metadata, time, logger } = rig;
   const submit = (command: MetadataCommand) => time.settle(metadata.submit(command));
-  for (const brokerId of [leader, follower]) {
+  for (const brokerId of [leader, ...followers]) {
     const incarnationId = String(brokerId).repeat(32);
     await submit({ kind: 'registerBroker', brokerId, incarnationId, endpoints: [], rack: undefined, fenced: false });
   }
-  const assignments = [{ partition: index, replicas: [leader, follower] }];
+  const assignments = [{ partition: index, replicas: [leader, ...followers] }];
   const topic = { name: 't', partitions: -1, replicationFactor: -1, assignments, configs: new Map() };
   await submit({ kind: 'createTopics', topics: [topic], validateOnly: false });
-  const brokerEpoch = metadata.image().brokers.get(follower)?.epoch as BrokerEpoch;
-  for (const fenced of [true, false])
-    await submit({ kind: 'setBrokerState', brokerId: follower, brokerEpoch, fenced, shuttingDown: false });
+  const epochOf = (id: BrokerId): BrokerEpoch => metadata.image().brokers.get(id)?.epoch as BrokerEpoch;
+  for (const brokerId of followers)
+    for (const fenced of [true, false])
+      await submit({ kind: 'setBrokerState', brokerId, brokerEpoch: epochOf(brokerId), fenced, shuttingDown: false });
 
   const metrics = createRecordingMetrics();
   const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
@@ -66,9 +69,9 @@ async function setUp() {
     nowMs: () => clock.monotonicMs(),
     roleChanged: () => undefined,
   });
-  partition.takeRole(first, 1);
+  partition.takeRole(first, minInsyncReplicas);
   metadata.subscribe((delta) => {
-    for (const { after } of delta.partitions) if (after !== undefined) partition.takeRole(after, 1);
+    for (const { after } of delta.partitions) if (after !== undefined) partition.takeRole(after, minInsyncReplicas);
   });
   const partitions = new PartitionTable();
   partitions.addTopic(state.id, 't').partitions[index] = partition;
@@ -86,7 +89,7 @@ async function setUp() {
     });
   const reader: ReplicaReader = {
     follower,
-    brokerEpoch,
+    brokerEpoch: epochOf(follower),
     startOffset: 0 as Offset,
     nextOffset: 0 as Offset,
     lacksSpace: false,
@@ -94,7 +97,7 @@ async function setUp() {
     progressed: () => undefined,
     ended: () => undefined,
   };
-  return { time, metadata, files, partition, reader, keeperWith };
+  return { time, metadata, files, partition, reader, keeperWith, epochOf };
 }
 
 /** Appends a record without a waiting request. */
@@ -245,6 +248,51 @@ test.each([
 
     expect(whileIdle).toMatchObject({ leader, isr: [leader, follower] });
     expect(partition.state.leader).toBe(expected);
+    keeper.close();
+  },
+);
+
+test.each(['has caught up', 'needs the damaged batch'])(
+  'a leader with a damaged batch keeps min.insync.replicas, and hands over when a third replica %s',
+  async (event) => {
+    const rig = await setUp({ followers: [follower, third], minInsyncReplicas: 2 });
+    const { time, metadata, partition, reader } = rig;
+    const keeper = rig.keeperWith(metadata);
+    keeper.start();
+    partition.replicas?.subscribe(reader, 0 as Offset, time.clock.monotonicMs());
+    await time.advance(2 * isrCheckMs);
+
+    partition.onDamaged();
+    await time.advance(2 * isrCheckMs);
+    const whileTwo = [partition.state.leader, partition.hasEnoughReplicas];
+    const thirdReader = { ...reader, follower: third, brokerEpoch: rig.epochOf(third) };
+    if (event === 'has caught up') partition.replicas?.subscribe(thirdReader, 0 as Offset, time.clock.monotonicMs());
+    else partition.replicas?.noteBlocked(third);
+    await time.advance(3 * isrCheckMs);
+
+    expect(whileTwo).toEqual([leader, true]);
+    expect(partition.state).toMatchObject({
+      leader: follower,
+      isr: event === 'has caught up' ? [follower, third] : [follower],
+    });
+    keeper.close();
+  },
+);
+
+test.each([
+  [1, ErrorCode.KAFKA_STORAGE_ERROR],
+  [2, ErrorCode.CORRUPT_MESSAGE],
+])(
+  'with two replicas and min.insync.replicas=%i, readers of a damaged batch get error %i',
+  async (minInsyncReplicas, error) => {
+    const { time, metadata, partition, reader, keeperWith } = await setUp({ minInsyncReplicas });
+    const keeper = keeperWith(metadata);
+    partition.replicas?.subscribe(reader, 0 as Offset, time.clock.monotonicMs());
+    keeper.check(partition);
+    await time.advance(10);
+    const reading = { startOffset: 0 as Offset, endOffsetMax: 0 as Offset };
+
+    expect(unreadAt(partition, reading, ErrorCode.CORRUPT_MESSAGE, { metadata })).toMatchObject({ error });
     keeper.close();
   },
 );

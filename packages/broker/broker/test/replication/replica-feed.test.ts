@@ -188,3 +188,17 @@ test('FAULT-69: a follower with records that a new leader could not write compar
   });
   feed.close();
 });
+
+test('a follower that needs a damaged batch counts as blocked', async () => {
+  await node.stop();
+  node = await startTestNode({ tailCacheBytesMax: 0 });
+  const partition = await lead(0, ['a', 'b']);
+  node.files.flipBit(`/data/logs/${testTopicId}/0/00000000000000000000.log`, 65);
+
+  const feed = feedOf();
+  feed.take({ ...request, subscribe: [subscription(0)] });
+  await node.time.advance(100);
+
+  expect([partition.isDamaged, partition.replicas?.blocked]).toEqual([true, [other]]);
+  feed.close();
+});
