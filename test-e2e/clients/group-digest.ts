@@ -9,12 +9,12 @@ export class GroupDigest {
   readonly #digester = new TopicDigester();
   /** The first offset of each partition that was not processed. */
   readonly #ends = new Map<number, number>();
-  /** Processed records behind one that was not, by partition. */
+  /** Processed records behind an offset that was not processed or has no record, by partition. */
   readonly #ahead = new Map<number, Map<number, DigestRecord>>();
 
-  /** The number of records without a gap. */
+  /** The number of different records. */
   get records(): number {
-    return this.#digester.records;
+    return [...this.#ahead.values()].reduce((sum, { size }) => sum + size, this.#digester.records);
   }
 
   add(partition: number, offset: number, record: DigestRecord): void {
@@ -36,6 +36,10 @@ export class GroupDigest {
   }
 
   finish(): TopicDigest {
+    for (const [partition, ahead] of this.#ahead)
+      for (const [, record] of [...ahead].sort(([left], [right]) => left - right))
+        this.#digester.add(partition, record);
+    this.#ahead.clear();
     return this.#digester.finish();
   }
 }

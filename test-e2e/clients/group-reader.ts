@@ -96,7 +96,7 @@ class GroupReading {
     return [...this.#digests].map(([topic, digest]) => {
       const seconds = this.#finished.get(topic);
       if (seconds !== undefined) return { topic, ...digest.finish(), seconds };
-      const error = `${digest.records} of ${this.#request.count} records were processed in order: ${String(failure)}`;
+      const error = `${digest.records} of ${this.#request.count} records were processed: ${String(failure)}`;
       return { topic, seconds: this.#seconds(), error };
     });
   }

@@ -12,6 +12,7 @@ import { runToEnd } from '../lib/processes.ts';
 import type { Codec, DriverLine } from './driver.ts';
 import { expectedDigest } from './expected.ts';
 import type { Participant } from './participants.ts';
+import { shapeRecords, writeShapes } from './shapes.ts';
 
 /** The addresses of the node. */
 export interface Listeners {
@@ -50,11 +51,23 @@ export async function runMatrix(listeners: Listeners, options: MatrixOptions): P
     const run = new MatrixRun(listeners, options, input);
     await run.createTopics();
     await inParallel(options.workers, run.writeJobs());
-    await inParallel(options.workers, run.readJobs());
+    await inParallel(options.workers, run.readJobs(options.records.length));
     return run.rows;
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/** Every client reads logs that lack records. The writer of each row is the name of its shape. */
+export async function runShapes(
+  listeners: Listeners,
+  options: Pick<MatrixOptions, 'participants' | 'workers'>,
+): Promise<MatrixRow[]> {
+  const run = new MatrixRun(listeners, { ...options, records: [], partitions: 1 }, '');
+  for (const { name, codec, topic, expected } of await writeShapes(listeners.kafka))
+    run.rows.push({ writer: name, codec, topic, expected, written: { client: name, topic, seconds: 0 }, read: [] });
+  await inParallel(options.workers, run.readJobs(shapeRecords));
+  return run.rows;
 }
 
 /** The problems of a row, one sentence each. */
@@ -113,20 +126,14 @@ class MatrixRun {
     });
   }
 
-  readJobs(): Array<() => Promise<void>> {
+  /** `count` is the number of records in each topic. */
+  readJobs(count: number): Array<() => Promise<void>> {
     return this.options.participants.map((reader) => async () => {
       const rows = this.rows.filter((row) => shouldRead(reader, row));
       if (rows.length === 0) return;
       const topics = rows.map(({ topic }) => topic);
-      const { partitions, records } = this.options;
-      const parameters = [
-        '--topics',
-        topics.join(','),
-        '--partitions',
-        String(partitions),
-        '--count',
-        String(records.length),
-      ];
+      const { partitions } = this.options;
+      const parameters = ['--topics', topics.join(','), '--partitions', String(partitions), '--count', String(count)];
       const lines = await this.run(reader, 'read', topics, parameters);
       for (const [index, row] of rows.entries()) row.read.push(lines[index] as DriverLine);
     });

@@ -4,7 +4,7 @@ import type { PackageRecord } from '../lib/dataset.ts';
 import type { HeaderPair } from '../lib/digest.ts';
 import { crc32Partition, murmur2Partition } from '../lib/partitioners.ts';
 import { root, typescript } from '../lib/processes.ts';
-import { findKcat, findPython } from '../lib/requirements.ts';
+import { findGoClients, findKcat, findPython } from '../lib/requirements.ts';
 import type { Codec } from './driver.ts';
 import { platformaticHas } from './platformatic-client.ts';
 
@@ -57,12 +57,15 @@ function participant(name: string, command: readonly string[], rest: Partial<Par
 }
 
 /**
- * Java and kafka-python use their own stream format for snappy blocks, which the decoder of this client does not
+ * Java, kafka-python and the Go clients use their own stream format for snappy blocks, which the decoder of this client does not
  * support.
  */
-const platformaticCannotRead = new Map([
-  ['kafka-python snappy', 'platformatic reads raw snappy only, not the block stream'],
-]);
+const platformaticCannotRead = new Map(
+  ['kafka-python snappy', 'kafka-go snappy', 'sarama snappy'].map((topic) => [
+    topic,
+    'platformatic reads raw snappy only, not the block stream',
+  ]),
+);
 
 /** The clients that need only Node and npm. */
 export function nodeParticipants(): Participants {
@@ -90,6 +93,9 @@ export async function otherParticipants(): Promise<Participants> {
   if ('found' in kcat)
     present.push(participant('kcat', nodeDriver('kcat'), { partition: crc32Partition, headers: sourceHeader }));
   else skipped.push(`kcat left out: ${kcat.missing}`);
+  const go = await findGoClients();
+  if ('found' in go) present.push(...['kafka-go', 'sarama'].map((name) => participant(name, [go.found, name])));
+  else skipped.push(`kafka-go and sarama left out: ${go.missing}`);
   const python = await findPython();
   if ('missing' in python)
     return { present, skipped: [...skipped, `confluent-kafka and kafka-python left out: ${python.missing}`] };

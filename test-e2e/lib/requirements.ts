@@ -61,6 +61,23 @@ async function prepareKcat(): Promise<Found<string>> {
     : { missing: `kcat could not be installed: ${lastLine(installed.stderr)}` };
 }
 
+/** The program with kafka-go and sarama. Go downloads their modules and compiles what has changed. */
+export async function findGoClients(): Promise<Found<string>> {
+  if (!hasProgram('go')) return orFail({ missing: 'Go is not installed' });
+  const program = `${root}.cache/e2e-go/clients`;
+  const built = await runToEnd([
+    'go',
+    'build',
+    '-C',
+    `${root}test-e2e/clients/go`,
+    '-buildvcs=false',
+    '-o',
+    program,
+    '.',
+  ]);
+  return orFail(built.code === 0 ? { found: program } : { missing: `go build failed: ${lastLine(built.stderr)}` });
+}
+
 let python: Promise<Found<string>> | undefined;
 
 /** A Python with the client libraries. `OTTLA_E2E_PYTHON` can name one that has them. */

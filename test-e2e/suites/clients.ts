@@ -1,9 +1,9 @@
 /** The client matrix as suites: the Node part for `npm test`, all clients for `npm run e2e`. */
 import { notCommitted } from '../clients/committed.ts';
-import { type Listeners, runMatrix } from '../clients/matrix.ts';
+import { type Listeners, runMatrix, runShapes } from '../clients/matrix.ts';
 import { nodeParticipants, otherParticipants, type Participants } from '../clients/participants.ts';
 import { reportMatrix } from '../clients/report.ts';
-import { otherCodecs } from '../clients/stored-codecs.ts';
+import { otherCodecs } from '../clients/stored-batches.ts';
 import { isChosen } from '../lib/chosen.ts';
 import { loadDataset } from '../lib/dataset.ts';
 
@@ -23,11 +23,14 @@ export function runNodeMatrix(listeners: Listeners): Promise<number> {
   return matrix('node-clients', listeners, nodeParticipants(), recordsMax(nodeCount));
 }
 
-/** Every client with all packages. Returns the number of problems. */
+/** Every client with all packages, and with each shape of log. Returns the number of problems. */
 export async function runFullMatrix(listeners: Listeners): Promise<number> {
   const [node, others] = [nodeParticipants(), await otherParticipants()];
   const everyone = { present: [...node.present, ...others.present], skipped: [...node.skipped, ...others.skipped] };
-  return matrix('clients', listeners, everyone, recordsMax(allPackages));
+  const problems = await matrix('clients', listeners, everyone, recordsMax(allPackages));
+  console.log('client-shapes: compacted logs, shortened logs, and logs with gaps');
+  const participants = everyone.present.filter((each) => isChosen(each.name));
+  return problems + reportMatrix('client-shapes', await runShapes(listeners, { participants, workers }));
 }
 
 /** `OTTLA_E2E_RECORDS` sets another number. */

@@ -1,7 +1,7 @@
-/** Finds topics that are stored with another codec: some clients drop the codec silently if they miss an API of the broker. */
+/** Looks at the stored batches of topics. */
 import { CodecId } from '@ottla/base';
 import { ApiKey } from '@ottla/kafka-protocol';
-import { batchCodec, forEachBatch } from '@ottla/record-batch';
+import { batchCodec, batchEndOffset, batchRecordCount, forEachBatch } from '@ottla/record-batch';
 import { fetchRequest, RawClient } from '../hostile/raw-client.ts';
 import type { MatrixRow } from './matrix.ts';
 
@@ -11,7 +11,10 @@ interface Fetched {
 
 const fetchBytesMax = 1024 * 1024;
 
-/** Checks the first batches of each topic. Returns the problems. */
+/**
+ * Finds topics that are stored with another codec: some clients drop the codec silently if they miss an API of the broker.
+ * Checks the first batches of each topic. Returns the problems.
+ */
 export async function otherCodecs(kafka: string, rows: readonly MatrixRow[]): Promise<string[]> {
   const client = await RawClient.open(Number(kafka.split(':').at(-1)));
   try {
@@ -26,6 +29,26 @@ export async function otherCodecs(kafka: string, rows: readonly MatrixRow[]): Pr
         );
     }
     return problems;
+  } finally {
+    client.socket.destroy();
+  }
+}
+
+/** The number of records in the batches of partition 0 below `endOffset`. */
+export async function storedRecordCount(kafka: string, topic: string, endOffset: number): Promise<number> {
+  const client = await RawClient.open(Number(kafka.split(':').at(-1)));
+  try {
+    const found = { records: 0, offset: 0 };
+    while (found.offset < endOffset) {
+      const request = fetchRequest(topic, fetchBytesMax, 0, found.offset);
+      const records = (await client.send<Fetched>(ApiKey.Fetch, 12, request)).responses[0]?.partitions[0]?.records;
+      if (!records?.length) throw new Error(`${topic} has no batch at offset ${found.offset}`);
+      forEachBatch(records, (at) => {
+        found.records += batchRecordCount(records, at);
+        found.offset = batchEndOffset(records, at);
+      });
+    }
+    return found.records;
   } finally {
     client.socket.destroy();
   }
