@@ -4,6 +4,7 @@ export * from './grpc/network.ts';
 export * from './grpc/status.ts';
 export * from './memory/network.ts';
 export * from './stream/as-rpc-error.ts';
+export * from './stream/expected-node.ts';
 export * from './stream/pack-writer.ts';
 export * from './stream/serve-unary.ts';
 export * from './stream/unary-call.ts';

@@ -8,11 +8,13 @@ import {
   type ClientOptions,
   ClosedError,
   Connection,
-  defaultClientPlatform,
+  clientOptionNames,
   LeaderCalls,
   MetadataView,
   parseAddress,
+  platformOf,
   resolveClientOptions,
+  warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Coordination } from '@ottla/coordination';
 import { adminService, clusterService, quorumService, replicasService } from '@ottla/rpc';
@@ -87,7 +89,9 @@ export class Admin {
 
   /** Throws an `InvalidOptionError`. Connects at the first use. */
   constructor(options: ClientOptions = {}) {
-    this.#connection = new Connection(resolveClientOptions(options), options.platform ?? defaultClientPlatform());
+    this.#connection = new Connection(resolveClientOptions(options), platformOf(options));
+    const known = { ...clientOptionNames, event: 'admin.option.unknown', of: 'new Admin' };
+    warnOfUnknownOptions(this.#connection.platform.logger, options, known);
     const call = this.#connection.callAny.bind(this.#connection);
     const { metadataMaxAgeMs } = this.#connection.settings;
     const metadata = new MetadataView(this.#connection, { allowAutoCreate: false, maxAgeMs: metadataMaxAgeMs });
@@ -292,7 +296,7 @@ export class Admin {
     const { nodes } = await this.describeCluster();
     const node = nodes.find(({ id, host }) => String(id) === brokerId && host !== '');
     if (node === undefined) return this.#connection.callAny.bind(this.#connection);
-    return (method, request, about) => this.#connection.callAt(node, method, request, about);
+    return (method, request, about) => this.#connection.callAt({ ...node, nodeId: node.id }, method, request, about);
   }
 
   /** Describes the quorum of the metadata service, as its leader and the asked node see it, and the brokers. */

@@ -34,7 +34,12 @@ async function examineNode(connection: Connection, { id, host, port }: Node): Pr
     return { id, address: addressText(server), examination: undefined, unreachableBecause: reason };
   };
   try {
-    const found = await examineServer(connection, server);
+    let found = await examineServer(connection, server);
+    if (found.id !== id) {
+      // The connection may lead to an earlier IP address of the host.
+      connection.channels.reconnect(server);
+      found = await examineServer(connection, server);
+    }
     return found.id === id ? found : unreachable(`this is the address of node ${found.id}`);
   } catch (error) {
     return unreachable(error instanceof Error ? error.message : String(error));

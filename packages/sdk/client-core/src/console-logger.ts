@@ -15,8 +15,10 @@ export interface ConsoleLoggerOptions {
 export function createConsoleLogger({ nowMs, print }: ConsoleLoggerOptions): Logger {
   const repeated = new Map<string, ThrottledRepeater>();
   const report = (event: string, fields: LogFields = {}): void => {
-    const repeater = repeated.get(event) ?? new ThrottledRepeater(printIntervalsMs);
-    repeated.set(event, repeater);
+    // Each wrong option or pattern in the program is a mistake of its own.
+    const key = JSON.stringify([event, fields['option'], fields['pattern']]);
+    const repeater = repeated.get(key) ?? new ThrottledRepeater(printIntervalsMs);
+    repeated.set(key, repeater);
     if (repeater.happened(nowMs()) !== undefined) print(`ottla: ${event} ${printableJson(JSON.stringify(fields))}`);
   };
   return { ...silentLogger, warn: report, error: report };

@@ -17,4 +17,6 @@ export * from './platform.ts';
 export * from './retry/retry-plan.ts';
 export * from './serialization/serdes.ts';
 export * from './serialization/serializer.ts';
+export * from './transactional-reader.ts';
+export * from './unknown-options.ts';
 export * from './wait.ts';

@@ -21,6 +21,12 @@ export const firstAnswerMsMax = 1_500;
  */
 export const answerLateMs = 1_000;
 
+/**
+ * Milliseconds for which the leader in the metadata may respond to all requests that it is not the leader. Above: the client connects
+ * again, because the address may lead to another node.
+ */
+export const notLeaderMsMax = 5_000;
+
 /** Requests of one stream without a response. A further one fails immediately with `resourceExhausted`. */
 export const streamRequestsMax = 1_000;
 

@@ -5,6 +5,7 @@ import { createNodeCompression, createNodeRandomness, nodeClock, nodeCrc32c, nod
 import { createGrpcNetwork } from '@ottla/rpc';
 import { createConsoleLogger } from './console-logger.ts';
 import { batchMemoryKeptBytesMax, timerMsMax } from './limits.ts';
+import type { ClientOptions } from './options.ts';
 import type { ClientPlatform } from './platform.ts';
 
 /**
@@ -19,6 +20,12 @@ const clientTimers: Timers = {
   soon: (task) => void setImmediate(task),
   next: (task) => process.nextTick(task),
 };
+
+/** The platform of a client with these options. */
+export function platformOf({ platform, logger }: ClientOptions): ClientPlatform {
+  const base = platform ?? defaultClientPlatform();
+  return { ...base, logger: logger ?? base.logger };
+}
 
 let made: ClientPlatform | undefined;
 

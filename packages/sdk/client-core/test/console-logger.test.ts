@@ -14,3 +14,12 @@ test('warnings and errors are printed, and repeated ones less and less often', (
   expect(lines.filter((line) => line.includes('missing'))).toHaveLength(2);
   expect(lines.at(-1)).toBe('ottla: consumer.handler.stalled {}');
 });
+
+test('each unknown option is printed', () => {
+  const lines: string[] = [];
+  const logger = createConsoleLogger({ nowMs: () => 0, print: (line) => lines.push(line) });
+
+  for (const option of ['autoCommit', 'brokers', 'autoCommit']) logger.warn('consumer.option.unknown', { option });
+
+  expect(lines).toHaveLength(2);
+});

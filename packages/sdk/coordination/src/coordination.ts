@@ -7,11 +7,13 @@ import {
   asClientError,
   type ClientOptions,
   Connection,
-  defaultClientPlatform,
+  clientOptionNames,
   integerOption,
   listArgument,
+  platformOf,
   resolveClientOptions,
   textArgument,
+  warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { clusterService, type ListKeysRequest } from '@ottla/rpc';
 import { Caller } from './calls/caller.ts';
@@ -116,8 +118,9 @@ export class Coordination {
 
   /** Throws an `InvalidOptionError`. Connects at the first use. */
   constructor(options: ClientOptions = {}) {
-    const platform = options.platform ?? defaultClientPlatform();
-    this.#connection = new Connection(resolveClientOptions(options), platform, { silenceMsMax });
+    this.#connection = new Connection(resolveClientOptions(options), platformOf(options), { silenceMsMax });
+    const known = { ...clientOptionNames, event: 'coordination.option.unknown', of: 'new Coordination' };
+    warnOfUnknownOptions(this.#connection.platform.logger, options, known);
     this.#servers = new Servers(this.#connection);
     this.#caller = new Caller(this.#connection, this.#servers);
   }

@@ -5,20 +5,22 @@ import {
   BufferFullError,
   ClosedError,
   Connection,
-  defaultClientPlatform,
   errorOfItem,
   listArgument,
   MetadataView,
   type OttlaClientError,
+  platformOf,
   RequestFailedError,
   TimedOutError,
   timeoutArgument,
   type UnreachablePartition,
+  warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Admission, type Obstacle } from './admission.ts';
 import { Accumulator } from './batching/accumulator.ts';
 import { GroupOwner, type RecordOwner, SingleOwner } from './batching/waiters.ts';
 import { closeTimeoutMsDefault } from './limits.ts';
+import { producerOptionNames } from './option-names.ts';
 import { type ProducerOptions, type ProducerSettings, resolveProducerOptions } from './options.ts';
 import { DefaultPartitioner, type Partitioner } from './partitioner.ts';
 import { type PreparedRecord, type Preparing, plainSerializer, prepare } from './prepare.ts';
@@ -52,8 +54,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   /** Throws an `InvalidOptionError`. */
   constructor(options: ProducerOptions<Key, Value> = {}) {
     const settings = resolveProducerOptions(options);
-    const base = options.platform ?? defaultClientPlatform();
-    const platform = { ...base, logger: options.logger ?? base.logger };
+    const platform = platformOf(options);
+    warnOfUnknownOptions(platform.logger, options, producerOptionNames);
     this.#settings = settings;
     this.#connection = new Connection(settings, platform);
     this.#metadata = new MetadataView(this.#connection, {

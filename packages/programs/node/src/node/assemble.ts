@@ -156,7 +156,8 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   });
   undo.add(() => broker.stop(stopGraceMs));
   await broker.start();
-  const clients = await openClientListeners(platform, { settings, broker, metadata, version: ottlaVersion }, undo);
+  const listening = { settings, broker, metadata, nodeId, version: ottlaVersion };
+  const clients = await openClientListeners(platform, listening, undo);
   const endpoints = [...clients.endpoints, peerEndpoint(settings, nodeId, peer.address.port)];
   if (isBroker(settings)) await watch.waitFor(() => 'the broker is not registered', register(broker, endpoints));
   undo.add(() => broker.prepareStop());

@@ -11,6 +11,7 @@ import {
 } from '@ottla/broker';
 import type { BrokerEndpoint } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
+import { onlyForNode } from '@ottla/rpc';
 import { grpcMessageBytesMax, grpcStreamsPerConnectionMax, stopGraceMs } from '../limits.ts';
 import { type ClientListener, isWildcard } from '../settings/client-listeners.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
@@ -31,6 +32,7 @@ export interface ListeningNode {
   readonly broker: Broker;
   readonly metadata: MetadataService;
   readonly version: string;
+  readonly nodeId: number;
 }
 
 /** Opens all listeners for clients. Only a broker has Kafka listeners. `undo` gets the step that closes the others. */
@@ -61,11 +63,14 @@ interface OpenListener {
 /** All gRPC listeners have the same services. */
 async function openGrpcListeners(
   platform: Platform,
-  { settings, broker, metadata, version }: ListeningNode,
+  { settings, broker, metadata, version, nodeId }: ListeningNode,
   undo: Undo,
 ): Promise<readonly [OpenListener, ...OpenListener[]]> {
   const { services, admission, metrics } = broker;
-  const registrations = grpcListener({ services, admission, metrics, metadata, platform, version });
+  const registrations = onlyForNode(
+    grpcListener({ services, admission, metrics, metadata, platform, version }),
+    nodeId,
+  );
   const options = {
     messageBytesMax: grpcMessageBytesMax,
     streamsPerConnectionMax: grpcStreamsPerConnectionMax,

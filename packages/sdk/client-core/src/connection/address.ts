@@ -4,6 +4,8 @@ import { InvalidOptionError } from '../errors/errors.ts';
 export interface ServerAddress {
   readonly host: string;
   readonly port: number;
+  /** The node that must respond there. Default: any. */
+  readonly nodeId?: number;
 }
 
 /** Parses `host:port`. The default port is 9093, that of the gRPC listener. Throws an `InvalidOptionError`. */

@@ -3,6 +3,7 @@ import type { RpcChannel, RpcMethod, RpcNetwork } from '@ottla/base';
 import { messageBytesMax } from '../limits.ts';
 import { addressText, type ServerAddress } from './address.ts';
 import type { OpensStream } from './request-stream.ts';
+import { verifiedChannel } from './verified-channel.ts';
 
 export class Channels {
   readonly #rpc: RpcNetwork;
@@ -14,13 +15,28 @@ export class Channels {
     this.#silenceMsMax = silenceMsMax;
   }
 
-  /** The channel to an address. It connects at its first use. */
+  /** The channel to an address. It connects at its first use. If the address has a node id, calls fail at any other node. */
   to(address: ServerAddress): RpcChannel {
-    const key = addressText(address);
+    const channel = this.#channelTo(address);
+    if (address.nodeId === undefined) return channel;
+    return verifiedChannel(channel, address, () => {
+      if (this.#byAddress.get(addressText(address)) === channel) this.reconnect(address);
+    });
+  }
+
+  /** Ends the calls to this address. The next one looks the host up again. */
+  reconnect(address: ServerAddress): void {
+    const channel = this.#byAddress.get(addressText(address));
+    this.#byAddress.delete(addressText(address));
+    channel?.close();
+  }
+
+  #channelTo({ host, port }: ServerAddress): RpcChannel {
+    const key = addressText({ host, port });
     const known = this.#byAddress.get(key);
     if (known !== undefined) return known;
     const channel = this.#rpc.channel({
-      ...address,
+      ...{ host, port },
       messageBytesMax,
       ...(this.#silenceMsMax === undefined ? {} : { silenceMsMax: this.#silenceMsMax }),
     });

@@ -3,13 +3,14 @@ import { RpcError, type RpcMethod } from '@ottla/base';
 import { asRpcError } from '@ottla/rpc';
 import { ClosedError } from '../errors/errors.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
-import { attemptsPerCallMax, firstAnswerMsMax } from '../limits.ts';
+import { attemptsPerCallMax, firstAnswerMsMax, notLeaderMsMax } from '../limits.ts';
 import type { ClientSettings } from '../options.ts';
 import type { ClientPlatform } from '../platform.ts';
 import { backoff } from '../retry/retry-plan.ts';
 import { wait } from '../wait.ts';
-import type { ServerAddress } from './address.ts';
+import { addressText, type ServerAddress } from './address.ts';
 import { Channels } from './channels.ts';
+import { WrongNodeError } from './verified-channel.ts';
 
 /** Options that differ between clients. */
 export interface ConnectionOptions {
@@ -29,6 +30,8 @@ export class Connection {
   #learned: readonly ServerAddress[] = [];
   /** The first server is random, so that clients with the same list do not all use the same one. */
   #turn: number;
+  /** The first and the last of the successive responses in which a node led no partition, by address. */
+  readonly #notLeader = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
   #closed = false;
 
   constructor(settings: ClientSettings, platform: ClientPlatform, { silenceMsMax }: ConnectionOptions = {}) {
@@ -45,7 +48,8 @@ export class Connection {
 
   /** Sets the nodes of the cluster, according to its metadata. */
   learn(nodes: readonly ServerAddress[]): void {
-    this.#learned = nodes;
+    // Any node may answer the calls that go to these addresses.
+    this.#learned = nodes.map(({ host, port }) => ({ host, port }));
     this.channels.keepOnly([...nodes, ...this.settings.bootstrapServers]);
   }
 
@@ -60,6 +64,22 @@ export class Connection {
       return next?.host === node.host && next.port === node.port;
     };
     for (let tried = 0; tried < servers.length && isIt(); tried += 1) this.#turn += 1;
+  }
+
+  /**
+   * Reports the response of a leader: for each partition, whether the node has refused it with NOT_LEADER_OR_FOLLOWER. Only this shows a
+   * connection to the wrong node if that node is too old to check the node id.
+   */
+  leaderAnswered(leader: ServerAddress, isRefused: readonly boolean[]): void {
+    const key = addressText(leader);
+    const before = this.#notLeader.get(key);
+    this.#notLeader.delete(key);
+    if (isRefused.length === 0 || isRefused.includes(false)) return;
+    const nowMs = this.platform.clock.monotonicMs();
+    const gapMsMax = notLeaderMsMax + this.settings.retryBackoffMaxMs;
+    const firstMs = before !== undefined && nowMs - before.lastMs <= gapMsMax ? before.firstMs : nowMs;
+    if (nowMs - firstMs >= notLeaderMsMax) this.channels.reconnect(leader);
+    else this.#notLeader.set(key, { firstMs, lastMs: nowMs });
   }
 
   /**
@@ -133,8 +153,13 @@ export class Connection {
     about: string,
     timeoutMs?: number,
   ): Promise<Response> {
+    const call = (): Promise<Response> => this.#call(server, method, request, timeoutMs);
     try {
-      return await this.#call(server, method, request, timeoutMs);
+      // The second attempt has a new connection.
+      return await call().catch((thrown: unknown) => {
+        if (thrown instanceof WrongNodeError) return call();
+        throw thrown;
+      });
     } catch (thrown) {
       throw errorOfRpc(asRpcError(thrown), about);
     }

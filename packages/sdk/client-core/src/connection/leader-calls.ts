@@ -82,6 +82,8 @@ export class LeaderCalls {
   ): Promise<readonly LeaderAnswer<Answer>[]> {
     try {
       const answers = await ask(leader, questions);
+      const isRefused = answers.map((one) => !one.ok && one.error.kafkaError === 'NOT_LEADER_OR_FOLLOWER');
+      this.#connection.leaderAnswered(leader, isRefused);
       return questions.map((_, index) => answers[index] ?? { ok: false, error: incomplete(about) });
     } catch (thrown) {
       const error = asClientError(thrown, about);

@@ -62,9 +62,23 @@ export class DeserializationError extends OttlaClientError<'deserialization'> {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
+  /** The record as it is stored, for example for a dead-letter topic. */
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[];
+  /** Milliseconds since 1970, or -1. */
+  readonly timestamp: number;
 
-  constructor(message: string, place: RecordPlace, details?: ClientErrorDetails) {
+  constructor(
+    message: string,
+    place: RecordPlace & Partial<Pick<DeserializationError, 'key' | 'value' | 'headers' | 'timestamp'>>,
+    details?: ClientErrorDetails,
+  ) {
     super('deserialization', message, details);
+    this.key = place.key ?? null;
+    this.value = place.value ?? null;
+    this.headers = place.headers ?? [];
+    this.timestamp = place.timestamp ?? -1;
     this.topic = place.topic;
     this.partition = place.partition;
     this.offset = place.offset;

@@ -60,7 +60,9 @@ export function withAnswer(view: ClusterView, answer: GetMetadataResponse, found
       problems.set(topic.name, topic.error);
     }
   }
-  const nodes = new Map(answer.nodes.map(({ id, host, port }) => [id, { host: host === '' ? foundAt : host, port }]));
+  const nodes = new Map(
+    answer.nodes.map(({ id, host, port }) => [id, { host: host === '' ? foundAt : host, port, nodeId: id }]),
+  );
   return { clusterId: answer.clusterId, controllerId: answer.controllerId, nodes, topics, problems };
 }
 

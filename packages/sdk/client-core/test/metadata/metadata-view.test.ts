@@ -29,7 +29,7 @@ describe('a view', () => {
 
     const view = withAnswer(emptyView, { ...answer(1, 0), nodes }, 'found.example');
 
-    expect(view.nodes.get(1)).toEqual({ host: 'found.example', port: 9093 });
+    expect(view.nodes.get(1)).toEqual({ host: 'found.example', port: 9093, nodeId: 1 });
   });
 
   it('has the reason why a topic is not available, until it is', () => {

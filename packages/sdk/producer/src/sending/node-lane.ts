@@ -1,4 +1,5 @@
 /** The stream of produce requests to one node, and the limit of requests in flight. */
+import { ErrorCode } from '@ottla/base';
 import type { Connection } from '@ottla/client-core';
 import { RequestStream, type ServerAddress } from '@ottla/client-core';
 import { logService, type ProduceRequest, type ProduceResponse } from '@ottla/rpc';
@@ -9,7 +10,10 @@ export type ProduceStream = RequestStream<ProduceRequest, ProduceResponse>;
 export class NodeLanes {
   readonly #connection: Connection;
   readonly #drained: () => void;
-  readonly #lanes = new Map<number, { readonly key: string; readonly stream: ProduceStream }>();
+  readonly #lanes = new Map<
+    number,
+    { readonly key: string; readonly address: ServerAddress; readonly stream: ProduceStream }
+  >();
 
   constructor(connection: Connection, drained: () => void) {
     this.#connection = connection;
@@ -28,8 +32,15 @@ export class NodeLanes {
       drained: this.#drained,
       lendsRequests: true,
     });
-    this.#lanes.set(nodeId, { key, stream });
+    this.#lanes.set(nodeId, { key, address, stream });
     return stream;
+  }
+
+  /** See `Connection.leaderAnswered`. */
+  answered(nodeId: number, { partitions }: ProduceResponse): void {
+    const lane = this.#lanes.get(nodeId);
+    const isRefused = partitions.map(({ error }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    if (lane !== undefined) this.#connection.leaderAnswered(lane.address, isRefused);
   }
 
   close(): void {

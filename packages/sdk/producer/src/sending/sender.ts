@@ -202,6 +202,7 @@ export class Sender {
       answered: (response) => {
         this.#late.ended(request);
         this.#answered(batches, response);
+        this.#lanes.answered(nodeId, response);
       },
       failed: (error, sent) => {
         this.#late.ended(request);

@@ -1,0 +1,83 @@
+/**
+ * Warns of options that a client does not know. JavaScript accepts any property, so KafkaJS's `autoCommit: false` would be ignored in
+ * silence. It is no error, because programs pass objects with further properties.
+ */
+import { type Logger, nearestName } from '@ottla/base';
+import type { ClientOptions } from './options.ts';
+
+/** The options of a constructor or call. */
+export interface KnownOptions<Options = unknown> {
+  /** The event of the warning. */
+  readonly event: string;
+  /** The constructor or call, for the warning. */
+  readonly of: string;
+  /** All names. The type checker refuses a list that is not complete. */
+  readonly names: Readonly<Record<keyof Options, true>>;
+  /** Our option for each name of another client. */
+  readonly renamed?: Readonly<Record<string, string>>;
+  /** What to do, for names that have no such option. */
+  readonly advice?: Readonly<Record<string, string>>;
+  /** The options of the constructor, if this is a call. */
+  readonly outer?: KnownOptions;
+}
+
+const noSecurity = 'this client has no encryption and no login yet, and connects in plain text';
+
+/** The options of every client. */
+export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'names' | 'renamed' | 'advice'>> = {
+  names: {
+    bootstrapServers: true,
+    clientId: true,
+    requestTimeoutMs: true,
+    metadataMaxAgeMs: true,
+    retryBackoffMs: true,
+    retryBackoffMaxMs: true,
+    logger: true,
+    platform: true,
+  },
+  renamed: {
+    brokers: 'bootstrapServers',
+    bootstrapBrokers: 'bootstrapServers',
+    metadataBrokerList: 'bootstrapServers',
+    hosts: 'bootstrapServers',
+    requestTimeout: 'requestTimeoutMs',
+    connectionTimeout: 'requestTimeoutMs',
+    metadataMaxAge: 'metadataMaxAgeMs',
+    retry: 'retryBackoffMs and retryBackoffMaxMs',
+    logLevel: 'logger',
+    logCreator: 'logger',
+  },
+  advice: { ssl: noSecurity, tls: noSecurity, sasl: noSecurity },
+};
+
+/** Logs one warning for each unknown option that has a value. */
+export function warnOfUnknownOptions(logger: Logger, options: object, known: KnownOptions): void {
+  for (const [option, value] of Object.entries(options)) {
+    if (value === undefined || Object.hasOwn(known.names, option)) continue;
+    const { outer } = known;
+    const advice =
+      exactAdvice(option, known, '') ??
+      (outer === undefined ? undefined : exactAdvice(option, outer, ` of ${outer.of}`)) ??
+      nearestAdvice(option, known);
+    logger.warn(known.event, { option, advice: `${known.of} ignores this option; ${advice}` });
+  }
+}
+
+/** `group.id`, `group_id` and `groupID` all mean `groupId`. */
+function exactAdvice(
+  option: string,
+  { names, renamed = {}, advice = {} }: KnownOptions,
+  where: string,
+): string | undefined {
+  const plain = (name: string): string => name.toLowerCase().replace(/[-_.]/g, '');
+  const isMeant = (name: string): boolean => plain(name) === plain(option);
+  const valueIn = (table: Readonly<Record<string, string>>) =>
+    Object.entries(table).find(([name]) => isMeant(name))?.[1];
+  const ours = Object.keys(names).find(isMeant) ?? valueIn(renamed);
+  return ours === undefined ? valueIn(advice) : `use the option ${ours}${where}`;
+}
+
+function nearestAdvice(option: string, { names }: KnownOptions): string {
+  const nearest = nearestName(option, Object.keys(names));
+  return nearest === undefined ? `its options are ${Object.keys(names).join(', ')}` : `did you mean ${nearest}?`;
+}
