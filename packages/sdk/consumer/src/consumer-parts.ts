@@ -1,12 +1,23 @@
 /** Creates the parts of a consumer and connects them. */
-import { Connection, defaultClientPlatform, MetadataView, type OttlaClientError, serdes } from '@ottla/client-core';
-import { Assignment } from './assignment.ts';
+import {
+  Connection,
+  MetadataView,
+  type OttlaClientError,
+  platformOf,
+  serdes,
+  warnOfUnknownOptions,
+} from '@ottla/client-core';
+import { Conditions } from './conditions.ts';
 import { Fetcher } from './fetching/fetcher.ts';
 import { OffsetFinder } from './fetching/offset-finder.ts';
+import type { StartAt } from './fetching/partition-state.ts';
 import { ConsumerGroup } from './groups/consumer-group.ts';
-import type { Progress } from './groups/progress.ts';
+import { consumerOptionNames } from './option-names.ts';
 import { type ConsumerOptions, type ConsumerSettings, resolveConsumerOptions } from './options.ts';
+import { Assignment } from './ownership/assignment.ts';
+import { Delivery } from './ownership/delivery.ts';
 import { RecordSource } from './reading/record-source.ts';
+import type { TopicPartition } from './record.ts';
 
 export interface ConsumerParts<Key, Value> {
   readonly settings: ConsumerSettings;
@@ -14,34 +25,36 @@ export interface ConsumerParts<Key, Value> {
   readonly metadata: MetadataView;
   readonly offsets: OffsetFinder;
   readonly assignment: Assignment;
+  readonly delivery: Delivery;
+  readonly conditions: Conditions;
   readonly fetcher: Fetcher;
   readonly source: RecordSource<Key, Value>;
   /** Undefined without a `groupId`. */
   readonly group: ConsumerGroup | undefined;
+  /** An ownership has changed: everything that waits looks again. */
+  readonly changed: () => void;
+  /** The position of an assigned partition was looked up. It is committed at once, because the next member would find another one. */
+  readonly lookedUp: (place: TopicPartition, rule: StartAt) => void;
 }
 
 /** Throws an `InvalidOptionError`. */
-export function consumerParts<Key, Value>(
-  options: ConsumerOptions<Key, Value>,
-  progress: Progress,
-): ConsumerParts<Key, Value> {
+export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value>): ConsumerParts<Key, Value> {
   const settings = resolveConsumerOptions(options);
-  const base = options.platform ?? defaultClientPlatform();
-  const connection = new Connection(settings, { ...base, logger: options.logger ?? base.logger });
+  const connection = new Connection(settings, platformOf(options));
+  const { compression, crc32c, logger } = connection.platform;
+  warnOfUnknownOptions(logger, options, consumerOptionNames);
   const metadata = new MetadataView(connection, { allowAutoCreate: false, maxAgeMs: settings.metadataMaxAgeMs });
   const offsets = new OffsetFinder(connection, metadata, settings.readCommitted);
-  const { compression, crc32c } = connection.platform;
   const { checkCrcs, readCommitted, maxDecompressedBatchBytes } = settings;
   const assignment = new Assignment({ compression, crc32c, checkCrcs, readCommitted, maxDecompressedBatchBytes });
-  const fetcher = new Fetcher(
-    {
-      ...{ connection, metadata, offsets },
-      arrived: () => source.arrived(),
-      assigned: () => assignment.states.values(),
-      placed: (state, place) => group?.placed(state, place),
-    },
-    settings,
-  );
+  const conditions = new Conditions();
+  const lookedUp = (place: TopicPartition, rule: StartAt): void => {
+    assignment.find(place)?.lookedUp(rule);
+    group?.commits.soon();
+  };
+  const assigned = () => assignment.owners.filter(({ phase }) => phase === 'reading').map(({ state }) => state);
+  const arrived = (): void => source.arrived();
+  const fetcher = new Fetcher({ connection, metadata, offsets, arrived, assigned, lookedUp }, settings);
   const source: RecordSource<Key, Value> = new RecordSource({
     platform: connection.platform,
     assignment,
@@ -50,13 +63,15 @@ export function consumerParts<Key, Value>(
     values: options.valueDeserializer ?? (serdes.bytes as never),
     beforeTake: () => group?.membership.check(),
     taken: () => fetcher.wake(),
+    waits: (isWaiting) => group?.membership.waits(isWaiting),
   });
   const changed = (): void => {
     fetcher.wake();
     source.arrived();
+    conditions.check();
   };
   const failed = (error: OttlaClientError): void => source.fail(error);
-  const ofGroup = { connection, assignment, offsets, progress, settings, changed, failed };
-  const group = settings.group === undefined ? undefined : new ConsumerGroup(ofGroup, settings.group);
-  return { settings, connection, metadata, offsets, assignment, fetcher, source, group };
+  const shared = { connection, assignment, offsets, conditions, settings, changed };
+  const group = settings.group === undefined ? undefined : new ConsumerGroup({ ...shared, failed }, settings.group);
+  return { ...shared, metadata, delivery: new Delivery(), fetcher, source, group, lookedUp };
 }

@@ -1,37 +1,33 @@
 /** The consumer reads the records of partitions, each partition in order, alone or as a member of a group. */
 import {
   ClosedError,
-  type Connection,
   InvalidStateError,
   integerArgument,
-  type MetadataView,
+  offerTransactionalReader,
   placesArgument,
   type UnreachablePartition,
 } from '@ottla/client-core';
-import { type Assignment, identity } from './assignment.ts';
-import { consumerParts } from './consumer-parts.ts';
-import type { Fetcher } from './fetching/fetcher.ts';
-import type { OffsetFinder } from './fetching/offset-finder.ts';
-import type { PartitionState } from './fetching/partition-state.ts';
+import { type ConsumerParts, consumerParts } from './consumer-parts.ts';
 import { unreachableOf } from './fetching/unreachable.ts';
 import type { ConsumerGroup, GroupMetadata } from './groups/consumer-group.ts';
-import type { CommittedOffset, OffsetToCommit } from './groups/coordinator-calls.ts';
-import { Progress } from './groups/progress.ts';
+import type { CommittedOffset } from './groups/coordinator-calls.ts';
 import { type RebalanceListener, subscriptionOf } from './groups/subscription.ts';
+import { transactionalReader } from './groups/transactional.ts';
 import { offsetsTimeoutMsDefault } from './limits.ts';
 import { findPosition, partitionsOf } from './look-ups.ts';
-import type { ConsumerOptions, ConsumerSettings } from './options.ts';
-import { type PollLimits, type RecordSource, undefinedIfClosed } from './reading/record-source.ts';
-import {
-  type ConsumerRecord,
-  type OffsetAndTimestamp,
-  type OffsetAt,
-  type PartitionPosition,
-  partitionKey,
-  type TopicPartition,
+import type { ConsumerOptions } from './options.ts';
+import { identity } from './ownership/assignment.ts';
+import type { Ownership } from './ownership/ownership.ts';
+import type {
+  ConsumerRecord,
+  OffsetAndTimestamp,
+  OffsetAt,
+  OffsetToCommit,
+  PartitionPosition,
+  TopicPartition,
 } from './record.ts';
-import { Delivery, TakenRecords } from './running/delivery.ts';
-import { RecordRunner, type RunOptions } from './running/record-runner.ts';
+import { iterateRecords, pollRecords, runHandlers } from './running/read-calls.ts';
+import { type RunOptions, resolveRunOptions } from './running/run-options.ts';
 
 /**
  * ```ts
@@ -43,50 +39,34 @@ import { RecordRunner, type RunOptions } from './running/record-runner.ts';
  * open → closed. One poll, iteration or run at a time.
  */
 export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
-  readonly #settings: ConsumerSettings;
-  readonly #connection: Connection;
-  readonly #metadata: MetadataView;
-  readonly #offsets: OffsetFinder;
-  readonly #fetcher: Fetcher;
-  readonly #assignment: Assignment;
-  readonly #source: RecordSource<Key, Value>;
-  readonly #progress = new Progress();
-  readonly #delivery = new Delivery(this.#progress);
-  readonly #group: ConsumerGroup | undefined;
+  readonly #parts: ConsumerParts<Key, Value>;
   #closing: Promise<void> | undefined;
 
   /** Throws an `InvalidOptionError`. */
   constructor(options: ConsumerOptions<Key, Value> = {}) {
-    const parts = consumerParts(options, this.#progress);
-    this.#settings = parts.settings;
-    this.#connection = parts.connection;
-    this.#metadata = parts.metadata;
-    this.#offsets = parts.offsets;
-    this.#assignment = parts.assignment;
-    this.#fetcher = parts.fetcher;
-    this.#source = parts.source;
-    this.#group = parts.group;
+    this.#parts = consumerParts(options);
+    offerTransactionalReader(this, () => transactionalReader(this.#parts, this.#ofGroup('sendOffsets')));
   }
 
   /**
    * Joins the group and reads its share of these topics: a list, or a pattern for the whole name, in the syntax of RE2. Partitions
    * start at their committed offset, else according to `autoOffsetReset`. Those that are added later start at their first record.
    */
-  subscribe(topics: readonly string[] | RegExp, listener?: RebalanceListener): void {
+  subscribe(topics: readonly string[] | RegExp, listener: RebalanceListener = {}): void {
+    this.#assertOpen();
     const group = this.#ofGroup('subscribe');
     // Partitions of the group may still be assigned after `unsubscribe`.
-    if (!group.isSubscribed && [...this.#assignment.states.values()].some(({ isOfGroup }) => !isOfGroup))
+    if (this.#parts.assignment.assigned.some(({ terms }) => terms === undefined))
       throw new InvalidStateError('partitions are assigned; call assign([]) before subscribe');
-    group.subscribe(subscriptionOf(topics, listener));
+    group.subscribe(subscriptionOf(topics, listener, this.#parts.connection.platform.logger));
   }
 
   /** Leaves the group. Records that the application has not finished are returned again to the next member. */
   async unsubscribe(): Promise<void> {
     const group = this.#ofGroup('unsubscribe');
-    if (!group.isSubscribed) return;
-    // The member may subscribe again before it has released the partitions.
-    if (this.#delivery.end('failed')) this.#rewind();
-    await group.leave();
+    if (group.isSubscribed) this.#parts.delivery.end('failed');
+    this.#parts.changed();
+    await group.unsubscribe();
   }
 
   /**
@@ -95,17 +75,21 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    */
   assign(partitions: readonly TopicPartition[]): void {
     this.#assertOpen();
-    if (this.#group?.isSubscribed === true)
+    const { assignment, metadata, group, changed } = this.#parts;
+    if (group?.isSubscribed === true)
       throw new InvalidStateError('the group assigns the partitions; call unsubscribe before assign');
-    const added = this.#assignment.set(placesArgument('partitions', partitions));
-    this.#metadata.want(partitions.map(({ topic }) => topic));
-    void this.#group?.restore(added);
-    this.#fetcher.wake();
+    const { added, released } = assignment.set(placesArgument('partitions', partitions));
+    metadata.want(partitions.map(({ topic }) => topic));
+    if (group === undefined) {
+      assignment.end(released);
+      for (const owner of added) owner.restored({ kind: 'unknown', rule: 'policy' });
+    } else group.assigned(added, released);
+    changed();
   }
 
   /** The assigned partitions. */
   assignment(): TopicPartition[] {
-    return this.#assignment.list();
+    return this.#parts.assignment.assigned.map(identity);
   }
 
   /**
@@ -116,12 +100,13 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   async commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     const group = this.#ofGroup('commit');
     for (const { offset } of placesArgument('offsets', offsets ?? [])) integerArgument('offset', offset, 0);
-    // The member may have joined again, so the coordinator would accept the offsets of records from before.
-    const chosen = offsets?.filter((offset) => !this.#progress.isOfForgotten(offset));
-    const isLost = offsets === undefined ? this.#delivery.isLost : chosen?.length !== offsets.length;
-    if (offsets === undefined) this.#delivery.end('finished');
-    await group.commit(chosen);
-    if (isLost) throw group.membership.lossError();
+    const { delivery, conditions } = this.#parts;
+    const isLost = offsets === undefined && delivery.isLost;
+    if (offsets === undefined) delivery.end('finished');
+    const committing = group.commits.commit(offsets);
+    conditions.check();
+    await committing;
+    if (isLost) throw group.commits.lossError();
   }
 
   /** The committed offset of each partition; undefined if there is none. */
@@ -140,7 +125,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   /** The partitions of a topic. Rejects if the topic does not exist. */
   async partitionsFor(topic: string): Promise<TopicPartition[]> {
     this.#assertOpen();
-    return partitionsOf(this.#metadata, topic);
+    return partitionsOf(this.#parts.metadata, topic);
   }
 
   /**
@@ -149,109 +134,81 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    * rejects with a `DeserializationError` or `CorruptBatchError`. It does so each time until you call `skip()` or seek behind it.
    */
   async poll(timeoutMs: number): Promise<ConsumerRecord<Key, Value>[]> {
-    this.#settle();
-    const records = await this.#next(timeoutMs);
-    if (this.#group !== undefined) this.#delivery.begin(records);
-    return records;
+    this.#assertOpen();
+    return pollRecords(this.#parts, timeoutMs);
   }
 
   /**
    * Iterates over all records without end. Ends when the consumer is closed. A record is finished when the next one is requested. In a
    * group, the record at which a loop is left is returned again, unless `commit` was called.
    */
-  async *[Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord<Key, Value>, void> {
-    for (;;) {
-      if (this.#closing === undefined) this.#settle();
-      const records = await this.#next(Infinity).catch(undefinedIfClosed);
-      if (records === undefined) return;
-      const taken = new TakenRecords(this.#assignment, records);
-      if (this.#group === undefined) yield* taken.each();
-      else yield* taken.each(this.#delivery, () => this.#group?.membership.active());
-    }
+  [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord<Key, Value>, void> {
+    return iterateRecords(this.#parts, () => this.#closing);
   }
 
   /**
-   * Processes records until the consumer is closed, up to `concurrency` at a time. Offsets are never committed past a record that is
-   * not finished. If a handler fails, it rejects with that error; the next run begins with the first record that is not finished.
+   * Processes records until the consumer is closed, up to `concurrency` at a time. It ends after `close` has committed and left the group.
+   * Offsets are never committed past a record that is not finished. If a handler fails, it rejects with that error; the next run begins
+   * with the first record that is not finished.
    */
   async run(options: RunOptions<Key, Value>): Promise<void> {
-    this.#settle();
-    const runner = new RecordRunner<Key, Value>(
-      {
-        progress: this.#progress,
-        next: (limits) => this.#next(Infinity, limits).catch(undefinedIfClosed),
-        wake: () => this.#source.arrived(),
-        active: () => this.#group?.membership.active(),
-        isClosed: () => this.#closing !== undefined,
-      },
-      options,
-    );
-    try {
-      await runner.run();
-    } finally {
-      if (this.#closing === undefined) this.#rewind();
-    }
+    this.#assertOpen();
+    const settings = resolveRunOptions(options, this.#parts.connection.platform.logger);
+    await runHandlers(this.#parts, settings, () => this.#closing);
   }
 
   /** The offset of the next record that `poll` will return, if it is already known. */
   positionNow(place: TopicPartition): number | undefined {
-    const { startAt, reader } = this.#state(place);
+    const { startAt, reader } = this.#owner(place).state;
     return startAt === undefined ? reader.position : undefined;
   }
 
   /** The offset of the next record that `poll` will return. Waits until it is known. */
   async position(place: TopicPartition, timeoutMs: number = offsetsTimeoutMsDefault): Promise<number> {
-    const state = this.#state(place);
-    if (state.startAt === undefined) return state.reader.position;
-    if (await findPosition(state, this.#offsets, { policy: this.#settings.autoOffsetReset, timeoutMs })) {
-      this.#group?.placed(state, { ...identity(place), offset: state.reader.position });
-      this.#fetcher.wake();
-    }
-    return state.reader.position;
+    return findPosition(this.#owner(place), this.#parts, timeoutMs);
   }
 
-  /** Sets the position to an offset. */
+  /**
+   * Sets the position to an offset. With `orderBy: 'key'`, a handler can seek to its own record to get it again: earlier records that wait
+   * for other keys are still processed.
+   */
   seek(place: TopicPartition, offset: number): void {
     if (!Number.isSafeInteger(offset) || offset < 0)
       throw new InvalidStateError(`${offset} is no offset; seek needs an integer from 0 on`);
-    const state = this.#state(place);
-    state.seeks += 1;
-    state.place(offset);
-    this.#progress.seek({ ...identity(place), offset });
-    this.#fetcher.wake();
+    this.#assertOpen();
+    this.#parts.assignment.seek(place, offset);
+    this.#parts.changed();
   }
 
   /** Sets the position to the first available record. Without an argument: for all assigned partitions. */
   seekToBeginning(places: readonly TopicPartition[] = this.assignment()): void {
-    this.#restart(places, 'earliest');
+    this.#change(places, (owner) => owner.restart('earliest'));
   }
 
   /** Sets the position behind the last record. Without an argument: for all assigned partitions. */
   seekToEnd(places: readonly TopicPartition[] = this.assignment()): void {
-    this.#restart(places, 'latest');
+    this.#change(places, (owner) => owner.restart('latest'));
   }
 
   /** Skips the record or batch at which the last `poll` failed. Has no effect if the partition has moved to another member since. */
   skip(): void {
     this.#assertOpen();
-    const { state, endOffset } = this.#source.takeUnreadable();
-    if (this.#assignment.states.get(partitionKey(state)) === state) this.seek(state, endOffset);
+    this.#parts.source.skip();
+    this.#parts.changed();
   }
 
-  /** Stops returning records of these partitions. They keep their positions. */
+  /** Returns no further record of these partitions, also in a loop or in `run`. They keep their positions. */
   pause(places: readonly TopicPartition[]): void {
-    for (const place of places) this.#state(place).paused = true;
+    this.#change(places, ({ state }) => (state.paused = true));
   }
 
   resume(places: readonly TopicPartition[]): void {
-    for (const place of places) this.#state(place).paused = false;
-    this.#fetcher.wake();
-    this.#source.arrived();
+    this.#change(places, ({ state }) => (state.paused = false));
   }
 
   /** The paused partitions. */
   paused(): TopicPartition[] {
-    return [...this.#assignment.states.values()].filter(({ paused }) => paused).map(identity);
+    return this.#parts.assignment.assigned.filter(({ state }) => state.paused).map(identity);
   }
 
   /** The first record at or after a timestamp, for each partition; undefined if there is none. */
@@ -261,7 +218,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   ): Promise<(OffsetAndTimestamp | undefined)[]> {
     this.#assertOpen();
     const requested = questions.map(({ timestamp, ...place }) => ({ ...place, at: { timestamp } }));
-    return Promise.all(this.#offsets.offsets(requested, timeoutMs));
+    return Promise.all(this.#parts.offsets.offsets(requested, timeoutMs));
   }
 
   /** The offset of the first available record, for each partition. */
@@ -292,7 +249,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     this.#assertOpen();
     const { at, timeoutMs = offsetsTimeoutMsDefault } = options;
     const requested = places.map((place) => ({ ...place, at }));
-    return this.#offsets.offsets(requested, timeoutMs);
+    return this.#parts.offsets.offsets(requested, timeoutMs);
   }
 
   /**
@@ -300,13 +257,16 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    * a limit. Meanwhile `poll` returns the records of the others.
    */
   unreachable(): UnreachablePartition[] {
-    const nowMs = this.#connection.platform.clock.monotonicMs();
-    return unreachableOf(this.#assignment.states.values(), nowMs);
+    const nowMs = this.#parts.connection.platform.clock.monotonicMs();
+    return unreachableOf(
+      this.#parts.assignment.assigned.map(({ state }) => state),
+      nowMs,
+    );
   }
 
   /** Ends the waiting `poll`, or else the next one, with a `WakeupError`. */
   wakeup(): void {
-    this.#source.wakeup();
+    this.#parts.source.wakeup();
   }
 
   /**
@@ -315,15 +275,18 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    */
   close(): Promise<void> {
     if (this.#closing !== undefined) return this.#closing;
-    this.#source.close();
-    this.#delivery.end('failed');
+    const { source, delivery, group, fetcher, connection, assignment, changed } = this.#parts;
+    source.close();
+    delivery.end('failed');
+    changed();
     const disconnect = (): void => {
-      this.#group?.membership.close();
-      this.#fetcher.close();
-      this.#connection.close();
+      fetcher.close();
+      connection.close();
+      assignment.end(assignment.owners);
+      changed();
     };
-    if (this.#group === undefined) disconnect();
-    this.#closing = this.#group?.leave().finally(disconnect) ?? Promise.resolve();
+    if (group === undefined) disconnect();
+    this.#closing = group?.close().finally(disconnect) ?? Promise.resolve();
     return this.#closing;
   }
 
@@ -335,45 +298,16 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     return this.close();
   }
 
-  /** The next records, which the application has not received yet. */
-  async #next(timeoutMs: number, limits?: PollLimits): Promise<ConsumerRecord<Key, Value>[]> {
-    this.#assertOpen();
-    this.#group?.membership.waits(true);
-    try {
-      return await this.#source.poll(timeoutMs, limits);
-    } finally {
-      this.#group?.membership.waits(false);
-    }
-  }
-
-  /** The application asks for more records, so it has finished the last ones, unless it has left a loop. */
-  #settle(): void {
-    this.#assertOpen();
-    if (this.#delivery.end()) this.#rewind();
-  }
-
-  /** Returns to the first record of each partition that is not finished. */
-  #rewind(): void {
-    for (const place of this.#progress.unfinished()) {
-      if (!this.#assignment.has(place)) continue;
-      this.seek(place, place.offset);
-      this.#source.forgetUnreadable(place);
-    }
-  }
-
   #ofGroup(call: string): ConsumerGroup {
-    if (this.#connection.isClosed) throw new ClosedError('the consumer is closed; make a new one');
-    if (this.#group !== undefined) return this.#group;
+    if (this.#parts.connection.isClosed) throw new ClosedError('the consumer is closed; make a new one');
+    if (this.#parts.group !== undefined) return this.#parts.group;
     throw new InvalidStateError(`${call} needs a consumer group; set the option groupId`);
   }
 
-  #restart(places: readonly TopicPartition[], startAt: 'earliest' | 'latest'): void {
-    for (const place of places) {
-      const state = this.#state(place);
-      state.seeks += 1;
-      state.lose(startAt);
-    }
-    this.#fetcher.wake();
+  /** Changes all partitions, or none if one is not assigned. */
+  #change(places: readonly TopicPartition[], change: (owner: Ownership) => unknown): void {
+    for (const owner of placesArgument('partitions', places).map((place) => this.#owner(place))) change(owner);
+    this.#parts.changed();
   }
 
   async #bounds(
@@ -384,9 +318,9 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     return places.map((place, index) => ({ ...identity(place), offset: found[index]?.offset ?? -1 }));
   }
 
-  #state(place: TopicPartition): PartitionState {
+  #owner(place: TopicPartition): Ownership {
     this.#assertOpen();
-    return this.#assignment.get(place);
+    return this.#parts.assignment.get(place);
   }
 
   #assertOpen(): void {

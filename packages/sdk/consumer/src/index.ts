@@ -11,8 +11,8 @@ export {
 } from '@ottla/client-core';
 export * from './consumer.ts';
 export type { GroupMetadata } from './groups/consumer-group.ts';
-export type { CommittedOffset, OffsetToCommit } from './groups/coordinator-calls.ts';
+export type { CommittedOffset } from './groups/coordinator-calls.ts';
 export type { RebalanceListener } from './groups/subscription.ts';
 export * from './options.ts';
 export * from './record.ts';
-export type { RecordBatch, RunOptions } from './running/record-runner.ts';
+export type { RecordBatch, RunOptions } from './running/run-options.ts';

@@ -36,6 +36,11 @@ export interface ReadPosition extends PartitionPosition {
   readonly leaderEpoch?: number | undefined;
 }
 
+/** An offset to commit, with any text. */
+export interface OffsetToCommit extends ReadPosition {
+  readonly metadata?: string;
+}
+
 /**
  * The requested offset of a partition: the first one, the one behind the last record, or that of the first record at or
  * after a timestamp.

@@ -19,6 +19,8 @@ export interface BatchKind {
   readonly producerId?: number;
   readonly transactional?: boolean;
   readonly codec?: CodecId;
+  /** The key of the record with this value. Default: none. */
+  readonly keyOf?: ((value: string) => string) | undefined;
 }
 
 /** A batch with these values from an offset on. */
@@ -29,7 +31,10 @@ export function batch(baseOffset: number, values: readonly string[], kind: Batch
     codec: kind.codec ?? 0,
     producer: { producerId: (kind.producerId ?? -1) as ProducerId, producerEpoch: 0, baseSequence: 0 },
   });
-  for (const value of values) builder.tryAppend({ key: null, value: encoder.encode(value), timestampMs: 1 });
+  for (const value of values) {
+    const key = kind.keyOf === undefined ? null : encoder.encode(kind.keyOf(value));
+    builder.tryAppend({ key, value: encoder.encode(value), timestampMs: 1 });
+  }
   return builder.build(compression, crc32c);
 }
 

@@ -29,6 +29,12 @@ export class VirtualNodes {
   readonly platform: VirtualPlatform;
   /** Values of each partition. */
   logs: readonly (readonly string[])[];
+  /** The key of the record with this value. Default: records have no keys. */
+  keyOf: ((value: string) => string) | undefined;
+  /** Replaces the response with the records of a partition, from this offset on. */
+  stored: ((fetchOffset: number) => Partial<FetchPartitionResult>) | undefined;
+  /** The topics in a response with all topics. */
+  topics: readonly string[] = ['t'];
   /** Retention has deleted the records before this offset, in all partitions. */
   logStartOffset = 0;
   /** The id of the topic. */
@@ -80,7 +86,9 @@ export class VirtualNodes {
   /** Node 1 comes up. It also serves `others`. */
   async start(others: readonly RpcRegistration[] = []): Promise<void> {
     await this.platform.rpc.listen({ host: 'one', port: 9093, ...listening }, [
-      serveUnary(clusterService.getMetadata, ({ topics }) => this.#metadata(topics)),
+      serveUnary(clusterService.getMetadata, ({ topics, allTopics }) =>
+        this.#metadata(allTopics ? this.topics : topics),
+      ),
       ...this.#log(1),
       ...others,
     ]);
@@ -164,7 +172,8 @@ export class VirtualNodes {
     const epochEnd = this.#epochEnds.get(lastFetchedEpoch) ?? Infinity;
     if (fetchOffset > epochEnd) return { ...result, divergingEpoch: { epoch: lastFetchedEpoch, endOffset: epochEnd } };
     if (fetchOffset >= log.length) return undefined;
-    const batches = batch(fetchOffset, log.slice(fetchOffset));
+    if (this.stored !== undefined) return { ...result, ...this.stored(fetchOffset) };
+    const batches = batch(fetchOffset, log.slice(fetchOffset), { keyOf: this.keyOf });
     setBatchLeaderEpoch(batches, 0, this.leaderEpoch as LeaderEpoch);
     return { ...result, batches };
   }

@@ -2,7 +2,7 @@
  * Fetches records in advance. It keeps fetches waiting at the leaders of the assigned partitions while there is room in
  * the buffer, and looks up missing positions. It never blocks the application; `arrived` reports changes.
  */
-import type { Timer } from '@ottla/base';
+import { ErrorCode, type Timer } from '@ottla/base';
 import {
   type Connection,
   LateAnswers,
@@ -25,18 +25,17 @@ import {
 } from '@ottla/rpc';
 import { fetchesPerNodeMax, fetchGraceMs } from '../limits.ts';
 import type { ConsumerSettings } from '../options.ts';
-import { partitionKey, type ReadPosition } from '../record.ts';
+import { partitionKey } from '../record.ts';
 import { applyAnswer, applyNewTopic } from './apply-answer.ts';
 import { FetchPlan, type NodePlan } from './fetch-plan.ts';
 import type { OffsetFinder, OffsetQuestion } from './offset-finder.ts';
-import type { FailureMoment, PartitionState } from './partition-state.ts';
+import type { FailureMoment, PartitionState, StartAt } from './partition-state.ts';
 
 type FetchStream = RequestStream<FetchRequest, FetchResponse>;
 
-/** The state of a partition when it was requested. */
+/** One partition of a request. It is current as long as it is the `request` of its state. */
 interface Requested {
   readonly state: PartitionState;
-  readonly version: number;
   readonly topicId: string | undefined;
 }
 
@@ -44,11 +43,11 @@ export interface FetcherParts {
   readonly connection: Connection;
   readonly metadata: MetadataView;
   readonly offsets: OffsetFinder;
-  /** The currently assigned partitions. */
-  readonly assigned: () => Iterable<PartitionState>;
+  /** The partitions to read. */
+  readonly assigned: () => readonly PartitionState[];
   readonly arrived: () => void;
-  /** The position of this partition was looked up. The partition may be assigned no more. */
-  readonly placed: (state: PartitionState, place: ReadPosition) => void;
+  /** The position of this partition was looked up, by this rule. */
+  readonly lookedUp: (state: PartitionState, rule: StartAt) => void;
 }
 
 export class Fetcher {
@@ -94,8 +93,9 @@ export class Fetcher {
     const plan = new FetchPlan(nowMs, this.#parts.metadata.isStale());
     // The application does not take the records of paused partitions, so they would leave no room for the others.
     let heldBytes = 0;
-    for (const { paused, reader } of this.#parts.assigned()) if (!paused) heldBytes += reader.bufferedBytes;
-    for (const state of this.#parts.assigned()) {
+    const states = this.#parts.assigned();
+    for (const { paused, reader } of states) if (!paused) heldBytes += reader.bufferedBytes;
+    for (const state of states) {
       const hasRoom = heldBytes < this.#settings.prefetchBytes;
       if (!this.#wantsPosition(state) && !(this.#wants(state) && hasRoom)) continue;
       if (plan.mustPause(state)) continue;
@@ -116,14 +116,13 @@ export class Fetcher {
   }
 
   #wantsPosition(state: PartitionState): boolean {
-    if (state.startAt === undefined || state.problem !== undefined || state.resolving || state.isHeld) return false;
+    if (state.startAt === undefined || state.problem !== undefined || state.request !== undefined) return false;
     return this.#startOf(state) !== undefined;
   }
 
   #wants(state: PartitionState): boolean {
-    if (state.paused || state.isHeld || state.fetching || state.startAt !== undefined || state.problem !== undefined)
-      return false;
-    return state.reader.bufferedBytes < this.#settings.maxPartitionFetchBytes;
+    if (state.paused || state.isHeld || state.request !== undefined || state.startAt !== undefined) return false;
+    return state.problem === undefined && state.reader.bufferedBytes < this.#settings.maxPartitionFetchBytes;
   }
 
   #leaderOf({ topic, partition }: PartitionState): LeaderView | undefined {
@@ -185,7 +184,6 @@ export class Fetcher {
     const stream = this.#streamTo(address);
     if (stream.inFlight >= fetchesPerNodeMax || !stream.writable) return;
     const requested = this.#requested(states);
-    for (const { state } of requested) state.fetching = true;
     const { fetchMaxWaitMs } = this.#settings;
     // Partitions that are read from a follower do not show whether the node still leads.
     const partitions = states.filter(({ nearest }) => nearest?.nodeId !== nodeId);
@@ -201,8 +199,8 @@ export class Fetcher {
         if (this.#closed) return;
         this.#parts.connection.platform.logger.debug('consumer.fetch.failed', { reason: error.message });
         const moment = this.#moment();
-        for (const { state } of requested) state.failed(error.message, moment);
-        this.#release(requested);
+        for (const { state } of requested.filter(settle)) state.failed(error.message, moment);
+        this.wake();
         this.#refresh();
       },
     });
@@ -212,7 +210,9 @@ export class Fetcher {
     const { topics } = this.#parts.metadata.view;
     return states.map((state) => {
       const topicId = state.topicId ?? topics.get(state.topic)?.topicId;
-      return { state, version: state.version, topicId };
+      const requested = { state, topicId };
+      state.request = requested;
+      return requested;
     });
   }
 
@@ -240,7 +240,7 @@ export class Fetcher {
   }
 
   #streamTo(address: ServerAddress): FetchStream {
-    const key = `${address.host}:${address.port}`;
+    const key = `${address.nodeId}@${address.host}:${address.port}`;
     const known = this.#streams.get(key);
     if (known !== undefined) return known;
     const { channels, platform, settings } = this.#parts.connection;
@@ -259,12 +259,12 @@ export class Fetcher {
     const hasAddress = (nodeId: number): boolean => nodes.has(nodeId);
     const known = { ...this.#moment(), settings: this.#settings, hasAddress };
     let refresh = false;
-    for (const { state, version, topicId } of requested) {
+    for (const { state, topicId } of requested.filter(settle)) {
       const result = results.get(partitionKey(state));
-      if (version === state.version && result?.error === undefined) state.topicId = topicId;
+      if (result?.error === undefined) state.topicId = topicId;
       // Partitions missing from the response have no new data.
       if (result === undefined) state.answered();
-      else if (version === state.version) {
+      else {
         const { refreshMetadata, truncation, isCutOff } = applyAnswer(state, result, known);
         refresh ||= refreshMetadata;
         if (isCutOff === true) this.#parts.connection.avoid(from);
@@ -272,14 +272,11 @@ export class Fetcher {
           this.#parts.connection.platform.logger.warn('consumer.log.truncated', { ...truncation });
       }
     }
-    this.#release(requested);
+    const isRefused = response.partitions.map(({ error }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    this.#parts.connection.leaderAnswered(from, isRefused);
+    this.wake();
     if (refresh) this.#refresh();
     this.#parts.arrived();
-  }
-
-  #release(requested: readonly Requested[]): void {
-    for (const { state } of requested) state.fetching = false;
-    this.wake();
   }
 
   #moment(): FailureMoment {
@@ -316,29 +313,27 @@ export class Fetcher {
       const { topic, partition } = state;
       return { topic, partition, at: { kind: this.#startOf(state) ?? 'latest' } };
     });
-    for (const state of states) state.resolving = true;
     void this.#parts.offsets.once(address, questions).then((answers) => {
       if (this.#closed) return;
-      for (const [index, one] of requested.entries()) this.#resolved(one, answers[index]);
+      for (const [index, one] of requested.entries()) if (settle(one)) this.#resolved(one, answers[index]);
       this.#parts.arrived();
       this.wake();
     });
   }
 
-  #resolved({ state, version, topicId }: Requested, said: LeaderAnswer<ListOffsetsPartitionResult> | undefined): void {
-    state.resolving = false;
+  #resolved({ state, topicId }: Requested, said: LeaderAnswer<ListOffsetsPartitionResult> | undefined): void {
     if (said === undefined) return;
     if (said.ok) {
       state.answered();
-      if (state.version !== version) return;
+      const rule = state.startAt ?? 'policy';
       const { offset, leaderEpoch } = said.answer;
       state.place(offset, topicId, leaderEpoch);
-      this.#parts.placed(state, { topic: state.topic, partition: state.partition, offset, leaderEpoch });
+      this.#parts.lookedUp(state, rule);
       return;
     }
     const { error } = said;
     state.failed(error.message, this.#moment());
-    if (!error.retriable && state.version === version) state.problem = error;
+    if (!error.retriable) state.problem = error;
     else this.#refresh();
   }
 
@@ -353,4 +348,11 @@ export class Fetcher {
     this.#parts.arrived();
     return undefined;
   }
+}
+
+/** Ends a request. False if it is outdated: the position was set since, or the partition is not read any more. */
+function settle(requested: Requested): boolean {
+  if (requested.state.request !== requested) return false;
+  requested.state.request = undefined;
+  return true;
 }

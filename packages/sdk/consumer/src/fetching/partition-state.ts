@@ -7,7 +7,7 @@
 import { backoff, type OttlaClientError } from '@ottla/client-core';
 import type { ConsumerSettings } from '../options.ts';
 import { PartitionReader, type ReaderPorts } from '../reading/partition-reader.ts';
-import type { TopicPartition } from '../record.ts';
+import type { ReadPosition, TopicPartition } from '../record.ts';
 
 /** Where a partition without a position should begin. */
 export type StartAt = 'earliest' | 'latest' | 'policy';
@@ -44,18 +44,15 @@ export class PartitionState {
   topicId: string | undefined;
   /** The leader does not know a topic with this id. */
   isTopicGone = false;
-  /** The position is being requested. */
-  resolving = false;
+  /** The fetch or look-up in flight for the current position. Responses to other requests are ignored. */
+  request: object | undefined;
   paused = false;
-  /** Nothing is read until the committed offset is known and the rebalance listener is done. */
+  /** The topic was created again. Nothing is read until the group assigns the new one. */
   isHeld = false;
   /** The group assigns the partition. If its topic is created again, the group assigns the new one. */
   isOfGroup = false;
-  fetching = false;
-  /** Increases when the application sets the position. Responses to older requests are ignored. */
-  version = 0;
-  /** Counts the positions that the application has set. Records from before are not returned any more. */
-  seeks = 0;
+  /** The end of the record or batch at the position, if the application was told that it cannot be read. */
+  unreadableEndOffset: number | undefined;
   /** No request before this time, on the monotonic clock. */
   notBeforeMs = 0;
   failures = 0;
@@ -65,6 +62,8 @@ export class PartitionState {
   highWatermark = -1;
   /** The follower from which the leader lets this consumer read, until this time on the monotonic clock. */
   nearest: { readonly nodeId: number; readonly untilMs: number } | undefined;
+  /** The position to commit until the new one is known. */
+  #meanwhile: ReadPosition | undefined;
 
   constructor(place: TopicPartition, ports: ReaderPorts) {
     this.topic = place.topic;
@@ -72,9 +71,26 @@ export class PartitionState {
     this.reader = new PartitionReader(place, ports);
   }
 
+  /** The position behind all records that have left the buffer. */
+  get position(): ReadPosition | undefined {
+    if (this.startAt !== undefined) return this.#meanwhile;
+    const { topic, partition, reader } = this;
+    return { topic, partition, offset: reader.position, leaderEpoch: reader.positionEpoch };
+  }
+
+  /** Moves behind the record or batch that cannot be read. False if there is none. */
+  skip(): boolean {
+    const endOffset = this.unreadableEndOffset;
+    if (endOffset === undefined) return false;
+    this.unreadableEndOffset = undefined;
+    if (!this.reader.skipTo(endOffset)) this.place(endOffset);
+    return true;
+  }
+
   /** Sets the position, in the topic with this id and behind a record of this leader epoch, if they are known. */
   place(offset: number, topicId?: string, leaderEpoch?: number): void {
-    this.version += 1;
+    this.request = undefined;
+    this.unreadableEndOffset = undefined;
     this.topicId = topicId;
     this.isTopicGone = false;
     this.startAt = undefined;
@@ -99,8 +115,10 @@ export class PartitionState {
   }
 
   /** Discards the position. */
-  lose(startAt: StartAt): void {
-    this.version += 1;
+  lose(startAt: StartAt, meanwhile?: ReadPosition): void {
+    this.#meanwhile = meanwhile;
+    this.request = undefined;
+    this.unreadableEndOffset = undefined;
     this.startAt = startAt;
     this.topicId = undefined;
     this.isTopicGone = false;

@@ -19,12 +19,8 @@ import {
   type Node,
 } from '@ottla/rpc';
 import { coordinatorAnswerMsMax, unknownTopicAttemptsMax } from '../limits.ts';
+import type { SentOffset } from '../ownership/commit-queue.ts';
 import type { ReadPosition, TopicPartition } from '../record.ts';
-
-/** An offset to commit, with any text. */
-export interface OffsetToCommit extends ReadPosition {
-  readonly metadata?: string;
-}
 
 /** A committed offset. */
 export interface CommittedOffset extends ReadPosition {
@@ -68,8 +64,10 @@ export class CoordinatorCalls {
   }
 
   /** A node has named the coordinator. */
-  moved(requested: ServerAddress, { host, port }: Node): void {
-    this.#address = { host: host === '' ? requested.host : host, port };
+  moved(requested: ServerAddress, { id, host, port }: Node): void {
+    // A node that redirects to itself may be another one.
+    if (requested.nodeId === id) this.#connection.leaderAnswered(requested, [true]);
+    this.#address = { host: host === '' ? requested.host : host, port, nodeId: id };
   }
 
   /** The coordinator does not answer. The next request goes to another node. */
@@ -79,11 +77,7 @@ export class CoordinatorCalls {
   }
 
   /** Both functions are called for each attempt, because the epoch of a member changes, and partitions move. */
-  async commit(
-    offsets: () => readonly (OffsetToCommit & { readonly topicId: string | undefined })[],
-    committer: () => Committer,
-    timeoutMs: number,
-  ): Promise<void> {
+  async commit(offsets: () => readonly SentOffset[], committer: () => Committer, timeoutMs: number): Promise<void> {
     const make = (): CommitOffsetsRequest => ({
       groupId: this.#groupId,
       ...committer(),

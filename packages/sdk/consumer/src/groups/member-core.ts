@@ -50,10 +50,10 @@ export type MemberEffect =
   | { readonly kind: 'sendLeave' }
   /** Finishes the records of these partitions and commits their offsets. */
   | { readonly kind: 'release'; readonly partitions: readonly MemberPartition[] }
-  /** Other members may already read these partitions. */
+  /** Ends all ownerships at once, also during a `release` or `take`. Other members may already read the partitions. */
+  | { readonly kind: 'stop' }
+  /** Tells the application about the partitions that were stopped. */
   | { readonly kind: 'lose'; readonly partitions: readonly MemberPartition[] }
-  /** The same, while a `release` or `take` is under way. Returns no more records of them at once. Their `lose` follows. */
-  | { readonly kind: 'stop'; readonly partitions: readonly MemberPartition[] }
   /** Begins to read these partitions. */
   | { readonly kind: 'take'; readonly partitions: readonly MemberPartition[] };
 
@@ -80,21 +80,15 @@ export class MemberCore {
   #target: Partitions | undefined;
   #work: MemberWork | undefined;
   #isLost = false;
-  #losses = 0;
 
-  /** Changes when the member begins to lose its partitions, and when it has lost all. */
-  get losses(): number {
-    return this.#losses;
+  /** Whether the member has lost its partitions, and the application was not told yet. */
+  get isLost(): boolean {
+    return this.#isLost;
   }
 
   get request(): MemberState {
     const partitions = new Map([...this.#held, ...(this.#target ?? none)]);
     return { epoch: this.#epoch, assignment: this.#assignment, partitions: [...partitions.values()] };
-  }
-
-  /** The ids of the topics whose partitions this consumer reads, by name. */
-  get topicIds(): ReadonlyMap<string, string> {
-    return new Map([...this.#held.values()].map(({ topic, topicId }) => [topic, topicId]));
   }
 
   /** Whether the coordinator has accepted the member, and has not fenced it since. */
@@ -167,17 +161,7 @@ export class MemberCore {
     this.#assignment = 0;
     this.#target = undefined;
     this.#isLost = true;
-    this.#losses += 1;
-    return [...this.#stop(), ...this.#reconcile()];
-  }
-
-  /** A `release` waits for handlers, and a `take` for the coordinator. Meanwhile the other partitions must not be read. */
-  #stop(): readonly MemberEffect[] {
-    const work = this.#work;
-    if (work === undefined || work.kind === 'lose') return [];
-    const taken = new Set(work.kind === 'take' ? work.partitions.map(keyOf) : []);
-    const partitions = [...this.#held].filter(([key]) => !taken.has(key)).map(([, partition]) => partition);
-    return partitions.length > 0 ? [{ kind: 'stop', partitions }] : [];
+    return [{ kind: 'stop' }, ...this.#reconcile()];
   }
 
   #refused(): readonly MemberEffect[] {
@@ -232,7 +216,6 @@ export class MemberCore {
 
   #lostAll(): readonly MemberEffect[] {
     this.#isLost = false;
-    this.#losses += 1;
     if (this.#phase === 'member') return [{ kind: 'send' }];
     return this.#phase === 'leaving' ? this.#left() : [];
   }

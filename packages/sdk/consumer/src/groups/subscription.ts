@@ -1,13 +1,17 @@
 /** The topics that a group reads, and the functions that follow its rebalances. */
+import type { Logger } from '@ottla/base';
 import {
   type Connection,
   InvalidOptionError,
+  type KnownOptions,
   listArgument,
   objectArgument,
   shown,
   textArgument,
+  warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { clusterService } from '@ottla/rpc';
+import { consumerOptionNames } from '../option-names.ts';
 import type { TopicPartition } from '../record.ts';
 
 /**
@@ -27,21 +31,47 @@ export interface Subscription {
   readonly topics: readonly string[];
   /** In the syntax of RE2; empty without a pattern. */
   readonly pattern: string;
+  /** False if the coordinator certainly does not assign this topic. */
+  readonly matches: (topic: string) => boolean;
   readonly listener: RebalanceListener;
 }
 
+const listenerNames: KnownOptions<RebalanceListener> = {
+  event: 'consumer.option.unknown',
+  of: 'the listener of subscribe',
+  names: { assigned: true, revoked: true, lost: true },
+  renamed: { onPartitionsAssigned: 'assigned', onPartitionsRevoked: 'revoked', onPartitionsLost: 'lost' },
+  outer: consumerOptionNames,
+};
+
+/** Character classes and escapes that RE2 and JavaScript may read differently. */
+const dialect = /\[:|\\(?![dw])[a-z]/i;
+
 /** Checks the arguments of `subscribe`. Throws an `InvalidOptionError`. */
-export function subscriptionOf(topics: readonly string[] | RegExp, listener: RebalanceListener = {}): Subscription {
+export function subscriptionOf(
+  topics: readonly string[] | RegExp,
+  listener: RebalanceListener,
+  logger: Logger,
+): Subscription {
   objectArgument('the listener', listener, 'an object with assigned, revoked or lost');
+  // A listener may be any object of the application that has one of the functions.
+  if ((listener.assigned ?? listener.revoked ?? listener.lost) === undefined)
+    warnOfUnknownOptions(logger, listener, listenerNames);
   if (topics instanceof RegExp) {
     if (topics.flags.replace(/[gu]/g, '') !== '')
       throw new InvalidOptionError(`the pattern ${topics} has flags; remove them, for example /orders-.*/`);
-    return { topics: [], pattern: topics.source, listener };
+    const whole = dialect.test(topics.source) ? /^/ : new RegExp(`^(?:${topics.source})$`);
+    return { topics: [], pattern: topics.source, matches: (topic) => whole.test(topic), listener };
   }
+  if (['topic', 'topics'].some((name) => Object.hasOwn(Object(topics) as object, name)))
+    throw new InvalidOptionError(
+      "topics is an object; it must be an array or a pattern, as in subscribe(['orders']). For fromBeginning, pass autoOffsetReset: 'earliest' to new Consumer",
+    );
   const names = listArgument('topics', topics).map((name) => textArgument('topic', name));
   if (names.length === 0)
     throw new InvalidOptionError(`topics is ${shown(topics)} without a name; to stop, unsubscribe`);
-  return { topics: [...new Set(names)], pattern: '', listener };
+  const wanted = new Set(names);
+  return { topics: [...wanted], pattern: '', matches: (topic) => wanted.has(topic), listener };
 }
 
 /** Topics that exist, by name. */
@@ -59,4 +89,24 @@ export async function knownTopics(
       partitions.length === 0 ? [] : [[name, { topicId, partitions: partitions.length }]],
     ),
   );
+}
+
+/** The group waits for such topics, so a misspelled name would cause only silence. */
+export function warnOfMissingTopics(
+  logger: Logger,
+  group: string,
+  subscription: Subscription,
+  known: KnownTopics,
+): void {
+  const { topics, pattern, matches } = subscription;
+  const missing = topics.filter((topic) => !known.has(topic));
+  if (missing.length > 0) logger.warn('consumer.topics.missing', { group, topics: missing.join(', ') });
+  const names = [...known.keys()];
+  if (pattern === '' || names.some(matches)) return;
+  const partly = names.find((name) => new RegExp(pattern).test(name));
+  const advice =
+    partly === undefined
+      ? 'no topic matches; the group reads such topics as soon as they exist'
+      : `a pattern must match the whole name, and this one matches only a part of ${partly}; add .* for the rest`;
+  logger.warn('consumer.pattern.unmatched', { group, pattern, advice });
 }

@@ -56,6 +56,7 @@ export class PartitionReader {
   #isAtPosition = false;
   #bufferedBytes = 0;
   #position = 0;
+  #positionEpoch = -1;
   #endOffset = 0;
   #endEpoch = -1;
   #broken: CorruptBatchError | undefined;
@@ -68,6 +69,11 @@ export class PartitionReader {
   /** The offset of the next requested record. */
   get position(): number {
     return this.#position;
+  }
+
+  /** The leader epoch of the last record below `position`; -1 if it is unknown. */
+  get positionEpoch(): number {
+    return this.#positionEpoch;
   }
 
   /** The offset behind all buffered records, where the next fetch starts. */
@@ -98,6 +104,7 @@ export class PartitionReader {
     this.#isAtPosition = false;
     this.#bufferedBytes = 0;
     this.#position = offset;
+    this.#positionEpoch = leaderEpoch;
     this.#endOffset = offset;
     this.#endEpoch = leaderEpoch;
   }
@@ -132,7 +139,7 @@ export class PartitionReader {
       }
       if (this.#isAtPosition) return cursor;
       if (!this.#step(cursor)) {
-        this.#position = Math.max(this.#position, this.#cursorEndOffset);
+        this.#passTo(this.#cursorEndOffset, this.#cursorEpoch);
         this.#cursor = undefined;
       } else if (cursor.offset >= this.#position) this.#isAtPosition = true;
     }
@@ -141,8 +148,30 @@ export class PartitionReader {
   /** Moves behind the record that `peek` returned. */
   advance(): void {
     if (this.#cursor === undefined || !this.#isAtPosition) return;
-    this.#position = this.#cursor.offset + 1;
+    this.#passTo(this.#cursor.offset + 1, this.#cursorEpoch);
     this.#isAtPosition = false;
+  }
+
+  /**
+   * Moves behind the current record or the damaged batch, which ends at this offset, and keeps the other buffered records. False if they
+   * must be fetched again: with `read_committed`, the damaged batch may be the marker that ends an aborted transaction.
+   */
+  skipTo(endOffset: number): boolean {
+    if (this.#broken === undefined) {
+      if (this.#isAtPosition && this.#cursor?.offset === endOffset - 1) this.advance();
+      return this.#position >= endOffset;
+    }
+    if (this.#ports.readCommitted) return false;
+    this.#broken = undefined;
+    this.#cursor = undefined;
+    this.#passTo(endOffset, -1);
+    return true;
+  }
+
+  #passTo(offset: number, leaderEpoch: number): void {
+    if (offset <= this.#position) return;
+    this.#position = offset;
+    this.#positionEpoch = leaderEpoch;
   }
 
   #step(cursor: RecordCursor): boolean {
@@ -166,7 +195,7 @@ export class PartitionReader {
       if (wanted) this.#check(bytes, at, size);
       const skipped = !wanted || this.#isPassedOver(chunk);
       if (!skipped) this.#open(bytes, at);
-      else this.#position = Math.max(this.#position, batchEndOffset(bytes, at));
+      else this.#passTo(batchEndOffset(bytes, at), batchLeaderEpoch(bytes, at));
       chunk.at += size;
       this.#bufferedBytes -= size;
       if (!skipped) return true;

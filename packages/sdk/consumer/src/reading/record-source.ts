@@ -11,17 +11,11 @@ import {
   WakeupError,
 } from '@ottla/client-core';
 import type { RecordCursor } from '@ottla/record-batch';
-import type { Assignment } from '../assignment.ts';
 import type { PartitionState } from '../fetching/partition-state.ts';
-import type { ConsumerRecord, TopicPartition } from '../record.ts';
-
-/** Bounds of one `poll`. */
-export interface PollLimits {
-  /** Checked after each call of `arrived`. If it is true, the poll ends. */
-  readonly isStopped?: () => boolean;
-  /** How many records of a partition may be taken, with the number of all assigned partitions. Default: `maxPollRecords`. */
-  readonly roomFor?: (place: TopicPartition, partitions: number) => number;
-}
+import type { Assignment } from '../ownership/assignment.ts';
+import type { Taken } from '../ownership/delivery.ts';
+import type { Ownership } from '../ownership/ownership.ts';
+import type { ConsumerRecord } from '../record.ts';
 
 export interface RecordSourceParts<Key, Value> {
   readonly platform: Pick<ClientPlatform, 'clock' | 'timers'>;
@@ -33,15 +27,20 @@ export interface RecordSourceParts<Key, Value> {
   readonly beforeTake: () => void;
   /** There is room in the buffer. */
   readonly taken: () => void;
+  /** The application begins or ends to wait for records. */
+  readonly waits: (isWaiting: boolean) => void;
 }
 
 export class RecordSource<Key, Value> {
   readonly #parts: RecordSourceParts<Key, Value>;
   #turn = 0;
-  #isPolling = false;
-  #wakeups = 0;
+  /** The records that `takeOne` has returned in this turn. */
+  #takenInTurn = 0;
+  #isInUse = false;
+  #isWoken = false;
   #wake: (() => void) | undefined;
-  #unreadable: { readonly state: PartitionState; readonly endOffset: number } | undefined;
+  /** The partition at which the last take failed. */
+  #unreadable: Ownership | undefined;
   #failure: OttlaClientError | undefined;
   #isClosed = false;
 
@@ -49,25 +48,65 @@ export class RecordSource<Key, Value> {
     this.#parts = parts;
   }
 
-  /** See `Consumer.poll`. */
-  async poll(timeoutMs: number, limits: PollLimits = {}): Promise<ConsumerRecord<Key, Value>[]> {
-    if (this.#isPolling) throw new InvalidStateError('another poll is under way; await it first');
-    this.#isPolling = true;
-    const { clock } = this.#parts.platform;
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Whether the application wants no further record now: it has called `close` or `wakeup`. */
+  get isStopped(): boolean {
+    return this.#isClosed || this.#isWoken;
+  }
+
+  /** Whether the record at which the last take failed is the next one of its partition, and all before it are finished. */
+  get isAtUnreadable(): boolean {
+    const owner = this.#unreadable;
+    return owner?.state.unreadableEndOffset !== undefined && owner.mayTake && owner.pendingRecords === 0;
+  }
+
+  /** Throws an `InvalidStateError` during a poll or run. */
+  assertIdle(): void {
+    if (this.#isInUse) throw new InvalidStateError('another poll is under way; await it first');
+  }
+
+  /** Runs the one poll or run. */
+  async use<Result>(read: () => Promise<Result>): Promise<Result> {
+    this.assertIdle();
+    this.#isInUse = true;
+    this.#parts.waits(true);
     try {
-      const endsAtMs = clock.monotonicMs() + timeoutMs;
-      for (;;) {
-        this.#throwWhatWaits();
-        const records = this.#take(limits.roomFor);
-        if (records.length > 0) return records;
-        const leftMs = endsAtMs - clock.monotonicMs();
-        if (leftMs <= 0 || limits.isStopped?.() === true) return records;
-        await this.#arrival(leftMs);
-        if (this.#hasClosed()) throw new ClosedError('the consumer was closed while a poll waited');
-      }
+      return await read();
     } finally {
-      this.#isPolling = false;
+      this.#isInUse = false;
+      this.#parts.waits(false);
     }
+  }
+
+  /** Calls `take` after each change, until it has a result. Undefined after the timeout. */
+  waitFor<Result>(take: () => Result | undefined, timeoutMs: number): Promise<Result | undefined> {
+    const { clock } = this.#parts.platform;
+    const endsAtMs = clock.monotonicMs() + timeoutMs;
+    return this.use(async () => {
+      for (;;) {
+        const result = take();
+        const leftMs = endsAtMs - clock.monotonicMs();
+        if (result !== undefined || leftMs <= 0) return result;
+        await this.arrival(leftMs);
+        if (this.#isClosed) throw new ClosedError('the consumer was closed while a poll waited');
+      }
+    });
+  }
+
+  /** Resolves at the next call of `arrived`, or after the timeout. */
+  arrival(timeoutMs: number = Infinity): Promise<void> {
+    return new Promise((resolve) => {
+      const { timers } = this.#parts.platform;
+      const timer = Number.isFinite(timeoutMs) ? timers.after(timeoutMs, () => this.#wake?.()) : undefined;
+      this.#wake = () => {
+        timer?.cancel();
+        this.#wake = undefined;
+        resolve();
+      };
+    });
   }
 
   /** Something has changed: a waiting `poll` looks again. */
@@ -77,7 +116,7 @@ export class RecordSource<Key, Value> {
 
   /** Ends the waiting `poll`, or else the next one, with a `WakeupError`. */
   wakeup(): void {
-    this.#wakeups += 1;
+    this.#isWoken = true;
     this.#wake?.();
   }
 
@@ -87,19 +126,14 @@ export class RecordSource<Key, Value> {
     this.#wake?.();
   }
 
-  /** Where to continue behind the record or batch at which the last `poll` failed. */
-  takeUnreadable(): { readonly state: PartitionState; readonly endOffset: number } {
-    const unreadable = this.#unreadable;
-    if (unreadable === undefined)
-      throw new InvalidStateError('skip() follows a poll that failed at a record; none did');
+  /** Continues behind the record or batch at which the last take failed, unless its partition has moved. */
+  skip(): void {
+    const owner = this.#unreadable;
     this.#unreadable = undefined;
-    return unreadable;
-  }
-
-  /** The partition continues before the record at which a `poll` failed, so `skip` must not jump behind it. */
-  forgetUnreadable(place: TopicPartition): void {
-    const state = this.#unreadable?.state;
-    if (state?.topic === place.topic && state.partition === place.partition) this.#unreadable = undefined;
+    if (owner?.isOwned === false) return;
+    // After a change of the position, a jump would skip other records.
+    if (owner?.state.skip() !== true)
+      throw new InvalidStateError('skip() follows a poll that failed at a record; none did');
   }
 
   close(): void {
@@ -107,59 +141,81 @@ export class RecordSource<Key, Value> {
     this.#wake?.();
   }
 
-  #hasClosed(): boolean {
-    return this.#isClosed;
+  /** Takes up to `maxPollRecords` records. `roomFor` limits those of a partition; it also gets the number of all partitions. */
+  take(roomFor?: (owner: Ownership, partitions: number) => number): Taken<ConsumerRecord<Key, Value>>[] {
+    const owners = this.#begin();
+    const all: Taken<ConsumerRecord<Key, Value>>[] = [];
+    let left = this.#parts.maxPollRecords;
+    this.#turn += 1;
+    for (let index = 0; index < owners.length && left > 0; index += 1) {
+      const owner = owners[(index + this.#turn) % owners.length];
+      if (owner?.mayTake !== true) continue;
+      const room = Math.min(left, roomFor?.(owner, owners.length) ?? Infinity);
+      const taken = room > 0 ? this.#takeFrom(owner, room, all.length === 0) : undefined;
+      if (taken === undefined) continue;
+      all.push(taken);
+      left -= taken.records.length;
+    }
+    return all;
   }
 
-  #throwWhatWaits(): void {
-    if (this.#wakeups > 0) {
-      this.#wakeups = 0;
+  /** Takes one record, so that each call of the application applies to the next one. A partition has `maxPollRecords` in a row at most. */
+  takeOne(): Taken<ConsumerRecord<Key, Value>> | undefined {
+    const owners = this.#begin();
+    for (let tried = 0; tried <= owners.length; tried += 1) {
+      const owner = owners[this.#turn % owners.length];
+      const hasTurn = owner?.mayTake === true && this.#takenInTurn < this.#parts.maxPollRecords;
+      const taken = hasTurn ? this.#takeFrom(owner, 1, true) : undefined;
+      this.#takenInTurn = taken === undefined ? 0 : this.#takenInTurn + 1;
+      if (taken !== undefined) return taken;
+      this.#turn += 1;
+    }
+    return undefined;
+  }
+
+  #begin(): readonly Ownership[] {
+    if (this.#isWoken) {
+      this.#isWoken = false;
       throw new WakeupError();
     }
     const failure = this.#failure;
     this.#failure = undefined;
     if (failure !== undefined) throw failure;
-  }
-
-  #take(roomFor: PollLimits['roomFor']): ConsumerRecord<Key, Value>[] {
     this.#parts.beforeTake();
-    const { assignment, maxPollRecords } = this.#parts;
-    const records: ConsumerRecord<Key, Value>[] = [];
-    const states = [...assignment.states.values()];
-    this.#turn += 1;
-    for (let index = 0; index < states.length && records.length < maxPollRecords; index += 1) {
-      const state = states[(index + this.#turn) % states.length];
-      if (state === undefined || state.paused || state.isHeld) continue;
-      const room = Math.min(maxPollRecords - records.length, roomFor?.(state, states.length) ?? Infinity);
-      if (room > 0 && !this.#takeFrom(state, records, records.length + room)) break;
-    }
     this.#parts.taken();
-    return records;
+    return this.#parts.assignment.owners;
   }
 
-  /** Takes the buffered records of a partition. False: it cannot continue, and the next `poll` reports the reason. */
-  #takeFrom(state: PartitionState, records: ConsumerRecord<Key, Value>[], countMax: number): boolean {
-    const { problem } = state;
-    if (problem !== undefined) {
-      if (records.length > 0) return false;
+  /** An error is only thrown if no record has left the buffer in this take. Otherwise a later take reports it. */
+  #takeFrom(owner: Ownership, countMax: number, mayThrow: boolean): Taken<ConsumerRecord<Key, Value>> | undefined {
+    const { state } = owner;
+    const { reader, problem } = state;
+    if (problem !== undefined && mayThrow) {
       state.problem = undefined;
-      if (problem instanceof CorruptBatchError) this.#unreadable = { state, endOffset: problem.endOffset };
-      throw problem;
+      throw this.#noted(owner, problem);
     }
+    if (problem !== undefined || state.startAt !== undefined) return undefined;
+    const { position: fromOffset, positionEpoch: fromEpoch } = reader;
+    const records: ConsumerRecord<Key, Value>[] = [];
     try {
       while (records.length < countMax) {
-        const cursor = state.startAt === undefined ? state.reader.peek() : undefined;
-        if (cursor === undefined) return true;
+        const cursor = reader.peek();
+        if (cursor === undefined) break;
         records.push(this.#record(state, cursor));
-        state.reader.advance();
+        reader.advance();
       }
-      return true;
     } catch (thrown) {
-      if (records.length > 0) return false;
-      if (thrown instanceof DeserializationError) this.#unreadable = { state, endOffset: thrown.offset + 1 };
-      if (thrown instanceof CorruptBatchError) this.#unreadable = { state, endOffset: thrown.endOffset };
-      throw thrown;
+      if (mayThrow && records.length === 0) throw this.#noted(owner, thrown);
     }
+    return records.length === 0 ? undefined : { owner, fromOffset, fromEpoch, records };
+  }
+
+  /** Keeps what `skip` needs. */
+  #noted(owner: Ownership, thrown: unknown): unknown {
+    if (!(thrown instanceof DeserializationError || thrown instanceof CorruptBatchError)) return thrown;
+    owner.state.unreadableEndOffset = thrown instanceof CorruptBatchError ? thrown.endOffset : thrown.offset + 1;
+    this.#unreadable = owner;
+    return thrown;
   }
 
   #record({ topic, partition, reader }: PartitionState, cursor: RecordCursor): ConsumerRecord<Key, Value> {
@@ -172,22 +228,22 @@ export class RecordSource<Key, Value> {
     } catch (cause) {
       throw new DeserializationError(
         `the record at offset ${offset} of ${topic}-${partition} cannot be deserialized: ${messageOf(cause)}; seek to ${offset + 1}, or call skip(), to go on behind it`,
-        { topic, partition, offset },
+        { topic, partition, offset, ...bytesOf(cursor) },
         { cause },
       );
     }
   }
+}
 
-  #arrival(timeoutMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const { timers } = this.#parts.platform;
-      const timer = Number.isFinite(timeoutMs) ? timers.after(timeoutMs, () => this.#wake?.()) : undefined;
-      this.#wake = () => {
-        timer?.cancel();
-        this.#wake = undefined;
-        resolve();
-      };
-    });
+/** Copies, so that an error does not keep the whole response in memory. */
+function bytesOf(cursor: RecordCursor): Partial<Pick<DeserializationError, 'key' | 'value' | 'headers' | 'timestamp'>> {
+  const copy = (bytes: Uint8Array | null): Uint8Array | null => (bytes === null ? null : new Uint8Array(bytes));
+  const record = { key: copy(cursor.key()), value: copy(cursor.value()), timestamp: cursor.timestampMs };
+  try {
+    return { ...record, headers: cursor.headers().map(({ key, value }) => ({ key, value: copy(value) })) };
+  } catch {
+    // The headers are the part that cannot be read.
+    return record;
   }
 }
 

@@ -1,94 +1,54 @@
 /**
- * Processes records in parallel. Records of one lane (a partition, or a key) are processed one after another.
+ * Processes records in parallel. Records of one lane (a partition, or a key) are processed one after another. The ownership of a
+ * partition decides before each handler whether its records are still wanted.
  *
  * A failed handler ends the run. The records that it did not finish are read again later.
  */
-import {
-  CorruptBatchError,
-  DeserializationError,
-  InvalidOptionError,
-  integerOption,
-  murmur2,
-  objectArgument,
-  wordArgument,
-} from '@ottla/client-core';
-import type { Progress, Work } from '../groups/progress.ts';
+import { CorruptBatchError, DeserializationError, murmur2 } from '@ottla/client-core';
 import { unitsOfPartitionMin, unitsOpenMax } from '../limits.ts';
-import type { PollLimits } from '../reading/record-source.ts';
-import { type ConsumerRecord, partitionKey, type TopicPartition } from '../record.ts';
-import { worksOf } from './delivery.ts';
-
-/** Successive records of one partition. */
-export interface RecordBatch<Key, Value> extends TopicPartition {
-  readonly records: readonly ConsumerRecord<Key, Value>[];
-}
-
-/** How `run` processes records. Either `eachRecord` or `eachBatch` is necessary. */
-export interface RunOptions<Key, Value> {
-  readonly eachRecord?: (record: ConsumerRecord<Key, Value>) => void | Promise<void>;
-  readonly eachBatch?: (batch: RecordBatch<Key, Value>) => void | Promise<void>;
-  /** The maximum number of handlers at the same time. Default: 1. */
-  readonly concurrency?: number;
-  /**
-   * Which records are processed in order: those of a partition, or only those with the same key in a partition. `key` needs
-   * `eachRecord`. Default: `partition`.
-   */
-  readonly orderBy?: 'partition' | 'key';
-}
+import { spanOf, type Taken } from '../ownership/delivery.ts';
+import type { Ownership, Work } from '../ownership/ownership.ts';
+import type { RecordSource } from '../reading/record-source.ts';
+import { type ConsumerRecord, partitionKey } from '../record.ts';
+import type { RunSettings } from './run-options.ts';
 
 export interface RunnerParts<Key, Value> {
-  readonly progress: Progress;
-  /** Waits for records. Undefined after `close`. May return nothing after `wake`. */
-  readonly next: (limits: PollLimits) => Promise<readonly ConsumerRecord<Key, Value>[] | undefined>;
-  /** The waiting `next` looks again. */
-  readonly wake: () => void;
-  /** A handler is done. */
+  readonly source: RecordSource<Key, Value>;
+  /** Called before a handler starts. Partitions that belong to another member now are removed. */
+  readonly beforeStart: () => void;
+  /** A handler is done, or starts after a pause. */
   readonly active: () => void;
-  /** The consumer is closed: no further handler starts. */
-  readonly isClosed: () => boolean;
+  /** Whether `close` has given up the running handlers. */
+  readonly isAbandoned: () => boolean;
 }
 
 interface Unit {
   readonly work: Work;
-  /** The number of its records. */
-  readonly size: number;
-  readonly handle: () => void | Promise<void>;
+  readonly handle: () => unknown;
+}
+
+/** A lane exists while one of its units waits or runs. */
+interface Lane {
+  readonly name: string;
+  readonly waiting: Unit[];
 }
 
 export class RecordRunner<Key, Value> {
   readonly #parts: RunnerParts<Key, Value>;
-  readonly #options: RunOptions<Key, Value>;
-  readonly #concurrency: number;
-  readonly #byKey: boolean;
-  /** Units that wait for an earlier one of their lane. A lane without an entry is idle. */
-  readonly #lanes = new Map<string, Unit[]>();
+  readonly #settings: RunSettings<Key, Value>;
+  readonly #lanes = new Map<string, Lane>();
   /** Lanes whose next unit may begin. */
-  readonly #ready: string[] = [];
-  /** Records that are not finished, by partition. */
-  readonly #open = new Map<string, number>();
-  /** The largest number of them. A slow partition so leaves room for the others. */
-  #openMax = unitsOpenMax;
+  readonly #ready: Lane[] = [];
+  /** Lanes whose next unit belongs to a paused partition. */
+  readonly #parked = new Map<Ownership, Lane[]>();
+  /** The largest number of pending records of a partition. A slow partition so leaves room for the others. */
+  #pendingMax = unitsOpenMax;
   #running = 0;
-  #isClosed = false;
   #failure: { readonly thrown: unknown } | undefined;
-  #changed: (() => void) | undefined;
 
-  /** Throws an `InvalidOptionError`. */
-  constructor(parts: RunnerParts<Key, Value>, options: RunOptions<Key, Value>) {
-    const {
-      eachRecord,
-      eachBatch,
-      concurrency = 1,
-      orderBy = 'partition',
-    } = objectArgument('the argument of run', options, 'an object with eachRecord or eachBatch');
-    if (typeof (eachRecord ?? eachBatch) !== 'function' || (eachRecord !== undefined && eachBatch !== undefined))
-      throw new InvalidOptionError('run needs exactly one function: eachRecord or eachBatch');
-    this.#concurrency = integerOption('concurrency', concurrency, 1);
-    this.#byKey = wordArgument('orderBy', orderBy, ['partition', 'key']) === 'key';
-    if (this.#byKey && eachBatch !== undefined)
-      throw new InvalidOptionError('orderBy is key, and eachBatch gets records with different keys; use eachRecord');
+  constructor(parts: RunnerParts<Key, Value>, settings: RunSettings<Key, Value>) {
     this.#parts = parts;
-    this.#options = options;
+    this.#settings = settings;
   }
 
   /**
@@ -96,123 +56,163 @@ export class RecordRunner<Key, Value> {
    * that cannot be read, it rejects after all records before it are processed. So the application can skip that record and run again.
    */
   async run(): Promise<void> {
-    try {
-      while (this.#failure === undefined) {
-        const records = await this.#parts.next({
-          isStopped: () => this.#failure !== undefined,
-          roomFor: (place, partitions) => this.#roomFor(place, partitions),
-        });
-        if (records === undefined) {
-          this.#isClosed = true;
-          break;
-        }
-        for (const [lane, unit] of this.#unitsOf(records)) this.#add(lane, unit);
+    const { source } = this.#parts;
+    // No handler is called before `run` has returned its promise.
+    await Promise.resolve();
+    while (this.#failure === undefined && !source.isClosed) {
+      try {
+        await this.#round();
+      } catch (thrown) {
+        const isUnreadable = thrown instanceof DeserializationError || thrown instanceof CorruptBatchError;
+        if (isUnreadable) await this.#idle();
+        // A handler may have paused the partition meanwhile, or have set its position.
+        if (!isUnreadable || (source.isAtUnreadable && !source.isStopped)) this.#failure ??= { thrown };
       }
-    } catch (thrown) {
-      if (thrown instanceof DeserializationError || thrown instanceof CorruptBatchError)
-        while (this.#lanes.size > 0 && this.#failure === undefined && !this.#parts.isClosed()) await this.#change();
-      this.#failure ??= { thrown };
     }
-    while (this.#running > 0) await this.#change();
+    await this.#idle();
     if (this.#failure !== undefined) throw this.#failure.thrown;
   }
 
-  #roomFor(place: TopicPartition, partitions: number): number {
-    this.#openMax = Math.max(unitsOfPartitionMin, Math.floor(unitsOpenMax / partitions));
-    const room = this.#openMax - (this.#open.get(partitionKey(place)) ?? 0);
-    // A batch is as large as possible, however many partitions share the limit.
-    return this.#options.eachBatch === undefined || room <= 0 ? room : Infinity;
-  }
-
-  #finished({ work, size }: Unit): void {
-    const key = partitionKey(work);
-    const before = this.#open.get(key) ?? 0;
-    const open = before - size;
-    if (open > 0) this.#open.set(key, open);
-    else this.#open.delete(key);
-    const half = Math.floor(this.#openMax / 2);
-    if (open <= half && before > half) this.#parts.wake();
-  }
-
-  #unitsOf(records: readonly ConsumerRecord<Key, Value>[]): (readonly [string, Unit])[] {
-    const { progress } = this.#parts;
-    const { eachRecord, eachBatch } = this.#options;
-    return worksOf(records).flatMap(({ records: batch, ...work }) => {
-      const { topic, partition } = work;
-      const lane = partitionKey(work);
-      if (eachRecord === undefined) {
-        const handle = () => eachBatch?.({ topic, partition, records: batch });
-        return [[lane, { work: progress.add(work), size: batch.length, handle }]];
+  /** Takes records and starts handlers. Waits for a change if there is nothing to do. */
+  async #round(): Promise<void> {
+    const { source, active } = this.#parts;
+    const hasResumed = this.#resume();
+    let hasTaken = false;
+    try {
+      for (const taken of source.take((owner, partitions) => this.#roomFor(owner, partitions))) {
+        this.#add(taken);
+        hasTaken = true;
       }
-      return batch.map((record) => {
-        const { offset, leaderEpoch } = record;
-        const unit = progress.add({ topic, partition, offset, endOffset: offset + 1, leaderEpoch });
-        return [
-          this.#byKey ? `${lane}/${laneOf(record)}` : lane,
-          { work: unit, size: 1, handle: () => eachRecord(record) },
-        ];
-      });
-    });
+    } catch (thrown) {
+      if (thrown instanceof DeserializationError || thrown instanceof CorruptBatchError) this.#start();
+      else this.#failure ??= { thrown };
+      throw thrown;
+    }
+    // The promise exists first, because a handler may cause the change.
+    const arrival = hasTaken ? undefined : source.arrival();
+    if (hasTaken || hasResumed) active();
+    this.#start();
+    await arrival;
   }
 
-  #add(lane: string, unit: Unit): void {
-    const key = partitionKey(unit.work);
-    this.#open.set(key, (this.#open.get(key) ?? 0) + unit.size);
-    const waiting = this.#lanes.get(lane);
-    if (waiting !== undefined) {
-      waiting.push(unit);
+  async #idle(): Promise<void> {
+    while (this.#running > 0 && !this.#parts.isAbandoned()) await this.#parts.source.arrival();
+  }
+
+  #roomFor(owner: Ownership, partitions: number): number {
+    this.#pendingMax = Math.max(unitsOfPartitionMin, Math.floor(unitsOpenMax / partitions));
+    const room = this.#pendingMax - owner.pendingRecords;
+    // A batch is as large as possible, however many partitions share the limit.
+    return this.#settings.eachBatch === undefined || room <= 0 ? room : Infinity;
+  }
+
+  /** Returns whether a partition that is still read has continued. */
+  #resume(): boolean {
+    let hasResumed = false;
+    for (const [owner, lanes] of this.#parked) {
+      if (owner.isInterrupted) continue;
+      this.#parked.delete(owner);
+      this.#ready.push(...lanes);
+      hasResumed ||= owner.isOwned;
+    }
+    return hasResumed;
+  }
+
+  #add(taken: Taken<ConsumerRecord<Key, Value>>): void {
+    const { eachRecord, eachBatch, byKey } = this.#settings;
+    const { owner, records } = taken;
+    const name = partitionKey(owner);
+    if (eachRecord === undefined) {
+      const batch = { topic: owner.topic, partition: owner.partition, records };
+      this.#enqueue(name, { work: owner.add(spanOf(taken)), handle: () => eachBatch?.(batch) });
       return;
     }
-    this.#lanes.set(lane, [unit]);
-    this.#ready.push(lane);
-    this.#start();
+    let { fromOffset, fromEpoch } = taken;
+    const units = records.map((record) => {
+      const { offset } = record;
+      const work = owner.add({ fromOffset, fromEpoch, offset, endOffset: offset + 1, size: 1, isUnordered: byKey });
+      fromOffset = offset + 1;
+      fromEpoch = record.leaderEpoch ?? -1;
+      return { work, record, handle: () => eachRecord(record) };
+    });
+    for (const unit of units) this.#enqueue(byKey ? `${name}/${laneOf(unit.record)}` : name, unit);
   }
 
-  get #isOver(): boolean {
-    return this.#isClosed || this.#parts.isClosed();
+  #enqueue(name: string, unit: Unit): void {
+    const known = this.#lanes.get(name);
+    if (known !== undefined) {
+      known.waiting.push(unit);
+      return;
+    }
+    const lane = { name, waiting: [unit] };
+    this.#lanes.set(name, lane);
+    this.#ready.push(lane);
   }
 
   #start(): void {
-    while (this.#failure === undefined && !this.#isOver && this.#running < this.#concurrency) {
+    const { source, beforeStart } = this.#parts;
+    while (this.#failure === undefined && !source.isStopped && this.#running < this.#settings.concurrency) {
       const lane = this.#ready.shift();
       if (lane === undefined) return;
-      const unit = this.#lanes.get(lane)?.shift();
-      if (unit === undefined) {
-        this.#lanes.delete(lane);
-        continue;
+      beforeStart();
+      const unit = this.#nextOf(lane);
+      if (unit !== undefined) this.#handle(lane, unit);
+    }
+  }
+
+  /** Starts the next unit of the lane that is still wanted. */
+  #nextOf(lane: Lane): Unit | undefined {
+    for (let unit = lane.waiting[0]; unit !== undefined; unit = lane.waiting[0]) {
+      const { owner } = unit.work;
+      if (owner.isInterrupted) {
+        const parked = this.#parked.get(owner) ?? [];
+        this.#parked.set(owner, parked);
+        parked.push(lane);
+        return undefined;
       }
-      this.#running += 1;
-      void this.#handle(unit).then(() => {
-        this.#running -= 1;
-        this.#finished(unit);
-        this.#ready.push(lane);
-        this.#start();
-        this.#changed?.();
-      });
+      lane.waiting.shift();
+      if (owner.start(unit.work)) return unit;
     }
+    this.#lanes.delete(lane.name);
+    return undefined;
   }
 
-  async #handle({ work, handle }: Unit): Promise<void> {
-    // The partition belongs to another member now.
-    if (!this.#parts.progress.start(work)) return;
+  /** A handler that returns nothing costs no promise. */
+  #handle(lane: Lane, { work, handle }: Unit): void {
+    this.#running += 1;
+    let result: unknown;
     try {
-      await handle();
-      this.#parts.progress.finish(work);
+      result = handle();
     } catch (thrown) {
-      this.#failure ??= { thrown };
-      this.#parts.progress.finish(work, 'failed');
-      this.#parts.wake();
+      this.#done(lane, work, { thrown });
+      return;
     }
-    this.#parts.active();
+    if (result === undefined) {
+      this.#done(lane, work, undefined);
+      return;
+    }
+    const next = (failure?: { readonly thrown: unknown }): void => {
+      this.#done(lane, work, failure);
+      this.#start();
+      if (this.#running === 0) this.#parts.source.arrived();
+    };
+    Promise.resolve(result).then(
+      () => next(),
+      (thrown: unknown) => next({ thrown }),
+    );
   }
 
-  #change(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#changed = () => {
-        this.#changed = undefined;
-        resolve();
-      };
-    });
+  #done(lane: Lane, work: Work, failure: { readonly thrown: unknown } | undefined): void {
+    const { owner } = work;
+    const before = owner.pendingRecords;
+    owner.finish(work, failure === undefined ? 'finished' : 'failed');
+    this.#failure ??= failure;
+    this.#running -= 1;
+    if (lane.waiting.length > 0) this.#ready.push(lane);
+    else this.#lanes.delete(lane.name);
+    this.#parts.active();
+    const half = Math.floor(this.#pendingMax / 2);
+    if (failure !== undefined || (owner.pendingRecords <= half && before > half)) this.#parts.source.arrived();
   }
 }
 

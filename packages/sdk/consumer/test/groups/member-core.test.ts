@@ -63,7 +63,7 @@ test('after a lost connection, no partition is taken without a new response', ()
 test('a fenced member loses its partitions and joins as a new one', () => {
   const core = memberWith(0, 1);
 
-  expect(words(core.step({ kind: 'fenced' }))).toEqual(['lose 0,1']);
+  expect(words(core.step({ kind: 'fenced' }))).toEqual(['stop', 'lose 0,1']);
   expect(core.step(answered(2, 0))).toEqual([]);
   expect(words(core.step({ kind: 'done' }))).toEqual(['send']);
   expect(core.request).toEqual({ epoch: 0, assignment: 0, partitions: [] });
@@ -74,20 +74,20 @@ test('a member that is fenced while it takes partitions completes that first', (
   core.step({ kind: 'subscribe' });
   core.step(answered(1, 0));
 
-  expect(core.step({ kind: 'fenced' })).toEqual([]);
+  expect(words(core.step({ kind: 'fenced' }))).toEqual(['stop']);
   expect(words(core.step({ kind: 'done' }))).toEqual(['lose 0']);
   expect(words(core.step({ kind: 'done' }))).toEqual(['send']);
 });
 
-test('a member that is fenced while it releases or takes partitions stops reading the others at once', () => {
+test('a member that is fenced while it releases or takes partitions stops reading at once', () => {
   const releasing = memberWith(0, 1);
   releasing.step(answered(2, 1));
   const taking = memberWith(0, 1);
   taking.step(answered(2, 0, 1, 2));
 
-  expect(words(releasing.step({ kind: 'fenced' }))).toEqual(['stop 0,1']);
+  expect(words(releasing.step({ kind: 'fenced' }))).toEqual(['stop']);
   expect(words(releasing.step({ kind: 'done' }))).toEqual(['lose 1']);
-  expect(words(taking.step({ kind: 'fenced' }))).toEqual(['stop 0,1']);
+  expect(words(taking.step({ kind: 'fenced' }))).toEqual(['stop']);
   expect(words(taking.step({ kind: 'done' }))).toEqual(['lose 0,1,2']);
 });
 
@@ -103,7 +103,7 @@ test('a member leaves after it has released everything', () => {
 test('a member whose application hangs leaves immediately, and joins when the application continues', () => {
   const core = memberWith(0);
 
-  expect(words(core.step({ kind: 'stalled' }))).toEqual(['sendLeave', 'lose 0']);
+  expect(words(core.step({ kind: 'stalled' }))).toEqual(['sendLeave', 'stop', 'lose 0']);
   expect(core.step({ kind: 'done' })).toEqual([]);
   expect(core.isStalled).toBe(true);
   expect(words(core.step({ kind: 'resumed' }))).toEqual(['send']);

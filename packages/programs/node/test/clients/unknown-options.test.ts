@@ -1,0 +1,40 @@
+/** Every client warns of options that it ignores, on standard error unless it has a logger. */
+import { Admin } from '@ottla/admin';
+import { silentLogger } from '@ottla/base';
+import type { ClientOptions } from '@ottla/client-core';
+import { Consumer } from '@ottla/consumer';
+import { Coordination } from '@ottla/coordination';
+import { Producer } from '@ottla/producer';
+import { expect, test } from 'vitest';
+
+type Client = new (options: ClientOptions) => { close(): Promise<void> };
+
+async function adviceOf(Made: Client, options: object): Promise<unknown[]> {
+  const advice: unknown[] = [];
+  await new Made({
+    ...options,
+    logger: { ...silentLogger, warn: (_, fields) => advice.push(fields?.['advice']) },
+  }).close();
+  return advice;
+}
+
+test.each<[string, Client]>([
+  ['Producer', Producer],
+  ['Consumer', Consumer],
+  ['Admin', Admin],
+  ['Coordination', Coordination],
+])('%s names the option that is meant', async (name, Made) => {
+  const options = { brokers: ['a:1'], 'client.id': 'c', requestTimoutMs: 1, ssl: true, colour: 1, unset: undefined };
+
+  expect(await adviceOf(Made, { ...options, retryBackoffMs: 1 })).toEqual([
+    `new ${name} ignores this option; use the option bootstrapServers`,
+    `new ${name} ignores this option; use the option clientId`,
+    `new ${name} ignores this option; did you mean requestTimeoutMs?`,
+    expect.stringContaining('connects in plain text'),
+    expect.stringContaining('its options are bootstrapServers, clientId'),
+  ]);
+});
+
+test("the producer knows KafkaJS's names", async () => {
+  expect(await adviceOf(Producer, { idempotent: true })).toEqual([expect.stringContaining('enableIdempotence')]);
+});

@@ -1,0 +1,174 @@
+/** Sends the commits of the queue in `commit-queue.ts`, and commits in the background. */
+import { ErrorCode, messageOf, type Timer } from '@ottla/base';
+import { type Connection, errorOfItem, OttlaClientError } from '@ottla/client-core';
+import { offsetsRenewalMs } from '../limits.ts';
+import type { GroupSettings } from '../options.ts';
+import type { Assignment } from '../ownership/assignment.ts';
+import { type Commit, CommitQueue } from '../ownership/commit-queue.ts';
+import type { OffsetToCommit } from '../record.ts';
+import { type CoordinatorCalls, isUnknownTopic } from './coordinator-calls.ts';
+import type { Membership } from './membership.ts';
+
+export interface CommitsParts {
+  readonly connection: Connection;
+  readonly assignment: Assignment;
+  readonly coordinator: CoordinatorCalls;
+  readonly member: () => Pick<Membership, 'committer' | 'mayCommit' | 'isLost'>;
+  /** A partition may have waited for the commit. */
+  readonly changed: () => void;
+}
+
+interface Caller {
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** Errors after which the member has another epoch, or joins again. */
+const outdated: ReadonlySet<string | undefined> = new Set([
+  'UNKNOWN_MEMBER_ID',
+  'STALE_MEMBER_EPOCH',
+  'FENCED_MEMBER_EPOCH',
+]);
+
+export class Commits {
+  readonly #parts: CommitsParts;
+  readonly #settings: GroupSettings;
+  readonly #queue: CommitQueue;
+  readonly #callers = new Map<Commit, Caller[]>();
+  /** Resolves when all commits so far are over. */
+  #last: Promise<unknown> = Promise.resolve();
+  #interval: Timer | undefined;
+  #soon: Timer | undefined;
+  #renewedAtMs: number;
+
+  constructor(parts: CommitsParts, settings: GroupSettings) {
+    this.#parts = parts;
+    this.#settings = settings;
+    this.#queue = new CommitQueue(parts.assignment);
+    this.#renewedAtMs = parts.connection.platform.clock.monotonicMs();
+  }
+
+  /** Commits these offsets, or those of all finished records. */
+  commit(chosen?: readonly OffsetToCommit[]): Promise<void> {
+    if (chosen !== undefined && chosen.length > 0 && this.#parts.member().isLost)
+      return Promise.reject(this.lossError());
+    const commit = this.#queue.add(chosen);
+    const callers = this.#callers.get(commit) ?? [];
+    this.#callers.set(commit, callers);
+    const committing = new Promise<void>((resolve, reject) => {
+      callers.push({ resolve, reject });
+    });
+    this.#last = committing.catch(() => undefined);
+    this.#next();
+    return committing;
+  }
+
+  /**
+   * Commits the finished records, with `enableAutoCommit`. A failure is only logged, because the next commit contains the same offsets.
+   * Also waits for the commits of the application, so that they are stored before a partition moves. False: a later attempt may succeed.
+   */
+  async finished(): Promise<boolean> {
+    try {
+      await (this.#settings.enableAutoCommit ? this.commit() : this.#last);
+      return true;
+    } catch (thrown) {
+      const about = { group: this.#settings.groupId, reason: messageOf(thrown) };
+      this.#parts.connection.platform.logger.warn('consumer.commit.failed', about);
+      return outcomeOf(thrown) !== 'failed';
+    }
+  }
+
+  /** Commits every `autoCommitIntervalMs` from now on. */
+  start(): void {
+    if (!this.#settings.enableAutoCommit) return;
+    this.#interval?.cancel();
+    this.#interval = this.#parts.connection.platform.timers.after(this.#settings.autoCommitIntervalMs, () => {
+      this.start();
+      this.#inBackground();
+    });
+  }
+
+  stop(): void {
+    this.#interval?.cancel();
+    this.#soon?.cancel();
+    this.#soon = undefined;
+  }
+
+  /** Commits before the interval is over. */
+  soon(delayMs = 0): void {
+    const { connection } = this.#parts;
+    if (connection.isClosed) return;
+    this.#soon ??= connection.platform.timers.after(delayMs, () => {
+      this.#soon = undefined;
+      this.#inBackground();
+    });
+  }
+
+  /** The member has lost its partitions. */
+  lose(): void {
+    this.#queue.lose();
+  }
+
+  /** The error of a commit for partitions that this member has lost. */
+  lossError(): OttlaClientError {
+    const message = 'the member has lost its partitions, and the next one processes the records again';
+    return errorOfItem({ code: ErrorCode.UNKNOWN_MEMBER_ID, message }, `commit of group ${this.#settings.groupId}`);
+  }
+
+  #inBackground(): void {
+    if (this.#parts.member().mayCommit) void this.finished();
+  }
+
+  #next(): void {
+    this.#renew();
+    const commit = this.#queue.begin();
+    if (commit === undefined) return;
+    const callers = this.#callers.get(commit) ?? [];
+    this.#callers.delete(commit);
+    void this.#send(commit)
+      .then(
+        () => callers.map(({ resolve }) => resolve()),
+        (thrown: unknown) => callers.map(({ reject }) => reject(thrown)),
+      )
+      .then(() => this.#next());
+  }
+
+  async #send(commit: Commit): Promise<void> {
+    const { connection, assignment, coordinator, member, changed } = this.#parts;
+    let sent = 0;
+    const attempt = () => {
+      if (commit.isLost) throw this.lossError();
+      const offsets = this.#queue.attempt();
+      sent = offsets.length;
+      return offsets;
+    };
+    try {
+      if (attempt().length > 0)
+        await coordinator.commit(attempt, () => member().committer, connection.settings.requestTimeoutMs);
+      this.#queue.end('stored');
+    } catch (thrown) {
+      this.#queue.end(outcomeOf(thrown));
+      if (commit.isChosen || !isUnknownTopic(thrown)) throw thrown;
+    } finally {
+      if (assignment.owners.some(({ awaitsCommit }) => awaitsCommit)) this.soon(connection.settings.retryBackoffMaxMs);
+      changed();
+    }
+    if (commit.isChosen && sent < commit.entries.length) throw this.lossError();
+  }
+
+  /** The offsets of a group expire while it has no members, unless they are committed again. */
+  #renew(): void {
+    const { connection, assignment } = this.#parts;
+    const nowMs = connection.platform.clock.monotonicMs();
+    if (nowMs - this.#renewedAtMs < offsetsRenewalMs) return;
+    this.#renewedAtMs = nowMs;
+    for (const owner of assignment.assigned) if (owner.terms === undefined) owner.renew();
+  }
+}
+
+function outcomeOf(thrown: unknown): 'unknownTopic' | 'failed' | 'refused' {
+  if (isUnknownTopic(thrown)) return 'unknownTopic';
+  if (!(thrown instanceof OttlaClientError)) return 'failed';
+  const { retriable, kafkaError } = thrown as OttlaClientError;
+  return retriable || outdated.has(kafkaError) ? 'failed' : 'refused';
+}

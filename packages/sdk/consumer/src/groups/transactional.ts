@@ -1,0 +1,45 @@
+/** The side of a consumer that a transactional producer uses. */
+import { InvalidStateError, type TransactionalReader } from '@ottla/client-core';
+import type { ConsumerParts } from '../consumer-parts.ts';
+import type { ConsumerGroup } from './consumer-group.ts';
+
+type Parts = Pick<ConsumerParts<unknown, unknown>, 'assignment' | 'settings' | 'changed'>;
+
+/** Throws an `InvalidStateError` if the consumer commits by itself. */
+export function transactionalReader(
+  { assignment, settings, changed }: Parts,
+  group: ConsumerGroup,
+): TransactionalReader {
+  if (settings.group?.enableAutoCommit === true)
+    throw new InvalidStateError(
+      'the consumer commits offsets outside of the transaction; create it with enableAutoCommit: false',
+    );
+  return {
+    positions: () => {
+      if (assignment.isParallel)
+        throw new InvalidStateError(
+          'the transaction would contain the offsets of other running handlers; run with concurrency 1',
+        );
+      group.membership.expire();
+      if (assignment.hasLostRecords) throw group.commits.lossError();
+      const entries = assignment.owners.flatMap((owner) => {
+        const position = owner.delivered;
+        return position === undefined ? [] : [{ owner, position }];
+      });
+      return {
+        offsets: entries.map(({ owner, position }) => ({ ...position, topicId: owner.terms?.topicId })),
+        member: () => {
+          if (entries.some(({ owner }) => !owner.isOwned)) throw group.commits.lossError();
+          return group.metadata;
+        },
+        committed: () => {
+          for (const { owner, position } of entries) owner.committed(position.offset, true);
+        },
+      };
+    },
+    rewind: () => {
+      void group.handover.restore(assignment.restore());
+      changed();
+    },
+  };
+}

@@ -1,0 +1,120 @@
+/** The ownerships of a consumer, without I/O. A partition has at most one that has not ended. */
+import { InvalidStateError } from '@ottla/client-core';
+import { PartitionState } from '../fetching/partition-state.ts';
+import type { ReaderPorts } from '../reading/partition-reader.ts';
+import { type PartitionPosition, partitionKey, type TopicPartition } from '../record.ts';
+import { type GroupTerms, Ownership } from './ownership.ts';
+
+export class Assignment {
+  /** `run` has several handlers at the same time. */
+  isParallel = false;
+  readonly #ports: ReaderPorts;
+  readonly #byKey = new Map<string, Ownership>();
+  #owners: readonly Ownership[] | undefined;
+  /** Ended ownerships whose records the application may still process. */
+  #former: readonly Ownership[] = [];
+  #isWanted: (topic: string) => boolean = () => true;
+  #hasLostRecords = false;
+
+  constructor(ports: ReaderPorts) {
+    this.#ports = ports;
+  }
+
+  /** The ownerships that have not ended. */
+  get owners(): readonly Ownership[] {
+    this.#owners ??= [...this.#byKey.values()];
+    return this.#owners;
+  }
+
+  /** Those that the application sees as assigned. */
+  get assigned(): Ownership[] {
+    return this.owners.filter(({ isAnnounced, phase }) => isAnnounced && phase !== 'releasing');
+  }
+
+  /** Whether an ownership has ended since the last `restore`, although records that the application has received were not committed. */
+  get hasLostRecords(): boolean {
+    return this.#hasLostRecords;
+  }
+
+  /** Begins a new ownership. An earlier one of the partition ends. */
+  open(place: TopicPartition, terms?: GroupTerms): Ownership {
+    const before = this.find(place);
+    if (before !== undefined) this.end([before]);
+    const owner = new Ownership(new PartitionState(identity(place), this.#ports), terms);
+    owner.isSuspended = terms !== undefined && !this.#isWanted(owner.topic);
+    this.#byKey.set(partitionKey(place), owner);
+    this.#owners = undefined;
+    return owner;
+  }
+
+  /** The application assigns exactly these partitions. Those that it has assigned before keep their ownerships. */
+  set(places: readonly TopicPartition[]): { readonly added: Ownership[]; readonly released: Ownership[] } {
+    const wanted = new Map(places.map((place) => [partitionKey(place), place]));
+    const released = this.assigned.filter((owner) => owner.terms === undefined && !wanted.delete(partitionKey(owner)));
+    for (const owner of released) owner.release();
+    return { added: [...wanted.values()].map((place) => this.open(place)), released };
+  }
+
+  end(owners: readonly Ownership[]): void {
+    const ending = owners.filter(({ isOwned }) => isOwned);
+    for (const owner of ending) {
+      owner.end();
+      this.#byKey.delete(partitionKey(owner));
+      this.#hasLostRecords ||= owner.hasUncommittedRecords;
+    }
+    this.#owners = undefined;
+    this.#former = [...this.#former, ...ending].filter(({ isBusy }) => isBusy);
+  }
+
+  /** Returns no more records of the group's other topics, although the coordinator has not revoked their partitions yet. */
+  want(isWanted: (topic: string) => boolean): void {
+    this.#isWanted = isWanted;
+    for (const owner of this.owners) if (owner.terms !== undefined) owner.isSuspended = !isWanted(owner.topic);
+  }
+
+  /** All partitions return to their committed offsets. Returns the ownerships that wait for them. */
+  restore(): Ownership[] {
+    this.#hasLostRecords = false;
+    const reading = this.owners.filter(({ phase }) => phase === 'reading');
+    for (const owner of this.owners) owner.restore();
+    return reading;
+  }
+
+  find(place: TopicPartition): Ownership | undefined {
+    return this.#byKey.get(partitionKey(place));
+  }
+
+  /**
+   * The ownership that a call of the application means. A handler cannot know that the group has just taken its partition away, so its
+   * calls do not fail. Throws an `InvalidStateError` if the partition is not assigned.
+   */
+  get(place: TopicPartition): Ownership {
+    const owner = this.find(place);
+    if (owner?.isAnnounced === true && (owner.phase !== 'releasing' || owner.terms !== undefined)) return owner;
+    const former = this.#formerOf(place, ({ terms, isBusy }) => terms !== undefined && isBusy);
+    if (former !== undefined) return former;
+    throw new InvalidStateError(`${place.topic}-${place.partition} is not assigned; assign it first`);
+  }
+
+  /** A handler from an earlier ownership that seeks to its record must not move the new one past the records of other keys. */
+  seek(place: TopicPartition, offset: number): void {
+    const owner = this.get(place);
+    owner.seek(offset, owner.isRetry(offset) || this.#formerOf(place, (one) => one.isRetry(offset)) !== undefined);
+  }
+
+  /** The ownership under which the application has received the record before this offset; undefined if the partition is not assigned. */
+  ofCommit(position: PartitionPosition): Ownership | undefined {
+    const isOfLost = (former: Ownership): boolean =>
+      former.terms !== undefined && former.isBehindRunning(position.offset);
+    return this.#formerOf(position, isOfLost) ?? this.find(position);
+  }
+
+  #formerOf({ topic, partition }: TopicPartition, fits: (former: Ownership) => boolean): Ownership | undefined {
+    return this.#former.find((former) => former.topic === topic && former.partition === partition && fits(former));
+  }
+}
+
+/** The topic and the partition number alone. */
+export function identity({ topic, partition }: TopicPartition): TopicPartition {
+  return { topic, partition };
+}

@@ -1,0 +1,94 @@
+/** The three ways in which an application reads: `poll`, a loop and `run`. */
+import type { ConsumerParts } from '../consumer-parts.ts';
+import { undefinedIfClosed } from '../reading/record-source.ts';
+import type { ConsumerRecord } from '../record.ts';
+import { RecordRunner } from './record-runner.ts';
+import type { RunSettings } from './run-options.ts';
+
+/** The promise of `close`; undefined while the consumer is open. */
+type Closing = () => Promise<void> | undefined;
+
+/** See `Consumer.poll`. */
+export async function pollRecords<Key, Value>(
+  parts: ConsumerParts<Key, Value>,
+  timeoutMs: number,
+): Promise<ConsumerRecord<Key, Value>[]> {
+  const { source, delivery, group } = parts;
+  settle(parts);
+  const take = (): ConsumerRecord<Key, Value>[] | undefined => {
+    const all = source.take();
+    if (group !== undefined) for (const taken of all) delivery.begin(taken);
+    if (all.length <= 1) return all[0]?.records;
+    const records: ConsumerRecord<Key, Value>[] = [];
+    for (const taken of all) for (const record of taken.records) records.push(record);
+    return records;
+  };
+  return (await source.waitFor(take, timeoutMs)) ?? [];
+}
+
+/** A record leaves the buffer only when the loop asks for it. The loop ends after `close` is done. */
+export async function* iterateRecords<Key, Value>(
+  parts: ConsumerParts<Key, Value>,
+  closing: Closing,
+): AsyncGenerator<ConsumerRecord<Key, Value>, void> {
+  const { source, delivery, group } = parts;
+  const take = (): ConsumerRecord<Key, Value> | undefined => {
+    const taken = source.takeOne();
+    if (taken !== undefined && group !== undefined) delivery.begin(taken);
+    return taken?.records[0];
+  };
+  let isInBody = false;
+  try {
+    while (!source.isClosed) {
+      settle(parts);
+      group?.membership.active();
+      const record = take() ?? (await source.waitFor(take, Infinity).catch(undefinedIfClosed));
+      if (record === undefined) break;
+      isInBody = true;
+      yield record;
+      isInBody = false;
+    }
+  } finally {
+    if (isInBody) delivery.interrupt();
+  }
+  await closing();
+}
+
+/** See `Consumer.run`. */
+export async function runHandlers<Key, Value>(
+  parts: ConsumerParts<Key, Value>,
+  settings: RunSettings<Key, Value>,
+  closing: Closing,
+): Promise<void> {
+  const { source, assignment, conditions, connection, group, changed } = parts;
+  settle(parts);
+  const runner = new RecordRunner(
+    {
+      source,
+      beforeStart: () => group?.membership.expire(),
+      active: () => {
+        group?.membership.active();
+        conditions.check();
+      },
+      // Without a group, `close` does not wait for handlers, so `run` does.
+      isAbandoned: () => group !== undefined && connection.isClosed,
+    },
+    settings,
+  );
+  assignment.isParallel = settings.concurrency > 1;
+  try {
+    await source.use(() => runner.run());
+  } finally {
+    assignment.isParallel = false;
+    if (!source.isClosed) for (const owner of assignment.owners) owner.rewind();
+    changed();
+    await closing();
+  }
+}
+
+/** The application asks for more records, so it has finished the last ones, unless it has left a loop. */
+function settle<Key, Value>({ source, delivery, conditions, changed }: ConsumerParts<Key, Value>): void {
+  source.assertIdle();
+  if (delivery.end()) changed();
+  else conditions.check();
+}

@@ -1,0 +1,65 @@
+/** The options of `run`. */
+import type { Logger } from '@ottla/base';
+import {
+  InvalidOptionError,
+  integerOption,
+  type KnownOptions,
+  objectArgument,
+  warnOfUnknownOptions,
+  wordArgument,
+} from '@ottla/client-core';
+import { consumerOptionNames } from '../option-names.ts';
+import type { ConsumerRecord, TopicPartition } from '../record.ts';
+
+/** Successive records of one partition. */
+export interface RecordBatch<Key, Value> extends TopicPartition {
+  readonly records: readonly ConsumerRecord<Key, Value>[];
+}
+
+/** How `run` processes records. Either `eachRecord` or `eachBatch` is necessary. */
+export interface RunOptions<Key, Value> {
+  readonly eachRecord?: (record: ConsumerRecord<Key, Value>) => void | Promise<void>;
+  readonly eachBatch?: (batch: RecordBatch<Key, Value>) => void | Promise<void>;
+  /** The maximum number of handlers at the same time. Default: 1. */
+  readonly concurrency?: number;
+  /**
+   * Which records are processed in order: those of a partition, or only those with the same key in a partition. `key` needs
+   * `eachRecord`. Default: `partition`.
+   */
+  readonly orderBy?: 'partition' | 'key';
+}
+
+/** The options with their effective values. */
+export interface RunSettings<Key, Value> {
+  readonly eachRecord: RunOptions<Key, Value>['eachRecord'];
+  readonly eachBatch: RunOptions<Key, Value>['eachBatch'];
+  readonly concurrency: number;
+  readonly byKey: boolean;
+}
+
+const known: KnownOptions<RunOptions<never, never>> = {
+  event: 'consumer.option.unknown',
+  of: 'run',
+  names: { eachRecord: true, eachBatch: true, concurrency: true, orderBy: true },
+  renamed: { eachMessage: 'eachRecord', partitionsConsumedConcurrently: 'concurrency' },
+  advice: {
+    eachBatchAutoResolve: 'a batch is finished when its handler is done; seek to a record to get it again',
+  },
+  outer: consumerOptionNames,
+};
+
+/** Sets the defaults and checks the options. Throws an `InvalidOptionError`. */
+export function resolveRunOptions<Key, Value>(
+  options: RunOptions<Key, Value>,
+  logger: Logger,
+): RunSettings<Key, Value> {
+  objectArgument('the argument of run', options, 'an object with eachRecord or eachBatch');
+  warnOfUnknownOptions(logger, options, known);
+  const { eachRecord, eachBatch, concurrency = 1, orderBy = 'partition' } = options;
+  if (typeof (eachRecord ?? eachBatch) !== 'function' || (eachRecord !== undefined && eachBatch !== undefined))
+    throw new InvalidOptionError('run needs exactly one function: eachRecord or eachBatch');
+  const byKey = wordArgument('orderBy', orderBy, ['partition', 'key']) === 'key';
+  if (byKey && eachBatch !== undefined)
+    throw new InvalidOptionError('orderBy is key, and eachBatch gets records with different keys; use eachRecord');
+  return { eachRecord, eachBatch, concurrency: integerOption('concurrency', concurrency, 1), byKey };
+}

@@ -1,0 +1,44 @@
+/** Options and patterns without an effect cause a warning that names the remedy. */
+import { expect, test } from 'vitest';
+import { type LoggedEvent, loggerInto } from './events.ts';
+import { VirtualCoordinator } from './groups/virtual-coordinator.ts';
+
+async function logging(options: object = {}) {
+  const coordinator = await VirtualCoordinator.start([[]], []);
+  const events: LoggedEvent[] = [];
+  const consumer = coordinator.consumer({ ...options, logger: loggerInto(events) });
+  const advice = async (): Promise<unknown[]> => {
+    await coordinator.time.advance(100);
+    await coordinator.time.settle(consumer.close());
+    return events.flatMap(([, fields]) => fields?.['advice'] ?? []);
+  };
+  return { coordinator, consumer, advice };
+}
+
+test('the options of KafkaJS are mapped to ours, in the constructor, in subscribe and in run', async () => {
+  const { consumer, advice } = await logging({ autoCommit: false });
+
+  consumer.subscribe(['t'], { fromBeginning: true } as never);
+  void consumer.run({ eachRecord: () => undefined, ...{ autoCommit: false, partitionsConsumedConcurrently: 3 } });
+
+  expect(() => consumer.subscribe({ topic: 't' } as never)).toThrow("subscribe(['orders'])");
+  expect(await advice()).toEqual([
+    'new Consumer ignores this option; use the option enableAutoCommit',
+    "the listener of subscribe ignores this option; use the option autoOffsetReset: 'earliest' of new Consumer",
+    'run ignores this option; use the option enableAutoCommit of new Consumer',
+    'run ignores this option; use the option concurrency',
+  ]);
+});
+
+test.each([
+  [/payments/, ['no topic matches; the group reads such topics as soon as they exist']],
+  [/^orders/, [expect.stringContaining('matches only a part of orders-eu')]],
+  [/orders-.*/, []],
+])('the pattern %s gets the advice %j', async (pattern, expected) => {
+  const { coordinator, consumer, advice } = await logging();
+  coordinator.nodes.topics = ['orders-eu'];
+
+  consumer.subscribe(pattern);
+
+  expect(await advice()).toEqual(expected);
+});
