@@ -18,8 +18,8 @@ export const skippedByGroup: HistoryChecker = {
       for (const { offset } of records) offsets.add(offset);
     }
     const committed = new Map<PartitionKey, number>();
-    for (const { kind, key, offset } of history.offsets)
-      if (kind === 'committed') committed.set(key, Math.max(committed.get(key) ?? 0, offset));
+    // Automatic commits appear only as offsets that a member has read.
+    for (const { key, offset } of history.offsets) committed.set(key, Math.max(committed.get(key) ?? 0, offset));
     const starts = logStarts(history);
     const violations: Violation[] = [];
     for (const send of history.sends) {

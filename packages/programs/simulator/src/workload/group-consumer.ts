@@ -1,6 +1,7 @@
 /**
  * A consumer of the SDK that is a member of a group. It commits what it has read, and only that. So each record below a committed
- * offset was returned to a member, and each new owner of a partition finds the last committed offset.
+ * offset was returned to a member, and each new owner of a partition finds the last committed offset. A member either polls and commits
+ * itself, or processes records by key in `run` and lets the SDK commit.
  */
 import { messageOf, silentLogger } from '@ottla/base';
 import { Consumer, serdes, type TopicPartition } from '@ottla/consumer';
@@ -8,6 +9,7 @@ import { indexOf, partitionKey, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import { groupSessionMs } from '../limits.ts';
 import { BaseActor } from './actor.ts';
+import { isFinished, runForAWhile } from './sdk-handlers.ts';
 import type { Context } from './surroundings.ts';
 import { textValue } from './values.ts';
 
@@ -18,6 +20,7 @@ export class GroupConsumer extends BaseActor {
   /** Increases with every change of the assigned partitions. */
   #assignment = 0;
   #isSubscribed = false;
+  readonly #runs: boolean;
   /** The next offset of each partition from which records were returned since the last commit. */
   readonly #read = new Map<PartitionKey, number>();
 
@@ -25,6 +28,7 @@ export class GroupConsumer extends BaseActor {
     super(name, context);
     const { clock, timers, tools } = context;
     const rpc = context.rpcOf(name);
+    this.#runs = this.random.chance(0.5);
     this.#consumer = new Consumer<string | null, string | null>({
       bootstrapServers: context.brokers.bootstrapServers,
       clientId: name,
@@ -33,7 +37,8 @@ export class GroupConsumer extends BaseActor {
       valueDeserializer: serdes.string,
       groupId,
       sessionTimeoutMs: 2 * groupSessionMs,
-      enableAutoCommit: false,
+      enableAutoCommit: this.#runs,
+      autoCommitIntervalMs: 200,
       autoOffsetReset: 'earliest',
       requestTimeoutMs: 2000,
       fetchMaxWaitMs: this.random.pick([50, 300]),
@@ -53,6 +58,7 @@ export class GroupConsumer extends BaseActor {
 
   override async step(): Promise<void> {
     if (!this.#isSubscribed) this.#subscribe();
+    if (this.#runs) return this.#runForAWhile();
     const records = await this.#consumer.poll(this.random.pick([0, 50, 300]));
     if (this.isKilled) return;
     const values = new Map<PartitionKey, { readonly offset: number; readonly value: string }[]>();
@@ -65,6 +71,23 @@ export class GroupConsumer extends BaseActor {
     }
     for (const [key, found] of values) this.#note(key, found);
     if (this.#read.size > 0 && this.random.chance(0.5)) await this.#commit();
+  }
+
+  /** Only finished records count as returned, also after a kill, because `close` commits them. */
+  async #runForAWhile(): Promise<void> {
+    const consumer = this.#consumer;
+    await runForAWhile(this, consumer, {
+      concurrency: this.random.pick([1, 8]),
+      orderBy: this.random.pick(['partition', 'key'] as const),
+      eachRecord: async (record) => {
+        if (!(await isFinished(this, consumer, record))) return;
+        const { topic, partition, offset, key: name, value } = record;
+        // Records of different keys have no order.
+        this.#assignment += 1;
+        this.#note(partitionKey(topic, partition), [{ offset, value: textValue(name ?? '', value ?? '') }]);
+      },
+    });
+    if (!this.isKilled) await this.#readOffsets(consumer.assignment());
   }
 
   #subscribe(): void {
@@ -80,8 +103,12 @@ export class GroupConsumer extends BaseActor {
 
   /** Records the offsets at which this member continues. */
   async #assigned(places: readonly TopicPartition[]): Promise<void> {
-    const { history } = this.context;
     this.#assignment += 1;
+    await this.#readOffsets(places);
+  }
+
+  async #readOffsets(places: readonly TopicPartition[]): Promise<void> {
+    const { history } = this.context;
     if (places.length === 0) return;
     const startedAt = history.moment();
     const found = await this.#consumer.committed(places).catch((error: unknown) => {

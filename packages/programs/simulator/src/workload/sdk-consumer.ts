@@ -1,9 +1,10 @@
-/** The consumer of the SDK, over gRPC, with assigned partitions. */
+/** The consumer of the SDK, over gRPC, with assigned partitions. It changes between `poll` and `run`. */
 import { silentLogger } from '@ottla/base';
 import { Consumer, type ConsumerRecord, serdes, type TopicPartition } from '@ottla/consumer';
 import { indexOf, partitionKey, topicOf } from '../history/history.ts';
 import type { PartitionKey, PolledRecord } from '../history/operations.ts';
 import { BaseActor } from './actor.ts';
+import { isFinished, runForAWhile } from './sdk-handlers.ts';
 import type { Context } from './surroundings.ts';
 import { textValue } from './values.ts';
 
@@ -39,6 +40,7 @@ export class SdkConsumer extends BaseActor {
 
   override async step(): Promise<void> {
     if (!this.#isAssigned || this.random.chance(0.01)) this.#assign();
+    if (this.random.chance(0.1)) return this.#runForAWhile();
     const records = await this.#consumer.poll(this.random.pick([0, 50, 300]));
     if (this.isKilled) return;
     const byPartition = new Map<PartitionKey, ConsumerRecord<string | null, string | null>[]>();
@@ -54,6 +56,19 @@ export class SdkConsumer extends BaseActor {
   override async run(): Promise<void> {
     await super.run();
     await this.#consumer.close();
+  }
+
+  /** Handlers pause their partition, fail, or seek back to their batch. The records that they finish have no gap nevertheless. */
+  #runForAWhile(): Promise<void> {
+    const consumer = this.#consumer;
+    return runForAWhile(this, consumer, {
+      concurrency: this.random.pick([1, 3]),
+      eachBatch: async (batch) => {
+        const { topic, partition, records } = batch;
+        if ((await isFinished(this, consumer, records[0])) && !this.isKilled)
+          this.#take(partitionKey(topic, partition), records);
+      },
+    });
   }
 
   #assign(): void {

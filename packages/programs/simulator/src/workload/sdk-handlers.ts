@@ -1,0 +1,39 @@
+/** `run` of the SDK's consumer, with handlers that behave like those of real programs. */
+import { type Consumer, type PartitionPosition, type RunOptions, WakeupError } from '@ottla/consumer';
+import type { BaseActor } from './actor.ts';
+
+type Text = string | null;
+
+/** Ends after some time, or rejects if a handler fails. */
+export async function runForAWhile(
+  actor: BaseActor,
+  consumer: Consumer<Text, Text>,
+  options: RunOptions<Text, Text>,
+): Promise<void> {
+  const limit = actor.context.timers.after(actor.random.between(50, 1500), () => consumer.wakeup());
+  try {
+    await consumer.run(options);
+  } catch (thrown) {
+    if (!(thrown instanceof WakeupError)) throw thrown;
+  } finally {
+    limit.cancel();
+  }
+}
+
+/** The work of a handler that begins at this record. False: it has asked for the record again. May throw. */
+export async function isFinished(
+  actor: BaseActor,
+  consumer: Consumer<Text, Text>,
+  first: PartitionPosition | undefined,
+): Promise<boolean> {
+  if (first === undefined) return false;
+  const { random } = actor;
+  const pauses = random.chance(0.02);
+  if (pauses) consumer.pause([first]);
+  if (pauses || random.chance(0.2)) await actor.pause(random.between(1, 30));
+  if (pauses) consumer.resume([first]);
+  if (random.chance(0.005)) throw new Error('a handler fails');
+  if (!random.chance(0.02)) return true;
+  consumer.seek(first, first.offset);
+  return false;
+}
