@@ -5,7 +5,7 @@ interface NamedPartition {
   readonly partition: number;
 }
 
-/** Partitions named in one sentence. The others are only counted. */
+/** Partitions or topics named in one sentence. The others are only counted. */
 const namedMax = 12;
 
 /** `partitions 1, 4 of orders`. All partitions must be of one topic. */
@@ -22,6 +22,12 @@ export function placesText(places: readonly NamedPartition[]): string {
   for (const place of places) topics.set(place.topic, [...(topics.get(place.topic) ?? []), place]);
   const named = [...topics.values()].slice(0, namedMax).map(partitionsText).join(', ');
   return topics.size > namedMax ? `${named} and partitions of ${topics.size - namedMax} more topics` : named;
+}
+
+/** `topic orders`, `topics orders, payments`. */
+export function topicsText(names: readonly string[]): string {
+  const more = names.length > namedMax ? ` and ${names.length - namedMax} more` : '';
+  return `topic${names.length === 1 ? '' : 's'} ${names.slice(0, namedMax).join(', ')}${more}`;
 }
 
 /** `node 2`, `nodes 2, 3`, each once and in order. */

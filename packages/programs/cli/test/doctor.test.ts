@@ -1,5 +1,5 @@
 /** `ottla doctor` on a healthy cluster, and on one with a lost node. */
-import type { Finding } from '@ottla/admin';
+import { Admin, type Finding } from '@ottla/admin';
 import { type Cluster, startCluster, startNode } from '@ottla/node';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ottla } from './typed.ts';
@@ -12,6 +12,10 @@ beforeAll(async () => {
 
 afterAll(() => cluster.stop());
 
+function replicationLevels(findings: readonly Finding[]): readonly string[] {
+  return findings.filter(({ check }) => check === 'replicas' || check === 'settings').map(({ level }) => level);
+}
+
 it('a healthy cluster has no problem, and the exit code 0', async () => {
   const { code, out } = await ottla('doctor', '--json', '--bootstrap-server', cluster.grpcBootstrap);
   const findings = JSON.parse(out) as readonly Finding[];
@@ -20,6 +24,36 @@ it('a healthy cluster has no problem, and the exit code 0', async () => {
   expect(findings.filter(({ check }) => check === 'Kafka address').map(({ node }) => node)).toEqual([1, 2, 3]);
   expect(findings.find(({ check }) => check === 'sync of the disk')?.found).toMatch(/^\d+\.\d\d ms/);
   expect(code).toBe(0);
+});
+
+it('topics with the defaults are fine, and one with one replica on three nodes is a warning', async () => {
+  const admin = new Admin({ bootstrapServers: cluster.grpcBootstrap });
+  await admin.createTopics([{ name: 'orders' }]);
+  const before = await admin.diagnose();
+  await admin.createTopics([{ name: 'single', replicationFactor: 1 }]);
+  const { code, out } = await ottla('doctor', '--bootstrap-server', cluster.grpcBootstrap);
+  await admin.deleteTopics(['orders', 'single']);
+  await admin.close();
+
+  expect(replicationLevels(before)).toEqual(['ok', 'ok']);
+  expect(out).toMatch(/^WARNING +replicas +- +only one for topic single$/m);
+  expect(out).toContain('ottla topic alter single --replication-factor 3');
+  expect(code).toBe(0);
+});
+
+it.each([
+  [{}, 'ok'],
+  [{ 'offsets.topic.replication.factor': 3 }, 'problem'],
+  [{ 'default.replication.factor': 3 }, 'problem'],
+  [{ 'socket.request.max.bytes': 2_000_000, 'message.max.bytes': 3_000_000 }, 'warning'],
+])('on one node, the settings %j are judged as %s', async (settings, level) => {
+  await using node = await startNode({ memory: true, settings });
+  const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  await admin.createTopics([{ name: 'orders', replicationFactor: 1 }]);
+  const findings = await admin.diagnose();
+  await admin.close();
+
+  expect(replicationLevels(findings)).toEqual(['ok', level]);
 });
 
 it('a node with only the metadata is examined if it is named', async () => {

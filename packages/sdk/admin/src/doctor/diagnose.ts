@@ -2,15 +2,17 @@
 import { connect } from 'node:net';
 import { parseAddress } from '@ottla/client-core';
 import { connectTimeoutMs } from '../limits.ts';
-import type { ClusterHealth, ExaminedNode, TopicDescription } from '../types.ts';
+import type { ClusterHealth, ConfigDescription, ConfigResource, ExaminedNode, TopicDescription } from '../types.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkLeaders } from './check-leaders.ts';
 import { checkNode } from './check-node.ts';
+import { type BrokerConfigs, checkReplication } from './check-replication.ts';
 import type { Finding } from './finding.ts';
 
 /** The calls of the admin client that the checks need. */
 interface Source {
   describeQuorum(): Promise<ClusterHealth>;
+  describeConfigs(resource: ConfigResource): Promise<readonly ConfigDescription[]>;
   examineNodes(servers: readonly string[]): Promise<readonly ExaminedNode[]>;
   describeTopics(names: readonly string[], options: { readonly sizes: boolean }): Promise<readonly TopicDescription[]>;
 }
@@ -22,7 +24,26 @@ export async function diagnose(admin: Source, servers: readonly string[]): Promi
     admin.describeTopics([], { sizes: false }),
   ]);
   const perNode = await Promise.all(nodes.map((node) => checkNode(node, whyUnreachable)));
-  return [...checkCluster(health, nodes), ...checkLeaders(health, topics), ...perNode.flat()];
+  const replication = checkReplication(health.brokers.length, topics, await configsOf(admin, health, nodes));
+  return [...checkCluster(health, nodes), ...checkLeaders(health, topics), ...replication, ...perNode.flat()];
+}
+
+async function configsOf(
+  admin: Source,
+  { brokers }: ClusterHealth,
+  nodes: readonly ExaminedNode[],
+): Promise<BrokerConfigs> {
+  const answering = nodes.filter(
+    ({ id, examination }) => examination !== undefined && brokers.some((broker) => broker.id === id),
+  );
+  const described = await Promise.allSettled(
+    answering.map(async ({ id }) => {
+      const configs = await admin.describeConfigs({ type: 'broker', name: String(id) });
+      return [id, new Map(configs.map(({ name, value = '' }) => [name, value]))] as const;
+    }),
+  );
+  // A broker that has stopped since its examination must not hide the other findings.
+  return new Map(described.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])));
 }
 
 /** Opens a connection and closes it again. */

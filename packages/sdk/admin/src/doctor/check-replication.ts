@@ -1,0 +1,134 @@
+/** Topics that one lost node would destroy, and settings that the cluster cannot fulfil. Pure. */
+import { counted, nodesText, topicsText } from '@ottla/base';
+import type { TopicDescription } from '../types.ts';
+import { type Finding, fine } from './finding.ts';
+
+/** The effective configs of each broker that has answered, by its id. */
+export type BrokerConfigs = ReadonlyMap<number, ReadonlyMap<string, string>>;
+
+/** With this many brokers, new topics get three replicas by default. */
+const replicatingBrokersMin = 3;
+
+/** The settings that give a topic its replicas when it is created. -1 leaves the choice to the cluster. */
+const factorSettings: readonly { readonly name: string; readonly topic?: string; readonly effect: string }[] = [
+  { name: 'default.replication.factor', effect: 'no topic can be created with the defaults' },
+  { name: 'offsets.topic.replication.factor', topic: '__consumer_offsets', effect: 'no consumer group can start' },
+  {
+    name: 'transaction.state.log.replication.factor',
+    topic: '__transaction_state',
+    effect: 'no transaction can begin',
+  },
+];
+
+/** `registered` includes the brokers that are out of service, because new topics are also placed on them. */
+export function checkReplication(
+  registered: number,
+  topics: readonly TopicDescription[],
+  configs: BrokerConfigs,
+): readonly Finding[] {
+  const cordoned = [...configs.values()].filter((own) => (own.get('cordoned.log.dirs') ?? '') !== '').length;
+  const brokers = { usable: registered - cordoned, cordoned };
+  const settings = [
+    ...checkFactors(brokers, topics, configs),
+    ...checkMinInsync(brokers.usable, topics, configs),
+    ...checkBatchSizes(topics, configs),
+  ];
+  return [
+    checkSingleReplicas(brokers.usable, topics),
+    ...(settings.length > 0
+      ? settings
+      : [fine('settings', undefined, configs.size > 0 ? 'fit the cluster' : 'unknown')]),
+  ];
+}
+
+function checkSingleReplicas(usable: number, topics: readonly TopicDescription[]): Finding {
+  const check = 'replicas';
+  const single = topics.filter((topic) => replicasOf(topic) === 1).map(({ name }) => name);
+  if (single.length === 0) return fine(check, undefined, 'no topic has only one');
+  const found = `only one for ${topicsText(single)}`;
+  if (usable < replicatingBrokersMin) return fine(check, undefined, `${found}, with ${counted(usable, 'broker')}`);
+  const remedy = `one lost node loses their records; for each topic run "ottla topic alter ${single.length === 1 ? single.join() : 'TOPIC'} --replication-factor 3 --config min.insync.replicas=2"`;
+  return { level: 'warning', check, node: undefined, found, remedy };
+}
+
+function checkFactors(
+  { usable, cordoned }: { readonly usable: number; readonly cordoned: number },
+  topics: readonly TopicDescription[],
+  configs: BrokerConfigs,
+): readonly Finding[] {
+  const uncordon = cordoned > 0 ? ', unset cordoned.log.dirs of a broker' : '';
+  return factorSettings
+    .filter(({ topic }) => !topics.some(({ name }) => name === topic))
+    .flatMap(({ name, effect }) =>
+      valuesOf(name, configs)
+        .filter(({ value }) => value > usable || value === 0)
+        .map(({ value, where }) => {
+          const found = `${where}, with ${counted(usable, 'broker')} for replicas: ${effect}`;
+          const remedy = value === 0 ? `unset ${name}` : `add brokers${uncordon}, or lower or unset ${name}`;
+          return finding('problem', found, remedy);
+        }),
+    );
+}
+
+/** A partition commits with all its replicas if it has fewer than the config demands. */
+function checkMinInsync(usable: number, topics: readonly TopicDescription[], configs: BrokerConfigs): Finding[] {
+  const name = 'min.insync.replicas';
+  const effect = 'acks=all is acknowledged with fewer copies than that';
+  const values = valuesOf(name, configs);
+  const short = topics.filter((topic) => effectiveOf(topic, name, values) > replicasOf(topic));
+  const findings = values
+    .filter(({ value }) => value > Math.max(1, usable))
+    .map(({ where }) =>
+      finding('warning', `${where}, with ${counted(usable, 'broker')}: ${effect}`, `add brokers, or lower ${name}`),
+    );
+  if (short.length === 0) return findings;
+  const found = `${name} is above the replicas of ${topicsText(short.map((topic) => topic.name))}: ${effect}`;
+  const remedy = `run "ottla topic alter TOPIC" with a higher --replication-factor, or with a lower --config ${name}`;
+  return [...findings, finding('warning', found, remedy)];
+}
+
+/** A batch must fit into one request. */
+function checkBatchSizes(topics: readonly TopicDescription[], configs: BrokerConfigs): readonly Finding[] {
+  const [request] = valuesOf('socket.request.max.bytes', configs).sort((one, other) => one.value - other.value);
+  if (request === undefined) return [];
+  const large = topics.filter((topic) => effectiveOf(topic, 'max.message.bytes', []) > request.value);
+  const causes = [
+    ...valuesOf('message.max.bytes', configs).flatMap(({ value, where }) => (value > request.value ? [where] : [])),
+    ...(large.length > 0 ? [`max.message.bytes of ${topicsText(large.map(({ name }) => name))}`] : []),
+  ];
+  return causes.map((cause) =>
+    finding(
+      'warning',
+      `${cause} is above ${request.where}: Kafka clients cannot send such batches`,
+      'raise socket.request.max.bytes, or lower the limit for batches',
+    ),
+  );
+}
+
+/** A value of a setting, and a text with the brokers that have it. */
+interface SettingValue {
+  readonly value: number;
+  readonly where: string;
+}
+
+function valuesOf(name: string, configs: BrokerConfigs): SettingValue[] {
+  const texts = new Set([...configs.values()].flatMap((own) => own.get(name) ?? []));
+  return [...texts].map((text) => {
+    const ids = [...configs].filter(([, own]) => own.get(name) === text).map(([id]) => id);
+    return { value: Number(text), where: `${name}=${text} on ${nodesText(ids)}` };
+  });
+}
+
+/** The topic's own value, or the highest one of the brokers. */
+function effectiveOf({ configs }: TopicDescription, name: string, ofBrokers: readonly SettingValue[]): number {
+  return Number(configs.get(name) ?? Math.max(0, ...ofBrokers.map(({ value }) => value)));
+}
+
+/** The replicas of the partition with the fewest. */
+function replicasOf({ partitions }: TopicDescription): number {
+  return Math.min(...partitions.map(({ replicaIds }) => replicaIds.length));
+}
+
+function finding(level: Finding['level'], found: string, remedy: string): Finding {
+  return { level, check: 'settings', node: undefined, found, remedy };
+}
