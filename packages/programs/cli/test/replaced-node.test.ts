@@ -107,3 +107,19 @@ test('a repeated command ends the throttle of an interrupted one whose moves are
   expect([before, (await admin.moves.status()).throttled]).toEqual([true, false]);
   await admin.close();
 }, 120_000);
+
+test('a replacement whose replicas cannot be copied has the exit code 1', async () => {
+  await using cluster = await startCluster({ brokers: 3 });
+  const server = cluster.nodes[0]?.grpcBootstrap ?? '';
+  const admin = new Admin({ bootstrapServers: server });
+  await admin.createTopics([{ name: 'orders', partitions: 1, replicationFactor: 3 }]);
+  await admin.alterConfigs({ type: 'broker', name: '' }, [{ name: 'cordoned.log.dirs', operation: 'set', value: '*' }]);
+  await admin.close();
+  const { place, starting } = await startNew(4, cluster);
+
+  const replaced = await ottla('cluster', 'members', 'add', place, '--remove', '2', '--bootstrap-server', server);
+
+  expect(replaced).toMatchObject({ code: 1, out: 'the voters of the metadata quorum are now 1, 3, 4\n' });
+  expect(replaced.err).toContain('the members are changed, but not all replicas of node 2 are replaced');
+  await (await starting).stop();
+}, 120_000);

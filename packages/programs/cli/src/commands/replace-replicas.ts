@@ -39,10 +39,10 @@ async function copyFrom(flags: ReplaceFlags, held: readonly NodeReplicas[], repl
   } catch (error) {
     if (held.length === 0) throw error;
     const nodes = nodesText(held.map(({ nodeId }) => nodeId));
-    notice(
+    throw new Error(
       `the members are changed, but not all replicas of ${nodes} are replaced; the same command continues: ${messageOf(error)}`,
+      { cause: error },
     );
-    return;
   }
   if (flags.json === true) return;
   for (const { nodeId, partitions } of held)
