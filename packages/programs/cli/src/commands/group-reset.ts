@@ -42,13 +42,16 @@ export function addResetCommand(group: Command): void {
       'continue with the first record at this time: an ISO date (UTC when it has no time zone), milliseconds since 1970, or an age such as 2h',
     )
     .option('--by <count>', 'skip this many records; -5 repeats the last 5 of each partition', distanceFrom)
-    .option('--from-file <path>', 'continue with the offsets in this file, with lines such as orders,0,1500')
+    .option(
+      '--from-file <path>',
+      'continue with the offsets in this CSV file, with lines such as orders,0,1500 or group,orders,0,1500',
+    )
     .option('--execute', 'set the offsets')
     .action(reset);
 }
 
 async function reset(groupId: string, flags: ResetFlags): Promise<void> {
-  const wanted = await resetOf(flags);
+  const wanted = await resetOf(groupId, flags);
   const executed = flags.execute === true;
   const { groupExists, memberCount, offsets } = await withAdmin(flags, async (admin) => {
     try {
@@ -94,7 +97,7 @@ async function commandError(admin: Admin, groupId: string, error: OffsetResetErr
   }
 }
 
-async function resetOf({ to, time, by, fromFile, topic }: ResetFlags): Promise<OffsetReset> {
+async function resetOf(groupId: string, { to, time, by, fromFile, topic, json }: ResetFlags): Promise<OffsetReset> {
   if ([to, time, by, fromFile].filter((value) => value !== undefined).length !== 1)
     throw new UsageError('give one of --to, --time, --by and --from-file');
   const topics = topic.map(topicFrom);
@@ -103,7 +106,9 @@ async function resetOf({ to, time, by, fromFile, topic }: ResetFlags): Promise<O
   if (time !== undefined) return { topics, to: { timestampMs: timeFrom(time, Date.now()) } };
   if (topic.length > 0) throw new UsageError('--topic and --from-file exclude each other; the file names the topics');
   const path = resolve(homePath('--from-file', fromFile ?? ''));
-  return { offsets: offsetsFrom(await readFile(path).catch(explainNamedFile('read', path))) };
+  const { offsets, skipped } = await offsetsFrom(await readFile(path).catch(explainNamedFile('read', path)), groupId);
+  if (skipped > 0 && json !== true) notice(`skipped ${counted(skipped, 'line')} for other groups`);
+  return { offsets };
 }
 
 /** Reads `orders` and `orders:0,2`. */

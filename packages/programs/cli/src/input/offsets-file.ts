@@ -1,42 +1,113 @@
-/** Offsets for `ottla group reset-offsets --from-file`, in the format of Kafka's own tool: `topic,partition,offset`. */
-import { isUtf8 } from 'node:buffer';
+/**
+ * Offsets for `ottla group reset-offsets --from-file`, in the formats of `kafka-consumer-groups --export`:
+ * `topic,partition,offset` for one group, and `group,topic,partition,offset` for several. With a heading, the columns may
+ * have any order, and other columns are ignored.
+ */
 import type { TopicPartition } from '@ottla/admin';
-import { foreignEncodingOf } from '@ottla/base';
+import { counted, spellingAdvice } from '@ottla/base';
 import { UsageError } from '../usage-error.ts';
+import { type CsvRow, readCsv } from './csv.ts';
 
 /** The offset of a partition. */
 export interface OffsetLine extends TopicPartition {
   readonly offset: number;
 }
 
-const line = /^"?([^",]+)"?\s*,\s*(\d+)\s*,\s*(\d+)$/;
+export interface OffsetsFile {
+  readonly offsets: readonly OffsetLine[];
+  /** The number of lines for other groups. */
+  readonly skipped: number;
+}
 
-/** Names of the columns, as spreadsheets write them. */
-const heading = /^"?topic"?\s*,\s*"?partition"?\s*,\s*"?offset"?$/i;
+type Column = 'group' | 'topic' | 'partition' | 'offset';
 
-/** Reads the lines of a file. Empty ones and a heading are skipped. Throws a `UsageError` that names the wrong line. */
-export function offsetsFrom(bytes: Buffer): readonly OffsetLine[] {
-  const encoding = foreignEncodingOf(bytes, isUtf8);
-  if (encoding !== undefined) throw new UsageError(`the file is ${encoding}; save it as UTF-8`);
+/** The meaning of each cell of a row; undefined for a cell that is ignored. */
+type Columns = readonly (Column | undefined)[];
+
+/** By the letters of a heading in lower case. */
+const columnNames: ReadonlyMap<string, Column> = new Map([
+  ['group', 'group'],
+  ['groupid', 'group'],
+  ['groupname', 'group'],
+  ['consumergroup', 'group'],
+  ['topic', 'topic'],
+  ['topicname', 'topic'],
+  ['partition', 'partition'],
+  ['offset', 'offset'],
+  ['newoffset', 'offset'],
+]);
+
+const required: readonly Column[] = ['topic', 'partition', 'offset'];
+const advice = 'write topic,partition,offset: orders,0,1500';
+
+/** Reads the offsets of one group. Throws a `UsageError` that names the wrong line. */
+export async function offsetsFrom(bytes: Buffer, groupId: string): Promise<OffsetsFile> {
+  const lines = await readCsv(bytes, linesOf);
   const found = new Map<string, OffsetLine>();
-  for (const [index, written] of bytes
-    .toString('utf8')
-    .replace(/^\ufeff/, '')
-    .split(/\r?\n/)
-    .entries()) {
-    const trimmed = written.trim();
-    if (trimmed === '' || (index === 0 && heading.test(trimmed))) continue;
-    const [, topic = '', partition, offset] = line.exec(trimmed) ?? [];
-    const place = { topic, partition: Number(partition), offset: Number(offset) };
-    if (!Number.isSafeInteger(place.partition) || !Number.isSafeInteger(place.offset))
-      throw new UsageError(
-        `line ${index + 1} of the file is "${trimmed}"; write topic,partition,offset: orders,0,1500`,
-      );
-    const name = `${topic}/${place.partition}`;
-    if (found.has(name))
-      throw new UsageError(`line ${index + 1} of the file names ${topic},${place.partition} for the second time`);
-    found.set(name, place);
+  for (const { line, group = groupId, ...offset } of lines) {
+    if (group !== groupId) continue;
+    const name = `${offset.topic},${offset.partition}`;
+    if (found.has(name)) throw new UsageError(`line ${line} of the file names ${name} for the second time`);
+    found.set(name, offset);
   }
-  if (found.size === 0) throw new UsageError('the file has no offsets; write topic,partition,offset: orders,0,1500');
-  return [...found.values()];
+  if (found.size > 0) return { offsets: [...found.values()], skipped: lines.length - found.size };
+  const groups = new Set(lines.map(({ group = '' }) => group));
+  throw new UsageError(
+    `the file has a column with groups, and no line for group ${groupId}. ${spellingAdvice(groupId, groups)}`,
+  );
+}
+
+interface Line extends OffsetLine {
+  readonly line: number;
+  readonly group: string | undefined;
+}
+
+function linesOf(rows: readonly CsvRow[]): readonly Line[] {
+  // Titles above a heading have fewer cells than an offset needs.
+  const start = rows.findIndex(({ cells }) => cells.filter((cell) => cell !== '').length >= required.length);
+  const heading = headingOf(rows[start]);
+  const body = heading === undefined ? rows : rows.slice(start + 1);
+  if (body.length === 0) throw new UsageError(`the file has no offsets; ${advice}`);
+  const columns: Columns = heading ?? (body[0]?.cells.length === 4 ? ['group', ...required] : required);
+  return body.map((row) => lineOf(row, columns));
+}
+
+function headingOf(row: CsvRow | undefined): Columns | undefined {
+  if (row === undefined) return undefined;
+  const columns = row.cells.map((cell) => columnNames.get(cell.toLowerCase().replace(/[\s_.-]/g, '')));
+  if (!required.every((column) => columns.includes(column))) return undefined;
+  const twice = columns.find((column, index) => column !== undefined && columns.indexOf(column) < index);
+  if (twice === undefined) return columns;
+  throw new UsageError(`line ${row.line} of the file has two columns for the ${twice}; delete one`);
+}
+
+function lineOf({ line, cells }: CsvRow, columns: Columns): Line {
+  const cellOf = (column: Column): string => cells[columns.indexOf(column)] ?? '';
+  const wrong = (cause: string): UsageError =>
+    new UsageError(`line ${line} of the file is "${cells.join(',')}"; ${cause}`);
+  const numberOf = (column: Column): number => {
+    const number = wholeNumberOf(cellOf(column));
+    if (number !== undefined) return number;
+    throw wrong(`its ${column} "${cellOf(column)}" must be a whole number in plain digits; ${advice}`);
+  };
+  const missing = columns.find((column) => column !== undefined && cellOf(column) === '');
+  if (cells.length > columns.length || cells.length < required.length)
+    throw wrong(`it has ${counted(cells.length, 'column')}, not ${columns.length}; ${advice}`);
+  if (missing !== undefined) throw wrong(`it has no ${missing}; ${advice}`);
+  const topic = cellOf('topic').trim();
+  if (!/^[\w.-]+$/.test(topic)) throw wrong(`"${topic}" is no name of a topic; ${advice}`);
+  const group = columns.includes('group') ? cellOf('group') : undefined;
+  return { line, group, topic, partition: numberOf('partition'), offset: numberOf('offset') };
+}
+
+/**
+ * Reads `1500`, `1500.00`, `1,500` and `1.500.000`. Refuses `1.000`, which may be 1, and `1.5E+11`, which has lost
+ * digits.
+ */
+function wholeNumberOf(cell: string): number | undefined {
+  const text = cell.trim();
+  if (/^[1-9]\d{0,2}[.,]000$/.test(text)) return undefined;
+  const [, digits] = /^(\d+|[1-9]\d{0,2}([.,'’\s])\d{3}(?:\2\d{3})*)(?:[.,]00?)?$/.exec(text) ?? [];
+  const number = Number(digits?.replace(/\D/g, ''));
+  return Number.isSafeInteger(number) ? number : undefined;
 }

@@ -135,6 +135,34 @@ test('reset-offsets shows a plan and sets it with --execute', async () => {
   expect(nowhere.err).toContain('topic orders has no partition 7');
 });
 
+test('reset-offsets --from-file uses the lines of its group in the export of several groups', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'ottla-offsets-'));
+  const file = join(directory, 'export.csv');
+  await writeFile(file, 'billing,orders,0,1\nimported,orders,0,2\nimported,orders,1,99\n\n');
+
+  const reset = await ottla('group', 'reset-offsets', 'imported', '--from-file', file, '--execute');
+  const preview = await admin.previewOffsetReset('imported', { to: { by: -1 } });
+  await admin.deleteGroups(['imported']);
+  await rm(directory, { recursive: true });
+
+  expect(reset).toMatchObject({ code: 0, err: expect.stringContaining('skipped 1 line for other groups') });
+  expect(preview.offsets).toEqual([
+    { topic: 'orders', partition: 0, offset: 2, newOffset: 1, newLag: 3 },
+    { topic: 'orders', partition: 1, offset: 4, newOffset: 3, newLag: 1 },
+  ]);
+});
+
+test('an aborted reset sets no offset', async () => {
+  const interruption = new AbortController();
+  const wanted = { to: 'latest', topics: [{ topic: 'orders' }] } as const;
+
+  const reset = admin.resetOffsets('aborted', wanted, { signal: interruption.signal });
+  interruption.abort();
+
+  await expect(reset).rejects.toMatchObject({ name: 'AbortError' });
+  expect(await admin.previewOffsetReset('aborted', wanted)).toMatchObject({ groupExists: false });
+});
+
 test('a group with members is described with them, and can be neither reset nor deleted', async () => {
   const kafka = new Kafka({ brokers: [cluster.nodes[0]?.kafkaBootstrap ?? ''], logLevel: logLevel.NOTHING });
   const consumer = kafka.consumer({ groupId: 'live' });
