@@ -50,9 +50,9 @@ async function readAll(): Promise<readonly (string | null)[]> {
 }
 
 /** The values that are set for the throttle of replication: the rates of all brokers, and the replicas of the topic. */
-async function throttle(): Promise<readonly (string | undefined)[]> {
+async function throttle(topicName = 'orders'): Promise<readonly (string | undefined)[]> {
   const brokers = await admin.describeConfigs({ type: 'broker', name: '' });
-  const topic = await admin.describeConfigs({ type: 'topic', name: 'orders' });
+  const topic = await admin.describeConfigs({ type: 'topic', name: topicName });
   return [...brokers, ...topic]
     .filter(({ name, source }) => name.includes('throttled') && source !== 'default')
     .map(({ name, value }) => `${name}=${value}`);
@@ -90,6 +90,95 @@ test('a repeated command restores the settings from before the one that was inte
   expect(await throttle()).toEqual(['leader.replication.throttled.rate=5000000']);
   expect(await coordination.count('/ottla/')).toBe(0);
   await coordination.close();
+}, 60_000);
+
+test('a rebalance gives a new broker its share of a topic, and says "evenly" only with the leaders elected', async () => {
+  const cordon = { type: 'broker', name: '4' } as const;
+  await admin.alterConfigs(cordon, [{ name: 'cordoned.log.dirs', operation: 'set', value: '*' }]);
+  await admin.createTopics([
+    { name: 'idle', partitions: 24 },
+    { name: 'busy', partitions: 12 },
+  ]);
+  await admin.alterConfigs(cordon, [{ name: 'cordoned.log.dirs', operation: 'delete' }]);
+
+  const moved = await ottla('cluster', 'rebalance', '--execute');
+  const [busy] = await admin.describeTopics(['busy'], { sizes: false });
+  // The first replicas stay evenly distributed, but two of them do not lead.
+  const lists = busy?.partitions ?? [];
+  const [one, other] = lists.flatMap((first) =>
+    lists
+      .filter(({ leaderId, replicaIds }) => leaderId !== first.leaderId && replicaIds.includes(first.leaderId))
+      .filter(({ leaderId }) => first.replicaIds.includes(leaderId))
+      .flatMap((second) => [first, second]),
+  ) as [PartitionDescription, PartitionDescription];
+  await admin.reassignPartitions([
+    { topic: 'busy', partition: one.partition, replicaIds: [...new Set([other.leaderId, ...one.replicaIds])] },
+    { topic: 'busy', partition: other.partition, replicaIds: [...new Set([one.leaderId, ...other.replicaIds])] },
+  ]);
+  const unelected = await ottla('cluster', 'rebalance');
+  await admin.deleteTopics(['idle', 'busy']);
+
+  expect(moved).toMatchObject({ code: 0, out: 'replicas and leaders are distributed evenly\n' });
+  expect(lists.filter(({ leaderId }) => leaderId === 4)).toHaveLength(3);
+  expect(unelected.out).toMatch(/^nothing to move: the distribution is uneven: .*first replica: 2 partitions/);
+}, 60_000);
+
+test('a rebalance that has begun gives nothing more to a broker that is cordoned meanwhile', async () => {
+  const cordon = (value: string): Promise<void> =>
+    admin.alterConfigs({ type: 'broker', name: '4' }, [{ name: 'cordoned.log.dirs', operation: 'set', value }]);
+  await cordon('*');
+  await admin.createTopics([{ name: 'wide', partitions: 60 }]);
+  await cordon('');
+  let cordoned: Promise<void> | undefined;
+
+  const { moved } = await admin.moves.run({ kind: 'rebalance' }, { onEvent: () => void (cordoned ??= cordon('*')) });
+  const [wide] = await admin.describeTopics(['wide'], { sizes: false });
+  await cordoned;
+  await cordon('');
+  await admin.deleteTopics(['wide']);
+
+  expect(moved).toBeGreaterThanOrEqual(45);
+  expect(wide?.partitions.filter(({ replicaIds }) => replicaIds.includes(4)).length).toBeLessThan(45);
+}, 60_000);
+
+test('other moves leave the throttle of a move alone, while its call runs and after it was aborted', async () => {
+  await admin.createTopics(['slow', 'quick'].map((name) => ({ name, replicationFactor: 1 })));
+  const producer = new Producer({ bootstrapServers: server });
+  for (let batch = 0; batch < 20; batch += 1) await producer.send({ topic: 'slow', value: new Uint8Array(500_000) });
+  await producer.close();
+  const interruption = new AbortController();
+  let copying = (): void => undefined;
+  const begun = new Promise<void>((resolve) => (copying = resolve));
+  const slow = admin.moves.run(
+    { kind: 'replicationFactor', topic: 'slow', replicationFactor: 2 },
+    {
+      throttleBytesPerSecond: 1_000,
+      signal: interruption.signal,
+      onEvent: (event) => event.kind === 'progress' && event.copying > 0 && copying(),
+    },
+  );
+  await begun;
+  const states: (readonly (string | undefined)[])[] = [];
+  const moveQuick = async (...flags: readonly string[]): Promise<void> => {
+    expect((await ottla('topic', 'alter', 'quick', '--replication-factor', ...flags)).code).toBe(0);
+    states.push([...(await throttle('slow')), ...(await throttle('quick')).slice(2)]);
+  };
+
+  await moveQuick('2');
+  await moveQuick('1', '--throttle', '10MiB');
+  interruption.abort();
+  await expect(slow).rejects.toMatchObject({ name: 'AbortError' });
+  await moveQuick('2');
+  const repeated = await ottla('topic', 'alter', 'slow', '--replication-factor', '2');
+
+  const throttled = ['leader', 'follower'].flatMap((side) => [
+    `${side}.replication.throttled.rate=1000`,
+    `${side}.replication.throttled.replicas=*`,
+  ]);
+  expect(states.map((state) => state.toSorted())).toEqual([1, 2, 3].map(() => throttled.toSorted()));
+  expect(repeated.code).toBe(0);
+  expect(await throttle('slow')).toEqual(['leader.replication.throttled.rate=5000000']);
+  await admin.deleteTopics(['slow', 'quick']);
 }, 60_000);
 
 test('a decommission shows the plan, moves all replicas from the node with --execute, and loses nothing', async () => {

@@ -11,3 +11,9 @@ export function isTransient(error: unknown): boolean {
 export function kafkaErrorOf(error: unknown): string | undefined {
   return error instanceof OttlaClientError ? error.kafkaError : undefined;
 }
+
+/** For `catch`: throws all errors but that of a topic that does not exist. */
+export function unlessTopicDeleted(error: unknown): undefined {
+  if (kafkaErrorOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
+  return undefined;
+}

@@ -20,20 +20,8 @@ export class BrokerLoads {
     return this.#loads.size;
   }
 
-  has(id: BrokerId): boolean {
-    return this.#loads.has(id);
-  }
-
   remove(id: BrokerId): void {
     this.#loads.delete(id);
-  }
-
-  replicas(id: BrokerId): number {
-    return this.#loads.get(id)?.replicas ?? 0;
-  }
-
-  leaders(id: BrokerId): number {
-    return this.#loads.get(id)?.leaders ?? 0;
   }
 
   add(replicas: readonly BrokerId[]): void {
@@ -62,13 +50,6 @@ export class BrokerLoads {
       if (best === undefined || isLower(cost, best.cost)) best = { id, cost };
     }
     return best?.id;
-  }
-
-  /** The one of these brokers that is preferred least often. */
-  lightestLeader(ids: readonly BrokerId[]): BrokerId | undefined {
-    let best: BrokerId | undefined;
-    for (const id of ids) if (this.has(id) && (best === undefined || this.leaders(id) < this.leaders(best))) best = id;
-    return best;
   }
 
   #count(replicas: readonly BrokerId[], by: number): void {

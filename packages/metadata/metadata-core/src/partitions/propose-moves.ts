@@ -8,6 +8,7 @@ import { type MetadataImage, topicByName } from '../image.ts';
 import { BrokerLoads } from './broker-loads.ts';
 import type { PartitionName } from './election-commands.ts';
 import type { PartitionState } from './partition.ts';
+import { rebalance } from './rebalance.ts';
 import { replicaBrokers } from './replica-brokers.ts';
 
 /** The aim of the moves. */
@@ -15,7 +16,7 @@ export type MoveAim =
   | { readonly kind: 'replicationFactor'; readonly topic: string; readonly replicationFactor: number }
   /** Moves all replicas from this broker to others. */
   | { readonly kind: 'decommission'; readonly brokerId: BrokerId }
-  /** Distributes replicas and preferred leaders evenly on the active brokers, with few moves. */
+  /** Distributes replicas and preferred leaders evenly on the active brokers, in each topic and in total. */
   | { readonly kind: 'rebalance' };
 
 /** A partition with its present and its proposed replicas. */
@@ -29,6 +30,7 @@ export type ProposedMoves =
   | { readonly ok: false; readonly outcome: ProtocolOutcome };
 
 export function proposeMoves(image: MetadataImage, aim: MoveAim): ProposedMoves {
+  if (aim.kind === 'rebalance') return { ok: true, moves: rebalanceMoves(image) };
   const loads = new BrokerLoads(replicaBrokers(image).filter(isActive));
   for (const { partitions } of image.topics.values()) for (const state of partitions) loads.add(targetOf(state));
   switch (aim.kind) {
@@ -36,8 +38,6 @@ export function proposeMoves(image: MetadataImage, aim: MoveAim): ProposedMoves 
       return resize(image, loads, aim);
     case 'decommission':
       return decommission(image, loads, aim.brokerId);
-    case 'rebalance':
-      return { ok: true, moves: rebalance(image, loads) };
   }
 }
 
@@ -106,33 +106,26 @@ function decommission(image: MetadataImage, loads: BrokerLoads, brokerId: Broker
   return { ok: true, moves };
 }
 
-function rebalance(image: MetadataImage, loads: BrokerLoads): ProposedMove[] {
-  const plans = [...image.topics.values()].flatMap(({ name: topic, partitions }) =>
-    partitions.map((state, partition) => {
-      const from = targetOf(state);
-      return { topic, partition, from, to: from };
+/**
+ * Copies come first. If a caller makes only the first moves and asks again, the choice of leaders changes until all
+ * replicas are in place.
+ */
+function rebalanceMoves(image: MetadataImage): ProposedMove[] {
+  const topics = [...image.topics.values()];
+  const present = topics.map(({ partitions }) => partitions.map(targetOf));
+  const ids = replicaBrokers(image).flatMap((broker) => (isActive(broker) ? [broker.id] : []));
+  const layouts = rebalance(present, {
+    ids: ids.sort((one, other) => one - other),
+    rackOf: (id) => image.brokers.get(id)?.rack,
+  });
+  const moves = topics.flatMap(({ name: topic }, index) =>
+    (present[index] ?? []).flatMap((from, partition) => {
+      const to = layouts[index]?.[partition] ?? from;
+      return to.some((id, position) => id !== from[position]) ? [{ topic, partition, from, to }] : [];
     }),
   );
-  for (const plan of plans) for (const id of plan.from) plan.to = loads.replace(plan.to, movedFrom(loads, plan.to, id));
-  for (const plan of plans) plan.to = loads.replace(plan.to, withLighterLeader(loads, plan.to));
-  return plans.filter(({ from, to }) => to.some((id, index) => id !== from[index]));
-}
-
-/** Moves one replica if the other broker still has fewer replicas afterwards, or as many. */
-function movedFrom(loads: BrokerLoads, replicas: readonly BrokerId[], id: BrokerId): readonly BrokerId[] {
-  const others = replicas.filter((other) => other !== id);
-  const lightest = loads.lightest(others);
-  if (lightest === undefined || !loads.has(id) || loads.replicas(lightest) + 1 >= loads.replicas(id)) return replicas;
-  return replicas.map((one) => (one === id ? lightest : one));
-}
-
-/** Exchanges the first replica with the one whose broker is preferred least often. */
-function withLighterLeader(loads: BrokerLoads, replicas: readonly BrokerId[]): readonly BrokerId[] {
-  const [first, ...rest] = replicas;
-  const lightest = loads.lightestLeader(rest);
-  if (first === undefined || lightest === undefined || !loads.has(first)) return replicas;
-  if (loads.leaders(lightest) + 1 >= loads.leaders(first)) return replicas;
-  return replicas.map((id) => (id === first ? lightest : id === lightest ? first : id));
+  const copies = ({ from, to }: ProposedMove): boolean => to.some((id) => !from.includes(id));
+  return [...moves.filter(copies), ...moves.filter((move) => !copies(move))];
 }
 
 function refused(code: ErrorCode, sentence: string): ProposedMoves {

@@ -4,6 +4,7 @@ import type { BrokerHealth, ClusterDescription, ClusterHealth } from '@ottla/adm
 import { hostAndPort } from '@ottla/base';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
+import { distributionText } from '../output/distribution-text.ts';
 import { notice, printLines } from '../output/print.ts';
 import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
 import { addMemberCommands, printMembers } from './cluster-members.ts';
@@ -111,14 +112,14 @@ async function unregister(id: number, flags: ClientFlags): Promise<void> {
 }
 
 async function decommission(nodeId: number, flags: MoveFlags): Promise<void> {
-  await planOrMove(flags, { kind: 'decommission', nodeId }, `node ${nodeId} has no replicas`);
+  await planOrMove(flags, { kind: 'decommission', nodeId }, () => Promise.resolve(`node ${nodeId} has no replicas`));
 }
 
 async function rebalance(flags: MoveFlags): Promise<void> {
   // A node that was decommissioned stays empty.
   const cordoned = flags.json === true ? [] : await withAdmin(flags, (admin) => admin.moves.cordonedBrokers());
   for (const id of cordoned) notice(`node ${id} gets no replicas; to use it again, run "${uncordonCommand(id)}"`);
-  await planOrMove(flags, { kind: 'rebalance' }, 'replicas and leaders are distributed evenly');
+  await planOrMove(flags, { kind: 'rebalance' }, async (admin) => distributionText(await admin.moves.distribution()));
 }
 
 async function snapshot(flags: ClientFlags): Promise<void> {

@@ -1,6 +1,7 @@
 /** The output of moves of replicas: the plan, the progress, and the cancellation. */
 
 import {
+  type Admin,
   type CordonOutcome,
   type MoveAim,
   type MoveEvent,
@@ -30,25 +31,33 @@ export function addThrottle(command: Command): Command {
   return command.option('--throttle <bytes>', 'bytes per second that each node may send and receive for this', size(1));
 }
 
-/** Prints the moves for an aim. With `--execute` makes them, and waits until all replicas are copied. */
-export async function planOrMove(flags: MoveFlags, aim: MoveAim, done: string): Promise<void> {
+/**
+ * Prints the moves for an aim. With `--execute` makes them, and waits until all replicas are copied. `done` describes the
+ * state in which no move is left.
+ */
+export async function planOrMove(
+  flags: MoveFlags,
+  aim: MoveAim,
+  done: (admin: Admin) => Promise<string>,
+): Promise<void> {
   await withAdmin(flags, async (admin) => {
     if (flags.execute === true) {
-      say(flags, done, await withProgress(flags, (options) => admin.moves.run(aim, options)));
+      const result = await withProgress(flags, (options) => admin.moves.run(aim, options));
+      say(flags, flags.json === true ? '' : await done(admin), result);
       return;
     }
     const moves = await admin.moves.plan(aim);
-    const ongoing = moves.length > 0 ? [] : await admin.listReassignments();
+    if (moves.length > 0 || flags.json === true) {
+      printPlan(flags, moves);
+      return;
+    }
+    const ongoing = await admin.listReassignments();
     const begun = `moves of ${counted(ongoing.length, 'partition')} have begun; see "ottla cluster moves"`;
-    printPlan(flags, moves, ongoing.length > 0 ? begun : done);
+    say(flags, `nothing to move: ${ongoing.length > 0 ? begun : await done(admin)}`, {});
   });
 }
 
-function printPlan(flags: ClientFlags, moves: readonly ProposedMove[], done: string): void {
-  if (moves.length === 0 && flags.json !== true) {
-    say(flags, `nothing to move: ${done}`, {});
-    return;
-  }
+function printPlan(flags: ClientFlags, moves: readonly ProposedMove[]): void {
   print(flags, moves, {
     topic: ({ topic }) => topic,
     partition: ({ partition }) => partition,

@@ -7,7 +7,7 @@
  */
 import { TimedOutError } from '@ottla/client-core';
 import { jsonOf, type Key, type Session, SessionLostError } from '@ottla/coordination';
-import { kafkaErrorOf } from '../error-kinds.ts';
+import { unlessTopicDeleted } from '../error-kinds.ts';
 import { throttleLockWaitMs } from '../limits.ts';
 import type { ConfigChange, ConfigResource } from '../types.ts';
 import type { MoveParts } from './move-parts.ts';
@@ -162,8 +162,4 @@ export class MoveThrottle {
 function resourceOf(path: string): ConfigResource {
   const [type, name = ''] = path.slice(savedPrefix.length).split('/');
   return { type: type === 'topic' ? 'topic' : 'broker', name };
-}
-
-function unlessTopicDeleted(error: unknown): void {
-  if (kafkaErrorOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
 }

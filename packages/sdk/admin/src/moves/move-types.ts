@@ -64,3 +64,26 @@ export interface MovesCancelled {
   /** False if there was no throttle, or if a running call still needs it. */
   readonly throttleEnded: boolean;
 }
+
+/** The replicas on a broker, and the partitions that it leads now. */
+export interface BrokerShare {
+  readonly id: number;
+  readonly replicas: number;
+  readonly leaders: number;
+}
+
+/** How replicas and leaders are distributed. */
+export interface Distribution {
+  /**
+   * Whether brokers differ by at most one replica and one leader, in each topic and in total, with all brokers in service and
+   * all preferred leaders elected. Racks and different replication factors can make that impossible.
+   */
+  readonly even: boolean;
+  /** The active brokers that are not cordoned. */
+  readonly brokers: readonly BrokerShare[];
+  readonly unevenTopics: readonly string[];
+  /** The number of partitions that their first replica does not lead. */
+  readonly notPreferred: number;
+  /** Brokers that a rebalance leaves out, because they are out of service. */
+  readonly outOfServiceIds: readonly number[];
+}

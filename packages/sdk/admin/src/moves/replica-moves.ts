@@ -1,13 +1,14 @@
 /** `admin.moves`: complete procedures that move replicas between brokers. */
 import { integerArgument, integerOption, listArgument } from '@ottla/client-core';
 import { abortable } from '../abortable.ts';
-import { kafkaErrorOf } from '../error-kinds.ts';
 import { replacementMsMax } from '../limits.ts';
 import type { MoveAim, ProposedMove, TopicPartition } from '../types.ts';
+import { cordon, cordonedAmong } from './cordon.ts';
+import { distributionOf } from './distribution.ts';
 import type { MoveParts } from './move-parts.ts';
 import { MoveThrottle } from './move-throttle.ts';
 import type {
-  CordonOutcome,
+  Distribution,
   MoveOptions,
   MovesCancelled,
   MovesDone,
@@ -17,9 +18,6 @@ import type {
 } from './move-types.ts';
 import { proposedMoves, runMoves } from './run-moves.ts';
 import { untilReached } from './until-reached.ts';
-
-/** With this config, a broker gets no new replicas. */
-const cordonConfig = 'cordoned.log.dirs';
 
 /**
  * Plans, runs and cancels moves of replicas.
@@ -51,7 +49,7 @@ export class ReplicaMoves {
     checkOptions(options);
     const moves = await abortable(options.signal, () => this.plan(aim));
     if (aim.kind === 'decommission') {
-      const outcome = await this.#cordon(aim.nodeId);
+      const outcome = await cordon(this.#parts, aim.nodeId);
       options.onEvent?.({ kind: 'cordon', nodeId: aim.nodeId, outcome });
     }
     await runMoves(this.#parts, [aim], options);
@@ -85,12 +83,19 @@ export class ReplicaMoves {
   /** The active brokers that get no new replicas, for example after a decommission. */
   async cordonedBrokers(): Promise<readonly number[]> {
     const { brokers } = await this.#parts.quorum.describe();
-    const cordoned: number[] = [];
-    for (const { id } of brokers.filter(({ fenced }) => !fenced)) {
-      const configs = await this.#parts.configs.describe({ type: 'broker', name: String(id) }, []);
-      if (configs.some(({ name, value = '' }) => name === cordonConfig && value !== '')) cordoned.push(id);
-    }
-    return cordoned;
+    return cordonedAmong(
+      this.#parts,
+      brokers.flatMap(({ id, fenced }) => (fenced ? [] : [id])),
+    );
+  }
+
+  /** The present distribution of replicas and leaders, for example after a rebalance. */
+  async distribution(): Promise<Distribution> {
+    const cordoned = await this.cordonedBrokers();
+    const { brokers } = await this.#parts.quorum.describe();
+    const used = brokers.filter(({ id, fenced }) => !fenced && !cordoned.includes(id)).map(({ id }) => id);
+    const outOfService = brokers.filter(({ fenced }) => fenced).map(({ id }) => id);
+    return distributionOf(await this.#parts.topics.describe([], false), used, outOfService);
   }
 
   /** The current moves of all clients, and whether they are throttled. */
@@ -125,20 +130,6 @@ export class ReplicaMoves {
     // A move may have ended meanwhile.
     await replicas.reassign(cancellations, 'NO_REASSIGNMENT_IN_PROGRESS');
     return partitions === undefined ? chosen.length : chosen.filter(isMoving).length;
-  }
-
-  /** Otherwise new topics would be placed on the node during the moves and afterwards. */
-  async #cordon(nodeId: number): Promise<CordonOutcome> {
-    const { brokers } = await this.#parts.quorum.describe();
-    if (!brokers.some(({ id }) => id === nodeId)) return 'notRegistered';
-    try {
-      const resource = { type: 'broker', name: String(nodeId) } as const;
-      await this.#parts.configs.alter(resource, [{ name: cordonConfig, operation: 'set', value: '*' }]);
-      return 'cordoned';
-    } catch (error) {
-      if (kafkaErrorOf(error) !== 'INVALID_CONFIG') throw error;
-      return 'unsupported';
-    }
   }
 
   /**

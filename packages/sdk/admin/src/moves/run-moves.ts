@@ -5,26 +5,30 @@ import type { MoveAim, OngoingReassignment, ProposedMove } from '../types.ts';
 import type { MoveParts } from './move-parts.ts';
 import { MoveThrottle } from './move-throttle.ts';
 import type { MoveOptions } from './move-types.ts';
+import { RebalancePlan } from './rebalance-plan.ts';
 import { MovesStalledError, stalledMoves } from './stalled-moves.ts';
 import { untilReached } from './until-reached.ts';
 
 /**
  * The aims do not wait for each other: a partition with replicas on two lost nodes is complete only when both are
- * replaced. The plan is computed again in each step, so an interrupted call can be repeated, and topics that are created
+ * replaced. Each step computes what is left, so an interrupted call can be repeated, and topics that are created
  * meanwhile are included.
  */
 export async function runMoves(parts: MoveParts, aims: readonly MoveAim[], options: MoveOptions): Promise<void> {
   const { signal, onEvent } = options;
   const { clock } = parts.platform;
   const throttle = new MoveThrottle(parts, aims.map(aimText).sort().join(), options.throttleBytesPerSecond);
+  const plan = aims.some(({ kind }) => kind === 'rebalance') ? new RebalancePlan(parts) : undefined;
   let total = 0;
   let progressMs = clock.monotonicMs();
   const step = async (): Promise<boolean> => {
     const ongoing = (await parts.replicas.list()).filter((move) => aims.some((aim) => concerns(aim, move)));
-    const moves = await proposedMoves(parts, aims);
+    const { brokers } = await parts.quorum.describe();
+    const activeIds = brokers.flatMap(({ id, fenced }) => (fenced ? [] : [id]));
+    const moves = await (plan?.remaining(activeIds, ongoing) ?? proposedMoves(parts, aims));
     const left = moves.length + ongoing.length;
     if (left === 0) return throttle.claim([]).then(() => true);
-    const stalled = stalledMoves(ongoing, (await parts.quorum.describe()).brokers);
+    const stalled = stalledMoves(ongoing, brokers);
     const copying = ongoing.length - stalled.withoutSource.length - stalled.withoutTarget.length;
     // A node may only restart.
     if (moves.length + copying > 0) progressMs = clock.monotonicMs();
@@ -35,6 +39,7 @@ export async function runMoves(parts: MoveParts, aims: readonly MoveAim[], optio
     await throttle.claim([...ongoing, ...next].map(({ topic }) => topic));
     signal?.throwIfAborted();
     if (next.length > 0) await parts.replicas.reassign(next);
+    plan?.begun(next.length);
     return false;
   };
   try {

@@ -1,0 +1,51 @@
+/**
+ * The plan of a rebalance, which is kept while it fits the cluster. Planning occupies a broker, and a plan that was made in
+ * the middle of another one may undo some of its moves.
+ */
+
+import { unlessTopicDeleted } from '../error-kinds.ts';
+import { movesInFlightMax } from '../limits.ts';
+import type { OngoingReassignment, ProposedMove, TopicPartition } from '../types.ts';
+import { cordonedAmong } from './cordon.ts';
+import type { MoveParts } from './move-parts.ts';
+
+export class RebalancePlan {
+  readonly #parts: MoveParts;
+  #moves: readonly ProposedMove[] = [];
+  /** The active and the cordoned brokers when the plan was made. */
+  #brokers = '';
+
+  constructor(parts: MoveParts) {
+    this.#parts = parts;
+  }
+
+  /** The moves that have not begun. The first `movesInFlightMax` of them are checked against the cluster. */
+  async remaining(
+    activeIds: readonly number[],
+    ongoing: readonly OngoingReassignment[],
+  ): Promise<readonly ProposedMove[]> {
+    const brokers = JSON.stringify([activeIds, await cordonedAmong(this.#parts, activeIds)]);
+    const next = this.#moves.slice(0, movesInFlightMax);
+    const fits = brokers === this.#brokers && next.length > 0 && (await this.#fit(next, ongoing));
+    if (!fits) this.#moves = await this.#parts.replicas.propose({ kind: 'rebalance' });
+    this.#brokers = brokers;
+    return this.#moves;
+  }
+
+  /** The first moves have begun. */
+  begun(count: number): void {
+    this.#moves = this.#moves.slice(count);
+  }
+
+  /** Whether these partitions still have the replicas from which their moves were planned. */
+  async #fit(moves: readonly ProposedMove[], ongoing: readonly OngoingReassignment[]): Promise<boolean> {
+    const names = [...new Set(moves.map(({ topic }) => topic))];
+    const topics = await this.#parts.topics.describe(names, false).catch(unlessTopicDeleted);
+    return moves.every(({ topic, partition, presentReplicaIds }) => {
+      const isSame = (other: TopicPartition): boolean => other.topic === topic && other.partition === partition;
+      const removing = ongoing.find(isSame)?.removingReplicaIds ?? [];
+      const replicas = topics?.find(({ name }) => name === topic)?.partitions[partition]?.replicaIds ?? [];
+      return replicas.filter((id) => !removing.includes(id)).join() === presentReplicaIds.join();
+    });
+  }
+}
