@@ -3,8 +3,17 @@
  * and then the records of one batch.
  */
 import { type Offset, releaseAll } from '@ottla/base';
-import { batchBaseOffset, batchEndOffset, batchIsControl, batchLeaderEpoch, forEachBatch } from '@ottla/record-batch';
+import {
+  batchBaseOffset,
+  batchEndOffset,
+  batchIsControl,
+  batchIsTransactional,
+  batchLeaderEpoch,
+  batchProducerId,
+  forEachBatch,
+} from '@ottla/record-batch';
 import { indexOf } from '../indexes/load-index.ts';
+import { abortedBetween } from '../indexes/transaction-index.ts';
 import { READ_ATTEMPTS_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { largestTimestamp } from '../segments/batch-facts.ts';
@@ -74,8 +83,8 @@ async function findInSegment(
 }
 
 /**
- * The first record at or after an offset. Offsets without a record, such as deleted and compacted ones, are skipped. It
- * reads one batch at a time, which is often in the tail cache.
+ * The first record at or after an offset. Deleted and compacted records are skipped, and so are markers and aborted
+ * records. It reads one batch at a time, which is often in the tail cache.
  */
 export async function findByOffset(
   core: LogCore,
@@ -92,6 +101,7 @@ export async function findByOffset(
     if (read.kind !== 'batches' || read.nextOffset === startOffset) return undefined;
     try {
       for (const batch of readable(read.chunks.flatMap(batchesOf), { startOffset, endOffset })) {
+        if (batchIsTransactional(batch, 0) && (await isAborted(core, batch))) continue;
         const found = await findInBatch(core, batch, { startOffset, endOffset }, -Infinity);
         if (found !== undefined) return found;
       }
@@ -101,6 +111,11 @@ export async function findByOffset(
     startOffset = read.nextOffset;
   }
   return undefined;
+}
+
+async function isAborted(core: LogCore, batch: Uint8Array): Promise<boolean> {
+  const aborted = await abortedBetween(core, batchBaseOffset(batch, 0), batchEndOffset(batch, 0));
+  return aborted.some(({ producerId }) => producerId === batchProducerId(batch, 0));
 }
 
 function batchesOf(chunk: Uint8Array): readonly Uint8Array[] {
