@@ -12,6 +12,7 @@ import { playHistory, type ServedVersions, type Stage } from '../beside-kafka/hi
 import { Peer } from '../beside-kafka/peer.ts';
 import { Report } from '../beside-kafka/report.ts';
 import { Settling } from '../beside-kafka/settling.ts';
+import { compareTransactions, transactionKeys } from '../beside-kafka/transactions.ts';
 import { findKafka } from '../lib/kafka-distribution.ts';
 import { type KafkaProcess, startKafkaProcess } from '../lib/kafka-process.ts';
 import { type RunningNode, startNodeProcess } from '../lib/node-process.ts';
@@ -39,7 +40,11 @@ const printedMax = 3_000;
  * Settings of both brokers. With an initial delay of 0, Ottla waits up to 3 s for clients that have a member id and have not
  * joined, and Kafka does not. Kafka's deadlines would pass while the comparison waits for Ottla.
  */
-const commonSettings = ['offsets.topic.num.partitions=1', 'group.initial.rebalance.delay.ms=10'];
+const commonSettings = [
+  'offsets.topic.num.partitions=1',
+  'transaction.state.log.num.partitions=1',
+  'group.initial.rebalance.delay.ms=10',
+];
 /**
  * Kafka assigns the partitions of a group at most once a second; in a fast history its generations would be behind. With
  * little memory for compaction it starts on a small machine.
@@ -49,6 +54,9 @@ const kafkaSettings = [
   'group.consumer.assignment.interval.ms=0',
   'log.cleaner.dedupe.buffer.size=10000000',
 ];
+
+/** One history of transactions is played for this many other requests. */
+const requestsPerTransactionHistory = 100;
 
 /** Runs the comparison. Without Java or Maven nothing is compared, and the result says so. */
 export async function runBesideKafka(options: BesideKafkaOptions): Promise<Verdict> {
@@ -125,10 +133,14 @@ async function compareAll(stage: Stage, { firstSeed, requests }: BesideKafkaOpti
     evaluated(await playHistory(one, seed, time), allowed);
   await Promise.all(Array.from({ length: historiesAtOnce }, playOn));
   report.print();
+  const problems = [...report.problems()];
+  // They come last, because their internal topic would appear in the other histories at different moments.
+  for (let index = 0; index * requestsPerTransactionHistory < requests; index += 1)
+    problems.push(...(await compareTransactions(stage, firstSeed + index)));
   const neverSeen = unused(allowed);
-  if (requests >= fullRunRequests) return { problems: [...report.problems(), ...neverSeen], notEvaluated: [] };
+  if (requests >= fullRunRequests) return { problems: [...problems, ...neverSeen], notEvaluated: [] };
   if (neverSeen.length > 0) console.log(`not in this short run:\n${neverSeen.join('\n')}`);
-  return { problems: report.problems(), notEvaluated: [] };
+  return { problems, notEvaluated: [] };
 }
 
 function titlesOf({ unexplained }: Evaluated): ReadonlySet<string> {
@@ -174,7 +186,7 @@ async function servedBy(ottla: Peer): Promise<ServedVersions[]> {
   const { apiKeys } = await ottla.need<{ readonly apiKeys: readonly Served[] }>(ApiKey.ApiVersions, 0, {});
   return apiKeys.flatMap(({ apiKey, minVersion, maxVersion }) => {
     const known = apis.find(({ key }) => key === apiKey);
-    if (known === undefined) return [];
+    if (known === undefined || transactionKeys.has(apiKey)) return [];
     const { name } = known;
     return [
       {

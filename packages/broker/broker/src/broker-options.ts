@@ -5,6 +5,7 @@ import type { ReplicationRules } from '@ottla/replication';
 import type { Admission } from './admission/admission.ts';
 import type { KafkaListenerAddress } from './listeners/kafka/handlers/handler.ts';
 import type { BrokerMetrics } from './measuring/broker-metrics.ts';
+import type { PeerCallServer } from './peers/peer-call-server.ts';
 import type { ReplicationServer } from './replication/replication-server.ts';
 import type { BrokerServices } from './services/broker-services.ts';
 
@@ -28,6 +29,8 @@ export interface BrokerOptions {
   readonly rpc?: Pick<RpcNetwork, 'channel'>;
   /** The service for followers on the peer port. The broker attaches itself to it. */
   readonly replicationServer?: ReplicationServer;
+  /** The service for other calls of brokers on the peer port. The broker attaches itself to it. */
+  readonly peerCallServer?: PeerCallServer;
   /** Default: `replicationRules`. */
   readonly replicationRules?: ReplicationRules | undefined;
   readonly nodeId: BrokerId;

@@ -36,6 +36,7 @@ import { QuotasService } from './services/quotas-service.ts';
 import { ReplicasService } from './services/replicas-service.ts';
 import { TopicsService } from './services/topics-service.ts';
 import { type BrokerSettings, brokerSettings } from './settings.ts';
+import { Transactions } from './transactions/transactions.ts';
 import { Deadlines } from './waiting/deadlines.ts';
 import { Purgatory } from './waiting/purgatory.ts';
 
@@ -60,6 +61,7 @@ class AssembledBroker implements Broker {
   readonly #listener: KafkaListener;
   readonly #groupLag: GroupLagMetrics;
   readonly #replication: Replication | undefined;
+  readonly #transactions: Transactions;
   #unsubscribe: (() => void) | undefined;
   #isSettled = false;
   readonly #listenerConnections = new Map<string, () => number>();
@@ -81,7 +83,7 @@ class AssembledBroker implements Broker {
     this.#replication = this.#makeReplication(settings);
     this.#publisher = this.#makePublisher(settings);
     this.#registration = this.#makeRegistration(settings);
-    this.services = this.#makeServices(settings);
+    ({ services: this.services, transactions: this.#transactions } = this.#makeServices(settings));
     this.#listener = this.#makeListener(settings);
     this.#groupLag = new GroupLagMetrics(options.platform.metrics, {
       ...options.platform,
@@ -167,6 +169,7 @@ class AssembledBroker implements Broker {
   async prepareStop(): Promise<void> {
     this.#waiting.endReads();
     this.services.groups.endWaits();
+    this.#transactions.endWaits();
     await this.#registration.shutDown(shutDownMsMax);
   }
 
@@ -182,6 +185,7 @@ class AssembledBroker implements Broker {
     this.#replication?.close();
     await this.#closePartitions();
     this.services.groups.close();
+    this.#transactions.close();
   }
 
   /** Closes a few partitions in each turn, so that other work is not blocked. */
@@ -228,6 +232,7 @@ class AssembledBroker implements Broker {
       quotasChanged: (quotas) => this.admission.quotas.update(quotas),
       topicChanged: (topicId) => {
         this.services.groups.topicChanged(topicId);
+        this.#transactions.topicChanged(topicId);
         this.#readiness.check(topicId);
       },
     });
@@ -255,7 +260,7 @@ class AssembledBroker implements Broker {
     });
   }
 
-  #makeServices(settings: BrokerSettings): BrokerServices {
+  #makeServices(settings: BrokerSettings): { services: BrokerServices; transactions: Transactions } {
     const { platform, ...options } = this.#options;
     const context = {
       ...options,
@@ -277,21 +282,34 @@ class AssembledBroker implements Broker {
     };
     const groups = this.#makeGroups();
     const cluster = new ClusterService({ ...context, randomness: platform.randomness.stream('controller') });
-    return Object.freeze({
+    const groupOffsets = new GroupOffsetsService({ ...context, groups });
+    const producers = new ProducersService(context);
+    const transactions = new Transactions({
+      ...platform,
+      ...context,
+      rpc: options.rpc,
       groups,
-      groupOffsets: new GroupOffsetsService({ ...context, groups }),
-      produce: new ProduceService(context),
+      groupOffsets,
+      producers,
+    });
+    const services = Object.freeze({
+      groups,
+      groupOffsets,
+      produce: new ProduceService({ ...context, gate: transactions.gate }),
       fetch: new FetchService(context),
       offsets: new OffsetsService(context),
       topics: new TopicsService(context),
       replicas: new ReplicasService(context),
       configs: new ConfigsService(context),
       quotas: new QuotasService(context),
-      producers: new ProducersService(context),
+      producers,
+      transactions: transactions.service,
+      transactionAdmin: transactions.adminService,
       cluster,
       quorum: new QuorumService(context),
       diagnosis: new DiagnosisService({ ...context, cluster }),
     });
+    return { services, transactions };
   }
 
   #makeGroups(): GroupsService {

@@ -9,6 +9,7 @@ export * from './cluster/topic-settings.ts';
 export { behindListener, type GrpcListenerOptions, grpcListener } from './listeners/grpc/grpc-listener.ts';
 export { servedApis } from './listeners/kafka/handlers/table.ts';
 export * from './memory-shares.ts';
+export { PeerCallServer } from './peers/peer-call-server.ts';
 export { ReplicationServer } from './replication/replication-server.ts';
 export * from './services/broker-services.ts';
 export * from './services/cluster-service.ts';

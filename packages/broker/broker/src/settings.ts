@@ -10,6 +10,7 @@ import { sessionTimeoutMsMax, sessionTimeoutMsMin } from '@ottla/metadata-core';
 import { groupSettingDeclarations } from './coordinators/group-settings.ts';
 import { heartbeatsPerTimeoutMin, queuedBytesMin } from './limits.ts';
 import { type MemoryShares, memoryShares } from './memory-shares.ts';
+import { transactionSettingDeclarations } from './transactions/transaction-settings.ts';
 
 /**
  * The broker's settings, one declaration each, with Kafka's names where they exist. They are resolved once at start.
@@ -239,6 +240,7 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   heartbeatIntervalMs,
   replicaLagMsMax,
   ...groupSettingDeclarations,
+  ...transactionSettingDeclarations,
 ]);
 
 /** The resolved settings in the form that the broker uses. */

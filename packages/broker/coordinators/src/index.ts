@@ -1,3 +1,5 @@
+export { ExpressionError } from './groups/expressions/parse-expression.ts';
+export { matchingTopics } from './groups/expressions/topic-matcher.ts';
 export * from './groups/group-coordinator.ts';
 export * from './groups/group-partition.ts';
 export type { GroupMemory } from './groups/group-table.ts';
@@ -9,5 +11,9 @@ export {
   type MigrationPolicy,
 } from './groups/settings.ts';
 export * from './groups/topics-view.ts';
-export { groupIdCharsMax } from './limits.ts';
+export { groupIdCharsMax, transactionalIdCharsMax } from './limits.ts';
 export * from './machine.ts';
+export * from './transactions/messages.ts';
+export { type ProducerEpoch, type Transaction, transactionStates } from './transactions/transaction.ts';
+export * from './transactions/transaction-coordinator.ts';
+export type { TransactionMemory } from './transactions/transaction-table.ts';

@@ -119,3 +119,33 @@ export const reportedSurplusMax = 100;
 
 /** The estimated bytes of a committed offset, without its text. */
 export const committedOffsetBytes = 250;
+
+/** Characters of a transactional id. A longer one is refused with INVALID_REQUEST. */
+export const transactionalIdCharsMax = 1_024;
+
+/**
+ * Milliseconds that a request waits for the markers of the previous transaction. Then it gets CONCURRENT_TRANSACTIONS,
+ * and the producer sends it again.
+ */
+export const markerWaitMsMax = 1_000;
+
+/** Requests of one transactional id that wait for markers. Further ones get CONCURRENT_TRANSACTIONS. */
+export const markerWaitersMax = 64;
+
+/** Milliseconds until the abort of a timed-out transaction is tried again, if it needs a producer id and there is none. */
+export const abortRetryMs = 1_000;
+
+/**
+ * The share of the memory for transactions up to which new transactional ids are accepted. Above it they are refused
+ * with POLICY_VIOLATION. The rest is for the partitions of open transactions.
+ */
+export const newTransactionalIdsShare = 0.75;
+
+/** The estimated bytes of a transactional id, without its text and its partitions. */
+export const transactionBytes = 800;
+
+/** The estimated bytes of a topic in a transaction, without its name and its partitions. */
+export const transactionTopicBytes = 300;
+
+/** The estimated bytes of a partition in a transaction. */
+export const transactionPartitionBytes = 100;

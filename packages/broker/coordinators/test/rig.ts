@@ -121,6 +121,7 @@ export class Rig {
     for (const effect of effects) {
       if (effect.kind === 'append') this.log.push(...effect.records);
       else if (effect.kind === 'timer') this.#timers.set(effect.key, effect.atMs);
+      else if (effect.kind === 'send') throw new Error('a group coordinator sends no messages');
       else if (effect.when === 'committed' && this.holdsCommits) this.held.push(effect);
       else this.replies.set(effect.to, effect.reply);
     }

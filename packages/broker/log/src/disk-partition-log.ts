@@ -205,6 +205,10 @@ export class DiskPartitionLog implements PartitionLog {
     return this.#core.producers.describe();
   }
 
+  producer(producerId: number): ProducerDescription | undefined {
+    return this.#core.producers.describeOne(producerId);
+  }
+
   describe(): LogDescription {
     const core = this.#core;
     return {

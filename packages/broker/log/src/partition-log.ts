@@ -182,5 +182,7 @@ export interface PartitionLog {
    */
   sync(): Promise<void>;
   producers(): readonly ProducerDescription[];
+  /** The state of one producer; undefined if this log has none. */
+  producer(producerId: number): ProducerDescription | undefined;
   describe(): LogDescription;
 }

@@ -1,11 +1,19 @@
 import { type Clock, type Compression, type Crc32c, ErrorCode, type Timers } from '@ottla/base';
-import type { CoordinatorEffect, CoordinatorMachine, CoordinatorRecord, Moment, RequestId } from '@ottla/coordinators';
-import { batchHeaderBytes, RecordBatchBuilder } from '@ottla/record-batch';
-import { coordinatorBatchBytesMax, coordinatorCommitMsMax } from '../limits.ts';
+import type {
+  CoordinatorEffect,
+  CoordinatorMachine,
+  CoordinatorRecord,
+  Moment,
+  RequestId,
+  TransactionEnd,
+} from '@ottla/coordinators';
+import type { AppendOutcome } from '@ottla/log';
+import { coordinatorCommitMsMax } from '../limits.ts';
 import type { Partition } from '../partitions/partition.ts';
 import type { AppendWaiter } from '../partitions/partition-types.ts';
 import type { Cancel } from '../services/request-types.ts';
 import type { Deadline, Deadlines } from '../waiting/deadlines.ts';
+import { batchesOf } from './record-batches.ts';
 
 /** Receives the result of one request, once. */
 export interface ReplyReceiver<Reply> {
@@ -23,8 +31,18 @@ export interface ActiveContext {
   readonly deadlines: Deadlines;
 }
 
-/** Bytes of lengths, offset and time in a small record. */
-const recordOverheadBytes = 12;
+/** The coordinator that has sent a message, as the receiver of the message sees it. */
+export interface Sender<Input> {
+  /** The leader epoch of its partition. A later coordinator has a higher one. */
+  readonly epoch: number;
+  /** False when the coordinator was dropped. */
+  isOpen(): boolean;
+  /** Reports a result to this coordinator only, not to its successor. */
+  notify(input: Input): void;
+}
+
+/** Receives the messages of coordinators when the records before them are committed. */
+export type SendMessage<Input, Message> = (message: Message, sender: Sender<Input>) => void;
 
 /** A reply that waits until an append is committed. */
 interface HeldReply<Reply> {
@@ -40,10 +58,11 @@ interface HeldReply<Reply> {
  * turn of the event loop are appended together. Appends have numbers, and a held reply waits for the number of the last
  * append before it (INV-GROUP-2).
  */
-export class ActiveCoordinator<Input, Reply> implements AppendWaiter {
-  readonly #machine: CoordinatorMachine<Input, Reply>;
+export class ActiveCoordinator<Input, Reply, Message = never> implements AppendWaiter, Sender<Input> {
+  readonly epoch: number;
+  readonly #machine: CoordinatorMachine<Input, Reply, Message>;
   readonly #partition: Partition;
-  readonly #context: ActiveContext;
+  readonly #context: ActiveContext & { readonly send?: SendMessage<Input, Message> };
   /** An append failed, so the state of the machine is ahead of the log. */
   readonly #onFailure: (code: ErrorCode) => void;
   readonly #receivers = new Map<RequestId, ReplyReceiver<Reply>>();
@@ -52,6 +71,8 @@ export class ActiveCoordinator<Input, Reply> implements AppendWaiter {
   /** The records of the next append. */
   #records: CoordinatorRecord[] = [];
   #held: HeldReply<Reply>[] = [];
+  /** Messages that wait until an append is committed. They have no time limit. */
+  #unsent: { readonly append: number; readonly message: Message }[] = [];
   /** The next check for held replies that wait too long. */
   #heldCheck: Deadline | undefined;
   /** The number of the last append, and of the last one that is committed. */
@@ -64,11 +85,12 @@ export class ActiveCoordinator<Input, Reply> implements AppendWaiter {
   #endsWaits = false;
 
   constructor(
-    machine: CoordinatorMachine<Input, Reply>,
+    machine: CoordinatorMachine<Input, Reply, Message>,
     partition: Partition,
-    context: ActiveContext,
+    context: ActiveContext & { readonly send?: SendMessage<Input, Message> },
     onFailure: (code: ErrorCode) => void,
   ) {
+    this.epoch = partition.leaderEpoch;
     this.#machine = machine;
     this.#partition = partition;
     this.#context = context;
@@ -94,7 +116,26 @@ export class ActiveCoordinator<Input, Reply> implements AppendWaiter {
 
   /** Handles an event that has no reply. */
   notify(input: Input): void {
-    this.#perform(this.#machine.handle(input, this.#now()));
+    if (!this.#isClosed) this.#perform(this.#machine.handle(input, this.#now()));
+  }
+
+  isOpen(): boolean {
+    return !this.#isClosed;
+  }
+
+  /**
+   * Appends a marker behind all records so far, and applies it to the machine. Later replies wait until it is committed.
+   * Undefined if the coordinator was dropped.
+   */
+  appendMarker(batch: Uint8Array, end: TransactionEnd): AppendOutcome | undefined {
+    this.#flush();
+    if (this.#isClosed) return undefined;
+    const outcome = this.#partition.append(batch, this.#context.clock.wallMs(), { origin: 'coordinator' });
+    if (outcome.kind === 'refused') return outcome;
+    this.#appended += 1;
+    this.#machine.transactionEnded?.(end);
+    this.#partition.noteAppended(outcome, 'all', this, this.#appended);
+    return outcome;
   }
 
   /**
@@ -122,6 +163,7 @@ export class ActiveCoordinator<Input, Reply> implements AppendWaiter {
     this.#machine.closed?.();
     this.#records = [];
     this.#held = [];
+    this.#unsent = [];
     for (const deadline of this.#timers.values()) this.#context.deadlines.remove(deadline);
     this.#timers.clear();
     if (this.#heldCheck !== undefined) this.#context.deadlines.remove(this.#heldCheck);
@@ -135,6 +177,7 @@ export class ActiveCoordinator<Input, Reply> implements AppendWaiter {
     const first = this.#held.findIndex((held) => held.append > this.#committed);
     const ready = first < 0 ? this.#held : this.#held.slice(0, first);
     this.#held = first < 0 ? [] : this.#held.slice(first);
+    this.#sendCommitted();
     for (const { to, reply } of ready) this.#answer(to, reply);
   }
 
@@ -199,22 +242,40 @@ export class ActiveCoordinator<Input, Reply> implements AppendWaiter {
    * Replies come last: a client may send its next request during the reply, and the records of that request belong
    * behind those of this one.
    */
-  #perform(effects: readonly CoordinatorEffect<Reply>[]): void {
+  #perform(effects: readonly CoordinatorEffect<Reply, Message>[]): void {
     const ready: HeldReply<Reply>[] = [];
     for (const effect of effects) {
       if (effect.kind === 'append') {
         this.#append(effect.records);
       } else if (effect.kind === 'timer') {
         this.#setTimer(effect.key, effect.atMs);
+      } else if (effect.kind === 'send') {
+        this.#unsent.push({ append: this.#lastAppend, message: effect.message });
       } else {
         const { to, reply, when } = effect;
-        const append = when === 'now' ? 0 : this.#appended + (this.#records.length > 0 ? 1 : 0);
+        const append = when === 'now' ? 0 : this.#lastAppend;
         const untilMs = this.#context.clock.monotonicMs() + coordinatorCommitMsMax;
         (append <= this.#committed ? ready : this.#held).push({ append, to, reply, untilMs });
       }
     }
     this.#checkHeldLater();
+    this.#sendCommitted();
     for (const { to, reply } of ready) this.#answer(to, reply);
+  }
+
+  /** The number of the append that contains the last record so far. */
+  get #lastAppend(): number {
+    return this.#appended + (this.#records.length > 0 ? 1 : 0);
+  }
+
+  /** The messages leave in a later turn, because the partition may be in the middle of a step. */
+  #sendCommitted(): void {
+    if ((this.#unsent[0]?.append ?? Infinity) > this.#committed) return;
+    const ready = this.#unsent.filter(({ append }) => append <= this.#committed);
+    this.#unsent = this.#unsent.slice(ready.length);
+    this.#context.timers.soon(() => {
+      for (const { message } of ready) if (!this.#isClosed) this.#context.send?.(message, this);
+    });
   }
 
   #answer(to: RequestId, reply: Reply): void {
@@ -229,11 +290,11 @@ export class ActiveCoordinator<Input, Reply> implements AppendWaiter {
   }
 
   #flush(): void {
-    if (this.#isClosed) return;
+    if (this.#isClosed || this.#records.length === 0) return;
     const records = this.#records;
     this.#records = [];
     this.#appended += 1;
-    const batches = this.#batchesOf(records);
+    const batches = batchesOf(records, this.#context);
     for (const [index, batch] of batches.entries()) {
       const outcome = this.#partition.append(batch, this.#context.clock.wallMs(), { origin: 'coordinator' });
       if (outcome.kind === 'refused') {
@@ -242,23 +303,6 @@ export class ActiveCoordinator<Input, Reply> implements AppendWaiter {
       }
       this.#partition.noteAppended(outcome, index === batches.length - 1 ? 'all' : 'none', this, this.#appended);
     }
-  }
-
-  #batchesOf(records: readonly CoordinatorRecord[]): readonly Uint8Array[] {
-    const { clock, compression, crc32c } = this.#context;
-    const timestampMs = clock.wallMs();
-    const options = { batchBytesMax: coordinatorBatchBytesMax, expectedBytes: expectedBytesOf(records) };
-    const batches: Uint8Array[] = [];
-    let builder = new RecordBatchBuilder(options);
-    for (const { key, value } of records) {
-      const record = { key, value: value ?? null, timestampMs };
-      if (builder.tryAppend(record)) continue;
-      batches.push(builder.build(compression, crc32c));
-      builder = new RecordBatchBuilder(options);
-      builder.tryAppend(record);
-    }
-    batches.push(builder.build(compression, crc32c));
-    return batches;
   }
 
   #setTimer(key: string, atMs: number): void {
@@ -281,11 +325,4 @@ export class ActiveCoordinator<Input, Reply> implements AppendWaiter {
     const { clock } = this.#context;
     return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
   }
-}
-
-/** The size of a batch with these records, with some bytes for the lengths of each. */
-function expectedBytesOf(records: readonly CoordinatorRecord[]): number {
-  let bytes = batchHeaderBytes;
-  for (const { key, value } of records) bytes += key.length + (value?.length ?? 0) + recordOverheadBytes;
-  return Math.min(bytes, coordinatorBatchBytesMax);
 }

@@ -1,18 +1,21 @@
 import { ErrorCode, type LeaderEpoch, type Logger } from '@ottla/base';
-import type { CoordinatorMachine, RequestId } from '@ottla/coordinators';
+import type { CoordinatorMachine, RequestId, TransactionEnd } from '@ottla/coordinators';
+import type { AppendOutcome } from '@ottla/log';
 import { coordinatorReloadMs } from '../limits.ts';
 import type { Partition } from '../partitions/partition.ts';
 import type { ReadWaiter } from '../partitions/partition-types.ts';
 import { type Cancel, nothingToCancel } from '../services/request-types.ts';
-import { type ActiveContext, ActiveCoordinator, type ReplyReceiver } from './active-coordinator.ts';
+import { type ActiveContext, ActiveCoordinator, type ReplyReceiver, type SendMessage } from './active-coordinator.ts';
 import type { LoadQueue } from './load-queue.ts';
 import { replayLog } from './replay-log.ts';
 
 /** The collaborators of a partition's coordinator. */
-export interface CoordinatorContext<Input, Reply> extends ActiveContext {
+export interface CoordinatorContext<Input, Reply, Message = never> extends ActiveContext {
   readonly logger: Logger;
   /** Creates a coordinator without records. */
-  readonly create: () => CoordinatorMachine<Input, Reply>;
+  readonly create: () => CoordinatorMachine<Input, Reply, Message>;
+  /** Only for coordinators that send messages. */
+  readonly send?: SendMessage<Input, Message>;
   /** Shared by all coordinators of the node. */
   readonly loads: LoadQueue;
   /** Called when the coordinator of a partition has loaded its log, or need not do so any more. */
@@ -27,18 +30,18 @@ export interface CoordinatorContext<Input, Reply> extends ActiveContext {
  *       ▲                    │ ▲                           │
  *       └── leads no longer ─┘ └── append failed, epoch ───┘
  */
-export class CoordinatorPartition<Input, Reply> implements ReadWaiter {
+export class CoordinatorPartition<Input, Reply, Message = never> implements ReadWaiter {
   readonly #partition: Partition;
-  readonly #context: CoordinatorContext<Input, Reply>;
+  readonly #context: CoordinatorContext<Input, Reply, Message>;
   /** The epoch of the current leadership; undefined if another node leads. */
   #epoch: LeaderEpoch | undefined;
-  #active: ActiveCoordinator<Input, Reply> | undefined;
+  #active: ActiveCoordinator<Input, Reply, Message> | undefined;
   /** Counts loads, so that an outdated one has no effect. */
   #loads = 0;
   /** Events that arrived during the load. */
   #missed: Input[] = [];
 
-  constructor(partition: Partition, context: CoordinatorContext<Input, Reply>) {
+  constructor(partition: Partition, context: CoordinatorContext<Input, Reply, Message>) {
     this.#partition = partition;
     this.#context = context;
     partition.watch(this);
@@ -54,6 +57,11 @@ export class CoordinatorPartition<Input, Reply> implements ReadWaiter {
     if (this.#active !== undefined) return this.#active.ask(input, receiver);
     receiver.failed(this.#epoch === undefined ? ErrorCode.NOT_COORDINATOR : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     return nothingToCancel;
+  }
+
+  /** Appends a marker. Undefined unless the coordinator is loaded: a load would miss it. */
+  appendMarker(batch: Uint8Array, end: TransactionEnd): AppendOutcome | undefined {
+    return this.#active?.appendMarker(batch, end);
   }
 
   /** An event of the cluster. Only the coordinator of the partition handles it. */

@@ -1,5 +1,6 @@
 import { ErrorCode } from '@ottla/base';
-import type { RequestId } from '@ottla/coordinators';
+import type { RequestId, TransactionEnd } from '@ottla/coordinators';
+import type { AppendOutcome } from '@ottla/log';
 import type { MetadataAccess } from '@ottla/metadata-core';
 import { coordinatorLoadWaitMsMax } from '../limits.ts';
 import { findPartition } from '../partitions/lookup.ts';
@@ -11,7 +12,7 @@ import { type CoordinatorContext, CoordinatorPartition } from './coordinator-par
 import { LoadWaiters } from './load-waiters.ts';
 
 /** The collaborators of a runtime. */
-export interface RuntimeContext<Input, Reply> extends CoordinatorContext<Input, Reply> {
+export interface RuntimeContext<Input, Reply, Message = never> extends CoordinatorContext<Input, Reply, Message> {
   /** The internal topic with the state of the coordinators. */
   readonly topic: string;
   readonly nodeId: number;
@@ -23,12 +24,12 @@ export interface RuntimeContext<Input, Reply> extends CoordinatorContext<Input, 
  * Runs one coordinator for each partition of an internal topic that this node stores. It does not know what the
  * coordinators do.
  */
-export class CoordinatorRuntime<Input, Reply> {
-  readonly #context: RuntimeContext<Input, Reply>;
-  readonly #coordinators = new WeakMap<Partition, CoordinatorPartition<Input, Reply>>();
+export class CoordinatorRuntime<Input, Reply, Message = never> {
+  readonly #context: RuntimeContext<Input, Reply, Message>;
+  readonly #coordinators = new WeakMap<Partition, CoordinatorPartition<Input, Reply, Message>>();
   readonly #waiters: LoadWaiters;
 
-  constructor(context: RuntimeContext<Input, Reply>) {
+  constructor(context: RuntimeContext<Input, Reply, Message>) {
     this.#waiters = new LoadWaiters(context, coordinatorLoadWaitMsMax);
     this.#context = { ...context, loadEnded: (index) => this.#waiters.loadEnded(index) };
   }
@@ -63,6 +64,12 @@ export class CoordinatorRuntime<Input, Reply> {
     };
   }
 
+  /** Appends a marker through the coordinator of a partition. Undefined unless that is loaded on this node. */
+  appendMarker(index: number, batch: Uint8Array, end: TransactionEnd): AppendOutcome | undefined {
+    const { partition } = findPartition(this.#context, topicNamed(this.#context.topic), index);
+    return partition && this.#of(partition).appendMarker(batch, end);
+  }
+
   #isLoading(index: number): boolean {
     const { nodeId, topic } = this.#context;
     const { partition, currentLeader } = findPartition(this.#context, topicNamed(topic), index);
@@ -80,13 +87,13 @@ export class CoordinatorRuntime<Input, Reply> {
     for (const coordinator of this.#all()) coordinator.endWaits();
   }
 
-  *#all(): Generator<CoordinatorPartition<Input, Reply>> {
+  *#all(): Generator<CoordinatorPartition<Input, Reply, Message>> {
     const { partitions, topic } = this.#context;
     for (const partition of partitions.topicNamed(topic)?.partitions ?? [])
       if (partition !== undefined) yield this.#of(partition);
   }
 
-  #of(partition: Partition): CoordinatorPartition<Input, Reply> {
+  #of(partition: Partition): CoordinatorPartition<Input, Reply, Message> {
     const known = this.#coordinators.get(partition);
     if (known !== undefined) return known;
     const coordinator = new CoordinatorPartition(partition, this.#context);

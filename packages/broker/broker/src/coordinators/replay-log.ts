@@ -2,7 +2,17 @@
 import { type Compression, messageOf, releaseAll, type Timers } from '@ottla/base';
 import type { CoordinatorMachine } from '@ottla/coordinators';
 import type { PartitionLog } from '@ottla/log';
-import { batchIsControl, forEachBatch, RecordBatchError, readRecords } from '@ottla/record-batch';
+import {
+  batchIsControl,
+  batchIsTransactional,
+  batchProducerEpoch,
+  batchProducerId,
+  batchRecordCount,
+  forEachBatch,
+  RecordBatchError,
+  readControlBatch,
+  readRecords,
+} from '@ottla/record-batch';
 import { coordinatorReadBytesMax, coordinatorReadPauseMs } from '../limits.ts';
 
 /** What a load has read, or why it ended early. */
@@ -22,10 +32,10 @@ export interface ReplayContext {
   readonly isWanted: () => boolean;
 }
 
-/** Applies all records of the log to the machine, also those above the high watermark. */
+/** Applies all records and markers of the log to the machine, also those above the high watermark. */
 export async function replayLog(
   log: PartitionLog,
-  machine: CoordinatorMachine<never, unknown>,
+  machine: CoordinatorMachine<never, unknown, unknown>,
   { compression, timers, isWanted }: ReplayContext,
 ): Promise<ReplayedLog> {
   const count = { records: 0, skipped: 0 };
@@ -56,15 +66,24 @@ export async function replayLog(
 
 function replayBatches(
   chunk: Uint8Array,
-  machine: CoordinatorMachine<never, unknown>,
+  machine: CoordinatorMachine<never, unknown, unknown>,
   compression: Compression,
   count: { records: number; skipped: number },
 ): void {
   forEachBatch(chunk, (at) => {
-    if (batchIsControl(chunk, at)) return;
+    const producerId = batchProducerId(chunk, at);
+    if (batchIsControl(chunk, at)) {
+      // Compaction may have left only the header of a marker, after all records of its transaction.
+      const kind = batchRecordCount(chunk, at) === 0 ? undefined : readControlBatch(chunk, at).kind;
+      if (kind === 'commit' || kind === 'abort') machine.transactionEnded?.({ producerId, commit: kind === 'commit' });
+      return;
+    }
+    const producer = batchIsTransactional(chunk, at)
+      ? { producerId, producerEpoch: batchProducerEpoch(chunk, at) }
+      : undefined;
     for (const { key, value } of readRecords(chunk, at, { compression })) {
       count.records += 1;
-      if (key === null || !machine.replay({ key, value: value ?? undefined })) count.skipped += 1;
+      if (key === null || !machine.replay({ key, value: value ?? undefined, producer })) count.skipped += 1;
     }
   });
 }

@@ -11,6 +11,8 @@ import type { QuorumService } from './quorum-service.ts';
 import type { QuotasService } from './quotas-service.ts';
 import type { ReplicasService } from './replicas-service.ts';
 import type { TopicsService } from './topics-service.ts';
+import type { TransactionAdminService } from './transaction-admin-service.ts';
+import type { TransactionsService } from './transactions-service.ts';
 
 /**
  * The services that all listeners call. They use types of their own instead of protocol messages, and check the
@@ -27,6 +29,8 @@ export interface BrokerServices {
   readonly configs: ConfigsService;
   readonly quotas: QuotasService;
   readonly producers: ProducersService;
+  readonly transactions: TransactionsService;
+  readonly transactionAdmin: TransactionAdminService;
   readonly cluster: ClusterService;
   readonly quorum: QuorumService;
   readonly diagnosis: DiagnosisService;

@@ -53,9 +53,9 @@ export class GroupOffsetsService {
       answer({ ok: true, reply: found.map(({ error }) => error) });
       return nothingToCancel;
     }
-    const { groupId, memberId, instanceId, generation, retentionMs } = request;
+    const { groupId, memberId, instanceId, generation, retentionMs, producer } = request;
     const input = (to: RequestId): CommitOffsetsInput => {
-      return { kind: 'commitOffsets', to, groupId, memberId, instanceId, generation, retentionMs, offsets };
+      return { kind: 'commitOffsets', to, groupId, memberId, instanceId, generation, retentionMs, offsets, producer };
     };
     return this.#context.groups.askWith(caller, { kind: 'commitOffsets', groupId, input }, (result) =>
       answer(result.ok ? { ok: true, reply: merged(found, result.reply) } : result),
@@ -67,14 +67,14 @@ export class GroupOffsetsService {
     request: FetchOffsetsRequest,
     answer: (result: GroupResult<readonly OffsetResult[]>) => void,
   ): Cancel {
-    const { groupId, partitions } = request;
+    const { groupId, partitions, requireStable } = request;
     const error = this.#reasonAgainstMember(caller, request);
     if (error !== ErrorCode.NONE) {
       answer({ ok: false, error });
       return nothingToCancel;
     }
     if (partitions === 'all') {
-      return this.#context.groups.ask(caller, 'fetchOffsets', { groupId, partitions }, (result) =>
+      return this.#context.groups.ask(caller, 'fetchOffsets', { groupId, partitions, requireStable }, (result) =>
         answer(result.ok ? { ok: true, reply: this.#visible(caller, result.reply) } : result),
       );
     }
@@ -83,7 +83,7 @@ export class GroupOffsetsService {
       const { topic, topicId } = found[index] ?? nowhere;
       return { topic, topicId, partition };
     });
-    return this.#context.groups.ask(caller, 'fetchOffsets', { groupId, partitions: wanted }, (result) =>
+    return this.#context.groups.ask(caller, 'fetchOffsets', { groupId, partitions: wanted, requireStable }, (result) =>
       answer(
         result.ok ? { ok: true, reply: result.reply.map((offset, index) => evaluated(offset, found[index])) } : result,
       ),
@@ -125,7 +125,7 @@ export class GroupOffsetsService {
     const { topicIds } = metadata.image();
     return offsets
       .filter(({ topic }) => admission.authorize(caller, 'describe', { kind: 'topic', name: topic }))
-      .map((offset) => ({ ...offset, topicId: topicIds.get(offset.topic) ?? noTopicId, error: ErrorCode.NONE }));
+      .map((offset) => ({ ...offset, topicId: topicIds.get(offset.topic) ?? noTopicId, error: errorOf(offset) }));
   }
 
   /** Successive partitions mostly belong to the same topic, which is looked up once. */
@@ -182,6 +182,10 @@ function merged(found: readonly FoundTopic[], codes: readonly ErrorCode[]): read
 }
 
 function evaluated(offset: FetchedOffset, found: FoundTopic = nowhere): OffsetResult {
-  if (found.error === ErrorCode.NONE) return { ...offset, error: ErrorCode.NONE };
+  if (found.error === ErrorCode.NONE) return { ...offset, error: errorOf(offset) };
   return { ...offset, offset: -1, leaderEpoch: -1, metadata: '', error: found.error };
+}
+
+function errorOf({ isUnstable }: FetchedOffset): ErrorCode {
+  return isUnstable === true ? ErrorCode.UNSTABLE_OFFSET_COMMIT : ErrorCode.NONE;
 }

@@ -21,7 +21,9 @@ import {
   partitionOfGroup,
   type RequestId,
   type TopicsView,
+  type TransactionEnd,
 } from '@ottla/coordinators';
+import type { AppendOutcome } from '@ottla/log';
 import {
   ConfigResourceType,
   configOf,
@@ -172,6 +174,11 @@ export class GroupsService {
     return kind === 'join'
       ? this.#runtime.askLoaded(partition, input, receiver)
       : this.#runtime.ask(partition, input, receiver);
+  }
+
+  /** Appends the marker of a transaction that has written offsets. Undefined unless the coordinator is loaded on this node. */
+  endTransaction(partition: number, batch: Uint8Array, end: TransactionEnd): AppendOutcome | undefined {
+    return this.#runtime.appendMarker(partition, batch, end);
   }
 
   /** The groups of this node that the caller may see. */

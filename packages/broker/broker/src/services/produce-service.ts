@@ -7,6 +7,8 @@ import {
   batchMagic,
   batchMagic2,
   batchPrefixBytes,
+  batchProducerEpoch,
+  batchProducerId,
   batchSizeBytes,
 } from '@ottla/record-batch';
 import type { Admission } from '../admission/admission.ts';
@@ -17,11 +19,13 @@ import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
 import { findPartition, type PartitionLookup, topicOf } from '../partitions/lookup.ts';
 import type { Partition } from '../partitions/partition.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
+import type { WriteGate } from '../transactions/write-gate.ts';
 import { DelayedProduce } from '../waiting/delayed-produce.ts';
 import type { Purgatory } from '../waiting/purgatory.ts';
 import { type PreparationContext, type PreparedBatch, prepareBatch } from './batch-preparation.ts';
 import type { ProducePartition, ProduceRequest, ProduceResult } from './produce-types.ts';
 import { type Cancel, nothingToCancel } from './request-types.ts';
+import { transactionRefusal } from './transactions-service.ts';
 
 /** The collaborators of the service. */
 export interface ProduceContext extends PreparationContext {
@@ -32,11 +36,13 @@ export interface ProduceContext extends PreparationContext {
   readonly diskSpace: Pick<DiskSpace, 'refusal'>;
   readonly waiting: Purgatory;
   readonly refusals: RefusalMetrics;
+  readonly gate: Pick<WriteGate, 'enter'>;
 }
 
 /**
  * Appends the batches of produce requests, partition by partition, in the order of the calls. The append is done when
- * the call returns, unless this batch or an earlier one is still being prepared by the worker pool. The answer is given
+ * the call returns, unless this batch or an earlier one is still being prepared by the worker pool, or waits
+ * for the coordinator of its transaction. The answer is given
  * once: when every partition has the durability that `acks` demands, or at the timeout. It never contains
  * UNKNOWN_SERVER_ERROR, because Kafka's producers then send the batch again under a new producer id.
  */
@@ -123,6 +129,7 @@ export class ProduceService {
       if (noSpace !== undefined && partition.replicas !== undefined) partition.replicas.hasRefusedWrites = true;
       return error === ErrorCode.NONE ? failure(ErrorCode.KAFKA_STORAGE_ERROR, noSpace) : failure(error);
     }
+    if (isTransactional(batches)) return this.#appendInTransaction(call, partition, batches);
     const prepared = prepareBatch(this.#context, batches, partition.log.settings);
     if (!(prepared instanceof Promise) && partition.appendQueue.isFree) {
       const stored = this.#store(request, partition, { batches, prepared });
@@ -142,6 +149,31 @@ export class ProduceService {
     return failure(ErrorCode.REQUEST_TIMED_OUT);
   }
 
+  /** The gate decides in the turn of the append, because the transaction may end while the batch is prepared. */
+  #appendInTransaction(call: ProduceCall, partition: Partition, batches: Uint8Array): ProduceResult {
+    const { request, delayed, slot } = call;
+    const { transactionalId = '', addsPartitions: verifyOnly = false } = request;
+    const refused =
+      transactionalId === ''
+        ? noTransactionalId
+        : transactionRefusal(this.#context, call.caller, 'write', transactionalId);
+    if (refused !== undefined) return failure(refused.code, refused.message);
+    const producer = { producerId: batchProducerId(batches, 0), producerEpoch: batchProducerEpoch(batches, 0) };
+    if (!Number.isSafeInteger(producer.producerId) || producer.producerId < 0) return failure(ErrorCode.INVALID_RECORD);
+    delayed.beginWait(slot, partition, request.acks);
+    request.bufferRef?.retain();
+    this.#context.gate.enter(partition, { ...producer, transactionalId, verifyOnly }, batches.length, (pass) => {
+      const append = (ready: PreparedBatch | undefined): void => {
+        this.#appendLater(call, partition, { batches, prepared: ready, refusal: pass.use() });
+        request.bufferRef?.release();
+      };
+      const prepared = prepareBatch(this.#context, batches, partition.log.settings);
+      if (!(prepared instanceof Promise) && partition.appendQueue.isFree) append(prepared);
+      else partition.appendQueue.add(prepared, append);
+    });
+    return delayed.results[slot] ?? failure(ErrorCode.REQUEST_TIMED_OUT);
+  }
+
   /** The batch is appended even if the client has disconnected or the request has timed out meanwhile. */
   #appendLater({ request, delayed, slot }: ProduceCall, partition: Partition, batch: ReadyBatch): void {
     const { result, outcome } = this.#storeIfLeading(request, partition, batch);
@@ -156,11 +188,13 @@ export class ProduceService {
       const result = { ...failure(ErrorCode.NOT_LEADER_OR_FOLLOWER), currentLeader: partition.currentLeader };
       return { result, outcome: undefined };
     }
-    if (request.acks === 'all' && !partition.hasEnoughReplicas) {
-      partition.log.noteRefused(batch.batches);
-      return { result: failure(ErrorCode.NOT_ENOUGH_REPLICAS), outcome: undefined };
-    }
-    return this.#store(request, partition, batch);
+    const { refusal = ErrorCode.NONE } = batch;
+    const lacksReplicas = request.acks === 'all' && !partition.hasEnoughReplicas;
+    if (refusal === ErrorCode.NONE && !lacksReplicas) return this.#store(request, partition, batch);
+    partition.log.noteRefused(batch.batches);
+    const result =
+      refusal === ErrorCode.NONE ? failure(ErrorCode.NOT_ENOUGH_REPLICAS) : failure(refusal, gateMessages.get(refusal));
+    return { result, outcome: undefined };
   }
 
   #store({ bufferRef }: ProduceRequest, partition: Partition, { batches, prepared }: ReadyBatch): StoredBatch {
@@ -187,12 +221,23 @@ export class ProduceService {
 
   #reasonAgainst(request: ProduceRequest, partition: Partition, item: ProducePartition): ErrorCode {
     if (item.batches === undefined || !isAtMostOneBatch(item.batches)) return ErrorCode.INVALID_RECORD;
-    if (request.transactionalId !== undefined || isTransactional(item.batches)) return ErrorCode.INVALID_TXN_STATE;
     if (request.acks !== 'none' && this.#context.waiting.isFull) return ErrorCode.REQUEST_TIMED_OUT;
     if (request.acks === 'all' && !partition.hasEnoughReplicas) return ErrorCode.NOT_ENOUGH_REPLICAS;
     return ErrorCode.NONE;
   }
 }
+
+const noTransactionalId = {
+  code: ErrorCode.INVALID_TXN_STATE,
+  message: 'The batch belongs to a transaction, but the request has no transactional id.',
+};
+
+/** The causes that the usual sentence of the code does not name. */
+const gateMessages: ReadonlyMap<ErrorCode, string> = new Map([
+  [ErrorCode.NOT_ENOUGH_REPLICAS, 'The coordinator of the transaction has not confirmed the write; send it again.'],
+  [ErrorCode.TRANSACTION_ABORTABLE, 'The partition does not belong to an open transaction of this producer.'],
+  [ErrorCode.POLICY_VIOLATION, 'The coordinator of the transaction has no memory for more partitions.'],
+]);
 
 /**
  * The client's timeout covers the wait for other replicas. As in Kafka, it does not cover the wait for the leader's own
@@ -206,6 +251,8 @@ function waitMsOf({ timeoutMs, waitMsMax = produceWaitMsMax }: ProduceRequest, a
 interface ReadyBatch {
   readonly batches: Uint8Array;
   readonly prepared: PreparedBatch | undefined;
+  /** The decision about the batch's transaction. Default: NONE. */
+  readonly refusal?: ErrorCode;
 }
 
 /** The result so far. Without an outcome it is final. */
@@ -230,10 +277,7 @@ function isAtMostOneBatch(bytes: Uint8Array): boolean {
   return batchSizeBytes(bytes, 0) >= bytes.length || batchSizeBytes(bytes, 0) < batchHeaderBytes;
 }
 
-/**
- * Whether the batch claims to belong to a transaction. Nothing could end that transaction, so `read_committed`
- * consumers would wait forever.
- */
+/** Whether the batch claims to belong to a transaction. */
 function isTransactional(bytes: Uint8Array): boolean {
   return bytes.length >= batchHeaderBytes && batchMagic(bytes, 0) === batchMagic2 && batchIsTransactional(bytes, 0);
 }

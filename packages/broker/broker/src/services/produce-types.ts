@@ -10,6 +10,8 @@ export interface ProduceRequest {
   /** The timeout for the whole request, in milliseconds. Default: `produceWaitMsMax`. */
   readonly waitMsMax?: number;
   readonly transactionalId: string | undefined;
+  /** Whether a transactional producer adds its partitions itself. Default: its first write adds them (KIP-890). */
+  readonly addsPartitions?: boolean;
   readonly partitions: readonly ProducePartition[];
   /** The pooled memory that the batches are views of, if any. The log retains it if it needs it. */
   readonly bufferRef?: BufferRef | undefined;

@@ -42,28 +42,38 @@ export class ProducersService {
     this.#context = context;
   }
 
-  /**
-   * Returns a new id with epoch 0, even if the producer already had one. Transactions are not supported. A
-   * transactional producer gets UNSUPPORTED_VERSION, because clients fail immediately on that error, and retry others
-   * for minutes.
-   */
-  async initProducerId(caller: Caller, transactionalId: string | undefined): Promise<ProducerIdentity> {
-    if (transactionalId === '')
-      return refused(outcome(ErrorCode.INVALID_REQUEST, 'transactional.id is empty; leave it out.'));
-    if (transactionalId !== undefined)
-      return refused(
-        outcome(ErrorCode.UNSUPPORTED_VERSION, 'This broker does not serve transactions; leave transactional.id out.'),
-      );
+  /** Returns a new id with epoch 0, even if the producer already had one. */
+  async initProducerId(caller: Caller): Promise<ProducerIdentity> {
     if (!this.#context.admission.authorize(caller, 'idempotentWrite', clusterResource))
       return refused(outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
-    while (this.#next >= this.#end) {
-      if (this.#waiters >= producerIdWaitersMax) return refused(outcome(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
-      const filled = await this.#waitForBlock();
-      if (filled.code !== ErrorCode.NONE) return refused(filled);
+    for (;;) {
+      const producerId = this.takeId();
+      if (producerId !== undefined) return { outcome: success, producerId, producerEpoch: 0 };
+      const stocked = await this.stockIds();
+      if (stocked.code !== ErrorCode.NONE) return refused(stocked);
     }
-    const producerId = this.#next;
+  }
+
+  /** An unused id. Undefined if the block is used up; then the next one is requested. */
+  takeId(): number | undefined {
+    if (this.#next >= this.#end) {
+      void this.#requestBlock();
+      return undefined;
+    }
     this.#next += 1;
-    return { outcome: success, producerId, producerEpoch: 0 };
+    return this.#next - 1;
+  }
+
+  /** Waits until this broker has unused ids. */
+  async stockIds(): Promise<ProtocolOutcome> {
+    if (this.#next < this.#end) return success;
+    if (this.#waiters >= producerIdWaitersMax) return outcome(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    this.#waiters += 1;
+    try {
+      return await this.#requestBlock();
+    } finally {
+      this.#waiters -= 1;
+    }
   }
 
   /** The active producers of a partition that this broker leads. */
@@ -78,14 +88,9 @@ export class ProducersService {
     return { error: ErrorCode.NONE, producers: found.partition.log.producers() };
   }
 
-  async #waitForBlock(): Promise<ProtocolOutcome> {
-    this.#waiters += 1;
-    try {
-      this.#refill ??= this.#takeBlock().finally(() => (this.#refill = undefined));
-      return await this.#refill;
-    } finally {
-      this.#waiters -= 1;
-    }
+  #requestBlock(): Promise<ProtocolOutcome> {
+    this.#refill ??= this.#takeBlock().finally(() => (this.#refill = undefined));
+    return this.#refill;
   }
 
   async #takeBlock(): Promise<ProtocolOutcome> {

@@ -38,8 +38,6 @@ export function listGroup({ id, classic, consumer }: Group): ListedGroup {
 
 /** The records that delete a group and its offsets. */
 export function groupDeletion({ id, consumer, offsets }: Group): CoordinatorRecord[] {
-  const records = [...offsets.topics].flatMap((topic) =>
-    offsets.ofTopic(topic).map(([partition]) => offsetRecord(id, topic, partition, undefined)),
-  );
+  const records = offsets.partitions.map(({ topic, partition }) => offsetRecord(id, topic, partition, undefined));
   return [...records, ...(consumer === undefined ? [groupTombstone(id)] : consumerGroupTombstones(consumer))];
 }

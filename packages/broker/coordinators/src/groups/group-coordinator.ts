@@ -4,7 +4,7 @@
  */
 import { ErrorCode } from '@ottla/base';
 import { groupIdCharsMax, lateTimerMsMin, offsetsExaminedPerStepMax, unstoredGroupsMax } from '../limits.ts';
-import type { CoordinatorEffect, CoordinatorMachine, CoordinatorRecord, Moment } from '../machine.ts';
+import type { CoordinatorEffect, CoordinatorMachine, CoordinatorRecord, Moment, TransactionEnd } from '../machine.ts';
 import { describeGroup, groupDeletion, listGroup } from './administration.ts';
 import { join } from './classic/joining.ts';
 import { expireMembers, heartbeat, leave, nextDeadlineMs, sync } from './classic/membership.ts';
@@ -22,6 +22,7 @@ import type { CommitOffsetsInput, ConsumerHeartbeatInput, GroupInput, GroupReply
 import { expireOffsets } from './offsets/expiry.ts';
 import { OffsetKeys } from './offsets/offset-keys.ts';
 import { commitOffsets, deleteOffsets, fetchOffsets } from './offsets/offset-requests.ts';
+import { OpenTransactions } from './offsets/open-transactions.ts';
 import { downgradeIfPossible, reasonAgainstProtocol, upgrade, useClassicProtocol } from './protocols.ts';
 import { groupTombstone, offsetRecord, readGroupRecord } from './records.ts';
 import { replayRecord, resumeGroup } from './replay.ts';
@@ -42,6 +43,7 @@ const unlimited = (): GroupMemory => ({ bytesMax: Infinity, usedBytes: 0 });
 export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupReply> {
   readonly #groups: GroupTable;
   readonly #offsetKeys = new OffsetKeys();
+  readonly #transactions = new OpenTransactions();
   /** Groups that had no record when they were created, the oldest first. */
   readonly #unstored = new Set<Group>();
   readonly #settings: GroupSettings;
@@ -64,8 +66,14 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
 
   replay(record: CoordinatorRecord): boolean {
     const read = readGroupRecord(record, this.#offsetKeys);
-    if (read !== undefined) replayRecord(this.#groups, read);
-    return read !== undefined;
+    if (read === undefined) return false;
+    replayRecord(this.#groups, read, record.producer?.producerId);
+    if (record.producer !== undefined) this.#transactions.note(record.producer.producerId, read.groupId);
+    return true;
+  }
+
+  transactionEnded(end: TransactionEnd): void {
+    this.#transactions.end(this.#groups, end);
   }
 
   started(now: Moment): Effects {
@@ -154,6 +162,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
     }
     const group = known ?? newGroup(groupId, turn.now.wallMs);
     commitOffsets(turn, group, input, this.#groups.isFull);
+    if (input.producer !== undefined) this.#transactions.note(input.producer.producerId, groupId);
     if (known === undefined && group.offsets.size > 0) this.#groups.set(groupId, group);
   }
 

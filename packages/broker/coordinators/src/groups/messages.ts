@@ -16,7 +16,7 @@ import type {
   SyncGroupRequest,
   SyncGroupResponseInput,
 } from '@ottla/kafka-protocol';
-import type { RequestId } from '../machine.ts';
+import type { CoordinatorRecord, RequestId } from '../machine.ts';
 
 /** JoinGroup. */
 export interface JoinInput {
@@ -92,6 +92,8 @@ export interface CommitOffsetsInput {
   /** How long the offsets are retained, as old clients request it; -1 for the setting. */
   readonly retentionMs: number;
   readonly offsets: readonly OffsetToCommit[];
+  /** The producer, if the offsets belong to its open transaction. */
+  readonly producer?: CoordinatorRecord['producer'];
 }
 
 /** OffsetFetch of one group. */
@@ -100,6 +102,8 @@ export interface FetchOffsetsInput {
   readonly to: RequestId;
   readonly groupId: string;
   readonly partitions: readonly OffsetPartition[] | 'all';
+  /** Whether offsets that an open transaction may change are withheld (KIP-447). Default: false. */
+  readonly requireStable?: boolean | undefined;
 }
 
 /** OffsetDelete. */
@@ -142,6 +146,8 @@ export type GroupInput =
 
 /** A committed offset in a reply; the offset is -1 if there is none. */
 export interface FetchedOffset extends OffsetPartition {
+  /** The offset is withheld because of an open transaction. */
+  readonly isUnstable?: boolean;
   readonly offset: number;
   readonly leaderEpoch: number;
   readonly metadata: string;

@@ -19,7 +19,7 @@ import type { CoordinatorRecord } from '../machine.ts';
 import type { ClassicGroup } from './classic/classic-group.ts';
 import { metadataOf } from './classic/member.ts';
 import { type ConsumerGroupRecord, readConsumerGroupRecord } from './consumer/consumer-records.ts';
-import type { CommittedOffset } from './offsets/committed-offsets.ts';
+import type { CommittedOffset } from './offsets/committed-offset.ts';
 import type { OffsetKeys } from './offsets/offset-keys.ts';
 import { written } from './written.ts';
 

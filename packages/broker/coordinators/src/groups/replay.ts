@@ -10,8 +10,8 @@ import { downgradeIfPossible } from './protocols.ts';
 import { type GroupRecord, groupRecord } from './records.ts';
 import type { Turn } from './turn.ts';
 
-/** Applies one record. The last record of a key counts. */
-export function replayRecord(groups: GroupTable, record: GroupRecord): void {
+/** Applies one record. The last record of a key counts. With `producerId`, the record belongs to a transaction. */
+export function replayRecord(groups: GroupTable, record: GroupRecord, producerId?: number): void {
   const group = groups.get(record.groupId) ?? newGroup(record.groupId, 0);
   if (record.kind === 'group') {
     group.classic =
@@ -22,6 +22,8 @@ export function replayRecord(groups: GroupTable, record: GroupRecord): void {
     group.consumer = replayConsumerRecord(group.consumer, record, groups.mayLoadMembers);
   } else if (record.value === undefined) {
     group.offsets.delete(record.topic, record.partition);
+  } else if (producerId !== undefined) {
+    group.offsets.addPending({ producerId, topic: record.topic, partition: record.partition, offset: record.value });
   } else {
     group.offsets.set(record.topic, record.partition, record.value);
   }

@@ -223,14 +223,12 @@ export class ProducerStates {
   }
 
   describe(): ProducerDescription[] {
-    return Array.from(this.#entries.values(), (entry) => ({
-      producerId: entry.producerId,
-      producerEpoch: entry.epoch,
-      lastSequence: entry.batches.at(-1)?.lastSequence ?? -1,
-      lastTimestampMs: entry.batches.at(-1)?.timestampMs ?? -1,
-      coordinatorEpoch: entry.coordinatorEpoch,
-      transactionStartOffset: entry.transactionStart,
-    }));
+    return Array.from(this.#entries.values(), described);
+  }
+
+  describeOne(producerId: number): ProducerDescription | undefined {
+    const entry = this.#entries.get(producerId);
+    return entry && described(entry);
   }
 
   /** The complete state, for a snapshot. */
@@ -332,6 +330,17 @@ export interface ProducerSnapshot {
     readonly of: readonly number[];
     readonly batches: readonly (readonly number[])[];
   }[];
+}
+
+function described(entry: ProducerEntry): ProducerDescription {
+  return {
+    producerId: entry.producerId,
+    producerEpoch: entry.epoch,
+    lastSequence: entry.batches.at(-1)?.lastSequence ?? -1,
+    lastTimestampMs: entry.batches.at(-1)?.timestampMs ?? -1,
+    coordinatorEpoch: entry.coordinatorEpoch,
+    transactionStartOffset: entry.transactionStart,
+  };
 }
 
 /** Whether this rejected batch must be sent before the other one. */

@@ -1,5 +1,19 @@
 /** Made by scripts/generate.ts from the files in /proto. Do not edit. */
 export {
+  EnlistPartitionsRequest,
+  EnlistPartitionsResponse,
+  EnlistedPartition,
+  MarkedPartition,
+  PeerCall,
+  PeerCallPack,
+  PeerResult,
+  PeerResultPack,
+  WriteMarkersRequest,
+  WriteMarkersResponse,
+  peerCallsService,
+  peerTransactionsService,
+} from './calls.ts';
+export {
   MeetFounder,
   MeetRequest,
   MeetResponse,
@@ -320,6 +334,26 @@ export {
   ReplicationFactorAim,
   replicasService,
 } from './replicas.ts';
+export {
+  AbortOpenTransactionRequest,
+  AbortOpenTransactionResponse,
+  AbortTransactionRequest,
+  AbortTransactionResponse,
+  DescribeTransactionRequest,
+  DescribeTransactionResponse,
+  EndTransaction,
+  InitTransactions,
+  ListOpenTransactionsRequest,
+  ListOpenTransactionsResponse,
+  ListTransactionsRequest,
+  ListTransactionsResponse,
+  OpenTransaction,
+  TransactRequest,
+  TransactResponse,
+  TransactionDescription,
+  TransactionTopic,
+  transactionsService,
+} from './transactions.ts';
 export {
   HealthCheckRequest,
   HealthCheckResponse,

@@ -37,7 +37,10 @@ export interface ProduceRequest {
    * REQUEST_TIMED_OUT, and whether the records remain in the log is unknown. At least 1.
    */
   readonly timeoutMs: number;
-  /** The transactional id of the producer, if it has one. */
+  /**
+   * The transactional id of the producer, if it has one. The first batch with the transactional attribute adds its partition to the
+   * open transaction (transactions.proto).
+   */
   readonly transactionalId?: string | undefined;
   /** The batches to append. A partition occurs at most once. */
   readonly partitions: readonly ProducePartition[];
@@ -998,7 +1001,7 @@ export interface ListOffsetsPartition {
     | { readonly kind: 'timestampMs'; readonly value: number }
     /** The record with the largest timestamp. */
     | { readonly kind: 'maxTimestamp' }
-    /** The first record at this offset or a later one, with its timestamp. */
+    /** The first record at this offset or a later one, with its timestamp. Markers and aborted records do not count. */
     | { readonly kind: 'fromOffset'; readonly value: number }
     | undefined;
 }
@@ -1503,7 +1506,7 @@ export function readOffsetForLeaderEpochPartitionResult(reader: ProtoReader): Of
 
 /** The message InitProducerIdRequest. */
 export interface InitProducerIdRequest {
-  /** The transactional id of the producer, if it has one. */
+  /** Must be absent: transactional producers call `Transactions.Transact`. */
   readonly transactionalId?: string | undefined;
   /** How long a transaction may stay open, in milliseconds. Only with a transactional id. */
   readonly transactionTimeoutMs: number;

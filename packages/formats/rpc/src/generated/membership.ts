@@ -648,6 +648,8 @@ export function readCommitOffsetResult(reader: ProtoReader): CommitOffsetResult 
 export interface FetchOffsetsRequest {
   readonly groupId: string;
   readonly partitions: readonly FetchOffsetsPartition[];
+  /** If set, a partition whose offset an open transaction may change has the error 88 UNSTABLE_OFFSET_COMMIT. Ask again after a pause. */
+  readonly requireStable?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link FetchOffsetsRequest}. */
@@ -657,6 +659,10 @@ export const FetchOffsetsRequest: MessageCodec<FetchOffsetsRequest> = {
 };
 
 export function writeFetchOffsetsRequest(writer: ProtoWriter, message: FetchOffsetsRequest): void {
+  if (message.requireStable !== undefined) {
+    writer.bool(message.requireStable);
+    writer.tag(24);
+  }
   for (let index = message.partitions.length - 1; index >= 0; index -= 1) {
     const mark2 = writer.written;
     writeFetchOffsetsPartition(writer, message.partitions[index] as FetchOffsetsPartition);
@@ -672,6 +678,7 @@ export function writeFetchOffsetsRequest(writer: ProtoWriter, message: FetchOffs
 export function readFetchOffsetsRequest(reader: ProtoReader): FetchOffsetsRequest {
   let groupId: string = '';
   const partitions: FetchOffsetsPartition[] = [];
+  let requireStable: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -685,11 +692,14 @@ export function readFetchOffsetsRequest(reader: ProtoReader): FetchOffsetsReques
         reader.leave(outer);
         break;
       }
+      case 24:
+        requireStable = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, partitions };
+  return { groupId, partitions, requireStable };
 }
 
 /** The message FetchOffsetsPartition. */

@@ -95,9 +95,9 @@ export class PlannedErrors {
       return requested.map(() => ({ error, offset: -1, timestampMs: -1, leaderEpoch: -1 }));
     };
     const init = producers.initProducerId.bind(producers);
-    producers.initProducerId = async (caller, transactionalId) => {
+    producers.initProducerId = async (caller) => {
       const error = this.#take('InitProducerId');
-      if (error === undefined) return await init(caller, transactionalId);
+      if (error === undefined) return await init(caller);
       return { outcome: outcome(error), producerId: -1, producerEpoch: -1 };
     };
     const create = topics.create.bind(topics);

@@ -16,6 +16,7 @@ import {
   brokerSettings,
   createBroker,
   logSettingsOf,
+  PeerCallServer,
   ReplicationServer,
 } from '@ottla/broker';
 import { type LogManager, openLogManager } from '@ottla/log';
@@ -114,10 +115,11 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   };
   const made: NodeMetadata = makeMetadata(platform, { directory, identity, settings, memory, onFailure, onRemoved });
   const replicationServer = new ReplicationServer();
+  const peerCallServer = new PeerCallServer();
   const peer = await openPeerListener({
     rpc: platform.rpc,
     listen: { host: settings.host, port: settings.peerPort },
-    registrations: [...made.registrations, replicationServer.registration],
+    registrations: [...made.registrations, replicationServer.registration, peerCallServer.registration],
   });
   undo.add(() => peer.close());
   const metadata = await startedMetadata(platform, { ...options, identity, watch, made }, undo);
@@ -140,6 +142,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     platform,
     rpc: platform.rpc,
     replicationServer,
+    peerCallServer,
     replicationRules: options.replicationRules,
     nodeId,
     registers: isBroker(settings),

@@ -53,6 +53,7 @@ import { electLeaders, listReassignments, proposeMoves, reassignPartitions } fro
 import { snapshotStream } from './snapshot-stream.ts';
 import { subscribe } from './subscription.ts';
 import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topic-calls.ts';
+import { transactionRegistrations } from './transactions/transaction-calls.ts';
 import { unary } from './unary-call.ts';
 
 /** The options of the caller; the other parts are derived from them. */
@@ -82,6 +83,7 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
     ...diagnosisRegistrations(parts),
     ...groupRegistrations(parts),
     ...membershipRegistrations(parts),
+    ...transactionRegistrations(parts),
   ];
   return all.map((registration) => guarded(registration, parts.platform.logger));
 }

@@ -88,7 +88,11 @@ export async function initProducerId(
   caller: Caller,
   request: InitProducerIdRequest,
 ): Promise<InitProducerIdResponse> {
-  const identity = await parts.services.producers.initProducerId(caller, request.transactionalId);
+  if (request.transactionalId === '')
+    throw failureOf(ErrorCode.INVALID_REQUEST, 'transactional.id is empty; leave it out.');
+  if (request.transactionalId !== undefined)
+    throw failureOf(ErrorCode.UNSUPPORTED_VERSION, 'This call serves no transactions; call Transactions.Transact.');
+  const identity = await parts.services.producers.initProducerId(caller);
   if (identity.outcome.code !== ErrorCode.NONE) throw failureOf(identity.outcome.code, identity.outcome.message);
   return { producerId: identity.producerId, producerEpoch: identity.producerEpoch };
 }

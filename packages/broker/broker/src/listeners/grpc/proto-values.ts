@@ -32,6 +32,7 @@ export function failureOf(code: ErrorCode, message = ''): RpcError {
 const statuses = new Map<ErrorCode, RpcStatusName>([
   [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'notFound'],
   [ErrorCode.UNKNOWN_TOPIC_ID, 'notFound'],
+  [ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, 'notFound'],
   [ErrorCode.TOPIC_ALREADY_EXISTS, 'alreadyExists'],
   [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'permissionDenied'],
   [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'permissionDenied'],

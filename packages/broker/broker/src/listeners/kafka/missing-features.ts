@@ -3,7 +3,7 @@ import type { Logger } from '@ottla/base';
 import type { Caller } from '../../admission/principal.ts';
 import { missingFeatureClientsMax } from '../../limits.ts';
 
-export type MissingFeature = 'transactions' | 'share groups';
+export type MissingFeature = 'share groups';
 
 /** Logs one line for each client id and feature, however often the client tries again. */
 export class MissingFeatures {

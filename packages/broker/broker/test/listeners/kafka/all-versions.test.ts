@@ -18,6 +18,8 @@ const resources = (fields: object): object[] => [
   { resourceType: 8, resourceName: 'x', ...fields },
 ];
 
+const producer = { transactionalId: 'id', producerId: 1, producerEpoch: 0 };
+
 const requests = new Map<number, Make>([
   [
     ApiKey.Produce,
@@ -246,6 +248,38 @@ const requests = new Map<number, Make>([
     () => ({ topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }),
   ],
   [ApiKey.DescribeCluster, () => ({ includeClusterAuthorizedOperations: true })],
+  [
+    ApiKey.AddPartitionsToTxn,
+    (version, { name }) => {
+      const topics = [{ name, partitions: [0, 9] }];
+      if (version >= 4) return { transactions: [{ ...producer, verifyOnly: version > 4, topics }] };
+      return {
+        v3AndBelowTransactionalId: 'id',
+        v3AndBelowProducerId: 1,
+        v3AndBelowProducerEpoch: 0,
+        v3AndBelowTopics: topics,
+      };
+    },
+  ],
+  [ApiKey.AddOffsetsToTxn, () => ({ ...producer, groupId: 'g' })],
+  [ApiKey.EndTxn, () => ({ ...producer, committed: true })],
+  [
+    ApiKey.WriteTxnMarkers,
+    (_, { name }) => ({
+      markers: [
+        { ...producer, transactionResult: false, coordinatorEpoch: 0, topics: [{ name, partitionIndexes: [0, 9] }] },
+      ],
+    }),
+  ],
+  [
+    ApiKey.TxnOffsetCommit,
+    (_, { name }) => ({
+      ...{ ...producer, groupId: 'g' },
+      topics: [{ name, partitions: partitions({ committedOffset: 1, committedMetadata: 'm' }, 'partitionIndex') }],
+    }),
+  ],
+  [ApiKey.DescribeTransactions, () => ({ transactionalIds: ['id', ''] })],
+  [ApiKey.ListTransactions, () => ({ stateFilters: ['Ongoing', 'x'], producerIdFilters: [1] })],
   [ApiKey.UnregisterBroker, () => ({ brokerId: 9 })],
   [ApiKey.DescribeProducers, (_, { name }) => ({ topics: [{ name, partitionIndexes: [0, 9] }] })],
   [

@@ -60,12 +60,12 @@ test('the first FindCoordinator request creates __consumer_offsets and returns t
   const client = await node.connect();
 
   const found = await find(node, client);
-  const transactions = await node.settle(
-    client.send<FindCoordinatorResponse>(ApiKey.FindCoordinator, 2, { key: 'x', keyType: 1 }),
+  const shares = await node.settle(
+    client.send<FindCoordinatorResponse>(ApiKey.FindCoordinator, 2, { key: 'x', keyType: 2 }),
   );
 
   expect(found).toMatchObject({ errorCode: ErrorCode.NONE, nodeId: 1, host: 'node', port: 9092 });
-  expect(transactions.errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
+  expect(shares.errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
   const [topic] = node.broker.services.topics.describe(callerOf(), [
     { name: '__consumer_offsets', topicId: undefined },
   ]);

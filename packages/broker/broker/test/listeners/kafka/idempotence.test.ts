@@ -130,13 +130,13 @@ test('each producer gets a new id, also after a restart', async () => {
   await node.stop();
 });
 
-test('a transactional id is refused immediately', async () => {
+test('a transactional id is refused by a broker that does not coordinate it', async () => {
   const node = await startTestNode();
   const client = await node.connect();
 
   const request = { transactionalId: 'tx', transactionTimeoutMs: 1000 };
   const response = await node.settle(client.send<InitProducerIdResponse>(ApiKey.InitProducerId, 4, request));
 
-  expect(response.errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
+  expect(response.errorCode).toBe(ErrorCode.NOT_COORDINATOR);
   await node.stop();
 });

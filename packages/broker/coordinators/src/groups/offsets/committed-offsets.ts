@@ -1,34 +1,25 @@
 import { noTopicId, type TopicId } from '@ottla/base';
 import { committedOffsetBytes } from '../../limits.ts';
-
-/** The last committed offset of a partition. */
-export interface CommittedOffset {
-  /** The next offset to read. */
-  readonly offset: number;
-  /** The leader epoch of the last consumed record; -1 if unknown. */
-  readonly leaderEpoch: number;
-  /** Text of the client. */
-  readonly metadata: string;
-  readonly committedMs: number;
-  /** An expiry that the client has set itself; -1 if there is none. */
-  readonly expiresMs: number;
-  /** A topic that was created again under the same name has another id. */
-  readonly topicId: TopicId;
-}
+import type { TransactionEnd } from '../../machine.ts';
+import type { CommittedOffset } from './committed-offset.ts';
+import { type PendingOffset, PendingOffsets } from './pending-offsets.ts';
 
 /** The committed offsets of a group, by topic name and partition. */
 export class CommittedOffsets {
   readonly #topics = new Map<string, Map<number, CommittedOffset>>();
   #size = 0;
   #textBytes = 0;
+  /** Undefined while no transaction has written an offset. */
+  #pending: PendingOffsets | undefined;
 
+  /** The number of offsets, with those of open transactions. */
   get size(): number {
-    return this.#size;
+    return this.#size + (this.#pending?.size ?? 0);
   }
 
   /** The estimated memory. */
   get bytes(): number {
-    return this.#size * committedOffsetBytes + this.#textBytes;
+    return this.size * committedOffsetBytes + this.#textBytes + (this.#pending?.textBytes ?? 0);
   }
 
   get topics(): IterableIterator<string> {
@@ -41,7 +32,37 @@ export class CommittedOffsets {
     return offset === undefined || belongsTo(offset, topicId) ? offset : undefined;
   }
 
+  /** Whether an open transaction may change the offset of a partition. */
+  isPending(topic: string, partition: number): boolean {
+    return this.#pending?.has(topic, partition) === true;
+  }
+
+  /** All partitions with a committed or a pending offset, each once. */
+  get partitions(): readonly { readonly topic: string; readonly partition: number }[] {
+    const committed = [...this.#topics].flatMap(([topic, offsets]) =>
+      Array.from(offsets.keys(), (partition) => ({ topic, partition })),
+    );
+    const pending = this.#pending?.partitions ?? [];
+    return [...committed, ...pending.filter(({ topic, partition }) => this.get(topic, partition) === undefined)];
+  }
+
+  addPending(pending: PendingOffset): void {
+    this.#pending ??= new PendingOffsets();
+    this.#pending.add(pending);
+  }
+
+  endTransaction({ producerId, commit }: TransactionEnd): void {
+    for (const { topic, partition, offset } of this.#pending?.end(producerId, commit) ?? [])
+      this.#put(topic, partition, offset);
+    if (this.#pending?.size === 0) this.#pending = undefined;
+  }
+
   set(topic: string, partition: number, offset: CommittedOffset): void {
+    this.#pending?.drop(topic, partition);
+    this.#put(topic, partition, offset);
+  }
+
+  #put(topic: string, partition: number, offset: CommittedOffset): void {
     let partitions = this.#topics.get(topic);
     if (partitions === undefined) {
       partitions = new Map();
@@ -54,6 +75,7 @@ export class CommittedOffsets {
   }
 
   delete(topic: string, partition: number): void {
+    this.#pending?.drop(topic, partition);
     const partitions = this.#topics.get(topic);
     const offset = partitions?.get(partition);
     if (partitions === undefined || offset === undefined) return;

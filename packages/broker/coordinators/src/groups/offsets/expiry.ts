@@ -6,7 +6,7 @@ import type { ConsumerGroup } from '../consumer/consumer-group.ts';
 import { type Group, isSubscribedTo } from '../group.ts';
 import { offsetRecord } from '../records.ts';
 import type { Turn } from '../turn.ts';
-import type { CommittedOffset } from './committed-offsets.ts';
+import type { CommittedOffset } from './committed-offset.ts';
 
 /**
  * Deletes the expired offsets of a group, and returns the records for that. Offsets of a deleted topic are deleted too, because no
@@ -20,6 +20,8 @@ export function expireOffsets(turn: Turn, group: Group): CoordinatorRecord[] {
     const mayExpire = since !== undefined && !isSubscribedTo(group, topic);
     for (const [partition, offset] of offsets.ofTopic(topic)) {
       const isExpired = mayExpire && hasExpired(turn, offset, since(offset));
+      // The deletion would also remove the offset of the open transaction.
+      if (offsets.isPending(topic, partition)) continue;
       if (!isExpired && !isOfDeletedTopic(turn, offset)) continue;
       offsets.delete(topic, partition);
       records.push(offsetRecord(id, topic, partition, undefined));

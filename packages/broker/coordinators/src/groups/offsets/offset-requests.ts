@@ -1,4 +1,4 @@
-/** OffsetCommit, OffsetFetch and OffsetDelete. */
+/** OffsetCommit, TxnOffsetCommit, OffsetFetch and OffsetDelete. */
 import { ErrorCode, noTopicId } from '@ottla/base';
 import type { CoordinatorRecord } from '../../machine.ts';
 import { type ClassicGroup, GroupState } from '../classic/classic-group.ts';
@@ -19,27 +19,43 @@ import { belongsTo } from './committed-offsets.ts';
 /** Stores offsets. The reply is sent when they are committed. If the memory is full, their texts must not become longer. */
 export function commitOffsets(turn: Turn, group: Group, input: CommitOffsetsInput, isFull: boolean): void {
   const { classic, consumer } = group;
-  const error = consumer === undefined ? reasonAgainstCommit(classic, input) : ErrorCode.NONE;
-  const reasonAgainst = consumer === undefined ? () => error : reasonAgainstConsumerCommit(consumer, input);
+  const { producer } = input;
+  // Producers before KIP-447 do not name their consumer. Only their transactional id fences them.
+  const isUnchecked =
+    producer !== undefined && input.generation < 0 && input.memberId === '' && input.instanceId === null;
+  const error = consumer === undefined && !isUnchecked ? reasonAgainstCommit(classic, input) : ErrorCode.NONE;
+  const reasonAgainst =
+    consumer === undefined || isUnchecked ? () => error : reasonAgainstConsumerCommit(consumer, input);
   const records: CoordinatorRecord[] = [];
   const codes = input.offsets.map(({ topic, topicId, partition, offset, leaderEpoch, metadata }) => {
     const reason = reasonAgainst(topicId, partition);
     if (reason !== ErrorCode.NONE) return reason;
-    if (!turn.mayGrow && group.offsets.get(topic, partition) === undefined) return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
+    if (!turn.mayGrow && needsMemory(group, input, { topic, partition })) return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
     const charsMax = isFull ? (group.offsets.get(topic, partition)?.metadata.length ?? 0) : Infinity;
     if (metadata.length > Math.min(charsMax, turn.settings.offsetMetadataCharsMax))
       return ErrorCode.OFFSET_METADATA_TOO_LARGE;
     const committedMs = turn.now.wallMs;
     const expiresMs = input.retentionMs < 0 ? -1 : committedMs + input.retentionMs;
     const committed = { offset, leaderEpoch, metadata, committedMs, expiresMs, topicId };
-    group.offsets.set(topic, partition, committed);
-    records.push(offsetRecord(group.id, topic, partition, committed));
+    const record = offsetRecord(group.id, topic, partition, committed);
+    if (producer === undefined) group.offsets.set(topic, partition, committed);
+    else group.offsets.addPending({ producerId: producer.producerId, topic, partition, offset: committed });
+    records.push(producer === undefined ? record : { ...record, producer });
     return ErrorCode.NONE;
   });
   const member = classic.member(input.memberId);
   if (error === ErrorCode.NONE && member !== undefined) member.expiresAtMs = turn.after(member.sessionTimeoutMs);
   turn.append(records);
   turn.replyCommitted('commitOffsets', input.to, codes);
+}
+
+/** A known partition has room for its committed offset and for one pending offset. */
+function needsMemory(
+  { offsets }: Group,
+  { producer }: CommitOffsetsInput,
+  { topic, partition }: Omit<OffsetPartition, 'topicId'>,
+): boolean {
+  return offsets.get(topic, partition) === undefined || (producer !== undefined && offsets.isPending(topic, partition));
 }
 
 /**
@@ -53,13 +69,20 @@ function reasonAgainstCommit(group: ClassicGroup, input: CommitOffsetsInput): Er
   const error = checkMember(group, memberId, instanceId);
   if (error !== ErrorCode.NONE) return error;
   if (generation !== group.generation) return ErrorCode.ILLEGAL_GENERATION;
-  return group.state === GroupState.completing ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
+  return group.state === GroupState.completing && input.producer === undefined
+    ? ErrorCode.REBALANCE_IN_PROGRESS
+    : ErrorCode.NONE;
 }
 
 /** The committed offsets of some partitions, or of all. The reply is sent when they cannot be lost any more. */
-export function fetchOffsets(turn: Turn, group: Group | undefined, { to, partitions }: FetchOffsetsInput): void {
+export function fetchOffsets(turn: Turn, group: Group | undefined, input: FetchOffsetsInput): void {
+  const { to, partitions, requireStable = false } = input;
   const wanted = partitions === 'all' ? everyPartition(turn, group) : partitions;
-  const reply = wanted.map((partition) => fetched(group, partition));
+  const reply = wanted.map((one) =>
+    requireStable && group?.offsets.isPending(one.topic, one.partition) === true
+      ? { ...fetched(undefined, one), isUnstable: true }
+      : fetched(group, one),
+  );
   turn.replyCommitted('fetchOffsets', to, reply);
 }
 
@@ -93,7 +116,9 @@ export function deleteOffsets(turn: Turn, group: Group | undefined, input: Delet
   const records: CoordinatorRecord[] = [];
   const codes = partitions.map(({ topic, partition }) => {
     if (isSubscribedTo(group, topic)) return ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC;
-    if (group.offsets.get(topic, partition, noTopicId) === undefined) return ErrorCode.NONE;
+    const isKnown =
+      group.offsets.get(topic, partition, noTopicId) !== undefined || group.offsets.isPending(topic, partition);
+    if (!isKnown) return ErrorCode.NONE;
     group.offsets.delete(topic, partition);
     records.push(offsetRecord(group.id, topic, partition, undefined));
     return ErrorCode.NONE;

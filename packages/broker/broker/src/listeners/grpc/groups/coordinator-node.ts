@@ -1,4 +1,4 @@
-/** The address of the node that coordinates a group, for clients that asked another one. */
+/** The address of the node that coordinates a group or a transactional id, for clients that asked another one. */
 import { ErrorCode } from '@ottla/base';
 import type { Node } from '@ottla/rpc';
 import type { Caller } from '../../../admission/principal.ts';
@@ -10,12 +10,16 @@ export type FoundCoordinator = { readonly node: Node } | { readonly error: Error
 export async function coordinatorOf(
   { services }: Pick<GrpcListenerParts, 'services'>,
   caller: Caller,
-  groupId: string,
+  id: string,
+  of: 'groups' | 'transactions' = 'groups',
 ): Promise<FoundCoordinator> {
-  const { error, message, nodeId } = await services.groups.findCoordinator(caller, groupId);
+  const { error, message, nodeId } = await services[of].findCoordinator(caller, id);
   if (error !== ErrorCode.NONE) return { error, message };
-  const node = services.cluster.describe('grpc', { through: caller.through }).nodes.find(({ id }) => id === nodeId);
+  const node = services.cluster.describe('grpc', { through: caller.through }).nodes.find((one) => one.id === nodeId);
   if (node?.port === undefined)
-    return { error: ErrorCode.COORDINATOR_NOT_AVAILABLE, message: `node ${nodeId} coordinates the group and is down` };
+    return {
+      error: ErrorCode.COORDINATOR_NOT_AVAILABLE,
+      message: `node ${nodeId} coordinates the ${of === 'groups' ? 'group' : 'transaction'} and is down`,
+    };
   return { node: { id: node.id, host: node.host ?? '', port: node.port, rack: node.rack ?? '' } };
 }

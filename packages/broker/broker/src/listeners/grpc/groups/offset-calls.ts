@@ -39,12 +39,12 @@ export async function commitOffsets(
 export async function fetchOffsets(
   parts: GrpcListenerParts,
   caller: Caller,
-  { groupId, partitions }: FetchOffsetsRequest,
+  { groupId, partitions, requireStable }: FetchOffsetsRequest,
 ): Promise<FetchOffsetsResponse> {
   const requested = partitions.map(({ topic, partition }) => ({ topic: topicReference(topic), partition }));
   type Fetched = Parameters<Parameters<typeof parts.services.groupOffsets.fetch>[2]>[0];
   const result = await new Promise<Fetched>((resolve) => {
-    parts.services.groupOffsets.fetch(caller, { groupId, partitions: requested }, resolve);
+    parts.services.groupOffsets.fetch(caller, { groupId, partitions: requested, requireStable }, resolve);
   });
   if (!result.ok) return { coordinator: await elsewhere(parts, caller, groupId, result.error), offsets: [] };
   return {

@@ -2,7 +2,7 @@
  * Produce (0), versions 3 to 13. The advertised range begins at 0, as in Kafka: librdkafka disables compression if
  * version 0 is missing. From version 13 on, requests contain topic ids instead of names. A request with acks=0 has no
  * response, so a failure closes the connection; the client can see no other sign. The error code is never
- * UNKNOWN_SERVER_ERROR.
+ * UNKNOWN_SERVER_ERROR. From version 12 on, the first write of a transaction adds the partition to it (KIP-890).
  */
 import { CodecId, ErrorCode, noTopicId } from '@ottla/base';
 import {
@@ -18,6 +18,7 @@ import type { ProducePartition, ProduceResult } from '../../../services/produce-
 import { type Acks, topicNamed, topicWithId } from '../../../services/request-types.ts';
 import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
 import { nodeEndpoints } from './node-endpoints.ts';
+import { abortableIn } from './transaction-errors.ts';
 
 const handler: ApiHandler<ProduceRequest, ProduceResponseInput> = {
   key: ApiKey.Produce,
@@ -57,7 +58,15 @@ const handler: ApiHandler<ProduceRequest, ProduceResponseInput> = {
       finish(isUnreadable.includes(true) ? withRefused(taken, isUnreadable) : taken);
     };
     const readable = isUnreadable.includes(true) ? partitions.filter((_, slot) => !isUnreadable[slot]) : partitions;
-    const requested = { acks, timeoutMs, transactionalId, partitions: readable, bufferRef: call.frameRef };
+    const addsPartitions = call.version < 12;
+    const requested = {
+      acks,
+      timeoutMs,
+      transactionalId,
+      addsPartitions,
+      partitions: readable,
+      bufferRef: call.frameRef,
+    };
     const cancel = call.listener.services.produce.produce(call.caller, requested, (results) =>
       call.resume(() => produced(results)),
     );
@@ -139,7 +148,7 @@ function partitionResponse(
   result: ProduceResult,
 ): ProduceResponsePartitionProduceResponseInput {
   const { error, baseOffset, logAppendTimeMs, logStartOffset, currentLeader } = result;
-  const base = { index, errorCode: error, baseOffset, logAppendTimeMs, logStartOffset };
+  const base = { index, errorCode: abortableIn(version, 11, error), baseOffset, logAppendTimeMs, logStartOffset };
   if (error === ErrorCode.NONE || version < 8) return base;
   const recordErrors = (result.recordFaults ?? []).map((fault) => ({
     batchIndex: fault.index,

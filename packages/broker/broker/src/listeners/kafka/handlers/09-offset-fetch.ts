@@ -23,12 +23,13 @@ const handler: ApiHandler<OffsetFetchRequest, OffsetFetchResponseInput> = {
   handle(call, request, answer) {
     const groups: readonly AskedGroup[] =
       call.version >= 8 ? request.groups : [{ groupId: request.groupId, topics: request.topics }];
+    const { requireStable } = request;
     const found: FetchedGroup[] = [];
     let missing = groups.length;
     const respond = (): void => answer(call.version >= 8 ? manyGroups(call, found) : oneGroup(call, found[0]));
     if (missing === 0) respond();
     const cancels = groups.map((group, index) =>
-      call.listener.services.groupOffsets.fetch(call.caller, requestOf(call, group), (result) => {
+      call.listener.services.groupOffsets.fetch(call.caller, { ...requestOf(call, group), requireStable }, (result) => {
         found[index] = { group, result };
         missing -= 1;
         if (missing === 0) call.resume(respond);

@@ -1,5 +1,5 @@
 /**
- * FindCoordinator (10), versions 0 to 6. Only groups have coordinators. For transactions and share groups the error is
+ * FindCoordinator (10), versions 0 to 6. Groups and transactional ids have coordinators. For share groups the error is
  * UNSUPPORTED_VERSION, because clients do not retry that error.
  */
 import { ErrorCode } from '@ottla/base';
@@ -46,12 +46,16 @@ async function findCoordinators(
 }
 
 async function findOne(call: KafkaCall, keyType: number, key: string) {
-  if (keyType !== groupType) {
-    call.listener.missingFeatures.requested(keyType === transactionType ? 'transactions' : 'share groups', call.caller);
-    const message = 'This broker coordinates consumer groups only, not transactions or share groups.';
+  if (keyType !== groupType && keyType !== transactionType) {
+    call.listener.missingFeatures.requested('share groups', call.caller);
+    const message = 'This broker coordinates consumer groups and transactions, not share groups.';
     return unknown(key, ErrorCode.UNSUPPORTED_VERSION, message);
   }
-  const { error, message, nodeId } = await call.listener.services.groups.findCoordinator(call.caller, key);
+  const { groups, transactions } = call.listener.services;
+  const { error, message, nodeId } = await (keyType === groupType ? groups : transactions).findCoordinator(
+    call.caller,
+    key,
+  );
   if (error !== ErrorCode.NONE) return unknown(key, error, message);
   const node = kafkaNodes(call).find((candidate) => candidate.nodeId === nodeId);
   if (node === undefined)

@@ -2,7 +2,8 @@
  * ApiVersions (18), versions 0 to 4. The list is derived from the handler table, so it contains only supported APIs. A
  * request in an unknown version gets a response in version 0 with UNSUPPORTED_VERSION and the list, so that the client
  * can choose another version. From version 3 on, the response contains feature levels. Ottla's features have names of
- * their own, because Kafka's tools interpret the levels of `metadata.version` as versions of Kafka.
+ * their own, because Kafka's tools interpret the levels of `metadata.version` as versions of Kafka. Only
+ * `transaction.version` has Kafka's name and meaning: with level 2, producers use an epoch for each transaction.
  */
 import { ErrorCode } from '@ottla/base';
 import {
@@ -12,6 +13,7 @@ import {
   decodeApiVersionsRequest,
   encodeApiVersionsResponse,
 } from '@ottla/kafka-protocol';
+import { levelOf, metadataFeature } from '@ottla/metadata-core';
 import { type AnyApiHandler, type ApiHandler, type KafkaCall, type ServedApi, sealed } from './handler.ts';
 
 const handler: ApiHandler<ApiVersionsRequest, ApiVersionsResponseInput> = {
@@ -42,21 +44,30 @@ function isNamed({ clientSoftwareName, clientSoftwareVersion }: ApiVersionsReque
   return form.test(clientSoftwareName) && form.test(clientSoftwareVersion);
 }
 
+const transactionFeature = { name: 'transaction.version', level: 2 };
+
 function featuresOf(call: KafkaCall): Partial<ApiVersionsResponseInput> {
   const { supported, finalized } = call.listener.services.cluster.features();
+  const hasTransactions = finalized.some(
+    ({ name, level }) => name === metadataFeature && level >= levelOf('transactions'),
+  );
+  const { name: transactions, level } = transactionFeature;
   return {
-    supportedFeatures: supported.map(({ name, min, max }) => ({
-      name: `ottla.${name}`,
-      minVersion: min,
-      maxVersion: max,
-    })),
+    supportedFeatures: [
+      ...supported.map(({ name, min, max }) => ({ name: `ottla.${name}`, minVersion: min, maxVersion: max })),
+      // Clients before version 4 cannot read a range that begins at 0.
+      ...(call.version >= 4 ? [{ name: transactions, minVersion: 0, maxVersion: level }] : []),
+    ],
     // Levels only increase, so their sum identifies the newer response.
-    finalizedFeaturesEpoch: finalized.reduce((sum, { level }) => sum + level, 0),
-    finalizedFeatures: finalized.map(({ name, level }) => ({
-      name: `ottla.${name}`,
-      minVersionLevel: level,
-      maxVersionLevel: level,
-    })),
+    finalizedFeaturesEpoch: finalized.reduce((sum, one) => sum + one.level, 0),
+    finalizedFeatures: [
+      ...finalized.map((one) => ({
+        name: `ottla.${one.name}`,
+        minVersionLevel: one.level,
+        maxVersionLevel: one.level,
+      })),
+      ...(hasTransactions ? [{ name: transactions, minVersionLevel: level, maxVersionLevel: level }] : []),
+    ],
   };
 }
 

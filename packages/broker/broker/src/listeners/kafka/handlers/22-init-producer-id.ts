@@ -1,6 +1,6 @@
 /**
- * InitProducerId (22), versions 0 to 5, for idempotent producers. Each request gets a new id with epoch 0. A
- * transactional id is refused with UNSUPPORTED_VERSION, because clients do not retry that error.
+ * InitProducerId (22), versions 0 to 5. Without a transactional id, each request gets a new producer id with epoch 0.
+ * With one, it gets the next epoch, after an open transaction of the id was aborted.
  */
 import {
   ApiKey,
@@ -9,7 +9,8 @@ import {
   type InitProducerIdRequest,
   type InitProducerIdResponseInput,
 } from '@ottla/kafka-protocol';
-import { type AnyApiHandler, type ApiHandler, answerLater, sealed } from './handler.ts';
+import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { fencedIn } from './transaction-errors.ts';
 
 const handler: ApiHandler<InitProducerIdRequest, InitProducerIdResponseInput> = {
   key: ApiKey.InitProducerId,
@@ -18,21 +19,18 @@ const handler: ApiHandler<InitProducerIdRequest, InitProducerIdResponseInput> = 
   decode: decodeInitProducerIdRequest,
   encode: encodeInitProducerIdResponse,
   handle(call, request, answer) {
-    const { missingFeatures, services } = call.listener;
-    if (request.transactionalId !== null) missingFeatures.requested('transactions', call.caller);
-    const identity = services.producers.initProducerId(call.caller, request.transactionalId ?? undefined);
-    answerLater(
-      call,
-      identity.then(({ outcome, producerId, producerEpoch }) => ({
-        throttleTimeMs: 0,
-        errorCode: outcome.code,
-        producerId,
-        producerEpoch,
-      })),
-      answer,
-    );
+    answerLater(call, respond(call, request), answer);
   },
 };
 
 /** InitProducerId. */
 export const initProducerIdHandler: AnyApiHandler = sealed(handler);
+
+async function respond(call: KafkaCall, request: InitProducerIdRequest): Promise<InitProducerIdResponseInput> {
+  const { producers, transactions } = call.listener.services;
+  const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = request;
+  const { outcome, ...identity } = await (transactionalId === null
+    ? producers.initProducerId(call.caller)
+    : transactions.init(call.caller, { transactionalId, timeoutMs, producerId, producerEpoch }));
+  return { throttleTimeMs: 0, errorCode: fencedIn(call.version, 4, outcome.code), ...identity };
+}

@@ -1,0 +1,55 @@
+/**
+ * WriteTxnMarkers (27), versions 1 and 2. Kafka's admin client aborts a hanging transaction with it. Ottla's
+ * coordinators send their markers on the peer port.
+ */
+
+import { ErrorCode } from '@ottla/base';
+import {
+  ApiKey,
+  decodeWriteTxnMarkersRequest,
+  encodeWriteTxnMarkersResponse,
+  type WriteTxnMarkersRequest,
+  type WriteTxnMarkersResponse,
+} from '@ottla/kafka-protocol';
+import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+
+const handler: ApiHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse> = {
+  key: ApiKey.WriteTxnMarkers,
+  minVersion: 1,
+  maxVersion: 2,
+  decode: decodeWriteTxnMarkersRequest,
+  encode: encodeWriteTxnMarkersResponse,
+  handle(call, request, answer) {
+    answerLater(call, respond(call, request), answer);
+  },
+};
+
+/** WriteTxnMarkers. */
+export const writeTxnMarkersHandler: AnyApiHandler = sealed(handler);
+
+async function respond(call: KafkaCall, request: WriteTxnMarkersRequest): Promise<WriteTxnMarkersResponse> {
+  return { markers: await Promise.all(request.markers.map((marker) => write(call, marker))) };
+}
+
+async function write(call: KafkaCall, marker: WriteTxnMarkersRequest['markers'][number]) {
+  const { producerId, producerEpoch, coordinatorEpoch, topics } = marker;
+  const partitions = topics.flatMap(({ name, partitionIndexes }) =>
+    partitionIndexes.map((partition) => ({ topic: name, partition, leaderEpoch: -1 })),
+  );
+  const written = await call.listener.services.transactionAdmin.writeMarkers(call.caller, {
+    ...{ producerId, producerEpoch, coordinatorEpoch, partitions },
+    commit: marker.transactionResult,
+    hasNextEpoch: marker.transactionVersion >= 2,
+  });
+  const codes = written.values();
+  return {
+    producerId,
+    topics: topics.map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((partitionIndex) => ({
+        partitionIndex,
+        errorCode: codes.next().value ?? ErrorCode.NONE,
+      })),
+    })),
+  };
+}

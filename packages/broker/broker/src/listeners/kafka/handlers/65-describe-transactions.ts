@@ -1,0 +1,47 @@
+/**
+ * DescribeTransactions (65), version 0: the state of transactional ids that this broker coordinates.
+ */
+
+import { ErrorCode } from '@ottla/base';
+import {
+  ApiKey,
+  type DescribeTransactionsRequest,
+  type DescribeTransactionsResponse,
+  decodeDescribeTransactionsRequest,
+  encodeDescribeTransactionsResponse,
+} from '@ottla/kafka-protocol';
+import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+
+const handler: ApiHandler<DescribeTransactionsRequest, DescribeTransactionsResponse> = {
+  key: ApiKey.DescribeTransactions,
+  minVersion: 0,
+  maxVersion: 0,
+  decode: decodeDescribeTransactionsRequest,
+  encode: encodeDescribeTransactionsResponse,
+  handle(call, request, answer) {
+    answerLater(call, respond(call, request), answer);
+  },
+};
+
+/** DescribeTransactions. */
+export const describeTransactionsHandler: AnyApiHandler = sealed(handler);
+
+async function respond(call: KafkaCall, request: DescribeTransactionsRequest): Promise<DescribeTransactionsResponse> {
+  const states = request.transactionalIds.map((transactionalId) => describe(call, transactionalId));
+  return { throttleTimeMs: 0, transactionStates: await Promise.all(states) };
+}
+
+async function describe(call: KafkaCall, transactionalId: string) {
+  const result = await call.listener.services.transactionAdmin.describe(call.caller, transactionalId);
+  const found = result.ok ? result.reply : undefined;
+  return {
+    errorCode: result.ok ? ErrorCode.NONE : result.error,
+    transactionalId,
+    transactionState: found?.state ?? '',
+    transactionTimeoutMs: found?.timeoutMs ?? 0,
+    transactionStartTimeMs: found?.startedMs ?? 0,
+    producerId: found?.producerId ?? 0,
+    producerEpoch: found?.producerEpoch ?? 0,
+    topics: [...(found?.partitions ?? [])].map(([topic, indexes]) => ({ topic, partitions: [...indexes] })),
+  };
+}
