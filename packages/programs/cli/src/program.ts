@@ -1,13 +1,11 @@
 /**
  * One run of the `ottla` command. Loads only the given command, and converts errors to one sentence and an exit code.
  */
-import { printable } from '@ottla/base';
+import { printable, ottlaVersion as version } from '@ottla/base';
 import { Command, CommanderError } from 'commander';
 import { namesExcessArguments } from './excess-arguments.ts';
 import { reportError } from './output/report-error.ts';
 import { UsageError } from './usage-error.ts';
-
-const version = '0.1.0';
 
 /** Commands load on demand, so that `start` does not load client packages, and clients do not load the node. */
 const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = new Map([

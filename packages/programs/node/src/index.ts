@@ -1,3 +1,4 @@
+export { ottlaVersion } from '@ottla/base';
 export type { StartClusterOptions } from './cluster/cluster-options.ts';
 export type { Cluster } from './embedded/cluster.ts';
 export type { ClusterClock } from './embedded/cluster-clock.ts';

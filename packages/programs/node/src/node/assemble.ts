@@ -8,6 +8,7 @@ import {
   ErrorCode,
   type NetworkAddress,
   NetworkError,
+  ottlaVersion,
   type Platform,
 } from '@ottla/base';
 import {
@@ -43,9 +44,6 @@ import { NodeError } from './node-error.ts';
 import { StartWatch } from './start-watch.ts';
 import { syncTimes } from './sync-times.ts';
 import { Undo } from './undo.ts';
-
-/** The version that nodes and tools report. */
-export const ottlaVersion = '0.1.0';
 
 /** A node with open listeners. */
 export interface AssembledNode {
