@@ -32,10 +32,7 @@ export interface RegisterBroker {
   readonly missingLogs?: readonly MissingLogs[];
   /** `log.flush.policy` in the settings of this node. Default: that of the metadata leader. */
   readonly flushPolicy?: 'group' | 'os';
-  /**
-   * The supported feature levels. Default: those of this version, which is correct for a broker in the process that
-   * plans.
-   */
+  /** The supported feature levels. Default: up to the current level of the cluster. */
   readonly features?: readonly FeatureRange[];
 }
 

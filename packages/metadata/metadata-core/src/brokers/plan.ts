@@ -2,7 +2,8 @@
 import { type BrokerEpoch, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { ConfigResourceType } from '../configs/config-resource.ts';
 import { cordonedLogDirs } from '../configs/cordon-config.ts';
-import { supportedFeatures } from '../features/feature.ts';
+import type { FeatureRange } from '../features/feature.ts';
+import { metadataFeature } from '../features/levels.ts';
 import { configOf, type MetadataImage } from '../image.ts';
 import { electionsPerCommandMax } from '../limits.ts';
 import { electionRecords, type IncompleteBroker } from '../partitions/elect.ts';
@@ -28,7 +29,7 @@ export function planRegisterBroker(
 ): Plan<RegisterBrokerReply> {
   const problem = registrationProblem(image, command);
   if (problem !== undefined) return { records: [], reply: { outcome: problem, brokerEpoch: -1 as BrokerEpoch } };
-  const { sessionId, features = supportedFeatures } = command;
+  const { sessionId, features = provenFeatures(image) } = command;
   const before = image.brokers.get(command.brokerId);
   const again = before?.incarnationId === command.incarnationId && before.sessionId === sessionId;
   const broker: BrokerRegistration = {
@@ -51,6 +52,11 @@ export function planRegisterBroker(
   } as const;
   const records = registrationRecords(image, broker, { context, again, incomplete });
   return { records, reply: { outcome: success, brokerEpoch: broker.epoch } };
+}
+
+/** Brokers of version 0.1.0 name no features. Such a broker has replayed the metadata, so it supports the current level. */
+function provenFeatures({ cluster }: MetadataImage): readonly FeatureRange[] {
+  return [{ name: metadataFeature, min: 1, max: Math.max(1, cluster.metadataLevel) }];
 }
 
 /**
@@ -93,7 +99,8 @@ export function planUnregisterBroker(
   return { records: [record, ...elections, ...uncordoned(image, broker)], reply: { outcome: success } };
 }
 
-function uncordoned(image: MetadataImage, { id }: BrokerRegistration): MetadataRecord[] {
+/** The record that lets a broker with this id get new replicas again, if it is cordoned. */
+export function uncordoned(image: MetadataImage, { id }: BrokerRegistration): MetadataRecord[] {
   const { name } = cordonedLogDirs;
   const resource = { type: ConfigResourceType.broker, name: String(id) };
   return configOf(image, resource).has(name) ? [{ kind: 'configSet', resource, name, value: undefined }] : [];

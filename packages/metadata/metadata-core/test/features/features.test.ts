@@ -90,3 +90,17 @@ test('the highest reachable level is that of the oldest node', () => {
   ]);
   expect(reachableLevels(mixed, others)).toMatchObject([{ level: 1, highest: 1, olderNodes: [1, 3] }]);
 });
+
+test('a broker that names no features does not count as one with the version of the leader', () => {
+  const { image } = run(atLevel1, {
+    kind: 'registerBroker',
+    brokerId: 1 as BrokerId,
+    incarnationId: '1'.repeat(32),
+    endpoints: [],
+    rack: undefined,
+    fenced: false,
+  });
+
+  expect(reachableLevels(image)).toMatchObject([{ highest: 1, olderNodes: [1] }]);
+  expect(run(image, update([two])).records).toEqual([]);
+});

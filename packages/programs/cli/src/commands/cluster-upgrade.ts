@@ -1,6 +1,8 @@
 /** `ottla cluster upgrade`: makes the functions of a new version available when all nodes run it. */
 import type { FeatureLevel } from '@ottla/admin';
+import { nodesText, ottlaVersion } from '@ottla/base';
 import type { Command } from 'commander';
+import { notice } from '../output/print.ts';
 import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
 
 interface UpgradeFlags extends ClientFlags {
@@ -20,8 +22,18 @@ export function addUpgradeCommand(cluster: Command): void {
 
 async function upgrade(flags: UpgradeFlags): Promise<void> {
   const { execute = false } = flags;
-  const levels = await withAdmin(flags, (admin) => admin.raiseFeatureLevels({ validateOnly: !execute }));
+  const { version, levels } = await withAdmin(flags, async (admin) => ({
+    version: (await admin.describeCluster()).version,
+    levels: await admin.raiseFeatureLevels({ validateOnly: !execute }),
+  }));
   say(flags, upgradeText(levels, execute).split('\n'), levels);
+  if (version !== ottlaVersion)
+    notice(`these are the levels of version ${version}, which the node that was asked runs`);
+  const older = [...new Set(levels.flatMap(({ olderBrokerIds }) => olderBrokerIds))];
+  if (execute && older.length > 0)
+    throw new Error(
+      `the upgrade is not complete; start ${nodesText(older)} with the new version, or remove and unregister nodes that never return. Then run this command again`,
+    );
 }
 
 /** One line for each feature, one for each function that the higher levels enable, and the next step. */

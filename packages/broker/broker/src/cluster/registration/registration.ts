@@ -4,14 +4,15 @@
  * the registration is not considered lost.
  */
 import { ErrorCode, outcome, type Platform, type ProtocolOutcome, succeeded, success, type Timer } from '@ottla/base';
-import type {
-  BrokerEndpoint,
-  MetadataAccess,
-  MetadataCommand,
-  MetadataDelta,
-  MissingLogs,
-  ReplyTo,
-  SessionId,
+import {
+  type BrokerEndpoint,
+  type MetadataAccess,
+  type MetadataCommand,
+  type MetadataDelta,
+  type MissingLogs,
+  type ReplyTo,
+  type SessionId,
+  supportedFeatures,
 } from '@ottla/metadata-core';
 import { heartbeatsPerTimeoutMin, registrationPauseMsMax, registrationPauseMsMin } from '../../limits.ts';
 import { Heartbeat } from './heartbeat.ts';
@@ -261,6 +262,7 @@ export class Registration {
       incarnationId: self.incarnationId,
       endpoints: this.#endpoints,
       rack,
+      features: supportedFeatures,
       fenced: true,
       stoppedCleanly,
       ...(sessionId === undefined ? {} : { sessionId }),
