@@ -44,6 +44,7 @@ export {
 } from './features/plan.ts';
 export * from './generation/commands.ts';
 export * from './generation/generation.ts';
+export * from './generation/sole-member.ts';
 export * from './image.ts';
 export * from './keys/commands.ts';
 export * from './keys/key.ts';

@@ -1,4 +1,4 @@
-/** The topics of a lost cluster accept records again after `ottla snapshot restore`, with the steps of docs/operations/runbook.md. */
+/** After `ottla snapshot restore`, the topics and groups of a lost cluster work without further steps. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,31 +8,30 @@ import { Producer } from '@ottla/producer';
 import { expect, onTestFinished, test } from 'vitest';
 import { ottla } from './typed.ts';
 
-test('topics of a restored cluster accept records after their old replicas are removed', async () => {
+test('a restored node accepts records, commits of groups and new topics', async () => {
   const root = await mkdtemp(join(tmpdir(), 'ottla-'));
   onTestFinished(() => rm(root, { recursive: true, force: true }));
   const [file, dataDir] = [join(root, 'saved'), join(root, 'restored')];
-  const cluster = await startCluster({ brokers: 3 });
-  const admin = new Admin({ bootstrapServers: cluster.grpcBootstrap });
-  await admin.createTopics([{ name: 'orders', partitions: 2 }]);
-  await admin.close();
+  const cluster = await startCluster({ brokers: 3, settings: { 'offsets.topic.num.partitions': 3 } });
+  const old = new Admin({ bootstrapServers: cluster.grpcBootstrap });
+  await old.createTopics([{ name: 'orders', partitions: 2 }]);
+  await old.setGroupOffsets('billing', [{ topic: 'orders', partition: 1, offset: 0 }]);
+  await old.close();
   await ottla('snapshot', 'save', file, '--bootstrap-server', cluster.grpcBootstrap);
   await cluster.stop();
 
   const restored = await ottla('snapshot', 'restore', file, '--data-dir', dataDir);
   await using node = await startNode({ dataDir });
-  process.env['OTTLA_BOOTSTRAP_SERVER'] = node.grpcBootstrap;
-  const examined = await ottla('doctor');
-  for (const id of ['2', '3']) await ottla('cluster', 'unregister', id);
-  const elected = await ottla('topic', 'elect-leaders', '--all', '--unclean');
-  const min = ['--config', 'min.insync.replicas=1'];
-  const altered = await ottla('topic', 'alter', 'orders', '--replication-factor', '1', ...min);
   const producer = new Producer({ bootstrapServers: node.grpcBootstrap });
   const { offset } = await producer.send({ topic: 'orders', partition: 1, value: 'first' });
   await producer.close();
+  const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  await admin.setGroupOffsets('billing', [{ topic: 'orders', partition: 1, offset: 1 }]);
+  await admin.createTopics([{ name: 'later' }]);
+  const [later] = await admin.describeTopics(['later'], { sizes: false });
+  await admin.close();
+  const examined = await ottla('doctor', '--bootstrap-server', node.grpcBootstrap);
 
   expect(restored.out).toContain('Stop every node of the old cluster and never start one again');
-  expect(examined.out).toContain('no members of this cluster: 2, 3');
-  expect(examined.out).not.toMatch(/: start /);
-  expect([elected.code, altered.code, offset]).toEqual([0, 0, 0]);
+  expect([offset, later?.partitions[0]?.replicaIds, examined.code]).toEqual([0, [1], 0]);
 }, 240_000);

@@ -38,6 +38,10 @@ export class InternalTopic {
     this.#name = name;
     this.#settings = settings;
     this.#context = context;
+    // One broker follows the changes, so that the topic also gets its replicas while no client uses it.
+    context.metadata.subscribe(() => {
+      if (this.partitions[0]?.leader === context.defaults.brokerId) void Promise.resolve().then(() => this.#upgrade());
+    });
   }
 
   /** The partitions in the metadata; empty if the topic does not exist. */
@@ -57,11 +61,16 @@ export class InternalTopic {
     return this.#creating;
   }
 
-  /** One step of the upgrade. Later calls of `ensure` make the next ones, or repeat a step that failed. */
+  /** One step of the upgrade. Later changes of the metadata and calls of `ensure` make the next ones, or repeat a step that failed. */
   async #upgrade(): Promise<void> {
-    if (this.#isUpgrading || this.#settings.replicationFactor !== -1) return;
+    if (this.#isUpgrading) return;
     const { metadata, defaults } = this.#context;
-    const command = replicationUpgrade(metadata.image(), this.#name, { node: defaults });
+    const command = replicationUpgrade(
+      metadata.image(),
+      this.#name,
+      { node: defaults },
+      this.#settings.replicationFactor,
+    );
     if (command === undefined) return;
     this.#isUpgrading = true;
     await submit(metadata, command);

@@ -4,7 +4,7 @@
  * ids. So the first leader ends all sessions, and continues all these numbers above any that were used before.
  */
 export interface Generation {
-  /** The current generation; 0 in a cluster that was never restored. */
+  /** The last value of the setting `cluster.generation` that has begun a generation; 0 if none has. */
   readonly number: number;
   /** The generation that must begin before any other change. Equal to `number` if none must begin. */
   readonly due: number;

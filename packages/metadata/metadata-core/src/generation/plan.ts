@@ -23,11 +23,16 @@ export function planBeginGeneration(
   if (!Number.isSafeInteger(generation) || !Number.isSafeInteger(nowMs * revisionsPerMs) || nowMs < 0)
     return { records: [], reply: { outcome: outcome(ErrorCode.INVALID_REQUEST, 'A generation is a whole number.') } };
   if (generation <= image.generation.number) return { records: [], reply: { outcome: success } };
-  const { sessions, revision } = image.coordination;
+  const { sessions } = image.coordination;
   const ended = new Map([...sessions.keys()].map((id) => [id, true]));
-  const next = Math.max(revision + 1, Math.floor(nowMs) * revisionsPerMs) as Revision;
+  const next = firstRevisionAt(image, nowMs);
   return {
     records: [...fencingRecords(image, ended, context), { kind: 'generationBegun', generation, revision: next }],
     reply: { outcome: success },
   };
+}
+
+/** The first revision of a generation that begins at this time. */
+export function firstRevisionAt({ coordination }: MetadataImage, nowMs: number): Revision {
+  return Math.max(coordination.revision + 1, Math.floor(nowMs) * revisionsPerMs) as Revision;
 }

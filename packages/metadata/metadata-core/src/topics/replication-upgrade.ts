@@ -10,18 +10,25 @@ import { withReplication } from './default-replication.ts';
 
 /**
  * The next step, or undefined if there is none now: first more replicas, and `min.insync.replicas` when they are in sync.
- * Otherwise the topic would refuse writes until then.
+ * Otherwise the topic would refuse writes until then. `wanted` is its configured replication factor; -1: as for other topics.
  */
 export function replicationUpgrade(
   image: MetadataImage,
   name: string,
   { node }: Pick<PlanContext, 'node'>,
+  wanted = -1,
 ): ReassignPartitions | IncrementalAlterConfigs | undefined {
   const { name: configName } = topicConfigDeclarations.minInsyncReplicas;
   const resource = { type: ConfigResourceType.topic, name };
   const partitions = topicByName(image, name)?.partitions ?? [];
   if (partitions.length === 0 || configOf(image, resource).has(configName)) return undefined;
-  const topic = { name, partitions: -1, replicationFactor: -1, assignments: [], configs: new Map<string, string>() };
+  const topic = {
+    name,
+    partitions: -1,
+    replicationFactor: wanted,
+    assignments: [],
+    configs: new Map<string, string>(),
+  };
   const { replicationFactor, configs } = withReplication(image, topic, { node });
   if (partitions.some(({ reassignment }) => reassignment !== undefined)) return undefined;
   if (partitions.some(({ replicas }) => replicas.length === 1) && replicationFactor > 1) {

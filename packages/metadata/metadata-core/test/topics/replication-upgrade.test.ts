@@ -49,3 +49,10 @@ test('it stays as it is with two brokers, or if default.replication.factor is 1'
   expect(nextStep(withOneReplica(3), [['default.replication.factor', '1']])).toBeUndefined();
   expect(nextStep(clusterOf([undefined]))).toBeUndefined();
 });
+
+test('it gets the replication factor of its own setting when there are enough brokers', () => {
+  const stepWith = (brokers: number) => replicationUpgrade(withOneReplica(brokers), offsets, context(new Map()), 2);
+
+  expect(stepWith(1)).toBeUndefined();
+  expect(stepWith(2)).toMatchObject({ partitions: [{ replicas: { length: 2 } }, { replicas: { length: 2 } }] });
+});

@@ -1,15 +1,15 @@
-/** Bootstraps the log of a single-node cluster from saved records, which become its first snapshot. */
-import type { Crc32c, KeyValueStores } from '@ottla/base';
+/** Bootstraps the log of a single-node cluster from saved metadata, which becomes its first snapshot. */
+import type { BrokerId, Crc32c, KeyValueStores } from '@ottla/base';
 import {
   decodeRecords,
   emptyImage,
   encodeRecords,
-  hasCapability,
-  levelOf,
+  type MetadataImage,
   type MetadataRecord,
-  metadataFeature,
   RecordFormatError,
   replayAll,
+  snapshotRecords,
+  soleMemberImage,
 } from '@ottla/metadata-core';
 import { type LogIndex, membershipOf, type NodeId, type Term } from '@ottla/raft-core';
 import { openRaftStorage } from '@ottla/raft-node';
@@ -25,19 +25,23 @@ export interface RestoredLogOptions {
   readonly nodeId: number;
   /** The last saved position. */
   readonly position: number;
-  /** Encoded records of the metadata. */
-  readonly parts: readonly Uint8Array[];
+  /** The metadata, or its encoded records. */
+  readonly saved: { readonly image: MetadataImage } | { readonly parts: readonly Uint8Array[] };
+  /** Milliseconds since 1970. */
+  readonly nowMs: number;
 }
 
+const recordsPerPart = 1000;
+
 /**
- * Resolves when the log is durable. The first leader starts a new generation, so that state of clients from after the
- * backup is not valid any more. Throws a `MetadataLogError` if records cannot be decoded or belong to another cluster,
+ * Resolves when the log is durable. Its metadata is that of `soleMemberImage`.
+ * Throws a `MetadataLogError` if records cannot be decoded or belong to another cluster,
  * or if the store is not empty. Nothing is changed then.
  */
 export async function foundRestoredLog(options: RestoredLogOptions): Promise<void> {
-  const { stores, path, crc32c, clusterId, position, parts } = options;
+  const { stores, path, crc32c, clusterId, position, nowMs } = options;
   const nodeId = options.nodeId as NodeId;
-  const pieces = framePieces([...parts, encodeRecords(generationDue(options))]);
+  const pieces = framePieces(partsOf(soleMemberImage(imageOf(options), options.nodeId as BrokerId, nowMs)));
   const last = { index: Math.max(1, position) as LogIndex, term: 1 as Term };
   const opening = await openRaftStorage({
     stores,
@@ -57,25 +61,31 @@ export async function foundRestoredLog(options: RestoredLogOptions): Promise<voi
   await storage.close();
 }
 
-/** The only member runs this version, so the cluster can have the level that supports generations. */
-function generationDue({ path, clusterId, parts }: RestoredLogOptions): MetadataRecord[] {
-  let image = emptyImage;
+function imageOf({ path, clusterId, saved }: RestoredLogOptions): MetadataImage {
+  let image = 'image' in saved ? saved.image : emptyImage;
   try {
-    for (const part of parts) image = replayAll(image, decodeRecords(part));
+    for (const part of 'parts' in saved ? saved.parts : []) image = replayAll(image, decodeRecords(part));
   } catch (error) {
     if (!(error instanceof RecordFormatError)) throw error;
     throw new MetadataLogError(error.code, `The saved metadata cannot be read: ${error.message} Nothing was changed.`);
   }
-  const { cluster, generation } = image;
+  const { cluster } = image;
   if (cluster.clusterId !== clusterId)
     throw new MetadataLogError(
       'foreign',
       `The saved metadata is of cluster "${cluster.clusterId}", not of ${clusterId}; nothing was written to ${path}.`,
     );
-  const level: MetadataRecord = { kind: 'featureLevelSet', name: metadataFeature, level: levelOf('generations') };
-  const due = Math.max(generation.number, generation.due) + 1;
-  return [
-    ...(hasCapability({ cluster }, 'generations') ? [] : [level]),
-    { kind: 'generationReached', generation: generation.number, due },
-  ];
+  return image;
+}
+
+function partsOf(image: MetadataImage): readonly Uint8Array[] {
+  const parts: Uint8Array[] = [];
+  let records: MetadataRecord[] = [];
+  for (const record of snapshotRecords(image)) {
+    records.push(record);
+    if (records.length < recordsPerPart) continue;
+    parts.push(encodeRecords(records));
+    records = [];
+  }
+  return [...parts, encodeRecords(records)];
 }

@@ -1,8 +1,9 @@
 /**
  * The identity of a data directory: `node.json` with node id, cluster id and directory id. It is written atomically.
- * Afterwards only the flag for initialised metadata changes. The directory of another cluster or node is refused.
+ * These ids never change. The directory of another cluster or node is refused.
  */
-import { type FileSystem, FileSystemError, type Randomness } from '@ottla/base';
+import { assert, type FileSystem, FileSystemError, type Randomness } from '@ottla/base';
+import type { Place } from '@ottla/raft-core';
 import { writeFileAtomically } from '@ottla/raft-node';
 import { NodeError } from './node-error.ts';
 
@@ -15,6 +16,8 @@ export interface NodeIdentity {
   readonly directoryId: string;
   /** The metadata log was written. From then on an empty log means that data was lost. */
   readonly initialised: boolean;
+  /** The committed entry at which the node has joined a running cluster (`RaftOptions.joinedAt`). */
+  readonly joinedAt?: Place | undefined;
 }
 
 /** The identity in the settings; undefined accepts the identity of the directory. */
@@ -57,7 +60,18 @@ export async function takeIdentity(
 
 /** Records that the metadata log was written. */
 export async function markInitialised(files: FileSystem, directory: string, identity: NodeIdentity): Promise<void> {
-  if (!identity.initialised) await writeIdentity(files, directory, { ...identity, initialised: true });
+  if (!identity.initialised) await amendIdentity(files, directory, { initialised: true });
+}
+
+/** Changes what a directory with an identity records about its metadata log. */
+export async function amendIdentity(
+  files: FileSystem,
+  directory: string,
+  change: Partial<Pick<NodeIdentity, 'initialised' | 'joinedAt'>>,
+): Promise<void> {
+  const identity = await readIdentity(files, directory);
+  assert(identity !== undefined, 'a directory has an identity before it has a metadata log');
+  await writeIdentity(files, directory, { ...identity, ...change });
 }
 
 async function writeIdentity(files: FileSystem, directory: string, identity: NodeIdentity): Promise<void> {
@@ -93,10 +107,17 @@ function parseIdentity(text: string): NodeIdentity | undefined {
     return undefined;
   }
   if (typeof value !== 'object' || value === null) return undefined;
-  const { version, nodeId, clusterId, directoryId, initialised } = value as Record<string, unknown>;
+  const { version, nodeId, clusterId, directoryId, initialised, joinedAt } = value as Record<string, unknown>;
   if (version !== formatVersion || !Number.isSafeInteger(nodeId)) return undefined;
   if (typeof clusterId !== 'string' || typeof directoryId !== 'string') return undefined;
-  return { nodeId: nodeId as number, clusterId, directoryId, initialised: initialised === true };
+  const identity = { nodeId: nodeId as number, clusterId, directoryId, initialised: initialised === true };
+  if (joinedAt === undefined) return identity;
+  return isPlace(joinedAt) ? { ...identity, joinedAt } : undefined;
+}
+
+function isPlace(value: unknown): value is Place {
+  const { index, term } = (value ?? {}) as Record<string, unknown>;
+  return Number.isSafeInteger(index) && Number.isSafeInteger(term);
 }
 
 function mustMatch(directory: string, there: NodeIdentity, wanted: WantedIdentity): void {

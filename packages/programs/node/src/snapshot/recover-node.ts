@@ -3,19 +3,8 @@
  * records. Its metadata log is replaced by a new one, which has all entries of the old log.
  */
 import { resolve } from 'node:path';
-import { type BrokerId, type DirectoryLock, type FileSystem, messageOf, type PartitionIndex } from '@ottla/base';
-import {
-  type ConfigResource,
-  ConfigResourceType,
-  encodeRecords,
-  isInternalTopic,
-  type MetadataImage,
-  type MetadataRecord,
-  type PartitionState,
-  replayAll,
-  snapshotRecords,
-  topicConfigDeclarations,
-} from '@ottla/metadata-core';
+import { type DirectoryLock, type FileSystem, messageOf } from '@ottla/base';
+import type { MetadataImage } from '@ottla/metadata-core';
 import { foundRestoredLog, MetadataLogError, readStoredMetadata } from '@ottla/metadata-service';
 import {
   nodeCrc32c as crc32c,
@@ -24,7 +13,7 @@ import {
   levelKeyValueStores as stores,
 } from '@ottla/platform-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
-import { type NodeIdentity, takeIdentity } from '../node/identity.ts';
+import { amendIdentity, type NodeIdentity, takeIdentity } from '../node/identity.ts';
 import { NodeError } from '../node/node-error.ts';
 
 export interface RecoverNodeOptions {
@@ -50,8 +39,6 @@ export interface RecoveredNode {
   /** The directory with the old metadata log; undefined if nothing was changed. */
   readonly oldMetadata: string | undefined;
 }
-
-const recordsPerPart = 1000;
 
 /** Throws a `NodeError` if the node runs, or if its metadata cannot be read. Nothing is changed then. */
 export async function recoverNode({ dataDir, execute }: RecoverNodeOptions): Promise<RecoveredNode> {
@@ -100,12 +87,15 @@ async function recovered(files: FileSystem, { directory, execute, identity }: Re
     clusterId,
     nodeId,
     position,
-    parts: partsOf(alone(image, nodeId)),
+    saved: { image },
+    nowMs: Date.now(),
   });
   const oldMetadata = await freeName(files, `${path}.before-recovery`);
   await files.rename(path, oldMetadata);
   await files.rename(made, path);
   await files.syncDirectory(directory);
+  // The terms of the new log begin again.
+  await amendIdentity(files, directory, { joinedAt: undefined });
   return { ...found, oldMetadata };
 }
 
@@ -124,59 +114,6 @@ async function freeName(files: FileSystem, wanted: string): Promise<string> {
     const name = number === 1 ? wanted : `${wanted}-${number}`;
     if ((await files.stat(name)) === undefined) return name;
   }
-}
-
-/**
- * The lost members have no replicas any more. Otherwise partitions would wait for them, because `min.insync.replicas` counts
- * replicas that are in sync.
- */
-function alone(image: MetadataImage, nodeId: number): MetadataImage {
-  const records: MetadataRecord[] = [];
-  for (const { id: topicId, name, partitions } of image.topics.values()) {
-    // Internal topics without this setting get their replicas back by themselves.
-    if (isInternalTopic(name))
-      records.push({ kind: 'configSet', resource: topicNamed(name), name: minIsr, value: undefined });
-    for (const [index, state] of partitions.entries())
-      if (state.replicas.some((id) => id === nodeId))
-        records.push({
-          kind: 'partitionSet',
-          topicId,
-          index: index as PartitionIndex,
-          state: soleReplica(state, nodeId),
-        });
-  }
-  return replayAll(image, records);
-}
-
-const minIsr = topicConfigDeclarations.minInsyncReplicas.name;
-
-function topicNamed(name: string): ConfigResource {
-  return { type: ConfigResourceType.topic, name };
-}
-
-function soleReplica({ isr, eligibleLeaders, ...state }: PartitionState, nodeId: number): PartitionState {
-  const self = nodeId as BrokerId;
-  return {
-    replicas: [self],
-    isr: [self],
-    eligibleLeaders: [],
-    leader: self,
-    leaderEpoch: state.leaderEpoch,
-    partitionEpoch: state.partitionEpoch + 1,
-    recovering: ![...isr, ...eligibleLeaders].includes(self),
-  };
-}
-
-function partsOf(image: MetadataImage): readonly Uint8Array[] {
-  const parts: Uint8Array[] = [];
-  let records: MetadataRecord[] = [];
-  for (const record of snapshotRecords(image)) {
-    records.push(record);
-    if (records.length < recordsPerPart) continue;
-    parts.push(encodeRecords(records));
-    records = [];
-  }
-  return [...parts, encodeRecords(records)];
 }
 
 function partitionsOf(

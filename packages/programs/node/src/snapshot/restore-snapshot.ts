@@ -44,7 +44,16 @@ export async function restoreSnapshot({ file, dataDir, nodeId }: RestoreSnapshot
     // Write the store before the identity: a directory with a store but without an identity is refused.
     const restore = async (): Promise<void> => {
       const path = `${directory}/metadata`;
-      await foundRestoredLog({ stores: levelKeyValueStores, path, crc32c, clusterId, nodeId, position, parts });
+      await foundRestoredLog({
+        stores: levelKeyValueStores,
+        path,
+        crc32c,
+        clusterId,
+        nodeId,
+        position,
+        saved: { parts },
+        nowMs: Date.now(),
+      });
       found.isRestored = true;
     };
     const identity = await takeIdentity(files, createNodeRandomness(), directory, { nodeId, clusterId }, restore);

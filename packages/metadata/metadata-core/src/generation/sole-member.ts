@@ -1,0 +1,80 @@
+/** The metadata with which one node continues a cluster whose other nodes are lost: after a recovery, or from a saved snapshot. */
+import type { BrokerId, PartitionIndex } from '@ottla/base';
+import { uncordoned } from '../brokers/plan.ts';
+import { ConfigResourceType } from '../configs/config-resource.ts';
+import { topicConfigDeclarations } from '../configs/topic-configs.ts';
+import { hasCapability, levelOf, metadataFeature } from '../features/levels.ts';
+import type { MetadataImage } from '../image.ts';
+import type { PartitionState } from '../partitions/partition.ts';
+import type { MetadataRecord } from '../record.ts';
+import { replayAll } from '../replay.ts';
+import type { TopicState } from '../topics/topic.ts';
+import { isInternalTopic } from '../topics/topic-name.ts';
+import { firstRevisionAt } from './plan.ts';
+
+/** No broker is registered, each partition with a replica on this node has only that one, and a new generation has begun. */
+export function soleMemberImage(image: MetadataImage, self: BrokerId, nowMs: number): MetadataImage {
+  return replayAll(image, [
+    ...withoutBrokers(image, self),
+    ...[...image.topics.values()].flatMap((topic) => topicRecords(topic, self, image.brokers.has(self))),
+    ...generationRecords(image, nowMs),
+  ]);
+}
+
+/** New partitions would get replicas on registered brokers. This node registers again when it starts. */
+function withoutBrokers(image: MetadataImage, self: BrokerId): readonly MetadataRecord[] {
+  return [...image.brokers.values()].flatMap((broker): MetadataRecord[] => [
+    { kind: 'brokerUnregistered', brokerId: broker.id, brokerEpoch: broker.epoch },
+    ...(broker.id === self ? [] : uncordoned(image, broker)),
+  ]);
+}
+
+/**
+ * A user's partition without a replica here stays without a leader, because its log may still be copied from another
+ * disk. A partition of an internal topic starts empty, because its groups could not start otherwise.
+ */
+function topicRecords(topic: TopicState, self: BrokerId, isRegistered: boolean): readonly MetadataRecord[] {
+  const { id: topicId, name, partitions } = topic;
+  const isInternal = isInternalTopic(name);
+  // This node was no broker, and may have only the role `metadata`. The first broker creates the topic again.
+  if (isInternal && !isRegistered && !partitions.some(({ replicas }) => replicas.includes(self)))
+    return [{ kind: 'topicDeleted', topicId }];
+  const records = partitions.flatMap((state, index): MetadataRecord[] =>
+    isInternal || state.replicas.includes(self)
+      ? [{ kind: 'partitionSet', topicId, index: index as PartitionIndex, state: soleReplica(state, self) }]
+      : [],
+  );
+  if (!isInternal) return records;
+  // Internal topics without this setting get their replicas back by themselves.
+  const resource = { type: ConfigResourceType.topic, name };
+  const { name: minIsr } = topicConfigDeclarations.minInsyncReplicas;
+  return [...records, { kind: 'configSet', resource, name: minIsr, value: undefined }];
+}
+
+/** With the lost replicas, the partition would wait for them, because `min.insync.replicas` counts those that are in sync. */
+function soleReplica({ isr, eligibleLeaders, ...state }: PartitionState, self: BrokerId): PartitionState {
+  return {
+    replicas: [self],
+    isr: [self],
+    eligibleLeaders: [],
+    leader: self,
+    leaderEpoch: state.leaderEpoch,
+    partitionEpoch: state.partitionEpoch + 1,
+    recovering: ![...isr, ...eligibleLeaders].includes(self),
+  };
+}
+
+/**
+ * The generation keeps its number, because the numbers belong to the setting `cluster.generation`. If this one took
+ * number 1, the operator's first `--cluster-generation 1` would begin nothing. The only member runs this version, so the
+ * cluster can have the level that supports generations.
+ */
+function generationRecords(image: MetadataImage, nowMs: number): readonly MetadataRecord[] {
+  const { number } = image.generation;
+  const level: MetadataRecord = { kind: 'featureLevelSet', name: metadataFeature, level: levelOf('generations') };
+  return [
+    ...(hasCapability(image, 'generations') ? [] : [level]),
+    { kind: 'generationBegun', generation: number + 1, revision: firstRevisionAt(image, nowMs) },
+    { kind: 'generationReached', generation: number, due: number },
+  ];
+}

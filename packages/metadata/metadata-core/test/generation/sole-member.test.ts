@@ -1,0 +1,55 @@
+/** The metadata after `ottla recover` and `ottla snapshot restore`. */
+import type { BrokerId } from '@ottla/base';
+import { expect, test } from 'vitest';
+import {
+  emptyImage,
+  type MetadataImage,
+  replayAll,
+  snapshotRecords,
+  soleMemberImage,
+  topicByName,
+} from '../../src/index.ts';
+import { clusterOf, createTopics, newTopic, run } from '../cluster-of-tests.ts';
+
+const offsets = '__consumer_offsets';
+const cluster = clusterOf([undefined, undefined, undefined, undefined]);
+const [self = 0 as BrokerId] = cluster.brokers.keys();
+const spread = { partitions: 4, replicationFactor: 3 };
+const { image: lost } = run(cluster, createTopics(newTopic('orders', spread), newTopic(offsets, spread)));
+
+/** As the node reads it from its new log. */
+function continuedBy(id: number): MetadataImage {
+  return replayAll(emptyImage, [...snapshotRecords(soleMemberImage(lost, id as BrokerId, 1_000))]);
+}
+
+function replicasOf(image: MetadataImage, topic: string): readonly (readonly number[])[] {
+  return topicByName(image, topic)?.partitions.map(({ replicas }) => replicas) ?? [];
+}
+
+test('no lost broker stays registered, so none gets replicas of new topics', () => {
+  expect(continuedBy(self).brokers.size).toBe(0);
+});
+
+test('all partitions of the offsets move to the node, but no partition of a user that had no replica there', () => {
+  const image = continuedBy(self);
+  const before = replicasOf(lost, 'orders');
+
+  expect(replicasOf(image, offsets)).toEqual([[self], [self], [self], [self]]);
+  expect(before.some((replicas) => !replicas.includes(self))).toBe(true);
+  expect(replicasOf(image, 'orders')).toEqual(before.map((replicas) => (replicas.includes(self) ? [self] : replicas)));
+});
+
+test('the offsets are created again if the node was no broker', () => {
+  expect(topicByName(continuedBy(99), offsets)).toBeUndefined();
+});
+
+test('a second recovery before the first start keeps the offsets', () => {
+  expect(replicasOf(soleMemberImage(continuedBy(self), self, 2_000), offsets)).toHaveLength(4);
+});
+
+test('revisions continue above all earlier ones, and again with the first value of cluster.generation', () => {
+  const image = continuedBy(self);
+  const later = run(image, { kind: 'beginGeneration', generation: 1, nowMs: 2_000 }).image;
+
+  expect([image.coordination.revision, later.coordination.revision]).toEqual([1_000_000, 2_000_000]);
+});
