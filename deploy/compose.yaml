@@ -9,9 +9,7 @@ name: ottla
 
 x-node: &node
   image: ottla
-  build:
-    context: ..
-    dockerfile: deploy/docker/Dockerfile
+  pull_policy: never
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
@@ -26,6 +24,10 @@ x-settings: &settings
 services:
   ottla-1:
     <<: *node
+    # Only this service builds the image. Several builds of one tag at once fail.
+    build:
+      context: ..
+      dockerfile: deploy/docker/Dockerfile
     environment:
       <<: *settings
       OTTLA_NODE_ID: 1

@@ -10,11 +10,12 @@ groups:
           summary: Node {{ $labels.instance }} is down.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaNoMetadataLeader
-        expr: max(ottla_raft_is_leader) == 0
+        # Kubernetes removes the target of a pod that is gone. Without any pod, no other rule has a series.
+        expr: max(ottla_raft_is_leader) == 0 or absent(ottla_raft_is_leader)
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: The metadata has no leader. Topics and partition leaders cannot change.
+          summary: The metadata has no leader, or no node runs. Topics and partition leaders cannot change.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaTwoMetadataLeaders
         expr: sum(ottla_raft_is_leader) > 1

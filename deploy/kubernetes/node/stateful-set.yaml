@@ -70,8 +70,9 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 43200
+          # Brokers stay in the bootstrap Services while the metadata has no majority, because they still serve their partitions.
           readinessProbe:
-            httpGet: { path: /readyz, port: http }
+            httpGet: { path: /readyz/clients, port: http }
             periodSeconds: 5
             timeoutSeconds: 5
           livenessProbe:

@@ -5,3 +5,10 @@ namespace: ottla
 resources: [../../base]
 components: [../../components/external]
 images: [{ name: ottla, newTag: latest }]
+configMapGenerator:
+  - name: ottla
+    behavior: merge
+    literals:
+      # Until the third broker has registered, topics are refused. They would get one replica otherwise.
+      - OTTLA_DEFAULT_REPLICATION_FACTOR=3
+      - OTTLA_MIN_INSYNC_REPLICAS=2

@@ -4,6 +4,7 @@
  */
 import { resolve } from 'node:path';
 import {
+  type BrokerId,
   formatSetting,
   hostAndPort,
   type Logger,
@@ -192,6 +193,7 @@ async function openHttp(settings: NodeSettings, state: NodeState, metrics: Prome
   try {
     return await openHttpListener(settings.host, settings.httpPort, {
       notReadyBecause: () => notReadyBecause(state, settings),
+      notServingBecause: () => (isServing(state) ? undefined : notReadyBecause(state, settings)),
       notInSyncBecause: () => notReadyBecause(state, settings) ?? outOfSyncBecause(state.node),
       scrape: async () => {
         await state.node?.broker.measureGroups();
@@ -212,6 +214,12 @@ function notReadyBecause({ watch, node, isStopping }: NodeState, { roles }: Node
   if (removed !== undefined) return removed;
   if (roles.includes('broker')) return node.broker.notReadyBecause;
   return node.metadata.quorum.local().leaderId >= 0 ? undefined : 'no leader of the metadata is known';
+}
+
+/** A broker that is not fenced leads its partitions, also while the metadata has no leader. */
+function isServing({ node, isStopping }: NodeState): boolean {
+  if (isStopping || node === undefined || node.removedBecause() !== undefined) return false;
+  return node.metadata.image().brokers.get(node.identity.nodeId as BrokerId)?.fenced === false;
 }
 
 function outOfSyncBecause(node: AssembledNode | undefined): string | undefined {

@@ -1,5 +1,5 @@
 /**
- * The HTTP listener for operators: `/livez`, `/readyz`, `/readyz/replicas`, `/metrics`. It serves no records and changes nothing. It uses
+ * The HTTP listener for operators: `/livez`, `/readyz`, `/readyz/clients`, `/readyz/replicas`, `/metrics`. It serves no records and changes nothing. It uses
  * no framework, because a framework would add a fifth to the start time of a node for a few fixed responses.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
@@ -10,6 +10,8 @@ import { httpConnectionsMax, httpHeaderBytesMax, httpRequestMsMax } from '../lim
 export interface HttpListenerSource {
   /** Undefined if the node is ready; otherwise a sentence with the reason. */
   notReadyBecause(): string | undefined;
+  /** Like `notReadyBecause`, but undefined also for a broker that serves its partitions without a metadata leader. */
+  notServingBecause(): string | undefined;
   /** Undefined if the node is ready and its replicas are in sync; otherwise a sentence with the reason. */
   notInSyncBecause(): string | undefined;
   scrape(): Promise<string>;
@@ -33,6 +35,7 @@ type Route = (source: HttpListenerSource) => Answer | Promise<Answer>;
 const routes: ReadonlyMap<string, Route> = new Map<string, Route>([
   ['/livez', () => json(200, { status: 'live' })],
   ['/readyz', (source) => readiness(source.notReadyBecause())],
+  ['/readyz/clients', (source) => readiness(source.notServingBecause())],
   ['/readyz/replicas', (source) => readiness(source.notInSyncBecause())],
   [
     '/metrics',

@@ -142,12 +142,12 @@ function protocolListeners(
     : [first, ...rest];
 }
 
-/** Parses items as `EXTERNAL://host:9192`. Names are in capitals, as in Kafka. */
+/** Parses items as `EXTERNAL://host:9192`. As in Kafka, names are in capitals, and an IPv6 address needs no brackets. */
 function parsed(setting: string, items: readonly string[], problems: string[]): readonly Place[] {
   const places: Place[] = [];
   for (const item of items) {
     const [, text = '', host = '', digits = ''] =
-      /^([\w.-]+):\/\/(\[[\da-f:.%]+\]|[\w.%-]*):(\d{1,5})$/i.exec(item) ?? [];
+      /^([\w.-]+):\/\/(\[[\da-f:.%]+\]|[\w.%-]*|[\da-f]*:[\da-f]*:[\da-f:.]*):(\d{1,5})$/i.exec(item) ?? [];
     const name = text.toUpperCase();
     const port = Number(digits);
     if (name === '' || name.length > 100 || port < 1 || port > 65_535)

@@ -6,6 +6,8 @@ import { allSettings, environmentSource, resolveNodeSettings } from '../../src/i
 
 interface Service {
   readonly image: string;
+  readonly build?: object;
+  readonly pull_policy?: string;
   readonly environment: Readonly<Record<string, string | number>>;
   readonly ports: readonly string[];
   readonly volumes: readonly string[];
@@ -24,4 +26,9 @@ it.each(nodes)('%s', (name, { environment, ports }) => {
   expect(unknown).toEqual([]);
   expect(initialVoters.get(nodeId ?? 0)).toBe(`${name}:9094`);
   expect(ports).toEqual(outside.map(({ port, advertised }) => `127.0.0.1:${advertised.port}:${port}`));
+});
+
+it('one service builds the image, and none pulls an image of that name', () => {
+  expect(nodes.filter(([, { build }]) => build !== undefined)).toHaveLength(1);
+  expect(nodes.map(([, service]) => service.pull_policy)).toEqual(['never', 'never', 'never']);
 });

@@ -1,11 +1,13 @@
 /** Runs the pods of the Kubernetes manifests as nodes in this process: their environment, ports and probes. */
+import { Admin } from '@ottla/admin';
 import { silentLogger } from '@ottla/base';
 import { createNodeRandomness } from '@ottla/platform-node';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../../src/cluster/free-ports.ts';
 import {
   allSettings,
   environmentSource,
+  type Node,
   type NodeSettings,
   resolveNodeSettings,
   startNodeWith,
@@ -49,6 +51,14 @@ describe.skipIf(!hasKubectl).each(['single', 'small', 'production'])('the overla
     }
   });
 
+  it('advertises the address of a machine with IPv6', () => {
+    for (const pod of podsOf(manifests, '2001:db8::7')) {
+      const { listeners } = settingsOf(pod);
+      for (const { name, advertised } of [...listeners.kafka, ...listeners.grpc])
+        if (name?.name === 'EXTERNAL') expect(advertised.host).toBe('2001:db8::7');
+    }
+  });
+
   it('lets only its own pods connect to port 9094', () => {
     const policies = manifests.filter(({ kind }) => kind === 'NetworkPolicy');
     const rules = policies.flatMap(({ spec }) => spec.ingress).filter(({ ports }) => ports.some(isPeer));
@@ -66,15 +76,7 @@ describe.skipIf(!hasKubectl).each(['single', 'small', 'production'])('the overla
   });
 
   it('starts as a cluster whose probes succeed', async () => {
-    const free = await freePorts(local, pods.length * portsPerPod, createNodeRandomness());
-    const places = new Map(pods.map((pod, index) => [pod.name, free.slice(index * portsPerPod)]));
-    const starts = pods.map((pod) =>
-      startNodeWith(
-        settingsOf(pod, (text) => relocated(text, pod.name, places)),
-        { memory: true, logger: silentLogger },
-      ),
-    );
-    const nodes = await Promise.all(starts);
+    const nodes = await start(pods);
 
     for (const [index, { container }] of pods.entries())
       for (const { httpGet } of [container.startupProbe, container.readinessProbe, container.livenessProbe]) {
@@ -85,6 +87,46 @@ describe.skipIf(!hasKubectl).each(['single', 'small', 'production'])('the overla
     await Promise.all(nodes.map((node) => node.stop()));
   });
 });
+
+describe.skipIf(!hasKubectl)('the overlay production', () => {
+  const manifests = hasKubectl ? render('production') : [];
+
+  it('keeps the pods of each set in different zones', () => {
+    const sets = manifests.filter(({ kind }) => kind === 'StatefulSet').map(({ spec }) => spec.template);
+
+    expect(sets).toHaveLength(2);
+    for (const { metadata, spec } of sets)
+      expect(spec.topologySpreadConstraints).toEqual([
+        {
+          maxSkew: 1,
+          topologyKey: 'topology.kubernetes.io/zone',
+          whenUnsatisfiable: 'DoNotSchedule',
+          labelSelector: { matchLabels: metadata.labels },
+        },
+      ]);
+  });
+
+  it('refuses topics while a broker is missing', async () => {
+    const pods = podsOf(manifests).filter(({ name }) => name !== 'ottla-1' && name !== 'ottla-2');
+    const nodes = await start(pods);
+    const admin = new Admin({ bootstrapServers: nodes[0]?.grpcBootstrap ?? '' });
+    onTestFinished(async () => {
+      await admin.close();
+      await Promise.all(nodes.map((node) => node.stop()));
+    });
+
+    await expect(admin.createTopics([{ name: 'early' }])).rejects.toMatchObject({
+      kafkaError: 'INVALID_REPLICATION_FACTOR',
+    });
+  });
+});
+
+async function start(pods: readonly Pod[]): Promise<readonly Node[]> {
+  const free = await freePorts(local, pods.length * portsPerPod, createNodeRandomness());
+  const places = new Map(pods.map((pod, index) => [pod.name, free.slice(index * portsPerPod)]));
+  const settings = pods.map((pod) => settingsOf(pod, (text) => relocated(text, pod.name, places)));
+  return await Promise.all(settings.map((one) => startNodeWith(one, { memory: true, logger: silentLogger })));
+}
 
 const own = { 'app.kubernetes.io/name': 'ottla' };
 const isPeer = ({ port }: { readonly port: string }): boolean => port === 'peer';

@@ -31,7 +31,11 @@ export interface Container {
 
 export interface PodTemplate {
   readonly metadata: { readonly labels: Labels };
-  readonly spec: { readonly containers: readonly Container[]; readonly initContainers?: readonly Container[] };
+  readonly spec: {
+    readonly containers: readonly Container[];
+    readonly initContainers?: readonly Container[];
+    readonly topologySpreadConstraints?: readonly object[];
+  };
 }
 
 /** A manifest with the fields that the tests read. Each kind has only some of them. */
@@ -80,13 +84,13 @@ function offline(): NodeJS.ProcessEnv {
 }
 
 /** All pods of the StatefulSets. */
-export function podsOf(manifests: readonly Manifest[]): readonly Pod[] {
+export function podsOf(manifests: readonly Manifest[], hostIp = '192.0.2.7'): readonly Pod[] {
   return manifests
     .filter(({ kind }) => kind === 'StatefulSet')
-    .flatMap((set) => Array.from({ length: set.spec.replicas }, (_, index) => podOf(manifests, set, index)));
+    .flatMap((set) => Array.from({ length: set.spec.replicas }, (_, index) => podOf(manifests, set, index, hostIp)));
 }
 
-function podOf(manifests: readonly Manifest[], { metadata, spec }: Manifest, index: number): Pod {
+function podOf(manifests: readonly Manifest[], { metadata, spec }: Manifest, index: number, hostIp: string): Pod {
   const { labels } = spec.template.metadata;
   const container = spec.template.spec.containers[0]!;
   const name = `${metadata.name}-${index}`;
@@ -94,7 +98,7 @@ function podOf(manifests: readonly Manifest[], { metadata, spec }: Manifest, ind
     'metadata.name': name,
     'metadata.namespace': metadata.namespace ?? '',
     "metadata.labels['apps.kubernetes.io/pod-index']": `${index}`,
-    'status.hostIP': '192.0.2.7',
+    'status.hostIP': hostIp,
   };
   const environment = imageEnvironment();
   for (const { configMapRef } of container.envFrom)

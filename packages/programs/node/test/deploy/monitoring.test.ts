@@ -87,6 +87,10 @@ it.each(files)('%s works with any data source for Prometheus', (file) => {
   expect(templating.list[0]).toMatchObject({ name: 'datasource', type: 'datasource', query: 'prometheus' });
 });
 
+it('an alert fires if no node is left to be scraped', () => {
+  expect(rules.filter(({ expr }) => /\bor absent\(ottla_\w+\)$/.test(expr))).toHaveLength(1);
+});
+
 it('the runbook has an entry for each alert, to which the alert leads', () => {
   const section = read('docs/operations/runbook.md').split('\n## Alerts\n')[1]?.split('\n## ')[0] ?? '';
   const entries = [...section.matchAll(/^\| `(\w+)` \| .+ \| .+ \|$/gm)].map(([, name]) => name);

@@ -11,6 +11,7 @@ beforeEach(async () => {
   scrape = async () => 'ottla_up 1\n';
   listener = await openHttpListener('127.0.0.1', 0, {
     notReadyBecause: () => reason,
+    notServingBecause: () => reason,
     notInSyncBecause: () => reason ?? replicas,
     scrape: () => scrape(),
   });
@@ -60,7 +61,7 @@ describe('the HTTP listener', () => {
 
     expect([unknown.status, await unknown.json()]).toEqual([
       404,
-      { error: 'there is no such path; the paths are /livez, /readyz, /readyz/replicas, /metrics' },
+      { error: 'there is no such path; the paths are /livez, /readyz, /readyz/clients, /readyz/replicas, /metrics' },
     ]);
     expect([network.status, network.headers.get('allow')]).toEqual([405, 'GET, HEAD']);
   });
@@ -68,6 +69,7 @@ describe('the HTTP listener', () => {
   it('names the port that is in use', async () => {
     const second = openHttpListener('127.0.0.1', listener.port, {
       notReadyBecause: () => undefined,
+      notServingBecause: () => undefined,
       notInSyncBecause: () => undefined,
       scrape,
     });
