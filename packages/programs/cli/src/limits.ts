@@ -19,3 +19,9 @@ export const keysPerDeletion = 128;
 
 /** Milliseconds that interrupted moves have to end their session. Then the process exits, and the session expires. */
 export const interruptedMsMax = 2_000;
+
+/** Milliseconds without contact from which a voter can be readmitted. A voter with contact is left as it is. */
+export const voterSilenceMsMin = 2_000;
+
+/** Milliseconds between the attempts to add a readmitted node that does not run yet. */
+export const readmissionRetryMs = 500;

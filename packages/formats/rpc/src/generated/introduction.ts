@@ -65,6 +65,8 @@ export interface IntroduceResponse {
   readonly onlyBroker: boolean;
   /** The highest level of `metadata.version` that the node supports. 0: its version does not report it. */
   readonly metadataLevelMax: number;
+  /** The term of the entry at `commit`, if that is the current term of the node; otherwise -1. 0: its version does not report it. */
+  readonly commitTerm: number;
 }
 
 /** Encodes and decodes {@link IntroduceResponse}. */
@@ -74,6 +76,10 @@ export const IntroduceResponse: MessageCodec<IntroduceResponse> = {
 };
 
 export function writeIntroduceResponse(writer: ProtoWriter, message: IntroduceResponse): void {
+  if (message.commitTerm !== 0) {
+    writer.int64(message.commitTerm);
+    writer.tag(88);
+  }
   if (message.metadataLevelMax !== 0) {
     writer.int32(message.metadataLevelMax);
     writer.tag(80);
@@ -133,6 +139,7 @@ export function readIntroduceResponse(reader: ProtoReader): IntroduceResponse {
   let leaderId: number = 0;
   let onlyBroker: boolean = false;
   let metadataLevelMax: number = 0;
+  let commitTerm: number = 0;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -186,11 +193,14 @@ export function readIntroduceResponse(reader: ProtoReader): IntroduceResponse {
       case 80:
         metadataLevelMax = reader.int32();
         break;
+      case 88:
+        commitTerm = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, nodeId, standing, voters, members, settled, commit, leaderId, onlyBroker, metadataLevelMax };
+  return { clusterId, nodeId, standing, voters, members, settled, commit, leaderId, onlyBroker, metadataLevelMax, commitTerm };
 }
 
 /** The methods of the service ottla.peer.v1.Introduction. */

@@ -16,9 +16,11 @@ import {
 } from '@ottla/base';
 import {
   type Entry,
+  emptyMembership,
   type LogIndex,
   type Membership,
   type NodeId,
+  type Place,
   type Leadership as RaftLeadership,
   type RaftOptions,
   RaftStateError,
@@ -67,6 +69,8 @@ export interface QuorumLogOptions {
    * could vote twice in a term (FAULT-27).
    */
   readonly remember?: () => Promise<void>;
+  /** `RaftOptions.joinedAt`, read after the gate has permitted the start. With it, a new store has no initial voters. */
+  readonly joinedAt?: () => Place | undefined;
   readonly transport: PeerTransport;
   readonly raft?: Omit<RaftOptions, 'id' | 'randomness'>;
   readonly tickMs?: number;
@@ -185,7 +189,8 @@ export class QuorumLog implements ReplicatedLog {
       await opening.close();
       throw error;
     }
-    return await opened(storage.path, () => opening.bootstrap(initialVoters));
+    const membership = this.#options.joinedAt?.() === undefined ? initialVoters : emptyMembership;
+    return await opened(storage.path, () => opening.bootstrap(membership));
   }
 
   /** Reads a legacy log. It can only become the log of a single voter, because other initial voters would start without it. */
@@ -203,7 +208,7 @@ export class QuorumLog implements ReplicatedLog {
     try {
       return new QuorumNode({
         platform,
-        raft: { ...raft, id: storage.owner.nodeId },
+        raft: { ...raft, id: storage.owner.nodeId, joinedAt: this.#options.joinedAt?.() },
         opened,
         transport,
         stateMachine: this.#stateMachine(),

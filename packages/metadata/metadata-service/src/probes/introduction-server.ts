@@ -24,12 +24,13 @@ function introductionOf(options: IntroductionServerOptions): IntroduceResponse {
   const known = status();
   if (known === undefined || known === 'alone') {
     const standing = known === 'alone' ? PeerStanding.alone : PeerStanding.starting;
-    return { ...node, standing, voters: [], members: [], settled: false, commit: 0, leaderId: -1 };
+    return { ...node, standing, voters: [], members: [], settled: false, commit: 0, commitTerm: -1, leaderId: -1 };
   }
   const { membership, commit, leader, isMembershipCommitted: settled } = known;
   const members = membersOf(membership);
   const voters = members.filter((id) => isVoter(membership, id));
-  return { ...node, standing: standingOf(known), voters, members, settled, commit, leaderId: leader ?? -1 };
+  const commitTerm = known.hasCommittedInTerm ? known.term : -1;
+  return { ...node, standing: standingOf(known), voters, members, settled, commit, commitTerm, leaderId: leader ?? -1 };
 }
 
 function standingOf({ id, membership }: RaftStatus): PeerStanding {

@@ -2,6 +2,7 @@
  * Detects a wiped disk. A node without a log that is no initial voter asks the members before it starts one. If a member knows it as
  * a voter, the node was here before, and has lost its votes and confirmed entries with its log (FAULT-27). It is then refused.
  * Only the answers of members that know a leader count. A member that does not know yet that the node is a voter permits the start.
+ * Its commit index protects against an earlier node with the same id (`RaftOptions.joinedAt`).
  *
  *     created --permitted()--> asking --a member does not know it as a voter--> permitted
  *                              `--a member does, noteMemberContact(), or close()--> refused
@@ -9,6 +10,7 @@
  * A node that is only a broker never votes. It may come back with an empty disk, and joins again before it starts its log.
  */
 import type { RpcNetwork, Timer, Timers } from '@ottla/base';
+import type { LogIndex, Place, Term } from '@ottla/raft-core';
 import { BootstrapError, wipedVoterError } from '@ottla/raft-node';
 import { wipedDiskRetryMsMax, wipedDiskRetryMsMin } from '../limits.ts';
 import { type FoundMember, queryMembers } from './query-members.ts';
@@ -35,6 +37,7 @@ export class WipedDiskCheck {
   #isOver = false;
   #isAsking = false;
   #faults: readonly string[] = [];
+  #joinsAt: Place | undefined;
   #pauseMs: number = wipedDiskRetryMsMin;
 
   constructor(options: WipedDiskCheckOptions) {
@@ -51,14 +54,25 @@ export class WipedDiskCheck {
     return this.#isAsking ? this.#faults.join('; ') || 'no response yet' : undefined;
   }
 
-  /** Resolves when the node may start its log. Rejects with a `BootstrapError` if it may not. */
-  async permitted(): Promise<void> {
+  /**
+   * Resolves when the node may start its log, with the entry at which it joins; members of an earlier version report none.
+   * Rejects with a `BootstrapError` if it may not.
+   */
+  async permitted(): Promise<Place | undefined> {
     this.#isAsking = true;
     try {
       await Promise.race([this.#refused, this.#untilPermitted()]);
+      return this.#joinsAt;
     } finally {
       this.#isAsking = false;
     }
+  }
+
+  /** For an initial voter that the others refuse: asks once. Resolves with the entry at which it joins, if its id is no voter now. */
+  async removedAt(): Promise<Place | undefined> {
+    const { addresses, nodeId, clusterId, platform } = this.#options;
+    const { members } = await queryMembers(platform.rpc, clusterId, addresses);
+    return members.some(({ voters }) => voters.includes(nodeId)) ? undefined : latestCommit(members);
   }
 
   /** Called when a Raft message arrives: its sender considers this node a member. A learner may have lost its disk. */
@@ -87,7 +101,8 @@ export class WipedDiskCheck {
     const knowing = members.find(({ voters }) => voters.includes(nodeId));
     if (knowing !== undefined) throw wipedVoterError(knowing.nodeId);
     this.#faults = faults;
-    if (members.length === 0) return false;
+    if (!members.some(isSettled)) return false;
+    this.#joinsAt = latestCommit(members);
     if (join === undefined || this.#isOver) return true;
     this.#faults = ['the metadata leader is being asked to add it'];
     const refusal = await join(members);
@@ -101,4 +116,16 @@ export class WipedDiskCheck {
       this.#pauseMs = Math.min(this.#pauseMs * 2, wipedDiskRetryMsMax);
     });
   }
+}
+
+/** Whether the membership of this member is committed, at or before an entry that was committed in its own term. */
+function isSettled({ settled, commitTerm }: FoundMember): boolean {
+  return settled && commitTerm >= 0;
+}
+
+function latestCommit(members: readonly FoundMember[]): Place | undefined {
+  const [latest] = members
+    .filter((member) => isSettled(member) && member.commitTerm > 0)
+    .sort((one, other) => other.commit - one.commit);
+  return latest && { index: latest.commit as LogIndex, term: latest.commitTerm as Term };
 }

@@ -23,7 +23,9 @@ export function joiningNode(options: QuorumJoinOptions): JoiningNode {
   return {
     gate: {
       begin: () => join.begin(),
-      permitted: () => check.permitted(),
+      permitted: async () => {
+        await check.permitted();
+      },
       close: () => check.close(),
     },
     around: (transport) => ({

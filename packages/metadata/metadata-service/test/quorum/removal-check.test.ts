@@ -99,6 +99,7 @@ test('the response of a node that may lag behind, or belongs to another cluster,
     commit: 90,
     leaderId: 1,
     onlyBroker: false,
+    commitTerm: 1,
     metadataLevelMax: 4,
   };
   const says = (change: Partial<IntroduceResponse>, of: Partial<RaftStatus> = {}): boolean =>

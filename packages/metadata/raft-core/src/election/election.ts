@@ -20,7 +20,7 @@ import {
  * be the only one with a log that can win (dissertation 4.2.2). Its own vote does not count in this case.
  */
 export function isElectable(raft: RaftState): boolean {
-  if (raft.abstains) return false;
+  if (raft.abstains || raft.log.lastIndex < raft.joinedAt.index) return false;
   return raft.memberships.since(raft.commit).some((membership) => isVoter(membership, raft.id));
 }
 
@@ -114,22 +114,24 @@ export function onPreVote(raft: RaftState, request: PreVote): void {
     !raft.abstains &&
     raft.rules.mayPreVoteIn(request.term, raft.term) &&
     !ignoresCandidate(raft, request) &&
-    raft.rules.isUpToDate(request.last, raft.log.last);
+    hasRecentLog(raft, request);
   sendIn(raft, granted ? request.term : raft.term, request.from, { kind: 'preVoteReply', granted });
 }
 
 /** Raft Figure 2, RequestVote, for a request of the current term. The response is sent when the vote is durable. */
 export function onVote(raft: RaftState, request: Vote): void {
-  const granted =
-    !raft.abstains &&
-    raft.rules.mayVoteFor(request.from, raft.vote) &&
-    raft.rules.isUpToDate(request.last, raft.log.last);
+  const granted = !raft.abstains && raft.rules.mayVoteFor(request.from, raft.vote) && hasRecentLog(raft, request);
   if (granted) {
     raft.vote = request.from;
     if (raft.role.kind === 'preCandidate') becomeFollower(raft, raft.term, undefined);
     resetElectionTimer(raft);
   }
   send(raft, request.from, { kind: 'voteReply', granted });
+}
+
+/** Raft §5.4.1. A node that still catches up after it has joined compares with the entries that it lacks, too. */
+function hasRecentLog({ rules, log, joinedAt }: RaftState, { last }: PreVote | Vote): boolean {
+  return rules.isUpToDate(last, log.last) && rules.isUpToDate(last, joinedAt);
 }
 
 /**

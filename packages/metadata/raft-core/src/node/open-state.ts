@@ -1,5 +1,5 @@
 /** Creates the initial state of a node from its stored state. */
-import { higher, noIndex } from '../ids.ts';
+import { higher, noIndex, type Term } from '../ids.ts';
 import { Durability } from '../log/durability.ts';
 import { RaftLog } from '../log/raft-log.ts';
 import { MembershipHistory } from '../membership/membership-history.ts';
@@ -17,6 +17,8 @@ export function openState(options: RaftOptions, stored: StoredState, rules: Raft
   const { hardState, snapshot } = stored;
   const { log, memberships } = openLog(stored);
   const randomness = options.randomness.stream(`raft node ${options.id}`);
+  const { joinedAt = { index: noIndex, term: 0 as Term } } = options;
+  const isBeforeJoin = hardState.term < joinedAt.term;
   const raft: RaftState = {
     id: options.id,
     settings: settingsOf(options),
@@ -24,14 +26,15 @@ export function openState(options: RaftOptions, stored: StoredState, rules: Raft
     randomness,
     life: randomness.uint32(),
     abstains: options.abstains === true,
+    joinedAt,
     log,
     durability: new Durability(log.lastIndex),
     memberships,
     outbox: new Outbox(),
     forwardedReads: new ForwardedReads(),
     now: 0,
-    term: hardState.term,
-    vote: rules.rememberedVote(hardState.vote),
+    term: isBeforeJoin ? joinedAt.term : hardState.term,
+    vote: isBeforeJoin ? undefined : rules.rememberedVote(hardState.vote),
     commit: higher(hardState.commit, snapshot.index),
     applying: snapshot.index,
     role: { kind: 'follower' },

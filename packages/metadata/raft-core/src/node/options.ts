@@ -2,6 +2,7 @@
 import { assert, type Randomness } from '@ottla/base';
 import type { NodeId } from '../ids.ts';
 import * as defaults from '../limits.ts';
+import type { Place } from '../log/entry.ts';
 
 export interface RaftOptions {
   readonly id: NodeId;
@@ -16,6 +17,13 @@ export interface RaftOptions {
    * option is not stored, so every start must set it. To repair the node, remove it and add it again with a new id.
    */
   readonly abstains?: boolean;
+  /**
+   * For a node that began with an empty disk in a running cluster: an entry that was committed in its own term, while this
+   * id was no voter. An earlier node may have had the id, and nodes with old logs may still count on its votes and
+   * entries. So this node follows no leader of an earlier term, votes for no log that ends before the entry, and
+   * campaigns only when it has the entry. The option is not stored, so every start must set it.
+   */
+  readonly joinedAt?: Place | undefined;
   readonly limits?: Partial<RaftLimits>;
 }
 

@@ -8,6 +8,7 @@
 import type { Randomness } from '@ottla/base';
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import type { Durability } from '../log/durability.ts';
+import type { Place } from '../log/entry.ts';
 import type { RaftLog } from '../log/raft-log.ts';
 import type { MembershipHistory } from '../membership/membership-history.ts';
 import type { ForwardedReads, LeaderReads } from '../reading/waiting-reads.ts';
@@ -27,6 +28,8 @@ export interface RaftState {
   /** The number of this start of the node. */
   readonly life: number;
   readonly abstains: boolean;
+  /** `RaftOptions.joinedAt`; index and term are 0 without it. */
+  readonly joinedAt: Place;
   readonly log: RaftLog;
   readonly durability: Durability;
   readonly memberships: MembershipHistory;

@@ -21,6 +21,9 @@ export interface RaftStatus {
   readonly membership: Membership;
   /** Whether the membership is committed. If a committed one does not contain this node, it was removed. */
   readonly isMembershipCommitted: boolean;
+  /** Whether the entry at `commit` is of the current term. */
+  readonly hasCommittedInTerm: boolean;
+  /** Whether the node does not campaign, because its disk has lost data or it still catches up after it has joined. */
   readonly abstains: boolean;
   /** Ticks since the last message of the leader or the last vote; 0 for the leader itself. */
   readonly electionElapsed: number;
@@ -60,7 +63,8 @@ export function statusOf(raft: RaftState): RaftStatus {
     snapshotIndex: raft.snapshot.index,
     membership: memberships.current,
     isMembershipCommitted: memberships.currentIndex <= raft.commit,
-    abstains: raft.abstains,
+    hasCommittedInTerm: log.termAt(raft.commit) === raft.term,
+    abstains: raft.abstains || log.lastIndex < raft.joinedAt.index,
     electionElapsed: leader === undefined ? raft.electionElapsed : 0,
     transferTarget: leader?.transfer?.target,
     followers: [...(leader?.progress.values() ?? [])].map((progress) => followerStatusOf(raft, progress)),

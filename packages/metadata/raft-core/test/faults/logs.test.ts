@@ -366,3 +366,36 @@ it('FAULT-36: a leader without a quorum accepts a limited number of proposals an
   lone.receive(2, 1, 'appendAccepted', { match: lone.status.lastIndex });
   expect(lone.node.propose(new Uint8Array(10)).kind).toBe('accepted');
 });
+
+/** An earlier node had the id 1. It was removed at or before entry 5, which was committed in term 3. */
+const readmitted = { id: 1, joinedAt: place(5, 3) };
+
+it('FAULT-27: a readmitted node votes for no log from before its removal, although its own is empty', () => {
+  const grants = (last: ReturnType<typeof place>) => {
+    const lone = new LoneNode({ ...readmitted, voters: [] });
+    return [...lone.receive(2, 4, 'preVote', { last }), ...lone.receive(2, 4, 'vote', { last, transfer: false })].map(
+      (message) => 'granted' in message && message.granted,
+    );
+  };
+
+  expect(grants(place(4, 3))).toEqual([false, false]);
+  expect(grants(place(9, 2))).toEqual([false, false]);
+  expect(grants(place(5, 3))).toEqual([true, true]);
+});
+
+it('FAULT-27: a readmitted node confirms no entries of a deposed leader that still counts it as a voter', () => {
+  const lone = new LoneNode({ ...readmitted, voters: [] });
+  const append = { previous: place(0, 0), entries: entries(1, 2), commit: indexOf(0) };
+
+  expect(lone.receive(2, 2, 'append', append)).toMatchObject([{ kind: 'newerTerm', term: 3 }]);
+  expect(lone.receive(3, 3, 'append', append)).toMatchObject([{ kind: 'appendAccepted', match: 1 }]);
+});
+
+it('FAULT-27: a readmitted node does not campaign with the old part of the log, in which its id is a voter', () => {
+  const lone = new LoneNode({ ...readmitted, log: [1, 1], commit: 2 });
+  expect(lone.tick(100)).toEqual([]);
+
+  lone.receive(2, 3, 'append', { previous: place(2, 1), entries: entries(3, 3, 3, 3), commit: indexOf(5) });
+
+  expect(lone.tick(100)).toContainEqual(expect.objectContaining({ kind: 'preVote' }));
+});

@@ -12,7 +12,7 @@ export class BootstrapError extends OttlaError<BootstrapErrorCode> {}
 /** The possible repairs. */
 export const repairs: Readonly<Record<Exclude<BootstrapErrorCode, 'stopped'>, string>> = {
   otherDirectory:
-    'This node was in the cluster before, with another data directory, and may have voted. With this directory it could vote twice. If the directories were mixed up, start the node with its previous one. If its disk is lost, start this machine under a new id with an empty directory, and let it replace the old id: `ottla cluster members add NEW@HOST:PORT --remove OLD`. If the cluster never ran, empty the data directories of all initial voters and start them again.',
+    'This node was in the cluster before, with another data directory, and may have voted. With this directory it could vote twice. If the directories were mixed up, start the node with its previous one. If its disk is lost, run `ottla cluster members readmit ID`, and start the node again while that command waits. Or start this machine under a new id with an empty directory, and let it replace the old id: `ottla cluster members add NEW@HOST:PORT --remove OLD`. If the cluster never ran, empty the data directories of all initial voters and start them again.',
   otherFounders:
     'All initial voters need the same metadata.nodes, including the addresses: correct the setting. If the cluster already runs, start this node under an id that was never used, and add it with `ottla cluster members add`.',
   noMemory:

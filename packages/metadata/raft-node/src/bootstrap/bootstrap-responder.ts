@@ -90,6 +90,8 @@ export class BootstrapResponder {
       return { verdict, reason: `node ${id} was started with the initial voters ${ours}, not with ${theirs}` };
     const others = this.#bootstrappedWith;
     if (typeof others === 'string' || others.join() === initialVoters.map((voter) => voter.id).join()) return undefined;
+    if (others.length === 0 && initialVoters.some((voter) => voter.id === id))
+      return { verdict: MeetVerdict.otherDirectory, reason: `node ${id} has joined this cluster after its bootstrap` };
     return { verdict, reason: `node ${id} has a log already, which was bootstrapped ${withWhom(others, id)}` };
   }
 

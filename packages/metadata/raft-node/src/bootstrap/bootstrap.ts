@@ -119,6 +119,11 @@ export class Bootstrap {
     this.#waitTimer ??= this.#options.platform.timers.after(memberHeardMs, () => this.#end(wipedAfterBootstrap(from)));
   }
 
+  /** The node starts its log as a new member. It has no directory ids of the others, so it confirms none (INV-FOUND-2). */
+  becomeNewMember(): void {
+    this.#answers.begin([]);
+  }
+
   /** Ends the bootstrap. */
   close(): void {
     if (this.#phase !== 'permitted') this.#end(this.#refusal() ?? stopped());

@@ -1,5 +1,4 @@
-/** `ottla cluster members [add | remove]`: the members of the metadata quorum. */
-
+/** `ottla cluster members [add | remove | readmit]`: the members of the metadata quorum. */
 import type { MemberChange, QuorumView } from '@ottla/admin';
 import type { Command } from 'commander';
 import { duration } from '../input/typed-values.ts';
@@ -10,6 +9,7 @@ import { type ClientFlags, clientCommand, print, repeated, say, withAdmin } from
 import { changeUntilDone, isNoMember } from './member-change.ts';
 import { lagOf } from './member-lag.ts';
 import { type LeftToDo, leftToDo } from './member-progress.ts';
+import { type ReadmitFlags, readmit } from './member-readmission.ts';
 import { addThrottle } from './moves.ts';
 import { queryServers, quorumOf, serversBut } from './query-servers.ts';
 import { type ReplaceFlags, replaceReplicas } from './replace-replicas.ts';
@@ -21,6 +21,8 @@ interface ChangeFlags extends ReplaceFlags {
 }
 
 const timeoutSecondsDefault = 300;
+/** Kubernetes waits up to five minutes before it starts a failed container again. */
+const readmissionSecondsDefault = 600;
 /** Checks whether another membership change has ended, before this one is requested anyway. */
 const settledLooksMax = 10;
 const settledLookMs = 300;
@@ -43,6 +45,10 @@ export function addMemberCommands(cluster: Command): void {
     .option('--no-copy', 'do not copy the replicas of removed nodes');
   addThrottle(adding).action(add);
   changing(members.command('remove <id...>').description('remove nodes')).action(remove);
+  const readmitting = members
+    .command('readmit <id[@host:port]>')
+    .description('let a voter that has lost its data directory return under its id, with an empty one');
+  changing(readmitting, readmissionSecondsDefault).action(readmitMember);
 }
 
 /** The members as a table. */
@@ -56,14 +62,9 @@ export function printMembers(flags: ClientFlags, { leaderId, committedPosition, 
   });
 }
 
-function changing(command: Command): Command {
+function changing(command: Command, timeoutSeconds: number = timeoutSecondsDefault): Command {
   return clientCommand(command)
-    .option(
-      '--timeout <seconds>',
-      'how long to wait until the change is complete',
-      duration(1, 1000),
-      timeoutSecondsDefault,
-    )
+    .option('--timeout <seconds>', 'how long to wait until the change is complete', duration(1, 1000), timeoutSeconds)
     .option('--force', 'also if a removed node has the only replica of a partition');
 }
 
@@ -79,6 +80,12 @@ async function add(texts: readonly string[], flags: ChangeFlags): Promise<void> 
 
 async function remove(texts: readonly string[], flags: ChangeFlags): Promise<void> {
   await change(flags, { add: [], remove: texts.map(idOf) });
+}
+
+async function readmitMember(text: string, flags: ReadmitFlags): Promise<void> {
+  const { id, address } = text.includes('@') ? memberOf(text) : { id: idOf(text), address: undefined };
+  const outcome = await readmit(flags, id, address);
+  say(flags, outcome, await quorumOf(flags));
 }
 
 async function change(given: ChangeFlags, wanted: Required<MemberChange>): Promise<void> {

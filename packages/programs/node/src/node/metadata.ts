@@ -12,7 +12,7 @@ import {
   timedStores,
   type WipedDiskCheck,
 } from '@ottla/metadata-service';
-import { membersOf, type NodeId } from '@ottla/raft-core';
+import { membersOf, type NodeId, type Place } from '@ottla/raft-core';
 import {
   type Bootstrap,
   BootstrapError,
@@ -22,7 +22,7 @@ import {
 } from '@ottla/raft-node';
 import { caughtUpAgainMs } from '../limits.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
-import { markInitialised, type NodeIdentity } from './identity.ts';
+import { amendIdentity, markInitialised, type NodeIdentity } from './identity.ts';
 import { NodeError } from './node-error.ts';
 import {
   joiningText,
@@ -56,10 +56,7 @@ export interface NodeMetadata {
   readonly log: QuorumLog;
   /** The bootstrap handshake of the initial voters; undefined in a quorum of one. */
   readonly bootstrap: Bootstrap | undefined;
-  /**
-   * The check before the first start of a node that is no initial voter; undefined for initial voters and in a quorum
-   * of one.
-   */
+  /** The check before the first start of a node that does not bootstrap the cluster; undefined in a quorum of one. */
   readonly wipedDiskCheck: WipedDiskCheck | undefined;
   /** The check whether this node was removed; undefined in a quorum of one. */
   readonly removalCheck: RemovalCheck | undefined;
@@ -77,7 +74,8 @@ export function makeMetadata(platform: Platform, options: MetadataOptions): Node
   const stores = timedStores(platform.keyValueStores, platform.clock, measured.syncSeconds);
   const path = `${directory}/metadata`;
   const remember = (): Promise<void> => markInitialised(platform.files, directory, identity);
-  const context = { path, identity, settings, memory, onRemoved, remember };
+  const rememberJoin = (joinedAt: Place): Promise<void> => amendIdentity(platform.files, directory, { joinedAt });
+  const context = { path, identity, settings, memory, onRemoved, remember, rememberJoin };
   const quorum = makeQuorum({ ...platform, keyValueStores: stores }, context);
   measured.watch(() => quorum.log.member);
   const { metadataLogBytes, watchHistoryBytes } = brokerSettings(settings.resolved).memory;

@@ -2,7 +2,6 @@
 import { hostAndPort, type Platform, type RpcRegistration } from '@ottla/base';
 import { brokerSettings } from '@ottla/broker';
 import {
-  type BootstrapGate,
   type FoundMember,
   introductionServer,
   type LogMember,
@@ -13,10 +12,11 @@ import {
   RemovalCheck,
   WipedDiskCheck,
 } from '@ottla/metadata-service';
-import { emptyMembership, membershipOf, type NodeId, type RaftLimits } from '@ottla/raft-core';
+import { emptyMembership, membershipOf, type NodeId, type Place, type RaftLimits } from '@ottla/raft-core';
 import { Bootstrap, type InitialVoter, type KnownDirectories, RpcPeerTransport } from '@ottla/raft-node';
 import { peerHost } from '../settings/client-listeners.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
+import { bootstrapGate } from './bootstrap-gate.ts';
 import type { NodeIdentity } from './identity.ts';
 
 /** The log before its start, with everything around it. Most parts are undefined in a quorum of one. */
@@ -26,7 +26,7 @@ export interface NodeQuorum {
   readonly peers: MetadataPeers | undefined;
   /** The bootstrap handshake of the initial voters. */
   readonly bootstrap: Bootstrap | undefined;
-  /** The check before the first start of a node that is no initial voter. Undefined for initial voters. */
+  /** The check before the first start of a node that does not bootstrap the cluster. */
   readonly wipedDiskCheck: WipedDiskCheck | undefined;
   /** The check whether this node was removed. */
   readonly removalCheck: RemovalCheck | undefined;
@@ -47,6 +47,8 @@ export interface QuorumOptions {
   readonly onRemoved: () => void;
   /** Records in the data directory that the log is bootstrapped. */
   readonly remember: () => Promise<void>;
+  /** Records in the data directory at which entry this node joins a running cluster. */
+  readonly rememberJoin: (place: Place) => Promise<void>;
 }
 
 type QuorumPlatform = Pick<
@@ -80,7 +82,15 @@ function singleNodeQuorum(platform: QuorumPlatform, options: QuorumOptions): Nod
 
 function memberQuorum(
   platform: QuorumPlatform,
-  { path, identity, settings, memory, onRemoved, remember }: QuorumOptions & { readonly memory: KnownDirectories },
+  {
+    path,
+    identity,
+    settings,
+    memory,
+    onRemoved,
+    remember,
+    rememberJoin,
+  }: QuorumOptions & { readonly memory: KnownDirectories },
 ): NodeQuorum {
   const { clusterId, directoryId } = identity;
   const nodeId = identity.nodeId as NodeId;
@@ -93,9 +103,8 @@ function memberQuorum(
   const onlyBroker = !settings.roles.includes('metadata');
   const join = onlyBroker ? new QuorumJoin({ clusterId, nodeId, address, platform, member, addresses }) : undefined;
   const joins = join === undefined ? {} : { join: (members: readonly FoundMember[]) => join.join(members, true) };
-  const wipedDiskCheck = labels.has(nodeId)
-    ? undefined
-    : new WipedDiskCheck({ clusterId, nodeId, platform, addresses, ...joins });
+  const wipedDiskCheck = new WipedDiskCheck({ clusterId, nodeId, platform, addresses, ...joins });
+  const { gate, joinedAt } = bootstrapGate({ bootstrap, wipedDiskCheck, identity, initialVoters, rememberJoin });
   const transport = new RpcPeerTransport({
     platform,
     clusterId,
@@ -104,7 +113,7 @@ function memberQuorum(
     hints: labels,
     onEarlyContact: (from) => {
       bootstrap.noteMemberContact(from);
-      wipedDiskCheck?.noteMemberContact(from);
+      wipedDiskCheck.noteMemberContact(from);
     },
   });
   const log: QuorumLog = new QuorumLog({
@@ -119,7 +128,8 @@ function memberQuorum(
     initialVoters: labels.has(nodeId)
       ? membershipOf({ voters: [...labels.keys()], learners: [], labels })
       : emptyMembership,
-    bootstrap: gateOf(bootstrap, wipedDiskCheck),
+    bootstrap: gate,
+    joinedAt,
     remember,
     transport,
     raft: { limits: limitsOf(settings) },
@@ -139,22 +149,6 @@ function memberQuorum(
 /** The memory for slow followers. The other half of its share is for the entries after the last snapshot. */
 function limitsOf({ resolved }: NodeSettings): Partial<RaftLimits> {
   return { retainedBytesMax: brokerSettings(resolved).memory.metadataLogBytes / 2 };
-}
-
-/** A node that is no initial voter asks the members of the cluster whether its id was used before. */
-function gateOf(bootstrap: Bootstrap, wipedDiskCheck: WipedDiskCheck | undefined): BootstrapGate {
-  if (wipedDiskCheck === undefined) return bootstrap;
-  return {
-    begin: (bootstrappedWith) => bootstrap.begin(bootstrappedWith),
-    permitted: async () => {
-      await bootstrap.permitted();
-      await wipedDiskCheck.permitted();
-    },
-    close: () => {
-      bootstrap.close();
-      wipedDiskCheck.close();
-    },
-  };
 }
 
 /** The address of this node's peer port: the one in `metadata.nodes`, otherwise the advertised host. */

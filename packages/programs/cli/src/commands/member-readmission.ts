@@ -1,0 +1,95 @@
+/**
+ * `ottla cluster members readmit`: a voter that has lost its data directory returns under its id. The id first leaves the
+ * quorum, so that its lost votes and entries count for nothing. The node then joins like a new one: as a learner, and as a
+ * voter when it has caught up. Each step follows from the state of the quorum, so the command can be repeated.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Admin, QuorumMember } from '@ottla/admin';
+import { messageOf } from '@ottla/base';
+import { readmissionRetryMs, voterSilenceMsMin } from '../limits.ts';
+import { completeOf, placesText } from '../output/partition-list.ts';
+import { notice } from '../output/print.ts';
+import { UsageError } from '../usage-error.ts';
+import { type ClientFlags, withAdmin } from './client-options.ts';
+import { changeUntilDone } from './member-change.ts';
+import { quorumOf } from './query-servers.ts';
+
+export interface ReadmitFlags extends ClientFlags {
+  readonly timeout: number;
+  readonly force?: boolean;
+}
+
+/** Resolves with a sentence when the node votes. `address`: its peer port; by default the one in the membership. */
+export async function readmit(flags: ReadmitFlags, id: number, given: string | undefined): Promise<string> {
+  const endMs = performance.now() + flags.timeout * 1000;
+  const member = await memberOf(flags, id);
+  const address = given ?? member?.address;
+  if (address === undefined)
+    throw new UsageError(`node ${id} is no member, so its address is unknown; write ${id}@<host>:<peer port>`);
+  if (member?.role === 'voter' && (await responds(flags, member)))
+    return `node ${id} votes and responds, so it needs no readmission; nothing was changed`;
+  await withAdmin(flags, async (admin) => {
+    if (member?.role !== 'learner') await refuseLoss(admin, id, flags.force === true);
+    const options = { timeoutMs: endMs - performance.now(), showsProgress: false };
+    if (member?.role === 'voter') await changeUntilDone(admin, { add: [], remove: [id] }, options);
+    const resume = `\`ottla cluster members readmit ${id}@${address}\` continues`;
+    notify(flags, `node ${id} has no vote now; waiting until it runs with an empty data directory (${resume})`);
+    await addWhenStarted(admin, { id, address }, { flags, endMs, resume });
+  });
+  return `node ${id} votes again, with its new data directory`;
+}
+
+async function memberOf(flags: ClientFlags, id: number): Promise<QuorumMember | undefined> {
+  return (await quorumOf(flags)).members.find((member) => member.id === id);
+}
+
+/** A node that has just stopped still seems to have contact, so this looks twice. */
+async function responds(flags: ClientFlags, member: QuorumMember): Promise<boolean> {
+  const hasContact = (one: QuorumMember | undefined): boolean => (one?.silentMs ?? 0) < voterSilenceMsMin;
+  if (!hasContact(member)) return false;
+  await pause(voterSilenceMsMin + readmissionRetryMs);
+  return hasContact(await memberOf(flags, member.id));
+}
+
+/** The node would lead its partitions with empty logs if no other replica is complete. */
+async function refuseLoss(admin: Admin, id: number, isForced: boolean): Promise<void> {
+  const topics = await admin.describeTopics([], { sizes: false });
+  const lost = topics.flatMap(({ name: topic, partitions }) =>
+    partitions.filter((one) => completeOf(one).every((holder) => holder === id)).map((one) => ({ topic, ...one })),
+  );
+  const replicated = lost.filter(({ replicaIds }) => replicaIds.length > 1);
+  if (replicated.length > 0)
+    throw new Error(
+      `node ${id} had the only complete replica of ${placesText(replicated)}, and the other replicas would delete their records; first elect one of them with \`ottla topic elect-leaders TOPIC --unclean\`. Nothing was changed`,
+    );
+  if (lost.length > 0 && !isForced)
+    throw new Error(
+      `node ${id} had the only replica of ${placesText(lost)}; add --force to accept that these start again without records. Nothing was changed`,
+    );
+}
+
+/** The leader refuses a node that does not run yet. */
+async function addWhenStarted(
+  admin: Admin,
+  node: { readonly id: number; readonly address: string },
+  { flags, endMs, resume }: { readonly flags: ClientFlags; readonly endMs: number; readonly resume: string },
+): Promise<void> {
+  for (let reported = ''; ; await pause(readmissionRetryMs)) {
+    try {
+      const options = { timeoutMs: endMs - performance.now(), showsProgress: false };
+      await changeUntilDone(admin, { add: [node], remove: [] }, options);
+      return;
+    } catch (error) {
+      if ((error as { kafkaError?: unknown }).kafkaError !== 'INVALID_REQUEST') throw error;
+      const reason = messageOf(error).replace(' Nothing was changed.', '');
+      if (performance.now() >= endMs)
+        throw new Error(`${reason} Node ${node.id} has no vote until ${resume}`, { cause: error });
+      if (reason !== reported) notify(flags, reason);
+      reported = reason;
+    }
+  }
+}
+
+function notify({ json }: ClientFlags, line: string): void {
+  if (json !== true) notice(line);
+}
