@@ -27,10 +27,10 @@ import { runLimits } from './suites/limits.ts';
 import { runMirrorMaker } from './suites/mirror-maker.ts';
 import { runMoves } from './suites/moves.ts';
 import { runPythonGrpc } from './suites/python-grpc.ts';
-import { runRecover } from './suites/recover.ts';
 import { runReleased } from './suites/released.ts';
 import { runReplication } from './suites/replication.ts';
 import { runRoles } from './suites/roles.ts';
+import { runRunbook } from './suites/runbook.ts';
 import { runStalls } from './suites/stalls.ts';
 import { runStart } from './suites/start.ts';
 import { runStops } from './suites/stops.ts';
@@ -73,7 +73,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   kill: runKill,
   cluster: runCluster,
   replication: runReplication,
-  recover: runRecover,
+  runbook: () => runRunbook(process.env['OTTLA_E2E_PROCEDURE'] ?? ''),
   roles: runRoles,
   moves: runMoves,
   stops: runStops,
@@ -87,7 +87,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
 };
 
 /** Run only by name: `clients` includes the first one, and the others take long or need an idle machine. */
-const runByNameOnly: readonly string[] = ['node-clients', 'recover', 'stalls', 'stops', 'upgrade'];
+const runByNameOnly: readonly string[] = ['node-clients', 'stalls', 'stops'];
 
 // The suites end their processes and containers at the event `exit`, which a signal alone does not cause.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));

@@ -11,11 +11,11 @@ import { program, type RunningNode, startNodeProcess } from '../lib/node-process
 import { type Finished, runToEnd, waitUntil } from '../lib/processes.ts';
 import { Cut } from './cut.ts';
 
-/** A member, running or not. Its ports do not change. */
+/** A member, running or not. Its roles and ports can change while it is stopped. */
 export interface Member {
   readonly id: number;
-  readonly roles: string;
-  readonly ports: { readonly kafka: number; readonly grpc: number; readonly peer: number; readonly http: number };
+  roles: string;
+  ports: { readonly kafka: number; readonly grpc: number; readonly peer: number; readonly http: number };
   readonly cut: Cut;
   /** The program of another build. Undefined: the current one. */
   program: string | undefined;
@@ -120,12 +120,15 @@ export class RealCluster {
 
   /** The other members are lost, with their disks. Nodes start with the address of this member only. */
   loseAllBut(survivor: Member): void {
-    for (const lost of this.members.filter((member) => member !== survivor)) {
-      lost.cut.close();
-      rmSync(this.directoryOf(lost), { recursive: true, force: true });
-    }
-    this.members.splice(0, this.members.length, survivor);
+    for (const lost of this.members.filter((member) => member !== survivor)) this.forget(lost);
     this.#initialVoters = [survivor];
+  }
+
+  /** A stopped member is lost, with its disk. */
+  forget(lost: Member): void {
+    lost.cut.close();
+    rmSync(this.directoryOf(lost), { recursive: true, force: true });
+    this.members.splice(this.members.indexOf(lost), 1);
   }
 
   async kill(member: Member): Promise<void> {
@@ -157,7 +160,12 @@ export class RealCluster {
     return runToEnd([process.execPath, program, ...parameters, '--bootstrap-server', this.bootstrap()]);
   }
 
-  /** The same, and the command must succeed. */
+  /** Runs `ottla …` with the address of this node. */
+  cliAt(asked: Member, ...parameters: readonly string[]): Promise<Finished> {
+    return runToEnd([process.execPath, program, ...parameters, '--bootstrap-server', this.bootstrap(asked)]);
+  }
+
+  /** Like `cli`, and the command must succeed. */
   async mustCli(...parameters: readonly string[]): Promise<string> {
     const { code, stdout, stderr } = await this.cli(...parameters);
     if (code !== 0) throw new Error(`ottla ${parameters.join(' ')} ended with ${code}: ${stderr}${stdout}`);

@@ -5,18 +5,22 @@ import { build, type Plugin } from 'esbuild';
 import { root, runToEnd } from './processes.ts';
 import type { Found } from './requirements.ts';
 
-/** The last version without containers, named listeners and nodes that are only brokers. */
-const commit = '380b161515d0e3ebd1ebb0ad252135c2ac8e4989';
+/** The releases, the oldest first, and whether their partitions can have several replicas. */
+export const releases = [
+  { commit: 'bbe44b6b', replicates: false },
+  { commit: 'b5347022', replicates: true },
+] as const;
+
 /** The first release has no worker threads. */
 const workerModule = 'programs/node/src/workers/worker-main.ts';
 
 /**
- * The file that Node runs as `ottla`, or the reason why there is none. `OTTLA_E2E_OLD_PROGRAM` can name another version. A shallow
+ * The file that Node runs as `ottla` of the last release, or the reason why there is none. `OTTLA_E2E_OLD_PROGRAM` can name another version. A shallow
  * clone has no earlier version, which is no failure with `OTTLA_E2E_STRICT` either.
  */
 export async function findEarlierVersion(): Promise<Found<string>> {
   const given = process.env['OTTLA_E2E_OLD_PROGRAM'];
-  return given === undefined ? findVersion(commit) : { found: given };
+  return given === undefined ? findVersion(releases[1].commit) : { found: given };
 }
 
 /** The file that Node runs as `ottla` for a commit, a tag or a branch, or the reason why there is none. */

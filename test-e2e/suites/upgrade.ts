@@ -1,84 +1,102 @@
 /**
- * Three nodes of an earlier version are stopped one after another and started with the current one, while clients write and a group reads.
- * In between, both versions form the cluster: each node leads the metadata, and the commands of both versions work with it. The first node
- * also returns to the earlier version once, as in an upgrade that is cancelled.
+ * Three nodes of each release are stopped one after another and started with the current version, the metadata leader
+ * last. One node also returns to the release, as in an upgrade that is cancelled. `ottla cluster upgrade --execute` names
+ * exactly the nodes that run the release, and succeeds when none does. If the release replicates partitions, clients write
+ * and a group reads all the time.
  */
-import { Admin } from '@ottla/admin';
+import { messageOf } from '@ottla/base';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { ReplicatedLoad } from '../cluster/replicated-load.ts';
-import { restart, restartProblems } from '../cluster/restart.ts';
-import { findEarlierVersion } from '../lib/earlier-version.ts';
-import { program as currentProgram } from '../lib/node-process.ts';
-import { runToEnd, waitUntil } from '../lib/processes.ts';
-
-const leadMsMax = 60_000;
-const choice = { rate: 500, hasGroup: true };
+import { findVersion, releases } from '../lib/earlier-version.ts';
+import { runToEnd } from '../lib/processes.ts';
+import { mustBeHealthy, mustEqual, read, untilNone, withAdmin } from '../runbook/healthy.ts';
 
 /** The problems that were found. */
 export async function runUpgrade(): Promise<string[]> {
-  const earlier = await findEarlierVersion();
-  if ('found' in earlier) return upgradeFrom(earlier.found);
-  console.log(`SKIPPED ${earlier.missing}`);
-  return [];
+  const problems: string[] = [];
+  for (const { commit, replicates } of releases) {
+    const release = await findVersion(commit);
+    if ('missing' in release) {
+      console.log(`SKIPPED ${release.missing}`);
+      continue;
+    }
+    console.log(`  from ${commit}`);
+    const found = await upgradeFrom(release.found, replicates).catch((error: unknown) => [messageOf(error)]);
+    problems.push(...found.map((problem) => `from ${commit}: ${problem}`));
+  }
+  return problems;
 }
 
-async function upgradeFrom(earlier: string): Promise<string[]> {
-  const cluster = await RealCluster.started(undefined, earlier);
-  const problems: string[] = [];
+async function upgradeFrom(release: string, replicates: boolean): Promise<readonly string[]> {
+  const cluster = await RealCluster.started(undefined, release, { withoutProxies: true });
   try {
-    const load = await ReplicatedLoad.started('upgraded', cluster.members, choice);
-    const [first, second, third] = cluster.members as [Member, Member, Member];
-    const changeTo = async (version: string | undefined, member: Member): Promise<void> => {
-      member.program = version;
-      const done = await restart(cluster, member, load);
-      console.log(
-        `  node ${member.id} ${version === undefined ? 'upgraded' : 'back to the earlier version'}: stopped in ${done.stopMs.toFixed(0)} ms, all in sync ${done.wholeMs.toFixed(0)} ms after its start, slowest batch ${done.sdkMs} ms (SDK), ${done.kafkaMs} ms (KafkaJS)`,
-      );
-      problems.push(...restartProblems(done));
-    };
-    await changeTo(undefined, first);
-    problems.push(...(await useEachNode(cluster, earlier)));
-    await changeTo(earlier, first);
-    await changeTo(undefined, first);
-    await changeTo(undefined, second);
-    problems.push(...(await useEachNode(cluster, earlier)));
-    await changeTo(undefined, third);
-    console.log(`  ${(await cluster.mustCli('cluster', 'upgrade', '--execute')).trim()}`);
-    problems.push(...(await load.finish()));
+    await writeWith(release, cluster, 'before');
+    const choice = { rate: 100, hasGroup: true };
+    const load = replicates ? await ReplicatedLoad.started('upgraded', cluster.members, choice) : undefined;
+    await replaceNodes(cluster, release, load);
+    console.log((await cluster.mustCli('cluster', 'upgrade', '--execute')).trim().replaceAll(/^/gm, '  | '));
+    const levels = await withAdmin(cluster, (admin) => admin.raiseFeatureLevels({ validateOnly: true }));
+    mustEqual(
+      'the features below their highest level',
+      levels.filter(({ level, highest }) => level < highest),
+      [],
+    );
+    const problems = (await load?.finish()) ?? [];
+    for (const topic of ['before', 'between']) {
+      await cluster.mustCli('topic', 'alter', topic, '--replication-factor', '3');
+      mustEqual(`the records of ${topic}`, await read(cluster, topic), ['one', 'two']);
+    }
+    await mustBeHealthy(cluster);
+    return problems;
   } finally {
     await cluster.close();
   }
-  return problems;
 }
 
-let topics = 0;
+async function replaceNodes(cluster: RealCluster, release: string, load: ReplicatedLoad | undefined): Promise<void> {
+  const restartWith = async (program: string | undefined, member: Member): Promise<void> => {
+    mustEqual(`the exit code of node ${member.id}`, await cluster.stop(member), 0);
+    member.program = program;
+    await cluster.start(member);
+    await load?.untilInSync();
+    await load?.served();
+  };
+  const leader = await cluster.leader();
+  const [first, second] = cluster.members.filter((member) => member !== leader) as [Member, Member];
+  await restartWith(undefined, first);
+  await restartWith(undefined, second);
+  await mustNameOnly(leader, cluster, second);
+  await writeWith(release, cluster, 'between');
+  await restartWith(undefined, leader);
+  // This node registers with a leader of the current version.
+  await restartWith(release, first);
+  await mustNameOnly(first, cluster, second);
+  await untilNone(async () => {
+    const { code, stderr } = await cluster.cli('cluster', 'transfer-leader', String(first.id));
+    return code === 0 ? [] : [stderr];
+  });
+  await restartWith(undefined, first);
+}
 
-/** Each node leads the metadata once, and the commands of both versions in turn create a topic, write and read there. */
-async function useEachNode(cluster: RealCluster, earlier: string): Promise<string[]> {
-  const problems: string[] = [];
-  const admin = new Admin({ bootstrapServers: cluster.bootstrap() });
-  for (const member of cluster.members) {
-    await waitUntil(`node ${member.id} leads the metadata`, leadMsMax, async () => {
-      await admin.transferLeader(member.id).catch(() => undefined);
-      return (await cluster.leader()) === member;
-    });
-    topics += 1;
-    const topic = `both-${topics}`;
-    const version = topics % 2 === 0 ? earlier : currentProgram;
-    const ottla = (parameters: readonly string[], input = '') =>
-      runToEnd([process.execPath, version, ...parameters, '--bootstrap-server', cluster.bootstrap(member)], { input });
-    const results = [
-      await ottla(['topic', 'create', topic, '--partitions', '3', '--replication-factor', '3']),
-      await ottla(['produce', topic], 'one\ntwo\n'),
-      await ottla(['consume', topic, '--from-beginning', '--exit-at-end', '--format', '%s\\n']),
-    ];
-    const failed = results.find(({ code }) => code !== 0);
-    const read = results[2]?.stdout.trim().split('\n').sort().join();
-    if (failed !== undefined || read !== 'one,two')
-      problems.push(
-        `with node ${member.id} as the metadata leader, the ${version === earlier ? 'earlier' : 'current'} command read "${read}": ${failed?.stderr ?? ''}`,
-      );
+/** The command fails, names this node, and raises no level. */
+async function mustNameOnly(older: Member, cluster: RealCluster, asked: Member): Promise<void> {
+  const { code, stdout } = await cluster.cliAt(asked, 'cluster', 'upgrade', '--execute', '--json');
+  const [found] = JSON.parse(stdout) as readonly { level: number; highest: number; olderBrokerIds: number[] }[];
+  mustEqual(
+    'exit code, older nodes and level of the upgrade',
+    [code, found?.olderBrokerIds, found?.highest],
+    [1, [older.id], found?.level],
+  );
+}
+
+/** The commands of the release create a topic and write to it. */
+async function writeWith(release: string, cluster: RealCluster, topic: string): Promise<void> {
+  for (const parameters of [
+    ['topic', 'create', topic, '--partitions', '3'],
+    ['produce', topic],
+  ]) {
+    const command = [process.execPath, release, ...parameters, '--bootstrap-server', cluster.bootstrap()];
+    const { code, stderr } = await runToEnd(command, { input: 'one\ntwo\n' });
+    if (code !== 0) throw new Error(`ottla ${parameters.join(' ')} of the release ended with ${code}: ${stderr}`);
   }
-  await admin.close();
-  return problems;
 }

@@ -1,0 +1,79 @@
+/** The procedures for a cluster whose nodes all work. */
+import { Coordination } from '@ottla/coordination';
+import { freePort } from '../lib/free-port.ts';
+import { mustBeHealthy, mustEqual } from './healthy.ts';
+import { mustContain, type Procedure, placeOf, type Stage, untilStatus } from './stage.ts';
+
+export const maintenance: readonly Procedure[] = [
+  ['a lock that is not released', closeSession],
+  ['restart all nodes in turn, after Raft snapshots', restartInTurn],
+  ['add and remove nodes, and move replicas', addAndRemove],
+  ['separate roles', separateRoles],
+  ['move a node', moveNode],
+];
+
+async function closeSession({ cluster }: Stage): Promise<void> {
+  const coordination = new Coordination({ bootstrapServers: cluster.bootstrap() });
+  try {
+    const session = await coordination.openSession();
+    await session.lock('/locks/report');
+    mustContain(await cluster.mustCli('lock', 'list', '--waiting'), '/locks/report');
+    await cluster.mustCli('session', 'close', String(session.id), '--force');
+    mustEqual('the locks', JSON.parse(await cluster.mustCli('lock', 'list', '--json')), []);
+  } finally {
+    await coordination.close();
+  }
+}
+
+async function restartInTurn({ cluster }: Stage): Promise<void> {
+  for (const member of cluster.members) {
+    await cluster.mustCli('cluster', 'snapshot');
+    mustEqual(`the exit code of node ${member.id}`, await cluster.stop(member), 0);
+    await cluster.start(member);
+    await untilStatus(member, '/readyz/replicas', '"status":"ready"');
+  }
+}
+
+async function addAndRemove(stage: Stage): Promise<void> {
+  const { cluster } = stage;
+  const added = await stage.addVoters(2);
+  await cluster.mustCli('cluster', 'rebalance', '--execute');
+  await mustBeHealthy(cluster);
+  const ids = added.map(({ id }) => String(id));
+  for (const id of ids) await cluster.mustCli('cluster', 'decommission', id, '--execute');
+  await cluster.mustCli('cluster', 'members', 'remove', ...ids);
+  for (const member of added) await untilStatus(member, '/readyz', 'was removed');
+  await Promise.all(added.map((member) => cluster.kill(member)));
+  for (const member of added) await stage.unregister(member);
+}
+
+/** A broker joins by itself, and returns with an empty disk. A voter gives it its partitions, and gets them back. */
+async function separateRoles(stage: Stage): Promise<void> {
+  const { cluster } = stage;
+  const [voter, broker] = [stage.member(0), await stage.newMember('broker')];
+  await cluster.start(broker);
+  await cluster.mustCli('cluster', 'decommission', String(voter.id), '--execute');
+  const restartWith = async (roles: string): Promise<void> => {
+    await cluster.stop(voter);
+    voter.roles = roles;
+    await cluster.start(voter);
+  };
+  await restartWith('metadata');
+  await cluster.mustCli('cluster', 'unregister', String(voter.id));
+  await stage.wipe(broker);
+  await cluster.start(broker);
+  await mustBeHealthy(cluster);
+  await restartWith('metadata,broker');
+  await cluster.mustCli('cluster', 'decommission', String(broker.id), '--execute');
+  await cluster.mustCli('cluster', 'members', 'remove', String(broker.id));
+  await stage.unregister(broker);
+}
+
+async function moveNode(stage: Stage): Promise<void> {
+  const { cluster } = stage;
+  const moved = stage.member(-1);
+  mustEqual('the exit code of the node', await cluster.stop(moved), 0);
+  moved.ports = { kafka: await freePort(), grpc: await freePort(), peer: await freePort(), http: await freePort() };
+  await cluster.start(moved);
+  await cluster.mustCli('cluster', 'members', 'add', placeOf(moved));
+}
