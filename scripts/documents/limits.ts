@@ -35,6 +35,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'broker/broker': 'groupHeapShare',
     'metadata/metadata-core': 'configuredGroupsMax',
   },
+  Transactions: { 'broker/coordinators': 'transactionalIdCharsMax', 'broker/broker': 'transactionHeapShare' },
   Coordination: {
     'metadata/metadata-core':
       'keyPathCharsMax keyValueBytesMax keysMax childrenMax keyBytesMax conditionsPerTransactionMax operationsPerTransactionMax transactionBytesMax transactionReplyBytesMax sessionsMax sessionTimeoutMsMin sessionTimeoutMsMax holdingsPerSessionMax electionNameCharsMax candidateValueBytesMax candidatesPerElectionMax candidatesMax',
