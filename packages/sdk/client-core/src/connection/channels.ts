@@ -24,7 +24,7 @@ export class Channels {
     });
   }
 
-  /** Ends the calls to this address. The next one looks the host up again. */
+  /** The next call to this address looks the host up again. Open calls may continue on the old connection. */
   reconnect(address: ServerAddress): void {
     const channel = this.#byAddress.get(addressText(address));
     this.#byAddress.delete(addressText(address));

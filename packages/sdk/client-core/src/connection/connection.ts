@@ -68,9 +68,14 @@ export class Connection {
 
   /**
    * Reports the response of a leader: for each partition, whether the node has refused it with NOT_LEADER_OR_FOLLOWER. Only this shows a
-   * connection to the wrong node if that node is too old to check the node id.
+   * connection to the wrong node if that node is too old to check the node id. If there was a `stream` of the response, it ends
+   * with the connection.
    */
-  leaderAnswered(leader: ServerAddress, isRefused: readonly boolean[]): void {
+  leaderAnswered(
+    leader: ServerAddress,
+    isRefused: readonly boolean[],
+    stream?: { close(error: RpcError): void },
+  ): void {
     const key = addressText(leader);
     const before = this.#notLeader.get(key);
     this.#notLeader.delete(key);
@@ -78,8 +83,12 @@ export class Connection {
     const nowMs = this.platform.clock.monotonicMs();
     const gapMsMax = notLeaderMsMax + this.settings.retryBackoffMaxMs;
     const firstMs = before !== undefined && nowMs - before.lastMs <= gapMsMax ? before.firstMs : nowMs;
-    if (nowMs - firstMs >= notLeaderMsMax) this.channels.reconnect(leader);
-    else this.#notLeader.set(key, { firstMs, lastMs: nowMs });
+    if (nowMs - firstMs < notLeaderMsMax) {
+      this.#notLeader.set(key, { firstMs, lastMs: nowMs });
+      return;
+    }
+    this.channels.reconnect(leader);
+    stream?.close(new RpcError('unavailable', `${key} does not lead its partitions, and may be another node`));
   }
 
   /**

@@ -273,7 +273,7 @@ export class Fetcher {
       }
     }
     const isRefused = response.partitions.map(({ error }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    this.#parts.connection.leaderAnswered(from, isRefused);
+    this.#parts.connection.leaderAnswered(from, isRefused, this.#streamTo(from));
     this.wake();
     if (refresh) this.#refresh();
     this.#parts.arrived();

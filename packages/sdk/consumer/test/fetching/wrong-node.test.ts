@@ -11,7 +11,9 @@ test('a consumer connects again if the leader keeps responding that it is not th
   let connections = 0;
   const channel: RpcNetwork['channel'] = (options) => {
     if (options.host === 'two') connections += 1;
-    return rpc.channel(options);
+    const made = rpc.channel(options);
+    // As in gRPC, open streams outlive their channel.
+    return { unary: made.unary.bind(made), open: made.open.bind(made), close: () => undefined };
   };
   const refusal = { error: { code: ErrorCode.NOT_LEADER_OR_FOLLOWER, message: 'this is node 3' } };
   nodes.stored = () => (connections === 1 ? refusal : { batches: batch(0, ['a']) });

@@ -40,7 +40,7 @@ export class NodeLanes {
   answered(nodeId: number, { partitions }: ProduceResponse): void {
     const lane = this.#lanes.get(nodeId);
     const isRefused = partitions.map(({ error }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    if (lane !== undefined) this.#connection.leaderAnswered(lane.address, isRefused);
+    if (lane !== undefined) this.#connection.leaderAnswered(lane.address, isRefused, lane.stream);
   }
 
   close(): void {
