@@ -24,8 +24,16 @@ start() { # start DIR [FLAG...]
 }
 # The stored clusters have these addresses.
 members=1@127.0.0.1:39194,2@127.0.0.1:39294,3@127.0.0.1:39394
+# The system may have given one of these ports to an outgoing connection, which holds it for a minute after its end.
+await_ports() {
+  for _ in $(seq 1 120); do
+    node -e 'for (const port of [39194, 39294, 39394]) net.createServer().listen(port, "127.0.0.1").unref()' 2>/dev/null && return
+    sleep 1
+  done
+}
 start_kind() { # start_kind KIND DIR
   if [ "$1" = cluster ]; then
+    await_ports
     for i in 1 2 3; do start "$2/n$i" --node-id $i --cluster-id released --metadata-nodes $members --peer-port "39${i}94"; done
     ready "$2"/n1 "$2"/n2 "$2"/n3
   else start "$2/n1" --peer-port 0; ready "$2"/n1; fi
