@@ -36,7 +36,7 @@ export default {
     '.': {
       // The root is the package that users install: its program needs what the packages of the workspace import, and its tools use them.
       ignoreDependencies: [/^@ottla\//, 'commander', 'level', 'pino', 'prom-client', 'yaml'],
-      entry: ['scripts/*.{mjs,ts}', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/main.ts', 'fuzz/test/*.ts', ...(has('examples', '.ts') ? ['examples/**/*.ts'] : [])],
+      entry: ['scripts/*.{mjs,ts}', 'scripts/package/*.mjs', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/main.ts', 'fuzz/test/*.ts', ...(has('examples', '.ts') ? ['examples/**/*.ts'] : [])],
       project: ['scripts/**/*.{mjs,ts}', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/**/*.ts'],
     },
     ...Object.fromEntries(layers.map(({ path }) => workspaceOf(path))),

@@ -17,11 +17,13 @@ const loadingPatches = [
   'examples/grpc/client.test.ts',
 ];
 
-/** Simulation seeds and searches for planted bugs, which `npm run verify` runs instead of `npm test`. */
+/** Runs of many simulation seeds, and searches for planted bugs, which `npm run verify` runs instead of `npm test`. */
 const searches = [
   'packages/programs/simulator/test/**/simulation.test.ts',
   'packages/metadata/raft-simulation/test/**/*.test.ts',
-  'packages/metadata/raft-node/test/bootstrap/swarm.test.ts',
+  'packages/metadata/raft-node/test/*/swarm.test.ts',
+  'packages/broker/coordinators/test/consumer-model.test.ts',
+  'packages/broker/log/test/{model,compaction-model,follower-model}.test.ts',
 ];
 
 const frozen = ['scripts/frozen-prototype.mjs', 'scripts/fixed-seeds.mjs'];
@@ -34,8 +36,7 @@ export default defineConfig({
     // Only a test that hangs takes that long, also on a busy machine.
     testTimeout: 120_000,
     hookTimeout: 60_000,
-    // Most objects of a simulation die young, so a large young generation saves most of the garbage collection.
-    execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
+    expect: { poll: { timeout: 60_000, interval: 10 } },
     // Test files in one process share the loaded modules. Loading them for each file takes a third of the time.
     isolate: false,
     projects: [

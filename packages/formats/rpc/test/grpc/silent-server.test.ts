@@ -196,6 +196,7 @@ it('a closed channel gives up its connection attempt, which would keep the proce
 
   channel.close();
 
-  await expect.poll(attempts).toBe(0);
+  // Before the attempt would end by itself.
+  await expect.poll(attempts, { timeout: 1_000 }).toBe(0);
   expect((await failure)?.code).toBe('unavailable');
 });

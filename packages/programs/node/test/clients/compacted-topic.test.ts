@@ -25,7 +25,7 @@ async function writeAndCompact(rig: GroupsRig): Promise<void> {
     return Number(/ottla_topic_log_bytes\{topic="accounts"\} (\d+)/.exec(metrics)?.[1]);
   };
   // The six records that remain have 434 bytes; each further one would have about 70.
-  await expect.poll(size, { timeout: 20_000, interval: 100 }).toBeLessThan(500);
+  await expect.poll(size, { interval: 100 }).toBeLessThan(500);
 }
 
 const latest = ['k0=55', 'k1=56', 'k2=57', 'k3=58', 'k4=59', 'end=end'];

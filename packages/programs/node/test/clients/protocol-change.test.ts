@@ -14,7 +14,7 @@ test('members of KafkaJS and of @platformatic/kafka with the consumer protocol s
   await classic.until(await rig.produce('alone'));
 
   const leave = await joinWithPlatformatic(rig, assigned, 'consumer');
-  await expect.poll(() => partitionsOfClassic().length, { timeout: 20_000 }).toBe(partitions / 2);
+  await expect.poll(() => partitionsOfClassic().length).toBe(partitions / 2);
   const shared = await rig.produce('shared');
   await Promise.all([
     classic.until(shared.filter((_, partition) => partitionsOfClassic().includes(partition))),
