@@ -1,9 +1,10 @@
 /** The clients in the matrix: their programs, their codecs and their partitioners. */
 
+import { compiled } from '../lib/compiled.ts';
 import type { PackageRecord } from '../lib/dataset.ts';
 import type { HeaderPair } from '../lib/digest.ts';
 import { crc32Partition, murmur2Partition } from '../lib/partitioners.ts';
-import { root, typescript } from '../lib/processes.ts';
+import { root } from '../lib/processes.ts';
 import { findGoClients, findKcat, findPython } from '../lib/requirements.ts';
 import type { Codec } from './driver.ts';
 import { platformaticHas } from './platformatic-client.ts';
@@ -40,7 +41,11 @@ const sectionHeader = ({ section }: PackageRecord): HeaderPair[] => [['section',
 const foundSection = (record: PackageRecord): HeaderPair[] =>
   record.value.includes('\nSection: ') ? sectionHeader(record) : [];
 const sourceHeader = (): HeaderPair[] => [['source', Buffer.from('packages')]];
-const nodeDriver = (name: string): string[] => typescript('test-e2e/clients/node-driver.ts', name);
+let driver: string | undefined;
+const nodeDriver = (name: string): string[] => {
+  driver ??= compiled(new URL('node-driver.ts', import.meta.url));
+  return [process.execPath, driver, name];
+};
 const group = { isGroup: true } as const;
 
 function participant(name: string, command: readonly string[], rest: Partial<Participant> = {}): Participant {

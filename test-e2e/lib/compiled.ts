@@ -6,16 +6,19 @@ import { root } from './processes.ts';
 
 /** Bundles the file with its relative imports; packages are loaded from their `dist/`. Returns the path of the result. */
 export function compiled(source: URL): string {
-  const outfile = `${root}.cache/compiled/${basename(source.pathname, '.ts')}.mjs`;
+  // As deep as this file, so that `root` is the same in the result.
+  const outdir = `${root}.cache/compiled`;
   buildSync({
     entryPoints: [fileURLToPath(source)],
-    outfile,
+    outdir,
+    outExtension: { '.js': '.mjs' },
     bundle: true,
+    splitting: true,
     packages: 'external',
     platform: 'node',
     format: 'esm',
     target: 'node20',
     logLevel: 'error',
   });
-  return outfile;
+  return `${outdir}/${basename(source.pathname, '.ts')}.mjs`;
 }

@@ -28,7 +28,7 @@ test('every member becomes stable, each partition has one owner, and no committe
     }),
     { numRuns: 60 },
   );
-}, 60_000);
+});
 
 test('a coordinator that is killed at any step loses no acknowledged offset, and the members become stable', () => {
   const steps = 120;
@@ -55,7 +55,7 @@ test('a coordinator that is killed at any step loses no acknowledged offset, and
       }
       settle(rig, members, draw, 60);
     }
-}, 60_000);
+});
 
 /** All faults are over: every member becomes stable, and each partition has one owner. */
 function settle(rig: Rig, members: readonly ModelMember[], draw: Draw, rounds = 200): void {

@@ -51,4 +51,4 @@ test('members of both protocols never share a partition, and read all of them in
     }),
     { numRuns: 50 },
   );
-}, 60_000);
+});
