@@ -137,7 +137,7 @@ const observe: Call = async ({ peer, name }, { producerId }) => {
     [state.transactionState, state.producerEpoch, state.topics.map(({ topic }) => topic).sort()],
     listed.transactionStates.map(({ transactionState }) => transactionState),
     [offset?.errorCode, offset?.committedOffset],
-    [log?.lastStableOffset, log?.highWatermark, log?.abortedTransactions?.map(({ firstOffset }) => firstOffset)],
+    [log?.lastStableOffset, log?.highWatermark, (log?.abortedTransactions ?? []).map(({ firstOffset }) => firstOffset)],
   ];
 };
 
