@@ -27,6 +27,7 @@ import { examineNodes } from './examine-nodes.ts';
 import { GroupAdmin } from './group-admin.ts';
 import type { GroupDescription, GroupListings, NewGroupOffset } from './group-types.ts';
 import { leadersTimeoutMsDefault } from './limits.ts';
+import { whyUnreachable } from './main.ts';
 import { ReplicaMoves } from './moves/replica-moves.ts';
 import { OffsetAdmin } from './offset-admin.ts';
 import { type OffsetReset, type OffsetResetPlan, planOffsetReset } from './offset-reset.ts';
@@ -346,7 +347,7 @@ export class Admin {
    */
   diagnose(options: AbortOptions & { readonly servers?: readonly string[] } = {}): Promise<readonly Finding[]> {
     const { signal, servers = this.#connection.settings.bootstrapServers.map(addressText) } = options;
-    return abortable(signal, () => diagnose(this, servers));
+    return abortable(signal, () => diagnose(this, servers, whyUnreachable));
   }
 
   /** Unregisters a broker that will not return. */

@@ -1,11 +1,8 @@
 /** `admin.diagnose`: collects the state of the cluster and runs all checks. */
-import { connect } from 'node:net';
-import { parseAddress } from '@ottla/client-core';
-import { connectTimeoutMs } from '../limits.ts';
 import type { ClusterHealth, ConfigDescription, ConfigResource, ExaminedNode, TopicDescription } from '../types.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkLeaders } from './check-leaders.ts';
-import { checkNode } from './check-node.ts';
+import { checkNode, type TryAddress } from './check-node.ts';
 import { type BrokerConfigs, checkReplication } from './check-replication.ts';
 import type { Finding } from './finding.ts';
 
@@ -17,13 +14,17 @@ interface Source {
   describeTopics(names: readonly string[], options: { readonly sizes: boolean }): Promise<readonly TopicDescription[]>;
 }
 
-export async function diagnose(admin: Source, servers: readonly string[]): Promise<readonly Finding[]> {
+export async function diagnose(
+  admin: Source,
+  servers: readonly string[],
+  tryAddress: TryAddress,
+): Promise<readonly Finding[]> {
   const [health, nodes, topics] = await Promise.all([
     admin.describeQuorum(),
     admin.examineNodes(servers),
     admin.describeTopics([], { sizes: false }),
   ]);
-  const perNode = await Promise.all(nodes.map((node) => checkNode(node, whyUnreachable)));
+  const perNode = await Promise.all(nodes.map((node) => checkNode(node, tryAddress)));
   const replication = checkReplication(health.brokers.length, topics, await configsOf(admin, health, nodes));
   return [...checkCluster(health, nodes), ...checkLeaders(health, topics), ...replication, ...perNode.flat()];
 }
@@ -44,18 +45,4 @@ async function configsOf(
   );
   // A broker that has stopped since its examination must not hide the other findings.
   return new Map(described.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])));
-}
-
-/** Opens a connection and closes it again. */
-function whyUnreachable(address: string): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    const socket = connect(parseAddress(address));
-    const end = (reason: string | undefined): void => {
-      socket.destroy();
-      resolve(reason);
-    };
-    socket.setTimeout(connectTimeoutMs, () => end('no answer'));
-    socket.once('connect', () => end(undefined));
-    socket.once('error', (error) => end(error.message));
-  });
 }
