@@ -16,14 +16,7 @@ import {
   type Timer,
 } from '@ottla/base';
 import type { TopicReference } from '@ottla/metadata-core';
-import {
-  batchEndOffset,
-  batchIsControl,
-  forEachBatch,
-  RecordBatchError,
-  RecordCursor,
-  recordAt,
-} from '@ottla/record-batch';
+import { batchEndOffset, forEachBatch, RecordBatchError, RecordCursor, recordAt } from '@ottla/record-batch';
 import { type Message, messagesService, type SubscribeRequest, type SubscribeResponse } from '@ottla/rpc';
 import type { Caller } from '../../admission/principal.ts';
 import {
@@ -37,6 +30,7 @@ import type { FetchAnswer } from '../../services/fetch-types.ts';
 import type { IsolationLevel } from '../../services/request-types.ts';
 import { topicNamed } from '../../services/request-types.ts';
 import { resumeCall } from './guarded.ts';
+import { hiddenBatches } from './hidden-batches.ts';
 import { callerOf, type GrpcListenerParts } from './listener-parts.ts';
 import { openBatch } from './open-batch.ts';
 import { failureOf } from './proto-values.ts';
@@ -53,6 +47,8 @@ export function subscribe(parts: GrpcListenerParts): RpcServerHandler<SubscribeR
 interface UnreadBatch {
   readonly partition: number;
   readonly bytes: Uint8Array;
+  /** A marker or an aborted batch. It is not decoded. */
+  readonly isHidden: boolean;
   /** The decompression, if the worker pool does it. */
   opening: Promise<void> | undefined;
   /** Undefined until the batch is decompressed. */
@@ -214,7 +210,7 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
   #decodeSome(): void {
     let bytes = 0;
     for (let batch = this.#unread.at(-1); batch !== undefined; batch = this.#unread.at(-1)) {
-      if (batch.cursor === undefined) {
+      if (batch.cursor === undefined && !batch.isHidden) {
         const current = batch;
         const opened = openBatch(this.#parts.platform, batch.bytes);
         if (opened instanceof Promise) {
@@ -237,10 +233,9 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
   /** Continues until a response is full. Returns its size. */
   #decodeBatch({ partition, bytes: batch, cursor }: UnreadBatch, bytesBefore: number): number {
     const topic = this.#request?.topic ?? '';
-    const isControl = batchIsControl(batch, 0);
     let bytes = bytesBefore;
     while (cursor?.next() === true) {
-      if (isControl || cursor.offset < (this.#positions.get(partition) ?? 0)) continue;
+      if (cursor.offset < (this.#positions.get(partition) ?? 0)) continue;
       const message = messageOfRecord(topic, partition, recordAt(cursor));
       this.#ready.push(message);
       this.#positions.set(partition, cursor.offset + 1);
@@ -315,9 +310,11 @@ function batchesOf(partitions: readonly number[], answer: FetchAnswer): UnreadBa
     const result = answer.results[slot];
     if (result === undefined) continue;
     if (result.error !== ErrorCode.NONE) throw failureOf(result.error, sentenceFor(result.error, partition));
+    const isHidden = hiddenBatches(result.abortedTransactions);
     for (const chunk of result.chunks)
       forEachBatch(chunk, (at, size) => {
-        batches.push({ partition, bytes: chunk.subarray(at, at + size), opening: undefined, cursor: undefined });
+        const bytes = chunk.subarray(at, at + size);
+        batches.push({ partition, bytes, isHidden: isHidden(bytes), opening: undefined, cursor: undefined });
       });
   }
   return batches.reverse();

@@ -1,7 +1,7 @@
 /** The responses of a subscription are below the default message limit of gRPC clients. */
-import { CodecId, type Compression } from '@ottla/base';
-import { createNodeCompression } from '@ottla/platform-node';
-import { IN_PLACE_OPENED_BYTES_MAX } from '@ottla/record-batch';
+import { CodecId, type Compression, type LeaderEpoch, type ProducerId } from '@ottla/base';
+import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
+import { buildEndTransactionBatch, IN_PLACE_OPENED_BYTES_MAX } from '@ottla/record-batch';
 import { messagesService, type SubscribeResponse } from '@ottla/rpc';
 import { expect, test } from 'vitest';
 import { batchOf } from '../../support/batches.ts';
@@ -59,4 +59,50 @@ test('a batch that is large after decompression is decompressed by the worker po
 
   expect(Math.max(0, ...opened)).toBeLessThanOrEqual(IN_PLACE_OPENED_BYTES_MAX);
   await rig.node.stop();
+});
+
+test.each([
+  [true, ['plain', 'b1', 'a2']],
+  [false, ['a0', 'b0', 'plain', 'a1', 'b1', 'a2', 'open', 'behind']],
+])('FAULT-107 with readCommitted=%s a subscription gets %j', async (readCommitted, expected) => {
+  const { node, channel } = await startGrpcRig();
+  await node.createTopic('t');
+  const record = (value: string, id: number, sequence: number): Uint8Array =>
+    batchOf({ values: [value], producer: { id, epoch: 0, sequence }, transactional: true });
+  const marker = (id: number, kind: 'commit' | 'abort'): Uint8Array =>
+    buildEndTransactionBatch(
+      { kind, coordinatorEpoch: 0 },
+      { producerId: id as ProducerId, producerEpoch: 0 },
+      { timestampMs: 0, crc32c: nodeCrc32c },
+    );
+  const aborted = [record('a0', 1, 0), record('b0', 2, 0), batchOf(['plain']), marker(2, 'abort'), record('a1', 1, 1)];
+  const committed = [
+    record('b1', 2, 1),
+    marker(1, 'abort'),
+    record('a2', 1, 2),
+    marker(1, 'commit'),
+    marker(2, 'commit'),
+  ];
+  const [log] = [...node.logManager.logs.values()];
+  for (const bytes of [...aborted, ...committed, record('open', 1, 3)])
+    log?.append(bytes, { origin: 'coordinator', leaderEpoch: 0 as LeaderEpoch, nowMs: node.time.clock.wallMs() });
+  const partitions = [{ topic: { name: 't', topicId: undefined }, partition: 0, batches: batchOf(['behind']) }];
+  node.broker.services.produce.produce(
+    testCaller,
+    { acks: 'all', timeoutMs: 1000, transactionalId: undefined, partitions },
+    () => undefined,
+  );
+  await node.time.advance(100);
+
+  const { stream, answers, outcomes } = openStream(channel, messagesService.subscribe);
+  const start = { at: { kind: 'earliest' } } as const;
+  stream.write({ topic: 't', start, partitions: [], maxInFlight: 0, stopAtEnd: true, readCommitted });
+  stream.end();
+  await node.time.advance(1000);
+
+  expect(outcomes).toEqual(['ended']);
+  expect(answers.flatMap(({ messages }) => messages.map(({ value }) => Buffer.from(value ?? []).toString()))).toEqual(
+    expected,
+  );
+  await node.stop();
 });
