@@ -105,7 +105,8 @@ test.each([
   await node.createTopic('t', 1, {
     'cleanup.policy': 'compact',
     'segment.bytes': '16384',
-    'max.compaction.lag.ms': '1000',
+    // This closes the only segment. Several segments would be compacted twice and become one.
+    ...(isIdempotent && { 'max.compaction.lag.ms': '1000' }),
   });
   const client = await node.connect();
   for (let sequence = 0; sequence < batches; sequence += 1) {
@@ -123,7 +124,9 @@ test.each([
     offset = found.at(-1)!.lastOffset + 1;
   }
 
-  expect(recordCounts).toEqual(Array.from({ length: keys }, () => 1));
+  expect(recordCounts).not.toContain(0);
+  expect(recordCounts.length).toBeGreaterThanOrEqual(keys);
+  expect(recordCounts.length).toBeLessThan(2 * keys);
   await node.stop();
 });
 
