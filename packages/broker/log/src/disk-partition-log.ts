@@ -113,7 +113,10 @@ export class DiskPartitionLog implements PartitionLog {
     return this.#core.lastRecordEpoch as LeaderEpoch;
   }
   get firstUnstableOffset(): Offset | undefined {
-    return this.#core.producers.firstOpenTransaction as Offset | undefined;
+    return this.#core.firstUnstableOffset as Offset | undefined;
+  }
+  get abortRemovals(): number {
+    return this.#core.abortRemovals + this.#core.rewindsBegun + this.#core.rewindsEnded;
   }
 
   listen(listener: LogListener): void {

@@ -103,6 +103,12 @@ export const UPKEEP_PARALLEL_MAX = 4;
  */
 export const READ_BYTES_MAX: number = 8 * 1024 * 1024;
 
+/**
+ * Transactions of one log whose markers are not committed and that are tracked separately. Further ones become stable
+ * together with the last of these.
+ */
+export const ENDING_TRANSACTIONS_MAX = 1024;
+
 /** Bytes of one read that searches the next batch with records. The search continues until it finds one. */
 export const EMPTY_BATCHES_SCAN_BYTES: number = 64 * 1024;
 

@@ -96,6 +96,8 @@ export class LogCore {
   rewindsEnded = 0;
   /** How often the log was truncated for its leader. */
   truncations = 0;
+  /** See `PartitionLog.abortRemovals`. */
+  abortRemovals = 0;
   /** While the log is being truncated, its listener learns of no offset above this one. */
   reportedEndMax: number = Number.POSITIVE_INFINITY;
   startOffset = 0;
@@ -164,6 +166,12 @@ export class LogCore {
     const active = this.segments.at(-1);
     if (active === undefined) throw new RangeError('a log always has a segment');
     return active;
+  }
+
+  /** See `PartitionLog.firstUnstableOffset`. */
+  get firstUnstableOffset(): number | undefined {
+    const offset = this.producers.firstUnstableOffset(this.highWatermark);
+    return offset === undefined ? undefined : Math.max(offset, this.startOffset);
   }
 
   /** Appended bytes that are not durable. */
@@ -247,6 +255,8 @@ export class LogCore {
 
   noteHighWatermark(offset: number): void {
     this.highWatermark = Math.max(this.highWatermark, Math.min(offset, this.endOffset));
+    // This also forgets the transactions that have ended, even if nobody reads the log.
+    this.producers.firstUnstableOffset(this.highWatermark);
   }
 
   noteRemovedTombstones(endOffset: number): void {

@@ -101,9 +101,15 @@ export interface PartitionLog {
    */
   readonly lastEpoch: LeaderEpoch;
   /**
-   * The first offset of the oldest open transaction; undefined if there is none. `read_committed` readers stop there.
+   * The first offset of the oldest transaction that has no marker below the high watermark, but at least `startOffset`;
+   * undefined if there is none. `read_committed` readers stop there.
    */
   readonly firstUnstableOffset: Offset | undefined;
+  /**
+   * Grows when aborted transactions may have been removed from the log. A reader that sees it grow between the call of
+   * `read` and the result of `abortedTransactions` must read again: its batches may belong to such a transaction.
+   */
+  readonly abortRemovals: number;
 
   /** Replaces the listener. */
   listen(listener: LogListener): void;

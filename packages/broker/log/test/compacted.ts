@@ -104,12 +104,18 @@ export class CommittedReader {
   }
 
   /** Reads up to the last stable offset, in at most `readsMax` steps. */
-  async read(rig: Rig, log: PartitionLog, readsMax = Number.POSITIVE_INFINITY): Promise<void> {
-    const endOffsetMax = log.firstUnstableOffset ?? log.endOffset;
+  async read(
+    rig: Rig,
+    log: PartitionLog,
+    readsMax = Number.POSITIVE_INFINITY,
+    endOffsetMax: number = firstOpenOffset(log) ?? log.endOffset,
+  ): Promise<void> {
     for (let reads = 0; reads < readsMax && this.nextOffset < endOffsetMax; reads += 1) {
       const from = this.nextOffset;
       const outcome = await read(rig, log, from, { bytesMax: 300, endOffsetMax });
       if (outcome.kind !== 'batches') throw new Error(`offset ${from}: ${JSON.stringify(outcome)}`);
+      // A follower's high watermark may lie in a gap.
+      if (outcome.bytes === 0 && endOffsetMax === log.highWatermark && endOffsetMax < log.endOffset) return;
       if (outcome.nextOffset <= from) throw new Error(`no progress at offset ${from}`);
       const aborted = await rig.run(log.abortedTransactions(from as Offset, outcome.nextOffset));
       for (const chunk of outcome.chunks) forEachBatch(chunk, (at) => this.#take(chunk, at, { from, aborted }));
@@ -134,6 +140,12 @@ export class CommittedReader {
     for (const { offset, key, value, timestampMs } of readRecords(chunk, at, { compression }))
       if (offset >= from) this.records.push({ offset, key: textOf(key), value: textOf(value), timestampMs });
   }
+}
+
+/** The last stable offset that the log has when all of its markers are committed; undefined without an open transaction. */
+export function firstOpenOffset(log: PartitionLog): number | undefined {
+  const starts = log.producers().flatMap(({ transactionStartOffset: start }) => (start < 0 ? [] : [start]));
+  return starts.length === 0 ? undefined : Math.min(...starts);
 }
 
 function textOf(bytes: Uint8Array | null): string | null {

@@ -10,6 +10,7 @@ import {
   compact,
   compactedSettings,
   endTransaction,
+  firstOpenOffset,
   keyedBatch,
   latestValues,
   type SeenRecord,
@@ -144,6 +145,7 @@ class Pair {
     this.rig = Object.assign(this.rig.after(disk), { time: this.rig.time });
     await this.start();
     const starts = [...this.open.values()].map(({ startOffset }) => startOffset);
+    this.log.noteHighWatermark(this.log.endOffset);
     expect(this.log.firstUnstableOffset).toBe(starts.length === 0 ? undefined : Math.min(...starts));
   }
 
@@ -160,7 +162,7 @@ class Pair {
 
   async expectModel(reader: CommittedReader): Promise<void> {
     await reader.read(this.rig, this.log);
-    const stable = this.log.firstUnstableOffset ?? this.log.endOffset;
+    const stable = firstOpenOffset(this.log) ?? this.log.endOffset;
     const visible = this.written.filter(
       ({ offset, transaction }) => offset < stable && (transaction === undefined || transaction.state === 'commit'),
     );

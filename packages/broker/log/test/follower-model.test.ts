@@ -8,7 +8,14 @@ import { batchRecordCount } from '@ottla/record-batch';
 import { allLost, createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
 import type { AppendOutcome, LogManager, PartitionLog } from '../src/index.ts';
-import { committedRecords, compactedSettings, endTransaction, keyedBatch, latestValues } from './compacted.ts';
+import {
+  committedRecords,
+  compactedSettings,
+  endTransaction,
+  firstOpenOffset,
+  keyedBatch,
+  latestValues,
+} from './compacted.ts';
 import { copyLog } from './replicas.ts';
 import { Rig, read } from './rig.ts';
 
@@ -146,7 +153,7 @@ class Pair {
     await copyLog(leader, follower);
     expect(follower.log.endOffset).toBe(leader.log.endOffset);
     expect(follower.log.lastEpoch).toBe(leader.log.lastEpoch);
-    expect(follower.log.firstUnstableOffset).toBe(leader.log.firstUnstableOffset);
+    expect(firstOpenOffset(follower.log)).toBe(firstOpenOffset(leader.log));
     if (this.compacted) {
       const [wanted, found] = await Promise.all([leader, follower].map(({ rig, log }) => committedRecords(rig, log)));
       expect(latestValues(found ?? [])).toEqual(latestValues(wanted ?? []));

@@ -8,6 +8,7 @@ import { buildEndTransactionBatch } from '@ottla/record-batch';
 import { createSeededRandomness } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
 import type { AppendOutcome, PartitionLog } from '../src/index.ts';
+import { ENDING_TRANSACTIONS_MAX } from '../src/limits.ts';
 import { batch, directory, Rig, readAll } from './rig.ts';
 
 const { OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH, INVALID_RECORD, INVALID_TXN_STATE } = ErrorCode;
@@ -241,6 +242,9 @@ describe('transactions', () => {
 
     expect(rig.append(log, marker(0, 'commit'))).toMatchObject({ errorCode: INVALID_RECORD });
     expect(rig.append(log, from(1))).toMatchObject({ errorCode: INVALID_TXN_STATE });
+    expect(rig.append(log, batch({ producer: { id: 7, epoch: 1, sequence: 0 } }))).toMatchObject({
+      errorCode: INVALID_TXN_STATE,
+    });
   });
 
   it.each(ways)('open and aborted transactions are known after a restart (%s)', async (how) => {
@@ -251,17 +255,38 @@ describe('transactions', () => {
     await send(rig, log, inTransaction(0));
     expect(log.firstUnstableOffset).toBe(1);
     await rig.store(log, marker(0, 'abort'), { origin: 'coordinator' });
+    log.noteHighWatermark(2 as Offset);
+    expect(log.firstUnstableOffset).toBe(1);
+    log.noteHighWatermark(3 as Offset);
     expect(log.firstUnstableOffset).toBeUndefined();
     for (let sequence = 1; sequence < 8; sequence += 1) await send(rig, log, from(sequence, { id: 1 }));
     await send(rig, log, inTransaction(1));
 
     const again = await restart(rig, how, () => manager.close());
 
+    again.log.noteHighWatermark(again.log.endOffset);
     expect(again.log.firstUnstableOffset).toBe(10);
     expect(await again.rig.run(again.log.abortedTransactions(0 as Offset, 5 as Offset))).toEqual([
       { producerId: 7, startOffset: 1, markerOffset: 2, lastStableOffset: 3 },
     ]);
     expect(await again.rig.run(again.log.abortedTransactions(3 as Offset, 5 as Offset))).toEqual([]);
+  });
+
+  it('more uncommitted markers than are tracked never let the last stable offset pass a transaction', async () => {
+    const rig = new Rig();
+    const log = await rig.log();
+    for (let sequence = 0; sequence < ENDING_TRANSACTIONS_MAX + 10; sequence += 1) {
+      rig.append(log, inTransaction(sequence));
+      rig.append(log, marker(0, 'commit'), { origin: 'coordinator' });
+    }
+    await rig.run(log.sync());
+
+    const stable = [3, log.endOffset - 1, log.endOffset].map((highWatermark) => {
+      log.noteHighWatermark(highWatermark as Offset);
+      return log.firstUnstableOffset;
+    });
+
+    expect(stable).toEqual([2, 2 * (ENDING_TRANSACTIONS_MAX - 1), undefined]);
   });
 
   it('a lower coordinator epoch is refused, also if markers are the only writes (FAULT-94)', async () => {

@@ -134,13 +134,20 @@ export class Leading {
     return wait;
   }
 
+  #advance(to: Offset): void {
+    const log = this.#log;
+    const { highWatermark, firstUnstableOffset: before } = log;
+    log.noteHighWatermark(to);
+    this.#replicas?.progressed();
+    if (before === undefined || before > highWatermark) this.#readers.advanced('follows');
+    else this.#readers.advanced(log.firstUnstableOffset === before ? 'stays' : 'catchesUp');
+  }
+
   /** Applies the effects in their order. */
   #run(effects: readonly LeaderEffect[]): void {
     for (const effect of effects) {
       if (effect.kind === 'advanceHighWatermark') {
-        this.#log.noteHighWatermark(effect.to);
-        this.#replicas?.progressed();
-        this.#readers.advanced();
+        this.#advance(effect.to);
         continue;
       }
       const found = this.#appendWaiters.get(effect.wait);

@@ -13,8 +13,11 @@ export interface AppendWaiter {
 
 /** Waits for new records. */
 export interface ReadWaiter {
-  /** About this many more bytes can be read; at least 1. */
-  moreBytes(bytes: number): void;
+  /**
+   * About this many more bytes can be read; at least 1. `stableBytes` is the same for `readCommitted`: 0 while a transaction
+   * holds the last stable offset back, and infinite when that has ended.
+   */
+  moreBytes(bytes: number, stableBytes: number): void;
   /** The leader, the epoch or the readable range changed, or the partition is closed. The reader must check again. */
   changed(): void;
 }

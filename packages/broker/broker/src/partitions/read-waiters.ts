@@ -1,5 +1,8 @@
 import type { ReadWaiter } from './partition-types.ts';
 
+/** What the last stable offset does when the high watermark advances. */
+export type StableOffsetMove = 'stays' | 'follows' | 'catchesUp';
+
 /** The requests that wait for new records of one partition. */
 export class ReadWaiters {
   /** Created by the first waiter, because most partitions never have one. */
@@ -28,11 +31,12 @@ export class ReadWaiters {
    * The high watermark has advanced. Appended bytes are counted even if they are not visible yet. A reader that wakes too
    * early finds too little and waits again.
    */
-  advanced(): void {
+  advanced(stable: StableOffsetMove): void {
     const bytes = Math.max(1, this.#unannouncedBytes);
     this.#unannouncedBytes = 0;
     if (this.#waiters === undefined || this.#waiters.size === 0) return;
-    for (const waiter of [...this.#waiters]) waiter.moreBytes(bytes);
+    const movedBytes = stable === 'follows' ? bytes : Number.POSITIVE_INFINITY;
+    for (const waiter of [...this.#waiters]) waiter.moreBytes(bytes, stable === 'stays' ? 0 : movedBytes);
   }
 
   changed(): void {

@@ -1,5 +1,5 @@
 /** Reads one partition of a fetch. */
-import { CodecId, ErrorCode } from '@ottla/base';
+import { CodecId, ErrorCode, releaseAll } from '@ottla/base';
 import type { ReadBatches, ReadOutcome } from '@ottla/log';
 import type { Admission } from '../admission/admission.ts';
 import type { Caller } from '../admission/principal.ts';
@@ -37,11 +37,16 @@ export function readPartition(
   const { minOneBatch } = room;
   // With no memory left nothing is read, but an offset out of range is still reported.
   const endOffsetMax = bytesMax === 0 && !minOneBatch ? reading.startOffset : reading.endOffsetMax;
+  const { abortRemovals } = partition.log;
   const resultOf = (outcome: ReadOutcome): FetchResult | Promise<FetchResult> => {
     if (outcome.kind !== 'batches') return unreadAt(partition, reading, outcome.errorCode as ErrorCode, context);
     if (isolation === 'readUncommitted' || outcome.bytes === 0)
       return foundFetch(partition, outcome, undefined, reading.startOffset);
-    return withAborts(partition, reading, outcome);
+    return withAborts(partition, reading, outcome).then((result) => {
+      if (partition.log.abortRemovals === abortRemovals) return result;
+      releaseAll(result.bufferRefs);
+      return readPartition(context, { caller, request }, item, room);
+    });
   };
   const outcome = partition.log.read({ ...reading, endOffsetMax, bytesMax, minOneBatch, hidesEmptyBatches: true });
   return outcome instanceof Promise ? outcome.then(resultOf) : resultOf(outcome);

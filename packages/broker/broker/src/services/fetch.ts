@@ -243,6 +243,7 @@ class Fetch {
 
   #park(lackingBytes: number): void {
     const delayed = new DelayedFetch(this.#deadlineMs, lackingBytes, {
+      isolation: this.#request.isolation,
       wake: () => this.#read(false),
       expired: () => this.#expired(),
     });

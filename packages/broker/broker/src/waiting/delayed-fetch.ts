@@ -1,9 +1,11 @@
 import type { Partition } from '../partitions/partition.ts';
 import type { ReadWaiter } from '../partitions/partition-types.ts';
+import type { IsolationLevel } from '../services/request-types.ts';
 import type { Deadline } from './deadlines.ts';
 
-/** The callbacks of a waiting fetch. */
+/** The reader of a waiting fetch. */
 export interface FetchWake {
+  readonly isolation: IsolationLevel;
   /** Enough bytes arrived, or something changed: read again. */
   wake(): void;
   /** The maximum wait time is over. */
@@ -50,8 +52,10 @@ export class DelayedFetch implements ReadWaiter, Deadline {
     this.#partitions.length = 0;
   }
 
-  moreBytes(bytes: number): void {
-    this.#lackingBytes -= bytes;
+  moreBytes(bytes: number, stableBytes: number): void {
+    const readableBytes = this.#wake.isolation === 'readCommitted' ? stableBytes : bytes;
+    if (readableBytes === 0) return;
+    this.#lackingBytes -= readableBytes;
     if (this.#lackingBytes <= 0 || !this.#armed) this.wakeNow();
   }
 

@@ -21,7 +21,7 @@ import type { FetchAnswer } from '../../src/services/fetch-types.ts';
 import { topicNamed } from '../../src/services/request-types.ts';
 import { Purgatory } from '../../src/waiting/purgatory.ts';
 import { batchOf, storedBatches } from '../support/batches.ts';
-import { startTestNode, type TestNode, testCaller } from '../support/test-node.ts';
+import { startTestNode, type TestNode, type TestNodeOptions, testCaller } from '../support/test-node.ts';
 
 const topicId = 'a'.repeat(32) as TopicId;
 const self = 7 as BrokerId;
@@ -43,8 +43,10 @@ function stateOf(leader: BrokerId, leaderEpoch: number, isr: readonly BrokerId[]
   };
 }
 
-async function setUp(): Promise<{ node: TestNode; partition: Partition; fetch: FetchService }> {
-  const node = await startTestNode({ syncMs: 1 });
+async function setUp(
+  options: TestNodeOptions = {},
+): Promise<{ node: TestNode; partition: Partition; fetch: FetchService }> {
+  const node = await startTestNode({ syncMs: 1, ...options });
   const log = await node.settle(node.logManager.create(topicId, 0 as PartitionIndex, defaultLogSettings));
   const context = {
     nodeId: self,
@@ -143,6 +145,71 @@ test('FAULT-130 readers advance past control batches at the end of the log', asy
   expect(marked.kind).toBe('appended');
   expect(last.lastOffset).toBe(1);
   expect(ask(last.lastOffset + 1)).toMatchObject({ error: ErrorCode.NONE, bytes: 0, highWatermark: 2 });
+  await node.stop();
+});
+
+/** Appends a record of producer 3 in a transaction, or a marker that ends it. */
+function transact(partition: Partition, step: number | 'commit' | 'abort'): void {
+  const producer = { producerId: 3 as ProducerId, producerEpoch: 0 };
+  const bytes =
+    typeof step === 'number'
+      ? batchOf({ values: ['x'.repeat(1000)], producer: { id: 3, epoch: 0, sequence: step }, transactional: true })
+      : buildEndTransactionBatch({ kind: step, coordinatorEpoch: 0 }, producer, { timestampMs: 0, crc32c: nodeCrc32c });
+  const outcome = partition.append(bytes, 0, { origin: 'coordinator' });
+  if (outcome.kind === 'refused') throw new Error(outcome.message);
+  partition.noteAppended(outcome, 'none', listen(), 0);
+}
+
+/** Begins a read_committed fetch at offset 0. The list gets its result. */
+function fetchCommitted(fetch: FetchService, minBytes: number): FetchAnswer['results'][number][] {
+  const results: FetchAnswer['results'][number][] = [];
+  const limits = { bytesMax: 1 << 20, minBytes, maxWaitMs: 30_000 };
+  const item = {
+    topic: topicNamed('p'),
+    partition: 0,
+    fetchOffset: 0,
+    bytesMax: 1 << 20,
+    currentLeaderEpoch: -1,
+    lastFetchedEpoch: -1,
+  };
+  fetch.fetch(
+    testCaller,
+    { ...limits, isolation: 'readCommitted', partitions: [item] },
+    (answer) => void results.push(...answer.results),
+  );
+  return results;
+}
+
+test('a waiting read_committed fetch returns when a marker releases its bytes, however small the marker is', async () => {
+  const { node, partition, fetch } = await setUp();
+  const results = fetchCommitted(fetch, 1000);
+  transact(partition, 0);
+  await node.time.advance(10);
+  const whileOpen = results.length;
+
+  transact(partition, 'commit');
+  const whileUncommitted = partition.readEnd('readCommitted');
+  await node.time.advance(10);
+
+  expect([whileOpen, whileUncommitted]).toEqual([0, 0]);
+  expect(results).toMatchObject([{ lastStableOffset: 2, messages: 2 }]);
+  await node.stop();
+});
+
+test('FAULT-107 a slow read returns no aborted batch whose transaction was deleted meanwhile', async () => {
+  const { node, partition, fetch } = await setUp({ tailCacheBytesMax: 0, readMs: () => 500 });
+  partition.log.configure({ ...defaultLogSettings, segmentBytes: 1200 });
+  for (const step of [0, 'abort', 1, 'commit'] as const) transact(partition, step);
+  await node.time.advance(100);
+
+  const results = fetchCommitted(fetch, 1);
+  await node.time.advance(1);
+  await node.settle(partition.deleteRecordsBefore(2 as Offset));
+  const whileDeleting = results.length;
+  await node.time.advance(2000);
+
+  expect(whileDeleting).toBe(0);
+  expect(results).toMatchObject([{ error: ErrorCode.OFFSET_OUT_OF_RANGE, bytes: 0 }]);
   await node.stop();
 });
 

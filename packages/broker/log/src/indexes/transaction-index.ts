@@ -46,9 +46,12 @@ export async function abortedBetween(
 ): Promise<readonly AbortedTransaction[]> {
   const found: AbortedTransaction[] = [];
   for (const segment of core.segments.slice(core.segmentIndexOf(startOffset))) {
+    if (segment.abortedCount === 0) continue;
     try {
-      for (const aborted of await abortedOf(core, segment)) {
-        if (aborted.markerOffset >= startOffset && aborted.startOffset < endOffset) found.push(aborted);
+      const listed = await abortedOf(core, segment);
+      for (let at = firstEndingFrom(listed, startOffset); at < listed.length; at += 1) {
+        const aborted = listed[at] as AbortedTransaction;
+        if (aborted.startOffset < endOffset) found.push(aborted);
         if (aborted.lastStableOffset >= endOffset) return found;
       }
     } catch (error) {
@@ -58,6 +61,18 @@ export async function abortedBetween(
     }
   }
   return found;
+}
+
+/** The index of the first transaction whose marker is at or above an offset. The list has the order of the markers. */
+function firstEndingFrom(listed: readonly AbortedTransaction[], offset: number): number {
+  let low = 0;
+  let high = listed.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((listed[middle]?.markerOffset ?? offset) < offset) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** The aborted transactions of a segment. Fails if the file has fewer entries than the partition file says. */
@@ -81,6 +96,7 @@ export async function abortedOf(core: LogCore, segment: Segment): Promise<readon
   }
   if (aborted.length < segment.abortedCount)
     throw new Error(`${pathOf(core, segment)} is damaged; restore the partition from a replica`);
-  segment.aborted = aborted;
-  return aborted;
+  // A truncation may have loaded and shortened the list meanwhile.
+  segment.aborted ??= aborted;
+  return segment.aborted;
 }

@@ -68,6 +68,7 @@ async function scanStates(
   producers: ProducerStates,
   range: { readonly from: number; readonly to: number },
 ): Promise<ProducerStates> {
+  if (range.from < (core.segments[0]?.baseOffset ?? 0)) producers.forgetOpenTransactions();
   await scanInto(core, { producers, epochs: new EpochCache() }, range);
   return producers;
 }

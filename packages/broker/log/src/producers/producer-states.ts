@@ -9,16 +9,16 @@
 import { ErrorCode } from '@ottla/base';
 import { PRODUCER_WINDOW_BATCHES, PRODUCERS_MAX, REFUSED_PRODUCERS_MAX } from '../limits.ts';
 import type { ProducerDescription } from '../reading/read-outcome.ts';
-
-/** The producer fields of a batch, and its offsets. */
-export interface ProducerBatch {
-  readonly producerId: number;
-  readonly producerEpoch: number;
-  readonly baseSequence: number;
-  readonly lastSequence: number;
-  readonly isTransactional: boolean;
-  readonly timestampMs: number;
-}
+import { type EndingRow, EndingTransactions } from './ending-transactions.ts';
+import {
+  checkKnown,
+  fenced,
+  next,
+  outOfOrder,
+  type ProducerBatch,
+  type ProducerEntry,
+  type SequenceVerdict,
+} from './sequence-check.ts';
 
 /** A control record that ends a transaction. */
 export interface TransactionMarker {
@@ -36,54 +36,23 @@ export interface LastBatches {
   readonly endOffsets: readonly number[];
 }
 
-/** The result of the sequence check. */
-export type SequenceVerdict =
-  | { readonly kind: 'next' }
-  | {
-      readonly kind: 'duplicate';
-      readonly startOffset: number;
-      readonly endOffset: number;
-      readonly timestampMs: number;
-    }
-  | { readonly kind: 'refused'; readonly errorCode: ErrorCode; readonly message: string };
-
-interface KnownBatch {
-  readonly baseSequence: number;
-  readonly lastSequence: number;
-  readonly startOffset: number;
-  readonly endOffset: number;
-  readonly timestampMs: number;
-}
-
 /** A rejected batch of a producer without a state. */
 interface RefusedBatch {
   readonly producerEpoch: number;
   readonly baseSequence: number;
 }
 
-interface ProducerEntry {
-  readonly producerId: number;
-  epoch: number;
-  coordinatorEpoch: number;
-  /** -1 if no transaction is open. */
-  transactionStart: number;
-  /** Wall time of the last append of records or of a marker. */
-  lastSeenMs: number;
-  batches: KnownBatch[];
-}
-
 /** Shared by all logs without producers. These collections always stay empty. */
 const noEntries = new Map<number, ProducerEntry>();
 const noneOpen = new Map<number, number>();
-
-const next: SequenceVerdict = Object.freeze({ kind: 'next' });
-const sequenceCount = 0x8000_0000;
 
 export class ProducerStates {
   /** In order of last use. */
   #entries = noEntries;
   /** The first offset of each open transaction, by producer. The order is that of the offsets. */
   #open = noneOpen;
+  /** Created by the first marker that ends a transaction. */
+  #ending: EndingTransactions | undefined;
   /**
    * Whether a producer state was ever removed here, or batches of producers may be missing. An unknown producer may then
    * continue with any sequence number, even in a transaction.
@@ -107,14 +76,24 @@ export class ProducerStates {
     return undefined;
   }
 
+  /** The first offset of the oldest transaction that has no marker below the high watermark; undefined if there is none. */
+  firstUnstableOffset(highWatermark: number): number | undefined {
+    const open = this.firstOpenTransaction;
+    const ending = this.#ending?.firstOffsetAt(highWatermark);
+    return ending === undefined ? open : Math.min(ending, open ?? ending);
+  }
+
+  /** Deleted batches may have ended the open transactions. Those that go on are opened again by their next batch. */
+  forgetOpenTransactions(): void {
+    for (const entry of this.#entries.values()) entry.transactionStart = -1;
+    this.#open = noneOpen;
+  }
+
   /** Checks a client's batch. Changes nothing. */
   check(batch: ProducerBatch): SequenceVerdict {
     const entry = this.#entries.get(batch.producerId);
     if (entry === undefined) return this.#checkUnknown(batch);
-    if (batch.producerEpoch < entry.epoch) return fenced(batch, entry.epoch);
-    if (batch.producerEpoch > entry.epoch)
-      return batch.baseSequence === 0 ? next : outOfOrder(batch, 'a new epoch has to start at 0');
-    return checkSameEpoch(entry, batch);
+    return checkKnown(entry, batch);
   }
 
   /**
@@ -195,7 +174,10 @@ export class ProducerStates {
     const start = entry.transactionStart;
     entry.transactionStart = -1;
     this.#open.delete(marker.producerId);
-    return start < 0 ? undefined : start;
+    if (start < 0) return undefined;
+    this.#ending ??= new EndingTransactions();
+    this.#ending.add(start, marker.offset);
+    return start;
   }
 
   /** Removes producers without an open transaction that wrote nothing since `beforeMs`. */
@@ -243,7 +225,8 @@ export class ProducerStates {
         batch.timestampMs,
       ]),
     }));
-    return { hasForgotten: this.#hasForgotten, producers };
+    const ending = this.#ending?.rows ?? [];
+    return { hasForgotten: this.#hasForgotten, producers, ...(ending.length > 0 && { ending }) };
   }
 
   static fromSnapshot(snapshot: ProducerSnapshot): ProducerStates {
@@ -251,6 +234,7 @@ export class ProducerStates {
     states.#entries = new Map();
     states.#open = new Map();
     states.#hasForgotten = snapshot.hasForgotten;
+    if (snapshot.ending !== undefined) states.#ending = new EndingTransactions(snapshot.ending);
     for (const { of, batches } of snapshot.producers) {
       const [producerId = -1, epoch = -1, coordinatorEpoch = -1, transactionStart = -1, lastSeenMs = -1] = of;
       const known = batches.map(
@@ -326,6 +310,8 @@ export class ProducerStates {
 /** The states of all producers, in the form of a snapshot file. The columns are the fields above, in their order. */
 export interface ProducerSnapshot {
   readonly hasForgotten: boolean;
+  /** Missing if there are none. */
+  readonly ending?: readonly EndingRow[];
   readonly producers: readonly {
     readonly of: readonly number[];
     readonly batches: readonly (readonly number[])[];
@@ -347,44 +333,4 @@ function described(entry: ProducerEntry): ProducerDescription {
 function isBefore(one: RefusedBatch, other: RefusedBatch): boolean {
   if (one.producerEpoch !== other.producerEpoch) return one.producerEpoch > other.producerEpoch;
   return one.baseSequence < other.baseSequence;
-}
-
-function checkSameEpoch(entry: ProducerEntry, batch: ProducerBatch): SequenceVerdict {
-  for (const known of entry.batches) {
-    if (known.baseSequence === batch.baseSequence && known.lastSequence === batch.lastSequence)
-      return {
-        kind: 'duplicate',
-        startOffset: known.startOffset,
-        endOffset: known.endOffset,
-        timestampMs: known.timestampMs,
-      };
-  }
-  const last = entry.batches.at(-1)?.lastSequence ?? -1;
-  const expected = (last + 1) % sequenceCount;
-  if (batch.baseSequence !== expected) return outOfOrder(batch, `${expected} comes next`);
-  if (entry.transactionStart < 0 || batch.isTransactional) return next;
-  return {
-    kind: 'refused',
-    errorCode: ErrorCode.INVALID_TXN_STATE,
-    message: `producer ${batch.producerId} has an open transaction in this partition; end it before writing outside of a transaction`,
-  };
-}
-
-function outOfOrder(batch: ProducerBatch, why: string): SequenceVerdict {
-  return {
-    kind: 'refused',
-    errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-    message: `producer ${batch.producerId} in epoch ${batch.producerEpoch} sent sequence ${batch.baseSequence}; ${why}`,
-  };
-}
-
-function fenced(
-  batch: { readonly producerId: number; readonly producerEpoch: number },
-  epoch: number,
-): SequenceVerdict {
-  return {
-    kind: 'refused',
-    errorCode: ErrorCode.INVALID_PRODUCER_EPOCH,
-    message: `producer ${batch.producerId} is at epoch ${epoch}, epoch ${batch.producerEpoch} is fenced`,
-  };
 }

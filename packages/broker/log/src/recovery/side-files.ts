@@ -124,5 +124,8 @@ export function parseSnapshot(value: unknown): ProducerSnapshot | undefined {
     if (!isIntegerRows([of], 5) || !isIntegerRows(batches, 5)) return undefined;
     parsed.push({ of: of as readonly number[], batches });
   }
-  return { hasForgotten, producers: parsed };
+  const ending = fields?.get('ending');
+  if (ending === undefined) return { hasForgotten, producers: parsed };
+  if (!isIntegerRows(ending, 2)) return undefined;
+  return { hasForgotten, producers: parsed, ending: ending.map(([start = 0, marker = 0]) => [start, marker]) };
 }

@@ -18,7 +18,8 @@ import {
   batchTimestampType,
   TimestampType,
 } from '@ottla/record-batch';
-import type { ProducerBatch, ProducerStates } from '../producers/producer-states.ts';
+import type { ProducerStates } from '../producers/producer-states.ts';
+import type { ProducerBatch } from '../producers/sequence-check.ts';
 import { readTransactionMarker } from '../producers/transaction-marker.ts';
 import type { AbortedTransaction } from '../reading/read-outcome.ts';
 import type { EpochCache } from './epoch-cache.ts';

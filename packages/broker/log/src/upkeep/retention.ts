@@ -146,6 +146,7 @@ async function createFile(core: LogCore, segment: Segment): Promise<void> {
 export async function dropBelowStart(core: LogCore): Promise<void> {
   const gone = core.segments.filter((segment) => segment !== core.active && segment.endOffset <= core.startOffset);
   if (gone.length === 0) return;
+  if (gone.some(({ abortedCount }) => abortedCount > 0)) core.abortRemovals += 1;
   core.segments = core.segments.filter((segment) => !gone.includes(segment));
   for (const segment of gone) await renameSegment(core, segment);
   core.shared.ports.logger.info('log.segments_deleted', {

@@ -12,7 +12,7 @@ import type { LeaderEpoch, Offset } from '@ottla/base';
 export interface EpochHistory {
   readonly startOffset: Offset;
   readonly endOffset: Offset;
-  /** The end of the last tombstone that compaction has removed because of its age. */
+  /** The end of the last tombstone or transaction marker that compaction has removed because of its age. */
   readonly removedTombstonesEnd: Offset;
   /** The epoch of the record at an offset; -1 if unknown. */
   epochOfOffset(offset: Offset): LeaderEpoch;
@@ -69,7 +69,7 @@ function lastBefore(epoch: LeaderEpoch, leader: EpochHistory): Divergence {
 
 /**
  * Whether compaction has removed tombstones that the follower has never had. Their older records may still be in its log, and would
- * return when it leads.
+ * return when it leads. The same applies to transaction markers: their transactions would stay open.
  */
 function lacksTombstones({ removedTombstonesEnd }: EpochHistory, follower: ReplicaEnd): boolean {
   return removedTombstonesEnd > Math.max(follower.endOffset, follower.removedTombstonesEnd);

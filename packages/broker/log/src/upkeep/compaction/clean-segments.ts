@@ -127,7 +127,11 @@ export class SegmentCleaner {
     const isExpired = hasHorizon && batchBaseTimestamp(bytes, at) <= this.#run.nowMs;
     const hasProducerEpoch =
       lastOfProducer?.endOffsets.length === 0 && lastOfProducer.producerEpoch === batchProducerEpoch(bytes, at);
-    if (marker.isLone && isExpired && !isLast && !hasProducerEpoch) return BatchAction.remove;
+    if (marker.isLone && isExpired && !isLast && !hasProducerEpoch) {
+      // A follower that has the records but never gets this marker would keep the transaction open.
+      this.#run.removedTombstonesEnd = Math.max(this.#run.removedTombstonesEnd, batchEndOffset(bytes, at));
+      return BatchAction.remove;
+    }
     if (marker.aborted !== undefined) this.aborted.push(marker.aborted);
     return marker.isLone && !hasHorizon ? BatchAction.setHorizon : BatchAction.keep;
   }

@@ -55,8 +55,8 @@ export function compactionRange(
 }
 
 /** Below this offset, no transaction is open and no record can disappear. */
-function stableEnd({ highWatermark, durableEndOffset, producers }: LogCore): number {
-  return Math.min(highWatermark, durableEndOffset, producers.firstOpenTransaction ?? Number.POSITIVE_INFINITY);
+function stableEnd({ highWatermark, durableEndOffset, firstUnstableOffset }: LogCore): number {
+  return Math.min(highWatermark, durableEndOffset, firstUnstableOffset ?? Number.POSITIVE_INFINITY);
 }
 
 /** Whether the segment is complete, synced, and covered by the checkpoint. */

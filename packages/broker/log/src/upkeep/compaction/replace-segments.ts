@@ -36,6 +36,8 @@ export function replaceSegments(run: CompactionRun, replaced: readonly Segment[]
     await writePartitionFile(core, { ...core.checkpoint, rows }, core.startOffset);
     const first = core.segments.findIndex((segment) => segment === replaced[0]);
     core.segments = core.segments.toSpliced(first, replaced.length, cleaned);
+    if (replaced.reduce((sum, { abortedCount }) => sum + abortedCount, 0) > cleaned.abortedCount)
+      core.abortRemovals += 1;
     core.shared.indexCache.used(cleaned);
     // These caches may have batches of aborted transactions whose entries in the index will be removed.
     core.tail.dropBefore(cleaned.endOffset);

@@ -29,7 +29,7 @@ export class CompactionRun {
   readonly nowMs: number;
   /** The run removes records because of newer ones below this offset. */
   usedEndOffset = 0;
-  /** The end of the last tombstone that the run has removed because of its age. */
+  /** The end of the last tombstone or transaction marker that the run has removed because of its age. */
   removedTombstonesEnd = 0;
   readonly #isStopped: () => boolean;
   readonly #turns: Turns;
