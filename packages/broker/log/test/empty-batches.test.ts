@@ -20,11 +20,11 @@ async function readOnce(rig: Rig, log: PartitionLog, from: number, more: Partial
   return found;
 }
 
-/** One idempotent producer writes a batch for each key. All but the last one are compacted. */
-async function compacted(keys: readonly string[], { inOneSegment }: { readonly inOneSegment: boolean }) {
+/** One idempotent producer writes a batch for each letter, which is its key. All but the last one are compacted. */
+async function compacted(keys: string, { inOneSegment }: { readonly inOneSegment: boolean }) {
   const rig = new Rig(undefined, { ...compactedSettings, ...(inOneSegment && { segmentBytes: 1 << 20 }) });
   const { manager, log } = await rig.withManager();
-  const batches = keys.map((key, sequence) =>
+  const batches = Array.from(keys, (key, sequence) =>
     keyedBatch({ records: [[key, 'v'.repeat(60)]], producer: { id: 1, sequence } }),
   );
   await storeAll(rig, log, batches);
@@ -35,7 +35,7 @@ async function compacted(keys: readonly string[], { inOneSegment }: { readonly i
 }
 
 it('a read passes over segments that have lost all records, with any limit and from any offset', async () => {
-  const { rig, log } = await compacted([...'aaaaaaaa'], { inOneSegment: false });
+  const { rig, log } = await compacted('aaaaaaaa', { inOneSegment: false });
 
   expect(await readOnce(rig, log, 0, { hidesEmptyBatches: false })).toEqual(['0 empty']);
   for (const bytesMax of [1, 61, 150, 1 << 20])
@@ -44,7 +44,7 @@ it('a read passes over segments that have lost all records, with any limit and f
 });
 
 it('the emptied last batches of a producer are left out between other batches', async () => {
-  const { rig, log } = await compacted([...'baaaa'], { inOneSegment: true });
+  const { rig, log } = await compacted('baaaa', { inOneSegment: true });
 
   expect(await readOnce(rig, log, 0, { hidesEmptyBatches: false })).toEqual([
     '0',
@@ -58,7 +58,7 @@ it('the emptied last batches of a producer are left out between other batches', 
 });
 
 it('one empty batch moves a reader to the end of its range', async () => {
-  const { rig, log } = await compacted([...'baaaa'], { inOneSegment: true });
+  const { rig, log } = await compacted('baaaa', { inOneSegment: true });
   const endOffsetMax = 4 as Offset;
 
   expect(await readOnce(rig, log, 0, { endOffsetMax })).toEqual(['0', '3 empty']);
@@ -67,7 +67,7 @@ it('one empty batch moves a reader to the end of its range', async () => {
 });
 
 it('a follower hides the empty batches that it has copied, from memory and after a restart', async () => {
-  const leader = await compacted([...'baaaa'], { inOneSegment: true });
+  const leader = await compacted('baaaa', { inOneSegment: true });
   const rig = new Rig();
   const log = await rig.log();
   await copyLog(leader, { rig, log });

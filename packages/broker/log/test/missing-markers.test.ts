@@ -1,4 +1,4 @@
-/** A transaction does not stay open on a replica because its marker has left the log. FAULT-97, FAULT-115. */
+/** A transaction does not stay open on a replica because its marker has left the log. */
 import type { Offset } from '@ottla/base';
 import { expect, it } from 'vitest';
 import { compact, compactedSettings, endTransaction, keyedBatch, storeAll } from './compacted.ts';

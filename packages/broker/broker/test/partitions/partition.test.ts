@@ -3,6 +3,7 @@ import {
   type BrokerId,
   ErrorCode,
   type LeaderEpoch,
+  type Offset,
   type PartitionIndex,
   type ProducerId,
   type TopicId,
@@ -196,7 +197,7 @@ test('a waiting read_committed fetch returns when a marker releases its bytes, h
   await node.stop();
 });
 
-test('FAULT-107 a slow read returns no aborted batch whose transaction was deleted meanwhile', async () => {
+test('a slow read returns no aborted batch whose transaction was deleted meanwhile', async () => {
   const { node, partition, fetch } = await setUp({ tailCacheBytesMax: 0, readMs: () => 500 });
   partition.log.configure({ ...defaultLogSettings, segmentBytes: 1200 });
   for (const step of [0, 'abort', 1, 'commit'] as const) transact(partition, step);

@@ -64,7 +64,7 @@ test('a batch that is large after decompression is decompressed by the worker po
 test.each([
   [true, ['plain', 'b1', 'a2']],
   [false, ['a0', 'b0', 'plain', 'a1', 'b1', 'a2', 'open', 'behind']],
-])('FAULT-107 with readCommitted=%s a subscription gets %j', async (readCommitted, expected) => {
+])('with readCommitted=%s a subscription gets %j', async (readCommitted, expected) => {
   const { node, channel } = await startGrpcRig();
   await node.createTopic('t');
   const record = (value: string, id: number, sequence: number): Uint8Array =>
