@@ -36,8 +36,8 @@ interface Add {
   readonly number: number;
 }
 
-/** Adds numbers. The last record of the log has the sum. To add 0 is a read, without a record. */
-class Sum implements CoordinatorMachine<Add, number> {
+/** Adds numbers. The last record of the log has the sum. To add 0 is a read, without a record. Each new sum is sent. */
+class Sum implements CoordinatorMachine<Add, number, number> {
   #sum = 0;
 
   replay({ value }: CoordinatorRecord): boolean {
@@ -54,7 +54,7 @@ class Sum implements CoordinatorMachine<Add, number> {
     const record = { key: Buffer.from('sum'), value: Buffer.from(String(this.#sum)) };
     const reply = { kind: 'reply', to, when: 'committed', reply: this.#sum } as const;
     if (number === 0) return [reply];
-    return [{ kind: 'append', records: [record] } as const, reply];
+    return [{ kind: 'append', records: [record] } as const, { kind: 'send', message: this.#sum } as const, reply];
   }
 
   expired(): [] {
@@ -73,7 +73,8 @@ async function setUp(tailCacheBytesMax?: number) {
     roleChanged: () => undefined,
   });
   partition.takeRole(stateOf(self, 0), 1);
-  const coordinator = new CoordinatorPartition<Add, number>(partition, {
+  const sent: number[] = [];
+  const coordinator = new CoordinatorPartition<Add, number, number>(partition, {
     clock: node.time.clock,
     timers: node.time.timers,
     compression: createNodeCompression(),
@@ -82,13 +83,14 @@ async function setUp(tailCacheBytesMax?: number) {
     logger: node.logger,
     loads: new LoadQueue(),
     create: () => new Sum(),
+    send: (sum) => void sent.push(sum),
   });
   await node.time.advance(20);
-  return { node, partition, coordinator };
+  return { node, partition, coordinator, sent };
 }
 
 /** The results in the order of their arrival. */
-function add(coordinator: CoordinatorPartition<Add, number>, ...numbers: number[]): (number | string)[] {
+function add(coordinator: CoordinatorPartition<Add, number, number>, ...numbers: number[]): (number | string)[] {
   const results: (number | string)[] = [];
   for (const number of numbers)
     coordinator.ask((to) => ({ to, number }), {
@@ -192,5 +194,21 @@ test('a request whose records the other replicas do not confirm fails after some
   await node.time.advance(200);
 
   expect(results).toEqual([`error ${ErrorCode.COORDINATOR_NOT_AVAILABLE}`]);
+  await node.stop();
+});
+
+test('INV-TXN-1 a message leaves when the records before it are committed, and never after the leadership', async () => {
+  const { node, partition, coordinator, sent } = await setUp();
+
+  add(coordinator, 1, 2);
+  await node.time.advance(5);
+  expect(sent).toEqual([]);
+  await node.time.advance(50);
+  add(coordinator, 4);
+  await node.time.advance(1);
+  partition.takeRole(stateOf(other, 1), 1);
+  await node.time.advance(50);
+
+  expect(sent).toEqual([1, 3]);
   await node.stop();
 });

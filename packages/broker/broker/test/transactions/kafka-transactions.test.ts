@@ -1,4 +1,4 @@
-/** Transactions over the Kafka listener, in both protocols. INV-TXN-1, INV-TXN-3. */
+/** Transactions over the Kafka listener, in both protocols. INV-TXN-3. */
 import { ErrorCode } from '@ottla/base';
 import type * as protocol from '@ottla/kafka-protocol';
 import { ApiKey } from '@ottla/kafka-protocol';
@@ -308,4 +308,20 @@ test('a cluster without transactional producers announces the protocol, and has 
     maxVersionLevel: 2,
   });
   expect([...node.metadata.image().topicIds.keys()]).toEqual(['t']);
+});
+
+test('the metric shows for how long a transaction has blocked readers, and 0 after its end', async () => {
+  await start();
+  const producer = await new Producer('new').init();
+  const blocking = async (): Promise<number | undefined> => {
+    await node.settle(node.metrics.scrape());
+    return node.metrics.value('ottla_transaction_blocking_seconds');
+  };
+  await producer.write();
+
+  await node.time.advance(9000);
+  expect(await blocking()).toBeGreaterThanOrEqual(4);
+  await producer.end(true);
+
+  expect(await blocking()).toBe(0);
 });
