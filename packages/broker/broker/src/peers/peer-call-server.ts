@@ -112,7 +112,9 @@ export class PeerCallServer {
     if (earlier !== undefined) end(earlier);
     const results = new PackWriter<PeerResult>({
       timers: context.timers,
-      write: (items) => void (stream.write({ results: items }) || stream.pause()),
+      write: (items) => {
+        if (!stream.write({ results: items })) stream.pause();
+      },
       bytesOf: ({ response }) => response?.length ?? 0,
       failed: () => stop(carrier),
     });
