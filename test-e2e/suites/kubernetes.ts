@@ -15,6 +15,7 @@ import { runProduction } from '../kubernetes/production.ts';
 import { findControlPlane } from '../kubernetes/programs.ts';
 import { serviceMonitorDefinition } from '../kubernetes/service-monitor.ts';
 import { runSmall } from '../kubernetes/small.ts';
+import type { Found } from '../lib/requirements.ts';
 
 /** Returns the problems. */
 export async function runKubernetes(): Promise<string[]> {
@@ -50,9 +51,7 @@ async function prepare({ api }: ControlPlane): Promise<void> {
 }
 
 async function runningProblems(plane: ControlPlane, folder: string): Promise<readonly string[]> {
-  // Loads the client of the engine, which other suites do not need.
-  const { findImage } = await import('../chaos/images.ts');
-  const image = await findImage();
+  const image = await imageOfPods();
   const hasImage = 'found' in image;
   // The same image with two tags, for a rolling update.
   const images = [
@@ -69,4 +68,12 @@ async function runningProblems(plane: ControlPlane, folder: string): Promise<rea
     await cluster.close();
     if (hasImage) await docker('rmi', ...images.map(({ name, tag }) => `${name}:${tag}`));
   }
+}
+
+/** With `OTTLA_E2E_PODS=processes` the suite looks for no Docker engine. */
+async function imageOfPods(): Promise<Found<string>> {
+  if (process.env['OTTLA_E2E_PODS'] === 'processes') return { missing: 'OTTLA_E2E_PODS says so' };
+  // Loads the client of the engine, which other suites do not need.
+  const { findImage } = await import('../chaos/images.ts');
+  return await findImage();
 }
