@@ -23,5 +23,8 @@ export const interruptedMsMax = 2_000;
 /** Milliseconds without contact from which a voter can be readmitted. A voter with contact is left as it is. */
 export const voterSilenceMsMin = 2_000;
 
+/** Checks at which the silence of a voter has not grown. Then the voter counts as one with contact. */
+export const voterContactsMin = 4;
+
 /** Milliseconds between the attempts to add a readmitted node that does not run yet. */
 export const readmissionRetryMs = 500;

@@ -44,7 +44,11 @@ async function bringBack(id: number, ...flags: readonly string[]): Promise<void>
     const { quorum } = await admin.describeQuorum();
     return quorum?.changing === false && quorum.members.every((member) => member.id !== id);
   };
-  await expect.poll(isGone, { timeout: withinMs }).toBe(true);
+  // A command that ends before the node has started has failed, and its output says why.
+  let early: Ended | undefined;
+  void command.then((ended) => (early = ended));
+  await expect.poll(async () => early !== undefined || (await isGone()), { timeout: withinMs }).toBe(true);
+  expect(early).toBeUndefined();
   await cluster.restart(id - 1);
   expect(await command).toMatchObject({ code: 0, out: `node ${id} votes again, with its new data directory\n` });
   const inSync = async (): Promise<number | undefined> =>

@@ -6,7 +6,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Admin, QuorumMember } from '@ottla/admin';
 import { messageOf } from '@ottla/base';
-import { readmissionRetryMs, voterSilenceMsMin } from '../limits.ts';
+import { readmissionRetryMs, voterContactsMin, voterSilenceMsMin } from '../limits.ts';
 import { completeOf, placesText } from '../output/partition-list.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
@@ -22,11 +22,11 @@ export interface ReadmitFlags extends ClientFlags {
 /** Resolves with a sentence when the node votes. `address`: its peer port; by default the one in the membership. */
 export async function readmit(flags: ReadmitFlags, id: number, given: string | undefined): Promise<string> {
   const endMs = performance.now() + flags.timeout * 1000;
-  const member = await memberOf(flags, id);
+  const member = await memberOf(flags, id, endMs);
   const address = given ?? member?.address;
   if (address === undefined)
     throw new UsageError(`node ${id} is no member, so its address is unknown; write ${id}@<host>:<peer port>`);
-  if (member?.role === 'voter' && (await responds(flags, member)))
+  if (member?.role === 'voter' && (await responds(flags, id, endMs)))
     return `node ${id} votes and responds, so it needs no readmission; nothing was changed`;
   await withAdmin(flags, async (admin) => {
     if (member?.role !== 'learner') await refuseLoss(admin, id, flags.force === true);
@@ -39,16 +39,33 @@ export async function readmit(flags: ReadmitFlags, id: number, given: string | u
   return `node ${id} votes again, with its new data directory`;
 }
 
-async function memberOf(flags: ClientFlags, id: number): Promise<QuorumMember | undefined> {
-  return (await quorumOf(flags)).members.find((member) => member.id === id);
+/** Waits for a leader, because the lost node may have been the last one. */
+async function memberOf(flags: ClientFlags, id: number, endMs: number): Promise<QuorumMember | undefined> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return (await quorumOf(flags)).members.find((member) => member.id === id);
+    } catch (error) {
+      if (error instanceof UsageError || performance.now() >= endMs) throw error;
+      if (attempt === 1) notify(flags, `waiting for the metadata leader: ${messageOf(error)}`);
+    }
+    await pause(readmissionRetryMs);
+  }
 }
 
-/** A node that has just stopped still seems to have contact, so this looks twice. */
-async function responds(flags: ClientFlags, member: QuorumMember): Promise<boolean> {
-  const hasContact = (one: QuorumMember | undefined): boolean => (one?.silentMs ?? 0) < voterSilenceMsMin;
-  if (!hasContact(member)) return false;
-  await pause(voterSilenceMsMin + readmissionRetryMs);
-  return hasContact(await memberOf(flags, member.id));
+/**
+ * A node that has just stopped still seems to have contact, and so does every node after an election. The leader counts
+ * the silence in ticks, which are late on a busy machine. So a node responds only if its silence does not keep growing.
+ */
+async function responds(flags: ClientFlags, id: number, endMs: number): Promise<boolean> {
+  let beforeMs = -1;
+  for (let contacts = 0; contacts < voterContactsMin; ) {
+    const silentMs = (await memberOf(flags, id, endMs))?.silentMs;
+    if (silentMs === undefined || silentMs >= voterSilenceMsMin) return false;
+    if (silentMs <= beforeMs) contacts += 1;
+    beforeMs = silentMs;
+    await pause(readmissionRetryMs);
+  }
+  return true;
 }
 
 /** The node would lead its partitions with empty logs if no other replica is complete. */
@@ -74,7 +91,8 @@ async function addWhenStarted(
   node: { readonly id: number; readonly address: string },
   { flags, endMs, resume }: { readonly flags: ClientFlags; readonly endMs: number; readonly resume: string },
 ): Promise<void> {
-  for (let reported = ''; ; await pause(readmissionRetryMs)) {
+  let reported = '';
+  for (;;) {
     try {
       const options = { timeoutMs: endMs - performance.now(), showsProgress: false };
       await changeUntilDone(admin, { add: [node], remove: [] }, options);
@@ -87,6 +105,7 @@ async function addWhenStarted(
       if (reason !== reported) notify(flags, reason);
       reported = reason;
     }
+    await pause(readmissionRetryMs);
   }
 }
 
