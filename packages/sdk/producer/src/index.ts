@@ -11,3 +11,5 @@ export * from './options.ts';
 export * from './partitioner.ts';
 export * from './producer.ts';
 export * from './record.ts';
+export * from './transactions/errors.ts';
+export type { Transaction } from './transactions/transaction.ts';

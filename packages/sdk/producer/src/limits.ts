@@ -16,3 +16,9 @@ export const closeTimeoutMsDefault = 30_000;
  * The maximum overhead of a record, in addition to its key, value and headers, that is counted for requests and memory.
  */
 export const recordOverheadBytesMax = 128;
+
+/**
+ * Milliseconds to wait for a coordinator's first response in a transaction. Then another node is asked for the coordinator. The time doubles
+ * with each attempt, up to `requestTimeoutMs`.
+ */
+export const coordinatorAnswerMsMax = 3_000;

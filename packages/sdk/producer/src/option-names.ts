@@ -22,6 +22,8 @@ export const producerOptionNames: KnownOptions<ProducerOptions<never, never>> = 
     enableIdempotence: true,
     compressionType: true,
     allowAutoTopicCreation: true,
+    transactionalId: true,
+    transactionTimeoutMs: true,
   },
   renamed: {
     ...clientOptionNames.renamed,
@@ -32,6 +34,7 @@ export const producerOptionNames: KnownOptions<ProducerOptions<never, never>> = 
     compressionCodec: 'compressionType',
     timeout: 'deliveryTimeoutMs',
     retry: 'retries',
+    transactionTimeout: 'transactionTimeoutMs',
   },
   advice: clientOptionNames.advice,
 };

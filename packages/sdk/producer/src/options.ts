@@ -10,6 +10,7 @@ import {
   resolveClientOptions,
   type Serializer,
   shown,
+  textArgument,
   wordArgument,
 } from '@ottla/client-core';
 import { idempotentInFlightMax } from './limits.ts';
@@ -44,7 +45,7 @@ export interface ProducerOptions<Key, Value> extends ClientOptions {
   readonly lingerMs?: number;
   /** The maximum size of records that wait or are in flight, in bytes. Default: 33 554 432. */
   readonly bufferMemory?: number;
-  /** How long `send` waits for free memory and for metadata. Default: 60 000. */
+  /** How long `send` waits for free memory and for metadata, and a transaction for a coordinator. Default: 60 000. */
   readonly maxBlockMs?: number;
   /** The number of retries; prefer `deliveryTimeoutMs` as a limit. Default: 2 147 483 647. */
   readonly retries?: number;
@@ -63,6 +64,13 @@ export interface ProducerOptions<Key, Value> extends ClientOptions {
    * because its name may be misspelled. Default: true.
    */
   readonly allowAutoTopicCreation?: boolean;
+  /**
+   * Makes the producer transactional: it sends only in transactions. Keep the id over restarts, and use it for one producer at a time. A new
+   * producer aborts the open transaction of the id, and fences its predecessor. Default: none.
+   */
+  readonly transactionalId?: string;
+  /** The coordinator aborts a transaction this long after its first write. At most `transaction.max.timeout.ms`. Default: 60 000. */
+  readonly transactionTimeoutMs?: number;
 }
 
 /** All options with their effective values. */
@@ -79,6 +87,8 @@ export interface ProducerSettings extends ClientSettings {
   readonly idempotent: boolean;
   readonly codec: CodecId;
   readonly allowAutoTopicCreation: boolean;
+  readonly transactionalId: string | undefined;
+  readonly transactionTimeoutMs: number;
 }
 
 /** Sets the defaults and checks all options. Throws an `InvalidOptionError`. */
@@ -90,6 +100,7 @@ export function resolveProducerOptions(options: ProducerOptions<never, never>): 
   const acks = acksOf(options.acks ?? 'all');
   const codecs = Object.keys(CodecId) as CompressionType[];
   const codec = CodecId[wordArgument('compressionType', options.compressionType ?? 'none', codecs)];
+  const transactionalId = options.transactionalId ?? undefined;
   const settings: ProducerSettings = {
     ...client,
     acks,
@@ -104,6 +115,8 @@ export function resolveProducerOptions(options: ProducerOptions<never, never>): 
     maxRequestSize: integerOption('maxRequestSize', options.maxRequestSize ?? 1_048_576, 1, 33_554_432),
     idempotent: flagOption('enableIdempotence', options.enableIdempotence ?? acks === -1),
     allowAutoTopicCreation: flagOption('allowAutoTopicCreation', options.allowAutoTopicCreation ?? true),
+    transactionalId: transactionalId === undefined ? undefined : textArgument('transactionalId', transactionalId),
+    transactionTimeoutMs: integerOption('transactionTimeoutMs', options.transactionTimeoutMs ?? 60_000, 1),
   };
   checkIdempotence(settings);
   return settings;
@@ -115,7 +128,11 @@ function acksOf(acks: unknown): -1 | 0 | 1 {
   throw new InvalidOptionError(`acks is ${shown(acks)}; it must be 'all', -1, 1 or 0`);
 }
 
-function checkIdempotence({ idempotent, acks, maxInFlight, retries }: ProducerSettings): void {
+function checkIdempotence({ idempotent, acks, maxInFlight, retries, transactionalId }: ProducerSettings): void {
+  if (!idempotent && transactionalId !== undefined)
+    throw new InvalidOptionError(
+      "transactionalId needs acks 'all' and enableIdempotence; leave both at their defaults",
+    );
   if (!idempotent) return;
   if (acks !== -1)
     throw new InvalidOptionError(`acks is ${acks}; enableIdempotence needs acks 'all', or switch it off`);

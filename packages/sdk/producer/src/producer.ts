@@ -6,6 +6,7 @@ import {
   ClosedError,
   Connection,
   errorOfItem,
+  InvalidStateError,
   listArgument,
   MetadataView,
   type OttlaClientError,
@@ -27,6 +28,8 @@ import { type PreparedRecord, type Preparing, plainSerializer, prepare } from '.
 import type { ProducerRecord, RecordMetadata, SentMany, SentRange } from './record.ts';
 import { Sender } from './sending/sender.ts';
 import { unreachableOf } from './sending/unreachable.ts';
+import type { Transaction } from './transactions/transaction.ts';
+import { Transactions } from './transactions/transactions.ts';
 
 /**
  * ```ts
@@ -46,6 +49,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   readonly #admission: Admission;
   readonly #partitioner: Partitioner;
   readonly #preparing: Preparing<Key, Value>;
+  readonly #transactions: Transactions<Key, Value> | undefined;
   /** Records for a partition that was missing in this view of the cluster. */
   readonly #misplaced = new WeakMap<PreparedRecord, MetadataView['view']>();
   #settled: (() => void)[] = [];
@@ -80,6 +84,19 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       valueSerializer: options.valueSerializer ?? plainSerializer,
       recordBytesMax: settings.maxRequestSize,
     };
+    const { transactionalId } = settings;
+    if (transactionalId === undefined) return;
+    this.#transactions = new Transactions<Key, Value>({
+      ...parts,
+      transactionalId,
+      settings,
+      producer: this,
+      opened: (identity) => this.#sender.beginEpoch(identity),
+      discard: (error) => {
+        this.#admission.close(error);
+        this.#sender.discard(error);
+      },
+    });
   }
 
   /**
@@ -87,10 +104,11 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * `OttlaClientError`.
    */
   send(record: ProducerRecord<Key, Value>): Promise<RecordMetadata> {
-    return new Promise((resolve, reject) => {
+    const sent = new Promise<RecordMetadata>((resolve, reject) => {
       const prepared = this.#prepare(record, this.#wallMs());
       this.#admission.offer(prepared, new SingleOwner(prepared.record.timestampMs, resolve, reject));
     });
+    return this.#transactions?.track(sent) ?? sent;
   }
 
   /**
@@ -99,16 +117,50 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * have been stored, and `settleMany` tells which. If a record cannot be serialized, the call fails before anything is
    * sent.
    */
-  async sendMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentRange[]> {
-    const { stored, error } = await this.settleMany(records);
-    if (error !== undefined) throw error;
-    return stored;
+  sendMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentRange[]> {
+    const sent = this.#offerMany(records).then(allStored);
+    return this.#transactions?.track(sent) ?? sent;
   }
 
   /**
    * Like `sendMany`, but resolves even if records failed. The result contains the stored records and the first error.
    */
   settleMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentMany> {
+    const settled = this.#offerMany(records);
+    // Outside of a transaction, `settled` reports the refusal.
+    this.#transactions?.track(settled.then(allStored)).catch(() => undefined);
+    return settled;
+  }
+
+  /**
+   * Runs `work` in a transaction. It commits when `work` returns, and aborts when `work` throws. Rejects with that error, a
+   * `TransactionFailedError`, a `ProducerFencedError` or a `CommitUnknownError`. Needs `transactionalId`.
+   */
+  async transaction<Result>(work: (transaction: Transaction<Key, Value>) => Result | Promise<Result>): Promise<Result> {
+    if (typeof work !== 'function')
+      throw new InvalidStateError('transaction needs a function; beginTransaction returns an open transaction');
+    return this.#transactional().run(work);
+  }
+
+  /** Begins a transaction that you end with `commit` or `abort`. Until then, `send` of this producer belongs to it. */
+  async beginTransaction(): Promise<Transaction<Key, Value>> {
+    return this.#transactional().begin();
+  }
+
+  /**
+   * Fences the previous producer of the `transactionalId` and aborts its open transaction, as the first transaction would. Call it before
+   * a consumer reads, because the consumer waits for the end of that transaction.
+   */
+  async initTransactions(): Promise<void> {
+    await this.#transactional().init();
+  }
+
+  #transactional(): Transactions<Key, Value> {
+    if (this.#transactions !== undefined) return this.#transactions;
+    throw new InvalidStateError('the producer has no transactionalId; create it with one to use transactions');
+  }
+
+  #offerMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentMany> {
     return new Promise((resolve) => {
       const nowMs = this.#wallMs();
       const prepared = listArgument('records', records).map((record) => this.#prepare(record, nowMs));
@@ -154,7 +206,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
 
   /**
    * Sends the remaining records for at most `timeoutMs`, rejects the others, and disconnects. Further calls of `send`
-   * fail.
+   * fail. An open transaction is aborted.
    */
   async close(timeoutMs: number = closeTimeoutMsDefault): Promise<void> {
     this.#closing ??= this.#close(timeoutArgument('timeoutMs', timeoutMs));
@@ -169,7 +221,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     const { timers } = this.#connection.platform;
     await new Promise<void>((resolve) => {
       const timer = Number.isFinite(timeoutMs) ? timers.after(timeoutMs, resolve) : undefined;
-      void this.flush().then(() => {
+      void (this.#transactions?.finish() ?? this.flush()).then(() => {
         timer?.cancel();
         resolve();
       });
@@ -177,11 +229,13 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     const error = new ClosedError('the producer was closed before the record was stored', { outcome: 'unknown' });
     this.#admission.close(new ClosedError('the producer was closed before the record was sent'));
     this.#sender.close(error);
+    this.#transactions?.close();
     this.#connection.close();
   }
 
   #prepare(record: ProducerRecord<Key, Value>, nowMs: number): PreparedRecord {
     if (this.#closing !== undefined) throw new ClosedError('the producer is closed; make a new one');
+    this.#transactions?.writing();
     return prepare(record, nowMs, this.#preparing);
   }
 
@@ -288,6 +342,11 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     this.#settled = [];
     for (const resolve of settled) resolve();
   }
+}
+
+function allStored({ stored, error }: SentMany): SentRange[] {
+  if (error !== undefined) throw error;
+  return stored;
 }
 
 function noSuchPartition(topic: string, partition: number, count: number): OttlaClientError {

@@ -29,7 +29,10 @@ export type ClientErrorCode =
   | 'offsetOutOfRange'
   | 'invalidOption'
   | 'invalidState'
-  | 'sessionLost';
+  | 'sessionLost'
+  | 'transactionFailed'
+  | 'producerFenced'
+  | 'commitUnknown';
 
 /** `code` is a literal for programs. `message` is for people: what happened, to what, and what to do. */
 export abstract class OttlaClientError<Code extends ClientErrorCode = ClientErrorCode> extends OttlaError<Code> {

@@ -89,13 +89,13 @@ export class CoordinatorCalls {
     await this.#call<CommitOffsetsRequest, CommitOffsetsResponse>(membershipService.commitOffsets, make, options);
   }
 
-  /** Undefined for partitions without a committed offset. */
+  /** Undefined for partitions without a committed offset. Waits for open transactions with offsets; a broker without transactions ignores that. */
   async fetch(places: readonly TopicPartition[], timeoutMs: number): Promise<(CommittedOffset | undefined)[]> {
     if (places.length === 0) return [];
     const partitions = places.map(({ topic, partition }) => ({ topic, partition }));
     const { offsets } = await this.#call<FetchOffsetsRequest, FetchOffsetsResponse>(
       membershipService.fetchOffsets,
-      () => ({ groupId: this.#groupId, partitions }),
+      () => ({ groupId: this.#groupId, partitions, requireStable: true }),
       { about: `the committed offsets of group ${this.#groupId}`, timeoutMs },
     );
     return offsets.map(({ topic, partition, offset, leaderEpoch, metadata }) =>

@@ -10,6 +10,7 @@ export interface AccumulatorOptions {
   readonly batchSize: number;
   readonly bufferMemory: number;
   readonly codec: CodecId;
+  readonly transactionalId?: string | undefined;
 }
 
 /** The batch and position of an appended record. */
@@ -93,19 +94,21 @@ export class Accumulator {
   split(queue: PartitionQueue, batch: PendingBatch, compression: Compression): void {
     const bytes = batch.builder.estimatedSizeBytes;
     queue.batchBytesMax = Math.min(queue.batchBytesMax, Math.ceil(bytes / 2));
-    const halves = splitBatch(batch, this.#options.codec, compression);
+    const { codec, transactionalId } = this.#options;
+    const halves = splitBatch(batch, { codec, transactional: transactionalId !== undefined }, compression);
     queue.replace(batch, halves);
     this.#usedBytes -= bytes;
     for (const { builder } of halves) this.#usedBytes += builder.estimatedSizeBytes;
   }
 
   #newBatch(queue: PartitionQueue, expectedBytes: number): PendingBatch {
-    const { batchSize, codec } = this.#options;
+    const { batchSize, codec, transactionalId } = this.#options;
     const { topic, partition } = queue;
     const batchBytesMax = Math.min(batchSize, queue.batchBytesMax);
     const builder = new RecordBatchBuilder({
       batchBytesMax,
       codec,
+      transactional: transactionalId !== undefined,
       expectedBytes: Math.min(Math.ceil(expectedBytes), batchBytesMax),
       buffers: this.#platform.buffers,
     });

@@ -9,12 +9,19 @@ import { type BatchWaiter, PendingBatch } from './pending-batch.ts';
  * and the next batch. The original must be encoded, contain at least two records, and must not have been stored by any
  * attempt.
  */
-export function splitBatch(whole: PendingBatch, codec: CodecId, compression: Compression): readonly PendingBatch[] {
+export function splitBatch(
+  whole: PendingBatch,
+  format: { readonly codec: CodecId; readonly transactional: boolean },
+  compression: Compression,
+): readonly PendingBatch[] {
   const records = [...readRecords(whole.bytes ?? new Uint8Array(0), 0, { compression })];
   const middle = Math.ceil(records.length / 2);
   const orderSpan = whole.orderSpan / 2;
   return [0, middle].map((from) => {
-    const builder = new RecordBatchBuilder({ codec, expectedBytes: Math.ceil(whole.builder.estimatedSizeBytes / 2) });
+    const builder = new RecordBatchBuilder({
+      ...format,
+      expectedBytes: Math.ceil(whole.builder.estimatedSizeBytes / 2),
+    });
     for (const record of records.slice(from, from === 0 ? middle : undefined)) builder.tryAppend(record);
     const half = new PendingBatch({ ...placeOf(whole), order: whole.order + (from === 0 ? 0 : orderSpan) }, builder);
     half.firstIndex = whole.firstIndex + from;

@@ -8,6 +8,8 @@ import { type Failure, planRetry, type RetryState } from '@ottla/client-core';
 /** What is known about the batch when the response arrives. */
 export interface AnswerState extends RetryState {
   readonly idempotent: boolean;
+  /** The epoch cannot change within a transaction. */
+  readonly transactional: boolean;
   /** Whether all earlier batches of the partition have been answered. */
   readonly isFirst: boolean;
   readonly recordCount: number;
@@ -70,5 +72,7 @@ function isTooLarge(failure: Failure): boolean {
 /** With a new epoch the log would not detect that an earlier attempt had stored the batch. */
 function epochOrFailure(state: AnswerState): AnswerPlan {
   if (state.mayHaveTakenEffect) return { kind: 'fail', outcome: 'unknown' };
-  return state.leftMs > 0 ? { kind: 'newEpoch' } : { kind: 'fail', outcome: 'definitelyFailed' };
+  return state.leftMs > 0 && !state.transactional
+    ? { kind: 'newEpoch' }
+    : { kind: 'fail', outcome: 'definitelyFailed' };
 }

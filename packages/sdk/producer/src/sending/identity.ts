@@ -2,6 +2,8 @@
  * The producer's id and epoch.
  *
  * none → requesting → assigned → (lost, nothing in flight) requesting → assigned …
+ *
+ * A transactional producer requests nothing here: each transaction assigns its identity, and revokes it when it fails.
  */
 import type { ProducerId } from '@ottla/base';
 import { asClientError, backoff, type Connection, type OttlaClientError } from '@ottla/client-core';
@@ -40,6 +42,18 @@ export class Identity {
   lose(): void {
     this.#last = this.#held ?? this.#last;
     this.#held = undefined;
+  }
+
+  /** A transaction begins. */
+  assign(held: HeldIdentity): void {
+    this.#held = held;
+    this.#problem = undefined;
+  }
+
+  /** The transaction has failed. Its remaining records fail with the first error. */
+  revoke(error: OttlaClientError): void {
+    this.#held = undefined;
+    this.#problem ??= error;
   }
 
   /** Requests an id, or a new epoch for the old one. Retries until that succeeds or fails permanently. */

@@ -3,11 +3,9 @@
  * responses. All work happens in `#turn`. It runs once in a turn of the event loop after a change, and when the next
  * batch becomes ready or expires.
  */
-import { messageOf, RpcError, type Timer } from '@ottla/base';
+import { messageOf, type RpcError, type Timer } from '@ottla/base';
 import {
   type Connection,
-  errorOfItem,
-  errorOfRpc,
   type Failure,
   LateAnswers,
   type MetadataView,
@@ -22,8 +20,9 @@ import type { PartitionQueue } from '../batching/partition-queue.ts';
 import type { PendingBatch } from '../batching/pending-batch.ts';
 import type { ProducerSettings } from '../options.ts';
 import { planAnswer } from './answer-plan.ts';
+import { failureError, lostAnswer, place } from './batch-failure.ts';
 import { type Collected, collect } from './collect.ts';
-import { Identity } from './identity.ts';
+import { type HeldIdentity, Identity } from './identity.ts';
 import { NodeLanes } from './node-lane.ts';
 
 /** The events for the producer. */
@@ -95,6 +94,19 @@ export class Sender {
         (error: unknown) => this.#refreshed(error),
       );
     });
+  }
+
+  /** A transaction begins. No batch waits or is in flight. */
+  beginEpoch(identity: HeldIdentity): void {
+    this.#identity.assign(identity);
+    for (const queue of this.#accumulator.queues()) queue.resetSequences();
+  }
+
+  /** The transaction has failed: rejects its records. The abort fences requests that are still on their way. */
+  discard(error: OttlaClientError): void {
+    this.#identity.revoke(error);
+    if (this.#underWay > 0) this.#lanes.close();
+    this.#failAll(error);
   }
 
   /** Rejects all remaining records and stops. */
@@ -192,13 +204,13 @@ export class Sender {
       partition: batch.partition,
       batches: batch.bytes ?? new Uint8Array(0),
     }));
-    const { acks, requestTimeoutMs, deliveryTimeoutMs } = this.#settings;
+    const { acks, requestTimeoutMs, deliveryTimeoutMs, transactionalId } = this.#settings;
     const oldestMs = Math.min(...batches.map(({ batch }) => batch.createdAtMs));
     const timeoutMs = Math.max(1, Math.min(requestTimeoutMs, Math.ceil(oldestMs + deliveryTimeoutMs - nowMs)));
     this.#underWay += 1;
     const request = { nodeId, stream, partitions: batches.map(({ batch }) => batch) };
     this.#late.sent(request);
-    stream.send((correlationId) => ({ correlationId, acks, timeoutMs, partitions }), timeoutMs, {
+    stream.send((correlationId) => ({ correlationId, acks, timeoutMs, transactionalId, partitions }), timeoutMs, {
       answered: (response) => {
         this.#late.ended(request);
         this.#answered(batches, response);
@@ -271,6 +283,7 @@ export class Sender {
       mayHaveTakenEffect: batch.mayHaveTakenEffect,
       chance: this.#connection.platform.randomness.uint32() / 2 ** 32,
       idempotent: this.#settings.idempotent,
+      transactional: this.#settings.transactionalId !== undefined,
       isFirst: queue.isFirst(batch),
       recordCount: batch.recordCount,
     });
@@ -319,7 +332,8 @@ export class Sender {
    * epoch fail with an unknown outcome, because sending them again could store them twice.
    */
   #loseEpoch(): void {
-    if (!this.#settings.idempotent || this.#identity.held === undefined) return;
+    const { idempotent, transactionalId } = this.#settings;
+    if (!idempotent || transactionalId !== undefined || this.#identity.held === undefined) return;
     this.#identity.lose();
     this.#connection.platform.logger.info('producer.epoch.lost', {});
     for (const queue of this.#accumulator.queues()) queue.resetSequences();
@@ -347,31 +361,9 @@ export class Sender {
   }
 
   #fail(queue: PartitionQueue, batch: PendingBatch, error: OttlaClientError): void {
+    if (this.#settings.transactionalId !== undefined) this.#identity.revoke(error);
     this.#accumulator.release(queue, batch);
     batch.failed(error);
     this.#events.progressed();
   }
-}
-
-function lostAnswer(): Failure {
-  return { kind: 'call', error: new RpcError('internal', 'the response is incomplete'), sent: true };
-}
-
-function place(batch: PendingBatch): { readonly topic: string; readonly partition: number } {
-  return { topic: batch.topic, partition: batch.partition };
-}
-
-function failureError(
-  failure: Failure,
-  reason: string,
-  known: { readonly topic: string; readonly partition: number; readonly outcome: 'unknown' | 'definitelyFailed' },
-): OttlaClientError {
-  const about = `records for ${known.topic}-${known.partition}`;
-  const error =
-    failure.kind === 'code'
-      ? errorOfItem({ code: failure.code, message: reason }, about)
-      : errorOfRpc(failure.error, about);
-  if (error.outcome === known.outcome) return error;
-  const { kafkaError, retriable, cause } = error;
-  return new TimedOutError(error.message, { kafkaError, retriable, cause, outcome: known.outcome });
 }

@@ -1,0 +1,47 @@
+/** The consumers of a transactional producer. Their offsets go into a transaction, and they are rewound if it does not commit. */
+import { type TransactionalPositions, type TransactionalReader, transactionalReaderOf } from '@ottla/client-core';
+import type { CommitOffsetsRequest } from '@ottla/rpc';
+import { TransactionFailedError } from './errors.ts';
+
+export class ConsumerOffsets {
+  /** The consumers of the last transaction that committed offsets, and of later ones. A transaction may fail before `sendOffsets`. */
+  #readers = new Map<object, TransactionalReader>();
+  #added: { consumer: object; reader: TransactionalReader; positions: TransactionalPositions }[] = [];
+  #hasMissedRewind = false;
+
+  /** The positions for the open transaction. Throws a client error if the transaction must not commit. */
+  add(consumer: object): TransactionalPositions {
+    const reader = transactionalReaderOf(consumer);
+    this.#readers.set(consumer, reader);
+    // The positions may be behind the records of the aborted transaction. A commit would skip them forever (FAULT-113).
+    if (this.#hasMissedRewind)
+      throw new TransactionFailedError(
+        'an earlier transaction was aborted before the first sendOffsets, so the consumer must be rewound now',
+      );
+    const positions = reader.positions();
+    this.#added.push({ consumer, reader, positions });
+    return positions;
+  }
+
+  committed(): void {
+    const added = this.#added.splice(0);
+    for (const { positions } of added) positions.committed();
+    if (added.length > 0) this.#readers = new Map(added.map(({ consumer, reader }) => [consumer, reader]));
+  }
+
+  /** Also right if the outcome is unknown, because a consumer waits until the committed offsets are stable. */
+  rewind(): void {
+    this.#added = [];
+    this.#hasMissedRewind = this.#readers.size === 0;
+    for (const reader of this.#readers.values()) reader.rewind();
+  }
+}
+
+/** The request for one attempt. Throws if one of the partitions has moved to another member. */
+export function commitRequestOf(positions: TransactionalPositions): CommitOffsetsRequest {
+  const { groupId, memberId, generationId, groupInstanceId = '' } = positions.member();
+  const offsets = positions.offsets.map(({ topic, topicId = '', partition, offset, leaderEpoch = -1 }) => {
+    return { topic, topicId, partition, offset, leaderEpoch, metadata: '' };
+  });
+  return { groupId, memberId, memberEpoch: generationId, instanceId: groupInstanceId, offsets };
+}

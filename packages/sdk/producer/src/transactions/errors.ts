@@ -1,0 +1,49 @@
+/** The three ways in which a transaction fails. Each needs another reaction. */
+import { type FailureOutcome, OttlaClientError } from '@ottla/client-core';
+
+/** Errors that end one transaction, and say nothing about the next. */
+const ofOneTransaction: ReadonlySet<string | undefined> = new Set([
+  'INVALID_PRODUCER_EPOCH',
+  'INVALID_PRODUCER_ID_MAPPING',
+  'INVALID_TXN_STATE',
+  'PRODUCER_FENCED',
+  'TRANSACTION_ABORTABLE',
+  'OUT_OF_ORDER_SEQUENCE_NUMBER',
+  'UNKNOWN_PRODUCER_ID',
+  'UNKNOWN_MEMBER_ID',
+  'STALE_MEMBER_EPOCH',
+  'ILLEGAL_GENERATION',
+  'GROUP_ID_NOT_FOUND',
+]);
+
+/**
+ * Nothing of the transaction is committed. Abort it, unless `transaction` or `commit` has thrown this error: they have aborted. If the
+ * error is `retriable`, run the transaction again. A consumer is rewound, so poll again and drop the records that you hold.
+ */
+export class TransactionFailedError extends OttlaClientError<'transactionFailed'> {
+  constructor(reason: string, cause?: OttlaClientError) {
+    const retriable = cause === undefined || cause.retriable || ofOneTransaction.has(cause.kafkaError);
+    const advice = retriable ? 'run it again' : 'remove the cause before you run it again';
+    const message = `the transaction has failed (${reason}); abort it if it is open, and ${advice}`;
+    super('transactionFailed', message, { cause, retriable, kafkaError: cause?.kafkaError });
+  }
+}
+
+/** Another producer has the `transactionalId`. Close this one. `outcome` is `unknown` if its last commit may have succeeded. */
+export class ProducerFencedError extends OttlaClientError<'producerFenced'> {
+  constructor(transactionalId: string, outcome: FailureOutcome) {
+    const message = `another producer has taken the transactionalId ${transactionalId}; close this one, and give producers that run at the same time different ids`;
+    super('producerFenced', message, { kafkaError: 'PRODUCER_FENCED', outcome });
+  }
+}
+
+/**
+ * The commit got no response. The transaction is committed completely or not at all, so running it again may write its records twice. Call
+ * `commit` again to learn the outcome. With `sendOffsets`, just poll again: the consumer continues according to the outcome.
+ */
+export class CommitUnknownError extends OttlaClientError<'commitUnknown'> {
+  constructor(cause: OttlaClientError | undefined) {
+    const message = `it is unknown whether the transaction is committed (${cause?.message ?? 'no response'}); do not send its records again, but repeat the commit, or poll again if it contains the offsets of a consumer`;
+    super('commitUnknown', message, { cause, kafkaError: cause?.kafkaError, outcome: 'unknown' });
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * The decisions of a transactional producer: which call the coordinator gets next, and what is known about the outcome. It is pure.
+ *
+ *     idle → beginning → open → ending → idle        any phase → fenced
+ *
+ * A call stays due until the coordinator has answered it, also after its transaction has ended for the application. So an abort never
+ * follows a commit that may have been stored, and no transaction begins in the epoch of an earlier one that has writes.
+ */
+
+export type CoordinatorCall = 'init' | 'commit' | 'abort';
+
+export interface TransactionState {
+  readonly phase: 'idle' | 'beginning' | 'open' | 'ending' | 'fenced';
+  /** The call that must succeed before the next transaction opens. */
+  readonly due: CoordinatorCall | undefined;
+  /** Whether a record or an offset of the transaction may have reached a broker. */
+  readonly hasWrites: boolean;
+  /** Of the last transaction that was decided. */
+  readonly outcome: 'committed' | 'aborted' | 'unknown';
+}
+
+export type TransactionEvent =
+  | { readonly kind: 'beginning' | 'opened' | 'wrote' | 'ending' | 'ended' }
+  /** `commit`: the application commits, and all writes are acknowledged. */
+  | { readonly kind: 'decided'; readonly commit: boolean }
+  /** The due call has succeeded, or an attempt has ended without a final response. */
+  | { readonly kind: 'answered' | 'unanswered' }
+  /** The due call has failed, and is not repeated now. */
+  | { readonly kind: 'refused'; readonly kafkaError: string | undefined };
+
+export const initialState: TransactionState = { phase: 'idle', due: 'init', hasWrites: false, outcome: 'aborted' };
+
+export function stepTransaction(state: TransactionState, event: TransactionEvent): TransactionState {
+  if (state.phase === 'fenced') return state;
+  switch (event.kind) {
+    case 'beginning':
+    case 'ending':
+      return { ...state, phase: event.kind };
+    case 'opened':
+      return { ...state, phase: 'open', hasWrites: false };
+    case 'wrote':
+      return { ...state, hasWrites: true };
+    case 'ended':
+      return { ...state, phase: 'idle' };
+    case 'decided':
+      // The coordinator does not know a transaction without writes.
+      if (!state.hasWrites) return { ...state, outcome: event.commit ? 'committed' : 'aborted' };
+      return { ...state, due: event.commit ? 'commit' : 'abort', outcome: 'aborted' };
+    case 'answered':
+      return { ...state, due: undefined, outcome: state.due === 'commit' ? 'committed' : state.outcome };
+    case 'unanswered':
+      return state.due === 'commit' ? { ...state, outcome: 'unknown' } : state;
+    case 'refused':
+      return refused(state, event.kafkaError);
+  }
+}
+
+function refused(state: TransactionState, kafkaError: string | undefined): TransactionState {
+  if (kafkaError === 'PRODUCER_FENCED') return { ...state, phase: 'fenced', due: undefined };
+  // The transactional id has expired.
+  if (kafkaError === 'INVALID_PRODUCER_ID_MAPPING') return { ...state, due: 'init' };
+  // The coordinator has aborted the transaction. The response to an abort has the next epoch.
+  if (kafkaError === 'INVALID_TXN_STATE' && state.due === 'commit')
+    return { ...state, due: 'abort', outcome: 'aborted' };
+  return stepTransaction(state, { kind: 'unanswered' });
+}

@@ -1,0 +1,21 @@
+import type { ProducerRecord, RecordMetadata, SentRange } from '../record.ts';
+
+/**
+ * Records and consumer offsets that become visible together or not at all, for consumers with `isolationLevel: 'read_committed'`. The
+ * calls need not be awaited: `commit` waits for them, and fails if one of them has failed.
+ */
+export interface Transaction<Key = string | Uint8Array, Value = string | Uint8Array> {
+  /** Like `Producer.send`. Rejects with a `TransactionFailedError`. */
+  send(record: ProducerRecord<Key, Value>): Promise<RecordMetadata>;
+  /** Like `Producer.sendMany`. Rejects with a `TransactionFailedError`. */
+  sendMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentRange[]>;
+  /**
+   * Adds the offsets behind all records that the application has received from a `Consumer` with a `groupId` and `enableAutoCommit:
+   * false`. From now on, each transaction of this producer that does not commit rewinds the consumer to its committed offsets.
+   */
+  sendOffsets(consumer: object): Promise<void>;
+  /** Rejects with a `TransactionFailedError` (it has aborted then), a `ProducerFencedError` or a `CommitUnknownError`. */
+  commit(): Promise<void>;
+  /** Discards the transaction. If the coordinator cannot be reached, it rejects, and the next transaction repeats the abort first. */
+  abort(): Promise<void>;
+}

@@ -1,0 +1,279 @@
+/** The transactions of one producer, one at a time. It makes the calls that transaction-state.ts decides. */
+import type { ProducerId } from '@ottla/base';
+import {
+  asClientError,
+  ClosedError,
+  type Connection,
+  InvalidStateError,
+  type MetadataView,
+  type OttlaClientError,
+} from '@ottla/client-core';
+import type { TransactRequest } from '@ottla/rpc';
+import type { ProducerSettings } from '../options.ts';
+import type { HeldIdentity } from '../sending/identity.ts';
+import { ConsumerOffsets, commitRequestOf } from './consumer-offsets.ts';
+import { CoordinatorLink } from './coordinator-link.ts';
+import { CommitUnknownError, ProducerFencedError, TransactionFailedError } from './errors.ts';
+import type { Transaction } from './transaction.ts';
+import { type CoordinatorCall, initialState, stepTransaction, type TransactionEvent } from './transaction-state.ts';
+
+export interface TransactionParts<Key, Value> {
+  readonly transactionalId: string;
+  readonly settings: ProducerSettings;
+  readonly connection: Connection;
+  readonly metadata: MetadataView;
+  readonly producer: Pick<Transaction<Key, Value>, 'send' | 'sendMany'> & { flush(): Promise<void> };
+  /** Records get this identity from now on. */
+  readonly opened: (identity: HeldIdentity) => void;
+  /** Rejects all records that wait or are in flight. */
+  readonly discard: (error: OttlaClientError) => void;
+}
+
+/** One transaction. */
+interface Begun {
+  readonly identity: HeldIdentity;
+  /** Sends and offsets without a result. None of these promises rejects. */
+  readonly pending: Set<Promise<unknown>>;
+  /** The last `sendOffsets`. They run one after another, so that a retry never puts an older offset over a newer one. */
+  offsets: Promise<unknown>;
+  failure?: TransactionFailedError;
+  ending?: Promise<void>;
+  isCommitted?: boolean;
+}
+
+export class Transactions<Key, Value> {
+  readonly #parts: TransactionParts<Key, Value>;
+  readonly #coordinator: CoordinatorLink;
+  readonly #groups = new Map<string, CoordinatorLink>();
+  readonly #consumers = new ConsumerOffsets();
+  #state = initialState;
+  #identity: HeldIdentity = { producerId: -1 as ProducerId, producerEpoch: -1 };
+  #last: Begun | undefined;
+  #calling: Promise<OttlaClientError | undefined> | undefined;
+  #isClosing = false;
+
+  constructor(parts: TransactionParts<Key, Value>) {
+    this.#parts = parts;
+    this.#coordinator = this.#newLink();
+  }
+
+  /** Resolves when a transaction can open without a call to the coordinator. */
+  async init(): Promise<void> {
+    this.#assertUsable();
+    const error = await this.#callCoordinator();
+    this.#assertUsable();
+    if (error !== undefined && this.#state.due !== undefined) throw error;
+  }
+
+  async begin(): Promise<Transaction<Key, Value>> {
+    return this.#handleOf(await this.#begin());
+  }
+
+  async run<Result>(work: (transaction: Transaction<Key, Value>) => Result | Promise<Result>): Promise<Result> {
+    const begun = await this.#begin();
+    let result: Result;
+    try {
+      result = await work(this.#handleOf(begun));
+    } catch (thrown) {
+      await this.#abort(begun).catch((error: unknown) => {
+        // An abort without a response stays due, and the application's error says more.
+        if (error instanceof ProducerFencedError) throw error;
+      });
+      throw thrown;
+    }
+    await (begun.ending ?? this.#commit(begun));
+    return result;
+  }
+
+  /** Called before each write. Throws unless a transaction is open and can still commit. */
+  writing(): void {
+    if (this.#state.phase === 'fenced') this.#assertUsable();
+    if (this.#state.phase !== 'open')
+      throw new InvalidStateError(
+        'a producer with a transactionalId sends only in a transaction; use producer.transaction(async (tx) => …)',
+      );
+    if (this.#last?.failure !== undefined) throw this.#last.failure;
+    if (!this.#state.hasWrites) this.#step({ kind: 'wrote' });
+  }
+
+  /** The commit waits for this write, and reports its failure. So nobody else has to handle the returned promise. */
+  track<Result>(write: Promise<Result>): Promise<Result> {
+    const begun = this.#last;
+    if (begun === undefined || this.#state.phase !== 'open') return write;
+    const tracked = write.catch((thrown: unknown) => {
+      throw this.#fail(begun, asClientError(thrown, 'a write'));
+    });
+    const forget = (): boolean => begun.pending.delete(settled);
+    const settled: Promise<unknown> = tracked.then(forget, forget);
+    begun.pending.add(settled);
+    return tracked;
+  }
+
+  /** Aborts an open transaction, or waits for its end. Never rejects. */
+  async finish(): Promise<void> {
+    this.#isClosing = true;
+    // After a failure, the coordinator aborts at the timeout of the transaction.
+    if (this.#last !== undefined) await this.#abort(this.#last).catch(() => undefined);
+  }
+
+  close(): void {
+    for (const link of [this.#coordinator, ...this.#groups.values()]) link.close();
+  }
+
+  async #begin(): Promise<Begun> {
+    this.#assertUsable();
+    if (this.#state.phase !== 'idle')
+      throw new InvalidStateError(
+        'a transaction is in progress; await its end, or use a second producer with another transactionalId',
+      );
+    this.#step({ kind: 'beginning' });
+    try {
+      await this.init();
+    } catch (thrown) {
+      this.#step({ kind: 'ended' });
+      // The application may have polled records for this transaction.
+      this.#consumers.rewind();
+      throw thrown;
+    }
+    this.#step({ kind: 'opened' });
+    this.#parts.opened(this.#identity);
+    this.#last = { identity: this.#identity, pending: new Set(), offsets: Promise.resolve() };
+    return this.#last;
+  }
+
+  #handleOf(begun: Begun): Transaction<Key, Value> {
+    const { producer } = this.#parts;
+    const ifOpen = <Result>(write: () => Promise<Result>): Promise<Result> =>
+      begun.ending === undefined
+        ? write()
+        : Promise.reject(new InvalidStateError('the transaction has ended; begin a new one'));
+    return {
+      send: (record) => ifOpen(() => producer.send(record)),
+      sendMany: (records) => ifOpen(() => producer.sendMany(records)),
+      sendOffsets: (consumer) => ifOpen(() => this.track(this.#sendOffsets(begun, consumer))),
+      commit: () => this.#commit(begun),
+      abort: () => this.#abort(begun),
+    };
+  }
+
+  async #sendOffsets(begun: Begun, consumer: object): Promise<void> {
+    const positions = this.#consumers.add(consumer);
+    if (positions.offsets.length === 0) return;
+    this.writing();
+    const { transactionalId } = this.#parts;
+    const { groupId } = positions.member();
+    const link = this.#groups.get(groupId) ?? this.#newLink();
+    this.#groups.set(groupId, link);
+    const request = () => {
+      if (begun.failure !== undefined) throw begun.failure;
+      const call = { kind: 'commitOffsets', value: commitRequestOf(positions) } as const;
+      return { transactionalId, ...begun.identity, call };
+    };
+    begun.offsets = begun.offsets.then(() => link.call({ about: `the offsets of group ${groupId}`, request }));
+    await begun.offsets;
+  }
+
+  #fail(begun: Begun, error: OttlaClientError): TransactionFailedError {
+    if (begun.failure !== undefined) return begun.failure;
+    const isEnded = error.kafkaError === 'INVALID_PRODUCER_EPOCH' || error.kafkaError === 'INVALID_TXN_STATE';
+    const { transactionTimeoutMs } = this.#parts.settings;
+    const reason = isEnded
+      ? `it took longer than transactionTimeoutMs, ${transactionTimeoutMs} ms, or an operator or another producer aborted it`
+      : error.message;
+    begun.failure = error instanceof TransactionFailedError ? error : new TransactionFailedError(reason, error);
+    this.#parts.discard(begun.failure);
+    return begun.failure;
+  }
+
+  async #commit(begun: Begun): Promise<void> {
+    if (begun === this.#last && this.#state.phase === 'idle' && this.#state.due === 'commit') {
+      this.#step({ kind: 'ending' });
+      begun.ending = this.#conclude(begun, true);
+    }
+    await (begun.ending ??= this.#end(begun, true));
+    if (begun.isCommitted !== true) throw new InvalidStateError('the transaction was aborted; begin a new one');
+  }
+
+  async #abort(begun: Begun): Promise<void> {
+    try {
+      await (begun.ending ??= this.#end(begun, false));
+    } catch (thrown) {
+      // A failed commit has aborted.
+      if (!(thrown instanceof TransactionFailedError)) throw thrown;
+    }
+    if (begun.isCommitted === true) throw new InvalidStateError('the transaction is committed and cannot be aborted');
+  }
+
+  async #end(begun: Begun, commit: boolean): Promise<void> {
+    this.#step({ kind: 'ending' });
+    if (commit) await Promise.all([this.#parts.producer.flush(), ...begun.pending]);
+    else this.#fail(begun, new TransactionFailedError('it was aborted'));
+    this.#step({ kind: 'decided', commit: begun.failure === undefined });
+    await this.#conclude(begun, commit);
+  }
+
+  async #conclude(begun: Begun, commit: boolean): Promise<void> {
+    const error = await this.#callCoordinator();
+    this.#step({ kind: 'ended' });
+    const { phase, outcome, due } = this.#state;
+    begun.isCommitted = outcome === 'committed';
+    if (begun.isCommitted) {
+      this.#consumers.committed();
+      return;
+    }
+    this.#consumers.rewind();
+    if (phase === 'fenced')
+      throw new ProducerFencedError(this.#parts.transactionalId, outcome === 'unknown' ? outcome : 'definitelyFailed');
+    if (outcome === 'unknown') throw new CommitUnknownError(error);
+    if (commit) throw this.#fail(begun, error ?? new TransactionFailedError('it was aborted'));
+    if (error !== undefined && due !== undefined) throw error;
+  }
+
+  /** Makes the due calls, until none is left or one stays due. Resolves with the last error. */
+  #callCoordinator(): Promise<OttlaClientError | undefined> {
+    if (this.#state.due === undefined) return Promise.resolve(undefined);
+    this.#calling ??= this.#makeDueCalls().finally(() => {
+      this.#calling = undefined;
+    });
+    return this.#calling;
+  }
+
+  async #makeDueCalls(): Promise<OttlaClientError | undefined> {
+    const { transactionalId } = this.#parts;
+    let error: OttlaClientError | undefined;
+    for (let { due } = this.#state; due !== undefined; due = this.#state.due) {
+      const about = `${due} of transactionalId ${transactionalId}`;
+      const request = { transactionalId, ...this.#identity, call: this.#callOf(due) };
+      try {
+        const unanswered = (): void => this.#step({ kind: 'unanswered' });
+        const response = await this.#coordinator.call({ about, request: () => request, unanswered });
+        this.#identity = { producerId: response.producerId as ProducerId, producerEpoch: response.producerEpoch };
+        this.#step({ kind: 'answered' });
+      } catch (thrown) {
+        error = asClientError(thrown, about);
+        this.#step({ kind: 'refused', kafkaError: error.kafkaError });
+        if (this.#state.due === due) break;
+      }
+    }
+    return error;
+  }
+
+  #callOf(due: CoordinatorCall): TransactRequest['call'] {
+    if (due === 'init') return { kind: 'init', value: { timeoutMs: this.#parts.settings.transactionTimeoutMs } };
+    return { kind: 'end', value: { commit: due === 'commit' } };
+  }
+
+  #assertUsable(): void {
+    if (this.#isClosing) throw new ClosedError('the producer is closed; make a new one');
+    if (this.#state.phase === 'fenced') throw new ProducerFencedError(this.#parts.transactionalId, 'definitelyFailed');
+  }
+
+  #step(event: TransactionEvent): void {
+    this.#state = stepTransaction(this.#state, event);
+  }
+
+  #newLink(): CoordinatorLink {
+    const { connection, metadata, settings } = this.#parts;
+    return new CoordinatorLink(connection, metadata, settings.maxBlockMs);
+  }
+}
