@@ -198,3 +198,10 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} refuses connections because of the limit {{ $labels.reason }}.'
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaTransactionBlocksReaders
+        expr: ottla_transaction_blocking_seconds > 1200
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: A transaction has blocked read_committed consumers on {{ $labels.instance }} for {{ $value | humanizeDuration }}.
+          runbook: docs/operations/runbook.md#alerts

@@ -14,6 +14,7 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
   ['produce', async () => (await import('./commands/produce.ts')).addProduceCommand],
   ['consume', async () => (await import('./commands/consume.ts')).addConsumeCommand],
   ['group', async () => (await import('./commands/group.ts')).addGroupCommands],
+  ['transaction', async () => (await import('./commands/transaction.ts')).addTransactionCommands],
   ['config', async () => (await import('./commands/config.ts')).addConfigCommands],
   ['quota', async () => (await import('./commands/quota.ts')).addQuotaCommands],
   ['key', async () => (await import('./commands/key.ts')).addKeyCommands],

@@ -23,6 +23,7 @@ it('a healthy cluster has no problem, and the exit code 0', async () => {
   expect(findings.filter(({ level }) => level === 'problem')).toEqual([]);
   expect(findings.filter(({ check }) => check === 'Kafka address').map(({ node }) => node)).toEqual([1, 2, 3]);
   expect(findings.find(({ check }) => check === 'sync of the disk')?.found).toMatch(/^\d+\.\d\d ms/);
+  expect(findings.find(({ check }) => check === 'transactions')?.level).toBe('ok');
   expect(code).toBe(0);
 });
 

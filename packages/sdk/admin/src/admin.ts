@@ -37,6 +37,7 @@ import { QuotaAdmin } from './quota-admin.ts';
 import { ReplicaAdmin } from './replica-admin.ts';
 import { snapshotParts } from './snapshot-admin.ts';
 import { TopicAdmin } from './topic-admin.ts';
+import { TransactionAdmin } from './transaction-admin.ts';
 import type {
   ClusterDescription,
   ClusterHealth,
@@ -78,6 +79,8 @@ import type {
 export class Admin {
   /** Moves of replicas with throttle and progress: rebalance, decommission, replacement, replication factor. */
   readonly moves: ReplicaMoves;
+  /** Lists, describes and aborts transactions. */
+  readonly transactions: TransactionAdmin;
   readonly #connection: Connection;
   readonly #topics: TopicAdmin;
   readonly #configs: ConfigAdmin;
@@ -104,6 +107,7 @@ export class Admin {
     this.#replicas = new ReplicaAdmin(call, replicasService);
     this.#offsets = new OffsetAdmin(this.#connection, leaders);
     this.#groups = new GroupAdmin(this.#connection, metadata, leaders);
+    this.transactions = new TransactionAdmin(this.#connection, metadata, leaders);
     this.moves = new ReplicaMoves({
       platform: this.#connection.platform,
       topics: this.#topics,

@@ -13,4 +13,6 @@ export {
   type ResetOffset,
   type ResetTopic,
 } from './offset-reset.ts';
+export type { TransactionAdmin } from './transaction-admin.ts';
+export * from './transaction-types.ts';
 export * from './types.ts';

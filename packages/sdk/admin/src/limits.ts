@@ -35,3 +35,9 @@ export const replacementMsMax = 30_000;
 
 /** Milliseconds to wait while another call changes the throttle. Then the step fails and is repeated. */
 export const throttleLockWaitMs = 15_000;
+
+/** Milliseconds for which a transaction may block readers before `diagnose` warns. Twice the usual timeout of a transaction. */
+export const blockingWarningMs = 120_000;
+
+/** The same before `diagnose` reports a problem. Five minutes above the default of `transaction.max.timeout.ms`. */
+export const blockingProblemMs = 1_200_000;

@@ -1,0 +1,103 @@
+/** `ottla transaction list, describe, abort`. */
+
+import type { TransactionDescription, TransactionListing, TransactionListings } from '@ottla/admin';
+import { type Command, InvalidArgumentError } from 'commander';
+import { durationText } from '../output/duration-text.ts';
+import { printLines } from '../output/print.ts';
+import { UsageError } from '../usage-error.ts';
+import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
+import { forEachName, reportFailure } from './each-name.ts';
+
+interface AbortFlags extends ClientFlags {
+  readonly topic?: string;
+  readonly partition?: number;
+  readonly startOffset?: number;
+}
+
+type Columns<Item> = Readonly<Record<string, (item: Item) => string | number>>;
+
+const columns: Columns<TransactionListing> = {
+  'transactional id': ({ transactionalId }) => transactionalId,
+  state: ({ state }) => state,
+  producer: ({ producerId }) => producerId,
+  epoch: ({ producerEpoch }) => producerEpoch,
+  begun: ({ startTimeMs }) => (startTimeMs < 0 ? '-' : new Date(startTimeMs).toISOString()),
+  timeout: ({ timeoutMs }) => durationText(timeoutMs),
+};
+
+/** Adds the commands. */
+export function addTransactionCommands(program: Command): void {
+  const transaction = program.command('transaction').description('transactions, and the readers that they block');
+  clientCommand(transaction.command('list').description('list all transactional ids'))
+    .option('--blocking', 'instead, the oldest open transaction of each partition; read_committed consumers wait there')
+    .action(list);
+  clientCommand(
+    transaction.command('describe <id...>').description('show the state and the partitions of transactional ids'),
+  ).action(describe);
+  clientCommand(
+    transaction.command('abort [id]').description('abort the open transaction of an id; its records are discarded'),
+  )
+    .option('--topic <name>', 'instead of an id, for a transaction that no coordinator knows: its topic')
+    .option('--partition <number>', 'its partition', wholeNumber)
+    .option('--start-offset <offset>', 'its first offset, from "list --blocking"', wholeNumber)
+    .action(abort);
+}
+
+function wholeNumber(text: string): number {
+  if (/^\d{1,15}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('it must be a whole number from 0 on');
+}
+
+async function list(flags: ClientFlags & { readonly blocking?: boolean }): Promise<void> {
+  if (flags.blocking !== true) {
+    show(flags, await withAdmin(flags, (admin) => admin.transactions.list()), 'transactional ids', columns);
+    return;
+  }
+  show(flags, await withAdmin(flags, (admin) => admin.transactions.listBlocking()), 'open transactions', {
+    topic: ({ topic }) => topic,
+    partition: ({ partition }) => partition,
+    'start offset': ({ startOffset }) => startOffset,
+    'blocks for': ({ blockingMs }) => durationText(blockingMs),
+    producer: ({ producerId }) => producerId,
+    'transactional id': ({ transactionalId }) => transactionalId ?? '-',
+  });
+}
+
+function show<Item>(flags: ClientFlags, listed: TransactionListings<Item>, what: string, shown: Columns<Item>): void {
+  const { transactions, incompleteBecause } = listed;
+  if (incompleteBecause !== undefined) reportFailure(new Error(`the list is incomplete: ${incompleteBecause}`), flags);
+  if (transactions.length > 0 || flags.json === true) print(flags, transactions, shown);
+  else if (incompleteBecause === undefined) printLines(`there are no ${what}`);
+}
+
+async function describe(ids: readonly string[], flags: ClientFlags): Promise<void> {
+  const found: TransactionDescription[] = [];
+  await withAdmin(flags, (admin) =>
+    forEachName(ids, flags, async (id) => {
+      found.push(await admin.transactions.describe(id));
+    }),
+  );
+  if (found.length === 0 && flags.json !== true) return;
+  print<TransactionDescription>(flags, found, {
+    ...columns,
+    partitions: ({ partitions }) =>
+      partitions.length === 0 ? '-' : partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(' '),
+  });
+}
+
+async function abort(transactionalId: string | undefined, flags: AbortFlags): Promise<void> {
+  const { topic, partition, startOffset } = flags;
+  if (transactionalId !== undefined && (topic ?? partition ?? startOffset) === undefined) {
+    const aborted = await withAdmin(flags, (admin) => admin.transactions.abort(transactionalId));
+    const text = aborted
+      ? `aborted the transaction of ${transactionalId}`
+      : `${transactionalId} has no open transaction`;
+    say(flags, text, { transactionalId, aborted });
+    return;
+  }
+  if (transactionalId !== undefined || topic === undefined || partition === undefined || startOffset === undefined)
+    throw new UsageError('give either a transactional id, or all of --topic, --partition and --start-offset');
+  const start = { topic, partition, startOffset };
+  await withAdmin(flags, (admin) => admin.transactions.abortHanging(start));
+  say(flags, `aborted the transaction at offset ${startOffset} of ${topic}-${partition}`, { ...start, aborted: true });
+}

@@ -1,0 +1,175 @@
+/** The transactions part of the admin client. */
+import type { RpcMethod } from '@ottla/base';
+import {
+  asClientError,
+  type Connection,
+  InvalidStateError,
+  integerArgument,
+  type LeaderCalls,
+  type MetadataView,
+  placesArgument,
+  RequestFailedError,
+  type ServerAddress,
+  textArgument,
+  wait,
+} from '@ottla/client-core';
+import { type Node, transactionsService } from '@ottla/rpc';
+import { leadersTimeoutMsDefault, sizesTimeoutMsMax } from './limits.ts';
+import type {
+  BlockingTransaction,
+  TransactionDescription,
+  TransactionListing,
+  TransactionListings,
+  TransactionStart,
+} from './transaction-types.ts';
+import type { TopicPartition } from './types.ts';
+
+/** The topic whose partitions' leaders are the coordinators. */
+const stateTopic = '__transaction_state';
+
+/** Lists, describes and aborts transactions: `admin.transactions`. */
+export class TransactionAdmin {
+  readonly #connection: Connection;
+  readonly #metadata: MetadataView;
+  readonly #leaders: LeaderCalls;
+
+  constructor(connection: Connection, metadata: MetadataView, leaders: LeaderCalls) {
+    this.#connection = connection;
+    this.#metadata = metadata;
+    this.#leaders = leaders;
+  }
+
+  /** The transactional ids of all coordinators, by name. */
+  async list(): Promise<TransactionListings<TransactionListing>> {
+    const about = 'list transactions';
+    this.#metadata.want([stateTopic]);
+    await this.#metadata.refresh();
+    const partitions = this.#metadata.view.topics.get(stateTopic)?.partitions ?? [];
+    const lists = this.#leaders.each<TopicPartition, readonly TransactionListing[]>(
+      partitions.map(({ partition }) => ({ topic: stateTopic, partition })),
+      {
+        about,
+        timeoutMs: sizesTimeoutMsMax,
+        ask: async (leader, requested) => {
+          const method = transactionsService.listTransactions;
+          const response = await this.#connection.callAt(leader, method, { states: [] }, about, sizesTimeoutMsMax);
+          const listed = response.transactions.map(({ topics: _, ...listing }) => listing);
+          return requested.map((_, index) => ({ ok: true, answer: index === 0 ? listed : [] }));
+        },
+      },
+    );
+    const { transactions, incompleteBecause } = await gathered(lists, about);
+    // A coordinator is asked again for a partition that has moved to it.
+    const unique = [...new Map(transactions.map((one) => [one.transactionalId, one])).values()];
+    unique.sort((one, other) => (one.transactionalId < other.transactionalId ? -1 : 1));
+    return { transactions: unique, incompleteBecause };
+  }
+
+  /** Rejects with TRANSACTIONAL_ID_NOT_FOUND if the id is unknown. */
+  async describe(transactionalId: string): Promise<TransactionDescription> {
+    const about = 'describe transaction';
+    const { transaction } = await this.#ofCoordinator(transactionsService.describeTransaction, transactionalId, about);
+    if (transaction === undefined) throw new RequestFailedError(`${about} ${transactionalId}: the response is empty`);
+    const { topics, ...listing } = transaction;
+    const partitions = topics.flatMap(({ topic, partitions: all }) => all.map((partition) => ({ topic, partition })));
+    return { ...listing, partitions };
+  }
+
+  /** Aborts the open transaction of an id, as its timeout would. Its producer can continue. Resolves with false if none was open. */
+  async abort(transactionalId: string): Promise<boolean> {
+    const about = 'abort transaction';
+    return (await this.#ofCoordinator(transactionsService.abortTransaction, transactionalId, about)).aborted;
+  }
+
+  /** The oldest open transaction of each partition; the oldest comes first. */
+  async listBlocking(): Promise<TransactionListings<BlockingTransaction>> {
+    const about = 'list open transactions';
+    await this.#metadata.refresh();
+    const lists = [...this.#metadata.view.nodes.values()].map(async (node) => {
+      const method = transactionsService.listOpenTransactions;
+      return (await this.#connection.callAt(node, method, {}, about, sizesTimeoutMsMax)).transactions;
+    });
+    const open = await gathered(lists, about);
+    const known = open.transactions.length === 0 ? undefined : await this.list();
+    const ids = new Map(known?.transactions.map(({ producerId, transactionalId }) => [producerId, transactionalId]));
+    const transactions = open.transactions.map((one) => ({ ...one, transactionalId: ids.get(one.producerId) }));
+    transactions.sort((one, other) => other.blockingMs - one.blockingMs);
+    return { transactions, incompleteBecause: open.incompleteBecause ?? known?.incompleteBecause };
+  }
+
+  /**
+   * Aborts a transaction in one partition. Rejects unless it is certain that no coordinator will end it, because that could commit its
+   * other partitions.
+   */
+  async abortHanging(start: TransactionStart): Promise<void> {
+    placesArgument('start', [start]);
+    const { topic, partition, startOffset } = start;
+    integerArgument('startOffset', startOffset, 0);
+    const about = `abort the transaction at offset ${startOffset} of ${topic}-${partition}`;
+    const isHere = (one: TopicPartition): boolean => one.topic === topic && one.partition === partition;
+    const { transactions, incompleteBecause } = await this.listBlocking();
+    if (incompleteBecause !== undefined)
+      throw new InvalidStateError(`${about}: try again when all nodes answer (${incompleteBecause})`);
+    const found = transactions.find((one) => isHere(one) && one.startOffset === startOffset);
+    if (found === undefined) throw new InvalidStateError(`${about}: no transaction blocks readers there`);
+    const { transactionalId } = found;
+    if (transactionalId !== undefined && (await this.describe(transactionalId)).partitions.some(isHere))
+      throw new InvalidStateError(
+        `${about}: it belongs to the transactional id ${transactionalId}; abort it by this id`,
+      );
+    const aborts = this.#leaders.each([{ topic, partition }], {
+      about,
+      aboutOne: () => about,
+      timeoutMs: leadersTimeoutMsDefault,
+      ask: async (leader) => {
+        const request = { topic, partition, startOffset };
+        await this.#connection.callAt(leader, transactionsService.abortOpenTransaction, request, about);
+        return [{ ok: true, answer: undefined }];
+      },
+    });
+    await Promise.all(aborts);
+  }
+
+  /** Asks any node, and follows it to the coordinator. A request is repeated only if it had no effect. */
+  async #ofCoordinator<Response extends { readonly coordinator?: Node | undefined }>(
+    method: RpcMethod<{ readonly transactionalId: string }, Response>,
+    transactionalId: string,
+    action: string,
+  ): Promise<Response> {
+    const request = { transactionalId: textArgument('transactionalId', transactionalId) };
+    const about = `${action} ${transactionalId}`;
+    const { platform, settings } = this.#connection;
+    const endsAtMs = platform.clock.monotonicMs() + leadersTimeoutMsDefault;
+    for (;;) {
+      try {
+        let response = await this.#connection.callAny(method, request, about);
+        const at = response.coordinator === undefined ? undefined : await this.#addressOf(response.coordinator);
+        if (at !== undefined) response = await this.#connection.callAt(at, method, request, about);
+        if (response.coordinator === undefined) return response;
+        throw new RequestFailedError(`${about}: the coordinator is moving; try again`, { retriable: true });
+      } catch (thrown) {
+        const error = asClientError(thrown, about);
+        const mayRepeat = error.retriable && error.outcome === 'definitelyFailed' && !this.#connection.isClosed;
+        if (!mayRepeat || platform.clock.monotonicMs() >= endsAtMs) throw error;
+      }
+      await wait(platform.timers, settings.retryBackoffMs);
+    }
+  }
+
+  async #addressOf({ id }: Node): Promise<ServerAddress | undefined> {
+    await this.#metadata.refresh();
+    return this.#metadata.view.nodes.get(id);
+  }
+}
+
+async function gathered<Item>(
+  lists: readonly Promise<readonly Item[]>[],
+  about: string,
+): Promise<TransactionListings<Item>> {
+  const outcomes = await Promise.allSettled(lists);
+  const failed = outcomes.find((outcome) => outcome.status === 'rejected');
+  return {
+    transactions: outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : [])),
+    incompleteBecause: failed === undefined ? undefined : asClientError(failed.reason, about).message,
+  };
+}
