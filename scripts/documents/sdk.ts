@@ -5,9 +5,9 @@ import { filesOf, page, read, sentencesOf, table } from './markdown.ts';
 /** The documented classes and interfaces of each import, by their package. */
 const entries = [
   ['All clients', 'sdk/client-core', ['ClientOptions']],
-  ['ottla/producer', 'sdk/producer', ['Producer', 'ProducerOptions', 'ProducerRecord']],
+  ['ottla/producer', 'sdk/producer', ['Producer', 'ProducerOptions', 'ProducerRecord', 'Transaction']],
   ['ottla/consumer', 'sdk/consumer', ['Consumer', 'ConsumerOptions', 'RunOptions', 'RebalanceListener']],
-  ['ottla/admin', 'sdk/admin', ['Admin', 'NewTopic', 'ReplicaMoves']],
+  ['ottla/admin', 'sdk/admin', ['Admin', 'NewTopic', 'ReplicaMoves', 'TransactionAdmin']],
   [
     'ottla/coordination',
     'sdk/coordination',
