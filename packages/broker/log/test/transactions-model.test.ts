@@ -1,6 +1,6 @@
 /**
  * For any order of transactions, replication, fail-overs, compaction, deletion and restarts, the last stable offset and the
- * committed records of a leader and its follower equal the model.
+ * committed records of a leader and its follower equal the model (FAULT-96, FAULT-107, FAULT-115).
  */
 import { ErrorCode, type LeaderEpoch, type Offset } from '@ottla/base';
 import { allLost, createSeededRandomness, type SeededRandomness } from '@ottla/testing';
