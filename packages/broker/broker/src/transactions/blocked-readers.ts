@@ -58,12 +58,12 @@ export class BlockedReaders {
   list(): OpenTransaction[] {
     const nowMs = this.#observe();
     return [...this.#blocks].flatMap(([{ isLeader, log, topicName: topic, index: partition }, { offset, sinceMs }]) => {
-      const producer = isLeader ? log.producers().find((one) => one.transactionStartOffset === offset) : undefined;
+      // A transaction may have begun below the start of the log.
+      const producers = isLeader ? log.producers() : [];
+      const producer = producers.find(({ transactionStartOffset: start }) => start >= 0 && start <= offset);
       if (producer === undefined) return [];
-      const { producerId, producerEpoch } = producer;
-      return [
-        { topic, partition, producerId, producerEpoch, startOffset: offset, blockingMs: Math.round(nowMs - sinceMs) },
-      ];
+      const { producerId, producerEpoch, transactionStartOffset: startOffset } = producer;
+      return [{ topic, partition, producerId, producerEpoch, startOffset, blockingMs: Math.round(nowMs - sinceMs) }];
     });
   }
 
@@ -75,7 +75,8 @@ export class BlockedReaders {
       const offset = partition.log.firstUnstableOffset;
       if (offset === undefined) continue;
       const known = this.#blocks.get(partition);
-      blocks.set(partition, known?.offset === offset ? known : { offset, sinceMs: nowMs });
+      const isSame = known !== undefined && Math.max(known.offset, partition.log.startOffset) === offset;
+      blocks.set(partition, { offset, sinceMs: isSame ? known.sinceMs : nowMs });
     }
     this.#blocks = blocks;
     return nowMs;
