@@ -152,6 +152,9 @@ class FrozenClient {
   #took(kind: keyof Waits, ms: number): void {
     if (this.#stop.signal.aborted) return;
     this.#longest[kind] = Math.max(this.#longest[kind], ms);
-    if (ms > waitMsMax) this.problems.push(...tooSlow(`client ${this.#name} waited ${ms.toFixed(0)} ms for a ${kind}`));
+    const sentence = `client ${this.#name} waited ${ms.toFixed(0)} ms for a ${kind}`;
+    // Such a call did not move to another node: it hung until the suspended one continued.
+    if (ms >= frozenMs - pauseMs && ms > waitMsMax) this.problems.push(`${sentence}, the whole suspension`);
+    else if (ms > waitMsMax) this.problems.push(...tooSlow(sentence));
   }
 }

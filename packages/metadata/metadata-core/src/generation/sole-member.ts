@@ -15,17 +15,17 @@ import { firstRevisionAt } from './plan.ts';
 /** No broker is registered, each partition with a replica on this node has only that one, and a new generation has begun. */
 export function soleMemberImage(image: MetadataImage, self: BrokerId, nowMs: number): MetadataImage {
   return replayAll(image, [
-    ...withoutBrokers(image, self),
+    ...withoutBrokers(image),
     ...[...image.topics.values()].flatMap((topic) => topicRecords(topic, self, image.brokers.has(self))),
     ...generationRecords(image, nowMs),
   ]);
 }
 
-/** New partitions would get replicas on registered brokers. This node registers again when it starts. */
-function withoutBrokers(image: MetadataImage, self: BrokerId): readonly MetadataRecord[] {
+/** New partitions would get replicas on registered brokers. This node registers again when it starts, and must take them. */
+function withoutBrokers(image: MetadataImage): readonly MetadataRecord[] {
   return [...image.brokers.values()].flatMap((broker): MetadataRecord[] => [
     { kind: 'brokerUnregistered', brokerId: broker.id, brokerEpoch: broker.epoch },
-    ...(broker.id === self ? [] : uncordoned(image, broker)),
+    ...uncordoned(image, broker),
   ]);
 }
 

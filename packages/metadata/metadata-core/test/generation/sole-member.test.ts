@@ -2,6 +2,8 @@
 import type { BrokerId } from '@ottla/base';
 import { expect, test } from 'vitest';
 import {
+  ConfigResourceType,
+  configOf,
   emptyImage,
   type MetadataImage,
   replayAll,
@@ -52,4 +54,12 @@ test('revisions continue above all earlier ones, and again with the first value 
   const later = run(image, { kind: 'beginGeneration', generation: 1, nowMs: 2_000 }).image;
 
   expect([image.coordination.revision, later.coordination.revision]).toEqual([1_000_000, 2_000_000]);
+});
+
+test('a node that was cordoned takes new partitions again, because no other can', () => {
+  const resource = { type: ConfigResourceType.broker, name: String(self) };
+  const cordoned = replayAll(lost, [{ kind: 'configSet', resource, name: 'cordoned.log.dirs', value: '*' }]);
+
+  expect(configOf(cordoned, resource).size).toBe(1);
+  expect(configOf(soleMemberImage(cordoned, self, 1_000), resource).size).toBe(0);
 });

@@ -39,6 +39,7 @@ function lossText({ partitions, partitionsElsewhere, partitionsBehind }: Recover
     '- changes of topics, settings and keys that only the other members have',
     '- all sessions end: locks and elections begin anew',
     `- the records of ${partitionsElsewhere} of ${counted(partitions, 'partition')}, which have no replica on this node`,
+    '- committed offsets of groups in such partitions; all of them if this node was no broker',
     `- the newest records of ${counted(partitionsBehind, 'partition')}, whose replica on this node was not in sync`,
   ];
 }
