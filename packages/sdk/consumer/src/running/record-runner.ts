@@ -79,10 +79,10 @@ export class RecordRunner<Key, Value> {
     const hasResumed = this.#resume();
     let hasTaken = false;
     try {
-      for (const taken of source.take((owner, partitions) => this.#roomFor(owner, partitions))) {
-        this.#add(taken);
-        hasTaken = true;
-      }
+      const all = source.take((owner, partitions) => this.#roomFor(owner, partitions));
+      hasTaken = all.length > 0;
+      // All records are pending before a key can fail. Otherwise the position behind them would be committed.
+      for (const enqueue of all.map((taken) => this.#add(taken))) enqueue();
     } catch (thrown) {
       if (thrown instanceof DeserializationError || thrown instanceof CorruptBatchError) this.#start();
       else this.#failure ??= { thrown };
@@ -118,14 +118,15 @@ export class RecordRunner<Key, Value> {
     return hasResumed;
   }
 
-  #add(taken: Taken<ConsumerRecord<Key, Value>>): void {
+  /** Makes the records pending. The returned function puts them into their lanes. */
+  #add(taken: Taken<ConsumerRecord<Key, Value>>): () => void {
     const { eachRecord, eachBatch, byKey } = this.#settings;
     const { owner, records } = taken;
     const name = partitionKey(owner);
     if (eachRecord === undefined) {
       const batch = { topic: owner.topic, partition: owner.partition, records };
-      this.#enqueue(name, { work: owner.add(spanOf(taken)), handle: () => eachBatch?.(batch) });
-      return;
+      const unit = { work: owner.add(spanOf(taken)), handle: () => eachBatch?.(batch) };
+      return () => this.#enqueue(name, unit);
     }
     let { fromOffset, fromEpoch } = taken;
     const units = records.map((record) => {
@@ -135,7 +136,9 @@ export class RecordRunner<Key, Value> {
       fromEpoch = record.leaderEpoch ?? -1;
       return { work, record, handle: () => eachRecord(record) };
     });
-    for (const unit of units) this.#enqueue(byKey ? `${name}/${laneOf(unit.record)}` : name, unit);
+    return () => {
+      for (const unit of units) this.#enqueue(byKey ? `${name}/${laneOf(unit.record)}` : name, unit);
+    };
   }
 
   #enqueue(name: string, unit: Unit): void {

@@ -148,3 +148,27 @@ test('a second run is refused, and does not disturb the first one', async () => 
   expect(begun).toEqual([0, 1]);
   await time.settle(consumer.close());
 });
+
+test('a key that has no lane ends the run, and no record of any partition is skipped', async () => {
+  const coordinator = await VirtualCoordinator.start(
+    [
+      ['1', '2'],
+      ['3', '4'],
+    ],
+    [0, 1],
+  );
+  coordinator.nodes.keyOf = (value) => value;
+  const { time } = coordinator;
+  // JSON has no form for a bigint.
+  const consumer = coordinator.consumer({ keyDeserializer: { deserialize: () => ({ id: 1n }) } as never });
+  consumer.subscribe(['t']);
+  await time.advance(1000);
+
+  const running = consumer.run({ orderBy: 'key', eachRecord: () => undefined });
+
+  await expect(time.settle(running)).rejects.toThrow('BigInt');
+  const positions = [0, 1].map((partition) => consumer.positionNow({ topic: 't', partition }));
+  await time.settle(consumer.close());
+  expect(positions).toEqual([0, 0]);
+  expect([0, 1].map((partition) => coordinator.committed.get(partition))).toEqual([0, 0]);
+});
