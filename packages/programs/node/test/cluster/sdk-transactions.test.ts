@@ -228,3 +228,43 @@ test('a copy equals its input, with aborts before and after sendOffsets and a ki
   expect(aborts).toBeGreaterThan(5);
   expect(await committed()).toEqual(input);
 });
+
+test('two copiers in handlers of run copy each record once, while one joins and the other leaves', async () => {
+  const input = [0, 1].map((partition) => Array.from({ length: 100 }, (_, at) => `${partition}/${at}`));
+  await fill(input);
+  const planned = new Error('planned');
+  const commits = new Map<string, number>();
+  const start = (transactionalId: string) => {
+    const consumer = newMember();
+    const producer = newProducer({ transactionalId });
+    let batches = 0;
+    const running = consumer.run({
+      eachBatch: async ({ partition, records }) => {
+        batches += 1;
+        try {
+          await producer.transaction(async (tx) => {
+            await tx.sendOffsets(consumer);
+            await tx.sendMany(records.map(({ value }) => record(value ?? '', partition)));
+            await new Promise<void>((resolve) => void cluster.clientPlatform.timers.after(1_000, resolve));
+            if (batches % 3 === 0) throw planned;
+          });
+          commits.set(transactionalId, (commits.get(transactionalId) ?? 0) + 1);
+        } catch (error) {
+          if (error !== planned && !(error instanceof TransactionFailedError && error.retriable)) throw error;
+        }
+      },
+    });
+    return () => settle(Promise.all([consumer.close(), running]));
+  };
+
+  const stopFirst = start('first');
+  await cluster.clock.advance(5_000);
+  const stopSecond = start('second');
+  await cluster.clock.advance(12_000);
+  await stopFirst();
+  await cluster.clock.advance(60_000);
+  await stopSecond();
+
+  expect([...commits.keys()]).toEqual(['first', 'second']);
+  expect(await committed()).toEqual(input);
+});
