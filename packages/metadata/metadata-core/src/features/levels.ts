@@ -6,7 +6,7 @@
  * a released capability never changes.
  */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
-import type { MetadataImage } from '../image.ts';
+import type { ClusterState } from '../cluster/cluster.ts';
 
 /** The feature that controls which kinds of metadata records exist. `ClusterState` contains its level. */
 export const metadataFeature = 'metadata.version';
@@ -40,12 +40,15 @@ export function levelOf(capability: Capability): number {
 }
 
 /** Whether the level of the cluster enables this capability. */
-export function hasCapability(image: Pick<MetadataImage, 'cluster'>, capability: Capability): boolean {
+export function hasCapability(image: { readonly cluster: ClusterState }, capability: Capability): boolean {
   return image.cluster.metadataLevel >= levelOf(capability);
 }
 
 /** The reason to refuse a request that needs this capability, or undefined if the cluster has it. */
-export function levelProblem(image: MetadataImage, capability: Capability): ProtocolOutcome | undefined {
+export function levelProblem(
+  image: { readonly cluster: ClusterState },
+  capability: Capability,
+): ProtocolOutcome | undefined {
   if (hasCapability(image, capability)) return undefined;
   const { level, words } = capabilities[capability];
   return outcome(
