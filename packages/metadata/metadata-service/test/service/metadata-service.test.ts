@@ -11,6 +11,7 @@ import {
   type MetadataImage,
   type OpenSession,
   type RegisterBroker,
+  supportedFeatures,
   type Transact,
   topicByName,
 } from '@ottla/metadata-core';
@@ -270,7 +271,7 @@ test('the data directory of a node at level 1 is opened with its content, and wo
   const hash = imageHash(service.image());
   const early = await service.submit(open);
   const results = await Promise.all([
-    service.submit({ ...register, incarnationId: '2'.repeat(32) }),
+    service.submit({ ...register, incarnationId: '2'.repeat(32), features: supportedFeatures }),
     service.submit({ kind: 'updateFeatures', updates: [{ name: 'metadata.version', level: 2 }], validateOnly: false }),
     service.submit(open),
   ]);
