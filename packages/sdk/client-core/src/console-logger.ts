@@ -3,9 +3,13 @@
  * event that repeats is printed less and less often.
  */
 import { type LogFields, type Logger, printableJson, silentLogger, ThrottledRepeater } from '@ottla/base';
+import { warningsRememberedMax } from './limits.ts';
 
 /** Milliseconds until an event that repeats is printed again; the last one repeats. */
 const printIntervalsMs = [10_000, 60_000];
+
+/** Events that differ in one of these fields are different mistakes. The advice names the call. */
+const subjects = ['group', 'topic', 'topics', 'pattern', 'option', 'advice'];
 
 export interface ConsoleLoggerOptions {
   readonly nowMs: () => number;
@@ -15,8 +19,8 @@ export interface ConsoleLoggerOptions {
 export function createConsoleLogger({ nowMs, print }: ConsoleLoggerOptions): Logger {
   const repeated = new Map<string, ThrottledRepeater>();
   const report = (event: string, fields: LogFields = {}): void => {
-    // Each wrong option or pattern in the program is a mistake of its own.
-    const key = JSON.stringify([event, fields['option'], fields['pattern']]);
+    const key = JSON.stringify([event, ...subjects.map((name) => fields[name])]);
+    if (repeated.size >= warningsRememberedMax && !repeated.has(key)) repeated.clear();
     const repeater = repeated.get(key) ?? new ThrottledRepeater(printIntervalsMs);
     repeated.set(key, repeater);
     if (repeater.happened(nowMs()) !== undefined) print(`ottla: ${event} ${printableJson(JSON.stringify(fields))}`);

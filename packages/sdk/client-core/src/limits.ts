@@ -41,3 +41,6 @@ export const timerMsMax = 2_147_483_647;
  * batches is freed.
  */
 export const batchMemoryKeptBytesMax = 16_777_216;
+
+/** The number of different warnings whose repetitions the default logger suppresses. With one more, it forgets them all. */
+export const warningsRememberedMax = 1_000;

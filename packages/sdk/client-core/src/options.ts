@@ -38,11 +38,14 @@ export interface ClientSettings {
   readonly retryBackoffMaxMs: number;
 }
 
+/** The gRPC address of a node with the default settings on this machine. */
+export const bootstrapServerDefault = '127.0.0.1:9093';
+
 /** Sets the defaults and checks all options. Throws an `InvalidOptionError`. */
 export function resolveClientOptions(options: ClientOptions): ClientSettings {
   // A string has no property `bootstrapServers`, so without this check the client would connect to the default server.
   objectArgument('options', options, "an object, for example { bootstrapServers: '127.0.0.1:9093' }");
-  const texts = serversOf(options.bootstrapServers ?? '127.0.0.1:9093')
+  const texts = serversOf(options.bootstrapServers ?? bootstrapServerDefault)
     .map((text) => text.trim())
     .filter((text) => text !== '');
   if (texts.length === 0) throw new InvalidOptionError('bootstrapServers names no server; give at least one host:port');

@@ -3,7 +3,7 @@
  * silence. It is no error, because programs pass objects with further properties.
  */
 import { type Logger, nearestName } from '@ottla/base';
-import type { ClientOptions } from './options.ts';
+import { bootstrapServerDefault, type ClientOptions } from './options.ts';
 
 /** The options of a constructor or call. */
 export interface KnownOptions<Options = unknown> {
@@ -59,7 +59,10 @@ export function warnOfUnknownOptions(logger: Logger, options: object, known: Kno
       exactAdvice(option, known, '') ??
       (outer === undefined ? undefined : exactAdvice(option, outer, ` of ${outer.of}`)) ??
       nearestAdvice(option, known);
-    logger.warn(known.event, { option, advice: `${known.of} ignores this option; ${advice}` });
+    const lacksServers =
+      /bootstrapServers\??$/.test(advice) && (options as ClientOptions).bootstrapServers === undefined;
+    const effect = lacksServers ? ` and connects to ${bootstrapServerDefault}` : '';
+    logger.warn(known.event, { option, advice: `${known.of} ignores this option${effect}; ${advice}` });
   }
 }
 

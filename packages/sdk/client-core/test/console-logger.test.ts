@@ -23,3 +23,12 @@ test('each unknown option is printed', () => {
 
   expect(lines).toHaveLength(2);
 });
+
+test.each(['group', 'topic', 'topics', 'advice'])('a warning is printed for each value of the field %s', (field) => {
+  const lines: string[] = [];
+  const logger = createConsoleLogger({ nowMs: () => 0, print: (line) => lines.push(line) });
+
+  for (const value of ['a', 'b', 'a']) logger.warn('consumer.topics.missing', { [field]: value });
+
+  expect(lines).toHaveLength(2);
+});

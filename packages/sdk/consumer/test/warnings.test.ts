@@ -42,3 +42,16 @@ test.each([
 
   expect(await advice()).toEqual(expected);
 });
+
+test('a pattern in an array is refused, and one as text gets the advice for a missing topic', async () => {
+  const coordinator = await VirtualCoordinator.start([], []);
+  const events: LoggedEvent[] = [];
+  const consumer = coordinator.consumer({ logger: loggerInto(events) });
+
+  expect(() => consumer.subscribe([/orders-.*/] as never)).toThrow('without an array: subscribe(/orders-.*/)');
+  consumer.subscribe(['orders-.*']);
+  await coordinator.time.advance(100);
+
+  expect(events.find(([event]) => event === 'consumer.topics.missing')?.[1]?.['advice']).toContain('pass a RegExp');
+  await coordinator.time.settle(consumer.close());
+});

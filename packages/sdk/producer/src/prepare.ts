@@ -34,6 +34,10 @@ export function prepare<Key, Value>(
   const { topic } = input;
   if (typeof topic !== 'string' || topic === '')
     throw new SerializationError(`the topic of a record is ${shown(topic)}; it must be text that is not empty`);
+  if (input.value === undefined && 'messages' in input)
+    throw new SerializationError(
+      `a record for ${topic} has messages and no value; send takes one record, as in send({ topic, key, value }). For several, use sendMany([{ topic, value }, …])`,
+    );
   const timestampMs = input.timestamp ?? nowMs;
   if (!Number.isInteger(timestampMs) || timestampMs < 0 || timestampMs > TIMESTAMP_MS_MAX)
     throw new SerializationError(

@@ -27,7 +27,7 @@ test.each<[string, Client]>([
   const options = { brokers: ['a:1'], 'client.id': 'c', requestTimoutMs: 1, ssl: true, colour: 1, unset: undefined };
 
   expect(await adviceOf(Made, { ...options, retryBackoffMs: 1 })).toEqual([
-    `new ${name} ignores this option; use the option bootstrapServers`,
+    `new ${name} ignores this option and connects to 127.0.0.1:9093; use the option bootstrapServers`,
     `new ${name} ignores this option; use the option clientId`,
     `new ${name} ignores this option; did you mean requestTimeoutMs?`,
     expect.stringContaining('connects in plain text'),
@@ -37,4 +37,16 @@ test.each<[string, Client]>([
 
 test("the producer knows KafkaJS's names", async () => {
   expect(await adviceOf(Producer, { idempotent: true })).toEqual([expect.stringContaining('enableIdempotence')]);
+});
+
+test('the default address is not named if the client has another one', async () => {
+  expect(await adviceOf(Producer, { brokers: ['a:1'], bootstrapServers: '127.0.0.1:1' })).toEqual([
+    'new Producer ignores this option; use the option bootstrapServers',
+  ]);
+});
+
+test("KafkaJS's argument of send is refused with the remedy", async () => {
+  await using producer = new Producer({ bootstrapServers: '127.0.0.1:1' });
+
+  await expect(producer.send({ topic: 't', messages: [{ value: 'a' }] } as never)).rejects.toThrow('use sendMany');
 });

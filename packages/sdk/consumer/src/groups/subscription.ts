@@ -67,7 +67,13 @@ export function subscriptionOf(
     throw new InvalidOptionError(
       "topics is an object; it must be an array or a pattern, as in subscribe(['orders']). For fromBeginning, pass autoOffsetReset: 'earliest' to new Consumer",
     );
-  const names = listArgument('topics', topics).map((name) => textArgument('topic', name));
+  const list = listArgument('topics', topics);
+  const pattern = list.find((name: unknown) => name instanceof RegExp);
+  if (pattern !== undefined)
+    throw new InvalidOptionError(
+      `topics is an array with a pattern; pass the pattern without an array: subscribe(${pattern})`,
+    );
+  const names = list.map((name) => textArgument('topic', name));
   if (names.length === 0)
     throw new InvalidOptionError(`topics is ${shown(topics)} without a name; to stop, unsubscribe`);
   const wanted = new Set(names);
@@ -100,7 +106,10 @@ export function warnOfMissingTopics(
 ): void {
   const { topics, pattern, matches } = subscription;
   const missing = topics.filter((topic) => !known.has(topic));
-  if (missing.length > 0) logger.warn('consumer.topics.missing', { group, topics: missing.join(', ') });
+  if (missing.length > 0) {
+    const advice = 'the group reads a topic once it exists; for a pattern, pass a RegExp';
+    logger.warn('consumer.topics.missing', { group, topics: missing.join(', '), advice });
+  }
   const names = [...known.keys()];
   if (pattern === '' || names.some(matches)) return;
   const partly = names.find((name) => new RegExp(pattern).test(name));
