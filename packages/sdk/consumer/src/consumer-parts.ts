@@ -63,6 +63,7 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value>):
     values: options.valueDeserializer ?? (serdes.bytes as never),
     beforeTake: () => group?.membership.check(),
     taken: () => fetcher.wake(),
+    freed: (state, bytes) => fetcher.freed(state, bytes),
     waits: (isWaiting) => group?.membership.waits(isWaiting),
   });
   const changed = (): void => {

@@ -272,11 +272,13 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   /**
    * Disconnects. A waiting `poll` fails with a `ClosedError`. A member of a group first waits for the running handlers of `run` (so do
    * not await this in a handler), commits, and leaves. Returned records that are not finished go to the next member, unless you commit.
+   * With `orderBy: 'key'`, waiting records below one that has started are processed too, so that no record is repeated.
    */
   close(): Promise<void> {
     if (this.#closing !== undefined) return this.#closing;
     const { source, delivery, group, fetcher, connection, assignment, changed } = this.#parts;
     source.close();
+    for (const owner of assignment.owners) owner.fillGaps();
     delivery.end('failed');
     changed();
     const disconnect = (): void => {

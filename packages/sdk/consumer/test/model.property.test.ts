@@ -5,13 +5,16 @@
 import { ErrorCode } from '@ottla/base';
 import { DeserializationError, serdes, WakeupError } from '@ottla/client-core';
 import { expect, test } from 'vitest';
-import type { Consumer, ConsumerRecord, TopicPartition } from '../src/index.ts';
+import type { Consumer, ConsumerOptions, ConsumerRecord, TopicPartition } from '../src/index.ts';
 import { VirtualCoordinator } from './groups/virtual-coordinator.ts';
 
 type Text = string | null;
 type Draw = (limit: number) => number;
+type Options = Pick<ConsumerOptions<Text, Text>, 'autoOffsetReset' | 'enableAutoCommit'>;
 
 const length = 50;
+/** With `latest`, a log has only these records until its partition is assigned for the first time. */
+const lengthAtStart = 5;
 const partitions = [0, 1];
 const values = Array.from({ length }, (_, offset) => (offset % 17 === 9 ? 'bad' : 'aabcab'.charAt(offset % 6)));
 const loading = { code: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, message: 'loading' };
@@ -33,6 +36,8 @@ class PartitionModel {
   next: number | undefined;
   /** Changes with each jump of the position. */
   jumps = 0;
+  /** The highest offset that the program has received. */
+  highest = -1;
   isOwned = false;
   isPaused = false;
 
@@ -74,11 +79,15 @@ class Program {
   readonly #coordinator: VirtualCoordinator;
   readonly #draw: Draw;
 
-  constructor(coordinator: VirtualCoordinator, draw: Draw) {
+  constructor(coordinator: VirtualCoordinator, draw: Draw, options: Options) {
     this.#coordinator = coordinator;
     this.#draw = draw;
     const timing = { autoCommitIntervalMs: 200, requestTimeoutMs: 2000, fetchMaxWaitMs: 1000 };
-    this.consumer = coordinator.consumer({ ...timing, valueDeserializer, maxPollRecords: 1 + draw(20) });
+    this.consumer = coordinator.consumer({ ...timing, ...options, valueDeserializer, maxPollRecords: 1 + draw(20) });
+    if (options.autoOffsetReset === 'latest') {
+      coordinator.nodes.logs = partitions.map(() => values.slice(0, lengthAtStart));
+      for (const model of this.models) model.seek(lengthAtStart);
+    }
     const { committed } = coordinator;
     const set = committed.set.bind(committed);
     committed.set = (partition, offset) => {
@@ -99,7 +108,7 @@ class Program {
   subscribe(): void {
     if (this.#state === 'assigned') this.#assign([]);
     this.#state = 'subscribed';
-    const { committed } = this.#coordinator;
+    const { committed, nodes } = this.#coordinator;
     const drop = (places: readonly TopicPartition[]): void => {
       if (this.#state !== 'assigned') for (const place of places) this.#model(place).isOwned = false;
     };
@@ -109,6 +118,7 @@ class Program {
         const position = this.consumer.positionNow(place);
         this.#check(position !== undefined, `${place.partition} has no position at ${committed.get(place.partition)}`);
         this.#model(place).own(undefined);
+        nodes.logs = nodes.logs.map((log, partition) => (partition === place.partition ? values : log));
       }
       await this.#wait(this.#draw(100));
     };
@@ -127,7 +137,7 @@ class Program {
 
   /** One random call. */
   call(): void {
-    if (this.#state === 'closed' || this.isCalm) return;
+    if (this.#state === 'closed' || this.isCalm || this.#coordinator.nodes.logs.some((log) => log !== values)) return;
     const assigned = this.consumer.assignment();
     const place = assigned[this.#draw(assigned.length)];
     const call = this.#draw(20);
@@ -135,7 +145,7 @@ class Program {
     if (call < 10) {
       if (place !== undefined) this.#callFor(place, call);
     } else if (call < 12) this.consumer.wakeup();
-    else if (call < 14) this.#commit();
+    else if (call < 14) this.commit();
     else if (call === 14) this.#unsubscribe();
     else if (call < 18) this.subscribe();
     else if (this.#state !== 'subscribed') this.#assign(partitions.filter(() => this.#draw(3) > 0));
@@ -168,7 +178,7 @@ class Program {
     );
   }
 
-  #commit(): void {
+  commit(): void {
     for (const record of this.#inHand) this.#model(record).settled.add(record.offset);
     this.#inHand = [];
     void this.consumer.commit().catch(() => undefined);
@@ -230,6 +240,9 @@ class Program {
     const eachRecord = async (record: ConsumerRecord<Text, Text>): Promise<void> => {
       const key = `${record.partition}/${record.key}`;
       this.#check(!this.#keysInUse.has(key), `two handlers have the key ${key}`);
+      const { settled } = this.#model(record);
+      const open = values.findIndex((value, offset) => value === record.key && !settled.has(offset));
+      this.#check(open < 0 || open >= record.offset, `${record.offset} of the key ${key} comes before ${open}`);
       this.#keysInUse.add(key);
       await this.#handle([record]).finally(() => this.#keysInUse.delete(key));
     };
@@ -264,7 +277,9 @@ class Program {
     const { jumps, next, firstOpen } = model;
     const name = `${partition}/${offset} by ${this.#way}`;
     this.trace.push(name);
-    const isReading = this.#state === 'subscribed' || this.#state === 'assigned';
+    const isGap = this.#state === 'closed' && this.#way === 'key' && offset < model.highest;
+    const isReading = this.#state === 'subscribed' || this.#state === 'assigned' || isGap;
+    model.highest = Math.max(model.highest, offset);
     this.#check(isReading && model.isOwned && !model.isPaused, `${name} is not wanted`);
     if (this.#way !== 'key')
       this.#check(next === undefined ? offset <= firstOpen : offset === next, `${name}, not ${next ?? firstOpen}`);
@@ -311,12 +326,12 @@ function seeded(seed: number): Draw {
   };
 }
 
-async function live(seed: number): Promise<readonly string[]> {
+async function live(seed: number, options: Options = {}): Promise<readonly string[]> {
   const draw = seeded(seed);
   const coordinator = await VirtualCoordinator.start([values, values], partitions);
   const { time, nodes } = coordinator;
   nodes.keyOf = (value) => value;
-  const program = new Program(coordinator, draw);
+  const program = new Program(coordinator, draw, options);
   program.subscribe();
   const reading = program.read();
 
@@ -336,7 +351,10 @@ async function live(seed: number): Promise<readonly string[]> {
   await time.advance(3000);
   program.resume(program.consumer.assignment());
   const isCommitted = (): boolean => partitions.every((partition) => coordinator.committed.get(partition) === length);
-  for (let waited = 0; waited < 60 && !isCommitted(); waited += 1) await time.advance(1000);
+  for (let waited = 0; waited < 60 && !isCommitted(); waited += 1) {
+    if (options.enableAutoCommit === false) program.commit();
+    await time.advance(1000);
+  }
   const problems = isCommitted() ? [] : [`only ${[...coordinator.committed].join(' ')} is committed`];
   await time.settle(Promise.all([program.close(), reading]));
   return [...program.problems, ...problems];
@@ -346,5 +364,13 @@ test.each(Array.from({ length: 40 }, (_, index) => index + 1))(
   'a consumer delivers exactly the records that the calls ask for, and commits no other, with seed %i',
   async (seed) => {
     expect(await live(seed)).toEqual([]);
+  },
+);
+
+test.each(Array.from({ length: 10 }, (_, index) => index + 41))(
+  'the same holds from the end of the log, and without automatic commits, with seed %i',
+  async (seed) => {
+    expect(await live(seed, { autoOffsetReset: 'latest' })).toEqual([]);
+    expect(await live(seed, { enableAutoCommit: false })).toEqual([]);
   },
 );

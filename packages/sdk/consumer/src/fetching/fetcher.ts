@@ -55,6 +55,8 @@ export class Fetcher {
   readonly #settings: ConsumerSettings;
   readonly #streams = new Map<string, FetchStream>();
   readonly #late: LateAnswers;
+  /** The buffered bytes of all partitions that are not paused. */
+  #heldBytes = 0;
   #scheduled = false;
   #refreshing = false;
   #timer: Timer | undefined;
@@ -76,6 +78,15 @@ export class Fetcher {
     });
   }
 
+  /** These bytes have left the buffer of a partition. Wakes only if that makes room, because a loop may free some with each record. */
+  freed({ reader }: PartitionState, bytes: number): void {
+    const { maxPartitionFetchBytes, prefetchBytes } = this.#settings;
+    const fellBelow = (left: number, limit: number): boolean => left < limit && left + bytes >= limit;
+    this.#heldBytes -= bytes;
+    if (fellBelow(reader.bufferedBytes, maxPartitionFetchBytes) || fellBelow(this.#heldBytes, prefetchBytes))
+      this.wake();
+  }
+
   close(): void {
     this.#closed = true;
     this.#timer?.cancel();
@@ -92,11 +103,11 @@ export class Fetcher {
     const nowMs = this.#nowMs();
     const plan = new FetchPlan(nowMs, this.#parts.metadata.isStale());
     // The application does not take the records of paused partitions, so they would leave no room for the others.
-    let heldBytes = 0;
+    this.#heldBytes = 0;
     const states = this.#parts.assigned();
-    for (const { paused, reader } of states) if (!paused) heldBytes += reader.bufferedBytes;
+    for (const { paused, reader } of states) if (!paused) this.#heldBytes += reader.bufferedBytes;
     for (const state of states) {
-      const hasRoom = heldBytes < this.#settings.prefetchBytes;
+      const hasRoom = this.#heldBytes < this.#settings.prefetchBytes;
       if (!this.#wantsPosition(state) && !(this.#wants(state) && hasRoom)) continue;
       if (plan.mustPause(state)) continue;
       const leader = this.#leaderOf(state);
@@ -272,7 +283,10 @@ export class Fetcher {
           this.#parts.connection.platform.logger.warn('consumer.log.truncated', { ...truncation });
       }
     }
-    const isRefused = response.partitions.map(({ error }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    // Another node names the leader. The right one names none if it has no contact to the metadata leader.
+    const isRefused = response.partitions.map(
+      ({ error, currentLeader }) => error?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER && currentLeader !== undefined,
+    );
     this.#parts.connection.leaderAnswered(from, isRefused, this.#streamTo(from));
     this.wake();
     if (refresh) this.#refresh();

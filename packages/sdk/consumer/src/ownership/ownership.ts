@@ -59,6 +59,8 @@ export class Ownership {
   isAbandoned = false;
   #phase: 'restoring' | 'held' | 'reading' | 'releasing' | 'ended' = 'restoring';
   #isAnnounced: boolean;
+  /** The consumer closes, and only gaps may start. */
+  #fillsGaps = false;
   /** Work that is not finished (waiting, running or failed), in the order of the log. */
   readonly #pending = new Set<Work>();
   /** Also contains work that a seek has removed from `#pending`. */
@@ -104,7 +106,7 @@ export class Ownership {
 
   /** Whether waiting work must wait longer. */
   get isInterrupted(): boolean {
-    return this.#phase === 'reading' && (this.state.paused || this.isSuspended);
+    return this.#phase === 'reading' && !this.#fillsGaps && (this.state.paused || this.isSuspended);
   }
 
   /** Whether the application processes a record. */
@@ -114,7 +116,8 @@ export class Ownership {
 
   /** Whether a release may continue. */
   get isDrained(): boolean {
-    return !this.isBusy || this.isAbandoned || !this.isOwned;
+    if (this.isAbandoned || !this.isOwned) return true;
+    return !this.isBusy && !(this.#fillsGaps && [...this.#pending].some((work) => this.#isGap(work)));
   }
 
   get pendingRecords(): number {
@@ -186,7 +189,20 @@ export class Ownership {
     if (this.#phase === 'held') this.#phase = 'reading';
   }
 
-  /** No more work starts. Finished records can still be committed. */
+  /**
+   * The consumer closes. A gap is a waiting record below one that has started: with the keys a, a, b, the record 1 waits while 2 is
+   * finished. Gaps still start, and the release waits for them. Otherwise the next member would repeat the record 2.
+   */
+  fillGaps(): void {
+    this.#fillsGaps = this.#phase === 'reading' && !this.isInterrupted;
+  }
+
+  /** No handler starts any more, so the release does not wait for gaps. */
+  leaveGaps(): void {
+    this.#fillsGaps = false;
+  }
+
+  /** No more work starts, except for gaps. Finished records can still be committed. */
   release(): void {
     if (!this.isOwned) return;
     this.#phase = 'releasing';
@@ -212,7 +228,8 @@ export class Ownership {
 
   /** The application receives the records, unless the result is false: then they are read again, by this or another member, or skipped. */
   start(work: Work): boolean {
-    if (this.#phase !== 'reading' || !this.#pending.has(work)) return false;
+    const isWanted = this.#fillsGaps ? this.#isGap(work) : this.#phase === 'reading';
+    if (!isWanted || !this.#pending.has(work)) return false;
     this.#running.add(work);
     this.#startedEndOffset = Math.max(this.#startedEndOffset, work.span.endOffset);
     this.#hasUncommittedRecords = true;
@@ -296,6 +313,10 @@ export class Ownership {
   /** The offset is committed again, also if it has not changed. */
   renew(): void {
     this.#committedOffset = undefined;
+  }
+
+  #isGap({ span }: Work): boolean {
+    return span.isUnordered && span.offset < this.#startedEndOffset && this.isOwned && !this.isAbandoned;
   }
 
   #drop(work: Work): void {

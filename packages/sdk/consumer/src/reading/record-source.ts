@@ -25,8 +25,10 @@ export interface RecordSourceParts<Key, Value> {
   readonly values: Deserializer<Value>;
   /** Called before records are taken from the buffer. Partitions that belong to another member now are removed. */
   readonly beforeTake: () => void;
-  /** There is room in the buffer. */
+  /** The fetcher checks all partitions after this turn. */
   readonly taken: () => void;
+  /** These bytes have left the buffer of a partition. */
+  readonly freed: (state: PartitionState, bytes: number) => void;
   /** The application begins or ends to wait for records. */
   readonly waits: (isWaiting: boolean) => void;
 }
@@ -144,6 +146,7 @@ export class RecordSource<Key, Value> {
   /** Takes up to `maxPollRecords` records. `roomFor` limits those of a partition; it also gets the number of all partitions. */
   take(roomFor?: (owner: Ownership, partitions: number) => number): Taken<ConsumerRecord<Key, Value>>[] {
     const owners = this.#begin();
+    this.#parts.taken();
     const all: Taken<ConsumerRecord<Key, Value>>[] = [];
     let left = this.#parts.maxPollRecords;
     this.#turn += 1;
@@ -170,6 +173,7 @@ export class RecordSource<Key, Value> {
       if (taken !== undefined) return taken;
       this.#turn += 1;
     }
+    this.#parts.taken();
     return undefined;
   }
 
@@ -182,7 +186,6 @@ export class RecordSource<Key, Value> {
     this.#failure = undefined;
     if (failure !== undefined) throw failure;
     this.#parts.beforeTake();
-    this.#parts.taken();
     return this.#parts.assignment.owners;
   }
 
@@ -192,10 +195,11 @@ export class RecordSource<Key, Value> {
     const { reader, problem } = state;
     if (problem !== undefined && mayThrow) {
       state.problem = undefined;
+      this.#parts.taken();
       throw this.#noted(owner, problem);
     }
     if (problem !== undefined || state.startAt !== undefined) return undefined;
-    const { position: fromOffset, positionEpoch: fromEpoch } = reader;
+    const { position: fromOffset, positionEpoch: fromEpoch, bufferedBytes } = reader;
     const records: ConsumerRecord<Key, Value>[] = [];
     try {
       while (records.length < countMax) {
@@ -206,6 +210,8 @@ export class RecordSource<Key, Value> {
       }
     } catch (thrown) {
       if (mayThrow && records.length === 0) throw this.#noted(owner, thrown);
+    } finally {
+      if (reader.bufferedBytes < bufferedBytes) this.#parts.freed(state, bufferedBytes - reader.bufferedBytes);
     }
     return records.length === 0 ? undefined : { owner, fromOffset, fromEpoch, records };
   }

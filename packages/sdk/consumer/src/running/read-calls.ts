@@ -80,7 +80,10 @@ export async function runHandlers<Key, Value>(
     await source.use(() => runner.run());
   } finally {
     assignment.isParallel = false;
-    if (!source.isClosed) for (const owner of assignment.owners) owner.rewind();
+    for (const owner of assignment.owners) {
+      if (source.isClosed) owner.leaveGaps();
+      else owner.rewind();
+    }
     changed();
     await closing();
   }

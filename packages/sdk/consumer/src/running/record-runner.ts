@@ -154,7 +154,9 @@ export class RecordRunner<Key, Value> {
 
   #start(): void {
     const { source, beforeStart } = this.#parts;
-    while (this.#failure === undefined && !source.isStopped && this.#running < this.#settings.concurrency) {
+    // After `close`, the ownerships start only their gaps.
+    const mayStart = (): boolean => this.#failure === undefined && (source.isClosed || !source.isStopped);
+    while (mayStart() && this.#running < this.#settings.concurrency) {
       const lane = this.#ready.shift();
       if (lane === undefined) return;
       beforeStart();

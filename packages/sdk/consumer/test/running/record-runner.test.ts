@@ -172,3 +172,37 @@ test('a key that has no lane ends the run, and no record of any partition is ski
   expect(positions).toEqual([0, 0]);
   expect([0, 1].map((partition) => coordinator.committed.get(partition))).toEqual([0, 0]);
 });
+
+/** Closes while the record 0 runs, 1 and 2 wait for it, and 3 is finished. The handler of the record 1 is `second`. */
+async function closeWithGaps(second: () => Promise<void>, isPaused = false) {
+  const { coordinator, time, consumer, wait } = await member([['a', 'a', 'a', 'b', 'a']]);
+  const begun: number[] = [];
+  const eachRecord = ({ offset, key }: ConsumerRecord<Text, Text>): Promise<void> => {
+    begun.push(offset);
+    return offset === 1 ? second() : wait(key === 'a' ? 1000 : 1);
+  };
+  const running = consumer.run({ concurrency: 10, orderBy: 'key', eachRecord }).catch(String);
+  await time.advance(500);
+  if (isPaused) consumer.pause(consumer.assignment());
+  const [, failure] = await time.settle(Promise.all([consumer.close(), running]));
+  return {
+    begun,
+    failure,
+    committed: coordinator.committed.get(0),
+    seconds: Math.floor(time.clock.monotonicMs() / 1000),
+  };
+}
+
+test('close finishes the waiting records below one that has started, so that none is repeated', async () => {
+  expect(await closeWithGaps(() => Promise.resolve())).toEqual({ begun: [0, 3, 1, 2], committed: 4, seconds: 2 });
+});
+
+test('close starts no waiting record after a failure, after its time limit, or in a paused partition', async () => {
+  const failed = await closeWithGaps(() => Promise.reject(new Error('no stock')));
+  const hung = await closeWithGaps(() => new Promise(() => undefined));
+  const paused = await closeWithGaps(() => Promise.resolve(), true);
+
+  expect(failed).toEqual({ begun: [0, 3, 1], committed: 1, seconds: 1, failure: 'Error: no stock' });
+  expect(hung).toEqual({ begun: [0, 3, 1], committed: 1, seconds: 30 });
+  expect(paused).toEqual({ begun: [0, 3], committed: 1, seconds: 1 });
+});
