@@ -56,7 +56,7 @@ test('ottla doctor does not advise to start a removed node, and names the partit
   const unregistered = await ottla('doctor');
 
   expect(removed.out).toMatch(
-    /^brokers: do not start them again\. Run "ottla cluster decommission ID --execute".*unregister ID"$/m,
+    /^brokers: do not start them again\. Run "ottla cluster decommission 3 --execute".*unregister 3"$/m,
   );
   expect(unregistered.out).toMatch(/^ok +brokers +- +3 active$/m);
   for (const { code, out } of [removed, unregistered]) {

@@ -56,3 +56,13 @@ it('different clocks and versions, a silent voter, a fenced broker and a shared 
   ]);
   expect(findings[2]?.found).toBe('node 1 4.0 s behind the clock of this machine');
 });
+
+it('a voter whose broker is fenced has no contact after a short silence, and the remedy has its id', () => {
+  const members = [0, 1500, 1500].map((silentMs, index) => ({ id: index + 1, role: 'voter', silentMs }));
+  const health = { quorum: { leaderId: 1, members }, brokers: [{ id: 3, fenced: true }] };
+
+  const [quorum, brokers] = checkCluster(health as unknown as Parameters<typeof checkCluster>[0], []);
+
+  expect(quorum).toMatchObject({ level: 'warning', found: 'leader 1, 3 voters, 2 with contact; no contact to 3' });
+  expect(brokers?.remedy).toMatch(/--remove 3, then ottla cluster unregister 3$/);
+});

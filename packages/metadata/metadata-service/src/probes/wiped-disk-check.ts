@@ -77,7 +77,7 @@ export class WipedDiskCheck {
 
   /** Called when a Raft message arrives: its sender considers this node a member. A learner may have lost its disk. */
   noteMemberContact(from: number): void {
-    if (this.#options.join === undefined) this.#end(wipedVoterError(from));
+    if (this.#options.join === undefined) this.#end(wipedVoterError(this.#options.nodeId, from));
   }
 
   /** Stops the check. */
@@ -99,7 +99,7 @@ export class WipedDiskCheck {
     const { addresses, nodeId, clusterId, platform, join } = this.#options;
     const { members, faults } = await queryMembers(platform.rpc, clusterId, addresses);
     const knowing = members.find(({ voters }) => voters.includes(nodeId));
-    if (knowing !== undefined) throw wipedVoterError(knowing.nodeId);
+    if (knowing !== undefined) throw wipedVoterError(nodeId, knowing.nodeId);
     this.#faults = faults;
     if (!members.some(isSettled)) return false;
     this.#joinsAt = latestCommit(members);

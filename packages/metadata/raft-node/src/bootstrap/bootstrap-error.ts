@@ -10,9 +10,7 @@ export type BootstrapErrorCode = 'otherDirectory' | 'otherFounders' | 'noMemory'
 export class BootstrapError extends OttlaError<BootstrapErrorCode> {}
 
 /** The possible repairs. */
-export const repairs: Readonly<Record<Exclude<BootstrapErrorCode, 'stopped'>, string>> = {
-  otherDirectory:
-    'This node was in the cluster before, with another data directory, and may have voted. With this directory it could vote twice. If the directories were mixed up, start the node with its previous one. If its disk is lost, run `ottla cluster members readmit ID`, and start the node again while that command waits. Or start this machine under a new id with an empty directory, and let it replace the old id: `ottla cluster members add NEW@HOST:PORT --remove OLD`. If the cluster never ran, empty the data directories of all initial voters and start them again.',
+const repairs: Readonly<Record<Exclude<BootstrapErrorCode, 'stopped' | 'otherDirectory'>, string>> = {
   otherFounders:
     'All initial voters need the same metadata.nodes, including the addresses: correct the setting. If the cluster already runs, start this node under an id that was never used, and add it with `ottla cluster members add`.',
   noMemory:
@@ -20,27 +18,42 @@ export const repairs: Readonly<Record<Exclude<BootstrapErrorCode, 'stopped'>, st
   stranger: 'Correct cluster.id, node.id or the address in metadata.nodes, on this node or the other one.',
 };
 
+/** The node was in the cluster before, with another data directory. The usual repair comes first, because the message is long. */
+export function otherDirectoryError(nodeId: number, evidence: string): BootstrapError {
+  return new BootstrapError('otherDirectory', otherDirectoryText(nodeId, evidence));
+}
+
+function otherDirectoryText(nodeId: number, evidence: string): string {
+  return [
+    `node ${nodeId} had another data directory. If that is lost, run \`ottla cluster members readmit ${nodeId}\`, and start the node again while that command waits.`,
+    'Otherwise start the node with its previous directory.',
+    `With this one it could vote twice: ${evidence}.`,
+    `The machine can also replace the node, under a new id with an empty directory: \`ottla cluster members add NEW@HOST:PORT --remove ${nodeId}\`.`,
+    'If the cluster never ran, empty the data directories of all initial voters and start them again.',
+  ].join(' ');
+}
+
 /** A running member knows this node, which has no log, as a member. So the node had another data directory before. */
-export function wipedVoterError(member: number): BootstrapError {
-  return new BootstrapError(
-    'otherDirectory',
-    `node ${member} runs in this cluster and knows this node as a member, but this data directory has no log: it is not the previous directory of the node. ${repairs.otherDirectory}`,
-  );
+export function wipedVoterError(nodeId: number, member: number): BootstrapError {
+  return otherDirectoryError(nodeId, `node ${member} knows this node as a member, but this data directory has no log`);
 }
 
 /** The refusal of another initial voter. */
 export interface BootstrapRefusal {
-  readonly code: keyof typeof repairs;
+  readonly code: Exclude<BootstrapErrorCode, 'stopped'>;
   /** The initial voter and its reason, without a full stop. */
   readonly sentence: string;
 }
 
 /** The error with all refusals, the initial voters that have not answered, and the possible repairs. */
 export function refusalError(
+  nodeId: number,
   refusals: readonly [BootstrapRefusal, ...BootstrapRefusal[]],
   silent: readonly string[],
 ): BootstrapError {
-  const sentences = [...refusals.map(({ sentence }) => sentence), ...silent];
-  const todo = new Set(refusals.map(({ code }) => repairs[code]));
-  return new BootstrapError(refusals[0].code, `${sentences.join('; ')}. ${[...todo].join(' ')}`);
+  const evidence = [...refusals.map(({ sentence }) => sentence), ...silent].join('; ');
+  const codes = new Set(refusals.map(({ code }) => code));
+  const first = codes.has('otherDirectory') ? otherDirectoryText(nodeId, evidence) : `${evidence}.`;
+  const todo = [...codes].flatMap((code) => (code === 'otherDirectory' ? [] : repairs[code]));
+  return new BootstrapError(refusals[0].code, [first, ...todo].join(' '));
 }

@@ -14,7 +14,7 @@ import type { NodeId } from '@ottla/raft-core';
 import { foundingService, type MeetResponse } from '@ottla/rpc';
 import { bootstrapAnswerMsMax, bootstrapMessageBytesMax, memberHeardMs, refusedLingerMs } from '../limits.ts';
 import { peerPlaceOf } from '../transport/peer-route.ts';
-import { BootstrapError, type BootstrapRefusal, refusalError, repairs } from './bootstrap-error.ts';
+import { BootstrapError, type BootstrapRefusal, otherDirectoryError, refusalError } from './bootstrap-error.ts';
 import { BootstrapRequester } from './bootstrap-requester.ts';
 import { BootstrapResponder } from './bootstrap-responder.ts';
 import { type InitialVoter, sortedInitialVoters } from './initial-voter.ts';
@@ -116,7 +116,9 @@ export class Bootstrap {
    */
   noteMemberContact(from: NodeId): void {
     if (this.#phase !== 'waiting' || this.#initialVoters.some(({ id }) => id === from)) return;
-    this.#waitTimer ??= this.#options.platform.timers.after(memberHeardMs, () => this.#end(wipedAfterBootstrap(from)));
+    this.#waitTimer ??= this.#options.platform.timers.after(memberHeardMs, () =>
+      this.#end(wipedAfterBootstrap(this.#options.id, from)),
+    );
   }
 
   /** The node starts its log as a new member. It has no directory ids of the others, so it confirms none (INV-FOUND-2). */
@@ -169,7 +171,7 @@ export class Bootstrap {
     const silent = this.waitingFor.map(
       ({ id, address, fault }) => `initial voter ${id} at ${address} has not answered (${fault})`,
     );
-    return refusalError([first, ...others], silent);
+    return refusalError(this.#options.id, [first, ...others], silent);
   }
 
   #end(error: BootstrapError | undefined): void {
@@ -184,10 +186,10 @@ export class Bootstrap {
   }
 }
 
-function wipedAfterBootstrap(member: NodeId): BootstrapError {
-  return new BootstrapError(
-    'otherDirectory',
-    `node ${member}, which is no initial voter, runs in this cluster already and knows this node as a member, so the cluster was bootstrapped before this data directory was made. ${repairs.otherDirectory}`,
+function wipedAfterBootstrap(id: NodeId, member: NodeId): BootstrapError {
+  return otherDirectoryError(
+    id,
+    `node ${member}, which is no initial voter, runs in this cluster already and knows this node as a member, so the cluster was bootstrapped before this data directory was made`,
   );
 }
 

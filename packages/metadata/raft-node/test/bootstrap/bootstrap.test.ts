@@ -92,8 +92,9 @@ it('FAULT-27: an initial voter that was wiped after the bootstrap is refused, wi
 
   expect(world.machine(2).refusal).toMatchObject({ code: 'otherDirectory' });
   expect(world.machine(2).refusal?.message).toMatch(
-    /initial voter \d at n\d:9094 refuses this node: node \d has stored another data directory for node 2 \(directory 1 of 2, not directory 2 of 2\).*new id with an empty directory.*members add NEW@HOST:PORT --remove OLD/,
+    /initial voter \d at n\d:9094 refuses this node: node \d has stored another data directory for node 2 \(directory 1 of 2, not directory 2 of 2\).*new id with an empty directory.*members add NEW@HOST:PORT --remove 2/,
   );
+  expect(world.machine(2).refusal?.message.slice(0, 100)).toContain('`ottla cluster members readmit 2`');
 });
 
 it('FAULT-27: an initial voter that was wiped before the others bootstrapped is refused too', async () => {

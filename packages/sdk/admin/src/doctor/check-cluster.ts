@@ -4,13 +4,15 @@ import { type Finding, fine } from './finding.ts';
 
 /** Longer silence than this is no lost message. */
 const silentMsMax = 5_000;
+/** The same for a node that is fenced, or that did not respond to the examination. */
+const suspectSilentMsMax = 1_000;
 /** Larger differences mix up the times of records and their retention. */
 const clockDifferenceMsMax = 1_000;
 
 /** `nodes` are the active brokers, and other nodes that were examined. */
 export function checkCluster(health: ClusterHealth, nodes: readonly ExaminedNode[]): readonly Finding[] {
   return [
-    checkQuorum(health),
+    checkQuorum(health, nodes),
     ...checkBrokers(health),
     checkClocks(nodes),
     checkVersions(nodes),
@@ -18,21 +20,26 @@ export function checkCluster(health: ClusterHealth, nodes: readonly ExaminedNode
   ];
 }
 
-function checkQuorum({ quorum, noQuorumBecause }: ClusterHealth): Finding {
+function checkQuorum({ quorum, noQuorumBecause, brokers }: ClusterHealth, nodes: readonly ExaminedNode[]): Finding {
   const check = 'metadata quorum';
   if (quorum === undefined) {
     const remedy = 'start the members that are down; for a lost majority see docs/operations/runbook.md';
     return { level: 'problem', check, node: undefined, found: `no leader: ${noQuorumBecause ?? ''}`, remedy };
   }
   const voters = quorum.members.filter(({ role }) => role === 'voter');
-  const silent = voters.filter(({ silentMs = 0 }) => silentMs > silentMsMax).map(({ id }) => id);
+  const suspects = [
+    ...brokers.filter(({ fenced }) => fenced),
+    ...nodes.filter((node) => node.examination === undefined),
+  ];
+  const limitOf = (id: number): number => (suspects.some((node) => node.id === id) ? suspectSilentMsMax : silentMsMax);
+  const silent = voters.filter(({ id, silentMs = 0 }) => silentMs > limitOf(id)).map(({ id }) => id);
   const found = `leader ${quorum.leaderId}, ${voters.length} voter${voters.length === 1 ? '' : 's'}`;
   if (silent.length > 0)
     return {
       level: 'warning',
       check,
       node: undefined,
-      found: `${found}; no contact to ${silent.join(', ')}`,
+      found: `${found}, ${voters.length - silent.length} with contact; no contact to ${silent.join(', ')}`,
       remedy: 'start them, or check the network between the peer ports',
     };
   if (voters.length % 2 === 1) return fine(check, undefined, found);
@@ -54,12 +61,13 @@ function checkBrokers({ brokers, quorum }: ClusterHealth): readonly Finding[] {
   ];
 }
 
-const startThem =
-  'start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: ottla cluster members add NEW@HOST:PORT --remove LOST, then ottla cluster unregister';
-const unregisterThem =
-  'do not start them again. Run "ottla cluster decommission ID --execute" for each if partitions have replicas there, then "ottla cluster unregister ID"';
+const startThem = (id: string): string =>
+  `start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
+const unregisterThem = (id: string): string =>
+  `do not start them again. Run "ottla cluster decommission ${id} --execute" for each if partitions have replicas there, then "ottla cluster unregister ${id}"`;
 
-function problemOf(found: string, ids: readonly number[], remedy: string): readonly Finding[] {
+function problemOf(found: string, ids: readonly number[], remedyFor: (id: string) => string): readonly Finding[] {
+  const remedy = remedyFor(ids.length === 1 ? ids.join() : 'ID');
   return ids.length === 0 ? [] : [{ level: 'problem', check: 'brokers', node: undefined, found, remedy }];
 }
 
