@@ -7,6 +7,7 @@ export interface ConsumeFlags extends ClientFlags {
   readonly fromBeginning?: boolean;
   readonly offset?: number | 'earliest' | 'latest';
   readonly time?: string;
+  readonly isolationLevel: 'read_committed' | 'read_uncommitted';
   readonly exitAtEnd?: boolean;
   readonly maxMessages?: number;
   readonly format?: string;

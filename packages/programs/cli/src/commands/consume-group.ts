@@ -34,6 +34,7 @@ export async function consumeAsMember(topic: string, flags: ConsumeFlags, format
     clientId: 'ottla-cli',
     groupId: group,
     autoOffsetReset: flags.fromBeginning === true || flags.offset === 'earliest' ? 'earliest' : 'latest',
+    isolationLevel: flags.isolationLevel,
     maxPollRecords: pollRecordsMax,
     requestTimeoutMs,
     logger: notices.logger,

@@ -2,7 +2,7 @@
 
 import { silentLogger } from '@ottla/base';
 import { Consumer, type TopicPartition } from '@ottla/consumer';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { timeFrom } from '../input/time.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { defaultFormat, type RecordFormat, recordFormat, recordJson } from '../output/format.ts';
@@ -41,6 +41,14 @@ export function addConsumeCommand(program: Command): void {
       '--time <when>',
       'start with the first record at this time: an ISO date (UTC when it has no time zone), milliseconds since 1970, or an age such as 2h',
     )
+    .addOption(
+      new Option(
+        '--isolation-level <level>',
+        'read_committed leaves out aborted records, and stops at an open transaction',
+      )
+        .choices(['read_committed', 'read_uncommitted'])
+        .default('read_uncommitted'),
+    )
     .option('--exit-at-end', 'stop after the records that exist at the start')
     .option('--max-messages <count>', 'stop after this many records', wholeNumber(1))
     .option(
@@ -64,6 +72,7 @@ async function consume(topic: string, flags: ConsumeFlags): Promise<void> {
     bootstrapServers: flags.bootstrapServer,
     clientId: 'ottla-cli',
     autoOffsetReset: flags.fromBeginning === true || flags.offset === 'earliest' ? 'earliest' : 'latest',
+    isolationLevel: flags.isolationLevel,
     maxPollRecords: 2000,
     requestTimeoutMs,
     // The command reports faults itself.
