@@ -9,11 +9,11 @@ import {
   type Timers,
 } from '@ottla/base';
 import {
+  type CarryRequest,
+  type CarryResponse,
   PackWriter,
   type PeerCall,
-  type PeerCallPack,
   type PeerResult,
-  type PeerResultPack,
   peerCallsService,
 } from '@ottla/rpc';
 import { peerCallsMax } from '../limits.ts';
@@ -32,7 +32,7 @@ export interface PeerServerContext {
 interface Carrier {
   readonly brokerEpoch: number;
   readonly streamNumber: number;
-  readonly stream: RpcStream<PeerResultPack>;
+  readonly stream: RpcStream<CarryResponse>;
   readonly results: PackWriter<PeerResult>;
   isOpen: boolean;
   inFlight: number;
@@ -73,7 +73,7 @@ export class PeerCallServer {
     for (const carrier of this.#carriers.values()) end(carrier);
   }
 
-  #serve(stream: RpcStream<PeerResultPack>): RpcStreamHandler<PeerCallPack> {
+  #serve(stream: RpcStream<CarryResponse>): RpcStreamHandler<CarryRequest> {
     let carrier: Carrier | undefined;
     let isFirst = true;
     const ended = (): void => (carrier === undefined ? stream.end() : end(carrier));
@@ -92,7 +92,7 @@ export class PeerCallServer {
     };
   }
 
-  #begin(stream: RpcStream<PeerResultPack>, { hello, streamNumber }: PeerCallPack): Carrier | undefined {
+  #begin(stream: RpcStream<CarryResponse>, { hello, streamNumber }: CarryRequest): Carrier | undefined {
     const context = this.#context;
     if (context === undefined) {
       stream.abort(new RpcError('unavailable', 'this broker does not serve calls yet'));

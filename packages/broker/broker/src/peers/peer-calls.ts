@@ -10,7 +10,7 @@ import {
   type Timers,
 } from '@ottla/base';
 import type { MetadataAccess } from '@ottla/metadata-core';
-import { PackWriter, type PeerCall, type PeerResultPack, peerCallsService } from '@ottla/rpc';
+import { type CarryResponse, PackWriter, type PeerCall, peerCallsService } from '@ottla/rpc';
 import { peerCallMessageBytesMax, peerCallMsMax, peerCallsMax } from '../limits.ts';
 import type { Deadline, Deadlines } from '../waiting/deadlines.ts';
 import type { PeerCallServer } from './peer-call-server.ts';
@@ -153,7 +153,7 @@ export class PeerCalls {
   }
 }
 
-function receive(link: Link, { results }: PeerResultPack): void {
+function receive(link: Link, { results }: CarryResponse): void {
   link.received += 1;
   for (const { id, response } of results) link.pending.get(id)?.finish(response);
 }

@@ -1,6 +1,6 @@
 /** The order of calls between brokers. FAULT-98: a call on a stream that was given up does not follow its repetition. */
 import type { BrokerId, RpcStream } from '@ottla/base';
-import { type PeerResultPack, peerTransactionsService } from '@ottla/rpc';
+import { type CarryResponse, peerTransactionsService } from '@ottla/rpc';
 import { VirtualTime } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { PeerCallServer } from '../../src/peers/peer-call-server.ts';
@@ -11,12 +11,12 @@ function setUp() {
   const time = new VirtualTime();
   const server = new PeerCallServer();
   const begun: number[] = [];
-  const results: PeerResultPack['results'][number][] = [];
+  const results: CarryResponse['results'][number][] = [];
   server.attach({ nodeId: 1 as BrokerId, clusterId: () => 'c', timers: time.timers });
   server.handle(method, async ({ producerId }) => ({ codes: [begun.push(producerId)] }));
   const nothing = (): void => undefined;
   const responses: RpcStream<unknown> = {
-    write: (pack) => results.push(...(pack as PeerResultPack).results) > 0,
+    write: (pack) => results.push(...(pack as CarryResponse).results) > 0,
     ...{ pause: nothing, resume: nothing, end: nothing, abort: nothing },
   };
   /** Opens a stream, and returns the function that makes a call on it. */

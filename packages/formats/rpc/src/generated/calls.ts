@@ -6,8 +6,8 @@ import { readReplicationHello, writeReplicationHello, type ReplicationHello } fr
 
 const noBytes = new Uint8Array(0);
 
-/** The message PeerCallPack. */
-export interface PeerCallPack {
+/** The message CarryRequest. */
+export interface CarryRequest {
   /** Only in the first message. */
   readonly hello?: ReplicationHello | undefined;
   /** Only in the first message. It increases with each stream that the process opens. */
@@ -15,14 +15,14 @@ export interface PeerCallPack {
   readonly calls: readonly PeerCall[];
 }
 
-/** Encodes and decodes {@link PeerCallPack}. */
-export const PeerCallPack: MessageCodec<PeerCallPack> = {
-  encode: (message) => encodeWith(message, writePeerCallPack, hintPeerCallPack(message)),
-  encodeInParts: (message) => partsWith(message, writePeerCallPack),
-  decode: (bytes) => readPeerCallPack(new ProtoReader(bytes)),
+/** Encodes and decodes {@link CarryRequest}. */
+export const CarryRequest: MessageCodec<CarryRequest> = {
+  encode: (message) => encodeWith(message, writeCarryRequest, hintCarryRequest(message)),
+  encodeInParts: (message) => partsWith(message, writeCarryRequest),
+  decode: (bytes) => readCarryRequest(new ProtoReader(bytes)),
 };
 
-export function writePeerCallPack(writer: ProtoWriter, message: PeerCallPack): void {
+export function writeCarryRequest(writer: ProtoWriter, message: CarryRequest): void {
   for (let index = message.calls.length - 1; index >= 0; index -= 1) {
     const mark3 = writer.written;
     writePeerCall(writer, message.calls[index] as PeerCall);
@@ -41,13 +41,13 @@ export function writePeerCallPack(writer: ProtoWriter, message: PeerCallPack): v
   }
 }
 
-export function hintPeerCallPack(message: PeerCallPack): number {
+export function hintCarryRequest(message: CarryRequest): number {
   let bytes = 64;
   for (const element of message.calls) bytes += hintPeerCall(element);
   return bytes;
 }
 
-export function readPeerCallPack(reader: ProtoReader): PeerCallPack {
+export function readCarryRequest(reader: ProtoReader): CarryRequest {
   let hello: ReplicationHello | undefined;
   let streamNumber: number = 0;
   const calls: PeerCall[] = [];
@@ -136,19 +136,19 @@ export function readPeerCall(reader: ProtoReader): PeerCall {
   return { id, path, request };
 }
 
-/** The message PeerResultPack. */
-export interface PeerResultPack {
+/** The message CarryResponse. */
+export interface CarryResponse {
   readonly results: readonly PeerResult[];
 }
 
-/** Encodes and decodes {@link PeerResultPack}. */
-export const PeerResultPack: MessageCodec<PeerResultPack> = {
-  encode: (message) => encodeWith(message, writePeerResultPack, hintPeerResultPack(message)),
-  encodeInParts: (message) => partsWith(message, writePeerResultPack),
-  decode: (bytes) => readPeerResultPack(new ProtoReader(bytes)),
+/** Encodes and decodes {@link CarryResponse}. */
+export const CarryResponse: MessageCodec<CarryResponse> = {
+  encode: (message) => encodeWith(message, writeCarryResponse, hintCarryResponse(message)),
+  encodeInParts: (message) => partsWith(message, writeCarryResponse),
+  decode: (bytes) => readCarryResponse(new ProtoReader(bytes)),
 };
 
-export function writePeerResultPack(writer: ProtoWriter, message: PeerResultPack): void {
+export function writeCarryResponse(writer: ProtoWriter, message: CarryResponse): void {
   for (let index = message.results.length - 1; index >= 0; index -= 1) {
     const mark1 = writer.written;
     writePeerResult(writer, message.results[index] as PeerResult);
@@ -157,13 +157,13 @@ export function writePeerResultPack(writer: ProtoWriter, message: PeerResultPack
   }
 }
 
-export function hintPeerResultPack(message: PeerResultPack): number {
+export function hintCarryResponse(message: CarryResponse): number {
   let bytes = 64;
   for (const element of message.results) bytes += hintPeerResult(element);
   return bytes;
 }
 
-export function readPeerResultPack(reader: ProtoReader): PeerResultPack {
+export function readCarryResponse(reader: ProtoReader): CarryResponse {
   const results: PeerResult[] = [];
   while (reader.more()) {
     const tag = reader.tag();
@@ -597,13 +597,13 @@ export const peerCallsService: {
    * Carries the calls of one broker to another one. The server begins them in the order of the stream. It ends the call with
    * FAILED_PRECONDITION if the hello names another cluster or node, or if the broker has opened a later stream.
    */
-  readonly carry: RpcMethod<PeerCallPack, PeerResultPack>;
+  readonly carry: RpcMethod<CarryRequest, CarryResponse>;
 } = {
   carry: {
     path: '/ottla.peer.v1.PeerCalls/Carry',
     kind: 'bidirectional',
-    request: PeerCallPack,
-    response: PeerResultPack,
+    request: CarryRequest,
+    response: CarryResponse,
   },
 };
 

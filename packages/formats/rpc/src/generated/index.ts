@@ -1,13 +1,13 @@
 /** Made by scripts/generate.ts from the files in /proto. Do not edit. */
 export {
+  CarryRequest,
+  CarryResponse,
   EnlistPartitionsRequest,
   EnlistPartitionsResponse,
   EnlistedPartition,
   MarkedPartition,
   PeerCall,
-  PeerCallPack,
   PeerResult,
-  PeerResultPack,
   WriteMarkersRequest,
   WriteMarkersResponse,
   peerCallsService,

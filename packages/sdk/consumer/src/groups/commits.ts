@@ -6,14 +6,13 @@ import type { GroupSettings } from '../options.ts';
 import type { Assignment } from '../ownership/assignment.ts';
 import { type Commit, CommitQueue } from '../ownership/commit-queue.ts';
 import type { OffsetToCommit } from '../record.ts';
-import { type CoordinatorCalls, isUnknownTopic } from './coordinator-calls.ts';
-import type { Membership } from './membership.ts';
+import { type Committer, type CoordinatorCalls, isUnknownTopic } from './coordinator-calls.ts';
 
 export interface CommitsParts {
   readonly connection: Connection;
   readonly assignment: Assignment;
   readonly coordinator: CoordinatorCalls;
-  readonly member: () => Pick<Membership, 'committer' | 'mayCommit' | 'isLost'>;
+  readonly member: () => { readonly committer: Committer; readonly mayCommit: boolean; readonly isLost: boolean };
   /** A partition may have waited for the commit. */
   readonly changed: () => void;
 }
