@@ -34,6 +34,7 @@ import { runRunbook } from './suites/runbook.ts';
 import { runStalls } from './suites/stalls.ts';
 import { runStart } from './suites/start.ts';
 import { runStops } from './suites/stops.ts';
+import { runTransactions } from './suites/transactions.ts';
 import { runUpgrade } from './suites/upgrade.ts';
 
 interface Addresses {
@@ -73,6 +74,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   kill: runKill,
   cluster: runCluster,
   replication: runReplication,
+  transactions: runTransactions,
   runbook: () => runRunbook(process.env['OTTLA_E2E_PROCEDURE'] ?? ''),
   roles: runRoles,
   moves: runMoves,
@@ -87,7 +89,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
 };
 
 /** Run only by name: `clients` includes the first one, and the others take long or need an idle machine. */
-const runByNameOnly: readonly string[] = ['node-clients', 'stalls', 'stops'];
+const runByNameOnly: readonly string[] = ['node-clients', 'stalls', 'stops', 'transactions'];
 
 // The suites end their processes and containers at the event `exit`, which a signal alone does not cause.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));

@@ -85,7 +85,11 @@ const librdkafkaServer = (python: string): MemberProgram =>
   ]);
 
 /** A program of this repository, which prints `assigned PARTITION …` and `record PARTITION OFFSET`. */
-function scriptMember(name: string, script: readonly string[], listener: 'kafka' | 'grpc' = 'kafka'): MemberProgram {
+export function scriptMember(
+  name: string,
+  script: readonly string[],
+  listener: 'kafka' | 'grpc' = 'kafka',
+): MemberProgram {
   return {
     name,
     command: ({ topic, group, sessionMs, ...listeners }) => [

@@ -1,0 +1,84 @@
+"""confluent-kafka (librdkafka) as a copier; see ../../transactions/copier-flags.ts."""
+import argparse
+import random
+import sys
+import time
+
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+
+from member import print_record
+
+RECORDS_MAX = 500
+parser = argparse.ArgumentParser()
+for flag in ['bootstrap', 'topic', 'group', 'session-ms', 'id', 'seed', 'timeout-ms']:
+    parser.add_argument(f'--{flag}', required=True)
+flags = parser.parse_args()
+random.seed(int(flags.seed))
+common = {'bootstrap.servers': flags.bootstrap, 'log_level': 0, 'reconnect.backoff.max.ms': 1000}
+producer = Producer({**common, 'transactional.id': flags.id, 'transaction.timeout.ms': int(flags.timeout_ms)})
+consumer = Consumer({
+    **common, 'group.id': flags.group, 'auto.offset.reset': 'earliest', 'enable.auto.commit': False,
+    'isolation.level': 'read_committed', 'session.timeout.ms': int(flags.session_ms), 'heartbeat.interval.ms': 500,
+    'partition.assignment.strategy': 'range', 'fetch.wait.max.ms': 200,
+})
+records = []
+membership = None
+
+
+def assigned(*_):
+    """Records belong to the generation in which they were read. All partitions begin again at their committed offsets."""
+    global membership
+    membership = consumer.consumer_group_metadata()
+    records.clear()
+
+
+def repeated(call, *parameters):
+    while True:
+        try:
+            return call(*parameters)
+        except KafkaException as error:
+            if not error.args[0].retriable():
+                raise
+
+
+def copy():
+    """Returns whether the transaction is committed."""
+    producer.begin_transaction()
+    try:
+        for record in records:
+            producer.produce(f'{flags.topic}-copy', record.value(), record.key(), record.partition(),
+                             headers=[*record.headers(), ('copier', flags.group)])
+        ends = {record.partition(): record.offset() + 1 for record in records}
+        offsets = [TopicPartition(flags.topic, partition, end) for partition, end in ends.items()]
+        repeated(producer.send_offsets_to_transaction, offsets, membership)
+        producer.flush()
+        time.sleep(random.random() / 10)
+        if random.randrange(5) > 0:
+            repeated(producer.commit_transaction)
+            return True
+    except KafkaException as error:
+        if not error.args[0].txn_requires_abort():
+            raise
+        print(error, file=sys.stderr, flush=True)
+    repeated(producer.abort_transaction)
+    return False
+
+
+def rewind():
+    """Back to the first record of the transaction in each partition."""
+    for partition, offset in {record.partition(): record.offset() for record in reversed(records)}.items():
+        consumer.seek(TopicPartition(flags.topic, partition, offset))
+
+
+repeated(producer.init_transactions)
+consumer.subscribe([flags.topic], on_assign=assigned, on_revoke=lambda *_: records.clear())
+while True:
+    polled = consumer.poll(0 if records else 1)
+    if polled is not None and polled.error() is None:
+        records.append(polled)
+    if records and (polled is None or len(records) >= RECORDS_MAX):
+        if copy():
+            print_record(records[-1].partition(), records[-1].offset())
+        else:
+            rewind()
+        records.clear()

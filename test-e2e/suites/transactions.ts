@@ -1,0 +1,120 @@
+/**
+ * Exactly once on three nodes. Four clients copy the same topic in transactions with random aborts, while coordinators, brokers and the
+ * copiers are killed and frozen. They write to one topic, so that their transactions interleave. With `read_committed`, the copy of each
+ * client must equal the input, in the order of each partition. A round is one copy on a new cluster, with all faults and the next seed.
+ */
+import { Admin } from '@ottla/admin';
+import { messageOf } from '@ottla/base';
+import { Producer } from '@ottla/producer';
+import { RealCluster } from '../cluster/real-cluster.ts';
+import { loadDataset, type PackageRecord, seededRandom } from '../lib/dataset.ts';
+import { sleep, waitUntil } from '../lib/processes.ts';
+import { compareCopy } from '../transactions/compare-copy.ts';
+import { Copier, type CopierProgram, copierPrograms } from '../transactions/copier.ts';
+import { type Arena, copyFaults, hangMsMax, nextCommit } from '../transactions/copy-faults.ts';
+
+const recordCount = Number(process.env['OTTLA_E2E_RECORDS'] ?? 50_000);
+const rounds = Number(process.env['OTTLA_E2E_TRANSACTION_ROUNDS'] ?? 1);
+const firstSeed = Number(process.env['OTTLA_E2E_SEED'] ?? 1);
+const topic = 'packages';
+const output = `${topic}-copy`;
+const partitions = 3;
+/** The input arrives in chunks, so that the copiers work during each fault. */
+const chunks = { beforeFault: 5, duringFault: 60, pauseMs: 250 };
+const chunkCount = copyFaults.length * (chunks.beforeFault + chunks.duringFault);
+
+/** The problems of all rounds. */
+export async function runTransactions(): Promise<string[]> {
+  const { records, origin } = loadDataset(recordCount);
+  if (records.length < chunkCount) return [`OTTLA_E2E_RECORDS must be at least ${chunkCount}`];
+  const programs = await copierPrograms();
+  const problems: string[] = [];
+  for (let seed = firstSeed; seed < firstSeed + rounds && programs.length > 0; seed += 1) {
+    console.log(`  seed ${seed}: ${origin}`);
+    const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true });
+    try {
+      problems.push(...(await runRound(cluster, programs, records, seed)).map((problem) => `seed ${seed}: ${problem}`));
+    } finally {
+      await cluster.close();
+    }
+  }
+  return problems;
+}
+
+async function runRound(
+  cluster: RealCluster,
+  programs: readonly CopierProgram[],
+  records: readonly PackageRecord[],
+  seed: number,
+): Promise<string[]> {
+  const kafka = cluster.members.map(({ ports }) => `127.0.0.1:${ports.kafka}`).join(',');
+  const grpc = cluster.bootstrap();
+  const admin = new Admin({ bootstrapServers: grpc });
+  const configs = { 'min.insync.replicas': '2' };
+  await admin.createTopics([topic, output].map((name) => ({ name, partitions, replicationFactor: 3, configs })));
+  const names = programs.map(({ name }) => name);
+  const producer = new Producer({ bootstrapServers: grpc });
+  const copiers = programs.map(
+    (program, index) => new Copier(program, { kafka, grpc, topic }, seededRandom(seed * programs.length + index)),
+  );
+  try {
+    await copyUnderFaults({ cluster, admin, copiers, random: seededRandom(seed) }, producer, records);
+    await untilCopied(admin, names, records.length);
+  } catch (error) {
+    const outputs = copiers.map(({ program, ends, errors }) => `${program.name}: ${ends.at(-1) ?? ''}${errors}`);
+    return [[messageOf(error), ...outputs].join('\n')];
+  } finally {
+    await Promise.all([...copiers, producer, admin].map((client) => client.close()));
+  }
+  const input = Array.from({ length: partitions }, (_, partition) =>
+    records.filter((_record, index) => index % partitions === partition),
+  );
+  return [...copiers.flatMap(reportEnds), ...(await compareCopy({ kafka, grpc, topic: output }, input, names))];
+}
+
+async function copyUnderFaults(arena: Arena, producer: Producer, records: readonly PackageRecord[]): Promise<void> {
+  const input = records.map(({ key, value, section }, index) => {
+    return { topic, partition: index % partitions, key, value, headers: { section } };
+  });
+  const startOf = (chunk: number): number => Math.floor((chunk * input.length) / chunkCount);
+  let chunk = 0;
+  /** Sends the next chunks: with pauses while something lasts, and then the rest at once. */
+  const feedDuring = async <Result>(lasting: Promise<Result>, count: number): Promise<Result> => {
+    const sent: Promise<unknown>[] = [];
+    for (const end = chunk + count; chunk < end; chunk += 1) {
+      sent.push(producer.sendMany(input.slice(startOf(chunk), startOf(chunk + 1))).then(() => undefined, messageOf));
+      await Promise.race([lasting, sleep(chunks.pauseMs)]);
+    }
+    const [result, ...failures] = await Promise.all([lasting, ...sent]);
+    const failure = failures.find((message) => typeof message === 'string');
+    if (failure !== undefined) throw new Error(`the input was not written: ${failure}`);
+    return result;
+  };
+  for (const fault of copyFaults) {
+    await feedDuring(Promise.all(arena.copiers.map(nextCommit)), chunks.beforeFault);
+    const struck = sleep(500 + arena.random(1_000)).then(() => fault(arena));
+    const sentence = await feedDuring(struck, chunks.duringFault);
+    console.log(`  ${sentence}; commits so far: ${arena.copiers.map(({ commits }) => commits).join(', ')}`);
+  }
+}
+
+/** The time limit is for each step forward, because a busy machine has a long backlog. */
+async function untilCopied(admin: Admin, groups: readonly string[], count: number): Promise<void> {
+  let copied = 0;
+  const hasAdvanced = async (): Promise<boolean> => {
+    await sleep(500);
+    const described = await admin.describeGroups(groups, { lag: false }).catch(() => []);
+    const before = copied;
+    const sum = described.flatMap(({ offsets }) => offsets).reduce((total, { offset }) => total + offset, 0);
+    copied = Math.max(before, sum);
+    return copied > before;
+  };
+  while (copied < count * groups.length) await waitUntil('the groups commit more of the input', hangMsMax, hasAdvanced);
+}
+
+/** Kafka's clients give up after some faults, and are started again. The SDK must continue. */
+function reportEnds({ program: { name }, ends }: Copier): string[] {
+  if (name === 'ottla-sdk') return ends.map((errors) => `${name} ended by itself: ${errors}`);
+  for (const errors of ends) console.log(`  ${name} ended by itself: ${errors.trim().split('\n').at(-1) ?? ''}`);
+  return [];
+}

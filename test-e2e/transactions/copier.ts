@@ -1,0 +1,125 @@
+/** The copiers of all clients, and one of them as a service that is started again when it ends. */
+import { GroupMember } from '../groups/group-member.ts';
+import { type Joining, scriptMember } from '../groups/member-programs.ts';
+import { isChosen } from '../lib/chosen.ts';
+import { compiled } from '../lib/compiled.ts';
+import { findKafka } from '../lib/kafka-distribution.ts';
+import { hasProgram, root, runToEnd } from '../lib/processes.ts';
+import { type Found, findPython, orFail } from '../lib/requirements.ts';
+
+export interface CopierProgram {
+  /** Also its group. */
+  readonly name: string;
+  readonly script: readonly string[];
+  readonly listener: 'kafka' | 'grpc';
+  /** Whether its group refuses the offsets of a former member (KIP-447). Otherwise all its instances need the same transactional id. */
+  readonly isFencedByGroup: boolean;
+}
+
+const sessionMs = 6_000;
+/** Shorter than the suspension of a node, so that transactions time out. */
+const transactionTimeoutMs = 10_000;
+
+/** The chosen programs. Prints why one of them cannot run. */
+export async function copierPrograms(): Promise<CopierProgram[]> {
+  const node = (file: string) => () => ({ found: [process.execPath, compiled(new URL(file, import.meta.url))] });
+  const scripts: Record<string, () => Found<string[]> | Promise<Found<string[]>>> = {
+    'ottla-sdk': node('sdk-copier.ts'),
+    kafkajs: node('kafkajs-copier.ts'),
+    'confluent-kafka': pythonScript,
+    java: javaScript,
+  };
+  const programs: CopierProgram[] = [];
+  for (const [name, find] of Object.entries(scripts).filter(([client]) => isChosen(client))) {
+    const script = orFail(await find());
+    const listener = name === 'ottla-sdk' ? 'grpc' : 'kafka';
+    if ('missing' in script) console.log(`SKIPPED ${name}: ${script.missing}`);
+    else programs.push({ name, script: script.found, listener, isFencedByGroup: name !== 'kafkajs' });
+  }
+  return programs;
+}
+
+async function pythonScript(): Promise<Found<string[]>> {
+  const python = await findPython();
+  return 'missing' in python ? python : { found: [python.found, `${root}test-e2e/clients/python/confluent_copier.py`] };
+}
+
+async function javaScript(): Promise<Found<string[]>> {
+  const kafka = await findKafka((line) => console.log(line));
+  if ('missing' in kafka) return kafka;
+  if (!hasProgram('javac')) return { missing: 'there is no javac on the path' };
+  const [classes, source] = [`${root}.cache/compiled`, `${root}test-e2e/transactions/Copier.java`];
+  const { code, stderr } = await runToEnd(['javac', '-proc:none', '-cp', kafka.found, '-d', classes, source]);
+  if (code !== 0) throw new Error(`javac failed: ${stderr}`);
+  const light = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+  return { found: ['java', ...light, '-cp', `${classes}:${kafka.found}`, 'Copier'] };
+}
+
+export class Copier {
+  readonly program: CopierProgram;
+  /** The commits that the current instances have reported. Those of a replaced instance do not count. */
+  commits = 0;
+  /** The last output of each instance that has ended by itself, unless it was replaced. */
+  readonly ends: string[] = [];
+  readonly #joining: Joining;
+  readonly #random: (bound: number) => number;
+  readonly #watch = setInterval(() => this.#restartIfEnded(), 500);
+  readonly #instances: GroupMember[] = [];
+  #idNumber = 0;
+  #current: GroupMember;
+
+  constructor(
+    program: CopierProgram,
+    input: Pick<Joining, 'kafka' | 'grpc' | 'topic'>,
+    random: (bound: number) => number,
+  ) {
+    this.program = program;
+    this.#joining = { ...input, group: program.name, sessionMs };
+    this.#random = random;
+    this.#current = this.#start();
+  }
+
+  get transactionalId(): string {
+    return `${this.program.name}-${this.#idNumber}`;
+  }
+
+  get errors(): string {
+    return this.#current.errors;
+  }
+
+  async killAndStart(): Promise<void> {
+    await this.#current.kill();
+    this.#current = this.#start();
+  }
+
+  /** Freezes the instance and starts another one. Returns the frozen one. */
+  replace(id: 'same id' | 'new id'): GroupMember {
+    const frozen = this.#current;
+    frozen.freeze();
+    if (id === 'new id' && this.program.isFencedByGroup) this.#idNumber += 1;
+    this.#current = this.#start();
+    return frozen;
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#watch);
+    await Promise.all(this.#instances.map((instance) => instance.kill()));
+  }
+
+  #restartIfEnded(): void {
+    if (this.#current.unexpectedEnd === undefined) return;
+    this.ends.push(this.#current.errors);
+    this.#current = this.#start();
+  }
+
+  #start(): GroupMember {
+    const { name, script, listener } = this.program;
+    const flags = ['--id', this.transactionalId, '--seed', String(this.#random(2 ** 31))];
+    const program = scriptMember(name, [...script, ...flags, '--timeout-ms', String(transactionTimeoutMs)], listener);
+    const instance = new GroupMember(program, this.#joining, (reporter) => {
+      if (reporter === this.#current) this.commits += 1;
+    });
+    this.#instances.push(instance);
+    return instance;
+  }
+}
