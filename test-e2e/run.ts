@@ -34,6 +34,7 @@ import { runRunbook } from './suites/runbook.ts';
 import { runStalls } from './suites/stalls.ts';
 import { runStart } from './suites/start.ts';
 import { runStops } from './suites/stops.ts';
+import { runStreams } from './suites/streams.ts';
 import { runTransactions } from './suites/transactions.ts';
 import { runUpgrade } from './suites/upgrade.ts';
 
@@ -75,6 +76,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   cluster: runCluster,
   replication: runReplication,
   transactions: runTransactions,
+  streams: runStreams,
   runbook: () => runRunbook(process.env['OTTLA_E2E_PROCEDURE'] ?? ''),
   roles: runRoles,
   moves: runMoves,
@@ -89,7 +91,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
 };
 
 /** Run only by name: `clients` includes the first one, and the others take long or need an idle machine. */
-const runByNameOnly: readonly string[] = ['node-clients', 'stalls', 'stops', 'transactions'];
+const runByNameOnly: readonly string[] = ['node-clients', 'stalls', 'stops', 'streams', 'transactions'];
 
 // The suites end their processes and containers at the event `exit`, which a signal alone does not cause.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
