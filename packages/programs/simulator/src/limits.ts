@@ -92,3 +92,15 @@ export const clusterSampleEveryMs = 5;
 
 /** The number of seeds in which a planted bug of the cluster must be found. */
 export const clusterSeedsToFindPlant = 40;
+
+/** Milliseconds after which a coordinator aborts an open transaction of the workload. */
+export const transactionTimeoutMs = 4000;
+
+/** Milliseconds without faults for which one transaction may block readers. Above: a violation. */
+export const blockedMsMax: number = transactionTimeoutMs + 10_000;
+
+/** Milliseconds by which a call of a transaction, or its copy, is delayed at most. Several transactions fit into them. */
+export const lateCallMsMax = 5000;
+
+/** Attempts of one call of a transaction. Then the producer gives the transaction up. */
+export const transactionAttemptsMax = 12;

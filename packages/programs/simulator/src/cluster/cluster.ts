@@ -204,5 +204,6 @@ function settingsOf(id: number, swarm: ClusterSwarm): ReadonlyMap<string, string
     ['group.min.session.timeout.ms', String(groupSessionMs)],
     ['group.consumer.session.timeout.ms', String(groupSessionMs)],
     ['group.consumer.heartbeat.interval.ms', String(groupSessionMs / 4)],
+    ...Object.entries(swarm.settings ?? {}),
   ]);
 }

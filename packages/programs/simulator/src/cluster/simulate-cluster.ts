@@ -27,6 +27,7 @@ import { Clients } from '../workload/clients.ts';
 import { readEverything } from '../workload/final-reader.ts';
 import type { Context, Phase } from '../workload/surroundings.ts';
 import { Cluster, clientLife, foundersCount } from './cluster.ts';
+import type { ClusterExtension } from './extension.ts';
 import { AcknowledgedOnDisks } from './invariants/acknowledged-on-disks.ts';
 import type { ClusterInvariant, ClusterView } from './invariants/cluster-invariant.ts';
 import { CommittedOnIsr } from './invariants/committed-on-isr.ts';
@@ -43,6 +44,7 @@ const logStartEverySamples = 8;
 
 export interface ClusterSimulationOptions extends RunOptions {
   readonly plant?: ClusterPlant | undefined;
+  readonly extension?: ClusterExtension;
 }
 
 export interface ClusterSimulationResult {
@@ -65,6 +67,7 @@ export function simulateCluster(options: ClusterSimulationOptions): Promise<Clus
 class ClusterSimulation {
   readonly #control: RunControl;
   readonly #swarm: ClusterSwarm;
+  readonly #extension: ClusterExtension | undefined;
   readonly #history = new History();
   readonly #cluster: Cluster;
   readonly #context: Context;
@@ -84,7 +87,10 @@ class ClusterSimulation {
     const { time, timeline } = control;
     const pause = (delayMs: number): Promise<void> => control.pause(delayMs);
     this.#control = control;
-    this.#swarm = { ...drawClusterSwarm(chance.stream('swarm')), ...options.plant?.swarm };
+    const { extension } = options;
+    const drawn = drawClusterSwarm(chance.stream('swarm'));
+    this.#extension = extension;
+    this.#swarm = { ...drawn, ...extension?.swarm(drawn), ...options.plant?.swarm };
     timeline.note('world', `seed ${options.seed}: ${JSON.stringify(this.#swarm)}`);
     this.#cluster = new Cluster({
       time,
@@ -120,7 +126,7 @@ class ClusterSimulation {
       note: (what) => timeline.note('nemesis', what),
       pause,
       states,
-      keys,
+      keys: () => [...keys(), ...(extension?.keys ?? [])],
       clients: () => this.#clients.hosts,
       killClient: (name) => this.#clients.replace(name),
     });
@@ -134,6 +140,7 @@ class ClusterSimulation {
       this.#control.report({ invariant: 'run', message: `the run broke off: ${messageOf(error)}` });
     }
     for (const violation of checkRun(this.#history)) this.#control.report(violation);
+    for (const violation of this.#extension?.check() ?? []) this.#control.report(violation);
     const { sends, polls } = this.#history;
     const acknowledged = sends.filter(({ outcome }) => outcome === 'ok');
     return {
@@ -152,12 +159,14 @@ class ClusterSimulation {
   async #play(): Promise<void> {
     const control = this.#control;
     await control.within(startWithinMs, 'start', this.#cluster.up());
-    await control.within(startWithinMs, 'topics', this.#clients.makeTopics());
+    await control.within(startWithinMs, 'topics', this.#clients.makeTopics(this.#extension?.topics));
     this.#sample();
     this.#clients.start();
+    this.#extension?.start(this.#clients, this.#context);
     const fault = this.#nemesis.run();
     await control.pass(this.#swarm.safetyMs);
     await control.within(clusterRecoverWithinMs, 'recovery', Promise.all([this.#nemesis.heal(), fault]));
+    this.#extension?.healed(this.#context);
     const before = this.#clients.acknowledged();
     if (!(await control.until(clusterRecoverWithinMs, recoveryLookMs, () => this.#isServed(before))))
       this.#violate('liveness', `not every client is served ${clusterRecoverWithinMs} ms after the last fault`);
@@ -189,6 +198,8 @@ class ClusterSimulation {
     this.#history.finalReads += 1;
     const { finalReads } = this.#history;
     await this.#control.within(finalReadWithinMs, 'final read', readEverything(this.#context, finalReads));
+    if (this.#extension !== undefined)
+      await this.#control.within(finalReadWithinMs, 'final read', this.#extension.readAll(this.#context));
     await this.#control.within(finalReadWithinMs, 'comparison', compareReplicas(this.#view));
   }
 

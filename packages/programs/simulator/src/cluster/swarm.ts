@@ -46,6 +46,8 @@ export interface ClusterSwarm extends WorkloadSwarm {
   readonly newcomer: 'none' | 'voter' | 'broker';
   /** Whether one of the four nodes is removed afterwards. */
   readonly shrinks: boolean;
+  /** Further settings of all nodes. */
+  readonly settings?: Readonly<Record<string, string>>;
 }
 
 const slow = { syncMs: [2, 60], wireMs: [1, 30] } as const;

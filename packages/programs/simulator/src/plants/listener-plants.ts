@@ -48,7 +48,7 @@ interface Api<Request> {
   readonly encode: (writer: Writer, request: Request, version: number) => void;
 }
 
-const produce: Api<ProduceRequest> = {
+export const produce: Api<ProduceRequest> = {
   key: ApiKey.Produce,
   decode: decodeProduceRequest,
   encode: encodeProduceRequest,
@@ -59,7 +59,8 @@ const offsetCommit: Api<OffsetCommitRequest> = {
   encode: encodeOffsetCommitRequest,
 };
 
-function rewriting<Request>(
+/** A network whose listeners get changed requests of one API. */
+export function rewriting<Request>(
   bytes: ByteNetwork,
   api: Api<Request>,
   rewrite: (request: Request) => Request,
@@ -110,7 +111,7 @@ function rewrittenFrame<Request>(
   return joined(writer.finishFrame());
 }
 
-function mapRecords(request: ProduceRequest, change: (records: Uint8Array) => Uint8Array): ProduceRequest {
+export function mapRecords(request: ProduceRequest, change: (records: Uint8Array) => Uint8Array): ProduceRequest {
   return {
     ...request,
     topicData: request.topicData.map((topic) => ({

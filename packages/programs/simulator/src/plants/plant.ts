@@ -2,7 +2,7 @@
  * A planted bug: a wrapper around a port of the node. It violates a guarantee of the port, or has the effect of a known
  * bug in the node. The simulation must find each of them.
  */
-import type { BufferPool, ByteNetwork, FileSystem, KeyValueStores } from '@ottla/base';
+import type { BufferPool, ByteNetwork, FileSystem, KeyValueStores, RpcNetwork } from '@ottla/base';
 import type { ReplicationRules } from '@ottla/replication';
 import type { SeededRandomness } from '@ottla/testing';
 
@@ -15,5 +15,6 @@ export interface Plant {
   readonly keyValueStores?: (stores: KeyValueStores) => KeyValueStores;
   readonly buffers?: (buffers: BufferPool) => BufferPool;
   readonly bytes?: (bytes: ByteNetwork) => ByteNetwork;
+  readonly rpc?: (rpc: RpcNetwork) => RpcNetwork;
   readonly rules?: ReplicationRules;
 }

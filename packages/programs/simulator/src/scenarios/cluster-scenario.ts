@@ -1,7 +1,7 @@
 import { clusterPlants, findClusterPlant, findingSeeds } from '../cluster/plants/plants.ts';
-import { simulateCluster } from '../cluster/simulate-cluster.ts';
+import { type ClusterSimulationResult, simulateCluster } from '../cluster/simulate-cluster.ts';
 import { clusterSeedsToFindPlant } from '../limits.ts';
-import type { Scenario } from './scenario.ts';
+import type { Scenario, ScenarioRun } from './scenario.ts';
 
 /** Three whole nodes that replicate partitions. */
 export const clusterScenario: Scenario = {
@@ -11,20 +11,25 @@ export const clusterScenario: Scenario = {
   findingSeeds,
   run: async (seed, { plant: name, stopAtFirst = false, keepAll = false }) => {
     const plant = name === undefined ? undefined : findClusterPlant(name);
-    const { timeline, hash, violations, ...figures } = await simulateCluster({ seed, plant, stopAtFirst, keepAll });
-    const { virtualMs, acknowledgedRecords, polledRecords, starts, events } = figures;
-    return {
-      seed,
-      hash,
-      violations,
-      figures,
-      summary:
-        `${(virtualMs / 1000).toFixed(1)} virtual s, ${acknowledgedRecords} acknowledged, ` +
-        `${polledRecords} polled, ${starts} starts; ${textOf(events)}`,
-      lines: (count) => timeline.last(count),
-    };
+    return clusterRun(seed, await simulateCluster({ seed, plant, stopAtFirst, keepAll }));
   },
 };
+
+/** The result of a run of the cluster, as the command prints it. */
+export function clusterRun(seed: number, result: ClusterSimulationResult): ScenarioRun {
+  const { timeline, hash, violations, ...figures } = result;
+  const { virtualMs, acknowledgedRecords, polledRecords, starts, events } = figures;
+  return {
+    seed,
+    hash,
+    violations,
+    figures,
+    summary:
+      `${(virtualMs / 1000).toFixed(1)} virtual s, ${acknowledgedRecords} acknowledged, ` +
+      `${polledRecords} polled, ${starts} starts; ${textOf(events)}`,
+    lines: (count) => timeline.last(count),
+  };
+}
 
 function textOf(events: Readonly<Record<string, number>>): string {
   return Object.entries(events)

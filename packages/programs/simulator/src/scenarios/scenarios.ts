@@ -4,12 +4,14 @@ import { metadataScenario } from './metadata-scenario.ts';
 import { nodeScenario } from './node-scenario.ts';
 import { raftScenario } from './raft-scenario.ts';
 import type { Scenario } from './scenario.ts';
+import { transactionsScenario } from './transactions-scenario.ts';
 
 export const scenarios: readonly [Scenario, ...Scenario[]] = [
   nodeScenario,
   raftScenario,
   metadataScenario,
   clusterScenario,
+  transactionsScenario,
 ];
 
 /** The scenario of this name. */

@@ -41,8 +41,8 @@ export class Clients {
     return [...this.#members.keys()];
   }
 
-  /** Creates the first topics of the clients. Retries until they exist. */
-  async makeTopics(): Promise<void> {
+  /** Creates the first topics of the clients. Retries until they exist. Only added clients use the `hidden` ones. */
+  async makeTopics(hidden: ReadonlyMap<string, number> = new Map()): Promise<void> {
     const { network, timers, swarm, catalog, brokers } = this.#context;
     const client = new ClusterClient({
       network: network.host('setup'),
@@ -56,22 +56,26 @@ export class Clients {
       catalog.add(topic, swarm.partitions);
     }
     if (swarm.classicMembers + swarm.assignedMembers > 0) await this.#makeTopic(client, groupTopic, groupPartitions);
+    for (const [topic, partitions] of hidden) {
+      catalog.hide(topic);
+      await this.#makeTopic(client, topic, partitions);
+    }
     client.close();
   }
 
   start(): void {
     const { swarm } = this.#context;
-    this.#add(swarm.idempotentProducers, 'idem', (name, context) => new IdempotentProducer(name, context));
-    this.#add(swarm.plainProducers, 'plain', (name, context) => new PlainProducer(name, context));
-    this.#add(swarm.consumers, 'cons', (name, context) => new Consumer(name, context));
-    this.#add(swarm.sdkProducers, 'sdkp', (name, context) => new SdkProducer(name, context));
-    this.#add(swarm.sdkConsumers, 'sdkc', (name, context) => new SdkConsumer(name, context));
-    this.#add(swarm.administrators, 'admin', (name, context) => new Administrator(name, context));
-    this.#add(swarm.replicaAdministrators ?? 0, 'mover', (name, context) => new ReplicaAdministrator(name, context));
-    this.#add(swarm.topicRecreators ?? 0, 'again', (name, context) => new TopicRecreator(name, context));
-    this.#add(swarm.groupConsumers ?? 0, 'reader', (name, context) => new GroupConsumer(name, context));
-    this.#add(swarm.classicMembers, 'member', (name, context) => new ClassicMember(name, context));
-    this.#add(swarm.assignedMembers, 'assigned', (name, context) => new AssignedMember(name, context));
+    this.add(swarm.idempotentProducers, 'idem', (name, context) => new IdempotentProducer(name, context));
+    this.add(swarm.plainProducers, 'plain', (name, context) => new PlainProducer(name, context));
+    this.add(swarm.consumers, 'cons', (name, context) => new Consumer(name, context));
+    this.add(swarm.sdkProducers, 'sdkp', (name, context) => new SdkProducer(name, context));
+    this.add(swarm.sdkConsumers, 'sdkc', (name, context) => new SdkConsumer(name, context));
+    this.add(swarm.administrators, 'admin', (name, context) => new Administrator(name, context));
+    this.add(swarm.replicaAdministrators ?? 0, 'mover', (name, context) => new ReplicaAdministrator(name, context));
+    this.add(swarm.topicRecreators ?? 0, 'again', (name, context) => new TopicRecreator(name, context));
+    this.add(swarm.groupConsumers ?? 0, 'reader', (name, context) => new GroupConsumer(name, context));
+    this.add(swarm.classicMembers, 'member', (name, context) => new ClassicMember(name, context));
+    this.add(swarm.assignedMembers, 'assigned', (name, context) => new AssignedMember(name, context));
   }
 
   /** Kills a client and starts a new one of the same kind. */
@@ -81,7 +85,7 @@ export class Clients {
     member.actor.kill();
     this.#members.delete(name);
     const kind = name.slice(0, name.lastIndexOf('-'));
-    this.#add(1, kind, member.make);
+    this.add(1, kind, member.make);
   }
 
   /** The number of acknowledged batches of each running client that writes. */
@@ -97,7 +101,8 @@ export class Clients {
     await Promise.all(this.#runs);
   }
 
-  #add(count: number, kind: string, make: Make): void {
+  /** Starts clients of one kind. */
+  add(count: number, kind: string, make: Make): void {
     for (let index = 0; index < count; index += 1) {
       this.#serial += 1;
       const name = `${kind}-${this.#serial}`;

@@ -52,7 +52,8 @@ interface Codec<Request, Answer> {
   readonly decode: (body: Reader, version: number) => Answer;
 }
 
-function call<Request, Answer>(
+/** A request in one version. */
+export function call<Request, Answer>(
   key: number,
   version: number,
   { encode, decode }: Codec<Request, Answer>,

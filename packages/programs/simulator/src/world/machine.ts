@@ -240,6 +240,7 @@ export class Machine {
     const files = plant?.files?.(this.#disk, drawn.stream('plant'), host) ?? this.#disk;
     const stores = plant?.keyValueStores?.(this.#stores) ?? this.#stores;
     const bytes = network.host(host);
+    const calls = rpc.of(life);
     const buffers = new BufferPool({ poison: true });
     const timers = life.timers(time.timers);
     const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
@@ -251,7 +252,7 @@ export class Machine {
       keyValueStores: livingStores(stores, life),
       buffers: plant?.buffers?.(buffers) ?? buffers,
       bytes: livingBytes(plant?.bytes?.(bytes) ?? bytes, life),
-      rpc: rpc.of(life),
+      rpc: plant?.rpc?.(calls) ?? calls,
       ...tools,
       workerPool: createSameThreadPool({ timers, ...tools }),
       logger: worldLogger({ timeline, who: host }, life, { onError, onInfo }),

@@ -1,0 +1,10 @@
+import { blockedMsMax } from '../../limits.ts';
+import type { TransactionHistory } from '../history.ts';
+
+/** Without faults, the last stable offset moves on within the transaction timeout and a margin. */
+export function* blockedReaders({ blockages, healedMs }: TransactionHistory): Generator<string> {
+  for (const [place, { sinceMs, untilMs }] of blockages) {
+    const blockedMs = Math.round(untilMs - Math.max(sinceMs, healedMs));
+    if (blockedMs > blockedMsMax) yield `a transaction has blocked ${place} for ${blockedMs} ms without faults`;
+  }
+}

@@ -1,0 +1,137 @@
+/** Brings calls to the leader or the coordinator that they are for. It can delay and double them, which also reorders them. */
+import { describeError, ErrorCode, messageOf } from '@ottla/base';
+import { indexOf, topicOf } from '../history/history.ts';
+import { lateCallMsMax, transactionAttemptsMax } from '../limits.ts';
+import type { BaseActor } from '../workload/actor.ts';
+import { metadataCall } from '../workload/kafka-calls.ts';
+import { type Call, KafkaClient } from '../workload/kafka-client.ts';
+import { kafkaPort } from '../world/machine.ts';
+import { coordinatorCall, type Reply } from './calls.ts';
+
+/** The leader of a partition, or the coordinator of a group or of a transactional id. */
+export type Route = readonly [kind: 'partition' | 'group' | 'transaction', key: string];
+
+/**
+ * `late`: calls and their copies can arrive several transactions later. `prompt`: copies race their calls, and the client waits for
+ * both. A producer that keeps its epoch has no protection from more than that.
+ */
+export type Mischief = 'none' | 'prompt' | 'late';
+
+/** Errors after which the same call is repeated. */
+const passing: ReadonlySet<number> = new Set([
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.LEADER_NOT_AVAILABLE,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.REQUEST_TIMED_OUT,
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  ErrorCode.COORDINATOR_NOT_AVAILABLE,
+  ErrorCode.NOT_COORDINATOR,
+  ErrorCode.NOT_ENOUGH_REPLICAS,
+  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+  ErrorCode.CONCURRENT_TRANSACTIONS,
+  ErrorCode.UNSTABLE_OFFSET_COMMIT,
+]);
+
+export class Courier {
+  /** The number of calls that have failed. Each of them may still take effect. */
+  failures = 0;
+  readonly #actor: BaseActor;
+  readonly #mischief: Mischief;
+  readonly #hosts = new Map<string, string>();
+  readonly #connections = new Map<string, KafkaClient>();
+
+  constructor(actor: BaseActor, mischief: Mischief) {
+    this.#actor = actor;
+    this.#mischief = mischief;
+  }
+
+  /** Repeats a call until it has a final response, or for a number of attempts. Undefined unless it has succeeded. */
+  async insist<Answer extends Reply>(route: Route, call: Call<Answer>): Promise<Answer | undefined> {
+    const actor = this.#actor;
+    for (let attempt = 1; attempt <= transactionAttemptsMax && !actor.isOver(); attempt += 1) {
+      const answer = await this.#disturbed(route, call);
+      if (answer?.errorCode === ErrorCode.NONE) return answer;
+      if (answer !== undefined && !passing.has(answer.errorCode)) break;
+      await actor.pause(actor.random.between(1, 40 * attempt));
+    }
+    return undefined;
+  }
+
+  /** One undisturbed attempt. Undefined if there is no response. */
+  once<Answer extends Reply>(route: Route, call: Call<Answer>): Promise<Answer | undefined> {
+    return this.#deliver(route, call, (host) => {
+      const connection = this.#connections.get(host) ?? this.#connection(host);
+      this.#connections.set(host, connection);
+      return connection;
+    });
+  }
+
+  close(): void {
+    for (const connection of this.#connections.values()) connection.close();
+  }
+
+  async #disturbed<Answer extends Reply>(route: Route, call: Call<Answer>): Promise<Answer | undefined> {
+    const { random, context } = this.#actor;
+    if (this.#mischief === 'none' || random.chance(0.7)) return this.once(route, call);
+    if (this.#mischief === 'prompt') {
+      context.history.tally.add('doubled call');
+      const [answer] = await Promise.all([this.once(route, call), this.#copy(route, call, random.between(0, 50))]);
+      return answer;
+    }
+    void this.#copy(route, call, random.between(0, random.pick([50, 1000, lateCallMsMax])));
+    const isDoubled = random.chance(0.7);
+    context.history.tally.add(isDoubled ? 'doubled call' : 'delayed call');
+    return isDoubled ? this.once(route, call) : undefined;
+  }
+
+  /** On a connection of its own, so that it overtakes other calls, and arrives also after the end of its client. */
+  async #copy(route: Route, call: Call<Reply>, delayMs: number): Promise<void> {
+    await this.#actor.pause(delayMs);
+    if (this.#actor.context.phase() === 'over') return;
+    let connection: KafkaClient | undefined;
+    await this.#deliver(route, call, (host) => {
+      this.#actor.note(`call ${call.key} is ${delayMs} ms late`);
+      connection = this.#connection(host);
+      return connection;
+    });
+    connection?.close();
+  }
+
+  async #deliver<Answer extends Reply>(
+    route: Route,
+    call: Call<Answer>,
+    connect: (host: string) => KafkaClient,
+  ): Promise<Answer | undefined> {
+    const name = route.join(' ');
+    let answer: Answer | undefined;
+    try {
+      const host = this.#hosts.get(name) ?? (await this.#find(route));
+      this.#hosts.set(name, host);
+      answer = await connect(host).call(call);
+      if (answer.errorCode === ErrorCode.NONE) return answer;
+      this.#actor.note(`call ${call.key} for ${name} at ${host}: ${describeError(answer.errorCode as ErrorCode).name}`);
+    } catch (error) {
+      this.#actor.note(`call ${call.key} for ${name}: ${messageOf(error)}`);
+    }
+    this.failures += 1;
+    this.#hosts.delete(name);
+    return answer;
+  }
+
+  async #find([kind, key]: Route): Promise<string> {
+    const { client, context } = this.#actor;
+    const id =
+      kind === 'partition'
+        ? (await client.call(metadataCall([topicOf(key)], false))).topics[0]?.partitions[indexOf(key)]?.leaderId
+        : (await client.call(coordinatorCall(kind, key))).nodeId;
+    const host = context.brokers.hosts[(id ?? 0) - 1];
+    if (host === undefined) throw new Error('no broker is known for it');
+    return host;
+  }
+
+  #connection(host: string): KafkaClient {
+    const { name, context } = this.#actor;
+    const { network, timers } = context;
+    return new KafkaClient({ network: network.host(name), timers, host, port: kafkaPort, clientId: name });
+  }
+}
