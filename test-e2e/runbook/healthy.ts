@@ -13,8 +13,11 @@ const machineChecks = ['sync of the disk', 'free space', 'open files', 'clocks']
 
 let count = 0;
 
-/** Throws if the cluster is not healthy. The replicas come first, because groups could cause their repair. */
-export async function mustBeHealthy(cluster: RealCluster): Promise<void> {
+/**
+ * Throws if the cluster is not healthy. The replicas come first, because groups could cause their repair. `warning` is
+ * a finding of `doctor` that is right in the middle of a procedure.
+ */
+export async function mustBeHealthy(cluster: RealCluster, warning?: RegExp): Promise<void> {
   const brokers = cluster.members.filter(({ node, roles }) => node !== undefined && roles.includes('broker'));
   const replicas = brokers.length >= 3 ? 3 : 1;
   count += 1;
@@ -25,7 +28,7 @@ export async function mustBeHealthy(cluster: RealCluster): Promise<void> {
     await write(cluster, topic, ['one', 'two']);
     await consumeAsGroup(cluster, topic);
     await untilNone(() => missingReplicas(admin, replicas));
-    await untilNone(() => findings(cluster));
+    await untilNone(async () => (await findings(cluster)).filter((found) => warning?.test(found) !== true));
     await admin.deleteTopics([topic]);
   });
 }
