@@ -217,7 +217,18 @@ async function wipedNode(cluster: RealCluster): Promise<string[]> {
   const heir = await cluster.addMember(6);
   const starting = cluster.start(heir);
   const place = `${heir.id}@${addressOf(heir)}`;
-  await cluster.mustCli('cluster', 'members', 'add', place, '--remove', String(initialVoter.id), '--force');
+  const replaced = await cluster.cli(
+    'cluster',
+    'members',
+    'add',
+    place,
+    '--remove',
+    String(initialVoter.id),
+    '--force',
+  );
+  // The topic `away` has one replica of each partition, and every node has some of them.
+  if (replaced.code !== 1 || !replaced.stderr.includes('of away cannot be copied'))
+    problems.push(`a replacement that lost partitions ended with ${replaced.code}: ${replaced.stderr.slice(-600)}`);
   await starting;
   cluster.members.splice(cluster.members.indexOf(initialVoter), 1);
   const voters = await votersOf(cluster);
