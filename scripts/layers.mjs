@@ -34,6 +34,14 @@ export const layers = [
   { path: 'sdk/consumer', pure: false, imports: ['base', 'record-batch', 'rpc', 'client-core'] },
   { path: 'sdk/coordination', pure: false, imports: ['base', 'rpc', 'client-core'] },
   { path: 'sdk/admin', pure: false, imports: ['base', 'rpc', 'client-core', 'coordination'] },
+  { path: 'formats/schema-formats', pure: false, imports: ['base'] },
+  { path: 'sdk/schemas', pure: false, imports: ['base', 'client-core', 'schema-formats', 'producer', 'consumer'] },
+  { path: 'sdk/streams', pure: false, imports: ['base', 'client-core', 'producer', 'consumer', 'admin'] },
+  {
+    path: 'programs/http',
+    pure: false,
+    imports: ['base', 'rpc', 'client-core', 'producer', 'consumer', 'admin', 'schema-formats'],
+  },
   {
     path: 'programs/node',
     pure: false,

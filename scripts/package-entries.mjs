@@ -10,4 +10,6 @@ export const entryPoints = {
   consumer: { module: 'sdk/consumer/dist/index.js', name: 'ottla/consumer' },
   admin: { module: 'sdk/admin/dist/index.js', name: 'ottla/admin' },
   coordination: { module: 'sdk/coordination/dist/index.js', name: 'ottla/coordination' },
+  schemas: { module: 'sdk/schemas/dist/index.js', name: 'ottla/schemas' },
+  streams: { module: 'sdk/streams/dist/index.js', name: 'ottla/streams' },
 };

@@ -1,0 +1,2 @@
+/** Avro, JSON Schema and Protobuf: parsing, canonical forms, compatibility and codecs. */
+export {};

@@ -1,0 +1,2 @@
+/** The HTTP routes of a node: Schema Registry and the REST API. */
+export {};

@@ -1,0 +1,2 @@
+/** The registry client, serializers and typed topics. */
+export {};

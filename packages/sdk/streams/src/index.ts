@@ -1,0 +1,2 @@
+/** Stateful stream processing as a library. */
+export {};
