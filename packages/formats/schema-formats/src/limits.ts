@@ -1,0 +1,25 @@
+/** The limits of schemas. Beyond each, a schema is refused with `SCHEMA_TOO_COMPLEX`, unless its comment says otherwise. */
+
+/** The characters of one schema. */
+export const schemaLengthMax: number = 1024 * 1024;
+
+/** The characters of a schema and all schemas that it references. */
+export const referencedLengthMax: number = 4 * 1024 * 1024;
+
+/** The schemas that one schema references, also indirectly. */
+export const referencesMax = 1_000;
+
+/** Levels of brackets in a text. An Avro record inside a record needs three. */
+export const nestingDepthMax = 200;
+
+/** Levels that a walk follows through named types and references. Node's stack holds several times as many. */
+export const walkDepthMax = 400;
+
+/** The steps of one walk, such as the comparison of two schemas. A step visits one type or field. */
+export const walkStepsMax = 500_000;
+
+/** The incompatibilities that one check reports. Further ones are left out. */
+export const incompatibilitiesMax = 100;
+
+/** The characters of a name with its namespace. Each use of a type repeats them. */
+export const nameLengthMax = 1_000;

@@ -1,0 +1,11 @@
+/** A parsed Protobuf schema. */
+import type { DescFile, FileRegistry } from '@bufbuild/protobuf';
+import type { SchemaBase } from '../schema.ts';
+
+export interface ProtobufSchema extends SchemaBase<ProtobufSchema> {
+  readonly type: 'PROTOBUF';
+  /** `file.proto` is the descriptor. */
+  readonly file: DescFile;
+  /** The file and all that it imports. */
+  readonly registry: FileRegistry;
+}

@@ -1,0 +1,34 @@
+/** `SCHEMA_INVALID`: the text is not a schema. `SCHEMA_TOO_COMPLEX`: it is beyond a limit of `limits.ts`. */
+export type SchemaErrorCode = 'SCHEMA_INVALID' | 'SCHEMA_TOO_COMPLEX';
+
+/** A refused schema. The message names the position: a line and column, or a path. */
+export class SchemaError extends Error {
+  override readonly name = 'SchemaError';
+  readonly code: SchemaErrorCode;
+
+  constructor(code: SchemaErrorCode, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+/** Throws `SCHEMA_INVALID`. */
+export function refuse(position: string, problem: string): never {
+  throw new SchemaError('SCHEMA_INVALID', `${position}: ${problem}`);
+}
+
+/** The line and column of an offset, counted from 1. */
+export function positionIn(text: string, offset: number): string {
+  const lines = text.slice(0, offset).split('\n');
+  return `line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}`;
+}
+
+/** Parses a referenced schema, and adds its name to a refusal. */
+export function inReference<T>(name: string, parse: () => T): T {
+  try {
+    return parse();
+  } catch (thrown) {
+    if (!(thrown instanceof SchemaError) || thrown.message.startsWith('reference ')) throw thrown;
+    throw new SchemaError(thrown.code, `reference '${name}', ${thrown.message}`);
+  }
+}
