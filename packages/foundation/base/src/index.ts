@@ -29,6 +29,7 @@ export * from './ports/platform.ts';
 export * from './ports/randomness.ts';
 export * from './ports/rpc.ts';
 export * from './ports/timers.ts';
+export * from './ports/tls.ts';
 export * from './ports/worker-pool.ts';
 export * from './printable.ts';
 export * from './random-id.ts';

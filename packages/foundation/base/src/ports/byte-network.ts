@@ -1,3 +1,5 @@
+import type { ConnectionSecurity, TlsServer } from './tls.ts';
+
 /** Byte streams between two endpoints (TCP in production). */
 export interface ByteNetwork {
   /**
@@ -12,6 +14,7 @@ export interface ByteNetwork {
 export interface ListenOptions {
   readonly host: string;
   readonly port: number;
+  readonly tls?: TlsServer | undefined;
 }
 
 export interface ConnectOptions {
@@ -51,6 +54,8 @@ export interface ByteConnection {
   /** The local address of the connection. A listener advertises it if no other address is configured. */
   readonly local: NetworkAddress;
   readonly remote: NetworkAddress;
+  /** Set if the connection was accepted by a listener with TLS. */
+  readonly security?: ConnectionSecurity | undefined;
   /**
    * Queues chunks in order. False: the buffer is above the high-water mark; stop writing until `drained`. The chunks
    * must not be changed before `taken` is called. That happens once, when the operating system has them or will never

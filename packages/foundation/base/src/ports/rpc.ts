@@ -1,5 +1,6 @@
 import type { RpcError } from '../errors/rpc-error.ts';
 import type { BufferRef } from '../memory/buffer-ref.ts';
+import type { ConnectionSecurity, TlsClient, TlsServer } from './tls.ts';
 
 /** Encodes and decodes one message type. `decode` throws an `RpcError` (`invalidArgument`) on invalid bytes. */
 export interface MessageCodec<Message> {
@@ -84,6 +85,8 @@ export interface RpcCallInfo {
   readonly deadlineMs: number | undefined;
   /** The listener that received the call. Undefined if the server's listener has no name. */
   readonly listener?: NamedListener | undefined;
+  /** The security of the connection. Undefined means PLAINTEXT. */
+  readonly security?: ConnectionSecurity | undefined;
 }
 
 /** Serves a call: receives the server's side of the stream, and returns the callbacks for incoming messages. */
@@ -110,6 +113,7 @@ export interface RpcServerOptions {
   readonly connectionsMax: number;
   /** Whether the server also offers the standard health service and server reflection. */
   readonly healthAndReflection: boolean;
+  readonly tls?: TlsServer | undefined;
 }
 
 export interface RpcListener {
@@ -130,6 +134,7 @@ export interface RpcChannelOptions {
    * limit, which is long.
    */
   readonly silenceMsMax?: number;
+  readonly tls?: TlsClient | undefined;
 }
 
 export interface RpcCallOptions {

@@ -94,7 +94,9 @@ export class KafkaListener {
   async listen(host: string, port: number, address?: KafkaListenerAddress): Promise<NetworkAddress> {
     const { bytes } = this.#options.platform;
     const parts = this.#connectionParts(address);
-    const listener = await bytes.listen({ host, port }, (connection) => this.#accept(connection, parts));
+    const listener = await bytes.listen({ host, port, tls: address?.tls }, (connection) =>
+      this.#accept(connection, parts),
+    );
     this.#listeners.push(listener);
     if (this.#sweep === undefined) this.#sweepLater();
     return listener.address;

@@ -13,6 +13,9 @@ export interface KafkaListenerAddress {
    * The address that clients should connect to. Undefined parts are taken from the connection of the client itself.
    */
   readonly advertised: { readonly host: string | undefined; readonly port: number | undefined };
+  /** Default: PLAINTEXT. The `security` of a connection overrides it. */
+  readonly securityProtocol?: SecurityProtocol;
+  readonly tls?: TlsServer | undefined;
 }
 
 /** The parts of the broker that handlers use. */
