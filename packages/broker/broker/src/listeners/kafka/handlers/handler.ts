@@ -1,4 +1,4 @@
-import type { BufferRef, NamedListener, NetworkAddress } from '@ottla/base';
+import type { BufferRef, NamedListener, NetworkAddress, SecurityProtocol, TlsServer } from '@ottla/base';
 import type { Reader, Writer } from '@ottla/kafka-protocol';
 import type { Caller } from '../../../admission/principal.ts';
 import type { BrokerServices } from '../../../services/broker-services.ts';
