@@ -1,6 +1,8 @@
 import { type NetworkAddress, type ProtocolOutcome, randomHex } from '@ottla/base';
 import type { BrokerEndpoint } from '@ottla/metadata-core';
 import { Admission } from './admission/admission.ts';
+import { Authorizer } from './admission/authorization/authorizer.ts';
+import { authorizerSettings } from './admission/authorization/settings.ts';
 import { connectionsAllowed } from './admission/connection-limits.ts';
 import { DiskSpace } from './admission/disk-space.ts';
 import type { Broker, BrokerOptions } from './broker-options.ts';
@@ -79,6 +81,8 @@ class AssembledBroker implements Broker {
     });
     this.metrics = new BrokerMetrics(options.platform.metrics, options.platform.clock);
     this.#waiting = new Purgatory(options.platform, settings.memory.parkedRequests);
+    // A waiting fetch is authorized again when it reads.
+    this.admission.authorizer.onChange(() => this.#waiting.expireReads());
     this.#readiness = new Readiness(this.#waiting, (topicId) => this.#publisher.isReady(topicId));
     this.#replication = this.#makeReplication(settings);
     this.#publisher = this.#makePublisher(settings);
@@ -129,6 +133,7 @@ class AssembledBroker implements Broker {
   async start(): Promise<void> {
     await this.#diskSpace.start();
     this.#unsubscribe = this.#options.metadata.subscribe((delta, image) => {
+      this.admission.authorizer.follow(delta, image);
       this.#publisher.publish(delta, image);
       this.#registration.follow(delta);
       this.#replication?.follow(delta);
@@ -365,6 +370,7 @@ class AssembledBroker implements Broker {
 
 function admissionOf(options: BrokerOptions, settings: BrokerSettings): Admission {
   return new Admission({
+    authorizer: new Authorizer({ ...authorizerSettings(options.settings), refused: () => undefined }),
     connectionsMax: connectionsAllowed(settings.connectionsMax, options.handlesMax),
     connectionsPerAddressMax: settings.connectionsPerIpMax,
     requestMemoryBytes: settings.memory.requestBytes,

@@ -1,4 +1,5 @@
 export * from './admission/admission.ts';
+export { nodeCaller } from './admission/authorization/authorizer.ts';
 export { connectionsAllowed } from './admission/connection-limits.ts';
 export * from './admission/memory-budget.ts';
 export * from './admission/principal.ts';

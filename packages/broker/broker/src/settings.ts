@@ -7,6 +7,7 @@ import {
   settingValue,
 } from '@ottla/base';
 import { sessionTimeoutMsMax, sessionTimeoutMsMin } from '@ottla/metadata-core';
+import { authorizerSettingDeclarations } from './admission/authorization/settings.ts';
 import { groupSettingDeclarations } from './coordinators/group-settings.ts';
 import { heartbeatsPerTimeoutMin, queuedBytesMin } from './limits.ts';
 import { type MemoryShares, memoryShares } from './memory-shares.ts';
@@ -239,6 +240,7 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   sessionTimeoutMs,
   heartbeatIntervalMs,
   replicaLagMsMax,
+  ...authorizerSettingDeclarations,
   ...groupSettingDeclarations,
   ...transactionSettingDeclarations,
 ]);

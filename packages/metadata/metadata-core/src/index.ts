@@ -1,5 +1,5 @@
 export * from './acls/acl.ts';
-export * from './acls/authorize.ts';
+export * from './acls/acl-index.ts';
 export * from './acls/commands.ts';
 export * from './acls/filter.ts';
 export * from './brokers/broker.ts';

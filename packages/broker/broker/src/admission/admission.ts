@@ -1,5 +1,7 @@
+import type { ProtocolOutcome } from '@ottla/base';
 import type { PendingWrites } from '@ottla/log';
 import { responseReserveShare } from '../limits.ts';
+import type { Authorizer } from './authorization/authorizer.ts';
 import { ConnectionLimits } from './connection-limits.ts';
 import { FrameMemory } from './frame-memory.ts';
 import { MemoryBudget } from './memory-budget.ts';
@@ -22,6 +24,7 @@ export interface AdmissionOptions {
   /** The same above which producers pause. */
   readonly pendingWriteBytesMax: number;
   readonly quotas: ClientQuotasOptions;
+  readonly authorizer: Authorizer;
 }
 
 /**
@@ -38,6 +41,7 @@ export class Admission {
   readonly responseMemory: MemoryBudget;
   readonly writeBacklog: WriteBacklog;
   readonly quotas: ClientQuotas;
+  readonly authorizer: Authorizer;
 
   constructor(options: AdmissionOptions) {
     this.connections = new ConnectionLimits(options);
@@ -48,6 +52,7 @@ export class Admission {
     this.responseMemory = new MemoryBudget(responseMemoryBytes, responseMemoryBytes * responseReserveShare);
     this.writeBacklog = new WriteBacklog(options.pendingWrites, options.pendingWriteBytesMax);
     this.quotas = new ClientQuotas(options.quotas);
+    this.authorizer = options.authorizer;
   }
 
   /** The user of a new connection; undefined if the client must authenticate first. */
@@ -55,8 +60,18 @@ export class Admission {
     return anonymous;
   }
 
-  /** Whether the caller may perform the operation on the resource. */
-  authorize(_caller: Caller, _operation: Operation, _resource: Resource): boolean {
-    return true;
+  /** Whether the caller may perform the operation on the resource. A refusal goes to the audit log. */
+  authorize(caller: Caller, operation: Operation, resource: Resource): boolean {
+    return this.authorizer.authorize(caller, operation, resource);
+  }
+
+  /** The same, with an error that says who lacks which right. */
+  refusal(caller: Caller, operation: Operation, resource: Resource): ProtocolOutcome | undefined {
+    return this.authorizer.refusal(caller, operation, resource);
+  }
+
+  /** The same without the audit log, for listings. */
+  permits(caller: Caller, operation: Operation, resource: Resource): boolean {
+    return this.authorizer.permits(caller, operation, resource);
   }
 }

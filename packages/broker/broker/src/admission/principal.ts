@@ -1,4 +1,5 @@
 import type { NamedListener } from '@ottla/base';
+import type { AclOperation, AclResourceType } from '@ottla/metadata-core';
 
 /** The user of a connection: `anonymous` until the client has authenticated. */
 export interface Principal {
@@ -22,21 +23,11 @@ export interface Caller {
 }
 
 /** An operation, with Kafka's names. */
-export type Operation =
-  | 'read'
-  | 'write'
-  | 'create'
-  | 'delete'
-  | 'alter'
-  | 'describe'
-  | 'clusterAction'
-  | 'describeConfigs'
-  | 'alterConfigs'
-  | 'idempotentWrite';
+export type Operation = Exclude<keyof typeof AclOperation, 'all'>;
 
 /** The object of an operation. */
 export interface Resource {
-  readonly kind: 'topic' | 'group' | 'cluster' | 'transactionalId';
+  readonly kind: keyof typeof AclResourceType;
   readonly name: string;
 }
 

@@ -15,7 +15,7 @@ import {
 import type { ListedGroup } from '@ottla/coordinators';
 import { type MetadataAccess, topicByName } from '@ottla/metadata-core';
 import { IsolationLevel, logService } from '@ottla/rpc';
-import { anonymous, type Caller } from '../admission/principal.ts';
+import { nodeCaller as caller } from '../admission/authorization/authorizer.ts';
 import { groupLagAnswerBytesMax, groupLagCallMs, groupLagPartitionsMax, groupLagWaitMs } from '../limits.ts';
 import type { BrokerServices } from '../services/broker-services.ts';
 import { type OffsetResult, resultOf } from '../services/groups-types.ts';
@@ -53,8 +53,6 @@ interface Found {
   readonly timestampMs: number;
   readonly isKnown: boolean;
 }
-
-const caller: Caller = { principal: anonymous, clientId: 'ottla-metrics', host: '', listener: 'internal' };
 
 export class GroupLagMetrics {
   readonly #context: GroupLagContext;

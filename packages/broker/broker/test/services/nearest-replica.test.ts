@@ -74,6 +74,7 @@ beforeEach(async () => {
     metadata: node.metadata,
     partitions,
     admission: new Admission({
+      authorizer: openAuthorizer(),
       quotas: { clock: node.time.clock, metrics: node.metrics, samples: 11, sampleMs: 1000 },
       connectionsMax: 1,
       connectionsPerAddressMax: 1,

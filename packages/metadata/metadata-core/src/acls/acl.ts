@@ -4,13 +4,21 @@ export const AclResourceType = {
   group: 3,
   cluster: 4,
   transactionalId: 5,
+  delegationToken: 6,
   user: 7,
   /** Keys of the coordination tree. */
   key: 100,
-  /** Elections and locks. */
   election: 101,
+  lock: 102,
+  /** Subjects of the schema registry. */
+  subject: 103,
 } as const;
 export type AclResourceType = (typeof AclResourceType)[keyof typeof AclResourceType];
+
+/** Whether Kafka's clients know this resource type. */
+export function isKafkaResourceType(type: number): boolean {
+  return type < AclResourceType.key;
+}
 
 /** The operations of ACLs, with Kafka's numbers. `all` includes every operation. */
 export const AclOperation = {
@@ -25,6 +33,9 @@ export const AclOperation = {
   describeConfigs: 10,
   alterConfigs: 11,
   idempotentWrite: 12,
+  createTokens: 13,
+  describeTokens: 14,
+  twoPhaseCommit: 15,
 } as const;
 export type AclOperation = (typeof AclOperation)[keyof typeof AclOperation];
 
@@ -57,16 +68,8 @@ export const wildcard = '*';
 /** The principal that matches all users. */
 export const anyPrincipal = 'User:*';
 
-/** The common prefix of the keys of all ACLs with this resource type, pattern and name. */
-export function patternPrefix({ resourceType, pattern, resourceName }: AclTarget): string {
-  return `${JSON.stringify([resourceType, pattern, resourceName]).slice(0, -1)},`;
-}
-
-/** The part of an ACL that selects its resources. */
-export type AclTarget = Pick<Acl, 'resourceType' | 'pattern' | 'resourceName'>;
-
-/** The key of an ACL in the image. Equal ACLs have equal keys. ACLs of one pattern are adjacent in the key order. */
+/** The key of an ACL in the image. Equal ACLs have equal keys. ACLs of one resource are adjacent in the key order. */
 export function aclKey(acl: Acl): string {
-  const rest = JSON.stringify([acl.principal, acl.host, acl.operation, acl.permission]);
-  return patternPrefix(acl) + rest.slice(1);
+  const { resourceType, pattern, resourceName, principal, host, operation, permission } = acl;
+  return JSON.stringify([resourceType, pattern, resourceName, principal, host, operation, permission]);
 }

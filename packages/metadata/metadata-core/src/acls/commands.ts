@@ -36,7 +36,8 @@ export interface DeleteAclsReply {
 
 /** The conditions that an ACL must match, all of them. Undefined matches every value. */
 export interface AclFilter {
-  readonly resourceType: number | undefined;
+  /** `kafka`: every type that Kafka's clients know. */
+  readonly resourceType: number | 'kafka' | undefined;
   readonly resourceName: string | undefined;
   /** `match`: every ACL that applies to the resource of that name, by its name, by `*` or by a prefix. */
   readonly pattern: number | 'match' | undefined;

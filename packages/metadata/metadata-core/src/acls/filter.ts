@@ -1,6 +1,6 @@
 /** Finds the ACLs that match the filter of a describe or delete request. */
 import type { MetadataImage } from '../image.ts';
-import { type Acl, AclPattern, wildcard } from './acl.ts';
+import { type Acl, AclPattern, isKafkaResourceType, wildcard } from './acl.ts';
 import type { AclFilter } from './commands.ts';
 
 /** All ACLs that match the filter, in a fixed order. Reads every ACL. */
@@ -10,7 +10,8 @@ export function findAcls(image: MetadataImage, filter: AclFilter): Acl[] {
 
 function fulfils(acl: Acl, filter: AclFilter): boolean {
   const { resourceType, principal, host, operation, permission } = filter;
-  if (resourceType !== undefined && acl.resourceType !== resourceType) return false;
+  const isOfType = resourceType === 'kafka' ? isKafkaResourceType(acl.resourceType) : acl.resourceType === resourceType;
+  if (resourceType !== undefined && !isOfType) return false;
   if (principal !== undefined && acl.principal !== principal) return false;
   if (host !== undefined && acl.host !== host) return false;
   if (operation !== undefined && acl.operation !== operation) return false;

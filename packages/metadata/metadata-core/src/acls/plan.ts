@@ -11,7 +11,7 @@ import type { AclSet } from './records.ts';
 
 export function planCreateAcls(image: MetadataImage, command: CreateAcls): Plan<CreateAclsReply> {
   const records = new Map<string, AclSet>();
-  const level = levelProblem(image, 'acls');
+  const level = levelProblem(image, 'accessControl');
   const acls = command.acls.map((named, index) => {
     const problem = level ?? aclProblem(named) ?? limitProblem(image, records.size, index);
     if (problem !== undefined) return { outcome: problem };

@@ -26,6 +26,7 @@ const capabilities = {
   reassignments: { level: 4, words: 'Reassignments' },
   transactions: { level: 5, words: 'Transactions' },
   groupConfigs: { level: 5, words: 'Configs of consumer groups' },
+  accessControl: { level: 5, words: 'Enforced ACLs' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

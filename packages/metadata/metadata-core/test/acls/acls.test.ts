@@ -4,13 +4,15 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type Acl,
+  AclIndex,
   AclOperation,
   AclPattern,
   AclPermission,
   type AclQuestion,
   AclResourceType,
   aclKey,
-  isAllowed,
+  emptyImage,
+  isAllowing,
   type MetadataImage,
   type NamedAcl,
   replay,
@@ -34,16 +36,24 @@ const question: fc.Arbitrary<AclQuestion> = fc.record({
   resourceName: fc.constantFrom('a', 'ab', 'abc', 'abcd', 'b', 'c', '*', 'a"b'),
 });
 
+function isAbout(one: Acl, { resourceType, resourceName }: AclQuestion): boolean {
+  if (one.resourceType !== resourceType) return false;
+  if (one.pattern === AclPattern.prefixed) return resourceName.startsWith(one.resourceName);
+  return one.resourceName === resourceName || one.resourceName === '*';
+}
+
+function indexOf(acls: readonly Acl[]): AclIndex {
+  const image = acls.reduce((state, acl) => replay(state, { kind: 'aclSet', acl, present: true }), emptyImage);
+  const index = new AclIndex();
+  index.apply(emptyImage.acls.changesTo(image.acls));
+  return index;
+}
+
 /** Kafka's rules, written as a linear search. */
 function modelAllows(acls: readonly Acl[], requested: AclQuestion): boolean {
   const matching = acls.filter((one) => {
-    const isResource =
-      one.resourceType === requested.resourceType &&
-      (one.pattern === AclPattern.literal
-        ? one.resourceName === requested.resourceName || one.resourceName === '*'
-        : requested.resourceName.startsWith(one.resourceName));
     const isWho = one.principal === requested.principal || one.principal === 'User:*';
-    return isResource && isWho && (one.host === requested.host || one.host === '*');
+    return isAbout(one, requested) && isWho && (one.host === requested.host || one.host === '*');
   });
   const { all, read, write, describe, alter, describeConfigs, alterConfigs } = AclOperation;
   const denying: number[] = [requested.operation, all];
@@ -60,11 +70,17 @@ test('FAULT-150: changes of ACLs do not affect the other ones', () => {
     fc.property(fc.array(fc.tuple(change, question), { maxLength: 100, size: 'max' }), (steps) => {
       let image = withSessions(0);
       const model = new Map<string, Acl>();
+      const index = new AclIndex();
       for (const [one, requested] of steps) {
+        const before = image.acls;
         image = replay(image, { kind: 'aclSet', ...one });
+        index.apply(before.changesTo(image.acls));
         if (one.present) model.set(aclKey(one.acl), one.acl);
         else model.delete(aclKey(one.acl));
-        expect(isAllowed(image.acls, requested)).toBe(modelAllows([...model.values()], requested));
+        const acls = [...model.values()];
+        const decision = index.decide(requested);
+        expect(isAllowing(decision)).toBe(modelAllows(acls, requested));
+        expect(decision === 'noAcls').toBe(!acls.some((other) => isAbout(other, requested)));
       }
     }),
     { numRuns: 300 },
@@ -100,11 +116,7 @@ test('FAULT-151: for every combination of one ACL and one request, the result is
                   resourceName: 'ab',
                 };
                 for (const acls of [[one], [one, open]]) {
-                  const image = acls.reduce(
-                    (state, acl) => replay(state, { kind: 'aclSet', acl, present: true }),
-                    withSessions(0),
-                  );
-                  expect(isAllowed(image.acls, want)).toBe(modelAllows(acls, want));
+                  expect(isAllowing(indexOf(acls).decide(want))).toBe(modelAllows(acls, want));
                   cases += 1;
                 }
               }
@@ -120,6 +132,30 @@ const rule: NamedAcl = {
   operation: AclOperation.read,
   permission: AclPermission.allow,
 };
+const ofAlice: AclQuestion = { ...(rule as Acl), host: '10.0.0.1' };
+
+test.each([
+  ['0:0:0:0:0:0:0:1', '::1', true],
+  ['10.0.0.1', '::ffff:10.0.0.1', true],
+  ['FE80:0000::00A', 'fe80::a%eth0', true],
+  ['1::', '::1', false],
+  ['10.0.0.1', '10.0.0.10', false],
+])('whether a rule for the host %s applies to a client at %s is %s', (host, client, applies) => {
+  expect(isAllowing(indexOf([{ ...(rule as Acl), host }]).decide({ ...ofAlice, host: client }))).toBe(applies);
+});
+
+test('a right on any resource counts unless a deny rule covers all names that it allows', () => {
+  const allowing = { ...(rule as Acl), pattern: AclPattern.prefixed };
+  const denying = { ...allowing, permission: AclPermission.deny };
+  const allowsAny = (...acls: Acl[]): boolean => indexOf(acls).allowsAny(ofAlice);
+
+  expect(allowsAny()).toBe(false);
+  expect(allowsAny({ ...allowing, operation: AclOperation.write })).toBe(false);
+  expect(allowsAny(allowing, { ...denying, resourceName: 'orders-eu' })).toBe(true);
+  expect(allowsAny(allowing, { ...denying, pattern: AclPattern.literal })).toBe(true);
+  expect(allowsAny(allowing, { ...denying, resourceName: 'ord' })).toBe(false);
+});
+
 const create = (...acls: NamedAcl[]) => ({ kind: 'createAcls', acls }) as const;
 const any = {
   resourceType: undefined,

@@ -77,7 +77,7 @@ test.each([
   [Buffer.from('data.dir=café', 'latin1'), /Save it as UTF-8/],
   ['log.dirs=/var/kafka', /log.dirs .* Set data.dir/],
   ['controller.quorum.bootstrap.servers=a:9093,b:9093', /Set metadata.nodes/],
-  ['authorizer.class.name=Standard', /no TLS, SASL or access control/],
+  ['authorizer.class.name=Standard', /StandardAuthorizer/],
   ['security.inter.broker.protocol=SSL', /no TLS, SASL or access control/],
   ['num.partitons=3', /Did you mean num.partitions/],
   ['listeners=SSL://:9092', /listener SSL needs the protocol SSL/],

@@ -136,7 +136,7 @@ const acl = fields<NamedAcl>({
 });
 
 const aclFilter = fields<AclFilter>({
-  resourceType: maybe(integer),
+  resourceType: maybe(either(integer<number>, one('kafka'))),
   resourceName: maybe(text),
   pattern: maybe(either(integer<number>, one('match'))),
   principal: maybe(text),

@@ -1,0 +1,11 @@
+import { Authorizer } from '../../src/admission/authorization/authorizer.ts';
+
+/** The authorizer of a node that enforces no ACLs. */
+export function openAuthorizer(): Authorizer {
+  return new Authorizer({
+    isEnforced: false,
+    superUsers: new Set(),
+    allowsWithoutAcls: false,
+    refused: () => undefined,
+  });
+}
