@@ -22,6 +22,7 @@ import type { FetchResult } from '../../src/services/fetch-types.ts';
 import { topicNamed } from '../../src/services/request-types.ts';
 import { Purgatory } from '../../src/waiting/purgatory.ts';
 import { batchOf } from '../support/batches.ts';
+import { openAuthorizer } from '../support/open-authorizer.ts';
 import { startTestNode, type TestNode, testCaller } from '../support/test-node.ts';
 
 const topicId = 'a'.repeat(32) as TopicId;
