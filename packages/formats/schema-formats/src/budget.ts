@@ -1,4 +1,4 @@
-import { walkDepthMax, walkStepsMax } from './limits.ts';
+import { schemaLengthMax, walkDepthMax, walkStepsMax } from './limits.ts';
 import { SchemaError } from './schema-error.ts';
 
 /** Counts the work of one walk. Steps are counted instead of time, so that each machine gives the same verdict. */
@@ -26,5 +26,27 @@ export class Budget {
     } finally {
       this.#depth--;
     }
+  }
+}
+
+/** Refuses a stored form that could not be parsed again. It can be longer than the text that it was made from. */
+export function withinLength(text: string): string {
+  if (text.length <= schemaLengthMax) return text;
+  throw new SchemaError(
+    'SCHEMA_TOO_COMPLEX',
+    `the schema has ${text.length} characters in its stored form; at most ${schemaLengthMax} are allowed`,
+  );
+}
+
+/** The results of pairs that were compared, which keep a walk from visiting a pair twice. */
+export class PairMap<Key, Value> {
+  readonly #values = new Map<Key, Map<Key, Value>>();
+
+  get(first: Key, second: Key): Value | undefined {
+    return this.#values.get(first)?.get(second);
+  }
+
+  set(first: Key, second: Key, value: Value): void {
+    this.#values.set(first, (this.#values.get(first) ?? new Map<Key, Value>()).set(second, value));
   }
 }

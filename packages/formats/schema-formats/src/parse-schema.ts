@@ -11,7 +11,7 @@ export type ParsedSchema = AvroSchema | JsonSchema | ProtobufSchema;
 type Parser = (text: string, references: readonly ReferencedSchema[], strict: boolean) => ParsedSchema;
 
 const parsers: Record<SchemaType, () => Promise<Parser>> = {
-  AVRO: async () => refuse('schema', 'Avro is not supported'),
+  AVRO: async () => (await import('./avro/avro-schema.ts')).parseAvro,
   JSON: async () => refuse('schema', 'JSON Schema is not supported'),
   PROTOBUF: async () => refuse('schema', 'Protobuf is not supported'),
 };

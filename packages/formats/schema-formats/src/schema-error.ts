@@ -1,16 +1,10 @@
+import { OttlaError } from '@ottla/base';
+
 /** `SCHEMA_INVALID`: the text is not a schema. `SCHEMA_TOO_COMPLEX`: it is beyond a limit of `limits.ts`. */
 export type SchemaErrorCode = 'SCHEMA_INVALID' | 'SCHEMA_TOO_COMPLEX';
 
 /** A refused schema. The message names the position: a line and column, or a path. */
-export class SchemaError extends Error {
-  override readonly name = 'SchemaError';
-  readonly code: SchemaErrorCode;
-
-  constructor(code: SchemaErrorCode, message: string) {
-    super(message);
-    this.code = code;
-  }
-}
+export class SchemaError extends OttlaError<SchemaErrorCode> {}
 
 /** Throws `SCHEMA_INVALID`. */
 export function refuse(position: string, problem: string): never {
@@ -32,3 +26,6 @@ export function inReference<T>(name: string, parse: () => T): T {
     throw new SchemaError(thrown.code, `reference '${name}', ${thrown.message}`);
   }
 }
+
+/** The start of a user's text, for a message. */
+export const excerpt = (text: string): string => (text.length > 80 ? `${text.slice(0, 80)}…` : text);

@@ -17,7 +17,7 @@ export interface SchemaSource {
   readonly text: string;
   /** All schemas that are used, also indirectly, in any order. */
   readonly references?: readonly ReferencedSchema[] | undefined;
-  /** Also refuses Avro defaults of the wrong type and unusual namespaces, which Confluent's registry accepts by default. */
+  /** For new schemas: also refuses Avro defaults of the wrong type and unusual names, which stored schemas may have. */
   readonly strict?: boolean | undefined;
 }
 
@@ -55,4 +55,9 @@ export interface SchemaBase<Self> {
   problemsReading(writer: Self, reading: Reading): Incompatibility[];
   /** A description of each part by its path, for `diffSchemas`. */
   outline(): ReadonlyMap<string, string>;
+}
+
+/** The words for the reader and the writer in a reason. */
+export function rolesOf({ reader }: Reading): readonly [reader: string, writer: string] {
+  return reader === 'new' ? ['the new schema', 'the old schema'] : ['the old schema', 'the new schema'];
 }

@@ -79,3 +79,17 @@ export const simpleName = (name: string): string => name.slice(name.lastIndexOf(
 
 /** The namespace of a full name, or ''. */
 export const namespaceOf = (name: string): string => name.slice(0, Math.max(0, name.lastIndexOf('.')));
+
+/** The named types that a type is made of, including itself. */
+export function namedTypesOf(root: AvroType): AvroNamed[] {
+  const types = new Set([root]);
+  const named = new Map<string, AvroNamed>();
+  for (const type of types) {
+    if ('name' in type) named.set(type.name, type);
+    if (type.kind === 'array') types.add(type.items);
+    if (type.kind === 'map') types.add(type.values);
+    if (type.kind === 'union') for (const branch of type.branches) types.add(branch);
+    if (type.kind === 'record') for (const field of type.fields) types.add(field.type);
+  }
+  return [...named.values()];
+}
