@@ -4,6 +4,7 @@ import type { BrokerEndpoint, MetadataAccess } from '@ottla/metadata-core';
 import type { ReplicationRules } from '@ottla/replication';
 import type { Admission } from './admission/admission.ts';
 import type { KafkaListenerAddress } from './listeners/kafka/handlers/handler.ts';
+import type { LoginOptions } from './login/login-types.ts';
 import type { BrokerMetrics } from './measuring/broker-metrics.ts';
 import type { PeerCallServer } from './peers/peer-call-server.ts';
 import type { ReplicationServer } from './replication/replication-server.ts';
@@ -33,6 +34,7 @@ export interface BrokerOptions {
   readonly peerCallServer?: PeerCallServer;
   /** Default: `replicationRules`. */
   readonly replicationRules?: ReplicationRules | undefined;
+  readonly login: LoginOptions;
   readonly nodeId: BrokerId;
   /** Whether `register` will be called. A node with only the metadata is never a ready broker. Default: true. */
   readonly registers?: boolean;

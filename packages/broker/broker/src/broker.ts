@@ -1,9 +1,7 @@
 import { type NetworkAddress, type ProtocolOutcome, randomHex } from '@ottla/base';
 import type { BrokerEndpoint } from '@ottla/metadata-core';
-import { Admission } from './admission/admission.ts';
-import { Authorizer } from './admission/authorization/authorizer.ts';
-import { authorizerSettings } from './admission/authorization/settings.ts';
-import { connectionsAllowed } from './admission/connection-limits.ts';
+import type { Admission } from './admission/admission.ts';
+import { admissionOf } from './admission/admission-of.ts';
 import { DiskSpace } from './admission/disk-space.ts';
 import type { Broker, BrokerOptions } from './broker-options.ts';
 import { MetadataPublisher } from './cluster/metadata-publisher.ts';
@@ -134,6 +132,7 @@ class AssembledBroker implements Broker {
     await this.#diskSpace.start();
     this.#unsubscribe = this.#options.metadata.subscribe((delta, image) => {
       this.admission.authorizer.follow(delta, image);
+      if (delta.credentials.length > 0) this.admission.openCalls.recheck();
       this.#publisher.publish(delta, image);
       this.#registration.follow(delta);
       this.#replication?.follow(delta);
@@ -366,23 +365,4 @@ class AssembledBroker implements Broker {
       idleMsMax,
     });
   }
-}
-
-function admissionOf(options: BrokerOptions, settings: BrokerSettings): Admission {
-  return new Admission({
-    authorizer: new Authorizer({ ...authorizerSettings(options.settings), refused: () => undefined }),
-    connectionsMax: connectionsAllowed(settings.connectionsMax, options.handlesMax),
-    connectionsPerAddressMax: settings.connectionsPerIpMax,
-    requestMemoryBytes: settings.memory.requestBytes,
-    readAheadMemoryBytes: settings.memory.readAheadBytes,
-    responseMemoryBytes: settings.memory.responseBytes,
-    pendingWrites: options.logManager.pendingWrites,
-    pendingWriteBytesMax: settings.memory.writeQueueBytes,
-    quotas: {
-      clock: options.platform.clock,
-      metrics: options.platform.metrics,
-      samples: settings.quotaWindowNum,
-      sampleMs: settings.quotaWindowSizeSeconds * 1000,
-    },
-  });
 }

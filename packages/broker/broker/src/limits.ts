@@ -2,6 +2,7 @@
 export * from './limits/connections.ts';
 export * from './limits/coordinators.ts';
 export * from './limits/grpc.ts';
+export * from './limits/logins.ts';
 export * from './limits/memory.ts';
 export * from './limits/partitions.ts';
 export * from './limits/registration.ts';

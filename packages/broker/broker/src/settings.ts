@@ -10,6 +10,7 @@ import { sessionTimeoutMsMax, sessionTimeoutMsMin } from '@ottla/metadata-core';
 import { authorizerSettingDeclarations } from './admission/authorization/settings.ts';
 import { groupSettingDeclarations } from './coordinators/group-settings.ts';
 import { heartbeatsPerTimeoutMin, queuedBytesMin } from './limits.ts';
+import { loginSettingDeclarations } from './login/login-settings.ts';
 import { type MemoryShares, memoryShares } from './memory-shares.ts';
 import { transactionSettingDeclarations } from './transactions/transaction-settings.ts';
 
@@ -241,6 +242,7 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   heartbeatIntervalMs,
   replicaLagMsMax,
   ...authorizerSettingDeclarations,
+  ...loginSettingDeclarations,
   ...groupSettingDeclarations,
   ...transactionSettingDeclarations,
 ]);

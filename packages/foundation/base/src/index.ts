@@ -22,6 +22,7 @@ export * from './ports/checksum.ts';
 export * from './ports/clock.ts';
 export * from './ports/compression.ts';
 export * from './ports/file-system.ts';
+export * from './ports/hashing.ts';
 export * from './ports/key-value-store.ts';
 export * from './ports/logger.ts';
 export * from './ports/metrics.ts';
@@ -42,6 +43,7 @@ export {
   settingProblem,
 } from './settings/parse.ts';
 export * from './settings/parse-typed.ts';
+export * from './settings/password-file.ts';
 export * from './settings/resolve.ts';
 export * from './settings/text-encoding.ts';
 export * from './throttled-log.ts';

@@ -4,6 +4,7 @@ export * from './clock.ts';
 export * from './compression/node-compression.ts';
 export * from './files/node-file-system.ts';
 export * from './files/system-calls.ts';
+export * from './hashing.ts';
 export * from './key-value/level-key-value-stores.ts';
 export * from './logs/pino-logger.ts';
 export * from './memory/memory-file-system.ts';

@@ -55,3 +55,11 @@ export const grantedMemoryShare = 0.75;
  * are outside of the heap.
  */
 export const heapMemoryFactor = 2;
+/** Seconds by which the clock of an issuer may be ahead. The expiry of a token has no such tolerance. */
+export const tokenClockSkewSeconds = 30;
+/** Milliseconds after which the keys of the issuer are loaded again. A removed key is accepted for this long. */
+export const tokenKeysAgeMsMax = 600_000;
+/** Milliseconds after loading the keys in which a token with an unknown key does not load them again. */
+export const tokenKeysPauseMs = 1000;
+/** Milliseconds for loading the keys. Then the earlier ones are used, if there are any. */
+export const tokenKeysTimeoutMs = 5000;

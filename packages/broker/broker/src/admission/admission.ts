@@ -1,11 +1,14 @@
 import type { ProtocolOutcome } from '@ottla/base';
 import type { PendingWrites } from '@ottla/log';
 import { responseReserveShare } from '../limits.ts';
+import type { AuditLog } from '../login/audit-log.ts';
+import type { Authenticator } from '../login/authenticator.ts';
+import type { OpenCalls } from '../login/open-calls.ts';
 import type { Authorizer } from './authorization/authorizer.ts';
 import { ConnectionLimits } from './connection-limits.ts';
 import { FrameMemory } from './frame-memory.ts';
 import { MemoryBudget } from './memory-budget.ts';
-import { anonymous, type Caller, type Operation, type Principal, type Resource } from './principal.ts';
+import type { Caller, Operation, Resource } from './principal.ts';
 import { ClientQuotas, type ClientQuotasOptions } from './quotas/client-quotas.ts';
 import { WriteBacklog } from './write-backlog.ts';
 
@@ -25,12 +28,12 @@ export interface AdmissionOptions {
   readonly pendingWriteBytesMax: number;
   readonly quotas: ClientQuotasOptions;
   readonly authorizer: Authorizer;
+  readonly authenticator: Authenticator;
+  readonly openCalls: OpenCalls;
+  readonly audit: AuditLog;
 }
 
-/**
- * The checks for every connection and every request: authentication, authorization, and limits. Every client is anonymous
- * and may do everything. All listeners call `identify` and `authorize`, so authentication can be added in this class alone.
- */
+/** The checks for every connection and every request. Listeners authenticate, and services authorize. */
 export class Admission {
   readonly connections: ConnectionLimits;
   readonly requestMemory: MemoryBudget;
@@ -42,6 +45,9 @@ export class Admission {
   readonly writeBacklog: WriteBacklog;
   readonly quotas: ClientQuotas;
   readonly authorizer: Authorizer;
+  readonly authenticator: Authenticator;
+  readonly openCalls: OpenCalls;
+  readonly audit: AuditLog;
 
   constructor(options: AdmissionOptions) {
     this.connections = new ConnectionLimits(options);
@@ -53,11 +59,9 @@ export class Admission {
     this.writeBacklog = new WriteBacklog(options.pendingWrites, options.pendingWriteBytesMax);
     this.quotas = new ClientQuotas(options.quotas);
     this.authorizer = options.authorizer;
-  }
-
-  /** The user of a new connection; undefined if the client must authenticate first. */
-  identify(): Principal | undefined {
-    return anonymous;
+    this.authenticator = options.authenticator;
+    this.openCalls = options.openCalls;
+    this.audit = options.audit;
   }
 
   /** Whether the caller may perform the operation on the resource. A refusal goes to the audit log. */

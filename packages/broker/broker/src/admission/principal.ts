@@ -1,10 +1,16 @@
-import type { NamedListener } from '@ottla/base';
+import type { NamedListener, ProtocolOutcome } from '@ottla/base';
 import type { AclOperation, AclResourceType } from '@ottla/metadata-core';
 
-/** The user of a connection: `anonymous` until the client has authenticated. */
+export type SaslMechanism = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' | 'OAUTHBEARER';
+
+/** The user of a connection or call. */
 export interface Principal {
   readonly kind: 'anonymous' | 'user';
   readonly name: string;
+  /** How the user has logged in. Basic counts as PLAIN, and Bearer as OAUTHBEARER. */
+  readonly mechanism?: SaslMechanism | 'certificate' | undefined;
+  /** When the user's token expires, in milliseconds since the epoch. */
+  readonly expiresAtMs?: number | undefined;
 }
 
 /** The user of connections without authentication. */
@@ -15,11 +21,23 @@ export interface Caller {
   readonly principal: Principal;
   /** The name that the client gives itself, for logs. It is not verified. */
   readonly clientId: string | undefined;
-  /** Remote address. */
+  /** The remote address, without the port. */
   readonly host: string;
-  readonly listener: 'kafka' | 'grpc' | 'internal';
+  readonly listener: 'kafka' | 'grpc' | 'http' | 'internal';
   /** The listener that received the request. Undefined if it has no name. */
   readonly through?: NamedListener | undefined;
+  /** Set for gRPC calls, which can outlast a right. */
+  readonly openCall?: OpenCall | undefined;
+}
+
+/** Returns the refusal if the caller has lost a right. */
+export type RightCheck = () => ProtocolOutcome | undefined;
+
+/** A call that ends when one of its checks fails. `OpenCalls.recheck` runs them. */
+export interface OpenCall {
+  /** Sets the check with this key. */
+  keepWhile(key: string, check: RightCheck): void;
+  has(key: string): boolean;
 }
 
 /** An operation, with Kafka's names. */

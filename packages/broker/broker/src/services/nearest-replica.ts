@@ -23,5 +23,6 @@ export function nearestReplica(
 
 /** Whether the metadata response of this client contains an address of the broker. */
 function isReachable({ endpoints }: BrokerRegistration, { listener, through }: Caller): boolean {
-  return listener === 'internal' || endpointFor(endpoints, listener, through) !== undefined;
+  if (listener === 'internal' || listener === 'http') return true;
+  return endpointFor(endpoints, listener, through) !== undefined;
 }

@@ -9,11 +9,12 @@ import {
   type RpcMethod,
   type RpcRegistration,
   type RpcStream,
+  type SecurityProtocol,
   type Timers,
 } from '@ottla/base';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { createMemoryRpc } from '@ottla/rpc';
-import { grpcListener } from '../../src/index.ts';
+import { behindListener, grpcListener } from '../../src/index.ts';
 import { startTestNode, type TestNode, type TestNodeOptions, testCaller } from './test-node.ts';
 
 const address = { host: 'node', port: 9094, messageBytesMax: 64 * 1024 * 1024 };
@@ -32,6 +33,7 @@ interface GrpcRigOptions extends TestNodeOptions {
   readonly clock?: Clock;
   /** The compression of the listener's own thread. */
   readonly compression?: Compression;
+  readonly securityProtocol?: SecurityProtocol;
 }
 
 /** Starts a node with a gRPC listener. */
@@ -40,7 +42,7 @@ export async function startGrpcRig(options: GrpcRigOptions = {}): Promise<GrpcRi
   const { clock, timers } = node.time;
   const { services, admission, metrics } = node.broker;
   const liveTimers = new Set<object>();
-  const registrations = grpcListener({
+  const all = grpcListener({
     services,
     admission,
     metrics,
@@ -56,6 +58,7 @@ export async function startGrpcRig(options: GrpcRigOptions = {}): Promise<GrpcRi
       buffers: new BufferPool({ poison: true }),
     },
   });
+  const registrations = behindListener(all, undefined, options.securityProtocol ?? 'PLAINTEXT');
   const network = createMemoryRpc({ timers });
   const listener = await network.listen(
     { ...address, streamsPerConnectionMax: 100, connectionsMax: 100, healthAndReflection: false },

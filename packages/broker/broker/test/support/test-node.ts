@@ -2,11 +2,12 @@
  * A whole broker on a virtual machine, with a real log, metadata service and listener. Only time, disk and network are
  * virtual.
  */
-import { type BrokerId, BufferPool, createSameThreadPool, ErrorCode, resolveSettings } from '@ottla/base';
+import { pbkdf2Sync } from 'node:crypto';
+import { type BrokerId, BufferPool, createSameThreadPool, ErrorCode, type Hashing, resolveSettings } from '@ottla/base';
 import { type LogManager, openLogManager } from '@ottla/log';
 import { brokerConfigsOfNodes } from '@ottla/metadata-core';
 import { MetadataService, quorumOfOne } from '@ottla/metadata-service';
-import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
+import { createNodeCompression, nodeCrc32c, nodeHashing } from '@ottla/platform-node';
 import {
   createRecordingLogger,
   createRecordingMetrics,
@@ -17,7 +18,14 @@ import {
   VirtualNetwork,
   VirtualTime,
 } from '@ottla/testing';
-import { type Broker, brokerSettingDeclarations, createBroker, logSettingsOf, nodeDefaults } from '../../src/index.ts';
+import {
+  type Broker,
+  brokerSettingDeclarations,
+  createBroker,
+  logSettingsOf,
+  nodeDefaults,
+  type VerifyToken,
+} from '../../src/index.ts';
 import { TestClient } from './test-client.ts';
 
 export interface TestNodeOptions {
@@ -31,12 +39,20 @@ export interface TestNodeOptions {
   readonly networkSeed?: number;
   /** The size of the tail cache in bytes. 0: all reads are from files. */
   readonly tailCacheBytesMax?: number;
+  readonly verifyToken?: VerifyToken;
 }
 
 const nodeId = 1 as BrokerId;
 const kafkaPort = 9092;
 const directory = '/data';
 const volumeBytes = 3_000_000;
+
+/** Virtual time does not wait for other threads. */
+const testHashing: Hashing = {
+  ...nodeHashing,
+  derive: async (algorithm, password, salt, iterations) =>
+    pbkdf2Sync(password, salt, iterations, algorithm === 'sha256' ? 32 : 64, algorithm),
+};
 
 /** Starts a node. */
 export async function startTestNode(options: TestNodeOptions = {}): Promise<TestNode> {
@@ -122,6 +138,7 @@ export class TestNode {
     this.#broker = createBroker({
       platform: { ...platform, buffers },
       nodeId,
+      login: { hashing: testHashing, verifyToken: this.#options.verifyToken, isSecured: true },
       directoryId: 'directory-1',
       metadata: this.#metadata,
       logManager: this.#logManager,

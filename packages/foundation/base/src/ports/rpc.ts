@@ -85,7 +85,7 @@ export interface RpcCallInfo {
   readonly deadlineMs: number | undefined;
   /** The listener that received the call. Undefined if the server's listener has no name. */
   readonly listener?: NamedListener | undefined;
-  /** The security of the connection. Undefined means PLAINTEXT. */
+  /** The security of the connection. The services for clients refuse a call without it. */
   readonly security?: ConnectionSecurity | undefined;
 }
 

@@ -25,6 +25,7 @@ import type { BrokerEndpoint, MetadataImage } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
 import { stopGraceMs } from '../limits.ts';
+import { loginOptions } from '../login/login-options.ts';
 import { peerHost } from '../settings/client-listeners.ts';
 import { logClusterWarnings } from '../settings/cluster-warnings.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
@@ -139,6 +140,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   const broker = createBroker({
     platform,
     rpc: platform.rpc,
+    login: loginOptions(settings, platform),
     replicationServer,
     peerCallServer,
     replicationRules: options.replicationRules,

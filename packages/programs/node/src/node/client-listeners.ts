@@ -84,7 +84,10 @@ async function openGrpcListeners(
   broker.watchConnections('grpc', () => servers.reduce((sum, { connections }) => sum + connections, 0));
   const open = async (listener: ClientListener): Promise<OpenListener> => {
     const { host, port, name } = listener;
-    const server = await platform.rpc.listen({ host, port, ...options }, behindListener(registrations, name));
+    const server = await platform.rpc.listen(
+      { host, port, ...options },
+      behindListener(registrations, name, 'PLAINTEXT'),
+    );
     servers.push(server);
     return { listener, address: server.address };
   };

@@ -10,7 +10,7 @@ import {
   type SettingSource,
   settingValue,
 } from '@ottla/base';
-import { brokerSettingDeclarations, brokerSettings } from '@ottla/broker';
+import { brokerSettingDeclarations, brokerSettings, loginSettingProblems } from '@ottla/broker';
 import { brokerConfigsOfNodes } from '@ottla/metadata-core';
 import { NodeError } from '../node/node-error.ts';
 import {
@@ -51,6 +51,7 @@ export function resolveNodeSettings(
   if (sentences.length === 0) sentences.push(...problems);
   const client = clientListeners(resolved, unnamedListeners(resolved));
   if (sentences.length === 0) sentences.push(...client.problems);
+  if (sentences.length === 0) sentences.push(...loginSettingProblems(resolved));
   sentences.push(...kafka.problems);
   const settings = { ...named(resolved, initialVoters, client.listeners), warnings: kafka.warnings };
   if (sentences.length === 0) sentences.push(...clusterProblems(settings));

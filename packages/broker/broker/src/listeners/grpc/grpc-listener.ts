@@ -1,5 +1,5 @@
 /** The gRPC listener: maps the methods of /proto to the services and translates their messages. */
-import { type NamedListener, type RpcRegistration, serve } from '@ottla/base';
+import { type NamedListener, type RpcRegistration, type SecurityProtocol, serve } from '@ottla/base';
 import { type MetadataAccess, topicByName } from '@ottla/metadata-core';
 import {
   adminService,
@@ -15,6 +15,7 @@ import {
 } from '@ottla/rpc';
 import type { BrokerMetrics } from '../../measuring/broker-metrics.ts';
 import { topicNamed } from '../../services/request-types.ts';
+import { authenticated } from './authenticated.ts';
 import { CallMetrics } from './call-metrics.ts';
 import { describeCluster, getMetadata } from './cluster-calls.ts';
 import { alterConfigs, describeConfigs } from './config-calls.ts';
@@ -85,18 +86,22 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
     ...membershipRegistrations(parts),
     ...transactionRegistrations(parts),
   ];
-  return all.map((registration) => guarded(registration, parts.platform.logger));
+  return all.map((registration) => authenticated(guarded(registration, parts.platform.logger), parts.admission));
 }
 
-/** The same services behind a named listener. Its clients get the addresses of this listener for all nodes. */
+/**
+ * The same services behind a listener. If it has a name, its clients get the addresses of this listener for all nodes.
+ * `protocol` applies to calls for which the network reports no security.
+ */
 export function behindListener(
   registrations: readonly RpcRegistration[],
   listener: NamedListener | undefined,
+  protocol: SecurityProtocol,
 ): readonly RpcRegistration[] {
-  if (listener === undefined) return registrations;
   return registrations.map((registration) => ({
     ...registration,
-    handler: (stream, call) => registration.handler(stream, { ...call, listener }),
+    handler: (stream, call) =>
+      registration.handler(stream, { ...call, listener, security: call.security ?? { protocol } }),
   }));
 }
 

@@ -2,8 +2,9 @@
 import type { Platform, ProtocolOutcome, RpcCallInfo } from '@ottla/base';
 import type { MetadataAccess } from '@ottla/metadata-core';
 import type { Admission } from '../../admission/admission.ts';
-import { anonymous, type Caller } from '../../admission/principal.ts';
+import type { Caller } from '../../admission/principal.ts';
 import type { BrokerServices } from '../../services/broker-services.ts';
+import { knownCaller } from './authenticated.ts';
 import type { CallMetrics } from './call-metrics.ts';
 import type { Age } from './coordination/revision-ages.ts';
 
@@ -30,13 +31,7 @@ export interface GrpcListenerParts {
   readonly version: string;
 }
 
-/** The client of a call. The name in the metadata `ottla-client-id` is not verified. */
-export function callerOf(parts: GrpcListenerParts, call: RpcCallInfo): Caller {
-  return {
-    principal: parts.admission.identify() ?? anonymous,
-    clientId: call.metadata.get('ottla-client-id'),
-    host: call.peer,
-    listener: 'grpc',
-    through: call.listener,
-  };
+/** The authenticated client of a call. */
+export function callerOf(_parts: GrpcListenerParts, call: RpcCallInfo): Caller {
+  return knownCaller(call);
 }

@@ -3,7 +3,7 @@
  * request closes the connection, and the log event gives the reason. One exception follows the protocol: an ApiVersions
  * request of an unknown version gets a response. This file contains nothing about single APIs.
  */
-import { type BufferRef, messageOf, type NetworkAddress } from '@ottla/base';
+import { type BufferRef, messageOf, type NetworkAddress, succeeded } from '@ottla/base';
 import {
   ApiKey,
   encodeApiVersionsResponse,
@@ -14,10 +14,11 @@ import {
   type RequestHeader,
   startResponse,
 } from '@ottla/kafka-protocol';
-import { anonymous, type Caller } from '../../admission/principal.ts';
+import type { Caller, Principal } from '../../admission/principal.ts';
 import type { ClientQuotas } from '../../admission/quotas/client-quotas.ts';
 import { largeRequestBytesMin, plainRequestBytesMax } from '../../limits.ts';
 import type { Answer } from './connection/answer.ts';
+import type { ConnectionLogin } from './connection/connection-login.ts';
 import type { KafkaConnection } from './connection/kafka-connection.ts';
 import { unsupportedApiVersions } from './handlers/18-api-versions.ts';
 import type { AnyApiHandler, EncodeResponse, KafkaCall, KafkaListenerParts } from './handlers/handler.ts';
@@ -37,8 +38,14 @@ export interface DispatchParts {
 
 /** Serves one request. */
 export function dispatch(parts: DispatchParts, connection: KafkaConnection, frame: Uint8Array, answer: Answer): void {
+  if (connection.login.expectsBareMessage) {
+    serveBareMessage(connection, frame, answer);
+    return;
+  }
   guarded(connection, undefined, () => {
     const { header, body } = openRequest(frame);
+    const principal = connection.login.admit(header.requestApiKey);
+    if (principal === undefined) return;
     const handler = handlersByKey.get(header.requestApiKey);
     if (handler === undefined) {
       connection.close('requestRefused', `API key ${header.requestApiKey} is not served`);
@@ -46,10 +53,23 @@ export function dispatch(parts: DispatchParts, connection: KafkaConnection, fram
       refuseVersion(parts, connection, header, answer);
     } else {
       guarded(connection, header, () => {
-        new Dispatched(parts, connection, header, answer).take(handler, body, frame.length);
+        new Dispatched(parts, connection, { header, principal }, answer).take(handler, body, frame.length);
       });
     }
   });
+}
+
+/** A SASL message has only its size before it, and so has the reply. After a failure the connection ends without one. */
+function serveBareMessage(connection: KafkaConnection, frame: Uint8Array, answer: Answer): void {
+  answer.exclusive = true;
+  connection.login
+    .authenticate(frame)
+    .then(({ outcome, reply }) => {
+      const size = Buffer.alloc(4);
+      size.writeInt32BE(Buffer.byteLength(reply));
+      answer.fill(succeeded(outcome) ? [size, Buffer.from(reply)] : []);
+    })
+    .catch((error: unknown) => connection.close('requestFailed', messageOf(error)));
 }
 
 /**
@@ -105,13 +125,18 @@ class Dispatched implements KafkaCall {
   /** For how long the socket is paused because of this request. */
   #pausedMs = 0;
 
-  constructor(parts: DispatchParts, connection: KafkaConnection, header: RequestHeader, answer: Answer) {
+  constructor(
+    parts: DispatchParts,
+    connection: KafkaConnection,
+    { header, principal }: { readonly header: RequestHeader; readonly principal: Principal },
+    answer: Answer,
+  ) {
     this.#parts = parts;
     this.#connection = connection;
     this.#header = header;
     this.#answer = answer;
     this.caller = {
-      principal: connection.principal ?? anonymous,
+      principal,
       clientId: header.clientId ?? undefined,
       host: connection.remote.host,
       listener: 'kafka',
@@ -125,6 +150,10 @@ class Dispatched implements KafkaCall {
 
   get local(): NetworkAddress {
     return this.#connection.local;
+  }
+
+  get login(): ConnectionLogin {
+    return this.#connection.login;
   }
 
   get listener(): KafkaListenerParts {

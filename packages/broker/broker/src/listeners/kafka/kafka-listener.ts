@@ -72,6 +72,7 @@ export class KafkaListener {
       timers,
       buffers,
       admission,
+      securityProtocol: address?.securityProtocol ?? 'PLAINTEXT',
       frameBytesMax,
       idleMsMax,
       serve: (connection, frame, answer) => {

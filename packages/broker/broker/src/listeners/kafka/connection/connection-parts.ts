@@ -1,4 +1,4 @@
-import type { BufferPool, Clock, Timers } from '@ottla/base';
+import type { BufferPool, Clock, SecurityProtocol, Timers } from '@ottla/base';
 import type { Admission } from '../../../admission/admission.ts';
 import type { Answer } from './answer.ts';
 
@@ -8,6 +8,8 @@ export type CloseReason =
   | 'frameTooSlow'
   | 'answersNotTaken'
   | 'idle'
+  | 'loginFailed'
+  | 'loginEnded'
   | 'requestRefused'
   | 'requestFailed'
   | 'produceFailed'
@@ -19,6 +21,8 @@ export interface ConnectionParts<Connection> {
   readonly timers: Timers;
   readonly buffers: BufferPool;
   readonly admission: Admission;
+  /** The protocol of the listener. The `security` of a connection overrides it. */
+  readonly securityProtocol: SecurityProtocol;
   /** `socket.request.max.bytes`. */
   readonly frameBytesMax: number;
   /** `connections.max.idle.ms`. */

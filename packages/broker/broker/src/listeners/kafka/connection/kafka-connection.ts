@@ -1,5 +1,4 @@
 import type { ByteConnection, ConnectionHandler } from '@ottla/base';
-import type { Principal } from '../../../admission/principal.ts';
 import { Throttle } from '../../../admission/quotas/throttle.ts';
 import {
   fetchesWaitingPerConnectionMax,
@@ -9,6 +8,7 @@ import {
 } from '../../../limits.ts';
 import { Answer, type AnswerOwner } from './answer.ts';
 import { AnswerQueue } from './answer-queue.ts';
+import { ConnectionLogin } from './connection-login.ts';
 import type { CloseReason, ConnectionParts } from './connection-parts.ts';
 import { FrameReader } from './frame-reader.ts';
 import { FrameWatch } from './frame-watch.ts';
@@ -32,8 +32,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   readonly #answers: AnswerQueue;
   readonly #ahead: ReadAhead;
   readonly #throttle: Throttle;
-  /** The authenticated user; undefined until a required authentication has succeeded. */
-  principal: Principal | undefined;
+  readonly login: ConnectionLogin;
   /** The client has closed its write side. */
   inputEnded = false;
   /** The sum of `heldRequestBytes`. */
@@ -64,7 +63,12 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
       this.#watch.noteActivity(parts.clock.monotonicMs());
       this.#release(Hold.throttled);
     });
-    this.principal = parts.admission.identify();
+    const security = bytes.security ?? { protocol: parts.securityProtocol };
+    this.login = new ConnectionLogin(
+      parts,
+      { listener: 'kafka', security, host: bytes.remote.host, port: bytes.remote.port },
+      this,
+    );
   }
 
   get local(): ByteConnection['local'] {
@@ -127,6 +131,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
     if (this.#closed) return;
     this.#closed = true;
     this.#throttle.cancel();
+    this.login.closed();
     this.#dropFrame();
     this.#parts.admission.requestMemory.give(this.#answers.abandon());
     this.#parts.gone(this, this.#closeReason, this.#closeDetail ?? error?.message);
@@ -181,6 +186,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
     };
     const found = overdue(state, nowMs, pressed);
     if (found !== undefined) this.close(found.reason, found.detail);
+    else this.login.sweep(nowMs);
   }
 
   answerFilled(answer: Answer): void {
@@ -234,7 +240,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   }
 
   #askMemory(bytes: number): boolean {
-    if (this.principal === undefined && bytes > ungrantedFrameBytesMax) {
+    if (!this.login.isLoggedIn && bytes > ungrantedFrameBytesMax) {
       this.close(
         'frameRefused',
         `a frame of ${bytes} bytes before authentication; at most ${ungrantedFrameBytesMax} are accepted`,

@@ -2,6 +2,7 @@ import type { BufferRef, NamedListener, NetworkAddress, SecurityProtocol, TlsSer
 import type { Reader, Writer } from '@ottla/kafka-protocol';
 import type { Caller } from '../../../admission/principal.ts';
 import type { BrokerServices } from '../../../services/broker-services.ts';
+import type { ConnectionLogin } from '../connection/connection-login.ts';
 import type { MissingFeatures } from '../missing-features.ts';
 import type { FetchSessions } from '../sessions/fetch-sessions.ts';
 
@@ -44,6 +45,8 @@ export interface ServedApi {
 /** One request, as its handler sees it. */
 export interface KafkaCall {
   readonly caller: Caller;
+  /** The login of the client's connection. */
+  readonly login: Pick<ConnectionLogin, 'mechanisms' | 'handshake' | 'authenticate'>;
   readonly version: number;
   /** The local address of the client's connection. */
   readonly local: NetworkAddress;

@@ -1,0 +1,167 @@
+/**
+ * Gives each gRPC call its caller before its handler begins. No message is read until then. The call ends when the login
+ * ends or the caller loses a right.
+ */
+import {
+  assert,
+  type BufferRef,
+  ErrorCode,
+  type RpcCallInfo,
+  RpcError,
+  type RpcRegistration,
+  type RpcStream,
+  type RpcStreamHandler,
+} from '@ottla/base';
+import { asRpcError } from '@ottla/rpc';
+import type { Admission } from '../../admission/admission.ts';
+import type { Caller } from '../../admission/principal.ts';
+import { type Authentication, refused } from '../../login/login-types.ts';
+import type { TrackedCall } from '../../login/open-calls.ts';
+
+// Only this process can set it, because no message can contain a symbol.
+const callerKey = Symbol('caller');
+
+interface MarkedCall extends RpcCallInfo {
+  readonly [callerKey]?: Caller;
+}
+
+/** The same call from a caller that was authenticated elsewhere, for example by the HTTP listener. */
+export function withCaller(call: RpcCallInfo, caller: Caller): RpcCallInfo {
+  const marked: MarkedCall = { ...call, [callerKey]: caller };
+  return marked;
+}
+
+/** The caller of a call that has passed `authenticated`. */
+export function knownCaller(call: RpcCallInfo): Caller {
+  const caller = (call as MarkedCall)[callerKey];
+  assert(caller !== undefined, 'a handler gets only authenticated calls');
+  return caller;
+}
+
+/** The same method for authenticated callers only. */
+export function authenticated(registration: RpcRegistration, admission: Admission): RpcRegistration {
+  return { ...registration, handler: (stream, call) => new AuthenticatedCall(admission, registration, stream, call) };
+}
+
+function authenticate({ authenticator }: Admission, call: MarkedCall): Authentication | Promise<Authentication> {
+  const { [callerKey]: caller, security, peer, metadata } = call;
+  if (caller !== undefined) return { caller };
+  if (security === undefined) return refused('The listener has no security protocol.');
+  // The library writes an IPv6 address without brackets, so the port follows the last colon.
+  const [, host = peer, port] = /^\[?(.*?)\]?:(\d+)$/.exec(peer) ?? [];
+  return authenticator.authenticateSoon({
+    listener: 'grpc',
+    security,
+    host,
+    port: port === undefined ? undefined : Number(port),
+    authorization: metadata.get('authorization'),
+    clientId: metadata.get('ottla-client-id'),
+    through: call.listener,
+  });
+}
+
+/** waiting for the login → open → over. */
+class AuthenticatedCall implements RpcStreamHandler<unknown> {
+  readonly #admission: Admission;
+  readonly #registration: RpcRegistration;
+  readonly #stream: RpcStream<unknown>;
+  readonly #call: RpcCallInfo;
+  #inner: RpcStreamHandler<unknown> | undefined;
+  #tracked: TrackedCall | undefined;
+  #hasEnded = false;
+  #isOver = false;
+
+  constructor(admission: Admission, registration: RpcRegistration, stream: RpcStream<unknown>, call: RpcCallInfo) {
+    this.#admission = admission;
+    this.#registration = registration;
+    this.#stream = stream;
+    this.#call = call;
+    const result = authenticate(admission, call);
+    if (!('then' in result)) {
+      this.#begin(result);
+      return;
+    }
+    stream.pause();
+    result
+      .then((later) => {
+        if (this.#isOver) return;
+        if (later.refusal === undefined) stream.resume();
+        this.#begin(later);
+        if (this.#hasEnded) this.#inner?.ended();
+      })
+      .catch((thrown: unknown) => this.#abort(asRpcError(thrown)));
+  }
+
+  #begin({ caller, refusal }: Authentication): void {
+    if (refusal !== undefined) {
+      const kafkaCode = refusal.isRetriable ? undefined : ErrorCode.SASL_AUTHENTICATION_FAILED;
+      this.#abort(
+        new RpcError(refusal.isRetriable ? 'unavailable' : 'unauthenticated', refusal.message, { kafkaCode }),
+      );
+      return;
+    }
+    const ended = this.#admission.authenticator.endOf(caller.principal);
+    if (ended !== undefined) {
+      this.#abort(ended);
+      return;
+    }
+    const openCall = this.#admission.openCalls.open(caller.principal, (error) => this.#abort(error));
+    this.#tracked = openCall;
+    try {
+      this.#inner = this.#registration.handler(
+        this.#innerStream(openCall),
+        withCaller(this.#call, { ...caller, openCall }),
+      );
+    } catch (thrown) {
+      this.#abort(asRpcError(thrown));
+    }
+  }
+
+  #innerStream(openCall: TrackedCall): RpcStream<unknown> {
+    const stream = this.#stream;
+    return {
+      write: (message, released) => stream.write(message, released),
+      pause: () => stream.pause(),
+      resume: () => stream.resume(),
+      end: () => {
+        openCall.close();
+        stream.end();
+      },
+      abort: (error) => {
+        openCall.close();
+        stream.abort(error);
+      },
+    };
+  }
+
+  #abort(error: RpcError): void {
+    this.#stream.pause();
+    this.#stream.abort(error);
+    this.failed(error);
+  }
+
+  message(message: unknown, bufferRef?: BufferRef): void {
+    this.#inner?.message(message, bufferRef);
+  }
+
+  drained(): void {
+    this.#inner?.drained();
+  }
+
+  ended(): void {
+    this.#hasEnded = true;
+    this.#inner?.ended();
+  }
+
+  closing(): void {
+    if (this.#inner === undefined) this.#abort(new RpcError('unavailable', 'The node is stopping.'));
+    else this.#inner.closing?.();
+  }
+
+  failed(error: RpcError): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#tracked?.close();
+    this.#inner?.failed(error);
+  }
+}

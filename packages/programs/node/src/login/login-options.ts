@@ -1,0 +1,15 @@
+import type { Platform } from '@ottla/base';
+import { type LoginOptions, loginSettings } from '@ottla/broker';
+import { nodeHashing } from '@ottla/platform-node';
+import type { NodeSettings } from '../settings/node-settings.ts';
+import { createTokenVerifier } from './token-verifier.ts';
+
+/** What the broker of a node needs for logins. */
+export function loginOptions(settings: NodeSettings, platform: Pick<Platform, 'clock' | 'logger'>): LoginOptions {
+  const { tokens } = loginSettings(settings.resolved);
+  return {
+    hashing: nodeHashing,
+    verifyToken: tokens === undefined ? undefined : createTokenVerifier(tokens, platform),
+    isSecured: false,
+  };
+}
