@@ -35,6 +35,7 @@ import { QuorumService } from './services/quorum-service.ts';
 import { QuotasService } from './services/quotas-service.ts';
 import { ReplicasService } from './services/replicas-service.ts';
 import { TopicsService } from './services/topics-service.ts';
+import { UsersService } from './services/users-service.ts';
 import { type BrokerSettings, brokerSettings } from './settings.ts';
 import { Transactions } from './transactions/transactions.ts';
 import { Deadlines } from './waiting/deadlines.ts';
@@ -306,6 +307,7 @@ class AssembledBroker implements Broker {
       replicas: new ReplicasService(context),
       configs: new ConfigsService(context),
       quotas: new QuotasService(context),
+      users: new UsersService(context),
       producers,
       transactions: transactions.service,
       transactionAdmin: transactions.adminService,

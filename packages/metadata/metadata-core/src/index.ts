@@ -28,6 +28,7 @@ export * from './coordination/revision.ts';
 export * from './coordination/watch.ts';
 export * from './credentials/commands.ts';
 export * from './credentials/credential.ts';
+export * from './credentials/users.ts';
 export * from './delta.ts';
 export * from './elections/candidate.ts';
 export * from './elections/commands.ts';

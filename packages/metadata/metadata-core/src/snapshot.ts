@@ -5,6 +5,7 @@
 import type { TopicId } from '@ottla/base';
 import { configKey, resourceOfKey } from './configs/config-resource.ts';
 import type { CoordinationState } from './coordination/coordination-state.ts';
+import { firstUser, ScramMechanism } from './credentials/credential.ts';
 import { encodeRecord } from './encoding/encode-records.ts';
 import type { MetadataImage } from './image.ts';
 import { partitionRecord } from './partitions/partition-records.ts';
@@ -27,6 +28,8 @@ export function* snapshotRecords(image: MetadataImage): IterableIterator<Metadat
     yield { kind: 'featureLevelSet', name, level: image.features.get(name) ?? 0 };
   yield* coordinationRecords(image.coordination);
   for (const acl of image.acls.values()) yield { kind: 'aclSet', acl, present: true };
+  if (image.cluster.wasFirstUserDeleted === true)
+    yield { kind: 'credentialDeleted', user: firstUser, mechanism: ScramMechanism.sha256 };
   for (const key of sorted(image.credentials.keys())) yield* credentialRecords(image, key);
   yield* requestRecords(image.requests);
   const { number: generation, due } = image.generation;

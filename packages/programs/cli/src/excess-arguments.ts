@@ -8,6 +8,12 @@ export function namesExcessArguments(program: Command): Command {
     if (registeredArguments.at(-1)?.variadic === true) return;
     const [first, ...others] = args.slice(registeredArguments.length);
     if (first === undefined) return;
+    // The argument is probably a password, which must not be repeated.
+    if (command.options.some(({ long }) => long === '--new-password-file'))
+      command.error(
+        'error: give only the name; others can see arguments, so type the password when asked, pipe it in, or use --new-password-file',
+        { code: 'commander.excessArguments', exitCode: 2 },
+      );
     const takes = registeredArguments.map((argument) => `<${argument.name()}>`).join(' ');
     const isConfig = first.includes('=') && command.options.some(({ long }) => long === '--config');
     const advice = isConfig ? `; write --config ${first}` : '';

@@ -28,3 +28,5 @@ export const voterContactsMin = 4;
 
 /** Milliseconds between the attempts to add a readmitted node that does not run yet. */
 export const readmissionRetryMs = 500;
+/** Bytes of a file with a new password. A larger one is refused. */
+export const passwordFileBytesMax = 8192;

@@ -17,6 +17,7 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
   ['transaction', async () => (await import('./commands/transaction.ts')).addTransactionCommands],
   ['config', async () => (await import('./commands/config.ts')).addConfigCommands],
   ['quota', async () => (await import('./commands/quota.ts')).addQuotaCommands],
+  ['user', async () => (await import('./commands/user.ts')).addUserCommands],
   ['key', async () => (await import('./commands/key.ts')).addKeyCommands],
   ['lock', async () => (await import('./commands/election.ts')).addLockCommands],
   ['election', async () => (await import('./commands/election.ts')).addElectionCommands],

@@ -63,3 +63,5 @@ export const tokenKeysAgeMsMax = 600_000;
 export const tokenKeysPauseMs = 1000;
 /** Milliseconds for loading the keys. Then the earlier ones are used, if there are any. */
 export const tokenKeysTimeoutMs = 5000;
+/** Milliseconds between two attempts to create the first user while the metadata has no leader. */
+export const firstUserRetryMs = 200;

@@ -66,6 +66,7 @@ import type {
   TopicListing,
   TopicPartition,
 } from './types.ts';
+import { UserAdmin } from './user-admin.ts';
 
 /**
  * A client for administration.
@@ -81,6 +82,8 @@ export class Admin {
   readonly moves: ReplicaMoves;
   /** Lists, describes and aborts transactions. */
   readonly transactions: TransactionAdmin;
+  /** Creates, lists and deletes users, and changes their passwords. */
+  readonly users: UserAdmin;
   readonly #connection: Connection;
   readonly #topics: TopicAdmin;
   readonly #configs: ConfigAdmin;
@@ -103,6 +106,7 @@ export class Admin {
     this.#topics = new TopicAdmin(call, adminService, new PartitionSizes(this.#connection, leaders));
     this.#configs = new ConfigAdmin(call, (brokerId) => this.#callOf(brokerId), adminService);
     this.#quotas = new QuotaAdmin(call, adminService);
+    this.users = new UserAdmin(call);
     this.#quorum = new QuorumAdmin(call, quorumService);
     this.#replicas = new ReplicaAdmin(call, replicasService);
     this.#offsets = new OffsetAdmin(this.#connection, leaders);

@@ -16,3 +16,4 @@ export {
 export type { TransactionAdmin } from './transaction-admin.ts';
 export * from './transaction-types.ts';
 export * from './types.ts';
+export type { UserAdmin, UserListing } from './user-admin.ts';

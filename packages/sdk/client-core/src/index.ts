@@ -9,6 +9,8 @@ export * from './connection/streamed-call.ts';
 export * from './errors/client-error.ts';
 export * from './errors/errors.ts';
 export * from './errors/from-server.ts';
+export * from './login/client-login.ts';
+export * from './login/sasl-options.ts';
 export * from './main.ts';
 export * from './metadata/cluster-view.ts';
 export * from './metadata/metadata-view.ts';

@@ -3,6 +3,7 @@ import type { Logger } from '@ottla/base';
 import { objectArgument, objectOption, shown, textArgument } from './arguments.ts';
 import { parseAddress, type ServerAddress } from './connection/address.ts';
 import { InvalidOptionError } from './errors/errors.ts';
+import { type Credentials, credentialsOf, type SaslOptions } from './login/sasl-options.ts';
 import type { ClientPlatform } from './platform.ts';
 
 /** Options of every client. */
@@ -14,6 +15,8 @@ export interface ClientOptions {
   readonly bootstrapServers?: string | readonly string[];
   /** A name for the server's logs. Default: `ottla-client`. */
   readonly clientId?: string;
+  /** The login: `{ username, password }`, or `{ token }` with a token or a function that returns one. Default: none. */
+  readonly sasl?: SaslOptions | undefined;
   /** The timeout of one request. Default: 30 000. */
   readonly requestTimeoutMs?: number;
   /** The maximum age of the metadata about topics and leaders. Default: 300 000. */
@@ -32,6 +35,7 @@ export interface ClientOptions {
 export interface ClientSettings {
   readonly bootstrapServers: readonly ServerAddress[];
   readonly clientId: string;
+  readonly credentials?: Credentials | undefined;
   readonly requestTimeoutMs: number;
   readonly metadataMaxAgeMs: number;
   readonly retryBackoffMs: number;
@@ -53,6 +57,7 @@ export function resolveClientOptions(options: ClientOptions): ClientSettings {
   return {
     bootstrapServers: texts.map((text) => parseAddress(text)),
     clientId: textArgument('clientId', options.clientId ?? 'ottla-client'),
+    credentials: credentialsOf(options.sasl),
     requestTimeoutMs: integerOption('requestTimeoutMs', options.requestTimeoutMs ?? 30_000, 1),
     metadataMaxAgeMs: integerOption('metadataMaxAgeMs', options.metadataMaxAgeMs ?? 300_000, 1),
     retryBackoffMs: integerOption('retryBackoffMs', options.retryBackoffMs ?? 100, 0),

@@ -21,13 +21,14 @@ export interface KnownOptions<Options = unknown> {
   readonly outer?: KnownOptions;
 }
 
-const noSecurity = 'this client has no encryption and no login yet, and connects in plain text';
+const noSecurity = 'this client has no encryption yet, and connects in plain text';
 
 /** The options of every client. */
 export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'names' | 'renamed' | 'advice'>> = {
   names: {
     bootstrapServers: true,
     clientId: true,
+    sasl: true,
     requestTimeoutMs: true,
     metadataMaxAgeMs: true,
     retryBackoffMs: true,
@@ -47,7 +48,7 @@ export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'name
     logLevel: 'logger',
     logCreator: 'logger',
   },
-  advice: { ssl: noSecurity, tls: noSecurity, sasl: noSecurity },
+  advice: { ssl: noSecurity, tls: noSecurity },
 };
 
 /** Logs one warning for each unknown option that has a value. */

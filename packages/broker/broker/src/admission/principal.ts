@@ -26,7 +26,7 @@ export interface Caller {
   readonly listener: 'kafka' | 'grpc' | 'http' | 'internal';
   /** The listener that received the request. Undefined if it has no name. */
   readonly through?: NamedListener | undefined;
-  /** Set for gRPC calls, which can outlast a right. */
+  /** Set for gRPC streams, which can outlast a right. */
   readonly openCall?: OpenCall | undefined;
 }
 

@@ -1,6 +1,12 @@
 /** Makes and checks the credentials of users (RFC 5802). A password and its salted form are never stored. */
 import type { HashAlgorithm, Hashing, Platform } from '@ottla/base';
-import { credentialKey, type MetadataAccess, type ScramCredential, ScramMechanism } from '@ottla/metadata-core';
+import {
+  credentialKey,
+  hasUser,
+  type MetadataAccess,
+  type ScramCredential,
+  ScramMechanism,
+} from '@ottla/metadata-core';
 import { newestUsersMsMax, passwordIterations } from '../limits.ts';
 
 export const scramMechanisms: readonly ScramMechanism[] = [ScramMechanism.sha256, ScramMechanism.sha512];
@@ -28,7 +34,7 @@ export class Passwords {
   }
 
   exists(user: string): boolean {
-    return scramMechanisms.some((mechanism) => this.stored(user, mechanism) !== undefined);
+    return hasUser(this.#parts.metadata.image(), user);
   }
 
   /**

@@ -13,6 +13,7 @@ import type { ReplicasService } from './replicas-service.ts';
 import type { TopicsService } from './topics-service.ts';
 import type { TransactionAdminService } from './transaction-admin-service.ts';
 import type { TransactionsService } from './transactions-service.ts';
+import type { UsersService } from './users-service.ts';
 
 /**
  * The services that all listeners call. They use types of their own instead of protocol messages, and check the
@@ -28,6 +29,7 @@ export interface BrokerServices {
   readonly replicas: ReplicasService;
   readonly configs: ConfigsService;
   readonly quotas: QuotasService;
+  readonly users: UsersService;
   readonly producers: ProducersService;
   readonly transactions: TransactionsService;
   readonly transactionAdmin: TransactionAdminService;

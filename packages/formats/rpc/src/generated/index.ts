@@ -355,6 +355,16 @@ export {
   transactionsService,
 } from './transactions.ts';
 export {
+  DeleteUserRequest,
+  DeleteUserResponse,
+  ListUsersRequest,
+  ListUsersResponse,
+  SetPasswordRequest,
+  SetPasswordResponse,
+  UserListing,
+  usersService,
+} from './users.ts';
+export {
   HealthCheckRequest,
   HealthCheckResponse,
   HealthCheckResponseServingStatus,

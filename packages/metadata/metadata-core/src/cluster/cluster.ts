@@ -7,6 +7,8 @@ export interface ClusterState {
   readonly clusterId: string;
   /** The feature level of metadata records. */
   readonly metadataLevel: number;
+  /** Set once a credential of the user `admin` was deleted. No node creates this user again. */
+  readonly wasFirstUserDeleted?: true;
 }
 
 /** The state before the initialisation. */

@@ -4,6 +4,8 @@ import type { ProtocolOutcome } from '@ottla/base';
 export interface AlterCredentials {
   readonly kind: 'alterCredentials';
   readonly changes: readonly CredentialChange[];
+  /** What each user must be before the changes. `first`: the cluster has never had the user `admin`. */
+  readonly condition?: 'new' | 'existing' | 'first' | undefined;
 }
 
 /** A change of one credential. The mechanism is Kafka's number, and may be unknown to this version. */

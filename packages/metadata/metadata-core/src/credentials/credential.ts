@@ -28,3 +28,6 @@ export function credentialOfKey(key: string): Pick<ScramCredential, 'user' | 'me
   const mechanism = key.startsWith('1') ? ScramMechanism.sha256 : ScramMechanism.sha512;
   return { user: key.slice(2), mechanism };
 }
+
+/** The user that a node can create at its start. */
+export const firstUser = 'admin';

@@ -15,6 +15,7 @@ import type { Plan } from '../plan-context.ts';
 import type { AlterCredentials, AlterCredentialsReply, CredentialChange } from './commands.ts';
 import { credentialKey, ScramMechanism, scramKeyBytes } from './credential.ts';
 import type { CredentialDeleted, CredentialSet } from './records.ts';
+import { hasUser, needsFirstUser, unknownUser } from './users.ts';
 
 type Change = CredentialChange & { readonly mechanism: ScramMechanism };
 
@@ -25,7 +26,11 @@ export function planAlterCredentials(image: MetadataImage, command: AlterCredent
   const isTooLong = command.changes.length > itemsPerCommandMax;
   const users = [...byUser(command.changes)].map(([user, changes]) => {
     const added = changes.filter((change) => change.kind === 'set' && !image.credentials.has(keyOf(change))).length;
-    const problem = level ?? userProblem(image, changes) ?? limitProblem(count + added, isTooLong);
+    const problem =
+      level ??
+      conditionProblem(image, user, command.condition) ??
+      userProblem(image, changes) ??
+      limitProblem(count + added, isTooLong);
     if (problem !== undefined) return { user, outcome: problem };
     count += added;
     records.push(...changes.map((change) => recordOf(change as Change)));
@@ -46,6 +51,20 @@ function byUser(changes: readonly CredentialChange[]): Map<string, CredentialCha
 
 function keyOf(change: CredentialChange): string {
   return credentialKey(change as Change);
+}
+
+function conditionProblem(
+  image: MetadataImage,
+  user: string,
+  condition: AlterCredentials['condition'],
+): ProtocolOutcome | undefined {
+  if (condition === undefined) return undefined;
+  if (condition === 'existing') return hasUser(image, user) ? undefined : unknownUser(user);
+  if (condition === 'first' ? needsFirstUser(image) : !hasUser(image, user)) return undefined;
+  return outcome(
+    ErrorCode.DUPLICATE_RESOURCE,
+    `User ${user.slice(0, 100)} exists already; "ottla user password" changes its password.`,
+  );
 }
 
 function limitProblem(count: number, isTooLong: boolean): ProtocolOutcome | undefined {

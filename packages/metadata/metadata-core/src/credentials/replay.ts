@@ -1,5 +1,5 @@
 import type { MetadataImage } from '../image.ts';
-import { credentialKey } from './credential.ts';
+import { credentialKey, firstUser } from './credential.ts';
 import type { CredentialDeleted, CredentialSet } from './records.ts';
 
 export function replayCredentialSet(image: MetadataImage, { credential }: CredentialSet): MetadataImage {
@@ -7,5 +7,6 @@ export function replayCredentialSet(image: MetadataImage, { credential }: Creden
 }
 
 export function replayCredentialDeleted(image: MetadataImage, record: CredentialDeleted): MetadataImage {
-  return { ...image, credentials: image.credentials.delete(credentialKey(record)) };
+  const cluster = record.user === firstUser ? { ...image.cluster, wasFirstUserDeleted: true as const } : image.cluster;
+  return { ...image, cluster, credentials: image.credentials.delete(credentialKey(record)) };
 }

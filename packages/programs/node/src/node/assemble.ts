@@ -25,6 +25,7 @@ import type { BrokerEndpoint, MetadataImage } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
 import { stopGraceMs } from '../limits.ts';
+import { createFirstUser } from '../login/first-user.ts';
 import { loginOptions } from '../login/login-options.ts';
 import { peerHost } from '../settings/client-listeners.ts';
 import { logClusterWarnings } from '../settings/cluster-warnings.ts';
@@ -159,6 +160,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   });
   undo.add(() => broker.stop(stopGraceMs));
   await broker.start();
+  await createFirstUser(platform, { settings, broker, watch });
   const listening = { settings, broker, metadata, nodeId, version: ottlaVersion };
   const clients = await openClientListeners(platform, listening, undo);
   const endpoints = [...clients.endpoints, peerEndpoint(settings, nodeId, peer.address.port)];

@@ -4,6 +4,8 @@ import { asRpcError } from '@ottla/rpc';
 import { ClosedError } from '../errors/errors.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
 import { attemptsPerCallMax, firstAnswerMsMax, notLeaderMsMax } from '../limits.ts';
+import { ClientLogin } from '../login/client-login.ts';
+import { withLogin } from '../login/logged-in-channel.ts';
 import type { ClientSettings } from '../options.ts';
 import type { ClientPlatform } from '../platform.ts';
 import { backoff } from '../retry/retry-plan.ts';
@@ -27,6 +29,7 @@ export class Connection {
   readonly settings: ClientSettings;
   readonly channels: Channels;
   readonly #callMetadata: ReadonlyMap<string, string>;
+  readonly #login: ClientLogin | undefined;
   #learned: readonly ServerAddress[] = [];
   /** The first server is random, so that clients with the same list do not all use the same one. */
   #turn: number;
@@ -37,7 +40,8 @@ export class Connection {
   constructor(settings: ClientSettings, platform: ClientPlatform, { silenceMsMax }: ConnectionOptions = {}) {
     this.settings = settings;
     this.platform = platform;
-    this.channels = new Channels(platform.rpc, silenceMsMax);
+    this.#login = settings.credentials && new ClientLogin(settings.credentials, platform, settings.requestTimeoutMs);
+    this.channels = new Channels(withLogin(platform.rpc, this.#login), silenceMsMax);
     this.#turn = platform.randomness.uint32() % settings.bootstrapServers.length;
     this.#callMetadata = new Map([['ottla-client-id', settings.clientId]]);
   }
@@ -185,6 +189,7 @@ export class Connection {
 
   close(): void {
     this.#closed = true;
+    this.#login?.close();
     this.channels.close();
   }
 

@@ -14,7 +14,7 @@ import {
 } from '@ottla/base';
 import { asRpcError } from '@ottla/rpc';
 import type { Admission } from '../../admission/admission.ts';
-import type { Caller } from '../../admission/principal.ts';
+import type { Caller, Principal } from '../../admission/principal.ts';
 import { type Authentication, refused } from '../../login/login-types.ts';
 import type { TrackedCall } from '../../login/open-calls.ts';
 
@@ -68,6 +68,8 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
   readonly #call: RpcCallInfo;
   #inner: RpcStreamHandler<unknown> | undefined;
   #tracked: TrackedCall | undefined;
+  /** It is checked again with the request, because a client can delay that. */
+  #unaryPrincipal: Principal | undefined;
   #hasEnded = false;
   #isOver = false;
 
@@ -100,18 +102,20 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
       );
       return;
     }
-    const ended = this.#admission.authenticator.endOf(caller.principal);
+    const { authenticator, openCalls } = this.#admission;
+    const ended = authenticator.endOf(caller.principal);
     if (ended !== undefined) {
       this.#abort(ended);
       return;
     }
-    const openCall = this.#admission.openCalls.open(caller.principal, (error) => this.#abort(error));
+    // A unary call that has begun its work may complete, so that its client knows the result.
+    const isUnary = this.#registration.method.kind === 'unary';
+    const openCall = isUnary ? undefined : openCalls.open(caller.principal, (error) => this.#abort(error));
     this.#tracked = openCall;
+    this.#unaryPrincipal = isUnary ? caller.principal : undefined;
+    const stream = openCall === undefined ? this.#stream : this.#innerStream(openCall);
     try {
-      this.#inner = this.#registration.handler(
-        this.#innerStream(openCall),
-        withCaller(this.#call, { ...caller, openCall }),
-      );
+      this.#inner = this.#registration.handler(stream, withCaller(this.#call, { ...caller, openCall }));
     } catch (thrown) {
       this.#abort(asRpcError(thrown));
     }
@@ -141,7 +145,9 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
   }
 
   message(message: unknown, bufferRef?: BufferRef): void {
-    this.#inner?.message(message, bufferRef);
+    const ended = this.#unaryPrincipal && this.#admission.authenticator.endOf(this.#unaryPrincipal);
+    if (ended === undefined) this.#inner?.message(message, bufferRef);
+    else this.#abort(ended);
   }
 
   drained(): void {

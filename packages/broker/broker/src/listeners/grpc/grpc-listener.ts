@@ -56,6 +56,7 @@ import { subscribe } from './subscription.ts';
 import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topic-calls.ts';
 import { transactionRegistrations } from './transactions/transaction-calls.ts';
 import { unary } from './unary-call.ts';
+import { userRegistrations } from './user-calls.ts';
 
 /** The options of the caller; the other parts are derived from them. */
 export interface GrpcListenerOptions
@@ -85,6 +86,7 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
     ...groupRegistrations(parts),
     ...membershipRegistrations(parts),
     ...transactionRegistrations(parts),
+    ...userRegistrations(parts),
   ];
   return all.map((registration) => authenticated(guarded(registration, parts.platform.logger), parts.admission));
 }

@@ -280,6 +280,16 @@ const requests = new Map<number, Make>([
   ],
   [ApiKey.DescribeTransactions, () => ({ transactionalIds: ['id', ''] })],
   [ApiKey.ListTransactions, () => ({ stateFilters: ['Ongoing', 'x'], producerIdFilters: [1] })],
+  [ApiKey.SaslHandshake, () => ({ mechanism: 'PLAIN' })],
+  [ApiKey.SaslAuthenticate, () => ({ authBytes: Buffer.from('\0user\0password') })],
+  [ApiKey.DescribeUserScramCredentials, (_, { name }) => ({ users: [{ name }, { name: 'twice' }, { name: 'twice' }] })],
+  [
+    ApiKey.AlterUserScramCredentials,
+    (_, { name }) => ({
+      deletions: [{ name: 'nobody', mechanism: 1 }],
+      upsertions: [{ name, mechanism: 2, iterations: 4096, salt: Buffer.alloc(16), saltedPassword: Buffer.alloc(64) }],
+    }),
+  ],
   [ApiKey.UnregisterBroker, () => ({ brokerId: 9 })],
   [ApiKey.DescribeProducers, (_, { name }) => ({ topics: [{ name, partitionIndexes: [0, 9] }] })],
   [

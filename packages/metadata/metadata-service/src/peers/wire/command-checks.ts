@@ -260,7 +260,11 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
   resign: fields<Resign>({ kind: one('resign'), purpose, name: text, sessionId: integer, campaigned: integer }),
   createAcls: fields<CreateAcls>({ kind: one('createAcls'), acls: list(acl) }),
   deleteAcls: fields<DeleteAcls>({ kind: one('deleteAcls'), filters: list(aclFilter) }),
-  alterCredentials: fields<AlterCredentials>({ kind: one('alterCredentials'), changes: list(credentialChange) }),
+  alterCredentials: fields<AlterCredentials>({
+    kind: one('alterCredentials'),
+    changes: list(credentialChange),
+    condition: maybe(one('new', 'existing', 'first')),
+  }),
   updateFeatures: fields<UpdateFeatures>({
     kind: one('updateFeatures'),
     updates: list(fields({ name: text, level: integer })),

@@ -1,0 +1,52 @@
+/** `ottla user create, list, password, delete`. */
+import { randomBytes } from 'node:crypto';
+import { printable } from '@ottla/base';
+import { type Command, Option } from 'commander';
+import { pathOption } from '../input/home-path.ts';
+import { readNewPassword } from '../input/new-password.ts';
+import { printLines } from '../output/print.ts';
+import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
+
+interface PasswordFlags extends ClientFlags {
+  readonly newPasswordFile?: string;
+  readonly generate?: boolean;
+}
+
+/** Adds the commands. */
+export function addUserCommands(program: Command): void {
+  const user = program.command('user').description('users that log in with a password');
+  const source = 'The password is asked for, or read from standard input';
+  passwordCommand(user.command('create <name>').description(`create a user. ${source}`), 'create');
+  clientCommand(user.command('list').description('list all users')).action(list);
+  passwordCommand(user.command('password <name>').description(`change the password of a user. ${source}`), 'change');
+  clientCommand(user.command('delete <name>').description('delete a user, and end its connections')).action(remove);
+}
+
+function passwordCommand(command: Command, kind: 'create' | 'change'): void {
+  clientCommand(command)
+    .option('--new-password-file <file>', 'read the password from this file', pathOption('--new-password-file'))
+    .addOption(new Option('--generate', 'make a random password, and print it').conflicts('newPasswordFile'))
+    .action((name: string, flags: PasswordFlags) => setPassword(name, flags, kind));
+}
+
+async function setPassword(name: string, flags: PasswordFlags, kind: 'create' | 'change'): Promise<void> {
+  const generated = flags.generate === true ? randomBytes(18).toString('hex') : undefined;
+  const password = generated ?? (await readNewPassword(printable(name), flags.newPasswordFile));
+  await withAdmin(flags, ({ users }) =>
+    kind === 'create' ? users.create(name, password) : users.changePassword(name, password),
+  );
+  const done = kind === 'create' ? `created user ${name}` : `changed the password of user ${name}`;
+  if (generated === undefined) say(flags, done, { user: name });
+  else say(flags, [done, `password: ${generated}`], { user: name, password: generated });
+}
+
+async function list(flags: ClientFlags): Promise<void> {
+  const users = await withAdmin(flags, (admin) => admin.users.list());
+  if (users.length === 0 && flags.json !== true) printLines('there are no users');
+  else print(flags, users, { user: ({ name }) => name, mechanisms: ({ mechanisms }) => mechanisms.join(' ') });
+}
+
+async function remove(name: string, flags: ClientFlags): Promise<void> {
+  await withAdmin(flags, (admin) => admin.users.delete(name));
+  say(flags, `deleted user ${name}; its ACLs and quotas stay`, { user: name });
+}

@@ -1,0 +1,59 @@
+/** Reads the new password of a user. It is never an argument, because other users of the machine can list those. */
+import { createReadStream } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { type Readable, Writable } from 'node:stream';
+import { passwordOfFile } from '@ottla/base';
+import { passwordFileBytesMax } from '../limits.ts';
+import { UsageError } from '../usage-error.ts';
+import { inputError } from './input-file.ts';
+
+/** From the file; without one, from standard input. A terminal asks twice and shows nothing. */
+export async function readNewPassword(user: string, file: string | undefined): Promise<string> {
+  const path = file === '-' ? undefined : file;
+  if (path === undefined && process.stdin.isTTY) return askTwice(user);
+  const bytes = await firstBytes(path === undefined ? process.stdin : createReadStream(path)).catch(
+    (error: unknown) => {
+      throw inputError(path, error);
+    },
+  );
+  const password = bytes.length > passwordFileBytesMax ? undefined : passwordOfFile(bytes);
+  if (password !== undefined) return password;
+  if (path !== undefined || bytes.length > 0)
+    throw new UsageError(`${path ?? 'standard input'} must contain the password as one short line of text`);
+  throw new UsageError(
+    'the new password is missing; pipe it in, or use --new-password-file or --generate (--password-file is for your own login)',
+  );
+}
+
+async function firstBytes(input: Readable): Promise<Buffer> {
+  let bytes = Buffer.alloc(0);
+  for await (const chunk of input) {
+    bytes = Buffer.concat([bytes, chunk as Buffer]);
+    if (bytes.length > passwordFileBytesMax) break;
+  }
+  return bytes;
+}
+
+async function askTwice(user: string): Promise<string> {
+  const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const terminal = createInterface({ input: process.stdin, output: silent, terminal: true, historySize: 0 });
+  terminal.once('SIGINT', () => {
+    terminal.close();
+    process.kill(process.pid, 'SIGINT');
+  });
+  const lines = terminal[Symbol.asyncIterator]();
+  const ask = async (question: string): Promise<string> => {
+    process.stderr.write(question);
+    const line = await lines.next();
+    process.stderr.write('\n');
+    if (line.done === true || line.value === '') throw new UsageError('no password was typed; nothing was changed');
+    return line.value;
+  };
+  try {
+    const password = await ask(`New password of ${user}: `);
+    if ((await ask('The same again: ')) !== password) throw new UsageError('the passwords differ; nothing was changed');
+    return password;
+  } finally {
+    terminal.close();
+  }
+}

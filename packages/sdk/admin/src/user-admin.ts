@@ -1,0 +1,56 @@
+/** The users part of the admin client. */
+import { errorOfItem, InvalidOptionError, textArgument } from '@ottla/client-core';
+import { type ItemError, usersService } from '@ottla/rpc';
+import type { Call } from './call.ts';
+import { isNotHere } from './not-here.ts';
+
+/** A user that logs in with a password. */
+export interface UserListing {
+  readonly name: string;
+  /** `SCRAM-SHA-256`, `SCRAM-SHA-512` or both. Each of them also serves PLAIN and the SDKs. */
+  readonly mechanisms: readonly string[];
+}
+
+/** `admin.users`. The cluster stores only hashes of the passwords. */
+export class UserAdmin {
+  readonly #call: Call;
+
+  constructor(call: Call) {
+    this.#call = call;
+  }
+
+  /** All users, by name. */
+  async list(): Promise<readonly UserListing[]> {
+    return (await this.#call(usersService.listUsers, {}, 'list the users')).users;
+  }
+
+  /** Creates a user without rights. Rejects if it exists. */
+  create(name: string, password: string): Promise<void> {
+    return this.#setPassword(name, password, true);
+  }
+
+  /** Replaces the password of a user. New connections and calls need the new one; open ones continue. */
+  changePassword(name: string, password: string): Promise<void> {
+    return this.#setPassword(name, password, false);
+  }
+
+  /** Deletes a user, and ends its connections and streams. Its ACLs and quotas stay. */
+  async delete(name: string): Promise<void> {
+    const user = textArgument('the name of a user', name);
+    const about = `delete user ${user}`;
+    const { error } = await this.#call(usersService.deleteUser, { user }, about, isElsewhere);
+    if (error !== undefined) throw errorOfItem(error, about);
+  }
+
+  async #setPassword(name: string, password: unknown, create: boolean): Promise<void> {
+    const user = textArgument('the name of a user', name);
+    if (typeof password !== 'string') throw new InvalidOptionError('the password must be text');
+    const about = `${create ? 'create' : 'change the password of'} user ${user}`;
+    const { error } = await this.#call(usersService.setPassword, { user, password, create }, about, isElsewhere);
+    if (error !== undefined) throw errorOfItem(error, about);
+  }
+}
+
+function isElsewhere(response: { readonly error?: ItemError | undefined }): boolean {
+  return isNotHere([response]);
+}
