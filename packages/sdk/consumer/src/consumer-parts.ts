@@ -16,6 +16,7 @@ import { consumerOptionNames } from './option-names.ts';
 import { type ConsumerOptions, type ConsumerSettings, resolveConsumerOptions } from './options.ts';
 import { Assignment } from './ownership/assignment.ts';
 import { Delivery } from './ownership/delivery.ts';
+import { DeserializerLoads } from './reading/deserializer-loads.ts';
 import { RecordSource } from './reading/record-source.ts';
 import type { TopicPartition } from './record.ts';
 
@@ -61,6 +62,7 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value>):
     maxPollRecords: settings.maxPollRecords,
     keys: options.keyDeserializer ?? (serdes.bytes as never),
     values: options.valueDeserializer ?? (serdes.bytes as never),
+    loads: new DeserializerLoads(connection.platform, settings, arrived),
     beforeTake: () => group?.membership.check(),
     taken: () => fetcher.wake(),
     freed: (state, bytes) => fetcher.freed(state, bytes),

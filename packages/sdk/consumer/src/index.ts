@@ -3,6 +3,7 @@ export {
   CorruptBatchError,
   DeserializationError,
   type Deserializer,
+  type DeserializerContext,
   OffsetOutOfRangeError,
   OttlaClientError,
   serdes,

@@ -53,3 +53,6 @@ export const unknownTopicAttemptsMax = 4;
  * the current coordinator. Each attempt has twice the time of the one before, up to `requestTimeoutMs`, or half of `sessionTimeoutMs`.
  */
 export const coordinatorAnswerMsMax = 5_000;
+
+/** The successful loads of deserializers for one record. After that many, the record is deserialized without a further one. */
+export const loadsOfRecordMax = 3;

@@ -4,6 +4,7 @@ export {
   OttlaClientError,
   SerializationError,
   type Serializer,
+  type SerializerContext,
   serdes,
   type UnreachablePartition,
 } from '@ottla/client-core';

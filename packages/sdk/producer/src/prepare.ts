@@ -1,6 +1,6 @@
 /** Serializes records for batches. */
 import { messageOf } from '@ottla/base';
-import { isBytes, SerializationError, type Serializer, shown } from '@ottla/client-core';
+import { isBytes, SerializationError, type Serializer, type SerializerContext, shown } from '@ottla/client-core';
 import { type NewRecord, noHeaders, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
 import { recordOverheadBytesMax } from './limits.ts';
 import type { HeadersInput, ProducerRecord } from './record.ts';
@@ -19,6 +19,9 @@ export interface Preparing<Key, Value> {
 }
 
 const encoder = new TextEncoder();
+/** For serializers that do not see them, so that their records cost no context. */
+const keyAlone: SerializerContext = { part: 'key', headers: [] };
+const valueAlone: SerializerContext = { part: 'value', headers: [] };
 
 /**
  * Serializes a record. Throws a `SerializationError`. Everything is checked here, so that the append to a batch cannot
@@ -48,9 +51,14 @@ export function prepare<Key, Value>(
     throw new SerializationError(
       `the partition of a record for ${topic} is ${shown(partition)}; it must be an integer`,
     );
-  const key = serialized(how.keySerializer, input.key ?? null, topic, 'key');
-  const value = serialized(how.valueSerializer, input.value, topic, 'value');
-  const record: NewRecord = { key, value, timestampMs, headers: headersOf(input.headers, topic) };
+  const { keySerializer, valueSerializer } = how;
+  const given = headersOf(input.headers, topic);
+  const usesHeaders = keySerializer.serializeWith !== undefined || valueSerializer.serializeWith !== undefined;
+  const headers = usesHeaders ? [...given] : undefined;
+  const key = serialized(keySerializer, input.key ?? null, topic, headers ? { part: 'key', headers } : keyAlone);
+  const value = serialized(valueSerializer, input.value, topic, headers ? { part: 'value', headers } : valueAlone);
+  const checked = headers?.map((header) => headerOf([header.key, header.value], topic));
+  const record: NewRecord = { key, value, timestampMs, headers: checked ?? given };
   checkSize(record, topic, how.recordBytesMax);
   return { topic, partition, record };
 }
@@ -68,12 +76,16 @@ function serialized<Data>(
   serializer: Serializer<Data>,
   data: Data | null,
   topic: string,
-  part: string,
+  context: SerializerContext,
 ): Uint8Array | null {
   if (data === null) return null;
+  const { part } = context;
   let bytes: unknown;
   try {
-    bytes = serializer.serialize(data, topic);
+    bytes =
+      serializer.serializeWith === undefined
+        ? serializer.serialize(data, topic)
+        : serializer.serializeWith(data, topic, context);
   } catch (cause) {
     throw new SerializationError(`the ${part} of a record for ${topic} cannot be serialized: ${messageOf(cause)}`, {
       cause,

@@ -28,6 +28,7 @@ import { type PreparedRecord, type Preparing, plainSerializer, prepare } from '.
 import type { ProducerRecord, RecordMetadata, SentMany, SentRange } from './record.ts';
 import { Sender } from './sending/sender.ts';
 import { unreachableOf } from './sending/unreachable.ts';
+import { SerializerLoads } from './serializer-loads.ts';
 import type { Transaction } from './transactions/transaction.ts';
 import { Transactions } from './transactions/transactions.ts';
 
@@ -49,6 +50,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   readonly #admission: Admission;
   readonly #partitioner: Partitioner;
   readonly #preparing: Preparing<Key, Value>;
+  /** Undefined unless a serializer loads something. */
+  readonly #loads: SerializerLoads | undefined;
   readonly #transactions: Transactions<Key, Value> | undefined;
   /** Records for a partition that was missing in this view of the cluster. */
   readonly #misplaced = new WeakMap<PreparedRecord, MetadataView['view']>();
@@ -84,6 +87,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       valueSerializer: options.valueSerializer ?? plainSerializer,
       recordBytesMax: settings.maxRequestSize,
     };
+    if (options.keySerializer?.loadToSerialize !== undefined || options.valueSerializer?.loadToSerialize !== undefined)
+      this.#loads = new SerializerLoads(this.#preparing, settings, platform);
     const { transactionalId } = settings;
     if (transactionalId === undefined) return;
     this.#transactions = new Transactions<Key, Value>({
@@ -93,6 +98,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       producer: this,
       opened: (identity) => this.#sender.beginEpoch(identity),
       discard: (error) => {
+        this.#loads?.close(error);
         this.#admission.close(error);
         this.#sender.discard(error);
       },
@@ -105,8 +111,13 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    */
   send(record: ProducerRecord<Key, Value>): Promise<RecordMetadata> {
     const sent = new Promise<RecordMetadata>((resolve, reject) => {
-      const prepared = this.#prepare(record, this.#wallMs());
-      this.#admission.offer(prepared, new SingleOwner(prepared.record.timestampMs, resolve, reject));
+      const nowMs = this.#beginWrite();
+      const offer = (one: ProducerRecord<Key, Value>): void => {
+        const prepared = prepare(one, nowMs, this.#preparing);
+        this.#admission.offer(prepared, new SingleOwner(prepared.record.timestampMs, resolve, reject));
+      };
+      if (this.#loads?.mustWait([record]) === true) this.#loads.hold([record], (held) => held.forEach(offer), reject);
+      else offer(record);
     });
     return this.#transactions?.track(sent) ?? sent;
   }
@@ -161,12 +172,19 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   }
 
   #offerMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentMany> {
-    return new Promise((resolve) => {
-      const nowMs = this.#wallMs();
-      const prepared = listArgument('records', records).map((record) => this.#prepare(record, nowMs));
-      if (prepared.length === 0) resolve({ stored: [], error: undefined });
-      const owner = new GroupOwner(prepared.length, resolve);
-      for (const record of prepared) this.#admission.offer(record, owner);
+    return new Promise((resolve, reject) => {
+      if (listArgument('records', records).length === 0) {
+        resolve({ stored: [], error: undefined });
+        return;
+      }
+      const nowMs = this.#beginWrite();
+      const offer = (all: typeof records): void => {
+        const prepared = all.map((record) => prepare(record, nowMs, this.#preparing));
+        const owner = new GroupOwner(prepared.length, resolve);
+        for (const record of prepared) this.#admission.offer(record, owner);
+      };
+      if (this.#loads?.mustWait(records) === true) this.#loads.hold(records, offer, reject);
+      else offer(records);
     });
   }
 
@@ -175,7 +193,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * later.
    */
   ready(): Promise<void> {
-    return this.#admission.whenEmpty();
+    return this.#loads?.whenEmpty().then(() => this.#admission.whenEmpty()) ?? this.#admission.whenEmpty();
   }
 
   /**
@@ -185,7 +203,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   async flush(): Promise<void> {
     this.#sender.flushing(1);
     try {
-      await this.#admission.whenEmpty();
+      await this.ready();
       while (!this.#accumulator.isEmpty || !this.#admission.isEmpty)
         await new Promise<void>((resolve) => {
           this.#settled.push(resolve);
@@ -227,19 +245,18 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       });
     });
     const error = new ClosedError('the producer was closed before the record was stored', { outcome: 'unknown' });
-    this.#admission.close(new ClosedError('the producer was closed before the record was sent'));
+    const unsent = new ClosedError('the producer was closed before the record was sent');
+    this.#loads?.close(unsent);
+    this.#admission.close(unsent);
     this.#sender.close(error);
     this.#transactions?.close();
     this.#connection.close();
   }
 
-  #prepare(record: ProducerRecord<Key, Value>, nowMs: number): PreparedRecord {
+  /** Throws unless records can be sent. Returns their default timestamp. */
+  #beginWrite(): number {
     if (this.#closing !== undefined) throw new ClosedError('the producer is closed; make a new one');
     this.#transactions?.writing();
-    return prepare(record, nowMs, this.#preparing);
-  }
-
-  #wallMs(): number {
     return this.#connection.platform.clock.wallMs();
   }
 

@@ -75,3 +75,11 @@ export function asClientError(thrown: unknown, about: string): OttlaClientError 
     outcome: 'unknown',
   });
 }
+
+/** The error of a serializer's load. Nothing was sent, and any error may say that it is `retriable`. */
+export function errorOfLoad(thrown: unknown, topic: string): OttlaClientError {
+  if (thrown instanceof OttlaClientError) return thrown as OttlaClientError;
+  const retriable = isError(thrown) && 'retriable' in thrown && thrown.retriable === true;
+  const message = `the serializer for ${topic} is not ready: ${isError(thrown) ? thrown.message : String(thrown)}`;
+  return new RequestFailedError(message, { cause: thrown, retriable });
+}

@@ -1,10 +1,37 @@
 /** Converts keys and values to bytes and back. */
 
+/** The part of a record that is converted. */
+export type RecordPart = 'key' | 'value';
+
+interface Header {
+  readonly key: string;
+  readonly value: Uint8Array | null;
+}
+
+/** The record that is being written. A serializer may add headers to the list, and remove them. */
+export interface SerializerContext {
+  readonly part: RecordPart;
+  readonly headers: Header[];
+}
+
+/** The record that is being read. */
+export interface DeserializerContext {
+  readonly part: RecordPart;
+  readonly headers: readonly Header[];
+}
+
 /**
  * Converts a value to bytes; null stays null. An error that it throws rejects the send with a `SerializationError`.
  */
 export interface Serializer<Value> {
   serialize(value: Value, topic: string): Uint8Array | null;
+  /** The producer calls this instead of `serialize`, if it exists. */
+  serializeWith?(value: Value, topic: string, context: SerializerContext): Uint8Array | null;
+  /**
+   * Loads what is needed for a topic, such as a schema id. Returns undefined if that is there, so that a record costs no promise.
+   * Records wait in order meanwhile. An error with `retriable: true` is retried within `maxBlockMs`; any other rejects the send.
+   */
+  loadToSerialize?(topic: string, part: RecordPart): Promise<void> | undefined;
 }
 
 /**
@@ -13,6 +40,14 @@ export interface Serializer<Value> {
  */
 export interface Deserializer<Value> {
   deserialize(bytes: Uint8Array | null, topic: string): Value;
+  /** The consumer calls this instead of `deserialize`, if it exists. */
+  deserializeWith?(bytes: Uint8Array | null, topic: string, context: DeserializerContext): Value;
+  /**
+   * Loads what is needed for these bytes, such as their schema. Returns undefined if that is there, so that a record costs no promise.
+   * The partition waits meanwhile. A failure is never a `DeserializationError`: an error with `retriable: true` is retried without a limit,
+   * and any other rejects the poll.
+   */
+  loadToDeserialize?(bytes: Uint8Array | null, topic: string, context: DeserializerContext): Promise<void> | undefined;
 }
 
 /** Both directions. */

@@ -59,6 +59,13 @@ export class PartitionState {
   fault: PartitionFault | undefined;
   /** The error that the next `poll` must throw. */
   problem: OttlaClientError | undefined;
+  /** A deserializer loads something for the record at the position. */
+  loading: Promise<void> | undefined;
+  /** The record at this offset has had this many successful loads. */
+  loadedOffset = -1;
+  loadedCount = 0;
+  /** The last load has failed. */
+  loadFault: (PartitionFault & { readonly attempts: number }) | undefined;
   highWatermark = -1;
   /** The follower from which the leader lets this consumer read, until this time on the monotonic clock. */
   nearest: { readonly nodeId: number; readonly untilMs: number } | undefined;
@@ -95,6 +102,8 @@ export class PartitionState {
     this.isTopicGone = false;
     this.startAt = undefined;
     this.problem = undefined;
+    this.loading = undefined;
+    this.loadFault = undefined;
     this.reader.seek(offset, leaderEpoch);
   }
 
@@ -123,6 +132,8 @@ export class PartitionState {
     this.topicId = undefined;
     this.isTopicGone = false;
     this.problem = undefined;
+    this.loading = undefined;
+    this.loadFault = undefined;
     this.reader.seek(0);
   }
 }

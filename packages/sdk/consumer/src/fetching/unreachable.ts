@@ -5,8 +5,8 @@ import type { PartitionState } from './partition-state.ts';
 export function unreachableOf(states: Iterable<PartitionState>, nowMs: number): UnreachablePartition[] {
   const unreachable: UnreachablePartition[] = [];
   for (const state of states) {
-    if (state.fault === undefined) continue;
-    const { topic, partition, fault } = state;
+    const { topic, partition, fault = state.loadFault } = state;
+    if (fault === undefined) continue;
     const { sinceMs, reason, nodeIds } = fault;
     unreachable.push({ topic, partition, nodeIds, forMs: nowMs - sinceMs, reason });
   }

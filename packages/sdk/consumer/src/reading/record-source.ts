@@ -6,16 +6,19 @@ import {
   CorruptBatchError,
   DeserializationError,
   type Deserializer,
+  errorOfLoad,
   InvalidStateError,
   type OttlaClientError,
   WakeupError,
 } from '@ottla/client-core';
 import type { RecordCursor } from '@ottla/record-batch';
 import type { PartitionState } from '../fetching/partition-state.ts';
+import { loadsOfRecordMax } from '../limits.ts';
 import type { Assignment } from '../ownership/assignment.ts';
 import type { Taken } from '../ownership/delivery.ts';
 import type { Ownership } from '../ownership/ownership.ts';
 import type { ConsumerRecord } from '../record.ts';
+import type { DeserializerLoads } from './deserializer-loads.ts';
 
 export interface RecordSourceParts<Key, Value> {
   readonly platform: Pick<ClientPlatform, 'clock' | 'timers'>;
@@ -23,6 +26,7 @@ export interface RecordSourceParts<Key, Value> {
   readonly maxPollRecords: number;
   readonly keys: Deserializer<Key>;
   readonly values: Deserializer<Value>;
+  readonly loads: DeserializerLoads;
   /** Called before records are taken from the buffer. Partitions that belong to another member now are removed. */
   readonly beforeTake: () => void;
   /** The fetcher checks all partitions after this turn. */
@@ -35,6 +39,8 @@ export interface RecordSourceParts<Key, Value> {
 
 export class RecordSource<Key, Value> {
   readonly #parts: RecordSourceParts<Key, Value>;
+  /** Whether a deserializer loads something or sees headers. */
+  readonly #usesContext: boolean;
   #turn = 0;
   /** The records that `takeOne` has returned in this turn. */
   #takenInTurn = 0;
@@ -48,6 +54,9 @@ export class RecordSource<Key, Value> {
 
   constructor(parts: RecordSourceParts<Key, Value>) {
     this.#parts = parts;
+    this.#usesContext = [parts.keys, parts.values].some(
+      (one) => one.deserializeWith !== undefined || one.loadToDeserialize !== undefined,
+    );
   }
 
   get isClosed(): boolean {
@@ -140,6 +149,7 @@ export class RecordSource<Key, Value> {
 
   close(): void {
     this.#isClosed = true;
+    this.#parts.loads.close();
     this.#wake?.();
   }
 
@@ -198,14 +208,16 @@ export class RecordSource<Key, Value> {
       this.#parts.taken();
       throw this.#noted(owner, problem);
     }
-    if (problem !== undefined || state.startAt !== undefined) return undefined;
+    if (problem !== undefined || state.startAt !== undefined || state.loading !== undefined) return undefined;
     const { position: fromOffset, positionEpoch: fromEpoch, bufferedBytes } = reader;
     const records: ConsumerRecord<Key, Value>[] = [];
     try {
       while (records.length < countMax) {
         const cursor = reader.peek();
         if (cursor === undefined) break;
-        records.push(this.#record(state, cursor));
+        const record = this.#record(state, cursor);
+        if (record === undefined) break;
+        records.push(record);
         reader.advance();
       }
     } catch (thrown) {
@@ -224,9 +236,12 @@ export class RecordSource<Key, Value> {
     return thrown;
   }
 
-  #record({ topic, partition, reader }: PartitionState, cursor: RecordCursor): ConsumerRecord<Key, Value> {
+  /** Undefined if the record must wait for a deserializer. */
+  #record(state: PartitionState, cursor: RecordCursor): ConsumerRecord<Key, Value> | undefined {
+    const { topic, partition, reader } = state;
     const { offset, timestampMs } = cursor;
     try {
+      if (this.#usesContext) return this.#recordWithContext(state, cursor);
       const key = this.#parts.keys.deserialize(cursor.key(), topic);
       const value = this.#parts.values.deserialize(cursor.value(), topic);
       const { recordEpoch: leaderEpoch } = reader;
@@ -239,6 +254,45 @@ export class RecordSource<Key, Value> {
       );
     }
   }
+
+  #recordWithContext(state: PartitionState, cursor: RecordCursor): ConsumerRecord<Key, Value> | undefined {
+    const { keys, values, loads } = this.#parts;
+    const { topic, partition, reader } = state;
+    const keyBytes = cursor.key();
+    const valueBytes = cursor.value();
+    const headers = cursor.headers();
+    const ofKey = { part: 'key', headers } as const;
+    const ofValue = { part: 'value', headers } as const;
+    let loading: Promise<void> | undefined;
+    try {
+      // An `async` method never returns undefined, and would be called for the same record without end.
+      if (state.loadedOffset !== cursor.offset || state.loadedCount < loadsOfRecordMax)
+        loading = both(
+          keys.loadToDeserialize?.(keyBytes, topic, ofKey),
+          values.loadToDeserialize?.(valueBytes, topic, ofValue),
+        );
+    } catch (thrown) {
+      loading = Promise.reject(errorOfLoad(thrown, topic));
+    }
+    if (loading !== undefined) {
+      loads.wait(state, cursor.offset, loading);
+      return undefined;
+    }
+    state.loadFault = undefined;
+    state.loadedCount = 0;
+    const key = keys.deserializeWith ? keys.deserializeWith(keyBytes, topic, ofKey) : keys.deserialize(keyBytes, topic);
+    const value = values.deserializeWith
+      ? values.deserializeWith(valueBytes, topic, ofValue)
+      : values.deserialize(valueBytes, topic);
+    const { offset, timestampMs: timestamp } = cursor;
+    return { topic, partition, offset, timestamp, key, value, headers, leaderEpoch: reader.recordEpoch };
+  }
+}
+
+function both(first: Promise<void> | undefined, second: Promise<void> | undefined): Promise<void> | undefined {
+  return first === undefined || second === undefined
+    ? (first ?? second)
+    : Promise.all([first, second]).then(() => undefined);
 }
 
 /** Copies, so that an error does not keep the whole response in memory. */
