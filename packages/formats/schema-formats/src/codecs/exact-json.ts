@@ -1,0 +1,59 @@
+/** JSON whose integers beyond 2^53 are bigints. */
+import { messageOf } from '@ottla/base';
+import { isList, isObject, type Json, JsonNumber, parseJson } from '../json-text.ts';
+import { fail } from './codec.ts';
+import { digitsMax } from './limits.ts';
+
+/** Strict JSON with the digits of its numbers. */
+export function jsonTree(text: string): Json {
+  try {
+    JSON.parse(text);
+    return parseJson(text);
+  } catch (thrown) {
+    return fail(`it is not valid JSON: ${messageOf(thrown)}`);
+  }
+}
+
+export function parseExact(text: string): unknown {
+  if (/\d{16}/.test(text)) return plainOf(jsonTree(text), BigInt);
+  try {
+    return JSON.parse(text);
+  } catch (thrown) {
+    return fail(`it is not valid JSON: ${messageOf(thrown)}`);
+  }
+}
+
+/** `large` converts the digits of an integer that a number cannot hold. */
+export function plainOf(json: Json, large: (digits: string) => unknown): unknown {
+  if (isList(json)) return json.map((item) => plainOf(item, large));
+  if (isObject(json)) return Object.fromEntries([...json].map(([name, member]) => [name, plainOf(member, large)]));
+  if (!(json instanceof JsonNumber)) return json;
+  const number = Number(json.text);
+  if (Number.isSafeInteger(number) || !/^-?\d+$/.test(json.text)) return number;
+  return json.text.length <= digitsMax ? large(json.text) : fail(`an integer has more than ${digitsMax} digits`);
+}
+
+export function stringifyExact(value: unknown): string {
+  let text: string | undefined;
+  try {
+    text = JSON.stringify(value);
+  } catch {
+    // A bigint, or a value that the second attempt refuses too.
+    text = withBigints(value);
+  }
+  return (text as string | undefined) ?? fail(`JSON cannot hold a value of type ${typeof value}`);
+}
+
+/** Writes each bigint as a string with a mark that the value does not contain, and then removes marks and quotes. */
+function withBigints(value: unknown): string {
+  const marked = (mark: string): string =>
+    JSON.stringify(value, (_name, member: unknown) => (typeof member === 'bigint' ? `${mark}${member}` : member));
+  try {
+    const plain = marked('');
+    let mark = 'bigint#';
+    while (plain.includes(mark)) mark += '#'.repeat(mark.length);
+    return marked(mark).replace(new RegExp(`"${mark}(-?\\d+)"`, 'g'), '$1');
+  } catch (thrown) {
+    return fail(messageOf(thrown));
+  }
+}

@@ -1,0 +1,72 @@
+/** The codec for one message of a Protobuf file. Its JSON is Protobuf's standard mapping. */
+import { type DescMessage, fromBinary, fromJson, type JsonValue, toBinary, toJsonString } from '@bufbuild/protobuf';
+import { messageOf } from '@ottla/base';
+import type { ProtobufSchema } from '../../protobuf/types.ts';
+import { ByteReader, type Write, written } from '../bytes.ts';
+import { type Codec, fail, shortened } from '../codec.ts';
+import { jsonTree, plainOf } from '../exact-json.ts';
+import { readMessage } from './decode.ts';
+import { writeMessage } from './encode.ts';
+
+export function protobufCodec(schema: ProtobufSchema, indexes: readonly number[], reader: ProtobufSchema | undefined): Codec {
+  const message = messageAt(schema, indexes);
+  const target = reader === undefined ? message : messageAt(reader, indexesOf(reader, localName(message)));
+  const write: Write = (writer, value) => writeMessage(writer, message, value);
+  const decode = (bytes: Uint8Array, start = 0): unknown => readMessage(new ByteReader(bytes, start), target);
+  return {
+    encode: (value, prefix) => written(write, value, prefix),
+    decode,
+    validate: (bytes, start) => void decode(bytes, start),
+    encodeJson: (text, prefix) => {
+      const json = plainOf(jsonTree(text), String) as JsonValue;
+      const bytes = refusing(() => toBinary(message, fromJson(message, json, { registry: schema.registry })));
+      return written((writer) => writer.raw(bytes), undefined, prefix);
+    },
+    decodeJson: (bytes, start) => {
+      // The library does not have our bounds.
+      decode(bytes, start);
+      const options = { registry: (reader ?? schema).registry, alwaysEmitImplicit: true };
+      return refusing(() => toJsonString(target, fromBinary(target, bytes.subarray(start)), options));
+    },
+  };
+}
+
+function refusing<Result>(convert: () => Result): Result {
+  try {
+    return convert();
+  } catch (thrown) {
+    return fail(shortened(messageOf(thrown), 300));
+  }
+}
+
+/**
+ * The indexes count the entries of maps too, which the descriptor has as nested messages, as the clients for Python and Go do.
+ */
+function messageAt({ file }: ProtobufSchema, indexes: readonly number[]): DescMessage {
+  let message: DescMessage | undefined;
+  for (const index of indexes) {
+    const proto = (message?.proto.nestedType ?? file.proto.messageType)[index];
+    message = (message?.nestedMessages ?? file.messages).find(({ name }) => name === proto?.name);
+    if (message === undefined) break;
+  }
+  return message ?? fail(`the schema has no message with the indexes [${indexes.join(', ')}]`);
+}
+
+const localName = ({ typeName, file }: DescMessage): string =>
+  file.proto.package === '' ? typeName : typeName.slice(file.proto.package.length + 1);
+
+/** The indexes of a message, whose name may lack the package. */
+export function indexesOf({ file }: ProtobufSchema, name: string): number[] {
+  const all = (messages: readonly DescMessage[]): DescMessage[] => messages.flatMap((one) => [one, ...all(one.nestedMessages)]);
+  const messages = all(file.messages);
+  const found =
+    messages.find((one) => one.typeName === name) ??
+    messages.find((one) => localName(one) === name) ??
+    fail(`the schema has no message ${name}; it has ${shortened(messages.map(({ typeName }) => typeName).join(', '), 200)}`);
+  const indexes: number[] = [];
+  for (let one: DescMessage | undefined = found; one !== undefined; one = one.parent)
+    indexes.unshift((one.parent?.proto.nestedType ?? file.proto.messageType).indexOf(one.proto));
+  return indexes;
+}
+
+export const messageNameAt = (schema: ProtobufSchema, indexes: readonly number[]): string => messageAt(schema, indexes).typeName;
