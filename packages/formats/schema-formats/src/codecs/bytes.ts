@@ -84,7 +84,8 @@ export class ByteReader {
   text(length: number, isStrict = true): string {
     const start = this.take(length);
     const text = this.bytes.toString('utf8', start, this.at);
-    if (isStrict && text.includes('\uFFFD') && !isUtf8(this.bytes.subarray(start, this.at))) fail('a string is not UTF-8');
+    if (isStrict && text.includes('\uFFFD') && !isUtf8(this.bytes.subarray(start, this.at)))
+      fail('a string is not UTF-8');
     return text;
   }
 }
@@ -96,7 +97,8 @@ export class ByteWriter {
 
   /** Begins a nested value. The caller decrements `depth` at its end. */
   enter(): void {
-    if (++this.depth > valueDepthMax) fail(`the value has more than ${valueDepthMax} nested levels, or contains itself`);
+    if (++this.depth > valueDepthMax)
+      fail(`the value has more than ${valueDepthMax} nested levels, or contains itself`);
   }
 
   /** Makes room for this many further bytes. It may replace `bytes`. */

@@ -59,7 +59,8 @@ export const shortened = (text: string, most = 60): string => (text.length > mos
 const tagOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1);
 
 export const isDate = (value: unknown): value is Date => typeof value === 'object' && tagOf(value) === 'Date';
-export const isBytes = (value: unknown): value is Uint8Array => ArrayBuffer.isView(value) && tagOf(value) === 'Uint8Array';
+export const isBytes = (value: unknown): value is Uint8Array =>
+  ArrayBuffer.isView(value) && tagOf(value) === 'Uint8Array';
 
 export type Fields = Record<string, unknown>;
 

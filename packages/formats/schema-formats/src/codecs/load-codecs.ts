@@ -32,20 +32,30 @@ export interface Codecs {
 /** Rejects with a `CodecError` if the reader has another format. */
 export async function loadCodecs(schema: ParsedSchema, options: CodecOptions = {}): Promise<Codecs> {
   const { reader, allowsBacktracking = false } = options;
-  if (reader !== undefined && reader.type !== schema.type) fail(`it was written as ${schema.type}, but the reader's schema is ${reader.type}`);
-  if (schema.type === 'PROTOBUF') return withProblemOf(await protobufCodecs(schema, reader as typeof schema | undefined));
+  if (reader !== undefined && reader.type !== schema.type)
+    fail(`it was written as ${schema.type}, but the reader's schema is ${reader.type}`);
+  if (schema.type === 'PROTOBUF')
+    return withProblemOf(await protobufCodecs(schema, reader as typeof schema | undefined));
   const plain =
     schema.type === 'AVRO'
       ? (await import('./avro/avro-codec.ts')).avroCodec(schema, reader as typeof schema | undefined)
-      : await (await import('./json/json-codec.ts')).jsonCodec(schema, reader as typeof schema | undefined, allowsBacktracking);
+      : await (await import('./json/json-codec.ts')).jsonCodec(
+          schema,
+          reader as typeof schema | undefined,
+          allowsBacktracking,
+        );
   const codec = { ...plain, name: schema.name, indexes: undefined };
   return withProblemOf({
-    codec: (message) => (message === undefined ? codec : fail(`only Protobuf schemas have messages, and this one is ${schema.type}`)),
+    codec: (message) =>
+      message === undefined ? codec : fail(`only Protobuf schemas have messages, and this one is ${schema.type}`),
     open: (bytes, header) => ({ codec, start: header ? 0 : readFrame(bytes).start }),
   });
 }
 
-async function protobufCodecs(schema: ProtobufSchema, reader: ProtobufSchema | undefined): Promise<Omit<Codecs, 'problemOf'>> {
+async function protobufCodecs(
+  schema: ProtobufSchema,
+  reader: ProtobufSchema | undefined,
+): Promise<Omit<Codecs, 'problemOf'>> {
   const { protobufCodec, indexesOf, messageNameAt } = await import('./protobuf/protobuf-codec.ts');
   const made = new Map<number | string | undefined, MessageCodec>();
   const codecAt = (indexes: readonly number[]): MessageCodec => {

@@ -5,7 +5,7 @@ import { VirtualCoordinator } from '../groups/virtual-coordinator.ts';
 
 /** Values that begin with `new` need a load, which fails while `registry.failure` is set. */
 async function start(failure: Error) {
-  const coordinator = await VirtualCoordinator.start([['a', 'new1', 'new2'], ['b']], [0, 0]);
+  const coordinator = await VirtualCoordinator.start([['a', 'new1', 'new2'], ['b']], [0, 1]);
   const { time } = coordinator;
   const registry = { failure: failure as Error | undefined, isLoaded: false };
   const load = async (): Promise<void> => {

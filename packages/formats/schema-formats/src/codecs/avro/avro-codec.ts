@@ -13,7 +13,8 @@ export function avroCodec({ root }: AvroSchema, reader: AvroSchema | undefined):
   const read = readOf(root, target);
   const decode = (bytes: Uint8Array, start = 0): unknown => {
     // Confluent's serializers write a top-level `bytes` value without its length.
-    const source = root.kind === 'bytes' ? new ByteReader(withLength(bytes.subarray(start)), 0) : new ByteReader(bytes, start);
+    const source =
+      root.kind === 'bytes' ? new ByteReader(withLength(bytes.subarray(start)), 0) : new ByteReader(bytes, start);
     const value = read(source);
     return source.at === source.end ? value : fail(`${source.end - source.at} bytes follow the value`);
   };

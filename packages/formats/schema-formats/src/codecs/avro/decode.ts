@@ -142,7 +142,9 @@ function enumRead(writer: AvroEnum, reader: AvroEnum): Read {
   return (bytes) => {
     const index = readCount(bytes);
     const symbol = writer.symbols[index] ?? fail(`${writer.name} has no symbol number ${index}`);
-    return known.has(symbol) ? symbol : (reader.default ?? fail(`the reader's ${reader.name} lacks ${symbol} and has no default`));
+    return known.has(symbol)
+      ? symbol
+      : (reader.default ?? fail(`the reader's ${reader.name} lacks ${symbol} and has no default`));
   };
 }
 
@@ -218,19 +220,27 @@ function recordRead(writer: AvroRecord, reader: AvroRecord): Read {
 
 function fieldReads(writer: AvroRecord, reader: AvroRecord): FieldRead[] {
   const writtenNames = new Set(writer.fields.map(({ name }) => name));
-  const sourceOf = ({ name, aliases }: AvroRecord['fields'][number]) => [name, ...aliases].find((one) => writtenNames.has(one));
+  const sourceOf = ({ name, aliases }: AvroRecord['fields'][number]) =>
+    [name, ...aliases].find((one) => writtenNames.has(one));
   const targets = new Map(reader.fields.map((field) => [sourceOf(field), field]));
   for (const field of reader.fields) if (writtenNames.has(field.name)) targets.set(field.name, field);
   const reads = writer.fields.map((field) => {
     const target = targets.get(field.name);
-    return { name: (target ?? field).name, read: readOf(field.type, (target ?? field).type), isKept: target !== undefined };
+    return {
+      name: (target ?? field).name,
+      read: readOf(field.type, (target ?? field).type),
+      isKept: target !== undefined,
+    };
   });
   const filled = new Set(reads.filter(({ isKept }) => isKept).map(({ name }) => name));
   const defaults = reader.fields
     .filter(({ name }) => !filled.has(name))
     .map((field): FieldRead => {
       if (field.default === undefined)
-        throw inside(field.name, new CodecError("the writer's schema lacks this field, and the reader's has no default"));
+        throw inside(
+          field.name,
+          new CodecError("the writer's schema lacks this field, and the reader's has no default"),
+        );
       const read = readOf(field.type, field.type);
       return { name: field.name, read: () => read(new ByteReader(defaultBytes(field), 0)), isKept: true };
     });

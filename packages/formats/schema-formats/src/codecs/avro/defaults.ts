@@ -9,7 +9,8 @@ const made = new WeakMap<AvroField, Uint8Array>();
 /** Throws if the default does not fit the type, which a registry accepts. */
 export function defaultBytes(field: AvroField): Uint8Array {
   const write = (writer: ByteWriter): void => {
-    if (!writeDefault(writer, field.type, field.default)) fail('this field is missing, and its default does not fit its type');
+    if (!writeDefault(writer, field.type, field.default))
+      fail('this field is missing, and its default does not fit its type');
   };
   const bytes = made.get(field) ?? new Uint8Array(written(write, undefined, undefined));
   made.set(field, bytes);
@@ -37,7 +38,9 @@ function writeSingle(writer: ByteWriter, type: AvroType, json: Json): boolean {
   if (type.kind === 'record')
     return (
       isObject(json) &&
-      type.fields.every((field) => writeDefault(writer, field.type, json.has(field.name) ? json.get(field.name) : field.default))
+      type.fields.every((field) =>
+        writeDefault(writer, field.type, json.has(field.name) ? json.get(field.name) : field.default),
+      )
     );
   if (type.kind === 'array') return isList(json) && writeItems(writer, type.items, [...json.entries()]);
   if (type.kind === 'map') return isObject(json) && writeItems(writer, type.values, [...json]);

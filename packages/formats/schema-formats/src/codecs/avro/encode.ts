@@ -99,7 +99,8 @@ function writeDecimal(
   size: number | undefined,
 ): void {
   const unscaled =
-    rescaled(decimalOf(value), scale) ?? fail(`${described(value)} has more than ${scale} digits after the point; round it`);
+    rescaled(decimalOf(value), scale) ??
+    fail(`${described(value)} has more than ${scale} digits after the point; round it`);
   const magnitude = unscaled < 0n ? -unscaled - 1n : unscaled;
   const needed = magnitude === 0n ? 1 : (magnitude.toString(2).length >> 3) + 1;
   if (String(unscaled).replace('-', '').length > precision || needed > (size ?? needed))
@@ -164,7 +165,8 @@ function recordWrite(type: AvroRecord): Write {
       try {
         if (member !== undefined) write(writer, member);
         else if (field.default !== undefined) writer.raw(defaultBytes(field));
-        else if (field.type.kind === 'union' && field.type.branches.some(({ kind }) => kind === 'null')) write(writer, null);
+        else if (field.type.kind === 'union' && field.type.branches.some(({ kind }) => kind === 'null'))
+          write(writer, null);
         else fail('this field is missing, and it has no default');
       } catch (thrown) {
         throw inside(field.name, thrown);

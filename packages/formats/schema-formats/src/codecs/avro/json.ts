@@ -22,7 +22,8 @@ export function valueOfJson(type: AvroType, json: Json): unknown {
   };
   if (type.kind === 'array' && isList(json)) return json.map((item, index) => member(index, type.items, item));
   if ((type.kind === 'map' || type.kind === 'record') && isObject(json)) {
-    const typeOf = (key: string) => (type.kind === 'map' ? type.values : type.fields.find(({ name }) => name === key)?.type);
+    const typeOf = (key: string) =>
+      type.kind === 'map' ? type.values : type.fields.find(({ name }) => name === key)?.type;
     return Object.fromEntries([...json].map(([key, one]) => [key, member(key, typeOf(key), one)]));
   }
   const kind = kindOfType(type);
@@ -32,7 +33,9 @@ export function valueOfJson(type: AvroType, json: Json): unknown {
   if (typeof json !== 'string') return plainOf(json, BigInt);
   if (type.kind === 'long' && /^-?\d{1,19}$/.test(json)) return BigInt(json);
   if (kind === 'Date')
-    return /T.*(Z|[+-]\d\d:\d\d)$/.test(json.slice(0, 40)) ? new Date(json) : mismatch(json, 'a time such as "2026-01-31T12:00:00Z"');
+    return /T.*(Z|[+-]\d\d:\d\d)$/.test(json.slice(0, 40))
+      ? new Date(json)
+      : mismatch(json, 'a time such as "2026-01-31T12:00:00Z"');
   if (kind === 'bytes') return /^[\w+/-]*={0,2}$/.test(json) ? Buffer.from(json, 'base64') : mismatch(json, 'base64');
   return json;
 }
@@ -46,12 +49,15 @@ function unionValue(type: AvroUnion, json: Json): unknown {
   const [name, inner = null] = isObject(json) && json.size === 1 ? ([...json][0] ?? []) : [];
   const named = others.find((branch) => branchName(branch) === name);
   const [plain] = alike;
-  const mayBePlain = plain?.kind === 'map' || (plain?.kind === 'record' && plain.fields.some((field) => field.name === name));
+  const mayBePlain =
+    plain?.kind === 'map' || (plain?.kind === 'record' && plain.fields.some((field) => field.name === name));
   if (named !== undefined && (isWrappedInJson(type) || !mayBePlain)) return as(named, inner);
   const [only, second] = alike.length > 0 ? alike : others;
   if (only !== undefined && second === undefined) return as(only, json);
   const names = others.map(branchName);
-  throw new CodecError(`name the type of this value, as in {"${branchName(only ?? type)}": …}; it is one of ${names.join(', ')}`);
+  throw new CodecError(
+    `name the type of this value, as in {"${branchName(only ?? type)}": …}; it is one of ${names.join(', ')}`,
+  );
 }
 
 function jsonKindOf(type: AvroType): string {
@@ -59,7 +65,8 @@ function jsonKindOf(type: AvroType): string {
   return kind === 'bigint' ? 'number' : kind === 'bytes' || kind === 'Date' ? 'string' : kind;
 }
 
-const kindOfJson = (json: Json): string => (json instanceof JsonNumber ? 'number' : isList(json) ? 'array' : typeof json);
+const kindOfJson = (json: Json): string =>
+  json instanceof JsonNumber ? 'number' : isList(json) ? 'array' : typeof json;
 
 const isWrappedInJson = ({ branches }: AvroUnion): boolean => new Set(branches.map(jsonKindOf)).size < branches.length;
 
@@ -84,5 +91,7 @@ export function jsonOfValue(type: AvroType, value: unknown): string {
   }
   if (typeof value === 'bigint') return String(value);
   if (typeof value === 'number' && !Number.isFinite(value)) return `"${value}"`;
-  return JSON.stringify(isBytes(value) ? Buffer.from(value).toString('base64') : isDate(value) ? value.toISOString() : value);
+  return JSON.stringify(
+    isBytes(value) ? Buffer.from(value).toString('base64') : isDate(value) ? value.toISOString() : value,
+  );
 }

@@ -36,7 +36,8 @@ export class Work {
 
   /** A level of the value may pass through a `$ref` and a combination. */
   enter(): void {
-    if (++this.depth > 3 * valueDepthMax) fail('the value is nested too deeply, or the schema refers to itself without end');
+    if (++this.depth > 3 * valueDepthMax)
+      fail('the value is nested too deeply, or the schema refers to itself without end');
   }
 }
 
@@ -67,16 +68,25 @@ export function canonical(value: unknown, work?: Work): string {
   work?.enter();
   const members = Array.isArray(value)
     ? value.map((item) => canonical(item, work))
-    : Object.keys(value).sort().map((key) => `${JSON.stringify(key)}:${canonical((value as Fields)[key], work)}`);
+    : Object.keys(value)
+        .sort()
+        .map((key) => `${JSON.stringify(key)}:${canonical((value as Fields)[key], work)}`);
   if (work !== undefined) work.depth--;
   return Array.isArray(value) ? `[${members.join()}]` : `{${members.join()}}`;
 }
 
-export const isNumeric = (value: unknown): value is number | bigint => typeof value === 'number' || typeof value === 'bigint';
+export const isNumeric = (value: unknown): value is number | bigint =>
+  typeof value === 'number' || typeof value === 'bigint';
 
 /** The checks of a pair of keywords such as `minItems` and `maxItems`. */
-export function sizeChecks<Value>(schema: Fields, suffix: string, sizeOf: (value: Value, work: Work) => number): Check<Value>[] {
-  const [least = 0, most = Infinity] = [schema[`min${suffix}`], schema[`max${suffix}`]].map((bound) => (isNumeric(bound) ? bound : undefined));
+export function sizeChecks<Value>(
+  schema: Fields,
+  suffix: string,
+  sizeOf: (value: Value, work: Work) => number,
+): Check<Value>[] {
+  const [least = 0, most = Infinity] = [schema[`min${suffix}`], schema[`max${suffix}`]].map((bound) =>
+    isNumeric(bound) ? bound : undefined,
+  );
   if (least === 0 && most === Infinity) return [];
   const unit = suffix === 'Length' ? 'characters' : suffix.toLowerCase();
   return [

@@ -10,7 +10,11 @@ import type { Compiler } from './check.ts';
 import { validatorOf } from './validator.ts';
 
 /** Writing checks the schema. Reading checks only a reader's schema, so that the records of a lax producer can still be inspected. */
-export async function jsonCodec(schema: JsonSchema, reader: JsonSchema | undefined, allowsBacktracking: boolean): Promise<Codec> {
+export async function jsonCodec(
+  schema: JsonSchema,
+  reader: JsonSchema | undefined,
+  allowsBacktracking: boolean,
+): Promise<Codec> {
   const check = await loadValidator(schema, allowsBacktracking);
   const checkRead = reader && (await loadValidator(reader, allowsBacktracking));
   const encodeText = (text: string, prefix: Uint8Array = new Uint8Array(0)): Uint8Array => {
@@ -36,14 +40,21 @@ export async function jsonCodec(schema: JsonSchema, reader: JsonSchema | undefin
 }
 
 async function loadValidator(schema: JsonSchema, allowsBacktracking: boolean): Promise<ReturnType<typeof validatorOf>> {
-  const hasPatterns = [schema.document, ...schema.references.values()].some((json) => printJson(json).includes('"pattern'));
+  const hasPatterns = [schema.document, ...schema.references.values()].some((json) =>
+    printJson(json).includes('"pattern'),
+  );
   const engine = hasPatterns ? (await import('re2js')).RE2JS : undefined;
   return validatorOf(schema, (source) => patternOf(source, engine, allowsBacktracking));
 }
 
 /** RE2 takes linear time. It has no lookaround and no backreferences. */
-function patternOf(source: string, engine: typeof RE2JS | undefined, allowsBacktracking: boolean): ReturnType<Compiler['patternOf']> {
-  const linear = source.length > patternLengthMax ? undefined : attempt(() => engine?.compile(engine.translateRegExp(source)));
+function patternOf(
+  source: string,
+  engine: typeof RE2JS | undefined,
+  allowsBacktracking: boolean,
+): ReturnType<Compiler['patternOf']> {
+  const linear =
+    source.length > patternLengthMax ? undefined : attempt(() => engine?.compile(engine.translateRegExp(source)));
   if (linear !== undefined) {
     const size = linear.programSize();
     return (text, work) => {
@@ -51,10 +62,14 @@ function patternOf(source: string, engine: typeof RE2JS | undefined, allowsBackt
       return linear.test(text);
     };
   }
-  const native = allowsBacktracking ? (attempt(() => new RegExp(source, 'u')) ?? attempt(() => new RegExp(source))) : undefined;
+  const native = allowsBacktracking
+    ? (attempt(() => new RegExp(source, 'u')) ?? attempt(() => new RegExp(source)))
+    : undefined;
   return (text) =>
     native?.test(text) ??
-    fail(`the pattern ${shortened(source)} cannot be checked; use the syntax of RE2, without lookaround, in at most ${patternLengthMax} characters`);
+    fail(
+      `the pattern ${shortened(source)} cannot be checked; use the syntax of RE2, without lookaround, in at most ${patternLengthMax} characters`,
+    );
 }
 
 function attempt<Result>(compile: () => Result): Result | undefined {

@@ -10,7 +10,9 @@ export function numberChecks(schema: Fields): Check<Numeric>[] {
   const checks: Check<Numeric>[] = [];
   const add = (bound: unknown, words: string, holds: (value: Numeric, bound: Numeric) => boolean): void => {
     if (!isNumeric(bound)) return;
-    checks.push((value) => (holds(value, bound) ? undefined : problem(() => `expected ${words} ${bound}, found ${shortened(String(value))}`)));
+    checks.push((value) =>
+      holds(value, bound) ? undefined : problem(() => `expected ${words} ${bound}, found ${shortened(String(value))}`),
+    );
   };
   add(minimum, 'at least', (value, bound) => value >= bound);
   add(maximum, 'at most', (value, bound) => value <= bound);
@@ -34,7 +36,8 @@ export function stringChecks(schema: Fields, { patternOf }: Compiler): Check<str
   const { pattern } = schema;
   if (typeof pattern !== 'string') return checks;
   const matches = patternOf(pattern);
-  const refusal = (value: string) => problem(() => `expected the pattern ${shortened(pattern)}, found ${described(value)}`);
+  const refusal = (value: string) =>
+    problem(() => `expected the pattern ${shortened(pattern)}, found ${described(value)}`);
   return [...checks, (value, work) => (matches(value, work) ? undefined : refusal(value))];
 }
 
@@ -65,7 +68,9 @@ export function arrayChecks(schema: Fields, { checkOf }: Compiler): Check<unknow
     });
   if (schema['uniqueItems'] === true)
     checks.push((value, work) =>
-      new Set(value.map((item) => canonical(item, work))).size === value.length ? undefined : problem(() => 'the items must be unique'),
+      new Set(value.map((item) => canonical(item, work))).size === value.length
+        ? undefined
+        : problem(() => 'the items must be unique'),
     );
   if (contains !== undefined) checks.push(containsCheck(schema, checkOf(contains)));
   return checks;
@@ -81,7 +86,10 @@ function containsCheck({ minContains, maxContains }: Fields, check: Check): Chec
       seen?.add(index);
     });
     if (count >= least && count <= most) return undefined;
-    return problem(() => `expected ${count < least ? `at least ${least}` : `at most ${most}`} items that fit "contains", found ${count}`);
+    return problem(
+      () =>
+        `expected ${count < least ? `at least ${least}` : `at most ${most}`} items that fit "contains", found ${count}`,
+    );
   };
 }
 
@@ -114,7 +122,12 @@ function requiredCheck(names: readonly unknown[]): Check<Fields> {
   const required = names.map(String);
   return (value, work) => {
     work.spend(required.length);
-    for (const name of required) if (!Object.hasOwn(value, name)) return at(name, problem(() => 'this required property is missing'));
+    for (const name of required)
+      if (!Object.hasOwn(value, name))
+        return at(
+          name,
+          problem(() => 'this required property is missing'),
+        );
     return undefined;
   };
 }
@@ -124,13 +137,24 @@ const notAllowed: Check = () => problem(() => 'the schema has no such property')
 function propertiesCheck(schema: Fields, { checkOf, patternOf }: Compiler): Check<Fields> {
   const { additionalProperties, propertyNames } = schema;
   const named = new Map(entriesOf(schema['properties']).map(([name, one]) => [name, checkOf(one)]));
-  const patterns = entriesOf(schema['patternProperties']).map(([source, one]) => ({ matches: patternOf(source), check: checkOf(one) }));
-  const other = additionalProperties === false ? notAllowed : additionalProperties === undefined ? undefined : checkOf(additionalProperties);
+  const patterns = entriesOf(schema['patternProperties']).map(([source, one]) => ({
+    matches: patternOf(source),
+    check: checkOf(one),
+  }));
+  const other =
+    additionalProperties === false
+      ? notAllowed
+      : additionalProperties === undefined
+        ? undefined
+        : checkOf(additionalProperties);
   const nameCheck = propertyNames === undefined ? undefined : checkOf(propertyNames);
   const checkFor = (name: string, work: Work): Check | undefined => {
     const own = named.get(name);
     if (patterns.length === 0) return own ?? other;
-    const all = [...(own ? [own] : []), ...patterns.filter(({ matches }) => matches(name, work)).map(({ check }) => check)];
+    const all = [
+      ...(own ? [own] : []),
+      ...patterns.filter(({ matches }) => matches(name, work)).map(({ check }) => check),
+    ];
     return all.length === 0 ? other : allOf(all);
   };
   return (value, work, seen) => {

@@ -8,7 +8,14 @@ const rootAddress = 'schema://registry/root.json';
 /** The values of these keywords are data, in which `$id` means nothing. */
 const dataKeywords = new Set(['const', 'enum', 'default', 'examples']);
 /** The values of these keywords have users' names as their keys. */
-const nameKeywords = new Set(['properties', 'patternProperties', 'definitions', '$defs', 'dependencies', 'dependentSchemas']);
+const nameKeywords = new Set([
+  'properties',
+  'patternProperties',
+  'definitions',
+  '$defs',
+  'dependencies',
+  'dependentSchemas',
+]);
 
 export class References {
   readonly root: unknown;
@@ -33,11 +40,15 @@ export class References {
     const [name = '', fragment = ''] = reference.split('#');
     const address = addressOf(name, this.#bases.get(from) ?? rootAddress);
     let target = this.#byAddress.get(address) ?? this.#byName.get(name);
-    if (fragment !== '' && !fragment.startsWith('/')) target = this.#byAddress.get(`${this.#bases.get(target) ?? address}#${fragment}`);
+    if (fragment !== '' && !fragment.startsWith('/'))
+      target = this.#byAddress.get(`${this.#bases.get(target) ?? address}#${fragment}`);
     else
       for (const token of fragment.split('/').slice(1)) {
         const key = unescaped(token).replaceAll('~1', '/').replaceAll('~0', '~');
-        target = typeof target === 'object' && target !== null && Object.hasOwn(target, key) ? (target as Fields)[key] : undefined;
+        target =
+          typeof target === 'object' && target !== null && Object.hasOwn(target, key)
+            ? (target as Fields)[key]
+            : undefined;
       }
     return target ?? fail(`the schema has a $ref to ${reference}, which is not among its references`);
   }
@@ -58,11 +69,13 @@ export class References {
     for (const anchor of [fragment, schema['$anchor'], schema['$dynamicAnchor']])
       if (typeof anchor === 'string' && anchor !== '') this.#byAddress.set(`${base}#${anchor}`, schema);
     for (const [keyword, value] of Object.entries(schema))
-      if (!dataKeywords.has(keyword)) this.#walk(nameKeywords.has(keyword) && isFields(value) ? Object.values(value) : value, base);
+      if (!dataKeywords.has(keyword))
+        this.#walk(nameKeywords.has(keyword) && isFields(value) ? Object.values(value) : value, base);
   }
 }
 
-const addressOf = (name: string, base: string): string => (name === '' ? base : URL.canParse(name, base) ? new URL(name, base).href : name);
+const addressOf = (name: string, base: string): string =>
+  name === '' ? base : URL.canParse(name, base) ? new URL(name, base).href : name;
 
 function unescaped(token: string): string {
   try {

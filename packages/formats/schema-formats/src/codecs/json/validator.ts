@@ -5,12 +5,26 @@
 import type { JsonSchema } from '../../json/types.ts';
 import { CodecError, described, type Fields, inside, isFields, shortened } from '../codec.ts';
 import { valueStepsMax } from '../limits.ts';
-import { allOf, at, type Check, type Compiler, canonical, isNumeric, type Problem, problem, type Seen, Work } from './check.ts';
+import {
+  allOf,
+  at,
+  type Check,
+  type Compiler,
+  canonical,
+  isNumeric,
+  type Problem,
+  problem,
+  type Seen,
+  Work,
+} from './check.ts';
 import { arrayChecks, numberChecks, objectChecks, stringChecks } from './keywords.ts';
 import { References } from './references.ts';
 
 /** Returns a function that throws a `CodecError` for an invalid value. `bytes` is the size of the value as text. */
-export function validatorOf(schema: JsonSchema, patternOf: Compiler['patternOf']): (value: unknown, bytes: number) => void {
+export function validatorOf(
+  schema: JsonSchema,
+  patternOf: Compiler['patternOf'],
+): (value: unknown, bytes: number) => void {
   const references = new References(schema);
   const refHasSiblings = schema.draft === '2019-09' || schema.draft === '2020-12';
   const made = new Map<unknown, Check>();
@@ -27,7 +41,9 @@ export function validatorOf(schema: JsonSchema, patternOf: Compiler['patternOf']
     const check: Check =
       made.get(one) ??
       ((value, work, seen) => {
-        prepared ??= isFields(one) ? prepare(one) : () => (one === false ? problem(() => 'the schema allows no value here') : undefined);
+        prepared ??= isFields(one)
+          ? prepare(one)
+          : () => (one === false ? problem(() => 'the schema allows no value here') : undefined);
         work.spend(1);
         work.enter();
         const found = prepared(value, work, seen);
@@ -43,7 +59,12 @@ export function validatorOf(schema: JsonSchema, patternOf: Compiler['patternOf']
       .filter((reference) => typeof reference === 'string')
       .map((reference) => checkOf(references.resolve(reference, one)));
     if (targets.length > 0 && !refHasSiblings) return allOf(targets);
-    const check = allOf([...valueChecks(one), ...typedChecks(one, compiler), ...targets, ...combinations(one, compiler)]);
+    const check = allOf([
+      ...valueChecks(one),
+      ...typedChecks(one, compiler),
+      ...targets,
+      ...combinations(one, compiler),
+    ]);
     return 'unevaluatedProperties' in one || 'unevaluatedItems' in one ? withUnevaluated(check, one, compiler) : check;
   }
 }
@@ -64,12 +85,15 @@ function valueChecks(schema: Fields): Check[] {
   if (schema['type'] !== undefined) {
     const names = [schema['type']].flat();
     const types = new Set(names.includes('number') ? [...names, 'integer'] : names);
-    checks.push((value) => (types.has(typeOf(value)) ? undefined : problem(() => `expected ${names.join(' or ')}, found ${described(value)}`)));
+    checks.push((value) =>
+      types.has(typeOf(value)) ? undefined : problem(() => `expected ${names.join(' or ')}, found ${described(value)}`),
+    );
   }
   for (const values of [schema['enum'], 'const' in schema ? [schema['const']] : undefined]) {
     if (!Array.isArray(values)) continue;
     const texts = new Set(values.map((value) => canonical(value)));
-    const refusal = (value: unknown) => problem(() => `expected one of ${shortened([...texts].join(', '), 200)}, found ${described(value)}`);
+    const refusal = (value: unknown) =>
+      problem(() => `expected one of ${shortened([...texts].join(', '), 200)}, found ${described(value)}`);
     checks.push((value, work) => (texts.has(canonical(value, work)) ? undefined : refusal(value)));
   }
   return checks;
@@ -99,7 +123,8 @@ function attempt(check: Check, value: unknown, work: Work, seen: Seen): Problem 
 }
 
 function combinations(schema: Fields, { checkOf }: Compiler): Check[] {
-  const listOf = (keyword: string): Check[] | undefined => (Array.isArray(schema[keyword]) ? schema[keyword].map(checkOf) : undefined);
+  const listOf = (keyword: string): Check[] | undefined =>
+    Array.isArray(schema[keyword]) ? schema[keyword].map(checkOf) : undefined;
   const checks = listOf('allOf') ?? [];
   for (const keyword of ['anyOf', 'oneOf']) {
     const options = listOf(keyword);
@@ -107,7 +132,9 @@ function combinations(schema: Fields, { checkOf }: Compiler): Check[] {
   }
   if ('not' in schema) {
     const check = checkOf(schema['not']);
-    checks.push((value, work) => (check(value, work, undefined) ? undefined : problem(() => 'the value fits the schema in "not"')));
+    checks.push((value, work) =>
+      check(value, work, undefined) ? undefined : problem(() => 'the value fits the schema in "not"'),
+    );
   }
   if ('if' in schema) {
     const [test, then, otherwise] = [checkOf(schema['if']), checkOf(schema['then']), checkOf(schema['else'])];
@@ -129,7 +156,10 @@ function choice(keyword: string, options: readonly Check[]): Check {
     }
     if (fitting > 1 && keyword === 'oneOf') return problem(() => `the value fits ${fitting} options of "oneOf"`);
     if (fitting > 0) return undefined;
-    return { reason: () => shortened(`${furthest?.reason() ?? ''} (no option of "${keyword}" fits)`, 400), path: furthest?.path ?? [] };
+    return {
+      reason: () => shortened(`${furthest?.reason() ?? ''} (no option of "${keyword}" fits)`, 400),
+      path: furthest?.path ?? [],
+    };
   };
 }
 

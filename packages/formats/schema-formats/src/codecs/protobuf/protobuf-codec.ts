@@ -8,7 +8,11 @@ import { jsonTree, plainOf } from '../exact-json.ts';
 import { readMessage } from './decode.ts';
 import { writeMessage } from './encode.ts';
 
-export function protobufCodec(schema: ProtobufSchema, indexes: readonly number[], reader: ProtobufSchema | undefined): Codec {
+export function protobufCodec(
+  schema: ProtobufSchema,
+  indexes: readonly number[],
+  reader: ProtobufSchema | undefined,
+): Codec {
   const message = messageAt(schema, indexes);
   const target = reader === undefined ? message : messageAt(reader, indexesOf(reader, localName(message)));
   const write: Write = (writer, value) => writeMessage(writer, message, value);
@@ -39,14 +43,13 @@ function refusing<Result>(convert: () => Result): Result {
   }
 }
 
-/**
- * The indexes count the entries of maps too, which the descriptor has as nested messages, as the clients for Python and Go do.
- */
+/** The clients for Python and Go count the entries of maps among the nested messages. An index that names such an entry does not count them. */
 function messageAt({ file }: ProtobufSchema, indexes: readonly number[]): DescMessage {
   let message: DescMessage | undefined;
   for (const index of indexes) {
     const proto = (message?.proto.nestedType ?? file.proto.messageType)[index];
-    message = (message?.nestedMessages ?? file.messages).find(({ name }) => name === proto?.name);
+    const messages: readonly DescMessage[] = message?.nestedMessages ?? file.messages;
+    message = messages.find(({ name }) => name === proto?.name) ?? messages[index];
     if (message === undefined) break;
   }
   return message ?? fail(`the schema has no message with the indexes [${indexes.join(', ')}]`);
@@ -57,16 +60,20 @@ const localName = ({ typeName, file }: DescMessage): string =>
 
 /** The indexes of a message, whose name may lack the package. */
 export function indexesOf({ file }: ProtobufSchema, name: string): number[] {
-  const all = (messages: readonly DescMessage[]): DescMessage[] => messages.flatMap((one) => [one, ...all(one.nestedMessages)]);
+  const all = (messages: readonly DescMessage[]): DescMessage[] =>
+    messages.flatMap((one) => [one, ...all(one.nestedMessages)]);
   const messages = all(file.messages);
   const found =
     messages.find((one) => one.typeName === name) ??
     messages.find((one) => localName(one) === name) ??
-    fail(`the schema has no message ${name}; it has ${shortened(messages.map(({ typeName }) => typeName).join(', '), 200)}`);
+    fail(
+      `the schema has no message ${name}; it has ${shortened(messages.map(({ typeName }) => typeName).join(', '), 200)}`,
+    );
   const indexes: number[] = [];
   for (let one: DescMessage | undefined = found; one !== undefined; one = one.parent)
     indexes.unshift((one.parent?.proto.nestedType ?? file.proto.messageType).indexOf(one.proto));
   return indexes;
 }
 
-export const messageNameAt = (schema: ProtobufSchema, indexes: readonly number[]): string => messageAt(schema, indexes).typeName;
+export const messageNameAt = (schema: ProtobufSchema, indexes: readonly number[]): string =>
+  messageAt(schema, indexes).typeName;

@@ -36,7 +36,12 @@ export const readLength = (reader: ByteReader): number => Number(reader.varint()
 const item = (wire: number, zero: unknown, read: Read, write: Write): Item => ({ wire, zero, read, write });
 
 /** `put` returns the position behind the value. */
-const fixed = (size: 4 | 8, zero: unknown, get: (bytes: Buffer, at: number) => unknown, put: (bytes: Buffer, at: number, value: unknown) => number): Item =>
+const fixed = (
+  size: 4 | 8,
+  zero: unknown,
+  get: (bytes: Buffer, at: number) => unknown,
+  put: (bytes: Buffer, at: number, value: unknown) => number,
+): Item =>
   item(
     size === 4 ? Wire.fixed32 : Wire.fixed64,
     zero,
@@ -47,13 +52,33 @@ const fixed = (size: 4 | 8, zero: unknown, get: (bytes: Buffer, at: number) => u
   );
 
 const text = (isStrict: boolean): Item =>
-  item(Wire.sized, '', (reader) => reader.text(readLength(reader), isStrict), (writer, value) => writer.text(value, 1));
+  item(
+    Wire.sized,
+    '',
+    (reader) => reader.text(readLength(reader), isStrict),
+    (writer, value) => writer.text(value, 1),
+  );
 
 const scalars: Record<ScalarType, Item> = {
-  [ScalarType.DOUBLE]: item(Wire.fixed64, 0, (reader) => reader.double(), (writer, value) => writer.double(value)),
-  [ScalarType.FLOAT]: item(Wire.fixed32, 0, (reader) => reader.float(), (writer, value) => writer.float(value)),
+  [ScalarType.DOUBLE]: item(
+    Wire.fixed64,
+    0,
+    (reader) => reader.double(),
+    (writer, value) => writer.double(value),
+  ),
+  [ScalarType.FLOAT]: item(
+    Wire.fixed32,
+    0,
+    (reader) => reader.float(),
+    (writer, value) => writer.float(value),
+  ),
   [ScalarType.INT32]: item(Wire.varint, 0, readInt32, (writer, value) => writeSigned(writer, int32(value))),
-  [ScalarType.UINT32]: item(Wire.varint, 0, (reader) => readInt32(reader) >>> 0, (writer, value) => writer.varint(uint32(value))),
+  [ScalarType.UINT32]: item(
+    Wire.varint,
+    0,
+    (reader) => readInt32(reader) >>> 0,
+    (writer, value) => writer.varint(uint32(value)),
+  ),
   [ScalarType.SINT32]: item(
     Wire.varint,
     0,
@@ -63,13 +88,48 @@ const scalars: Record<ScalarType, Item> = {
     },
     (writer, value) => writer.zigzag(int32(value)),
   ),
-  [ScalarType.INT64]: item(Wire.varint, 0n, (reader) => BigInt.asIntN(64, BigInt(reader.varint())), (writer, value) => writeSigned(writer, int64(value))),
-  [ScalarType.UINT64]: item(Wire.varint, 0n, (reader) => BigInt(reader.varint()), (writer, value) => writer.varint(uint64(value))),
-  [ScalarType.SINT64]: item(Wire.varint, 0n, (reader) => BigInt(reader.zigzag()), (writer, value) => writer.zigzag(int64(value))),
-  [ScalarType.FIXED32]: fixed(4, 0, (bytes, at) => bytes.readUInt32LE(at), (bytes, at, value) => bytes.writeUInt32LE(uint32(value), at)),
-  [ScalarType.SFIXED32]: fixed(4, 0, (bytes, at) => bytes.readInt32LE(at), (bytes, at, value) => bytes.writeInt32LE(int32(value), at)),
-  [ScalarType.FIXED64]: fixed(8, 0n, (bytes, at) => bytes.readBigUInt64LE(at), (bytes, at, value) => bytes.writeBigUInt64LE(BigInt(uint64(value)), at)),
-  [ScalarType.SFIXED64]: fixed(8, 0n, (bytes, at) => bytes.readBigInt64LE(at), (bytes, at, value) => bytes.writeBigInt64LE(BigInt(int64(value)), at)),
+  [ScalarType.INT64]: item(
+    Wire.varint,
+    0n,
+    (reader) => BigInt.asIntN(64, BigInt(reader.varint())),
+    (writer, value) => writeSigned(writer, int64(value)),
+  ),
+  [ScalarType.UINT64]: item(
+    Wire.varint,
+    0n,
+    (reader) => BigInt(reader.varint()),
+    (writer, value) => writer.varint(uint64(value)),
+  ),
+  [ScalarType.SINT64]: item(
+    Wire.varint,
+    0n,
+    (reader) => BigInt(reader.zigzag()),
+    (writer, value) => writer.zigzag(int64(value)),
+  ),
+  [ScalarType.FIXED32]: fixed(
+    4,
+    0,
+    (bytes, at) => bytes.readUInt32LE(at),
+    (bytes, at, value) => bytes.writeUInt32LE(uint32(value), at),
+  ),
+  [ScalarType.SFIXED32]: fixed(
+    4,
+    0,
+    (bytes, at) => bytes.readInt32LE(at),
+    (bytes, at, value) => bytes.writeInt32LE(int32(value), at),
+  ),
+  [ScalarType.FIXED64]: fixed(
+    8,
+    0n,
+    (bytes, at) => bytes.readBigUInt64LE(at),
+    (bytes, at, value) => bytes.writeBigUInt64LE(BigInt(uint64(value)), at),
+  ),
+  [ScalarType.SFIXED64]: fixed(
+    8,
+    0n,
+    (bytes, at) => bytes.readBigInt64LE(at),
+    (bytes, at, value) => bytes.writeBigInt64LE(BigInt(int64(value)), at),
+  ),
   [ScalarType.BOOL]: item(
     Wire.varint,
     false,
@@ -77,7 +137,12 @@ const scalars: Record<ScalarType, Item> = {
     (writer, value) => writer.byte(typeof value === 'boolean' ? Number(value) : mismatch(value, 'a boolean')),
   ),
   [ScalarType.STRING]: text(true),
-  [ScalarType.BYTES]: item(Wire.sized, new Uint8Array(0), (reader) => reader.copy(readLength(reader)), (writer, value) => writer.sized(value, 1)),
+  [ScalarType.BYTES]: item(
+    Wire.sized,
+    new Uint8Array(0),
+    (reader) => reader.copy(readLength(reader)),
+    (writer, value) => writer.sized(value, 1),
+  ),
 };
 
 /** The strings of proto2 may hold bytes that are not UTF-8. */
@@ -90,7 +155,9 @@ export function enumItem({ values }: DescEnum): Item {
   const names = new Map(values.toReversed().map(({ name, number }) => [number, name]));
   const numberOf = (value: unknown): number =>
     numbers.get(value) ??
-    (typeof value === 'number' ? int32(value) : mismatch(value, `one of ${shortened([...numbers.keys()].join(', '), 200)}`));
+    (typeof value === 'number'
+      ? int32(value)
+      : mismatch(value, `one of ${shortened([...numbers.keys()].join(', '), 200)}`));
   const read: Read = (reader) => {
     const number = readInt32(reader);
     return names.get(number) ?? number;
