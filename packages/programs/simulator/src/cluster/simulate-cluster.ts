@@ -191,7 +191,9 @@ class ClusterSimulation {
 
   /** Waits for equal replicas, and reads everything from the leaders and from all logs. */
   async #readAll(): Promise<void> {
-    const { members, keys } = this.#view;
+    const { members } = this.#view;
+    // After a power loss, a leader has an earlier high watermark until its followers have reported.
+    const keys = (): readonly PartitionKey[] => [...this.#view.keys(), ...(this.#extension?.keys ?? [])];
     const isSettled = (): boolean => unsettled(members, keys()) === undefined;
     if (!(await this.#control.until(clusterRecoverWithinMs, recoveryLookMs, isSettled)))
       this.#violate('full-isr', `after ${clusterRecoverWithinMs} ms: ${unsettled(members, keys())}`);
