@@ -14,6 +14,7 @@ import { runChaos } from './suites/chaos.ts';
 import { matrixFlags, runFullMatrix, runNodeMatrix } from './suites/clients.ts';
 import { runCluster } from './suites/cluster.ts';
 import { runFaults } from './suites/faults.ts';
+import { runFlink } from './suites/flink.ts';
 import { runFrozen } from './suites/frozen.ts';
 import { runGroupTool } from './suites/group-tool.ts';
 import { groupFlags, runGroups } from './suites/groups.ts';
@@ -21,11 +22,14 @@ import { runHistories } from './suites/histories.ts';
 import { runHostile } from './suites/hostile.ts';
 import { runHostileBytes } from './suites/hostile-bytes.ts';
 import { runInstall } from './suites/install.ts';
+import { runKafkaConnect } from './suites/kafka-connect.ts';
+import { runKafkaStreams } from './suites/kafka-streams.ts';
 import { runKill } from './suites/kill-node.ts';
 import { runKubernetes } from './suites/kubernetes.ts';
 import { runLimits } from './suites/limits.ts';
 import { runMirrorMaker } from './suites/mirror-maker.ts';
 import { runMoves } from './suites/moves.ts';
+import { runPostgresOffsets } from './suites/postgres-offsets.ts';
 import { runPythonGrpc } from './suites/python-grpc.ts';
 import { runReleased } from './suites/released.ts';
 import { runReplication } from './suites/replication.ts';
@@ -34,7 +38,6 @@ import { runRunbook } from './suites/runbook.ts';
 import { runStalls } from './suites/stalls.ts';
 import { runStart } from './suites/start.ts';
 import { runStops } from './suites/stops.ts';
-import { runStreams } from './suites/streams.ts';
 import { runTransactions } from './suites/transactions.ts';
 import { runUpgrade } from './suites/upgrade.ts';
 
@@ -76,7 +79,10 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   cluster: runCluster,
   replication: runReplication,
   transactions: runTransactions,
-  streams: runStreams,
+  'postgres-offsets': () => onNode(runPostgresOffsets),
+  'kafka-streams': runKafkaStreams,
+  'kafka-connect': runKafkaConnect,
+  flink: runFlink,
   runbook: () => runRunbook(process.env['OTTLA_E2E_PROCEDURE'] ?? ''),
   roles: runRoles,
   moves: runMoves,
@@ -91,7 +97,15 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
 };
 
 /** Run only by name: `clients` includes the first one, and the others take long or need an idle machine. */
-const runByNameOnly: readonly string[] = ['node-clients', 'stalls', 'stops', 'streams', 'transactions'];
+const runByNameOnly: readonly string[] = [
+  'node-clients',
+  'stalls',
+  'stops',
+  'kafka-streams',
+  'kafka-connect',
+  'flink',
+  'transactions',
+];
 
 // The suites end their processes and containers at the event `exit`, which a signal alone does not cause.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));

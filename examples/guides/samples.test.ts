@@ -62,9 +62,12 @@ function samplesOf(page: string): Sample[] {
   );
 }
 
-/** Vitest runs samples that are tests. Commands run if all of them are clients of one node, and a POSIX shell exists. */
+/**
+ * Vitest runs samples that are tests, and an end-to-end suite those that need PostgreSQL. Commands run if all of them are clients of one
+ * node, and a POSIX shell exists.
+ */
 function isRunHere({ language, file, code }: Sample): boolean {
-  if (language === 'ts') return !file.endsWith('.test.ts');
+  if (language === 'ts') return !file.endsWith('.test.ts') && !code.includes("from 'pg'");
   const lines = code.trim().split('\n');
   return process.platform !== 'win32' && lines.every((line) => /npx ottla (?!start|cluster)/.test(line));
 }

@@ -4,14 +4,10 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Admin } from '@ottla/admin';
-import { killed } from '../cluster/node-faults.ts';
-import { RealCluster } from '../cluster/real-cluster.ts';
-import { allSayInSync } from '../cluster/under-replicated.ts';
-import { GroupMember } from '../groups/group-member.ts';
+import type { Admin } from '@ottla/admin';
+import { onStage, type Stage } from '../engines/stage.ts';
 import { findKafkaStreams } from '../lib/kafka-distribution.ts';
-import { runToEnd, sleep, waitUntil } from '../lib/processes.ts';
-import { orFail } from '../lib/requirements.ts';
+import { runToEnd } from '../lib/processes.ts';
 
 /** The program has fixed names. */
 const group = 'SmokeTest';
@@ -19,68 +15,32 @@ const topics = [
   ...['data', 'fk', 'echo', 'max', 'min', 'min-suppressed', 'min-raw'],
   ...['dif', 'sum', 'sws-raw', 'sws-suppressed', 'cnt', 'avg', 'tagg'],
 ];
-/** Then the run ends, because something hangs. */
-const hangMsMax = 180_000;
 
 /** The problems that were found. */
-export async function runStreams(): Promise<string[]> {
-  const classPath = orFail(await findKafkaStreams((line) => console.log(line)));
-  if ('missing' in classPath) {
-    console.log(`SKIPPED ${classPath.missing}`);
-    return [];
-  }
-  const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true });
-  const admin = new Admin({ bootstrapServers: cluster.bootstrap() });
-  try {
-    const configs = { 'min.insync.replicas': '2' };
-    await admin.createTopics(topics.map((name) => ({ name, partitions: 2, replicationFactor: 3, configs })));
-    return await runSmokeTest(cluster, admin, classPath.found);
-  } finally {
-    await admin.close();
-    await cluster.close();
-  }
+export async function runKafkaStreams(): Promise<string[]> {
+  return onStage(await findKafkaStreams(console.log), runSmokeTest);
 }
 
-async function runSmokeTest(cluster: RealCluster, admin: Admin, classPath: string): Promise<string[]> {
-  const kafka = cluster.members.map(({ ports }) => `127.0.0.1:${ports.kafka}`).join(',');
-  const properties = join(cluster.folder, 'streams.properties');
+async function runSmokeTest(stage: Stage): Promise<string[]> {
+  const properties = join(stage.cluster.folder, 'streams.properties');
   const settings = ['processing.guarantee=exactly_once_v2', 'replication.factor=3', 'commit.interval.ms=1000'];
-  writeFileSync(properties, [`bootstrap.servers=${kafka}`, ...settings].join('\n'));
-  const java = [
-    ...['java', '-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', `-Djava.io.tmpdir=${cluster.folder}`],
-    ...['-cp', classPath, 'org.apache.kafka.streams.tests.StreamsSmokeTest', properties],
+  writeFileSync(properties, [`bootstrap.servers=${stage.kafka}`, ...settings].join('\n'));
+  await stage.createTopics(topics, 2);
+  const smokeTest = ['org.apache.kafka.streams.tests.StreamsSmokeTest', properties];
+  stage.startEngine(...smokeTest, 'process');
+  await stage.until('the application runs', () => stage.output().includes('-> RUNNING'));
+  const driver = runToEnd([...stage.java, ...smokeTest, 'run']);
+  await stage.until('the application commits', async () => (await committedInput(stage.admin)) > 0);
+  await stage.killEachNode(async () => `${await committedInput(stage.admin)} committed input offsets`);
+  const { code, stdout, stderr } = await driver;
+  const verdicts = stdout.split('\n').filter((line) => /^(record[A-Z]\w+=|PROCESSED-|ALL-|SUCCESS|FAIL)/.test(line));
+  console.log(`  ${verdicts.join(', ')}`);
+  // The driver reports SUCCESS also with duplicates in `echo`.
+  if (code === 0 && verdicts.includes('SUCCESS') && !verdicts.some((line) => /^(PROCESSED-|FAIL)/.test(line)))
+    return [];
+  return [
+    `the driver ended with ${code}: ${[stdout, stderr, stage.output()].map((text) => text.slice(-2_000)).join('\n')}`,
   ];
-  const program = { name: 'Kafka Streams', command: () => [...java, 'process'], events: () => [] };
-  const application = new GroupMember(
-    program,
-    { kafka, grpc: '', topic: 'data', group, sessionMs: 0 },
-    () => undefined,
-  );
-  const until = (sentence: string, condition: () => Promise<boolean> | boolean): Promise<void> =>
-    waitUntil(sentence, hangMsMax, async () => {
-      await sleep(250);
-      if (application.unexpectedEnd !== undefined) throw new Error(`the application has ended: ${application.errors}`);
-      return condition();
-    });
-  try {
-    await until('the application runs', () => application.errors.includes('-> RUNNING'));
-    const driver = runToEnd([...java, 'run']);
-    await until('the application commits', async () => (await committedInput(admin)) > 0);
-    for (const member of cluster.members) {
-      console.log(`  node ${member.id} is killed at ${await committedInput(admin)} committed input offsets`);
-      await killed.run(cluster, member);
-      await until('all replicas are in sync', () => allSayInSync(cluster.members));
-    }
-    const { code, stdout, stderr } = await driver;
-    const verdicts = stdout.split('\n').filter((line) => /^(record[A-Z]\w+=|PROCESSED-|ALL-|SUCCESS|FAIL)/.test(line));
-    console.log(`  ${verdicts.join(', ')}`);
-    // The driver reports SUCCESS also with duplicates in `echo`.
-    if (code === 0 && verdicts.includes('SUCCESS') && !verdicts.some((line) => /^(PROCESSED-|FAIL)/.test(line)))
-      return [];
-    return [`the driver ended with ${code}: ${stdout.slice(-2_000)}${stderr.slice(-2_000)}\n${application.errors}`];
-  } finally {
-    await application.kill();
-  }
 }
 
 async function committedInput(admin: Admin): Promise<number> {

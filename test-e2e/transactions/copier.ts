@@ -3,8 +3,9 @@ import { GroupMember } from '../groups/group-member.ts';
 import { type Joining, scriptMember } from '../groups/member-programs.ts';
 import { isChosen } from '../lib/chosen.ts';
 import { compiled } from '../lib/compiled.ts';
+import { compileJava, lightJava } from '../lib/java.ts';
 import { findKafka } from '../lib/kafka-distribution.ts';
-import { hasProgram, root, runToEnd } from '../lib/processes.ts';
+import { root } from '../lib/processes.ts';
 import { type Found, findPython, orFail } from '../lib/requirements.ts';
 
 export interface CopierProgram {
@@ -47,12 +48,8 @@ async function pythonScript(): Promise<Found<string[]>> {
 async function javaScript(): Promise<Found<string[]>> {
   const kafka = await findKafka((line) => console.log(line));
   if ('missing' in kafka) return kafka;
-  if (!hasProgram('javac')) return { missing: 'there is no javac on the path' };
-  const [classes, source] = [`${root}.cache/compiled`, `${root}test-e2e/transactions/Copier.java`];
-  const { code, stderr } = await runToEnd(['javac', '-proc:none', '-cp', kafka.found, '-d', classes, source]);
-  if (code !== 0) throw new Error(`javac failed: ${stderr}`);
-  const light = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
-  return { found: ['java', ...light, '-cp', `${classes}:${kafka.found}`, 'Copier'] };
+  const copier = await compileJava('test-e2e/transactions/Copier.java', kafka.found);
+  return 'missing' in copier ? copier : { found: [...lightJava, '-cp', copier.found, 'Copier'] };
 }
 
 export class Copier {
