@@ -20,7 +20,8 @@ export function transactionalReaderOf(consumer: unknown): TransactionalReader {
 export interface TransactionalReader {
   /**
    * The positions behind all records that the application has received. Throws an error with UNKNOWN_MEMBER_ID if a partition has moved
-   * away with received records that are not committed: the next member processes them again, so the transaction must abort.
+   * away with received records that are not committed: the next member processes them again, so the transaction must abort. Also throws
+   * while the application holds records from before `rewind`.
    */
   positions(): TransactionalPositions;
   /** After an abort: discards received and buffered records. All partitions continue at their committed offsets. */

@@ -1,6 +1,6 @@
 /** Transactions of the SDK on three nodes. The clock is virtual. */
 import { Admin } from '@ottla/admin';
-import { Consumer, serdes } from '@ottla/consumer';
+import { Consumer, type ConsumerOptions, serdes } from '@ottla/consumer';
 import { Producer, type ProducerOptions, TransactionFailedError } from '@ottla/producer';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../src/index.ts';
@@ -33,15 +33,17 @@ function newProducer(more: ProducerOptions<string, string> = {}): Producer<strin
   return producer;
 }
 
-function newConsumer(group: { readonly groupId?: string; readonly enableAutoCommit?: boolean } = {}) {
+function newConsumer(
+  group: Pick<ConsumerOptions<null, null>, 'groupId' | 'enableAutoCommit' | 'maxPollIntervalMs'> = {},
+) {
   const reading = { autoOffsetReset: 'earliest', isolationLevel: 'read_committed', maxPollRecords: 7 } as const;
   const consumer = new Consumer({ ...options(), ...reading, ...group, valueDeserializer: serdes.string });
   clients.push(consumer);
   return consumer;
 }
 
-function newMember() {
-  const consumer = newConsumer({ groupId: 'copiers', enableAutoCommit: false });
+function newMember(maxPollIntervalMs = 300_000) {
+  const consumer = newConsumer({ groupId: 'copiers', enableAutoCommit: false, maxPollIntervalMs });
   consumer.subscribe(['in']);
   return consumer;
 }
@@ -227,6 +229,76 @@ test('a copy equals its input, with aborts before and after sendOffsets and a ki
 
   expect(aborts).toBeGreaterThan(5);
   expect(await committed()).toEqual(input);
+});
+
+test.each(['an abort', 'a lost partition'])('after %s, a retry with the old records cannot commit', async (cause) => {
+  await fill([['a']]);
+  const consumer = newMember(20_000);
+  const producer = newProducer();
+  const copy = (records: readonly { readonly value: string | null }[], mistake?: Error) =>
+    producer.transaction(async (tx) => {
+      await tx.sendOffsets(consumer);
+      await tx.sendMany(records.map(({ value }) => record(value ?? '')));
+      if (mistake !== undefined) throw mistake;
+    });
+  const old = await settle(consumer.poll(30_000));
+  // The application does not poll for longer than maxPollIntervalMs.
+  if (cause === 'a lost partition') await cluster.clock.advance(25_000);
+  await failureOf(copy(old, new Error('mistake')));
+
+  const error = await failureOf(copy(old));
+  await settle(copy(await settle(consumer.poll(30_000))));
+
+  expect(await committed()).toEqual([['a'], []]);
+  expect(error).toMatchObject({ code: 'transactionFailed', retriable: false });
+  expect(String(error)).toContain('poll again');
+});
+
+test('after an abort, a seek skips a record together with its dead letter', async () => {
+  await fill([['bad']]);
+  const consumer = newMember();
+  const producer = newProducer();
+  const input = { topic: 'in', partition: 0 };
+  await settle(consumer.poll(30_000));
+  await settle(producer.transaction((tx) => tx.sendOffsets(consumer).then(() => tx.abort())));
+
+  consumer.seek(input, 1);
+  await settle(producer.transaction((tx) => Promise.all([tx.sendOffsets(consumer), tx.send(record('dead'))])));
+
+  expect(await settle(consumer.committed([input]))).toMatchObject([{ offset: 1 }]);
+});
+
+test('an abort before the first sendOffsets of a second consumer skips none of its records (FAULT-113)', async () => {
+  await fill([['a']]);
+  const producer = newProducer();
+  const first = newMember();
+  await settle(first.poll(30_000));
+  await settle(producer.transaction((tx) => tx.sendOffsets(first)));
+  await settle(first.close());
+  await fill([['b']]);
+  const second = newMember();
+  await settle(second.poll(30_000));
+  await settle(producer.transaction((tx) => tx.abort()));
+
+  const error = await failureOf(producer.transaction((tx) => tx.sendOffsets(second)));
+
+  expect(await settle(second.poll(30_000))).toMatchObject([{ value: 'b' }]);
+  expect(error).toMatchObject({ code: 'transactionFailed', retriable: true });
+});
+
+test('a commit with an unknown outcome learns it from the next transaction', async () => {
+  const producer = newProducer({ maxBlockMs: 5_000 });
+  const open = await settle(producer.beginTransaction());
+  await settle(open.send(record('a')));
+  for (const node of [0, 1, 2]) cluster.pause(node);
+  expect(await failureOf(open.commit())).toMatchObject({ code: 'commitUnknown' });
+  for (const node of [0, 1, 2]) cluster.resume(node);
+  await cluster.clock.advance(15_000);
+
+  await settle(producer.transaction((tx) => tx.send(record('b')).then(() => tx.abort())));
+
+  expect(await failureOf(open.commit())).toBeUndefined();
+  expect(await committed()).toEqual([['a'], []]);
 });
 
 test('two copiers in handlers of run copy each record once, while one joins and the other leaves', async () => {

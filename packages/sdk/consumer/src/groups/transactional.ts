@@ -20,6 +20,11 @@ export function transactionalReader(
         throw new InvalidStateError(
           'the transaction would contain the offsets of other running handlers; run with concurrency 1',
         );
+      // The offsets would not cover these records, so their results would be committed twice.
+      if (assignment.holdsRewoundRecords)
+        throw new InvalidStateError(
+          'an abort has rewound the consumer, which returns the same records again; drop those that you hold and poll again, or seek behind them',
+        );
       group.membership.expire();
       if (assignment.hasLostRecords) throw group.commits.lossError();
       const entries = assignment.owners.flatMap((owner) => {

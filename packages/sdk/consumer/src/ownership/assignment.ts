@@ -36,6 +36,10 @@ export class Assignment {
     return this.#hasLostRecords;
   }
 
+  get holdsRewoundRecords(): boolean {
+    return [...this.owners, ...this.#former].some(({ holdsRewoundRecords }) => holdsRewoundRecords);
+  }
+
   /** Begins a new ownership. An earlier one of the partition ends. */
   open(place: TopicPartition, terms?: GroupTerms): Ownership {
     const before = this.find(place);
@@ -76,7 +80,7 @@ export class Assignment {
   restore(): Ownership[] {
     this.#hasLostRecords = false;
     const reading = this.owners.filter(({ phase }) => phase === 'reading');
-    for (const owner of this.owners) owner.restore();
+    for (const owner of [...this.owners, ...this.#former]) owner.restore();
     return reading;
   }
 

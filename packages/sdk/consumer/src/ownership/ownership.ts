@@ -65,6 +65,8 @@ export class Ownership {
   readonly #pending = new Set<Work>();
   /** Also contains work that a seek has removed from `#pending`. */
   readonly #running = new Set<Work>();
+  /** The work that was running at the last `restore`. Its records are read again. */
+  #rewound: readonly Work[] = [];
   #pendingRecords = 0;
   #takenEndOffset = 0;
   /** Behind the last record that the application has received, since the position last went back. */
@@ -135,6 +137,11 @@ export class Ownership {
   /** Whether the application has received records at or above the committed offset. */
   get hasUncommittedRecords(): boolean {
     return this.#hasUncommittedRecords;
+  }
+
+  /** Whether the application still processes records from before `restore`, and has not set the position since. */
+  get holdsRewoundRecords(): boolean {
+    return this.#rewound.some((work) => this.#running.has(work));
   }
 
   /** The position behind the finished records, and behind the markers and aborted records that follow them. */
@@ -289,6 +296,7 @@ export class Ownership {
 
   /** Discards the position and all work. The partition continues at its committed offset, after `restored`. */
   restore(): void {
+    this.#rewound = [...this.#running];
     if (this.#phase !== 'reading' && this.#phase !== 'releasing') return;
     if (this.#phase === 'reading') this.#phase = 'restoring';
     for (const work of this.#pending) this.#drop(work);
@@ -336,6 +344,7 @@ export class Ownership {
 
   /** The application has set the position, so neither the committed offset nor the policy matters. */
   #moved(): void {
+    if (this.isOwned) this.#rewound = [];
     this.#awaitsCommit = false;
     if (this.#phase === 'restoring') this.#phase = 'reading';
   }

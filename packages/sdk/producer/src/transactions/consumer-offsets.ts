@@ -7,14 +7,15 @@ export class ConsumerOffsets {
   /** The consumers of the last transaction that committed offsets, and of later ones. A transaction may fail before `sendOffsets`. */
   #readers = new Map<object, TransactionalReader>();
   #added: { consumer: object; reader: TransactionalReader; positions: TransactionalPositions }[] = [];
-  #hasMissedRewind = false;
+  /** The consumers that the last abort has rewound; undefined before the first abort. */
+  #rewound: WeakSet<object> | undefined;
 
   /** The positions for the open transaction. Throws a client error if the transaction must not commit. */
   add(consumer: object): TransactionalPositions {
     const reader = transactionalReaderOf(consumer);
     this.#readers.set(consumer, reader);
     // The positions may be behind the records of the aborted transaction. A commit would skip them forever (FAULT-113).
-    if (this.#hasMissedRewind)
+    if (this.#rewound?.has(consumer) === false)
       throw new TransactionFailedError(
         'an earlier transaction was aborted before the first sendOffsets, so the consumer must be rewound now',
       );
@@ -32,7 +33,7 @@ export class ConsumerOffsets {
   /** Also right if the outcome is unknown, because a consumer waits until the committed offsets are stable. */
   rewind(): void {
     this.#added = [];
-    this.#hasMissedRewind = this.#readers.size === 0;
+    this.#rewound = new WeakSet(this.#readers.keys());
     for (const reader of this.#readers.values()) reader.rewind();
   }
 }

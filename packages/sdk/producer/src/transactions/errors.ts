@@ -23,7 +23,9 @@ const ofOneTransaction: ReadonlySet<string | undefined> = new Set([
 export class TransactionFailedError extends OttlaClientError<'transactionFailed'> {
   constructor(reason: string, cause?: OttlaClientError) {
     const retriable = cause === undefined || cause.retriable || ofOneTransaction.has(cause.kafkaError);
-    const advice = retriable ? 'run it again' : 'remove the cause before you run it again';
+    const advice = retriable
+      ? 'run it again; with a consumer, poll again first'
+      : 'remove the cause before you run it again';
     const message = `the transaction has failed (${reason}); abort it if it is open, and ${advice}`;
     super('transactionFailed', message, { cause, retriable, kafkaError: cause?.kafkaError });
   }

@@ -15,7 +15,13 @@ import { ConsumerOffsets, commitRequestOf } from './consumer-offsets.ts';
 import { CoordinatorLink } from './coordinator-link.ts';
 import { CommitUnknownError, ProducerFencedError, TransactionFailedError } from './errors.ts';
 import type { Transaction } from './transaction.ts';
-import { type CoordinatorCall, initialState, stepTransaction, type TransactionEvent } from './transaction-state.ts';
+import {
+  type CoordinatorCall,
+  initialState,
+  stepTransaction,
+  type TransactionEvent,
+  type TransactionState,
+} from './transaction-state.ts';
 
 export interface TransactionParts<Key, Value> {
   readonly transactionalId: string;
@@ -38,7 +44,7 @@ interface Begun {
   offsets: Promise<unknown>;
   failure?: TransactionFailedError;
   ending?: Promise<void>;
-  isCommitted?: boolean;
+  outcome?: TransactionState['outcome'];
 }
 
 export class Transactions<Key, Value> {
@@ -61,6 +67,7 @@ export class Transactions<Key, Value> {
   async init(): Promise<void> {
     this.#assertUsable();
     const error = await this.#callCoordinator();
+    this.#learnOutcome(error);
     this.#assertUsable();
     if (error !== undefined && this.#state.due !== undefined) throw error;
   }
@@ -191,7 +198,7 @@ export class Transactions<Key, Value> {
       begun.ending = this.#conclude(begun, true);
     }
     await (begun.ending ??= this.#end(begun, true));
-    if (begun.isCommitted !== true) throw new InvalidStateError('the transaction was aborted; begin a new one');
+    if (begun.outcome !== 'committed') throw new InvalidStateError('the transaction was aborted; begin a new one');
   }
 
   async #abort(begun: Begun): Promise<void> {
@@ -201,7 +208,8 @@ export class Transactions<Key, Value> {
       // A failed commit has aborted.
       if (!(thrown instanceof TransactionFailedError)) throw thrown;
     }
-    if (begun.isCommitted === true) throw new InvalidStateError('the transaction is committed and cannot be aborted');
+    if (begun.outcome === 'committed')
+      throw new InvalidStateError('the transaction is committed and cannot be aborted');
   }
 
   async #end(begun: Begun, commit: boolean): Promise<void> {
@@ -216,8 +224,8 @@ export class Transactions<Key, Value> {
     const error = await this.#callCoordinator();
     this.#step({ kind: 'ended' });
     const { phase, outcome, due } = this.#state;
-    begun.isCommitted = outcome === 'committed';
-    if (begun.isCommitted) {
+    begun.outcome = outcome;
+    if (outcome === 'committed') {
       this.#consumers.committed();
       return;
     }
@@ -227,6 +235,19 @@ export class Transactions<Key, Value> {
     if (outcome === 'unknown') throw new CommitUnknownError(error);
     if (commit) throw this.#fail(begun, error ?? new TransactionFailedError('it was aborted'));
     if (error !== undefined && due !== undefined) throw error;
+  }
+
+  /** `init` has repeated a commit whose outcome was unknown. The next `commit` of that transaction reports the result. */
+  #learnOutcome(error: OttlaClientError | undefined): void {
+    const [begun, { outcome }] = [this.#last, this.#state];
+    if (begun?.outcome !== 'unknown' || outcome === 'unknown') return;
+    begun.outcome = outcome;
+    const isCommitted = outcome === 'committed';
+    begun.ending = isCommitted
+      ? Promise.resolve()
+      : Promise.reject(new TransactionFailedError('it was aborted', error));
+    // The application need not ask.
+    begun.ending.catch(() => undefined);
   }
 
   /** Makes the due calls, until none is left or one stays due. Resolves with the last error. */
