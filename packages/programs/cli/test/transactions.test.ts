@@ -34,6 +34,27 @@ it('an operator lists, describes and aborts a transaction', async () => {
   });
 });
 
+it('an operator aborts a transaction that no coordinator knows, by its offset', async () => {
+  await using node = await startNode({ memory: true, settings });
+  const run = (...args: string[]) => ottla(...args, '--bootstrap-server', node.grpcBootstrap);
+  await using producer = new Producer({ bootstrapServers: node.grpcBootstrap, transactionalId: 'copier' });
+  await using plain = new Producer({ bootstrapServers: node.grpcBootstrap });
+  await producer.transaction((tx) => tx.send({ topic: 'orders', partition: 0, value: 'before' }));
+  await (await producer.beginTransaction()).send({ topic: 'orders', partition: 0, value: 'hanging' });
+  await plain.send({ topic: 'orders', partition: 0, value: 'after' });
+  expect(await run('topic', 'delete', '__transaction_state')).toMatchObject({ code: 0 });
+  const read = ['consume', 'orders', '--from-beginning', '--exit-at-end', '--isolation-level', 'read_committed'];
+  const abort = ['transaction', 'abort', '--topic', 'orders', '--partition', '0', '--start-offset'];
+  expect((await run(...read)).out).toBe('before\n');
+  expect((await run(...abort, '0')).err).toContain('no transaction blocks readers there');
+
+  expect(await run(...abort, '2')).toMatchObject({ code: 0, err: '' });
+
+  expect((await run(...read)).out).toBe('before\nafter\n');
+  expect((await run('transaction', 'list', '--blocking')).out).toBe('there are no open transactions\n');
+  await producer.close(0);
+});
+
 it('each node of a cluster leads to the coordinator', async () => {
   await using cluster = await startCluster({ brokers: 3, clock: 'virtual', settings });
   const { clock, clientPlatform: platform, grpcBootstrap } = cluster;

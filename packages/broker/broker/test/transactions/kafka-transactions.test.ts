@@ -230,6 +230,36 @@ describe.each(['old', 'new'])('with the %s protocol', (name) => {
   });
 });
 
+test.each([true, false])(
+  'FAULT-115 compaction of the offsets keeps the committed one and an open transaction (commit: %s)',
+  async (commit) => {
+    await start();
+    const often = { 'min.cleanable.dirty.ratio': '0', 'max.compaction.lag.ms': '100', 'segment.ms': '100' };
+    const compacted = { ...often, 'cleanup.policy': 'compact', 'delete.retention.ms': '100' };
+    await node.createTopic('__consumer_offsets', 1, compacted);
+    const [log] = [...node.logManager.logs.values()].slice(-1);
+    const producer = await new Producer('new').init();
+    for (let offset = 1; offset <= 6; offset += 1) {
+      await producer.commitOffset(offset);
+      await producer.end(offset < 5);
+    }
+    const bytesBefore = log?.sizeBytes ?? 0;
+    const compactAndRestart = () => node.time.advance(4_000).then(restart);
+
+    await node.time.advance(10_000);
+    expect(log?.sizeBytes).toBeLessThan(bytesBefore / 2);
+    await restart();
+    expect(await stableOffset()).toEqual([0, 4]);
+    await producer.commitOffset(7);
+    await compactAndRestart();
+    expect(await stableOffset()).toEqual([ErrorCode.UNSTABLE_OFFSET_COMMIT, -1]);
+    expect(await producer.end(commit)).toBe(ErrorCode.NONE);
+    await compactAndRestart();
+
+    expect(await stableOffset()).toEqual([0, commit ? 7 : 4]);
+  },
+);
+
 test('a transaction ends although one of its topics was deleted', async () => {
   await start();
   const producer = await new Producer('new').init();

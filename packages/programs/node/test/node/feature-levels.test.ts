@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
 import { encodeRecords, metadataLevel } from '@ottla/metadata-core';
+import { Producer } from '@ottla/producer';
+import kafkajs from 'kafkajs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { restoreSnapshot, snapshotWriter, startNode } from '../../src/index.ts';
 
@@ -13,11 +15,11 @@ beforeAll(async () => {
 });
 afterAll(() => rm(root, { recursive: true, force: true }));
 
-/** The metadata of a cluster that the first version has created. */
-async function restoreOld(dataDir: string): Promise<void> {
-  const file = join(root, 'old.snapshot');
+/** The metadata of a cluster that an earlier version has created. */
+async function restoreOld(dataDir: string, level = 1): Promise<void> {
+  const file = join(root, `${level}.snapshot`);
   const writer = snapshotWriter({ clusterId: 'old', position: 1, savedAtMs: 0 });
-  const records = encodeRecords([{ kind: 'clusterInitialised', clusterId: 'old', metadataLevel: 1 }]);
+  const records = encodeRecords([{ kind: 'clusterInitialised', clusterId: 'old', metadataLevel: level }]);
   await writeFile(file, Buffer.concat([writer.head, writer.part(records, 1), writer.end()]));
   await restoreSnapshot({ file, dataDir, nodeId: 1 });
 }
@@ -37,4 +39,34 @@ test('a cluster of an earlier version keeps its feature levels until they are ra
   expect(before?.enables).toContain('Transactions');
   expect(raised).toEqual(before);
   expect(after).toEqual({ ...before, level: metadataLevel, enables: [] });
+});
+
+test('both listeners refuse transactions at level 4, and the same producer works after the upgrade', async () => {
+  const dataDir = join(root, 'level-4');
+  await restoreOld(dataDir, 4);
+  await using node = await startNode({ dataDir, settings: { 'transaction.state.log.num.partitions': 1 } });
+  const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  await using producer = new Producer({ bootstrapServers: node.grpcBootstrap, transactionalId: 'id' });
+  const write = () => producer.transaction((tx) => tx.send({ topic: 'orders', value: 'a' }));
+  // KafkaJS tells the broker's error only to its log.
+  const logged: unknown[] = [];
+  const logCreator = () => (entry: kafkajs.LogEntry) => void logged.push(entry.log['error']);
+  const kafka = new kafkajs.Kafka({ brokers: [node.kafkaBootstrap], logCreator });
+  const other = kafka.producer({
+    transactionalId: 'other',
+    createPartitioner: kafkajs.Partitioners.DefaultPartitioner,
+  });
+  await other.connect();
+
+  await expect(write()).rejects.toThrow(/need level 5 .* "ottla cluster upgrade --execute"/);
+  await expect(other.transaction()).rejects.toThrow('coordinator');
+  expect(logged).toContain('The version of API is not supported');
+  await other.disconnect();
+  await expect(admin.describeTopics(['__transaction_state'])).rejects.toMatchObject({
+    kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION',
+  });
+  await admin.raiseFeatureLevels();
+  await admin.close();
+
+  expect(await write()).toMatchObject({ offset: 0 });
 });
