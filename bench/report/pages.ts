@@ -20,6 +20,7 @@ export interface Section {
 const mainSections: Readonly<Record<string, string>> = {
   kafka: 'One node: throughput and memory',
   'kafka-latency': 'One node: latency',
+  'kafka-transactions': 'One node: transactions',
   'kafka-start': 'One node: start',
   'kafka-cluster': 'Three nodes: throughput',
   'kafka-cluster-latency': 'Three nodes: latency',
@@ -39,7 +40,7 @@ export function mainPage(sections: readonly Section[]): string {
   return page([
     '# Performance',
     `${generated} [tables.md](tables.md) has the absolute figures and all other scenarios, and [bench/README.md](../../bench/README.md) the method.`,
-    'Ottla and Apache Kafka 4.3 run in turn on one machine, both warm, with the same clients (kcat and librdkafka). Ottla syncs every ' +
+    'Ottla and Apache Kafka 4.3 run in turn on one machine, both warm, with the same clients (kcat, librdkafka, and Java for transactions). Ottla syncs every ' +
       'acknowledged record unless a row says `flush.policy=os`; Kafka keeps its default and does not sync. A figure is the median of ' +
       'the pairs, with the minimum and the maximum. Latency is compared only at rates that both sustain.',
     ...shown.flatMap(({ heading, section }) => [

@@ -15,6 +15,7 @@ import { findOpenLoop } from './open-loop-client.ts';
 import { measureStall } from './stall.ts';
 import { withClusters } from './three-nodes.ts';
 import { measureThroughput, type ThroughputPlan } from './throughput.ts';
+import { findTransactionLoad, measureTransactions } from './transactions.ts';
 import { withServers } from './two-servers.ts';
 
 const idleMs = { usual: 10_000, quick: 500 };
@@ -43,6 +44,11 @@ export const besideOneNode: readonly Scenario[] = [
   ),
   besideKafka({ name: 'kafka-start', part: 'start' }, ({ options }, kafka) => measureStart(kafka, options.pairs)),
   kafkaGroupsScenario,
+  besideKafka(
+    { name: 'kafka-transactions', part: 'transactions', findClient: findTransactionLoad },
+    (context, kafka, load) =>
+      withServers(kafka, context, (match) => measureTransactions(match, load, context.options.seconds)),
+  ),
 ];
 
 /** The parts of `--vs kafka --nodes 3`: three replicas and `acks=all`. */
