@@ -13,12 +13,14 @@ import { compareCopy } from '../transactions/compare-copy.ts';
 import { Copier, type CopierProgram, copierPrograms } from '../transactions/copier.ts';
 import { type Arena, copyFaults, hangMsMax, nextCommit } from '../transactions/copy-faults.ts';
 
-const recordCount = Number(process.env['OTTLA_E2E_RECORDS'] ?? 50_000);
+const recordCount = Number(process.env['OTTLA_E2E_TRANSACTION_RECORDS'] ?? 50_000);
 const rounds = Number(process.env['OTTLA_E2E_TRANSACTION_ROUNDS'] ?? 1);
 const firstSeed = Number(process.env['OTTLA_E2E_SEED'] ?? 1);
 const topic = 'packages';
 const output = `${topic}-copy`;
 const partitions = 3;
+/** Each node still has coordinators of both kinds. The default of 50 makes each restart expensive. */
+const fewCoordinators = { OTTLA_OFFSETS_TOPIC_NUM_PARTITIONS: '6', OTTLA_TRANSACTION_STATE_LOG_NUM_PARTITIONS: '6' };
 /** The input arrives in chunks, so that the copiers work during each fault. */
 const chunks = { beforeFault: 5, duringFault: 60, pauseMs: 250 };
 const chunkCount = copyFaults.length * (chunks.beforeFault + chunks.duringFault);
@@ -26,12 +28,15 @@ const chunkCount = copyFaults.length * (chunks.beforeFault + chunks.duringFault)
 /** The problems of all rounds. */
 export async function runTransactions(): Promise<string[]> {
   const { records, origin } = loadDataset(recordCount);
-  if (records.length < chunkCount) return [`OTTLA_E2E_RECORDS must be at least ${chunkCount}`];
+  if (records.length < chunkCount) return [`OTTLA_E2E_TRANSACTION_RECORDS must be at least ${chunkCount}`];
   const programs = await copierPrograms();
   const problems: string[] = [];
   for (let seed = firstSeed; seed < firstSeed + rounds && programs.length > 0; seed += 1) {
     console.log(`  seed ${seed}: ${origin}`);
-    const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true });
+    const cluster = await RealCluster.started(undefined, undefined, {
+      withoutProxies: true,
+      envOf: () => fewCoordinators,
+    });
     try {
       problems.push(...(await runRound(cluster, programs, records, seed)).map((problem) => `seed ${seed}: ${problem}`));
     } finally {

@@ -14,6 +14,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** The Java client as a copier; see copier-flags.ts. */
 public class Copier {
+  /** With the default of 30 s, the client waits for a suspended node until it continues. */
+  private static final int requestTimeoutMs = 3_000;
   private static final Map<String, String> flags = new HashMap<>();
 
   public static void main(String[] parameters) {
@@ -31,7 +33,8 @@ public class Copier {
         Map.<String, Object>of(
             "bootstrap.servers", flags.get("bootstrap"),
             "transactional.id", flags.get("id"),
-            "transaction.timeout.ms", flags.get("timeout-ms")),
+            "transaction.timeout.ms", flags.get("timeout-ms"),
+            "request.timeout.ms", requestTimeoutMs),
         new ByteArraySerializer(), new ByteArraySerializer());
     producer.initTransactions();
     var consumer = new KafkaConsumer<>(
@@ -43,6 +46,7 @@ public class Copier {
             "isolation.level", "read_committed",
             "session.timeout.ms", flags.get("session-ms"),
             "heartbeat.interval.ms", 500,
+            "request.timeout.ms", requestTimeoutMs,
             "max.poll.records", 500),
         new ByteArrayDeserializer(), new ByteArrayDeserializer());
     consumer.subscribe(List.of(flags.get("topic")));
