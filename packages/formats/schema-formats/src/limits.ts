@@ -23,3 +23,9 @@ export const incompatibilitiesMax = 100;
 
 /** The characters of a name with its namespace. Each use of a type repeats them. */
 export const nameLengthMax = 1_000;
+
+/** Levels of messages in a Protobuf file, and in the value of an option. `protoc` allows 31. */
+export const protobufDepthMax = 40;
+
+/** The characters of a key of `patternProperties` that a comparison runs. A longer one counts as matching every name. */
+export const patternLengthMax = 1_000;

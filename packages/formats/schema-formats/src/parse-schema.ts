@@ -12,8 +12,8 @@ type Parser = (text: string, references: readonly ReferencedSchema[], strict: bo
 
 const parsers: Record<SchemaType, () => Promise<Parser>> = {
   AVRO: async () => (await import('./avro/avro-schema.ts')).parseAvro,
-  JSON: async () => refuse('schema', 'JSON Schema is not supported'),
-  PROTOBUF: async () => refuse('schema', 'Protobuf is not supported'),
+  JSON: async () => (await import('./json/json-schema.ts')).parseJsonSchema,
+  PROTOBUF: async () => (await import('./protobuf/protobuf-schema.ts')).parseProtobuf,
 };
 
 /** Parses and validates a schema. Rejects with a `SchemaError`. */

@@ -1,0 +1,238 @@
+/** Writes a syntax tree in the layout of Confluent's registry, without comments. */
+import { byText } from '../json-text.ts';
+import { wordDefault } from './check.ts';
+import {
+  type Declaration,
+  type EnumNode,
+  type ExtendNode,
+  enumNumberMax,
+  type FieldNode,
+  type FileNode,
+  fieldNumberMax,
+  isSet,
+  jsonNameOf,
+  type MessageNode,
+  type MethodType,
+  type OptionNode,
+  type OptionValue,
+  type RangeNode,
+  type Scope,
+  type ServiceNode,
+  type TypeName,
+} from './syntax.ts';
+import { escaped } from './tokens.ts';
+
+/** What the normalized form needs from the linker. */
+export interface Normalizing {
+  /** The same options with full names, and one value for each. */
+  options(options: readonly OptionNode[]): readonly OptionNode[];
+  /** The message with `map_entry` that a type stands for. */
+  mapEntry(type: TypeName): MessageNode | undefined;
+}
+
+/** The normalized form sorts fields, imports and options and has full names. Messages keep their order: records refer to it. */
+export function printProto(file: FileNode, normalizing?: Normalizing): string {
+  return new Printer(file, normalizing).file();
+}
+
+/** A value in Protobuf's text format. */
+export function printValue(value: OptionValue, normalize = false): string {
+  if (value.kind === 'word') return value.text;
+  if (value.kind === 'string') return `"${escaped(value.bytes)}"`;
+  if (value.kind === 'list')
+    return enclosed(
+      '[',
+      value.items.map((item) => printValue(item, normalize)),
+      ']',
+    );
+  const fields = normalize ? [...value.fields].sort(([a], [b]) => byText(a, b)) : [...value.fields];
+  return enclosed(
+    '{',
+    fields.map(([key, field]) => `${key}: ${printValue(field, normalize)}`),
+    '}',
+  );
+}
+
+class Printer {
+  readonly #file: FileNode;
+  readonly #normal: Normalizing | undefined;
+
+  constructor(file: FileNode, normal: Normalizing | undefined) {
+    this.#file = file;
+    this.#normal = normal;
+  }
+
+  file(): string {
+    const { syntax, package: name, imports, options, services } = this.#file;
+    const omitted = syntax === undefined || (syntax === 'proto2' && this.#normal !== undefined);
+    const importLines = [undefined, 'public', 'weak'].flatMap((kind) => {
+      const paths = new Set(imports.filter(({ modifier }) => modifier === kind).map(({ path }) => path));
+      const start = kind === undefined ? 'import' : `import ${kind}`;
+      return this.#sorted([...paths], byText).map((path) => `${start} "${escaped(Buffer.from(path))}";\n`);
+    });
+    return (
+      (omitted ? '' : `${syntax === '2023' ? 'edition' : 'syntax'} = "${syntax}";\n`) +
+      (name === undefined ? '' : `package ${name};\n`) +
+      sections([
+        importLines,
+        this.#statements(options),
+        this.#types(this.#file),
+        this.#extends(this.#file.extends),
+        services.map((service) => this.#service(service)),
+      ])
+    );
+  }
+
+  #sorted<T>(items: readonly T[], compare: (a: T, b: T) => number): readonly T[] {
+    return this.#normal === undefined ? items : items.toSorted(compare);
+  }
+
+  #name(type: TypeName): string {
+    return this.#normal === undefined ? type.text : (type.resolved ?? type.text);
+  }
+
+  #types({ messages, enums }: Scope): string[] {
+    return [
+      ...messages
+        .filter(({ options }) => this.#normal === undefined || !isSet(options, 'map_entry'))
+        .map((message) => this.#message(`message ${message.name}`, message)),
+      ...enums.map((node) => this.#enum(node)),
+    ];
+  }
+
+  #message(head: string, message: MessageNode): string {
+    const members = new Map<Declaration | undefined, FieldNode[]>();
+    for (const field of this.#sorted(message.fields, byNumber))
+      if (members.get(field.oneof)?.push(field) === undefined) members.set(field.oneof, [field]);
+    const oneofs = [...members].flatMap(([oneof, fields]) =>
+      oneof === undefined
+        ? []
+        : block(`oneof ${oneof.name}`, [this.#statements(oneof.options), ...this.#fields(fields)]),
+    );
+    const [plain, groups] = this.#fields(members.get(undefined) ?? []);
+    const extensions = message.extensions.flatMap(({ ranges, options }) =>
+      (this.#normal === undefined ? [ranges] : ranges.map((range) => [range])).map((ranges) => ({ ranges, options })),
+    );
+    return block(head, [
+      this.#reserved(message.reserved, fieldNumberMax),
+      this.#statements(message.options),
+      plain,
+      oneofs,
+      groups,
+      this.#sorted(extensions, (a, b) => byStart(a.ranges, b.ranges)).map(
+        ({ ranges, options }) => `extensions ${this.#ranges(ranges, fieldNumberMax)}${this.#list(options)};\n`,
+      ),
+      this.#extends(message.extends),
+      this.#types(message),
+    ]);
+  }
+
+  #fields(fields: readonly FieldNode[]): [plain: string[], groups: string[]] {
+    const [plain, groups]: [string[], string[]] = [[], []];
+    for (const field of fields) (field.group === undefined ? plain : groups).push(this.#field(field));
+    return [plain, groups];
+  }
+
+  #field(field: FieldNode): string {
+    const { name, type, group, jsonName, at } = field;
+    let value = field.default;
+    if (value?.kind === 'word' && this.#normal !== undefined)
+      value = { kind: 'word', text: wordDefault(value.text, type.text) ?? value.text };
+    const special: OptionNode[] = value === undefined ? [] : [{ name: ['default'], value, at }];
+    if (jsonName !== undefined && (this.#normal === undefined || jsonName !== jsonNameOf(name)))
+      special.push({ name: ['json_name'], value: { kind: 'string', bytes: Buffer.from(jsonName) }, at });
+    const end = `= ${field.number}${this.#list(field.options, special)}`;
+    const label = field.label === undefined ? '' : `${field.label} `;
+    if (group !== undefined) return this.#message(`${label}group ${group.name} ${end}`, group);
+    const [key, item] = this.#normal?.mapEntry(type)?.fields.toSorted(byNumber) ?? [];
+    const mapKey = key?.type.text ?? field.mapKey;
+    if (mapKey === undefined) return `${label}${this.#name(type)} ${name} ${end};\n`;
+    return `map<${mapKey}, ${this.#name(item?.type ?? type)}> ${name} ${end};\n`;
+  }
+
+  #enum({ name, reserved, options, values }: EnumNode): string {
+    // The first number is the default, so it stays in front.
+    const rank = ({ number }: { number: number }): number => Number(number !== values[0]?.number);
+    const lines = this.#sorted(values, (a, b) => rank(a) - rank(b) || byNumber(a, b) || byText(a.name, b.name)).map(
+      (value) => `${value.name} = ${value.number}${this.#list(value.options)};\n`,
+    );
+    return block(`enum ${name}`, [
+      [...this.#reserved(reserved, enumNumberMax), ...this.#statements(options), ...lines],
+    ]);
+  }
+
+  #extends(nodes: readonly ExtendNode[]): string[] {
+    const merged = new Map<unknown, { name: string; fields: FieldNode[] }>();
+    for (const node of nodes) {
+      const name = this.#name(node.extendee);
+      const key = this.#normal === undefined ? node : name;
+      const entry = merged.get(key) ?? { name, fields: [] };
+      for (const field of node.fields) entry.fields.push(field);
+      merged.set(key, entry);
+    }
+    return Array.from(merged.values(), ({ name, fields }) =>
+      block(`extend ${name}`, [this.#sorted(fields, byNumber).map((field) => this.#field(field))]),
+    );
+  }
+
+  #service({ name, options, methods }: ServiceNode): string {
+    const typeOf = ({ stream, type }: MethodType): string => `(${stream ? 'stream ' : ''}${this.#name(type)})`;
+    const lines = methods.map((method) => {
+      const head = `rpc ${method.name} ${typeOf(method.input)} returns ${typeOf(method.output)}`;
+      const statements = this.#statements(method.options);
+      return `${statements.length === 0 ? head : block(head, [statements]).trimEnd()};\n`;
+    });
+    return block(`service ${name}`, [this.#statements(options), lines]);
+  }
+
+  #reserved(statements: readonly (readonly (RangeNode | string)[])[], max: number): string[] {
+    const lists = this.#normal === undefined ? statements : statements.flat().map((item) => [item]);
+    return this.#sorted(lists, byStart).map((items) => `reserved ${this.#ranges(items, max)};\n`);
+  }
+
+  #ranges(items: readonly (RangeNode | string)[], max: number): string {
+    const textOf = (item: RangeNode | string): string => {
+      if (typeof item === 'string') return this.#file.syntax === '2023' ? item : `"${item}"`;
+      const last = item.to === 'max' ? max : item.to;
+      if (last === undefined || (last === item.from && this.#normal !== undefined)) return String(item.from);
+      return `${item.from} to ${last === max ? 'max' : last}`;
+    };
+    return items.map(textOf).join(', ');
+  }
+
+  #options(options: readonly OptionNode[], special: readonly OptionNode[]): string[] {
+    const all = this.#normal?.options(options) ?? options;
+    const keyOf = ({ name }: OptionNode): string => name[0]?.replace('(', '') ?? '';
+    return [...this.#sorted(all, (a, b) => byText(keyOf(a), keyOf(b))), ...special].map(
+      ({ name, value }) => `${name.join('.')} = ${printValue(value, this.#normal !== undefined)}`,
+    );
+  }
+
+  #statements(options: readonly OptionNode[]): string[] {
+    return this.#options(options, []).map((option) => `option ${option};\n`);
+  }
+
+  #list(options: readonly OptionNode[], special: readonly OptionNode[] = []): string {
+    const items = this.#options(options, special);
+    if (items.length === 0) return '';
+    return items.length === 1 ? ` [${items.join()}]` : ` ${enclosed('[', items, ']')}`;
+  }
+}
+
+const byNumber = (a: { number: number }, b: { number: number }): number => a.number - b.number;
+
+/** Numbers come before names. */
+function byStart([a = '']: readonly (RangeNode | string)[], [b = '']: readonly (RangeNode | string)[]): number {
+  if (typeof a === 'string') return typeof b === 'string' ? byText(a, b) : 1;
+  return typeof b === 'string' ? -1 : a.from - b.from;
+}
+
+const indented = (text: string): string => text.replace(/[^\n]*\n/g, '  $&');
+
+const sections = (all: readonly (readonly string[])[], each = (text: string): string => text): string =>
+  all.map((lines) => (lines.length === 0 ? '' : `\n${each(lines.join(''))}`)).join('');
+
+const block = (head: string, all: readonly (readonly string[])[]): string => `${head} {${sections(all, indented)}}\n`;
+
+const enclosed = (opening: string, items: readonly string[], closing: string): string =>
+  `${opening}\n${items.length === 0 ? '' : indented(`${items.join(',\n')}\n`)}${closing}`;

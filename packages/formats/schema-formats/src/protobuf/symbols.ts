@@ -1,0 +1,79 @@
+/** The names that a file and its imports declare, and Protobuf's rule for looking one up. */
+import { Budget } from '../budget.ts';
+import { nameLengthMax } from '../limits.ts';
+import { excerpt, refuse } from '../schema-error.ts';
+import { joined, type MessageNode } from './syntax.ts';
+
+export interface Declared {
+  readonly kind: 'message' | 'enum' | 'extension' | 'other';
+  readonly file: string;
+  /** Set for a message with `map_entry`. */
+  readonly mapEntry?: MessageNode | undefined;
+}
+
+/** The names of all files of one schema. */
+export class SymbolTable {
+  readonly budget: Budget = new Budget();
+  readonly names: Map<string, Declared> = new Map();
+}
+
+/** The view of one file. */
+export class FileSymbols {
+  readonly table: SymbolTable;
+  readonly file: string;
+  readonly #visible: ReadonlySet<string>;
+  readonly #positionOf: (at: number) => string;
+
+  constructor(table: SymbolTable, file: string, imported: Iterable<string>, positionOf: (at: number) => string) {
+    this.table = table;
+    this.file = file;
+    this.#visible = new Set([file, ...imported]);
+    this.#positionOf = positionOf;
+  }
+
+  refuse(at: number, problem: string): never {
+    return refuse(this.#positionOf(at), problem);
+  }
+
+  /** Returns the full name. */
+  declare(scope: string, node: { name: string; at: number }, kind: Declared['kind'], mapEntry?: MessageNode): string {
+    const name = joined(scope, node.name);
+    if (name.length > nameLengthMax) this.refuse(node.at, `a full name has more than ${nameLengthMax} characters`);
+    const other = this.table.names.get(name)?.file;
+    if (other !== undefined)
+      this.refuse(node.at, `'${name}' is already defined${other === this.file ? '' : ` in '${other}'`}`);
+    this.table.budget.spend();
+    this.table.names.set(name, { kind, file: this.file, mapEntry });
+    return name;
+  }
+
+  /** Searches from the innermost scope outwards. */
+  find(
+    text: string,
+    scope: string,
+    kinds: readonly Declared['kind'][],
+    anywhere = false,
+  ): [string, Declared] | undefined {
+    const isFull = text.startsWith('.');
+    for (let outer = isFull ? '' : scope; ; outer = outer.slice(0, Math.max(0, outer.lastIndexOf('.')))) {
+      this.table.budget.spend(1 + (text.length >> 10));
+      const name = joined(outer, isFull ? text.slice(1) : text);
+      const found = this.table.names.get(name);
+      if (found !== undefined && kinds.includes(found.kind) && (anywhere || this.#visible.has(found.file)))
+        return [name, found];
+      if (outer === '') return undefined;
+    }
+  }
+
+  require(
+    { text, at }: { text: string; at: number },
+    scope: string,
+    kinds: readonly Declared['kind'][],
+  ): [string, Declared] {
+    const found = this.find(text, scope, kinds);
+    if (found !== undefined) return found;
+    const file = this.find(text, scope, kinds, true)?.[1].file;
+    const remedy = file === undefined ? 'define it, or import its file' : `add import "${file}";`;
+    return this.refuse(at, `'${excerpt(text)}' is not a known ${kinds.join(' or ')}; ${remedy}`);
+  }
+}

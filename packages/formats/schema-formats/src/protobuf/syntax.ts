@@ -1,0 +1,128 @@
+/** The syntax tree of a `.proto` file. `at` is the offset in the text. */
+import { FieldDescriptorProto_Type as Type } from '@bufbuild/protobuf/wkt';
+
+export interface FileNode extends Scope {
+  syntax: 'proto2' | 'proto3' | '2023' | undefined;
+  package: string | undefined;
+  readonly imports: { readonly path: string; readonly modifier: string | undefined; readonly at: number }[];
+  readonly services: ServiceNode[];
+}
+
+/** What a file and a message can both contain. */
+export interface Scope {
+  readonly options: OptionNode[];
+  readonly messages: MessageNode[];
+  readonly enums: EnumNode[];
+  readonly extends: ExtendNode[];
+}
+
+export interface Declaration {
+  readonly name: string;
+  readonly at: number;
+  readonly options: OptionNode[];
+}
+
+export interface MessageNode extends Declaration, Scope {
+  /** Includes the fields of oneofs. */
+  readonly fields: FieldNode[];
+  readonly oneofs: Declaration[];
+  /** One list for each statement. */
+  readonly reserved: (RangeNode | string)[][];
+  readonly extensions: { readonly ranges: RangeNode[]; readonly options: OptionNode[] }[];
+}
+
+export interface FieldNode extends Declaration {
+  readonly label: 'optional' | 'required' | 'repeated' | undefined;
+  /** Of a map: the type of its values. */
+  readonly type: TypeName;
+  readonly mapKey: string | undefined;
+  readonly number: number;
+  readonly oneof: Declaration | undefined;
+  readonly group: MessageNode | undefined;
+  readonly default: OptionValue | undefined;
+  readonly jsonName: string | undefined;
+}
+
+export interface TypeName {
+  readonly text: string;
+  readonly at: number;
+  /** Set by the linker, unless the type is a scalar: the full name with a dot in front. */
+  resolved?: string;
+}
+
+export interface EnumNode extends Declaration {
+  readonly values: (Declaration & { readonly number: number })[];
+  readonly reserved: (RangeNode | string)[][];
+}
+
+export interface ExtendNode {
+  readonly extendee: TypeName;
+  readonly fields: FieldNode[];
+}
+
+export interface ServiceNode extends Declaration {
+  readonly methods: (Declaration & { readonly input: MethodType; readonly output: MethodType })[];
+}
+
+export interface MethodType {
+  readonly stream: boolean;
+  readonly type: TypeName;
+}
+
+/** `to` is inclusive. */
+export interface RangeNode {
+  readonly from: number;
+  readonly to: number | 'max' | undefined;
+}
+
+export interface OptionNode {
+  /** The parts between dots. The name of an extension keeps its parentheses. */
+  readonly name: readonly string[];
+  readonly value: OptionValue;
+  readonly at: number;
+}
+
+export type OptionValue =
+  | { readonly kind: 'word'; readonly text: string }
+  | { readonly kind: 'string'; readonly bytes: Buffer }
+  | { readonly kind: 'list'; readonly items: OptionValue[] }
+  | { readonly kind: 'message'; readonly fields: Map<string, OptionValue> };
+
+export const fieldNumberMax: number = 2 ** 29 - 1;
+export const enumNumberMax: number = 2 ** 31 - 1;
+
+export const scalarTypes: ReadonlyMap<string, Type> = new Map([
+  ['double', Type.DOUBLE],
+  ['float', Type.FLOAT],
+  ['int64', Type.INT64],
+  ['uint64', Type.UINT64],
+  ['int32', Type.INT32],
+  ['fixed64', Type.FIXED64],
+  ['fixed32', Type.FIXED32],
+  ['bool', Type.BOOL],
+  ['string', Type.STRING],
+  ['bytes', Type.BYTES],
+  ['uint32', Type.UINT32],
+  ['sfixed32', Type.SFIXED32],
+  ['sfixed64', Type.SFIXED64],
+  ['sint32', Type.SINT32],
+  ['sint64', Type.SINT64],
+]);
+
+/** The name of a scalar type in a `.proto` file. */
+export const scalarName = (type: number): string => (Type[type] ?? 'unknown').toLowerCase();
+
+export const emptyScope = (): Scope => ({ options: [], messages: [], enums: [], extends: [] });
+
+export const joined = (scope: string, name: string): string => (scope === '' ? name : `${scope}.${name}`);
+
+export const jsonNameOf = (name: string): string => name.replace(/_+(.?)/g, (_, next: string) => next.toUpperCase());
+
+/** Whether a flag such as `map_entry` is set. */
+export function isSet(options: readonly OptionNode[], flag: string): boolean {
+  const value = options.findLast(({ name }) => name.length === 1 && name[0] === flag)?.value;
+  return value?.kind === 'word' && value.text === 'true';
+}
+
+/** The last number of a range. */
+export const lastOf = ({ from, to }: RangeNode, max: number): number => (to === 'max' ? max : (to ?? from));
