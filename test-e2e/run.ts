@@ -35,6 +35,7 @@ import { runReleased } from './suites/released.ts';
 import { runReplication } from './suites/replication.ts';
 import { runRoles } from './suites/roles.ts';
 import { runRunbook } from './suites/runbook.ts';
+import { runSecure } from './suites/secure.ts';
 import { runStalls } from './suites/stalls.ts';
 import { runStart } from './suites/start.ts';
 import { runStops } from './suites/stops.ts';
@@ -89,6 +90,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   stops: runStops,
   stalls: runStalls,
   upgrade: runUpgrade,
+  secure: runSecure,
   kubernetes: runKubernetes,
   frozen: runFrozen,
   histories: runHistories,

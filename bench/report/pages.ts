@@ -19,6 +19,7 @@ export interface Section {
 /** The scenarios whose figures stand on the first page, with their headings there. */
 const mainSections: Readonly<Record<string, string>> = {
   kafka: 'One node: throughput and memory',
+  'kafka-tls': 'One node: throughput with TLS',
   'kafka-latency': 'One node: latency',
   'kafka-transactions': 'One node: transactions',
   'kafka-start': 'One node: start',

@@ -3,15 +3,13 @@ import { createTopic, withAdmin } from '../../test-e2e/lib/topics.ts';
 import { sleep } from '../lib/pace.ts';
 import { cpuSecondsOf } from '../lib/process-stat.ts';
 import type { Input } from './inputs.ts';
-import { kcatConsume, kcatProduce } from './kcat.ts';
+import { type KcatServer, kcatConsume, kcatProduce } from './kcat.ts';
 
 /** A started server, or a cluster of several nodes. */
-export interface Candidate {
+export interface Candidate extends KcatServer {
   readonly name: 'Ottla' | 'Kafka';
   /** The port of its first node. */
   readonly port: number;
-  /** `host:port` of all nodes, separated by commas. */
-  readonly bootstrap: string;
   readonly pids: readonly number[];
 }
 
@@ -51,7 +49,7 @@ export async function dropTopic({ port }: Candidate, topic: string): Promise<voi
 
 /** Produces a whole input to a topic. Throws if the topic does not have all of it afterwards. */
 export async function produceAll(to: Candidate, topic: string, input: Input, acks: 'all' | '1'): Promise<KcatRun> {
-  const run = await timed(to, input, () => kcatProduce(to.bootstrap, topic, input, acks));
+  const run = await timed(to, input, () => kcatProduce(to, topic, input, acks));
   const offsets = await withAdmin(`127.0.0.1:${to.port}`, (admin) => admin.fetchTopicOffsets(topic));
   const stored = Number(offsets[0]?.high ?? 0);
   if (stored !== input.records) throw new Error(`${to.name} has ${stored} of ${input.records} records in ${topic}`);
@@ -60,7 +58,7 @@ export async function produceAll(to: Candidate, topic: string, input: Input, ack
 
 /** Consumes a whole input from a topic. */
 export function consumeAll(from: Candidate, topic: string, input: Input): Promise<KcatRun> {
-  return timed(from, input, () => kcatConsume(from.bootstrap, topic, input.records));
+  return timed(from, input, () => kcatConsume(from, topic, input.records));
 }
 
 async function timed({ pids }: Candidate, input: Input, work: () => Promise<number>): Promise<KcatRun> {

@@ -15,6 +15,7 @@ import { findOpenLoop } from './open-loop-client.ts';
 import { measureStall } from './stall.ts';
 import { withClusters } from './three-nodes.ts';
 import { measureThroughput, type ThroughputPlan } from './throughput.ts';
+import { withTlsServers } from './tls-servers.ts';
 import { findTransactionLoad, measureTransactions } from './transactions.ts';
 import { withServers } from './two-servers.ts';
 
@@ -29,6 +30,14 @@ const replicated: ThroughputPlan = {
   topics: 'one partition with three replicas',
 };
 
+const encrypted: ThroughputPlan = {
+  id: 'kafka-tls',
+  produce: [{ acks: '1', wanted: '>= 1' }],
+  consumes: true,
+  consumeWanted: '>= 1',
+  topics: 'one partition, with TLS',
+};
+
 /** The parts of `--vs kafka`. */
 export const besideOneNode: readonly Scenario[] = [
   besideKafka({ name: 'kafka', part: 'throughput', findClient: findKcat }, (context, kafka) =>
@@ -38,6 +47,11 @@ export const besideOneNode: readonly Scenario[] = [
       const throughput = await onInputs(context, (inputs) => measureThroughput(match, inputs));
       return merged([throughput, reportMemory(idle, residentPeak(match))]);
     }),
+  ),
+  besideKafka({ name: 'kafka-tls', part: 'tls', findClient: findKcat }, (context, kafka) =>
+    withTlsServers(kafka, context, (match) =>
+      onInputs(context, (inputs) => measureThroughput(match, inputs, encrypted)),
+    ),
   ),
   besideKafka({ name: 'kafka-latency', part: 'latency', findClient: findOpenLoop }, (context, kafka, program) =>
     withServers(kafka, context, (match) => measureLatency(match, { id: 'kafka', program, size: sizeOf(context) })),

@@ -1,5 +1,5 @@
 /** An Apache Kafka node with its default settings and heap, and the time until it accepts a record. */
-import { startKafkaProcess } from '../../test-e2e/lib/kafka-process.ts';
+import { type KafkaOptions, startKafkaProcess } from '../../test-e2e/lib/kafka-process.ts';
 import { untilFirstRecord } from '../lib/first-record.ts';
 
 /** A started server. */
@@ -15,9 +15,13 @@ export interface KafkaServer {
 const heapMegabytes = 1_024;
 
 /** Formats an empty directory and starts a server in it. Resolves when it has accepted a record. */
-export async function startKafka(classPath: string, folder: string): Promise<KafkaServer> {
+export async function startKafka(
+  classPath: string,
+  folder: string,
+  options: Pick<KafkaOptions, 'member' | 'settings'> = {},
+): Promise<KafkaServer> {
   const started = performance.now();
-  const { port, pid, ended, stop } = await startKafkaProcess({ classPath, folder, heapMegabytes });
+  const { port, pid, ended, stop } = await startKafkaProcess({ classPath, folder, heapMegabytes, ...options });
   await Promise.race([untilFirstRecord(port, 'first'), ended]);
   return { port, pid, firstRecordMs: performance.now() - started, stop };
 }

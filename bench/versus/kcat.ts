@@ -3,18 +3,29 @@ import { spawn } from 'node:child_process';
 import { endWithUs } from '../lib/cleanup.ts';
 import type { Input } from './inputs.ts';
 
+/** How kcat reaches a server. */
+export interface KcatServer {
+  /** `host:port` of all nodes, separated by commas. */
+  readonly bootstrap: string;
+  readonly kcatSettings?: readonly string[];
+}
+
 /** Options of kcat for producing. The queue has the records that the network cannot accept immediately. */
 const produceSettings = ['linger.ms=5', 'queue.buffering.max.kbytes=1048576', 'queue.buffering.max.messages=1000000'];
 
 /** Sends each line of a file as a record to partition 0. Returns the duration in seconds. */
-export function kcatProduce(bootstrap: string, topic: string, input: Input, acks: 'all' | '1'): Promise<number> {
+export function kcatProduce(server: KcatServer, topic: string, input: Input, acks: 'all' | '1'): Promise<number> {
   const settings = [`acks=${acks}`, ...produceSettings].flatMap((setting) => ['-X', setting]);
-  return timed(['-P', '-b', bootstrap, '-t', topic, '-p', '0', ...settings, '-l', input.file]);
+  return timed(['-P', ...flagsFor(server), '-t', topic, '-p', '0', ...settings, '-l', input.file]);
 }
 
 /** Reads this many records of partition 0 from its start and discards them. Returns the duration in seconds. */
-export function kcatConsume(bootstrap: string, topic: string, records: number): Promise<number> {
-  return timed(['-C', '-b', bootstrap, '-t', topic, '-p', '0', '-o', 'beginning', '-c', String(records), '-u']);
+export function kcatConsume(server: KcatServer, topic: string, records: number): Promise<number> {
+  return timed(['-C', ...flagsFor(server), '-t', topic, '-p', '0', '-o', 'beginning', '-c', String(records), '-u']);
+}
+
+function flagsFor({ bootstrap, kcatSettings = [] }: KcatServer): readonly string[] {
+  return ['-b', bootstrap, ...kcatSettings.flatMap((setting) => ['-X', setting])];
 }
 
 function timed(parameters: readonly string[]): Promise<number> {

@@ -29,6 +29,8 @@ export interface ThroughputPlan {
   /** The target of producing, by `acks`. */
   readonly produce: ReadonlyArray<{ readonly acks: '1' | 'all'; readonly wanted: string }>;
   readonly consumes: boolean;
+  /** The target of consuming. Default: `>= 0.9`. */
+  readonly consumeWanted?: string;
   /** Describes the topics in titles. */
   readonly topics: string;
 }
@@ -86,7 +88,7 @@ export async function measureThroughput(
       () => consumeAll(match.ottla, topic, input),
     );
     for (const to of [match.kafka, match.ottla]) await dropTopic(to, topic);
-    rows.push({ label, wanted: '>= 0.9', runs });
+    rows.push({ label, wanted: plan.consumeWanted ?? '>= 0.9', runs });
   }
   return report(rows, plan);
 }

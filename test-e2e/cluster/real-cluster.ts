@@ -31,6 +31,8 @@ export interface Surroundings {
   readonly dataOf?: ((id: number) => string) | undefined;
   /** Nodes connect to each other directly, so that nothing accepts connections for a dead one. They cannot be cut off. */
   readonly withoutProxies?: boolean;
+  /** Default: `OTTLA_E2E_LOG_LEVEL`, or `warn`. */
+  readonly logLevel?: string;
 }
 
 const bothRoles = 'metadata,broker';
@@ -105,7 +107,7 @@ export class RealCluster {
       ...place,
       ...(roles === bothRoles ? [] : ['--roles', roles]),
       '--log-level',
-      process.env['OTTLA_E2E_LOG_LEVEL'] ?? 'warn',
+      this.#surroundings.logLevel ?? process.env['OTTLA_E2E_LOG_LEVEL'] ?? 'warn',
     ];
   }
 

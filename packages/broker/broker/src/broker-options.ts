@@ -58,6 +58,8 @@ export interface BrokerOptions {
   readonly volumeBytes: () => Promise<number>;
   /** Measures some syncs in the log directory, in milliseconds. Undefined if the logs are in memory. */
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
+  /** The ports that other machines can use without a login, for `ottla doctor`. */
+  readonly openPorts?: readonly string[];
   /** The version of the program, as clients see it. */
   readonly version: string;
 }

@@ -61,3 +61,21 @@ export const logFlushMsMax = 1000;
 
 /** Worker threads of one node. Further tasks wait. */
 export const workersMax = 4;
+
+/** Milliseconds for a TLS handshake, from the opening of its connection. Then the connection is closed. */
+export const tlsHandshakeMsMax = 10_000;
+
+/** Unfinished TLS handshakes of one listener. Above: the oldest one is dropped. */
+export const tlsHandshakesMax = 1_024;
+
+/** Milliseconds that a gRPC client in plain text has to read why a TLS port refuses it. Then the connection is closed. */
+export const plainRefusalMsMax = 2_000;
+
+/** Milliseconds between two checks whether the PEM files of a node have changed. */
+export const pemCheckIntervalMs = 1_000;
+
+/** Bytes of one PEM file. A larger one is refused. */
+export const pemFileBytesMax: number = 1024 * 1024;
+
+/** Milliseconds before the end of its certificate from which a node warns. */
+export const certificateWarningMs: number = 14 * 86_400_000;

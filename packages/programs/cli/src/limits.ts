@@ -30,3 +30,6 @@ export const voterContactsMin = 4;
 export const readmissionRetryMs = 500;
 /** Bytes of a file with a new password. A larger one is refused. */
 export const passwordFileBytesMax = 8192;
+
+/** Bytes of a profile, or of a file with a password or a token. Above: refused. */
+export const smallFileBytesMax = 65_536;

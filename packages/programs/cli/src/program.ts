@@ -24,6 +24,7 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
   ['session', async () => (await import('./commands/session.ts')).addSessionCommands],
   ['snapshot', async () => (await import('./commands/snapshot.ts')).addSnapshotCommands],
   ['cluster', async () => (await import('./commands/cluster.ts')).addClusterCommands],
+  ['security', async () => (await import('./commands/security.ts')).addSecurityCommands],
   ['recover', async () => (await import('./commands/recover.ts')).addRecoverCommand],
   ['doctor', async () => (await import('./commands/doctor.ts')).addDoctorCommand],
 ]);

@@ -8,6 +8,13 @@ export * from './node/assemble.ts';
 export * from './node/node-error.ts';
 export type { NodePorts } from './node/ports-file.ts';
 export * from './run-node.ts';
+export {
+  initSecurity,
+  issueCertificates,
+  renewCertificates,
+  type SecurityFile,
+} from './security/security-directory.ts';
+export type { TestSecurity } from './security/test-security.ts';
 export { environmentWarnings } from './settings/environment-warnings.ts';
 export * from './settings/node-settings.ts';
 export * from './settings/resolve.ts';

@@ -65,3 +65,9 @@ export const tokenKeysPauseMs = 1000;
 export const tokenKeysTimeoutMs = 5000;
 /** Milliseconds between two attempts to create the first user while the metadata has no leader. */
 export const firstUserRetryMs = 200;
+/** Days for which the CA of `ottla security init` is valid. No certificate is valid for longer. */
+export const authorityDays = 3_650;
+/** Days for which a new certificate is valid by default. Apple's systems refuse more than 825. */
+export const certificateDaysDefault = 730;
+/** Milliseconds before its creation from which a certificate is valid, for machines whose clock is behind. */
+export const clockSkewMs = 3_600_000;

@@ -3,10 +3,11 @@
  * output.
  */
 import { isatty } from 'node:tty';
-import { hostAndPort, isError, messageOf, printable } from '@ottla/base';
+import { hostAndPort, isError, messageOf, printable, usesTls } from '@ottla/base';
 import { createPinoLogger } from '@ottla/platform-node';
 import { NodeError } from './node/node-error.ts';
 import type { ClientListener } from './settings/client-listeners.ts';
+import { securityWarnings } from './settings/cluster-warnings.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
 import { type Node, type PlatformChoice, startNodeWith } from './start-node.ts';
 
@@ -81,8 +82,9 @@ export function banner(node: Node, settings: NodeSettings): string {
     ...(ports.kafka === 0 ? [] : addresses('Kafka clients', hostAndPort(host, ports.kafka), settings.listeners.kafka)),
     ...addresses('gRPC, SDKs', hostAndPort(host, ports.grpc), settings.listeners.grpc),
     ...peer,
-    `  HTTP           http://${hostAndPort(host, ports.http)}/readyz`,
+    `  HTTP           ${usesTls(settings.security.http) ? 'https' : 'http'}://${hostAndPort(host, ports.http)}/readyz`,
     ...remarks,
+    ...securityWarnings(settings),
     'Stop it with Ctrl-C.',
     '',
   ]
@@ -92,8 +94,9 @@ export function banner(node: Node, settings: NodeSettings): string {
 
 /** One line for the only listener, or one for each named one. */
 function addresses(title: string, only: string, listeners: readonly ClientListener[]): readonly string[] {
-  const named = listeners.flatMap(({ name, host, port }) =>
-    name === undefined ? [] : [`${hostAndPort(host, port)} (${name.name})`],
-  );
-  return (named.length === 0 ? [only] : named).map((address) => `  ${title.padEnd(13)}  ${address}`);
+  return listeners.map(({ name, host, port, securityProtocol }) => {
+    const notes = new Set([name?.name, securityProtocol === 'PLAINTEXT' ? undefined : securityProtocol]);
+    const text = [...notes].filter((note) => note !== undefined).join(', ');
+    return `  ${title.padEnd(13)}  ${name === undefined ? only : hostAndPort(host, port)}${text && ` (${text})`}`;
+  });
 }

@@ -15,6 +15,7 @@ import { createRealMachines } from './embedded/real-machines.ts';
 import { type NodeIdentity, randomId } from './node/identity.ts';
 import { NodeError } from './node/node-error.ts';
 import type { NodePorts } from './node/ports-file.ts';
+import { withTestSecurity } from './security/test-security.ts';
 import { nodeSettings } from './settings/node-settings.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
 
@@ -32,6 +33,15 @@ import { resolveNodeSettings } from './settings/resolve.ts';
 export async function startCluster(options: StartClusterOptions = {}): Promise<Cluster> {
   const size = sizeOf(options);
   if (options.clock === 'virtual') return await startVirtual(options, size);
+  if (options.security !== true) return await startReal(options, size, []);
+  return await withTestSecurity({ ...options, nodeIds: idsOf(size) }, (defaults) => startReal(options, size, defaults));
+}
+
+async function startReal(
+  options: StartClusterOptions,
+  size: ClusterSize,
+  defaults: readonly SettingSource[],
+): Promise<Cluster> {
   const randomness = createNodeRandomness();
   const clusterId = (await clusterIdIn(options.dataDir)) ?? randomId(randomness);
   const host = options.host ?? '127.0.0.1';
@@ -41,7 +51,7 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<C
       host,
       ports: portsOf(ports.slice((id - 1) * listenersPerNode)),
     }));
-    return startOn(createRealMachines, options, { size, clusterId, places });
+    return startOn(createRealMachines, options, { size, clusterId, places, defaults });
   });
 }
 
@@ -69,6 +79,8 @@ interface ClusterPlan {
   readonly size: ClusterSize;
   readonly clusterId: string;
   readonly places: readonly MachinePlace[];
+  /** Settings that those of the options override. */
+  readonly defaults?: readonly SettingSource[];
 }
 
 async function startOn(
@@ -78,7 +90,9 @@ async function startOn(
 ): Promise<Cluster> {
   const { clusterId, places } = plan;
   const { logger = silentLogger, dataDir } = options;
-  const settings = places.map((_, index) => resolveNodeSettings([sourceOf(options, plan, index)]));
+  const settings = places.map((_, index) =>
+    resolveNodeSettings([sourceOf(options, plan, index), ...(plan.defaults ?? [])]),
+  );
   const errors = new PlannedErrors();
   const machines = createMachines({ places, isInMemory: dataDir === undefined, logger, errors });
   const members = machines.all.flatMap((machine, index) => {

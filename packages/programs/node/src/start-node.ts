@@ -22,17 +22,21 @@ import {
   createMemoryKeyValueStores,
   createNodePlatform,
   createPrometheusMetrics,
+  nodeClock,
   nodeTimers,
   type PrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
 import { type HttpListener, openHttpListener } from './http/http-listener.ts';
+import { HttpSecurity } from './http/http-security.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
 import { takeDataDirectory } from './node/data-directory.ts';
 import { NodeError } from './node/node-error.ts';
 import { outOfSyncText } from './node/not-ready-text.ts';
 import { type NodePorts, writePortsFile } from './node/ports-file.ts';
 import { StartWatch } from './node/start-watch.ts';
+import { type NodeTls, openNodeTls } from './security/node-tls.ts';
+import { type TestSecurity, withTestSecurity } from './security/test-security.ts';
 import { interBrokerListener } from './settings/client-listeners.ts';
 import { singleNodeWarnings } from './settings/cluster-warnings.ts';
 import { grantedMemory, withinGrantedMemory } from './settings/memory.ts';
@@ -53,6 +57,8 @@ export interface StartNodeOptions {
   readonly host?: string;
   /** Any other setting by its name: `{ 'log.retention.ms': 60_000 }`. */
   readonly settings?: Readonly<Record<string, SettingValue>>;
+  /** Requires TLS and a login, with a new CA and the super user `admin`. `Node.security` has what clients need. */
+  readonly security?: boolean;
   /** The logger of the node. Default: none. */
   readonly logger?: Logger;
 }
@@ -67,6 +73,8 @@ export interface Node {
   readonly kafkaBootstrap: string;
   /** `host:port` for the SDKs and other gRPC clients. */
   readonly grpcBootstrap: string;
+  /** Set with the option `security` of `startNode`. */
+  readonly security?: TestSecurity;
   /** Remarks for the operator, one sentence each. */
   readonly remarks: readonly string[];
   /**
@@ -89,8 +97,13 @@ export interface Node {
  */
 export async function startNode(options: StartNodeOptions): Promise<Node> {
   checkOptions(options);
-  const settings = resolveNodeSettings([sourceOf(options)]);
-  return startNodeWith(settings, { memory: options.memory === true, logger: options.logger ?? silentLogger });
+  const start = (defaults: readonly SettingSource[]): Promise<Node> =>
+    startNodeWith(resolveNodeSettings([sourceOf(options), ...defaults]), {
+      memory: options.memory === true,
+      logger: options.logger ?? silentLogger,
+    });
+  if (options.security !== true) return start([]);
+  return withTestSecurity({ ...options, nodeIds: [Number(options.settings?.['node.id'] ?? 1)] }, start);
 }
 
 /** A disk in memory. A node that is restarted on it finds its data. */
@@ -125,9 +138,12 @@ export interface ProcessControl {
 /** Starts a node from resolved settings. The command line program uses this function. */
 export async function startNodeWith(settings: NodeSettings, choice: PlatformChoice): Promise<Node> {
   const metrics = createPrometheusMetrics();
+  let tls: NodeTls | undefined;
   try {
-    return await startMeasured(withinGrantedMemory(settings, grantedMemory()), choice, metrics);
+    tls = openNodeTls(settings, { logger: choice.logger, clock: nodeClock, metrics });
+    return await startMeasured(withinGrantedMemory(settings, grantedMemory()), choice, metrics, tls);
   } catch (error) {
+    tls?.close();
     metrics.close();
     throw error;
   }
@@ -137,9 +153,11 @@ async function startMeasured(
   settings: NodeSettings,
   choice: PlatformChoice,
   metrics: PrometheusMetrics,
+  tls: NodeTls | undefined,
 ): Promise<Node> {
   const own = platformFor(choice, metrics);
-  const platform = choice.process?.wrap(own) ?? own;
+  const wrapped = choice.process?.wrap(own) ?? own;
+  const platform = tls === undefined ? wrapped : { ...wrapped, rpc: tls.withPeerChannels(wrapped.rpc) };
   const directory = choice.memory === false ? resolve(settings.dataDir) : '/ottla';
   let fail: (error: Error) => void = () => undefined;
   const failed = new Promise<Error>((settle) => {
@@ -151,12 +169,15 @@ async function startMeasured(
   // Lock the directory before any listener opens. If a node is started twice, the error then names the directory and
   // not a port of the first process.
   const lock = await takeDataDirectory(platform.files, directory);
-  const http = await openHttp(settings, state, metrics).catch(async (error: unknown) => {
-    await lock.release();
-    throw error;
-  });
+  const http = await openHttp(settings, state, metrics, new HttpSecurity(settings, tls, platform)).catch(
+    async (error: unknown) => {
+      await lock.release();
+      throw error;
+    },
+  );
   choice.process?.owns(async () => {
     metrics.close();
+    tls?.close();
     await own.workerPool.close();
     await http.close();
   });
@@ -165,9 +186,9 @@ async function startMeasured(
       fail(error);
       watch.giveUp(error);
     };
-    state.node = await assembleNode(platform, { settings, directory, lock, onFailure, watch });
+    state.node = await assembleNode(platform, { settings, directory, lock, onFailure, watch, tls });
     choice.process?.assembled(state.node);
-    return await handleOf(state.node, { platform, settings, directory, failed, metrics, state, http });
+    return await handleOf(state.node, { platform, settings, directory, failed, metrics, state, http, tls });
   } catch (error) {
     state.isStopping = true;
     // The reason for the failed start is more important than an error while closing.
@@ -189,9 +210,15 @@ interface NodeState {
 }
 
 /** Opens the first listener, so that operators can see which nodes a start waits for. */
-async function openHttp(settings: NodeSettings, state: NodeState, metrics: PrometheusMetrics): Promise<HttpListener> {
+async function openHttp(
+  settings: NodeSettings,
+  state: NodeState,
+  metrics: PrometheusMetrics,
+  security: HttpSecurity,
+): Promise<HttpListener> {
   try {
     return await openHttpListener(settings.host, settings.httpPort, {
+      security,
       notReadyBecause: () => notReadyBecause(state, settings),
       notServingBecause: () => (isServing(state) ? undefined : notReadyBecause(state, settings)),
       notInSyncBecause: () => notReadyBecause(state, settings) ?? outOfSyncBecause(state.node),
@@ -236,6 +263,7 @@ async function handleOf(
     readonly metrics: PrometheusMetrics;
     readonly state: NodeState;
     readonly http: HttpListener;
+    readonly tls: NodeTls | undefined;
   },
 ): Promise<Node> {
   const { platform, settings, directory, failed, metrics, state, http } = context;
@@ -250,6 +278,7 @@ async function handleOf(
   const stopOnce = (): Promise<void> => {
     state.isStopping = true;
     metrics.close();
+    context.tls?.close();
     return stop(node, http, platform);
   };
   return {
@@ -291,7 +320,7 @@ function platformFor({ memory, logger, aroundTimers }: PlatformChoice, metrics: 
   return { ...createNodePlatform(common), ...(memory === true ? createMemoryDisk() : memory) };
 }
 
-const optionNames = ['dataDir', 'memory', 'ports', 'host', 'settings', 'logger'];
+const optionNames = ['dataDir', 'memory', 'ports', 'host', 'settings', 'security', 'logger'];
 
 function checkOptions(options: StartNodeOptions): void {
   const unknown = Object.keys(options).find((name) => !optionNames.includes(name));

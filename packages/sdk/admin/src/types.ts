@@ -276,6 +276,8 @@ export interface NodeExamination {
   readonly clockErrorMs: number;
   /** The most files and connections that the process may open; undefined if unknown. */
   readonly openFilesMax: number | undefined;
+  /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. Missing if there are none. */
+  readonly openPorts?: readonly string[];
   readonly disk: {
     readonly directory: string;
     /** -1 if unknown. */

@@ -19,6 +19,7 @@ export * from './platform.ts';
 export * from './retry/retry-plan.ts';
 export * from './serialization/serdes.ts';
 export * from './serialization/serializer.ts';
+export { type TlsOptions, tlsRequestOptions } from './tls-options.ts';
 export * from './transactional-reader.ts';
 export * from './unknown-options.ts';
 export * from './wait.ts';

@@ -1,10 +1,11 @@
 /** The common options of all clients, and their validation. */
-import type { Logger } from '@ottla/base';
+import type { Logger, TlsClient } from '@ottla/base';
 import { objectArgument, objectOption, shown, textArgument } from './arguments.ts';
 import { parseAddress, type ServerAddress } from './connection/address.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import { type Credentials, credentialsOf, type SaslOptions } from './login/sasl-options.ts';
 import type { ClientPlatform } from './platform.ts';
+import { type TlsOptions, tlsClientOf } from './tls-options.ts';
 
 /** Options of every client. */
 export interface ClientOptions {
@@ -13,6 +14,8 @@ export interface ClientOptions {
    * Default: `127.0.0.1:9093`.
    */
   readonly bootstrapServers?: string | readonly string[];
+  /** Encrypts all connections. `true` trusts the CAs of Node. Default: plain text. */
+  readonly tls?: boolean | TlsOptions | undefined;
   /** A name for the server's logs. Default: `ottla-client`. */
   readonly clientId?: string;
   /** The login: `{ username, password }`, or `{ token }` with a token or a function that returns one. Default: none. */
@@ -34,6 +37,7 @@ export interface ClientOptions {
 /** All options with their effective values. */
 export interface ClientSettings {
   readonly bootstrapServers: readonly ServerAddress[];
+  readonly tls?: TlsClient;
   readonly clientId: string;
   readonly credentials?: Credentials | undefined;
   readonly requestTimeoutMs: number;
@@ -56,6 +60,7 @@ export function resolveClientOptions(options: ClientOptions): ClientSettings {
   objectOption('logger', options.logger, ['debug', 'info', 'warn', 'error']);
   return {
     bootstrapServers: texts.map((text) => parseAddress(text)),
+    ...(options.tls === undefined || options.tls === false ? {} : { tls: tlsClientOf(options.tls) }),
     clientId: textArgument('clientId', options.clientId ?? 'ottla-client'),
     credentials: credentialsOf(options.sasl),
     requestTimeoutMs: integerOption('requestTimeoutMs', options.requestTimeoutMs ?? 30_000, 1),

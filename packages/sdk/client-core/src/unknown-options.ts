@@ -21,14 +21,13 @@ export interface KnownOptions<Options = unknown> {
   readonly outer?: KnownOptions;
 }
 
-const noSecurity = 'this client has no encryption yet, and connects in plain text';
-
 /** The options of every client. */
 export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'names' | 'renamed' | 'advice'>> = {
   names: {
     bootstrapServers: true,
     clientId: true,
     sasl: true,
+    tls: true,
     requestTimeoutMs: true,
     metadataMaxAgeMs: true,
     retryBackoffMs: true,
@@ -38,6 +37,7 @@ export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'name
   },
   renamed: {
     brokers: 'bootstrapServers',
+    ssl: 'tls',
     bootstrapBrokers: 'bootstrapServers',
     metadataBrokerList: 'bootstrapServers',
     hosts: 'bootstrapServers',
@@ -48,7 +48,7 @@ export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'name
     logLevel: 'logger',
     logCreator: 'logger',
   },
-  advice: { ssl: noSecurity, tls: noSecurity },
+  advice: {},
 };
 
 /** Logs one warning for each unknown option that has a value. */

@@ -21,6 +21,7 @@ export interface DiagnosisContext {
   readonly version: string;
   /** Measures some syncs in the log directory, in milliseconds. Undefined if the logs are in memory. */
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
+  readonly openPorts?: readonly string[];
   readonly cluster: ClusterService;
   readonly logManager: { readonly offline: { readonly length: number } };
 }
@@ -46,6 +47,7 @@ export interface NodeExamination {
   };
   readonly partitions: PartitionHealth;
   readonly kafka: Partial<NetworkAddress> | undefined;
+  readonly openPorts: readonly string[];
 }
 
 /** Examines this node for `ottla doctor`. */
@@ -60,7 +62,7 @@ export class DiagnosisService {
 
   /** Returns only an outcome if the caller is not authorized. */
   async examine(caller: Caller): Promise<NodeExamination | ProtocolOutcome> {
-    const { admission, metadata, version, clock, handlesMax, cluster } = this.#context;
+    const { admission, metadata, version, clock, handlesMax, cluster, openPorts = [] } = this.#context;
     if (!admission.authorize(caller, 'describe', clusterResource))
       return outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     const disk = await this.#disk();
@@ -69,7 +71,7 @@ export class DiagnosisService {
     const self = cluster.describe('kafka', options).nodes.find(({ id }) => id === nodeId);
     const kafka = self?.port === undefined ? undefined : { host: self.host ?? '', port: self.port };
     const partitions = this.#partitionHealth();
-    return { nodeId, version, timeMs: clock.wallMs(), openFilesMax: handlesMax, disk, partitions, kafka };
+    return { nodeId, version, timeMs: clock.wallMs(), openFilesMax: handlesMax, disk, partitions, kafka, openPorts };
   }
 
   async #disk(): Promise<NodeExamination['disk']> {

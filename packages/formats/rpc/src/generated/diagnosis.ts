@@ -39,6 +39,8 @@ export interface ExamineNodeResponse {
    * of the caller's connection. Missing if there is no such listener.
    */
   readonly kafka?: KafkaAddress | undefined;
+  /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. */
+  readonly openPorts: readonly string[];
 }
 
 /** Encodes and decodes {@link ExamineNodeResponse}. */
@@ -48,6 +50,10 @@ export const ExamineNodeResponse: MessageCodec<ExamineNodeResponse> = {
 };
 
 export function writeExamineNodeResponse(writer: ProtoWriter, message: ExamineNodeResponse): void {
+  for (let index = message.openPorts.length - 1; index >= 0; index -= 1) {
+    writer.string(message.openPorts[index] as string);
+    writer.tag(66);
+  }
   if (message.kafka !== undefined) {
     const mark7 = writer.written;
     writeKafkaAddress(writer, message.kafka);
@@ -92,6 +98,7 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
   let disk: LogDisk | undefined;
   let partitions: PartitionHealth | undefined;
   let kafka: KafkaAddress | undefined;
+  const openPorts: string[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -125,11 +132,15 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
         reader.leave(outer);
         break;
       }
+      case 66:
+        reader.element();
+        openPorts.push(reader.string());
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka };
+  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts };
 }
 
 /** The volume with the records. */

@@ -112,10 +112,11 @@ export class GrpcChannel implements RpcChannel {
   }
 
   #begin(): InnerChannel {
-    const { host, port, silenceMsMax } = this.#options;
+    const { host, port, silenceMsMax, tls } = this.#options;
     const connections = new MonitoredConnections({
       ...this.#ports,
       silenceMsMax,
+      secure: tls && ((socket) => tls.connect(socket, host)),
       stuck: () => this.#replace(connections),
     });
     const channel = new Channel(addressText(host, port), connections.credentials(), settings(this.#options));

@@ -22,6 +22,8 @@ export interface MonitoredConnectionsOptions {
   readonly timers: Timers;
   /** Undefined: only the first data is awaited. */
   readonly silenceMsMax: number | undefined;
+  /** Makes the TLS handshake, and resolves with the socket to use. Undefined: plain text. */
+  readonly secure?: ((socket: object) => Promise<object>) | undefined;
   /** Called if no connection was established in time. There is no socket to drop, so the channel must start again. */
   readonly stuck: () => void;
 }
@@ -45,16 +47,21 @@ export class MonitoredConnections {
     this.#options = options;
   }
 
-  /** Credentials without encryption. Through them this class gets the sockets. */
+  /** Through these credentials this class gets the sockets. The library itself encrypts nothing. */
   credentials(): ChannelCredentials {
     const plain = credentials.createInsecure();
     const createConnector = plain._createSecureConnector.bind(plain);
     plain._createSecureConnector = (...parameters) => {
       const connector = createConnector(...parameters);
       return {
-        connect: (socket) => {
+        connect: async (socket) => {
           this.#connected(socket);
-          return connector.connect(socket);
+          const { secure } = this.#options;
+          if (secure === undefined) return connector.connect(socket);
+          const secured = (await secure(socket)) as Socket;
+          this.#sockets.delete(socket);
+          this.#connected(secured);
+          return { socket: secured, secure: 'encrypted' in secured };
         },
         waitForReady: () => {
           this.#begin();

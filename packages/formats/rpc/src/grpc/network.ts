@@ -1,6 +1,6 @@
-/** The RPC port, implemented with gRPC: HTTP/2 without TLS, with the limits of limits.ts. */
+/** The RPC port, implemented with gRPC: HTTP/2 with or without TLS, with the limits of limits.ts. */
 import { logVerbosity, setLogVerbosity } from '@grpc/grpc-js';
-import type { BufferPool, Clock, RpcChannel, RpcNetwork, Timers } from '@ottla/base';
+import type { BufferPool, Clock, Logger, RpcChannel, RpcNetwork, Timers } from '@ottla/base';
 import { standardServices } from '../standard/standard-services.ts';
 import { GrpcChannel } from './channel.ts';
 import { type HostLookup, HostNames, systemHostNames } from './host-names.ts';
@@ -12,6 +12,8 @@ export interface GrpcNetworkOptions {
   readonly timers: Timers;
   /** The pool for large messages. Without it, the library allocates their memory. */
   readonly buffers?: BufferPool;
+  /** Gets the clients that a server cannot understand. */
+  readonly logger?: Logger;
   /** Finds the addresses of host names. Default: the operating system. */
   readonly lookup?: HostLookup;
 }

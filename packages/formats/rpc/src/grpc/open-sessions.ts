@@ -31,13 +31,9 @@ export class OpenSessions {
     return this.#open;
   }
 
-  /**
-   * Call this when the server listens. The library hides its HTTP/2 servers. If a new version changes that, no
-   * connections are found here, and a test fails.
-   */
+  /** Call this when the server listens. */
   watchAll(server: Server, connectionsMax: number): void {
-    const { http2Servers } = server as unknown as { http2Servers?: Map<Http2Server, unknown> };
-    for (const http2Server of http2Servers?.keys() ?? []) {
+    for (const http2Server of http2ServersOf(server)) {
       http2Server.maxConnections = connectionsMax;
       this.#servers += 1;
       http2Server.once('close', () => {
@@ -83,6 +79,12 @@ export class OpenSessions {
   destroy(): void {
     for (const session of [...this.#sessions.keys()]) session.destroy();
   }
+}
+
+/** The library hides its HTTP/2 servers. If a new version changes that, none is found here, and a test fails. */
+export function http2ServersOf(server: Server): readonly Http2Server[] {
+  const { http2Servers } = server as unknown as { http2Servers?: Map<Http2Server, unknown> };
+  return [...(http2Servers?.keys() ?? [])];
 }
 
 function nativePartOf(session: ServerHttp2Session): object | undefined {

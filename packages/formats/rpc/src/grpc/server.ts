@@ -3,6 +3,7 @@ import { Server, ServerCredentials, type ServerInterceptor, type ServerOptions }
 import {
   type BufferPool,
   type Clock,
+  type Logger,
   NetworkError,
   type RpcCallInfo,
   RpcError,
@@ -20,9 +21,10 @@ import {
 } from '../limits.ts';
 import type { MessageParts } from '../stream/message-parts.ts';
 import { addressText, binarySuffix } from './channel.ts';
-import { OpenSessions } from './open-sessions.ts';
+import { http2ServersOf, OpenSessions } from './open-sessions.ts';
 import { type MessageBufferRefs, poolRequests } from './pooled-requests.ts';
 import { acceptResponseParts } from './response-parts.ts';
+import { reportForeignClients, SecuredSessions } from './secured-sessions.ts';
 import { type GrpcServerCall, GrpcServerStream, type GrpcStreamSetting } from './server-stream.ts';
 
 /** The ports that a server uses. */
@@ -30,6 +32,7 @@ export interface GrpcServerPorts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly buffers?: BufferPool;
+  readonly logger?: Logger;
 }
 
 /** Starts a server. Throws a `NetworkError` if that fails. `closing` is called when the listener begins to close. */
@@ -45,10 +48,15 @@ export async function listenGrpc(
   const open = new Set<GrpcServerStream>();
   const { clock, timers } = ports;
   const stream = { bufferRefs, responseBytesMax: options.messageBytesMax, next: timers.next.bind(timers) };
-  for (const registration of registrations) register(server, registration, { clock, open, stream });
+  const secured = options.tls && new SecuredSessions(options.tls);
+  for (const registration of registrations) register(server, registration, { clock, open, stream, secured });
   const port = await bind(server, options);
   const sessions = new OpenSessions(ports.timers);
   sessions.watchAll(server, options.connectionsMax);
+  for (const http2Server of http2ServersOf(server)) {
+    if (secured !== undefined) secured.guard(http2Server);
+    else if (ports.logger !== undefined) reportForeignClients(http2Server, ports.logger, clock);
+  }
   return {
     address: { host: options.host, port },
     get connections() {
@@ -56,6 +64,7 @@ export async function listenGrpc(
     },
     close: (graceMs) => {
       closing();
+      secured?.close();
       return shutDown({ server, open, sessions }, graceMs, ports.timers);
     },
   };
@@ -71,6 +80,9 @@ function poolingInterceptors(
   return buffers === undefined ? [] : [poolRequests(buffers, new Set(paths), bufferRefs)];
 }
 
+const plainTextRefusal =
+  'This port requires TLS, and the client sent plain text. Set the option tls of the SDK, or give the command --profile or --tls-ca-file.';
+
 function register(
   server: Server,
   registration: RpcRegistration,
@@ -78,10 +90,12 @@ function register(
     clock,
     open,
     stream: setting,
+    secured,
   }: {
     readonly clock: Clock;
     readonly open: Set<GrpcServerStream>;
     readonly stream: Omit<GrpcStreamSetting, 'released'>;
+    readonly secured: SecuredSessions | undefined;
   },
 ): void {
   const { method } = registration;
@@ -92,7 +106,11 @@ function register(
     const released = (): boolean => open.delete(stream);
     const stream: GrpcServerStream = new GrpcServerStream(call, method.response, { ...setting, released });
     open.add(stream);
-    stream.start(registration, infoOf(call, clock));
+    const info = infoOf(call, clock);
+    const security = secured?.securityOf(info.metadata);
+    if (secured === undefined) stream.start(registration, info);
+    else if (security !== undefined) stream.start(registration, { ...info, security });
+    else stream.abort(new RpcError('unauthenticated', plainTextRefusal));
   };
   server.register(method.path, take, whole, identity, 'bidi');
 }

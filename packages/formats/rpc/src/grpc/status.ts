@@ -105,6 +105,9 @@ function unreached(about: string, details: string): string {
     .replace(/ ?Resolution note: ?$/, '')
     .replace(/^(Error|TypeError): /, '')
     .replace(/\.$/, '');
+  // A failed TLS handshake has its own advice.
+  const tls = /TLS with .*?(?=( \(\d{4}-[^)]*\))?$)/.exec(cause)?.[0];
+  if (tls !== undefined) return `${about} did not reach a node: ${tls}`;
   return `${about} did not reach a node: ${cause}; ${adviceFor(about, cause)}`;
 }
 

@@ -5,6 +5,7 @@ import {
   type ByteListener,
   type ByteNetwork,
   type ConnectionHandler,
+  type ConnectionSecurity,
   type ConnectOptions,
   type ListenOptions,
   NetworkError,
@@ -32,9 +33,12 @@ export const nodeByteNetwork: ByteNetwork = { listen, connect };
 
 function listen(options: ListenOptions, accept: Accept): Promise<ByteListener> {
   return new Promise((resolve, reject) => {
-    const server = net.createServer({ ...socketOptions, pauseOnConnect: true }, (socket) => {
-      takeAccepted(socket, accept);
+    const { tls } = options;
+    const server = net.createServer({ ...socketOptions, pauseOnConnect: tls === undefined }, (socket) => {
+      if (tls === undefined) takeAccepted(socket, accept);
+      else takeSecured(socket, tls.securityOf(socket), accept);
     });
+    const dropHandshakes = tls?.guard(server);
     server.once('error', (error) => {
       reject(listenError(options.host, options.port, error));
     });
@@ -43,12 +47,12 @@ function listen(options: ListenOptions, accept: Accept): Promise<ByteListener> {
       // The process has no free file descriptor. The client stays in the kernel's queue or connects again. Open
       // connections are not affected.
       server.on('error', () => undefined);
-      resolve(listenerOf(server));
+      resolve(listenerOf(server, dropHandshakes));
     });
   });
 }
 
-function listenerOf(server: net.Server): ByteListener {
+function listenerOf(server: net.Server, dropHandshakes: (() => void) | undefined): ByteListener {
   const address = server.address();
   if (address === null || typeof address === 'string') throw new NetworkError('io', 'a TCP server has no TCP address');
   return {
@@ -57,6 +61,7 @@ function listenerOf(server: net.Server): ByteListener {
     // immediately.
     close: async () => {
       server.close();
+      dropHandshakes?.();
     },
   };
 }
@@ -76,6 +81,13 @@ function takeAccepted(accepted: net.Socket, accept: Accept): void {
     return;
   }
   const connection = new SocketConnection(adopted.socket, adopted.start);
+  connection.start(accept(connection));
+}
+
+function takeSecured(socket: net.Socket, security: ConnectionSecurity | undefined, accept: Accept): void {
+  if (security === undefined) return void socket.destroy();
+  const connection = new SocketConnection(socket);
+  connection.security = security;
   connection.start(accept(connection));
 }
 

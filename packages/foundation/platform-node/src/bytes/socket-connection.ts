@@ -1,6 +1,6 @@
 /** A TCP connection, as the port defines it. */
 import type { Socket } from 'node:net';
-import type { ByteConnection, ConnectionHandler, NetworkAddress } from '@ottla/base';
+import type { ByteConnection, ConnectionHandler, ConnectionSecurity, NetworkAddress } from '@ottla/base';
 import { connectionHighMarkBytes } from '../limits.ts';
 import type { ReadSink } from './adopted-socket.ts';
 import { connectionError } from './network-errors.ts';
@@ -9,6 +9,7 @@ import { connectionError } from './network-errors.ts';
 export class SocketConnection implements ByteConnection {
   readonly local: NetworkAddress;
   readonly remote: NetworkAddress;
+  security: ConnectionSecurity | undefined;
   private readonly socket: Socket;
   private full = false;
   private failure: Error | undefined;

@@ -3,11 +3,12 @@
 import { Admin } from '@ottla/admin';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { printJson, printLines, printTable } from '../output/print.ts';
+import { type SecurityFlags, securityOptionsOf, withSecurityFlags } from './security-flags.ts';
 
 export { counted } from '@ottla/base';
 
 /** Flags of every client command. */
-export interface ClientFlags {
+export interface ClientFlags extends SecurityFlags {
   readonly bootstrapServer: string;
   readonly json?: boolean;
 }
@@ -16,7 +17,7 @@ const defaultServer = '127.0.0.1:9093';
 
 /** Adds the flags of every client command. */
 export function clientCommand(command: Command): Command {
-  return command
+  return withSecurityFlags(command)
     .addOption(
       new Option('--bootstrap-server <host:port>', 'gRPC address of a node; several separated by commas')
         .default(defaultServer)
@@ -41,9 +42,16 @@ export function staleOption(command: Command): Command {
   );
 }
 
+/** The options that every client of a command needs. */
+export function clientOptionsOf(
+  flags: ClientFlags,
+): ReturnType<typeof securityOptionsOf> & { readonly bootstrapServers: string; readonly clientId: string } {
+  return { bootstrapServers: flags.bootstrapServer, clientId: 'ottla-cli', ...securityOptionsOf(flags) };
+}
+
 /** Runs `task` with an admin client and closes it. */
 export async function withAdmin<Result>(flags: ClientFlags, task: (admin: Admin) => Promise<Result>): Promise<Result> {
-  const admin = new Admin({ bootstrapServers: flags.bootstrapServer, clientId: 'ottla-cli' });
+  const admin = new Admin(clientOptionsOf(flags));
   try {
     return await task(admin);
   } finally {

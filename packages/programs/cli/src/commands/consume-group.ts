@@ -9,6 +9,7 @@ import { Fault } from '../output/trouble.ts';
 import { GroupEnds } from '../reading/group-ends.ts';
 import { GroupNotices } from '../reading/group-notices.ts';
 import { UsageError } from '../usage-error.ts';
+import { clientOptionsOf } from './client-options.ts';
 import type { ConsumeFlags } from './consume-flags.ts';
 
 type Bytes = Uint8Array | null;
@@ -30,8 +31,7 @@ export async function consumeAsMember(topic: string, flags: ConsumeFlags, format
   mustFit(group, flags);
   const notices = new GroupNotices(group, notice);
   const consumer = new Consumer<Bytes, Bytes>({
-    bootstrapServers: flags.bootstrapServer,
-    clientId: 'ottla-cli',
+    ...clientOptionsOf(flags),
     groupId: group,
     autoOffsetReset: flags.fromBeginning === true || flags.offset === 'earliest' ? 'earliest' : 'latest',
     isolationLevel: flags.isolationLevel,

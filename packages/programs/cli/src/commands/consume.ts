@@ -11,7 +11,7 @@ import { writeOut } from '../output/standard-streams.ts';
 import { Fault } from '../output/trouble.ts';
 import { Reading } from '../reading/reading.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand } from './client-options.ts';
+import { clientCommand, clientOptionsOf } from './client-options.ts';
 import type { ConsumeFlags } from './consume-flags.ts';
 import { consumeAsMember } from './consume-group.ts';
 
@@ -69,8 +69,7 @@ async function consume(topic: string, flags: ConsumeFlags): Promise<void> {
   }
   const timestamp = flags.time === undefined ? undefined : timeFrom(flags.time, Date.now());
   const consumer = new Consumer<Bytes, Bytes>({
-    bootstrapServers: flags.bootstrapServer,
-    clientId: 'ottla-cli',
+    ...clientOptionsOf(flags),
     autoOffsetReset: flags.fromBeginning === true || flags.offset === 'earliest' ? 'earliest' : 'latest',
     isolationLevel: flags.isolationLevel,
     maxPollRecords: 2000,

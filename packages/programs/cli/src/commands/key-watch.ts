@@ -9,7 +9,7 @@ import { jsonText, notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { shortValue } from '../output/value.ts';
 import { KnownKeys } from '../reading/known-keys.ts';
-import { type ClientFlags, clientCommand, counted } from './client-options.ts';
+import { type ClientFlags, clientCommand, clientOptionsOf, counted } from './client-options.ts';
 
 interface WatchFlags extends ClientFlags {
   readonly fromBeginning?: boolean;
@@ -32,7 +32,7 @@ async function watch(prefixes: readonly string[], flags: WatchFlags): Promise<vo
   const stopped = new AbortController();
   const stop = (): void => stopped.abort();
   process.once('SIGINT', stop);
-  const coordination = new Coordination({ bootstrapServers: flags.bootstrapServer, clientId: 'ottla-cli' });
+  const coordination = new Coordination(clientOptionsOf(flags));
   const known = new KnownKeys(flags.fromBeginning === true);
   let left = flags.maxChanges ?? Infinity;
   let isFirst = true;

@@ -17,7 +17,7 @@ import { notice, printJson, progressOutput } from '../output/print.ts';
 import { type Progress, startProgress } from '../output/progress.ts';
 import { Fault } from '../output/trouble.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, repeated, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, clientOptionsOf, counted, repeated, withAdmin } from './client-options.ts';
 import { CreatedTopic } from './created-topic.ts';
 
 interface ProduceFlags extends ClientFlags {
@@ -93,8 +93,7 @@ async function produce(topic: string, flags: ProduceFlags): Promise<void> {
   const delimiter = delimiterBytes(flags.delimiter);
   const created = new CreatedTopic(flags);
   const producer = new Producer<string | Uint8Array, Uint8Array>({
-    bootstrapServers: flags.bootstrapServer,
-    clientId: 'ottla-cli',
+    ...clientOptionsOf(flags),
     logger: created.logger,
     acks: flags.acks === 'all' ? 'all' : flags.acks === '1' ? 1 : 0,
     enableIdempotence: flags.acks === 'all',

@@ -9,6 +9,7 @@ import {
   environmentWarnings,
   fileSource,
   flagOf,
+  isSecurityFile,
   type NodeSettings,
   nodeSettings,
   resolveNodeSettings,
@@ -78,17 +79,18 @@ async function settingsFrom(flags: StartFlags): Promise<NodeSettings> {
   );
 }
 
-/** The source with `~/` replaced in the data directory. An empty one is checked with the other settings. */
+/** The source with `~/` replaced in its paths. An empty one is checked with the other settings. */
 function withHomePath(source: SettingSource, problems: string[]): SettingSource {
-  const { name } = nodeSettings.dataDir;
-  const text = source.texts.get(name);
-  if (text === undefined || text.trim() === '') return source;
-  try {
-    return { ...source, texts: new Map(source.texts).set(name, homePath(name, text)) };
-  } catch (error) {
-    problems.push(messageOf(error));
-    return source;
+  const texts = new Map(source.texts);
+  for (const [name, text] of source.texts) {
+    if ((name !== nodeSettings.dataDir.name && !isSecurityFile(name)) || text.trim() === '') continue;
+    try {
+      texts.set(name, homePath(name, text));
+    } catch (error) {
+      problems.push(messageOf(error));
+    }
   }
+  return { ...source, texts };
 }
 
 function flagSource(flags: StartFlags, problems: string[]): SettingSource {

@@ -22,6 +22,8 @@ export interface StartClusterOptions {
   readonly host?: string;
   /** Any other setting by its name, for all nodes: `{ 'log.retention.ms': 60_000 }`. */
   readonly settings?: Readonly<Record<string, SettingValue>>;
+  /** Requires TLS and a login, with a new CA and the super user `admin`. `Cluster.security` has what clients need. */
+  readonly security?: boolean;
   /** The logger of all nodes. Default: none. */
   readonly logger?: Logger;
 }
@@ -32,7 +34,7 @@ export interface ClusterSize {
   readonly brokers: number;
 }
 
-const optionNames = ['metadataNodes', 'brokers', 'dataDir', 'clock', 'seed', 'host', 'settings', 'logger'];
+const optionNames = ['metadataNodes', 'brokers', 'dataDir', 'clock', 'seed', 'host', 'settings', 'security', 'logger'];
 
 /** Throws a `NodeError` (`invalidSettings`). */
 export function sizeOf(options: StartClusterOptions): ClusterSize {
@@ -41,6 +43,8 @@ export function sizeOf(options: StartClusterOptions): ClusterSize {
     throw wrong(`startCluster has no option ${unknown}; its options are ${optionNames.join(', ')}`);
   const { clock = 'real', seed = 1 } = options;
   if (!['real', 'virtual'].includes(clock)) throw wrong(`clock is ${clock}, but it must be real or virtual`);
+  if (options.security === true && clock === 'virtual')
+    throw wrong("security needs real connections: use clock: 'real'");
   if (!Number.isInteger(seed)) throw wrong(`seed is ${seed}, but it must be a whole number`);
   const brokers = options.brokers ?? options.metadataNodes ?? 3;
   const metadataNodes = options.metadataNodes ?? Math.min(brokers, clusterNodesMax);

@@ -1,6 +1,7 @@
 /** A running cluster in the caller's process, with the faults that a test can cause. */
 import type { ErrorName } from '@ottla/base';
 import { NodeError } from '../node/node-error.ts';
+import type { TestSecurity } from '../security/test-security.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { Node } from '../start-node.ts';
 import type { ClusterClock } from './cluster-clock.ts';
@@ -22,6 +23,8 @@ export interface Cluster {
   /** The option `platform` of the SDK's clients. Required with a virtual clock. */
   readonly clientPlatform: ClusterClientPlatform;
   readonly clock: ClusterClock;
+  /** Set with the option `security`. */
+  readonly security?: TestSecurity;
   /** Restarts a node with its data and ports. A running node is stopped first. */
   restart(index: number): Promise<Node>;
   /** Ends a node as SIGKILL does. Its data remains, and `restart` starts it again. */

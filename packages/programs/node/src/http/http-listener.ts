@@ -5,9 +5,11 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { hostAndPort, messageOf, NetworkError } from '@ottla/base';
 import { httpConnectionsMax, httpHeaderBytesMax, httpRequestMsMax } from '../limits.ts';
+import type { HttpSecurity } from './http-security.ts';
 
 /** The functions of the node that the HTTP listener needs. */
 export interface HttpListenerSource {
+  readonly security: HttpSecurity;
   /** Undefined if the node is ready; otherwise a sentence with the reason. */
   notReadyBecause(): string | undefined;
   /** Like `notReadyBecause`, but undefined also for a broker that serves its partitions without a metadata leader. */
@@ -54,11 +56,15 @@ export async function openHttpListener(host: string, port: number, source: HttpL
     void answer(source, request, response);
   });
   server.maxConnections = httpConnectionsMax;
+  const dropHandshakes = source.security.guard(server);
   await listen(server, host, port);
   const address = server.address();
   return {
     port: typeof address === 'object' && address !== null ? address.port : port,
-    close: () => close(server),
+    close: () => {
+      dropHandshakes();
+      return close(server);
+    },
   };
 }
 
@@ -78,6 +84,8 @@ async function answer(source: HttpListenerSource, request: IncomingMessage, resp
 async function answerTo(source: HttpListenerSource, request: IncomingMessage): Promise<Answer> {
   const [path = ''] = (request.url ?? '').split('?');
   const route = routes.get(path);
+  const security = source.security.check(request, route !== undefined && path !== '/metrics');
+  if ('error' in security) return json(security.status, { error: security.error });
   const known = [...routes.keys()].join(', ');
   if (route === undefined) return json(404, { error: `there is no such path; the paths are ${known}` });
   if (request.method !== 'GET' && request.method !== 'HEAD')

@@ -10,6 +10,6 @@ export function loginOptions(settings: NodeSettings, platform: Pick<Platform, 'c
   return {
     hashing: nodeHashing,
     verifyToken: tokens === undefined ? undefined : createTokenVerifier(tokens, platform),
-    isSecured: false,
+    isSecured: settings.security.isSecured,
   };
 }

@@ -27,9 +27,11 @@ import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener,
 import { stopGraceMs } from '../limits.ts';
 import { createFirstUser } from '../login/first-user.ts';
 import { loginOptions } from '../login/login-options.ts';
+import type { NodeTls } from '../security/node-tls.ts';
 import { peerHost } from '../settings/client-listeners.ts';
 import { logClusterWarnings } from '../settings/cluster-warnings.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
+import { openPorts } from '../settings/security.ts';
 import { advertisable, openClientListeners } from './client-listeners.ts';
 import { takeDataDirectory } from './data-directory.ts';
 import { type NodeIdentity, takeIdentity } from './identity.ts';
@@ -75,6 +77,8 @@ export interface AssembleOptions {
   readonly onFailure: (error: Error) => void;
   /** Gets the reason for which the start waits, and can cancel the start. */
   readonly watch?: StartWatch;
+  /** Required if a port has TLS. */
+  readonly tls?: NodeTls | undefined;
   /** For simulations with planted bugs. */
   readonly replicationRules?: BrokerOptions['replicationRules'];
 }
@@ -83,6 +87,11 @@ export interface AssembleOptions {
 export async function assembleNode(platform: Platform, options: AssembleOptions): Promise<AssembledNode> {
   const undo = new Undo();
   try {
+    if (options.settings.security.hasTls && options.tls === undefined)
+      throw new NodeError(
+        'invalidSettings',
+        'TLS needs real connections, which a node with a virtual clock does not have',
+      );
     return await assemble(platform, options, undo);
   } catch (error) {
     // The reason for the failed start is more important than an error while closing.
@@ -116,10 +125,15 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   const made: NodeMetadata = makeMetadata(platform, { directory, identity, settings, memory, onFailure, onRemoved });
   const replicationServer = new ReplicationServer();
   const peerCallServer = new PeerCallServer();
+  // No other node calls a cluster of one, so its peer port must not be a way around the login.
+  const isClosed = !hasOthers && settings.security.isSecured;
   const peer = await openPeerListener({
-    rpc: platform.rpc,
+    rpc: options.tls?.forPeerPort(platform.rpc) ?? platform.rpc,
     listen: { host: settings.host, port: settings.peerPort },
-    registrations: [...made.registrations, replicationServer.registration, peerCallServer.registration],
+    registrations: [
+      ...made.registrations,
+      ...(isClosed ? [] : [replicationServer.registration, peerCallServer.registration]),
+    ],
   });
   undo.add(() => peer.close());
   const metadata = await startedMetadata(platform, { ...options, identity, watch, made }, undo);
@@ -156,12 +170,13 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     handlesMax: platform.files.handlesMax,
     volumeBytes: () => platform.files.volumeBytes(directory),
     measureSyncs: () => syncTimes(platform.files, platform.clock, directory),
+    openPorts: openPorts(settings),
     version: ottlaVersion,
   });
   undo.add(() => broker.stop(stopGraceMs));
   await broker.start();
   await createFirstUser(platform, { settings, broker, watch });
-  const listening = { settings, broker, metadata, nodeId, version: ottlaVersion };
+  const listening = { settings, broker, metadata, nodeId, tls: options.tls, version: ottlaVersion };
   const clients = await openClientListeners(platform, listening, undo);
   const endpoints = [...clients.endpoints, peerEndpoint(settings, nodeId, peer.address.port)];
   if (isBroker(settings)) await watch.waitFor(() => 'the broker is not registered', register(broker, endpoints));
@@ -228,5 +243,11 @@ async function register(broker: Broker, endpoints: readonly BrokerEndpoint[]): P
 /** The peer port, at the address in `metadata.nodes` if that contains this node. */
 function peerEndpoint(settings: NodeSettings, nodeId: number, port: number): BrokerEndpoint {
   const known = peerPlaceOf(settings.initialVoters.get(nodeId) ?? '');
-  return { name: 'peer', securityProtocol: 'PLAINTEXT', host: advertisable(peerHost(settings)), port, ...known };
+  return {
+    name: 'peer',
+    securityProtocol: settings.security.peer,
+    host: advertisable(peerHost(settings)),
+    port,
+    ...known,
+  };
 }

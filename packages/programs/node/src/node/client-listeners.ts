@@ -13,6 +13,7 @@ import type { BrokerEndpoint } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
 import { onlyForNode } from '@ottla/rpc';
 import { grpcMessageBytesMax, grpcStreamsPerConnectionMax, stopGraceMs } from '../limits.ts';
+import type { NodeTls } from '../security/node-tls.ts';
 import { type ClientListener, isWildcard } from '../settings/client-listeners.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { Undo } from './undo.ts';
@@ -31,6 +32,7 @@ export interface ListeningNode {
   readonly settings: NodeSettings;
   readonly broker: Broker;
   readonly metadata: MetadataService;
+  readonly tls: NodeTls | undefined;
   readonly version: string;
   readonly nodeId: number;
 }
@@ -44,8 +46,9 @@ export async function openClientListeners(
   const { roles, listeners } = node.settings;
   const kafka: OpenListener[] = [];
   for (const listener of roles.includes('broker') ? listeners.kafka : []) {
-    const { host, port, name: through, advertised } = listener;
-    kafka.push({ listener, address: await node.broker.listenKafka(host, port, { through, advertised }) });
+    const { host, port, name: through, advertised, securityProtocol } = listener;
+    const options = { through, advertised, securityProtocol, tls: node.tls?.server('kafka', securityProtocol) };
+    kafka.push({ listener, address: await node.broker.listenKafka(host, port, options) });
   }
   const grpc = await openGrpcListeners(platform, node, undo);
   return {
@@ -63,7 +66,7 @@ interface OpenListener {
 /** All gRPC listeners have the same services. */
 async function openGrpcListeners(
   platform: Platform,
-  { settings, broker, metadata, version, nodeId }: ListeningNode,
+  { settings, broker, metadata, version, nodeId, tls }: ListeningNode,
   undo: Undo,
 ): Promise<readonly [OpenListener, ...OpenListener[]]> {
   const { services, admission, metrics } = broker;
@@ -83,10 +86,10 @@ async function openGrpcListeners(
   });
   broker.watchConnections('grpc', () => servers.reduce((sum, { connections }) => sum + connections, 0));
   const open = async (listener: ClientListener): Promise<OpenListener> => {
-    const { host, port, name } = listener;
+    const { host, port, name, securityProtocol } = listener;
     const server = await platform.rpc.listen(
-      { host, port, ...options },
-      behindListener(registrations, name, 'PLAINTEXT'),
+      { host, port, ...options, tls: tls?.server('grpc', securityProtocol) },
+      behindListener(registrations, name, securityProtocol),
     );
     servers.push(server);
     return { listener, address: server.address };
@@ -100,8 +103,8 @@ async function openGrpcListeners(
 /** The address of the inter-broker listener, and those of all named ones. */
 function endpointsOf(protocol: ClientProtocol, open: readonly OpenListener[]): readonly BrokerEndpoint[] {
   return open.flatMap((one) => {
-    const { name } = one.listener;
-    const endpoint = { ...advertisedOf(one), securityProtocol: 'PLAINTEXT' as const };
+    const { name, securityProtocol } = one.listener;
+    const endpoint = { ...advertisedOf(one), securityProtocol };
     return [
       ...(isInterBroker(one) ? [{ name: endpointName(protocol), ...endpoint }] : []),
       ...(name === undefined ? [] : [{ name: endpointName(protocol, name.name), ...endpoint }]),

@@ -1,11 +1,17 @@
 /** The listeners for clients, from `listeners` and the settings that belong to it. Pure. */
-import { type NamedListener, type ResolvedSettings, settingValue } from '@ottla/base';
+import { type NamedListener, type ResolvedSettings, type SecurityProtocol, settingValue } from '@ottla/base';
 import type { ClientProtocol } from '@ottla/broker';
 import { listenersPerProtocolMax } from '../limits.ts';
 import { listenerSettings } from './listener-settings.ts';
+import { tlsSettings } from './tls-settings.ts';
 
 /** A listener for clients. */
-export interface ClientListener {
+export interface ClientListener extends ListenerPlace {
+  readonly securityProtocol: SecurityProtocol;
+}
+
+/** The name and the addresses of a listener. */
+export interface ListenerPlace {
   /** Undefined for the only listener of a node without the setting. */
   readonly name: NamedListener | undefined;
   readonly host: string;
@@ -18,7 +24,7 @@ export interface ClientListener {
 export type ClientListeners = Readonly<Record<ClientProtocol, readonly [ClientListener, ...ClientListener[]]>>;
 
 /** The listeners of a node that names none. */
-export type UnnamedListeners = Readonly<Record<ClientProtocol, ClientListener>>;
+export type UnnamedListeners = Readonly<Record<ClientProtocol, ListenerPlace>>;
 
 /** Returns the listeners, and one sentence for each mistake. */
 export function clientListeners(
@@ -28,52 +34,69 @@ export function clientListeners(
   const problems: string[] = [];
   const wanted = settingValue(resolved, listenerSettings.interBrokerListenerName).toUpperCase();
   const { listeners: kafkaSetting, advertisedListeners, grpcListeners, grpcAdvertisedListeners } = listenerSettings;
-  const read = (setting: typeof kafkaSetting, advertised: typeof kafkaSetting, only: ClientListener) =>
+  const read = (setting: typeof kafkaSetting, advertised: typeof kafkaSetting, only: ListenerPlace) =>
     protocolListeners(
       { names: [setting.name, advertised.name], wanted, only },
       { listeners: settingValue(resolved, setting), advertised: settingValue(resolved, advertised) },
       problems,
     );
-  const listeners = {
-    kafka: read(kafkaSetting, advertisedListeners, unnamed.kafka),
-    grpc: read(grpcListeners, grpcAdvertisedListeners, unnamed.grpc),
-  };
+  const map = settingValue(resolved, listenerSettings.securityProtocolMap);
+  const general = protocolNamed(settingValue(resolved, tlsSettings.protocol));
+  const kafka = withProtocols(
+    read(kafkaSetting, advertisedListeners, unnamed.kafka),
+    map,
+    (isNamed) => general ?? (isNamed ? 'PLAINTEXT' : (securityProtocolOf(defaultName, map) ?? 'PLAINTEXT')),
+  );
+  // Kafka's files say nothing about gRPC, and must not leave its port open.
+  const forGrpc = general ?? interBrokerListener(kafka).securityProtocol;
+  const grpc = withProtocols(read(grpcListeners, grpcAdvertisedListeners, unnamed.grpc), map, () => forGrpc);
+  const listeners = { kafka, grpc };
   const names = [...listeners.kafka, ...listeners.grpc].map(({ name }) => name?.name ?? defaultName);
   if (wanted !== '' && !names.includes(wanted))
     problems.push(
       `${listenerSettings.interBrokerListenerName.name} is ${wanted}, but the listeners are ${[...new Set(names)].join(', ')}.`,
     );
-  problems.push(...securityProblems(new Set(names), settingValue(resolved, listenerSettings.securityProtocolMap)));
+  problems.push(...mapProblems(map));
   return { listeners, problems };
 }
 
-/** The protocol that clients expect of a listener: its name if that is one of Kafka's protocols, or its entry in the map. */
-export function securityProtocolOf(name: string, map: readonly string[]): string {
-  if (['SSL', 'SASL_SSL', 'SASL_PLAINTEXT'].includes(name)) return name;
-  const entries = map.map((item) => item.split(':').map((part) => part.trim().toUpperCase()));
-  return entries.find(([listener, protocol]) => listener === name && protocol !== 'PLAINTEXT')?.[1] ?? 'PLAINTEXT';
+const protocols: readonly SecurityProtocol[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
+export const protocolsText = 'PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL';
+
+/** The protocol with this name, in any case. */
+export function protocolNamed(text: string): SecurityProtocol | undefined {
+  return protocols.find((protocol) => protocol === text.trim().toUpperCase());
 }
 
-/** Kafka's default map has entries for TLS and SASL, so only the entries of existing listeners count. */
-function securityProblems(names: ReadonlySet<string>, map: readonly string[]): readonly string[] {
-  const malformed = map
-    .filter((item) => !/^[\w.-]+\s*:\s*\w+$/.test(item))
-    .map(
-      (item) =>
-        `${listenerSettings.securityProtocolMap.name} has "${item}"; each item is <name>:<protocol>, as EXTERNAL:PLAINTEXT.`,
-    );
-  const unprotected = [...names].flatMap((name) => {
-    const protocol = securityProtocolOf(name, map);
-    if (protocol === 'PLAINTEXT') return [];
-    const remedy =
-      protocol === name
-        ? 'give it another name'
-        : `map it to PLAINTEXT in ${listenerSettings.securityProtocolMap.name}`;
-    return [
-      `The listener ${name} needs the protocol ${protocol}, but Ottla has no TLS or SASL: it would serve plain text to anyone. Remove the listener, or ${remedy} if plain text is what you want.`,
-    ];
+/** The protocol of a listener: its entry in the map, or its name if that is a protocol. */
+export function securityProtocolOf(name: string, map: readonly string[]): SecurityProtocol | undefined {
+  const entry = map.map((item) => item.split(':')).find(([listener = '']) => listener.trim().toUpperCase() === name);
+  return protocolNamed(entry?.[1] ?? name);
+}
+
+function withProtocols(
+  [first, ...rest]: readonly [ListenerPlace, ...ListenerPlace[]],
+  map: readonly string[],
+  otherwise: (isNamed: boolean) => SecurityProtocol,
+): readonly [ClientListener, ...ClientListener[]] {
+  const secured = (place: ListenerPlace): ClientListener => ({
+    ...place,
+    securityProtocol: (place.name && securityProtocolOf(place.name.name, map)) ?? otherwise(place.name !== undefined),
   });
-  return [...malformed, ...unprotected];
+  return [secured(first), ...rest.map(secured)];
+}
+
+function mapProblems(map: readonly string[]): readonly string[] {
+  const { name: setting } = listenerSettings.securityProtocolMap;
+  const names = new Set<string>();
+  return map.flatMap((item) => {
+    const [, name = '', protocol = ''] = /^([\w.-]+)\s*:\s*(\w+)$/.exec(item.toUpperCase()) ?? [];
+    if (protocolNamed(protocol) === undefined)
+      return [`${setting} has "${item}"; each item is <name>:<protocol>, with the protocol ${protocolsText}.`];
+    if (names.has(name)) return [`${setting} names ${name} twice.`];
+    names.add(name);
+    return [];
+  });
 }
 
 /** The listener that the other nodes use. */
@@ -113,11 +136,11 @@ function protocolListeners(
     readonly names: readonly [string, string];
     /** The name of the inter-broker listener in capitals, or empty. */
     readonly wanted: string;
-    readonly only: ClientListener;
+    readonly only: ListenerPlace;
   },
   items: { readonly listeners: readonly string[]; readonly advertised: readonly string[] },
   problems: string[],
-): readonly [ClientListener, ...ClientListener[]] {
+): readonly [ListenerPlace, ...ListenerPlace[]] {
   const { names, wanted, only } = context;
   const places = parsed(names[0], items.listeners, problems);
   const advertised = parsed(names[1], items.advertised, problems);
@@ -130,7 +153,7 @@ function protocolListeners(
   const addresses = new Map(advertised.map(({ name, host, port }) => [name, { host, port }]));
   const interBroker = places.some(({ name }) => name === wanted) ? wanted : places[0]?.name;
   const [first, ...rest] = places.map(
-    ({ name, host, port }): ClientListener => ({
+    ({ name, host, port }): ListenerPlace => ({
       name: { name, isInterBroker: name === interBroker },
       host: host === '' ? only.host : host,
       port,

@@ -3,6 +3,7 @@ import type { Logger } from '@ottla/base';
 import { peerPlaceOf } from '@ottla/raft-node';
 import type { NodeIdentity } from '../node/identity.ts';
 import type { NodeSettings } from './node-settings.ts';
+import { openPorts } from './security.ts';
 
 export function logClusterWarnings(
   logger: Logger,
@@ -11,6 +12,7 @@ export function logClusterWarnings(
 ): void {
   const { initialVoters, peerPort, warnings = [] } = settings;
   for (const message of warnings) logger.warn('settings.of_kafka', { message });
+  for (const message of securityWarnings(settings)) logger.warn('security.open', { message });
   if (settings.clusterId !== undefined && settings.clusterId !== clusterId)
     logger.warn('cluster.id_as_number', {
       message: `cluster.id is ${settings.clusterId}, and the data directory belongs to cluster ${clusterId}, which is the same number; the node continues as a member of ${clusterId}; write cluster.id: "${clusterId}"`,
@@ -26,6 +28,15 @@ export function logClusterWarnings(
   logger.warn('cluster.other_port', {
     message: `metadata.nodes says that this node is at ${own}, but its peer port is ${peerPort}: this works only if that address is forwarded to this port`,
   });
+}
+
+/** Ports that other machines can use without a login. */
+export function securityWarnings(settings: NodeSettings): readonly string[] {
+  const open = openPorts(settings);
+  if (open.length === 0) return [];
+  return [
+    `open: these ports listen beyond this machine and need no login: ${open.join(', ')}; \`ottla security init DIR\` writes settings with TLS and logins`,
+  ];
 }
 
 /** A new node with an id or a cluster id, but without `metadata.nodes`, may be meant to join a cluster. */

@@ -6,6 +6,7 @@ import type { SettingSource } from '@ottla/base';
 import { isKafkaSetting } from '@ottla/metadata-core';
 import { securityProtocolOf } from './client-listeners.ts';
 import { environmentNameOf, nodeSettings } from './node-settings.ts';
+import { tlsSettings } from './tls-settings.ts';
 
 /** Sources that have only settings of Ottla and misspelled names, and one sentence for each thing to tell. */
 export interface TranslatedSources {
@@ -37,7 +38,11 @@ const counterparts: ReadonlyMap<string, string> = new Map([
 
 /** Settings that protect a cluster. A node that ignored them would be open to everyone. */
 const protecting =
-  /^(ssl|sasl|listener\.name|delegation\.token)\.|^(authorizer|.*\.policy)\.class\.name$|^super\.users$|^security\.inter\.broker\.protocol$/;
+  /^(ssl|sasl|listener\.name|delegation\.token)\.|^(authorizer|.*\.policy)\.class\.name$|^principal\.builder\.class$/;
+
+/** Values of such settings that Ottla fulfils anyway. */
+const alwaysTrue =
+  /=plaintext$|^ssl\.endpoint\.identification\.algorithm=https$|^ssl\.protocol=tls(v1\.[23])?$|^sasl\.mechanism\.(inter\.broker|controller)\.protocol=|\.DefaultKafkaPrincipalBuilder$/i;
 
 /** `known`: the names of all settings, with their aliases. The first source is the strongest. */
 export function translateKafkaSettings(given: readonly SettingSource[], known: ReadonlySet<string>): TranslatedSources {
@@ -79,8 +84,8 @@ export function kafkaVariableWarning(variable: string, known: ReadonlySet<string
 
 function reasonAgainst(name: string, text: string, lookup: Lookup): string | undefined {
   if (text === '') return undefined;
-  if (protecting.test(name) && text.toUpperCase() !== 'PLAINTEXT')
-    return 'Ottla has no TLS, SASL or access control, and does not start as if it had. Remove the setting, and protect the ports in your network.';
+  if (protecting.test(name) && !alwaysTrue.test(`${name}=${text}`))
+    return 'Ottla does not have it, and does not start as if it applied. Remove it; docs/operations/security.md has the settings for TLS, logins and ACLs.';
   if ((name === 'log.dirs' || name === 'log.dir') && lookup('data.dir') === undefined)
     return "Ottla has one data directory, and cannot read Kafka's files. Set data.dir to a directory of its own, for example with --data-dir.";
   if (name === 'controller.quorum.bootstrap.servers' && text.includes(',') && votersOf(lookup) === undefined)
@@ -106,11 +111,13 @@ function translated(given: ReadonlyMap<string, string>, lookup: Lookup): Map<str
   return texts;
 }
 
-/** The peer port does the job of a controller listener. One with TLS or SASL stays in the list, where it is refused. */
+/** The peer port does the job of a controller listener. */
 function isControllerListener(item: string, lookup: Lookup): boolean {
-  const name = (item.split(':')[0] ?? '').toUpperCase();
-  const protocol = securityProtocolOf(name, itemsOf(lookup(nodeSettings.securityProtocolMap.name)));
-  return protocol === 'PLAINTEXT' && itemsOf(lookup('controller.listener.names')?.toUpperCase()).includes(name);
+  return controllerNames(lookup).includes((item.split(':')[0] ?? '').toUpperCase());
+}
+
+function controllerNames(lookup: Lookup): readonly string[] {
+  return itemsOf(lookup('controller.listener.names')?.toUpperCase());
 }
 
 /**
@@ -125,6 +132,9 @@ function controllerPorts(lookup: Lookup, warnings: string[]): SettingSource {
     ?.split(':')
     .at(-1);
   const source = { name: 'controller listener', texts };
+  const map = itemsOf(lookup(nodeSettings.securityProtocolMap.name));
+  const protocol = securityProtocolOf(controllerNames(lookup)[0] ?? '', map) ?? 'PLAINTEXT';
+  if (protocol !== 'PLAINTEXT') texts.set(tlsSettings.peerProtocol.name, protocol);
   if (port === undefined || votersOf(lookup) === undefined || lookup(peerPort.name) !== undefined) return source;
   texts.set(peerPort.name, port);
   if (Number(port) === grpcPort.default && (lookup(grpcPort.name) ?? lookup('grpc.listeners')) === undefined) {

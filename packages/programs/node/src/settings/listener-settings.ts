@@ -48,7 +48,7 @@ const interBrokerListenerName: StringSetting = {
 const securityProtocolMap: ListSetting = {
   name: 'listener.security.protocol.map',
   documentation:
-    'The security protocol of each listener, as `INTERNAL:PLAINTEXT,EXTERNAL:PLAINTEXT`. Only PLAINTEXT exists: a node does not start if one of its listeners has another protocol, or is named SSL, SASL_SSL or SASL_PLAINTEXT.',
+    'The security protocol of each named listener, as `INTERNAL:SSL,EXTERNAL:SASL_SSL`. A listener without an entry has the protocol that is its name, or else `security.protocol`.',
   kind: 'list',
   default: [],
   applies: 'restart',

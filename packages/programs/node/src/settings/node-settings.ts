@@ -8,6 +8,7 @@ import type { BrokerSettings } from '@ottla/broker';
 import type { ClientListeners } from './client-listeners.ts';
 import type { InitialVoters } from './initial-voters.ts';
 import { type ListenerSettingDeclarations, listenerSettings } from './listener-settings.ts';
+import type { PortSecurity } from './security.ts';
 
 /** The resolved settings of a node. */
 export interface NodeSettings {
@@ -29,6 +30,7 @@ export interface NodeSettings {
   readonly advertisedHost: BrokerSettings['advertisedHost'];
   /** The listeners for clients. */
   readonly listeners: ClientListeners;
+  readonly security: PortSecurity;
   /** One sentence for each source with settings of Apache Kafka that are ignored, and for each port that they move. */
   readonly warnings?: readonly string[];
   /** All settings, for the broker and for `config describe`. */

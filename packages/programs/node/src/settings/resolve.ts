@@ -14,19 +14,22 @@ import { brokerSettingDeclarations, brokerSettings, loginSettingProblems } from 
 import { brokerConfigsOfNodes } from '@ottla/metadata-core';
 import { NodeError } from '../node/node-error.ts';
 import {
-  type ClientListener,
   type ClientListeners,
   clientListeners,
+  type ListenerPlace,
   type UnnamedListeners,
 } from './client-listeners.ts';
 import { clusterProblems } from './cluster-problems.ts';
 import { type InitialVoters, parseInitialVoters } from './initial-voters.ts';
 import { translateKafkaSettings } from './kafka-settings.ts';
 import { type NodeSettings, nodeSettings } from './node-settings.ts';
+import { portSecurity, securityProblems } from './security.ts';
+import { tlsSettingDeclarations } from './tls-settings.ts';
 
 /** All settings of a node, in the order of the documents. */
 export const allSettings: readonly SettingDeclaration[] = [
   ...(Object.values(nodeSettings) as SettingDeclaration[]),
+  ...tlsSettingDeclarations,
   ...brokerSettingDeclarations,
   ...brokerConfigsOfNodes,
 ];
@@ -54,7 +57,7 @@ export function resolveNodeSettings(
   if (sentences.length === 0) sentences.push(...loginSettingProblems(resolved));
   sentences.push(...kafka.problems);
   const settings = { ...named(resolved, initialVoters, client.listeners), warnings: kafka.warnings };
-  if (sentences.length === 0) sentences.push(...clusterProblems(settings));
+  if (sentences.length === 0) sentences.push(...clusterProblems(settings), ...securityProblems(settings));
   if (sentences.length > 0) {
     const head = sentences.length === 1 ? 'A setting is wrong' : `${sentences.length} settings are wrong`;
     throw new NodeError('invalidSettings', [`${head}:`, ...sentences.map((text) => `  ${text}`)].join('\n'));
@@ -66,7 +69,7 @@ export function resolveNodeSettings(
 function unnamedListeners(resolved: ResolvedSettings): UnnamedListeners {
   const host = settingValue(resolved, nodeSettings.host);
   const { advertisedHost, advertisedPort } = brokerSettings(resolved);
-  const listener = (port: number, advertisedPortOf: number | undefined): ClientListener => ({
+  const listener = (port: number, advertisedPortOf: number | undefined): ListenerPlace => ({
     name: undefined,
     host,
     port,
@@ -98,6 +101,7 @@ function named(resolved: ResolvedSettings, initialVoters: InitialVoters, listene
     logLevel: settingValue(resolved, nodeSettings.logLevel),
     advertisedHost: brokerSettings(resolved).advertisedHost,
     listeners,
+    security: portSecurity(resolved, listeners),
     resolved,
   };
 }

@@ -3,6 +3,7 @@
  * from the declarations. Values are not checked here.
  */
 import { isUtf8 } from 'node:buffer';
+import { dirname, resolve } from 'node:path';
 import { foreignEncodingOf, messageOf, type SettingDeclaration, type SettingSource } from '@ottla/base';
 import { environmentNameOf } from './node-settings.ts';
 import { isProperties, parseProperties } from './properties.ts';
@@ -58,7 +59,7 @@ export async function fileSource(path: string, content: string | Uint8Array): Pr
   const isAscii = texts !== undefined && /^[ -~]*$/.test([...texts].join());
   if (encoding !== undefined && !isAscii)
     return { sentence: `The settings file ${path} is ${encoding}. Save it as UTF-8.` };
-  if (texts !== undefined) return { name, texts };
+  if (texts !== undefined) return { name, texts: withPathsFrom(path, texts) };
   const { parseDocument } = await import('yaml');
   let parsed: unknown;
   let written: unknown;
@@ -75,7 +76,22 @@ export async function fileSource(path: string, content: string | Uint8Array): Pr
   if (typeof parsed !== 'object' || Array.isArray(parsed)) {
     return { sentence: `The settings file ${path} must contain names with values, such as "kafka.port: 9092".` };
   }
-  return { name, texts: asWritten(flattened(parsed), flattened(written)) };
+  return { name, texts: withPathsFrom(path, asWritten(flattened(parsed), flattened(written))) };
+}
+
+/** Certificates and passwords lie beside the settings file, wherever the node is started from. The caller resolves `~/`. */
+function withPathsFrom(file: string, texts: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  return new Map(
+    [...texts].map(([name, text]) => [
+      name,
+      isSecurityFile(name) && /^[^~]/.test(text.trim()) ? resolve(dirname(file), text.trim()) : text,
+    ]),
+  );
+}
+
+/** Whether a setting is the path of a certificate, a key or a password. */
+export function isSecurityFile(name: string): boolean {
+  return /^ssl\.\w+\.location$|^admin\.password\.file$/.test(name);
 }
 
 /** In YAML a single \r ends a line, but not in the library: a comment in the first line would hide the whole file. */

@@ -30,7 +30,7 @@ test.each<[string, Client]>([
     `new ${name} ignores this option and connects to 127.0.0.1:9093; use the option bootstrapServers`,
     `new ${name} ignores this option; use the option clientId`,
     `new ${name} ignores this option; did you mean requestTimeoutMs?`,
-    expect.stringContaining('connects in plain text'),
+    `new ${name} ignores this option; use the option tls`,
     expect.stringContaining('its options are bootstrapServers, clientId'),
   ]);
 });

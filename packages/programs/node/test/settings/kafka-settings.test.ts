@@ -78,15 +78,17 @@ test.each([
   ['log.dirs=/var/kafka', /log.dirs .* Set data.dir/],
   ['controller.quorum.bootstrap.servers=a:9093,b:9093', /Set metadata.nodes/],
   ['authorizer.class.name=Standard', /StandardAuthorizer/],
-  ['security.inter.broker.protocol=SSL', /no TLS, SASL or access control/],
+  ['security.inter.broker.protocol=SSL', /needs a certificate: set ssl.keystore.location/],
+  ['listener.name.out.ssl.client.auth=required', /does not start as if it applied/],
+  ['ssl.keystore.type=JKS', /ssl.keystore.type .*PEM/],
   ['num.partitons=3', /Did you mean num.partitions/],
-  ['listeners=SSL://:9092', /listener SSL needs the protocol SSL/],
-  ['listeners=PLAINTEXT://:9092,sasl_ssl://:9192', /listener SASL_SSL needs/],
-  ['grpc.listeners=SASL_PLAINTEXT://:9093', /listener SASL_PLAINTEXT needs/],
-  ['listeners=OUT://:9092\nlistener.security.protocol.map=out: sasl_ssl', /listener OUT needs the protocol SASL_SSL/],
-  ['listener.security.protocol.map=PLAINTEXT:SSL', /listener PLAINTEXT needs the protocol SSL/],
+  ['listeners=SSL://:9092', /needs a certificate/],
+  ['listeners=PLAINTEXT://:9092,sasl_ssl://:9192', /needs a certificate/],
+  ['listeners=OUT://:9092\nlistener.security.protocol.map=out: sasl_ssl', /needs a certificate/],
+  ['listener.security.protocol.map=PLAINTEXT:SSL', /needs a certificate/],
+  ['listeners=OUT://:9092\nlistener.security.protocol.map=OUT:TLS', /each item is <name>:<protocol>/],
   ['listeners=OUT://:9092\nlistener.security.protocol.map=OUT=SSL', /each item is <name>:<protocol>/],
-  [kraft.replace('CONTROLLER:PLAINTEXT', 'CONTROLLER:SSL'), /listener CONTROLLER needs the protocol SSL/],
+  [`${kraft.replace('CONTROLLER:PLAINTEXT', 'CONTROLLER:SSL')}data.dir=d`, /needs a certificate/],
 ])('a node does not start with %s', async (content, message) => {
   await expect(settingsOf(content)).rejects.toThrow(message);
 });
@@ -101,7 +103,7 @@ test('variables of Kafka get a warning that names the variable of Ottla, and tho
     expect.stringMatching(/Did you mean OTTLA_NUM_PARTITIONS\?$/),
     expect.stringMatching(/KAFKA_NUM_PARTITIONS .* reads OTTLA_NUM_PARTITIONS$/),
     expect.stringMatching(/KAFKA_CFG_LOG_DIRS .* reads OTTLA_DATA_DIR$/),
-    expect.stringMatching(/ssl.key.password has no meaning in Ottla$/),
+    expect.stringMatching(/KAFKA_SSL_KEY_PASSWORD .* reads OTTLA_SSL_KEY_PASSWORD$/),
   ]);
 });
 

@@ -27,6 +27,7 @@ export async function checkNode(node: ExaminedNode, tryAddress: TryAddress): Pro
     checkSpace(id, examination),
     checkOpenFiles(id, examination),
     checkPartitions(id, examination),
+    ...checkLogins(id, examination),
   ];
 }
 
@@ -41,6 +42,14 @@ async function checkKafkaAddress(
   if (reason === undefined) return fine(check, node, kafkaAddress);
   const remedy = 'Kafka clients get this address from the cluster: set advertised.listeners to one that they can reach';
   return { level: 'problem', check, node, found: `${kafkaAddress}: ${reason}`, remedy };
+}
+
+function checkLogins(node: number, { openPorts }: NodeExamination): readonly Finding[] {
+  if (openPorts === undefined) return [];
+  const found = `other machines need none on ${openPorts.join(', ')}`;
+  const remedy =
+    'everyone who reaches these ports can use the cluster: `ottla security init DIR` writes settings with TLS and logins';
+  return [{ level: 'warning', check: 'logins', node, found, remedy }];
 }
 
 function checkSyncs(node: number, { disk }: NodeExamination): Finding {

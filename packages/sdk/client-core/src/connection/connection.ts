@@ -9,6 +9,7 @@ import { withLogin } from '../login/logged-in-channel.ts';
 import type { ClientSettings } from '../options.ts';
 import type { ClientPlatform } from '../platform.ts';
 import { backoff } from '../retry/retry-plan.ts';
+import { withTls } from '../tls-options.ts';
 import { wait } from '../wait.ts';
 import { addressText, type ServerAddress } from './address.ts';
 import { Channels } from './channels.ts';
@@ -41,7 +42,7 @@ export class Connection {
     this.settings = settings;
     this.platform = platform;
     this.#login = settings.credentials && new ClientLogin(settings.credentials, platform, settings.requestTimeoutMs);
-    this.channels = new Channels(withLogin(platform.rpc, this.#login), silenceMsMax);
+    this.channels = new Channels(withLogin(withTls(platform.rpc, settings.tls), this.#login), silenceMsMax);
     this.#turn = platform.randomness.uint32() % settings.bootstrapServers.length;
     this.#callMetadata = new Map([['ottla-client-id', settings.clientId]]);
   }

@@ -236,6 +236,8 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   }
 
   #tooLarge(bytes: number): string {
+    // The header of a TLS handshake, read as a size.
+    if (bytes >>> 16 === 0x1603) return 'the client began a TLS handshake, and this port has no TLS';
     return `the request has ${bytes} bytes and socket.request.max.bytes is ${this.#parts.frameBytesMax}: send smaller batches, or raise the setting`;
   }
 

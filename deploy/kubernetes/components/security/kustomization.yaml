@@ -1,0 +1,9 @@
+# TLS, logins and ACLs, from the files of `ottla security init` in the Secret ottla-security. List it after the other components.
+# Probes stay in plain text. Nodes read a changed certificate without a restart.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+patches:
+  - target: { kind: StatefulSet }
+    path: files.yaml
+  - target: { kind: ServiceMonitor }
+    path: metrics.yaml

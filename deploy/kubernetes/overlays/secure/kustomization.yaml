@@ -1,0 +1,6 @@
+# The overlay `small` with TLS, logins and ACLs. It needs the Secret ottla-security: see docs/operations/security.md.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: ottla
+resources: [../small]
+components: [../../components/security]

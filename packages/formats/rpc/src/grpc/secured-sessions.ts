@@ -1,0 +1,68 @@
+/**
+ * TLS for the HTTP/2 servers of the gRPC library, and the security of each call. The library shows no session to a handler, so each call
+ * gets the number of its session as a header. A header of that name from the client is overwritten.
+ */
+import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import {
+  type Clock,
+  type ConnectionSecurity,
+  type Logger,
+  type RpcMetadata,
+  ThrottledLog,
+  type TlsServer,
+} from '@ottla/base';
+
+const sessionKey = 'ottla-tls-session';
+
+export class SecuredSessions {
+  readonly #tls: TlsServer;
+  readonly #numbers = new WeakMap<object, string>();
+  readonly #securities = new Map<string, ConnectionSecurity>();
+  readonly #guards: (() => void)[] = [];
+  #count = 0;
+
+  constructor(tls: TlsServer) {
+    this.#tls = tls;
+  }
+
+  guard(server: Http2Server): void {
+    this.#guards.push(this.#tls.guard(server));
+    server.on('session', (session) => this.#add(session));
+    server.prependListener('stream', ({ session }: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
+      headers[sessionKey] = (session && this.#numbers.get(session)) ?? '';
+    });
+  }
+
+  /** Undefined for a call that must be refused. */
+  securityOf(metadata: RpcMetadata): ConnectionSecurity | undefined {
+    return this.#securities.get(metadata.get(sessionKey) ?? '');
+  }
+
+  /** Drops the unfinished handshakes. */
+  close(): void {
+    for (const close of this.#guards) close();
+  }
+
+  #add(session: ServerHttp2Session): void {
+    const security = this.#tls.securityOf(session.socket);
+    if (security === undefined) return;
+    this.#count += 1;
+    const number = String(this.#count);
+    this.#numbers.set(session, number);
+    this.#securities.set(number, security);
+    session.once('close', () => this.#securities.delete(number));
+  }
+}
+
+/** The error of nghttp2 for a connection that does not begin with the preface of HTTP/2. */
+const badPreface = -903;
+
+/** For a server without TLS: logs clients that begin with other bytes than HTTP/2. */
+export function reportForeignClients(server: Http2Server, logger: Logger, clock: Clock): void {
+  const log = new ThrottledLog(logger, clock);
+  server.on('sessionError', (error: NodeJS.ErrnoException) => {
+    if (error.errno !== badPreface) return;
+    const reason = 'a client sent no plain HTTP/2; it probably uses TLS, and this port has none';
+    log.warn(reason, 'tls.refused', { listener: 'grpc', reason });
+  });
+}

@@ -1,0 +1,184 @@
+/**
+ * TLS for one listener of any protocol. The first byte of a connection tells TLS from plain text, so a refusal can name its cause, and a
+ * port can take both while a cluster is being secured.
+ */
+import type { Server, Socket } from 'node:net';
+import { createServer, type Server as HandshakeServer, type TLSSocket } from 'node:tls';
+import {
+  type ConnectionSecurity,
+  hostAndPort,
+  type Logger,
+  type SecurityProtocol,
+  ThrottledLog,
+  type TlsServer,
+} from '@ottla/base';
+import { plainHost } from '../bytes/socket-connection.ts';
+import { nodeClock } from '../clock.ts';
+import { plainRefusalMsMax, tlsHandshakeMsMax, tlsHandshakesMax } from '../limits.ts';
+import { serverFault } from './handshake-faults.ts';
+import { dnsNamesOf, subjectOf } from './pem.ts';
+import type { LoadedTls, TlsFiles } from './tls-files.ts';
+
+export interface TlsServerOptions {
+  readonly files: Pick<TlsFiles, 'current'>;
+  readonly port: 'kafka' | 'grpc' | 'peer' | 'http';
+  readonly protocol: SecurityProtocol;
+  readonly clientAuth: 'none' | 'requested' | 'required';
+  readonly allowsPlaintext: boolean;
+  /** The user of a verified certificate, or why it is refused, as the end of a sentence. */
+  readonly identify: (subject: string, names: readonly string[]) => { principal: string } | { refusal: string };
+  readonly logger: Logger;
+}
+
+/** The type of the TLS record with which a client begins. */
+const handshakeRecord = 0x16;
+/** The socket of an HTTP/2 session is a proxy, so a `WeakMap` would not find it. */
+const securityKey = Symbol('security');
+type Secured = Socket & { [securityKey]?: ConnectionSecurity };
+
+export function createTlsServer(options: TlsServerOptions): TlsServer {
+  return {
+    guard: (server) => {
+      const acceptor = new Acceptor(options, server as Server);
+      return () => acceptor.close();
+    },
+    securityOf: (socket) => (socket as Secured)[securityKey],
+  };
+}
+
+class Acceptor {
+  readonly #options: TlsServerOptions;
+  readonly #log: ThrottledLog;
+  readonly #serve: (socket: Socket) => void;
+  /** The sockets before the end of their handshake, the oldest first, each with its time limit. */
+  readonly #pending = new Map<Socket, NodeJS.Timeout>();
+  /** Sockets that this side has closed. Their failed handshakes are not the client's fault. */
+  readonly #dropped = new WeakSet<Socket>();
+  #handshakes: { readonly loaded: LoadedTls; readonly server: HandshakeServer } | undefined;
+
+  constructor(options: TlsServerOptions, server: Server) {
+    this.#options = options;
+    this.#log = new ThrottledLog(options.logger, nodeClock);
+    const listeners = server.listeners('connection');
+    this.#serve = (socket) => {
+      for (const listener of listeners) Reflect.apply(listener, server, [socket]);
+    };
+    server.removeAllListeners('connection').on('connection', (socket) => this.#accept(socket));
+  }
+
+  close(): void {
+    for (const socket of [...this.#pending.keys()]) this.#drop(socket);
+  }
+
+  #accept(socket: Socket): void {
+    const [oldest] = this.#pending.keys();
+    if (oldest !== undefined && this.#pending.size >= tlsHandshakesMax) {
+      this.#warn(remoteOf(oldest), `more than ${tlsHandshakesMax} handshakes are unfinished, and this was the oldest`);
+      this.#drop(oldest);
+    }
+    const late = (): void => {
+      if (socket.bytesRead > 0) this.#warn(remoteOf(socket), `the handshake took more than ${tlsHandshakeMsMax} ms`);
+      this.#drop(socket);
+    };
+    this.#pending.set(socket, setTimeout(late, tlsHandshakeMsMax).unref());
+    // Reading the address caches it, so the log has it after a reset.
+    remoteOf(socket);
+    socket.on('error', () => socket.destroy()).once('close', () => this.#settle(socket));
+    socket.once('readable', () => {
+      const first = socket.read() as Buffer | null;
+      if (first === null) return this.#drop(socket);
+      socket.unshift(first);
+      // The stream leaves its `readable` mode in the next tick.
+      if (first[0] !== handshakeRecord) return process.nextTick(() => this.#plain(socket));
+      // A client that refuses the certificate only ends its direction, and the handshake must fail then.
+      socket.allowHalfOpen = false;
+      this.#handshakeServer().emit('connection', socket);
+    });
+  }
+
+  #plain(socket: Secured): void {
+    const { allowsPlaintext, port } = this.#options;
+    if (!this.#settle(socket)) return;
+    if (allowsPlaintext) socket[securityKey] = { protocol: 'PLAINTEXT' };
+    // The HTTP port answers probes in plain text, and reports the other requests itself.
+    else if (port !== 'http') {
+      this.#warn(remoteOf(socket), 'the client sent plain text, and this port requires TLS');
+      if (port === 'kafka') return this.#drop(socket);
+      setTimeout(() => socket.destroy(), plainRefusalMsMax).unref();
+    }
+    this.#serve(socket);
+  }
+
+  /** Each version of the files has its own server, so a session of an earlier version cannot be resumed. It never listens. */
+  #handshakeServer(): HandshakeServer {
+    const { files, clientAuth, port } = this.#options;
+    const loaded = files.current;
+    if (this.#handshakes?.loaded === loaded) return this.#handshakes.server;
+    const server = createServer({
+      ...loaded.options,
+      requestCert: clientAuth !== 'none',
+      rejectUnauthorized: clientAuth === 'required',
+      ...(port === 'kafka' ? {} : { ALPNProtocols: [port === 'http' ? 'http/1.1' : 'h2'] }),
+    });
+    server.on('secureConnection', (socket) => this.#secured(socket, loaded));
+    server.on('tlsClientError', (error, socket) => this.#failed(socket, loaded, error));
+    this.#handshakes = { loaded, server };
+    return server;
+  }
+
+  #secured(socket: TLSSocket & Secured, loaded: LoadedTls): void {
+    const { protocol, identify, clientAuth, port } = this.#options;
+    socket.on('error', () => socket.destroy());
+    socket.disableRenegotiation();
+    const certificate = socket.getPeerX509Certificate();
+    if (certificate === undefined ? clientAuth === 'required' : !socket.authorized)
+      return this.#failed(socket, loaded, new Error('the client has no valid certificate'));
+    if (certificate === undefined) socket[securityKey] = { protocol };
+    else {
+      const [subject, certificateNames] = [subjectOf(certificate), dnsNamesOf(certificate)];
+      const identity = identify(subject, certificateNames);
+      if ('refusal' in identity) {
+        this.#warn(remoteOf(socket), `the client's certificate (${subject}) ${identity.refusal}`);
+        return void socket.destroy();
+      }
+      socket[securityKey] = { protocol, principal: identity.principal, certificateNames };
+    }
+    socket.allowHalfOpen = port === 'kafka' || port === 'http';
+    this.#settle(rawOf(socket));
+    this.#serve(socket);
+  }
+
+  #failed(socket: TLSSocket, { certificate: own }: LoadedTls, error: Error): void {
+    const { authorizationError, servername } = socket as { authorizationError: unknown; servername?: unknown };
+    const refusal = typeof authorizationError === 'string' ? authorizationError : undefined;
+    const asked = typeof servername === 'string' && servername !== '' ? servername : undefined;
+    const raw = rawOf(socket);
+    if (!this.#dropped.has(raw)) this.#warn(remoteOf(raw), serverFault({ error, refusal, servername: asked, own }));
+    socket.destroy();
+  }
+
+  #drop(socket: Socket): void {
+    this.#settle(socket);
+    this.#dropped.add(socket);
+    socket.destroy();
+  }
+
+  /** Returns whether the socket was pending. */
+  #settle(socket: Socket): boolean {
+    clearTimeout(this.#pending.get(socket));
+    return this.#pending.delete(socket);
+  }
+
+  #warn(remote: string, reason: string): void {
+    this.#log.warn(reason, 'tls.refused', { listener: this.#options.port, remote, reason });
+  }
+}
+
+/** The TCP socket below a TLS socket. If Node hid it elsewhere, connections would end after `tlsHandshakeMsMax`, and a test fails. */
+function rawOf(socket: TLSSocket): Socket {
+  return (socket as { _parent?: Socket | null })._parent ?? socket;
+}
+
+function remoteOf({ remoteAddress, remotePort }: Socket): string {
+  return hostAndPort(plainHost(remoteAddress), remotePort ?? 0);
+}

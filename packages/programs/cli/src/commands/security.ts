@@ -1,0 +1,116 @@
+/** `ottla security`: certificates and settings for TLS and logins. It works on files and needs no running node. */
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { initSecurity, issueCertificates, renewCertificates, type SecurityFile } from '@ottla/node';
+import { type Command, InvalidArgumentError } from 'commander';
+import { homePath } from '../input/home-path.ts';
+import { printJson, printLines, printTable } from '../output/print.ts';
+import { UsageError } from '../usage-error.ts';
+
+type Nodes = ReadonlyMap<number, readonly string[]>;
+
+interface SecurityFlags {
+  readonly node?: Nodes;
+  readonly host?: readonly string[];
+  readonly client?: readonly string[];
+  readonly days?: number;
+  readonly json?: boolean;
+}
+
+/** The ids in one range of `--node`. */
+const rangeMax = 1_000;
+
+/** Adds the commands. */
+export function addSecurityCommands(program: Command): void {
+  const security = program.command('security').description('create certificates and settings for TLS and logins');
+  withSubjects(security.command('init <dir>'), ' (default: 1-3)')
+    .description('write a CA, certificates of nodes, the password of admin, node.yaml and a profile')
+    .action(init);
+  withSubjects(security.command('issue <dir>'), '')
+    .description('write or replace certificates of nodes and clients, from the CA in the directory')
+    .action(async (dir: string, flags: SecurityFlags) => {
+      if (flags.node === undefined && (flags.client === undefined || flags.host !== undefined))
+        throw new UsageError('name the certificates: --node 4=broker-4.example.com, or --client alice');
+      report(flags, await issueCertificates(homePath('the directory', dir), wishesOf(flags)));
+    });
+  withValidity(security.command('renew <dir>'))
+    .description('replace all certificates of nodes and clients in the directory; running nodes read the new files')
+    .action(async (dir: string, flags: SecurityFlags) => {
+      report(flags, await renewCertificates(homePath('the directory', dir), flags.days));
+    });
+}
+
+async function init(dir: string, flags: SecurityFlags): Promise<void> {
+  const directory = homePath('the directory', dir);
+  const node = flags.node ?? nodesFrom('1-3', undefined);
+  const isLocal = flags.host === undefined && [...node.values()].flat().length === 0;
+  const here = isLocal && /^[\w.-]+$/.test(hostname()) ? { host: ['127.0.0.1', hostname()] } : {};
+  report(flags, await initSecurity(directory, wishesOf({ ...flags, node, ...here })));
+  if (flags.json === true) return;
+  printLines(
+    '',
+    `Start a node:  ottla start --config ${join(directory, 'node.yaml')}`,
+    `Use it:        ottla topic list --profile ${join(directory, 'profile.yaml')}`,
+  );
+}
+
+function withSubjects(command: Command, nodesDefault: string): Command {
+  return withValidity(
+    command
+      .option(
+        '--node <id[=hosts]>',
+        `a node id or a range of them, with its hosts, as 1=a.example,10.0.0.1; may be repeated${nodesDefault}`,
+        nodesFrom,
+      )
+      .option(
+        '--host <hosts>',
+        'further hosts of all these nodes; {node.id} stands for the id; may be repeated',
+        listFrom,
+      )
+      .option('--client <users>', 'a client certificate for each user, for mutual TLS; may be repeated', listFrom),
+  );
+}
+
+function withValidity(command: Command): Command {
+  return command
+    .option('--days <number>', 'how long the certificates are valid (default: 730)', daysFrom)
+    .option('--json', 'print JSON for programs');
+}
+
+function wishesOf({
+  node = new Map(),
+  host = [],
+  client = [],
+  days,
+}: SecurityFlags): Parameters<typeof initSecurity>[1] {
+  return { nodes: node, hosts: host, clients: client, days };
+}
+
+function report({ json }: SecurityFlags, files: readonly SecurityFile[]): void {
+  if (json === true) return printJson(files);
+  printTable(
+    ['file', 'valid until', 'purpose'],
+    files.map(({ path, validUntil, purpose }) => [path, validUntil?.slice(0, 10) ?? '-', purpose]),
+  );
+}
+
+function nodesFrom(text: string, before: Nodes | undefined): Nodes {
+  const [, first = '', last = first, hosts = ''] = /^\s*(\d{1,9})(?:-(\d{1,9}))?\s*(?:=(.*))?$/.exec(text) ?? [];
+  const count = Number(last) - Number(first) + 1;
+  if (first === '' || count < 1 || count > rangeMax)
+    throw new InvalidArgumentError(
+      `Write an id or a range of at most ${rangeMax}, and optionally hosts: 1, 1-3 or 1=a.example,10.0.0.1`,
+    );
+  const nodes = new Map(before);
+  for (let id = Number(first); id <= Number(last); id += 1) nodes.set(id, listFrom(hosts, nodes.get(id)));
+  return nodes;
+}
+
+function listFrom(text: string, before: readonly string[] = []): readonly string[] {
+  return [...before, ...text.split(',').map((item) => item.trim())].filter((item) => item !== '');
+}
+
+function daysFrom(text: string): number {
+  if (/^\d+d?$/.test(text.trim())) return Number.parseInt(text, 10);
+  throw new InvalidArgumentError('Write a whole number of days.');
+}

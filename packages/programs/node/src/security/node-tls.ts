@@ -1,0 +1,143 @@
+/** TLS for all ports of a real node, and for its connections to other nodes. */
+import {
+  type Platform,
+  type RpcNetwork,
+  type SecurityProtocol,
+  type StringSetting,
+  settingValue,
+  systemCodeOf,
+  ThrottledLog,
+  type TlsServer,
+  usesTls,
+} from '@ottla/base';
+import {
+  createTlsClient,
+  createTlsServer,
+  PemError,
+  type PemFile,
+  TlsFiles,
+  type TlsServerOptions,
+} from '@ottla/platform-node';
+import { NodeError } from '../node/node-error.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
+import { nodeIdMark, tlsSettings } from '../settings/tls-settings.ts';
+import { parseMappingRules } from './mapping-rules.ts';
+import { boundToCertificate, boundToCertificates, NodeNames } from './peer-identity.ts';
+
+export interface NodeTls {
+  /** Undefined for a protocol without TLS. */
+  server(port: 'kafka' | 'grpc' | 'http', protocol: SecurityProtocol): TlsServer | undefined;
+  /** The network whose listeners accept only the certificates of nodes. */
+  forPeerPort(rpc: RpcNetwork): RpcNetwork;
+  /** The network whose channels send the certificate of this node, and accept only those of nodes. */
+  withPeerChannels(rpc: RpcNetwork): RpcNetwork;
+  close(): void;
+}
+
+type TlsPlatform = Pick<Platform, 'logger' | 'clock' | 'metrics'>;
+
+/** Reads the files. Undefined if no port has TLS. Throws a `NodeError` (`invalidSettings`). */
+export function openNodeTls(settings: NodeSettings, platform: TlsPlatform): NodeTls | undefined {
+  const { resolved, security } = settings;
+  if (!security.hasTls) return undefined;
+  const { logger, clock } = platform;
+  const nodeNames = new NodeNames(settingValue(resolved, tlsSettings.peerName));
+  const files = openFiles(settings, nodeNames, platform);
+  const allowsPlaintext = settingValue(resolved, tlsSettings.allowPlaintext);
+  const common = { files, allowsPlaintext, logger };
+  const log = new ThrottledLog(logger, clock);
+  const peerServer = createTlsServer({
+    ...{ ...common, port: 'peer', protocol: 'SSL', clientAuth: 'required' },
+    identify: (subject, names) => {
+      const refusal = nodeNames.problemWith(names);
+      return refusal === undefined ? { principal: subject } : { refusal };
+    },
+  });
+  const forPeerPort = (rpc: RpcNetwork): RpcNetwork => ({
+    listen: (options, registrations) =>
+      rpc.listen({ ...options, tls: peerServer }, boundToCertificates(registrations, nodeNames, log)),
+    channel: (options) => rpc.channel(options),
+  });
+  const withPeerChannels = (rpc: RpcNetwork): RpcNetwork => ({
+    listen: (options, registrations) => rpc.listen(options, registrations),
+    channel: (options) => {
+      let names: readonly string[] | undefined;
+      const tls = createTlsClient({
+        ...{ load: () => files.current, trustOption: tlsSettings.truststore.name, allowsPlaintext },
+        connected: (found) => {
+          const problem = found && nodeNames.problemWith(found);
+          if (problem === undefined) names = found;
+          return problem && `the certificate of the server ${problem}`;
+        },
+      });
+      return boundToCertificate(rpc.channel({ ...options, tls }), nodeNames, () => names);
+    },
+  });
+  return {
+    server: (port, protocol) =>
+      usesTls(protocol)
+        ? createTlsServer({ ...common, port, protocol, ...clientChecks(settings, port, protocol) })
+        : undefined,
+    forPeerPort: security.peer === 'SSL' ? forPeerPort : (rpc) => rpc,
+    withPeerChannels: security.peer === 'SSL' ? withPeerChannels : (rpc) => rpc,
+    close: () => files.close(),
+  };
+}
+
+function clientChecks(
+  { resolved }: NodeSettings,
+  port: TlsServerOptions['port'],
+  protocol: SecurityProtocol,
+): Pick<TlsServerOptions, 'clientAuth' | 'identify'> {
+  const wanted = protocol === 'SSL' ? settingValue(resolved, tlsSettings.clientAuth) : 'none';
+  const rules = parseMappingRules(settingValue(resolved, tlsSettings.mappingRules));
+  return {
+    // Probes have no certificate. The HTTP listener requires it for the other paths.
+    clientAuth: port === 'http' && wanted === 'required' ? 'requested' : wanted,
+    identify: (subject) => {
+      const principal = typeof rules === 'string' ? undefined : rules(subject);
+      return principal === undefined
+        ? { refusal: `matches no rule of ${tlsSettings.mappingRules.name}` }
+        : { principal };
+    },
+  };
+}
+
+function openFiles(settings: NodeSettings, nodeNames: NodeNames, { logger, metrics }: TlsPlatform): TlsFiles {
+  const { resolved, nodeId, security, initialVoters } = settings;
+  const fileOf = (setting: StringSetting): PemFile => ({
+    setting: setting.name,
+    path: settingValue(resolved, setting).replaceAll(nodeIdMark, String(nodeId ?? 1)),
+  });
+  const optional = (file: PemFile): PemFile | undefined => (file.path === '' ? undefined : file);
+  const password = settingValue(resolved, tlsSettings.keyPassword);
+  const needed =
+    security.peer === 'SSL' && initialVoters.size > 0 && nodeId !== undefined ? nodeNames.of(nodeId) : undefined;
+  try {
+    const files = new TlsFiles({
+      certificate: fileOf(tlsSettings.keystore),
+      key: optional(fileOf(tlsSettings.key)),
+      authorities: optional(fileOf(tlsSettings.truststore)),
+      passphrase: password === '' ? undefined : password,
+      versions: settingValue(resolved, tlsSettings.versions),
+      problemWith: (names) =>
+        needed === undefined || names.includes(needed)
+          ? undefined
+          : `lacks the DNS name ${needed}, by which other nodes know this one (it has ${names.join(', ') || 'none'}); issue one with that name, or change ${tlsSettings.peerName.name}`,
+      logger,
+    });
+    metrics.reading(
+      {
+        name: 'ottla_tls_certificate_expiry_timestamp_seconds',
+        help: 'The end of the certificate of this node. Only with TLS.',
+      },
+      (report) => report(Date.parse(files.current.certificate.validTo) / 1_000),
+    );
+    return files;
+  } catch (error) {
+    if (!(error instanceof PemError)) throw error;
+    const isMissing = systemCodeOf(error.cause) === 'ENOENT' && error.message.includes(`node-${nodeId ?? 1}.pem`);
+    const advice = isMissing ? `; \`ottla security issue DIR --node ${nodeId ?? 1}\` writes it` : '';
+    throw new NodeError('invalidSettings', error.message + advice, { cause: error });
+  }
+}
