@@ -23,3 +23,4 @@ export {
   schemaTypes,
 } from './schema.ts';
 export { SchemaError } from './schema-error.ts';
+export { typeScriptOf } from './typescript/type-script-of.ts';
