@@ -26,12 +26,18 @@ export interface MemberEvents {
   readonly process: (record: GroupRecord) => void;
   /** The member has stopped with this error. */
   readonly failed: (error: unknown) => void;
+  /** For each partition, the offset behind the records that any member has processed. */
+  readonly positions: () => readonly Position[];
 }
+
+export type Position = Pick<GroupRecord, 'topic' | 'partition' | 'offset'>;
 
 /** Subscribes to the topics from their first record on. Commits only the offsets of processed records. */
 export type Join = (joining: Joining, events: MemberEvents) => Promise<Member>;
 
 export interface Member {
+  /** For a client that cannot commit before a partition moves: whether the group has committed all processed records. */
+  isCommitted?(): Promise<boolean>;
   /** Commits and leaves the group. */
   leave(): Promise<void>;
 }
@@ -62,6 +68,7 @@ class GroupReading {
   readonly #digests: ReadonlyMap<string, GroupDigest>;
   /** When each topic was complete, in seconds. */
   readonly #finished = new Map<string, number>();
+  readonly #positions = new Map<string, Position>();
   readonly #startedMs = performance.now();
   readonly #running: Member[] = [];
   #failure: { readonly error: unknown } | undefined;
@@ -78,6 +85,7 @@ class GroupReading {
       failed: (error) => {
         this.#failure ??= { error };
       },
+      positions: () => [...this.#positions.values()],
     };
     const join = async (member: Join): Promise<void> => {
       this.#running.push(await member({ bootstrap, groupId, topics }, events));
@@ -88,6 +96,8 @@ class GroupReading {
     await this.#processed(2 / 3);
     await this.#running.shift()?.leave();
     await this.#processed(1);
+    for (const member of this.#running)
+      await waitUntil('the group has committed its records', quietMsMax, () => member.isCommitted?.() ?? true);
     await Promise.all(this.#running.map((member) => member.leave()));
   }
 
@@ -105,6 +115,9 @@ class GroupReading {
     const digest = this.#digests.get(topic);
     if (digest === undefined) throw new Error(`a member received a record of ${topic}, to which it has not subscribed`);
     digest.add(partition, offset, record);
+    const key = `${topic}/${partition}`;
+    if (offset >= (this.#positions.get(key)?.offset ?? 0))
+      this.#positions.set(key, { topic, partition, offset: offset + 1 });
     if (digest.records >= this.#request.count && !this.#finished.has(topic)) this.#finished.set(topic, this.#seconds());
   }
 

@@ -3,7 +3,7 @@ import { Consumer, compatibilityPartitioner, compressionsAlgorithms, Producer } 
 import { readDataset } from '../lib/dataset.ts';
 import type { HeaderPair } from '../lib/digest.ts';
 import { type Driver, type WriteRequest, writeChunk } from './driver.ts';
-import { groupReader, type Join } from './group-reader.ts';
+import { groupReader, type Join, type Position } from './group-reader.ts';
 
 /** The pause between two heartbeats of classic members, and between two commits. */
 const commitMs = 100;
@@ -37,7 +37,7 @@ async function write({ bootstrap, topic, codec, input }: WriteRequest): Promise<
 /** Joins a group with this protocol: `consumer` is server-side assignment. */
 export const joinPlatformatic =
   (groupProtocol: 'classic' | 'consumer'): Join =>
-  async ({ bootstrap, groupId, topics }, { process, failed }) => {
+  async ({ bootstrap, groupId, topics }, { process, failed, positions }) => {
     const protocol = groupProtocol === 'classic' ? { groupProtocol, heartbeatInterval: commitMs } : { groupProtocol };
     const consumer = new Consumer({
       ...options(bootstrap),
@@ -47,16 +47,16 @@ export const joinPlatformatic =
       maxWaitTime: commitMs,
     });
     const stream = await consumer.consume({ topics: [...topics], mode: 'committed', fallbackMode: 'earliest' });
-    const commits = new Commits(consumer);
+    const commits = new Commits(consumer, positions);
     consumer.on('error', failed);
     stream.on('error', failed);
     stream.on('data', ({ topic, partition, offset, key, value, headers }) => {
       const pairs = [...headers].map(([name, data]): HeaderPair => [name.toString('utf8'), data]);
       process({ topic, partition, offset: Number(offset), key, value, headers: pairs });
-      commits.finished({ topic, partition, offset: offset + 1n, leaderEpoch: -1 });
     });
     const timer = setInterval(() => void commits.commit().catch(failed), commitMs);
     return {
+      isCommitted: () => commits.areComplete(),
       leave: async () => {
         clearInterval(timer);
         await stream.close();
@@ -66,23 +66,19 @@ export const joinPlatformatic =
     };
   };
 
-type Finished = Parameters<Consumer['commit']>[0]['offsets'][number];
-
 /**
  * The offsets of processed records. The client's own automatic commits include records that wait in the stream and are
- * dropped when it is closed.
+ * dropped when it is closed. It also delivers records of a partition that has moved, so the next owner commits those.
  */
 class Commits {
   readonly #consumer: Consumer;
-  readonly #offsets = new Map<string, Finished>();
+  readonly #positions: () => readonly Position[];
+  readonly #sent = new WeakSet<Position>();
   #committing: Promise<void> = Promise.resolve();
 
-  constructor(consumer: Consumer) {
+  constructor(consumer: Consumer, positions: () => readonly Position[]) {
     this.#consumer = consumer;
-  }
-
-  finished(offset: Finished): void {
-    this.#offsets.set(`${offset.topic}/${offset.partition}`, offset);
+    this.#positions = positions;
   }
 
   commit(): Promise<void> {
@@ -90,14 +86,28 @@ class Commits {
     return this.#committing;
   }
 
+  /** Whether the coordinator has the position of each partition, from whichever member. */
+  async areComplete(): Promise<boolean> {
+    const positions = this.#positions();
+    const topics = [...new Set(positions.map(({ topic }) => topic))].map((topic) => ({
+      topic,
+      partitions: positions.filter((one) => one.topic === topic).map(({ partition }) => partition),
+    }));
+    const committed = await this.#consumer.listCommittedOffsets({ topics });
+    return positions.every(({ topic, partition, offset }) => committed.get(topic)?.[partition] === BigInt(offset));
+  }
+
   async #commit(): Promise<void> {
-    const offsets = [...this.#offsets.values()].filter((offset) => this.#isOwned(offset));
-    this.#offsets.clear();
+    const offsets = this.#positions()
+      .filter((position) => this.#isOwned(position) && !this.#sent.has(position))
+      .map((position) => {
+        this.#sent.add(position);
+        return { ...position, offset: BigInt(position.offset), leaderEpoch: -1 };
+      });
     if (offsets.length > 0) await this.#consumer.commit({ offsets });
   }
 
-  /** Records of a partition that has moved are processed again by its new owner, which commits them. */
-  #isOwned({ topic, partition }: Finished): boolean {
+  #isOwned({ topic, partition }: Position): boolean {
     return (
       this.#consumer.assignments?.some((one) => one.topic === topic && one.partitions.includes(partition)) === true
     );
