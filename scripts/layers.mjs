@@ -40,7 +40,7 @@ export const layers = [
   {
     path: 'programs/http',
     pure: false,
-    imports: ['base', 'rpc', 'client-core', 'producer', 'consumer', 'admin', 'schema-formats'],
+    imports: ['base', 'broker', 'client-core', 'producer', 'consumer', 'admin'],
   },
   {
     path: 'programs/node',
@@ -57,6 +57,7 @@ export const layers = [
       'metadata-service',
       'log',
       'broker',
+      'http',
     ],
   },
   {

@@ -23,6 +23,10 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'connectionsShare requestsInFlightPerConnectionMax frameSilenceMsMax frameBytesPerSecondMin frameSilenceMsPressed frameBytesPerSecondPressed answerStallMsMax',
     'programs/node': 'listenersPerProtocolMax httpConnectionsMax',
   },
+  HTTP: {
+    'programs/http':
+      'httpBodyBytesMax httpBodiesBytesMax httpRecordsMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpPartitionsMax httpBatchBytesMax',
+  },
   Memory: {
     'programs/node': 'grantedMemoryShare heapMemoryFactor',
     'broker/broker':

@@ -58,8 +58,8 @@ export const linkSilenceMsMost = 12_000;
 export const linkBytesPerMsMin = 1_024;
 /** Bytes of one frame between nodes. Above: the stream breaks. The largest proposal fits. */
 export const peerMessageBytesMax: number = 48 * 1024 * 1024;
-/** Streams of one connection from another node, which uses one. */
-export const peerStreamsPerConnectionMax = 8;
+/** Streams of one connection from another node. Only the calls for its HTTP clients use more than one. */
+export const peerStreamsPerConnectionMax = 100;
 /** Connections at the peer port. Above: new ones are closed at once. */
 export const peerConnectionsMax = 256;
 /**

@@ -1,2 +1,3 @@
-/** The HTTP routes of a node: Schema Registry and the REST API. */
-export {};
+export { createHttpRoutes, type HttpRoutes } from './app.ts';
+export type { NodeAccess } from './context.ts';
+export { HttpError } from './http-error.ts';

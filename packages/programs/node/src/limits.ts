@@ -18,6 +18,8 @@ export const httpConnectionsMax = 1000;
 export const httpHeaderBytesMax: number = 16 * 1024;
 /** Milliseconds in which an HTTP request must arrive. Then the connection is closed. */
 export const httpRequestMsMax = 10_000;
+/** Connections to each other node for the callers of HTTP routes. When all their streams are in use, calls wait. */
+export const behalfChannelsPerNode = 4;
 /**
  * Named listeners of one protocol. Above: refused. The registration of a broker has 16 addresses, for Kafka, gRPC and
  * other nodes.

@@ -27,7 +27,8 @@ import {
   type PrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
-import { type HttpListener, openHttpListener } from './http/http-listener.ts';
+import { HttpApi, httpApiOffBecause } from './http/http-api.ts';
+import { type HttpListener, type HttpListenerSource, openHttpListener } from './http/http-listener.ts';
 import { HttpSecurity } from './http/http-security.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
 import { takeDataDirectory } from './node/data-directory.ts';
@@ -165,7 +166,7 @@ async function startMeasured(
   });
   const watch = new StartWatch(platform);
   void choice.stopRequested?.then(() => watch.stop());
-  const state: NodeState = { watch, node: undefined, isStopping: false };
+  const state: NodeState = { watch, node: undefined, api: undefined, isStopping: false };
   // Lock the directory before any listener opens. If a node is started twice, the error then names the directory and
   // not a port of the first process.
   const lock = await takeDataDirectory(platform.files, directory);
@@ -187,6 +188,7 @@ async function startMeasured(
       watch.giveUp(error);
     };
     state.node = await assembleNode(platform, { settings, directory, lock, onFailure, watch, tls });
+    state.api = new HttpApi(state.node, platform, settings);
     choice.process?.assembled(state.node);
     return await handleOf(state.node, { platform, settings, directory, failed, metrics, state, http, tls });
   } catch (error) {
@@ -206,6 +208,7 @@ interface NodeState {
   readonly watch: StartWatch;
   /** Undefined until the node has started. */
   node: AssembledNode | undefined;
+  api: HttpApi | undefined;
   isStopping: boolean;
 }
 
@@ -222,6 +225,7 @@ async function openHttp(
       notReadyBecause: () => notReadyBecause(state, settings),
       notServingBecause: () => (isServing(state) ? undefined : notReadyBecause(state, settings)),
       notInSyncBecause: () => notReadyBecause(state, settings) ?? outOfSyncBecause(state.node),
+      api: () => apiOf(state, settings),
       scrape: async () => {
         await state.node?.broker.measureGroups();
         return metrics.scrape();
@@ -232,6 +236,13 @@ async function openHttp(
       throw new NodeError('portInUse', error.message, { cause: error });
     throw error;
   }
+}
+
+function apiOf(state: NodeState, settings: NodeSettings): ReturnType<HttpListenerSource['api']> {
+  const off = httpApiOffBecause(settings);
+  if (off !== undefined) return { status: 404, reason: off };
+  if (state.api !== undefined && !state.isStopping) return state.api;
+  return { status: 503, reason: notReadyBecause(state, settings) ?? 'the node is starting' };
 }
 
 function notReadyBecause({ watch, node, isStopping }: NodeState, { roles }: NodeSettings): string | undefined {
@@ -279,7 +290,7 @@ async function handleOf(
     state.isStopping = true;
     metrics.close();
     context.tls?.close();
-    return stop(node, http, platform);
+    return stop(node, { http, api: state.api }, platform);
   };
   return {
     ports,
@@ -301,12 +312,13 @@ function hostOf({ listeners }: NodeSettings, protocol: ClientProtocol): string {
 
 async function stop(
   node: AssembledNode,
-  http: HttpListener,
+  { http, api }: { readonly http: HttpListener; readonly api: HttpApi | undefined },
   { workerPool, logger }: Pick<Platform, 'workerPool' | 'logger'>,
 ): Promise<void> {
   try {
     await node.stop();
   } finally {
+    await api?.close();
     await workerPool.close();
     await http.close();
   }

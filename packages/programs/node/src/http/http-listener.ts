@@ -1,9 +1,9 @@
 /**
- * The HTTP listener for operators: `/livez`, `/readyz`, `/readyz/clients`, `/readyz/replicas`, `/metrics`. It serves no records and changes nothing. It uses
- * no framework, because a framework would add a fifth to the start time of a node for a few fixed responses.
+ * The HTTP listener for operators: `/livez`, `/readyz`, `/readyz/clients`, `/readyz/replicas`, `/metrics`. These need no framework,
+ * which would add a fifth to the start time of a node. It hands all other paths to the node's API.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { hostAndPort, messageOf, NetworkError } from '@ottla/base';
+import { type ConnectionSecurity, hostAndPort, messageOf, NetworkError } from '@ottla/base';
 import { httpConnectionsMax, httpHeaderBytesMax, httpRequestMsMax } from '../limits.ts';
 import type { HttpSecurity } from './http-security.ts';
 
@@ -17,6 +17,12 @@ export interface HttpListenerSource {
   /** Undefined if the node is ready and its replicas are in sync; otherwise a sentence with the reason. */
   notInSyncBecause(): string | undefined;
   scrape(): Promise<string>;
+  /** What serves the other paths, or why nothing does. */
+  api(): Api | { readonly status: 404 | 503; readonly reason: string };
+}
+
+interface Api {
+  answer(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void>;
 }
 
 /** An open HTTP listener. */
@@ -69,9 +75,13 @@ export async function openHttpListener(host: string, port: number, source: HttpL
 }
 
 async function answer(source: HttpListenerSource, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  // No route uses a request body. A body is dropped, and the time limit closes a connection whose body never ends.
+  const answered = await answerTo(source, request, response).catch((error: unknown) =>
+    json(500, { error: messageOf(error) }),
+  );
+  if (answered === undefined || response.headersSent) return;
+  // No route here uses a request body. A body is dropped, and the time limit closes a connection whose body never ends.
   request.resume();
-  const { status, type, body } = await answerTo(source, request);
+  const { status, type, body } = answered;
   response.writeHead(status, {
     'content-type': type,
     'content-length': Buffer.byteLength(body),
@@ -81,20 +91,25 @@ async function answer(source: HttpListenerSource, request: IncomingMessage, resp
   response.end(request.method === 'HEAD' ? undefined : body);
 }
 
-async function answerTo(source: HttpListenerSource, request: IncomingMessage): Promise<Answer> {
+/** Undefined if the API has answered. */
+async function answerTo(
+  source: HttpListenerSource,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<Answer | undefined> {
   const [path = ''] = (request.url ?? '').split('?');
   const route = routes.get(path);
   const security = source.security.check(request, route !== undefined && path !== '/metrics');
   if ('error' in security) return json(security.status, { error: security.error });
-  const known = [...routes.keys()].join(', ');
-  if (route === undefined) return json(404, { error: `there is no such path; the paths are ${known}` });
-  if (request.method !== 'GET' && request.method !== 'HEAD')
-    return json(405, { error: 'this listener supports only GET' });
-  try {
-    return await route(source);
-  } catch (error) {
-    return json(500, { error: messageOf(error) });
+  if (route === undefined) {
+    const api = source.api();
+    if ('answer' in api) return api.answer(request, response, security).then(() => undefined);
+    const known = [...routes.keys()].join(', ');
+    const error = `the Schema Registry and the REST API are not served, because ${api.reason}; the paths are ${known}`;
+    return json(api.status, { error, error_code: api.status, message: error });
   }
+  if (request.method !== 'GET' && request.method !== 'HEAD') return json(405, { error: 'this path supports only GET' });
+  return route(source);
 }
 
 function readiness(reason: string | undefined): Answer {

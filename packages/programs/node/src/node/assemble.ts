@@ -24,6 +24,7 @@ import { type LogManager, openLogManager } from '@ottla/log';
 import type { BrokerEndpoint, MetadataImage } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
+import { BehalfServer } from '../http/calls-on-behalf.ts';
 import { stopGraceMs } from '../limits.ts';
 import { createFirstUser } from '../login/first-user.ts';
 import { loginOptions } from '../login/login-options.ts';
@@ -55,6 +56,7 @@ export interface AssembledNode {
   readonly broker: Broker;
   readonly metadata: MetadataService;
   readonly logs: LogManager;
+  readonly behalf: BehalfServer;
   /** The inter-broker listener. Undefined if the node is no broker. */
   readonly kafka: NetworkAddress | undefined;
   /** The inter-broker listener. */
@@ -125,6 +127,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   const made: NodeMetadata = makeMetadata(platform, { directory, identity, settings, memory, onFailure, onRemoved });
   const replicationServer = new ReplicationServer();
   const peerCallServer = new PeerCallServer();
+  const behalf = new BehalfServer();
   // No other node calls a cluster of one, so its peer port must not be a way around the login.
   const isClosed = !hasOthers && settings.security.isSecured;
   const peer = await openPeerListener({
@@ -132,7 +135,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     listen: { host: settings.host, port: settings.peerPort },
     registrations: [
       ...made.registrations,
-      ...(isClosed ? [] : [replicationServer.registration, peerCallServer.registration]),
+      ...(isClosed ? [] : [replicationServer.registration, peerCallServer.registration, behalf.registration]),
     ],
   });
   undo.add(() => peer.close());
@@ -176,12 +179,21 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   undo.add(() => broker.stop(stopGraceMs));
   await broker.start();
   await createFirstUser(platform, { settings, broker, watch });
-  const listening = { settings, broker, metadata, nodeId, tls: options.tls, version: ottlaVersion };
+  const listening = { settings, broker, metadata, nodeId, behalf, tls: options.tls, version: ottlaVersion };
   const clients = await openClientListeners(platform, listening, undo);
   const endpoints = [...clients.endpoints, peerEndpoint(settings, nodeId, peer.address.port)];
   if (isBroker(settings)) await watch.waitFor(() => 'the broker is not registered', register(broker, endpoints));
   undo.add(() => broker.prepareStop());
-  const parts = { identity, broker, metadata, logs, kafka: clients.kafka, grpc: clients.grpc, peer: peer.address };
+  const parts = {
+    identity,
+    broker,
+    metadata,
+    logs,
+    behalf,
+    kafka: clients.kafka,
+    grpc: clients.grpc,
+    peer: peer.address,
+  };
   return { ...parts, removedBecause: () => removedReason(made), stop: () => undo.run() };
 }
 

@@ -12,6 +12,7 @@ import {
 import type { BrokerEndpoint } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
 import { onlyForNode } from '@ottla/rpc';
+import type { BehalfServer } from '../http/calls-on-behalf.ts';
 import { grpcMessageBytesMax, grpcStreamsPerConnectionMax, stopGraceMs } from '../limits.ts';
 import type { NodeTls } from '../security/node-tls.ts';
 import { type ClientListener, isWildcard } from '../settings/client-listeners.ts';
@@ -33,6 +34,7 @@ export interface ListeningNode {
   readonly broker: Broker;
   readonly metadata: MetadataService;
   readonly tls: NodeTls | undefined;
+  readonly behalf: BehalfServer;
   readonly version: string;
   readonly nodeId: number;
 }
@@ -66,7 +68,7 @@ interface OpenListener {
 /** All gRPC listeners have the same services. */
 async function openGrpcListeners(
   platform: Platform,
-  { settings, broker, metadata, version, nodeId, tls }: ListeningNode,
+  { settings, broker, metadata, behalf, version, nodeId, tls }: ListeningNode,
   undo: Undo,
 ): Promise<readonly [OpenListener, ...OpenListener[]]> {
   const { services, admission, metrics } = broker;
@@ -74,6 +76,7 @@ async function openGrpcListeners(
     grpcListener({ services, admission, metrics, metadata, platform, version }),
     nodeId,
   );
+  behalf.attach(registrations);
   const options = {
     messageBytesMax: grpcMessageBytesMax,
     streamsPerConnectionMax: grpcStreamsPerConnectionMax,

@@ -5,6 +5,7 @@
  */
 import type { EnumSetting, ListSetting, NumberSetting, ResolvedSettings, StringSetting } from '@ottla/base';
 import type { BrokerSettings } from '@ottla/broker';
+import { type HttpSettingDeclarations, httpSettings } from '../http/http-settings.ts';
 import type { ClientListeners } from './client-listeners.ts';
 import type { InitialVoters } from './initial-voters.ts';
 import { type ListenerSettingDeclarations, listenerSettings } from './listener-settings.ts';
@@ -137,7 +138,7 @@ const logLevel: EnumSetting<'debug' | 'info' | 'warn' | 'error' | 'silent'> = {
 };
 
 /** One declaration per setting. */
-export interface NodeSettingDeclarations extends ListenerSettingDeclarations {
+export interface NodeSettingDeclarations extends HttpSettingDeclarations, ListenerSettingDeclarations {
   readonly dataDir: StringSetting;
   readonly nodeId: NumberSetting;
   readonly clusterId: StringSetting;
@@ -164,7 +165,8 @@ export const nodeSettings: NodeSettingDeclarations = {
   kafkaPort: port('kafka.port', 9092, 'The port of the Kafka wire protocol.'),
   grpcPort: port('grpc.port', 9093, 'The port of the public gRPC API.'),
   peerPort: port('peer.port', 9094, 'The port of the gRPC API between nodes.'),
-  httpPort: port('http.port', 9095, 'The port of /livez, /readyz and /metrics.'),
+  httpPort: port('http.port', 9095, 'The port of probes, metrics, the Schema Registry and the REST API.'),
+  ...httpSettings,
   ...listenerSettings,
   logLevel,
 };

@@ -82,9 +82,7 @@ export function securityProblems(settings: SecuredSettings): readonly string[] {
 export function openPorts(settings: SecuredSettings): readonly string[] {
   const { resolved, listeners, security, host, httpPort, peerPort, initialVoters } = settings;
   const allowsPlaintext = settingValue(resolved, tlsSettings.allowPlaintext);
-  const needsCertificate = settingValue(resolved, tlsSettings.clientAuth) === 'required';
-  const isOpen = (protocol: SecurityProtocol): boolean =>
-    (allowsPlaintext && usesTls(protocol)) || !(usesSasl(protocol) || (protocol === 'SSL' && needsCertificate));
+  const isOpen = (protocol: SecurityProtocol): boolean => !requiresLogin(settings, protocol);
   const isPeerOpen = initialVoters.size > 0 && (allowsPlaintext || security.peer === 'PLAINTEXT');
   const ports = [
     ...listeners.kafka.map((one) => ({ ...one, title: 'Kafka', isOpen: isOpen(one.securityProtocol) })),
@@ -97,6 +95,12 @@ export function openPorts(settings: SecuredSettings): readonly string[] {
     .map((one) => `${one.title} ${one.port === 0 ? one.host : hostAndPort(one.host, one.port)}`);
 }
 
-function isLoopback(host: string): boolean {
+/** Whether a listener with this protocol serves only clients that it knows. */
+export function requiresLogin({ resolved }: SecuredSettings, protocol: SecurityProtocol): boolean {
+  if (usesTls(protocol) && settingValue(resolved, tlsSettings.allowPlaintext)) return false;
+  return usesSasl(protocol) || (protocol === 'SSL' && settingValue(resolved, tlsSettings.clientAuth) === 'required');
+}
+
+export function isLoopback(host: string): boolean {
   return /^(localhost|::1|(::ffff:)?127(\.\d+){3})$/i.test(host);
 }

@@ -14,6 +14,7 @@ beforeEach(async () => {
     notServingBecause: () => reason,
     notInSyncBecause: () => reason ?? replicas,
     scrape: () => scrape(),
+    api: () => ({ status: 404, reason: 'the setting http.api is off' }),
   });
 });
 afterEach(() => listener.close());

@@ -1,0 +1,59 @@
+/** The routes of a node, behind the checks that every request passes: host, origin, login, content type, size. */
+import { getRequestListener } from '@hono/node-server';
+import { isError, messageOf } from '@ottla/base';
+import { type Context, Hono } from 'hono';
+import { ClientPool } from './caller-clients.ts';
+import type { HttpEnv, NodeAccess } from './context.ts';
+import { Bodies, hasBody } from './guards/bodies.ts';
+import { checkContentType, checkHost, checkOrigin, guardHeaders } from './guards/origin.ts';
+import { HttpError, refusalOf } from './http-error.ts';
+import { restPrefix, restRoutes } from './rest/routes.ts';
+
+/** The routes, for a server of `node:http`. */
+export interface HttpRoutes {
+  readonly answer: ReturnType<typeof getRequestListener>;
+  /** Ends the requests that read records, and closes the clients. */
+  close(): Promise<void>;
+}
+
+export function createHttpRoutes(node: NodeAccess): HttpRoutes {
+  const pool = new ClientPool(node);
+  const bodies = new Bodies();
+  const app = new Hono<HttpEnv>({ strict: false });
+  app.use(async (c, next) => {
+    const header = (name: string): string | undefined => c.req.header(name);
+    for (const [name, value] of Object.entries(guardHeaders)) c.header(name, value);
+    checkHost(header, node);
+    checkOrigin(header, c.req.method);
+    const caller = await node.identify(c.env.incoming);
+    if (hasBody(c.env.incoming)) checkContentType(header);
+    c.set('node', node);
+    c.set('caller', caller);
+    await bodies.with(c.env.incoming, (body) =>
+      pool.with(caller, (clients) => {
+        c.set('body', body);
+        c.set('clients', clients);
+        return next();
+      }),
+    );
+  });
+  app.route(restPrefix, restRoutes());
+  app.notFound((c) => refuse(c, new HttpError(404, noSuchPath)));
+  app.onError((error, c) => {
+    const refusal = refusalOf(error);
+    if (refusal !== undefined) return refuse(c, refusal);
+    node.platform.logger.error('http.request.failed', { detail: isError(error) ? error.stack : messageOf(error) });
+    return refuse(c, new HttpError(500, 'the request failed on the node, which has logged why'));
+  });
+  return { answer: getRequestListener(app.fetch, { overrideGlobalObjects: false }), close: () => pool.close() };
+}
+
+const noSuchPath = `there is no such path; the paths are /livez, /readyz, /readyz/clients, /readyz/replicas, /metrics, those of the Schema Registry such as /subjects, and those in ${restPrefix}/openapi.json`;
+
+/** Clients of the Schema Registry need `error_code` and `message`, also for a path that they only try. */
+function refuse(c: Context<HttpEnv>, { status, message, code, details }: HttpError): Response {
+  const body = c.req.path.startsWith('/api/')
+    ? { error: message, code, ...details.more }
+    : { error_code: details.errorCode ?? status, message, ...(message === noSuchPath ? { error: message } : {}) };
+  return c.json(body, status, details.headers);
+}

@@ -1,0 +1,129 @@
+/** The SDKs that work for the callers of the routes. Each is opened by the first request that needs it. */
+import { Admin } from '@ottla/admin';
+import { silentLogger, type Timer } from '@ottla/base';
+import type { Caller } from '@ottla/broker';
+import type { ClientOptions } from '@ottla/client-core';
+import { Consumer } from '@ottla/consumer';
+import { Producer } from '@ottla/producer';
+import type { NodeAccess } from './context.ts';
+import { HttpError } from './http-error.ts';
+import {
+  callerIdleMs,
+  httpBatchBytesMax,
+  httpBodyBytesMax,
+  httpReadersMax,
+  httpRecordsMsMax,
+  idleCallersMax,
+  readerPrefetchBytes,
+} from './limits.ts';
+
+/** The clients of one caller. */
+export class CallerClients {
+  readonly #options: ClientOptions;
+  readonly #readers: Set<Consumer>;
+  #admin: Admin | undefined;
+  #producer: Producer | undefined;
+
+  /** `readers` has the open consumers of all callers. */
+  constructor(node: NodeAccess, caller: Caller, readers: Set<Consumer>) {
+    const platform = { ...node.platform, logger: silentLogger, rpc: node.networkOf(caller) };
+    this.#options = { clientId: 'ottla-http', platform };
+    this.#readers = readers;
+  }
+
+  get admin(): Admin {
+    this.#admin ??= new Admin(this.#options);
+    return this.#admin;
+  }
+
+  get producer(): Producer {
+    this.#producer ??= new Producer({
+      ...this.#options,
+      allowAutoTopicCreation: true,
+      maxRequestSize: httpBodyBytesMax,
+      maxBlockMs: httpRecordsMsMax,
+      requestTimeoutMs: httpRecordsMsMax / 2,
+      deliveryTimeoutMs: httpRecordsMsMax,
+    });
+    return this.#producer;
+  }
+
+  /** A consumer for one request. End it with `closeReader`. */
+  openReader(isolationLevel: 'read_committed' | 'read_uncommitted'): Consumer {
+    if (this.#readers.size >= httpReadersMax)
+      throw new HttpError(503, `${httpReadersMax} requests read records on this node; try again, or use another node`);
+    const reader = new Consumer({
+      ...this.#options,
+      isolationLevel,
+      autoOffsetReset: 'earliest',
+      fetchMaxBytes: readerPrefetchBytes,
+      prefetchBytes: readerPrefetchBytes,
+      maxDecompressedBatchBytes: httpBatchBytesMax,
+    });
+    this.#readers.add(reader);
+    return reader;
+  }
+
+  async closeReader(reader: Consumer): Promise<void> {
+    if (this.#readers.delete(reader)) await reader.close();
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#admin?.close(), this.#producer?.close(0)]);
+  }
+}
+
+interface Kept {
+  readonly clients: CallerClients;
+  requests: number;
+  idle: Timer | undefined;
+}
+
+/** Keeps clients between requests, so that the records of many requests share batches and a producer id. */
+export class ClientPool {
+  readonly #node: NodeAccess;
+  /** In the order of their last use. */
+  readonly #kept = new Map<string, Kept>();
+  readonly #readers = new Set<Consumer>();
+
+  constructor(node: NodeAccess) {
+    this.#node = node;
+  }
+
+  async with(caller: Caller, use: (clients: CallerClients) => Promise<void>): Promise<void> {
+    // Rights depend on the host too, and the end of a login on its mechanism and token.
+    const key = JSON.stringify([caller.principal, caller.host]);
+    const kept = this.#kept.get(key) ?? {
+      clients: new CallerClients(this.#node, caller, this.#readers),
+      requests: 0,
+      idle: undefined,
+    };
+    kept.idle?.cancel();
+    kept.requests += 1;
+    this.#kept.delete(key);
+    this.#kept.set(key, kept);
+    try {
+      await use(kept.clients);
+    } finally {
+      kept.requests -= 1;
+      if (kept.requests === 0 && this.#kept.has(key))
+        kept.idle = this.#node.platform.timers.after(callerIdleMs, () => void this.#drop(key));
+      for (const [other, { requests }] of this.#kept) {
+        if (this.#kept.size <= idleCallersMax) break;
+        if (requests === 0) void this.#drop(other);
+      }
+    }
+  }
+
+  async close(): Promise<void> {
+    const readers = [...this.#readers].map((reader) => reader.close());
+    await Promise.all([...readers, ...[...this.#kept.keys()].map((key) => this.#drop(key))]);
+  }
+
+  async #drop(key: string): Promise<void> {
+    const kept = this.#kept.get(key);
+    this.#kept.delete(key);
+    kept?.idle?.cancel();
+    await kept?.clients.close();
+  }
+}

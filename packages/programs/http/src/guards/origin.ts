@@ -1,0 +1,51 @@
+/** Keeps web pages of other origins out. A browser sends their requests with its user's access to the network and logins. */
+import type { NodeAccess } from '../context.ts';
+import { HttpError } from '../http-error.ts';
+
+type HeaderOf = (name: string) => string | undefined;
+
+/**
+ * A page can point its own name at the node, and is then of the same origin. So a node without logins answers only to names that a
+ * stranger cannot register. With logins, such a page has no credentials.
+ */
+export function checkHost(header: HeaderOf, node: NodeAccess): void {
+  if (node.requiresLogin || node.hostNames.includes('*')) return;
+  const name = (header('host') ?? '').toLowerCase().replace(/\.?(:\d+)?$/, '');
+  const isAddress = /^(\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/.test(name);
+  const isOfThisMachine = /(^|\.)localhost$/.test(name);
+  const isOfPrivateNetwork = !node.isOnLoopback && /^[\w-]+$|\.svc(\.cluster\.local)?$/.test(name);
+  if (isAddress || isOfThisMachine || isOfPrivateNetwork || node.hostNames.includes(name)) return;
+  throw new HttpError(
+    403,
+    `the node does not answer to the name "${name.slice(0, 255)}"; use its address, or add the name to the setting http.allowed.hosts`,
+  );
+}
+
+/** Links from other sites work, because the page that follows one cannot see the answer. */
+export function checkOrigin(header: HeaderOf, method: string): void {
+  const origin = header('origin')?.toLowerCase();
+  const site = header('sec-fetch-site');
+  const isLink = method === 'GET' && header('sec-fetch-dest') === 'document';
+  // A proxy may have replaced the host. Browsers that send `Sec-Fetch-Site` have compared the origins themselves.
+  const isForeign =
+    site === undefined
+      ? origin !== undefined && origin.replace(/^https?:\/\//, '') !== header('host')?.toLowerCase()
+      : site !== 'same-origin' && site !== 'none' && !isLink;
+  if (isForeign) throw new HttpError(403, 'a web page of another origin may not use this API; call it from a server');
+}
+
+/** Forms and other requests that browsers send to any origin without asking cannot have these types. */
+export function checkContentType(header: HeaderOf): void {
+  const type = (header('content-type') ?? '').toLowerCase().split(';')[0]?.trim() ?? '';
+  if (/^application\/(([\w.-]+\+)?json|octet-stream)$/.test(type)) return;
+  const given = type === '' ? 'has no content type' : `has the content type ${type.slice(0, 100)}`;
+  throw new HttpError(415, `the body ${given}; send it as application/json, with curl by --json instead of -d`);
+}
+
+/** The headers of every answer. */
+export const guardHeaders: Readonly<Record<string, string>> = {
+  'cache-control': 'no-store',
+  'content-security-policy': "default-src 'none'; frame-ancestors 'none'",
+  'cross-origin-resource-policy': 'same-origin',
+  'x-content-type-options': 'nosniff',
+};

@@ -1,0 +1,58 @@
+/** The configs of topics, groups, nodes and the cluster. */
+import type { ConfigChange, ConfigResource } from '@ottla/admin';
+import { type Call, flag, list, members, type Operation, type Shape, text } from './operation.ts';
+
+export type ConfigValue = string | number | boolean | null;
+
+export const configValues: Shape = {
+  type: 'object',
+  additionalProperties: { type: ['string', 'number', 'boolean', 'null'] },
+  description: 'Values by name, with units such as `7d` and `1GB`. Null is the default.',
+};
+
+const described = members({
+  name: text(),
+  'value?': text('Absent for secrets.'),
+  source: text('Where the value is set.'),
+  readOnly: flag(),
+  sensitive: flag(),
+  documentation: text(),
+});
+
+function operationsOf(owner: string, path: string, type: ConfigResource['type']): readonly Operation[] {
+  const name = owner.toLowerCase();
+  const resourceOf = ({ param }: Call<unknown>): ConfigResource => ({ type, name: param(name) });
+  const describe: Operation = {
+    id: `describe${owner}Configs`,
+    method: 'get',
+    path,
+    summary: `Lists the effective configs of the ${name}.`,
+    answer: members({ configs: list(described) }),
+    run: async (call) => ({ configs: await call.c.var.clients.admin.describeConfigs(resourceOf(call)) }),
+  };
+  const alter: Operation<Record<string, ConfigValue>> = {
+    id: `alter${owner}Configs`,
+    method: 'patch',
+    path,
+    summary: `Changes these configs of the ${name}, all or none.`,
+    body: configValues,
+    run: (call) => {
+      const { clients, node } = call.c.var;
+      const changes = Object.entries(call.input).map(
+        ([config, value]): ConfigChange =>
+          value === null
+            ? { name: config, operation: 'delete' }
+            : { name: config, operation: 'set', value: node.storedConfig(type, config, String(value)) },
+      );
+      return clients.admin.alterConfigs(resourceOf(call), changes);
+    },
+  };
+  return [describe, alter];
+}
+
+export const configOperations: readonly Operation[] = [
+  ...operationsOf('Topic', '/topics/{topic}/configs', 'topic'),
+  ...operationsOf('Group', '/groups/{group}/configs', 'group'),
+  ...operationsOf('Node', '/nodes/{node}/configs', 'broker'),
+  ...operationsOf('Cluster', '/cluster/configs', 'broker'),
+];

@@ -1,0 +1,89 @@
+/** Consumer groups. */
+import type { OffsetReset } from '@ottla/admin';
+import { choice, flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
+
+const summary = { groupId: text(), state: text(), protocolType: text() };
+const place = { topic: text(), partition: partitionNumber };
+
+const listGroups: Operation = {
+  id: 'listGroups',
+  method: 'get',
+  path: '/groups',
+  summary: 'Lists the groups.',
+  answer: members({ groups: list(members(summary)), 'incompleteBecause?': text('Why groups are missing.') }),
+  run: ({ c }) => c.var.clients.admin.listGroups(),
+};
+
+const describeGroup: Operation = {
+  id: 'describeGroup',
+  method: 'get',
+  path: '/groups/{group}',
+  summary: 'Describes the members, offsets and lag of a group. Unknown numbers are -1.',
+  answer: members({
+    ...summary,
+    protocol: text(),
+    members: list(
+      members({
+        memberId: text(),
+        'instanceId?': text(),
+        clientId: text(),
+        clientHost: text(),
+        partitions: list(members(place)),
+      }),
+    ),
+    offsets: list(
+      members({
+        ...place,
+        offset: integer('The next offset to read.'),
+        metadata: text(),
+        endOffset: integer(),
+        lag: integer(),
+        lagMs: integer('The age of the first record that is not consumed.'),
+        'unknownBecause?': text(),
+      }),
+    ),
+  }),
+  run: async ({ c, param }) => (await c.var.clients.admin.describeGroups([param('group')]))[0],
+};
+
+const deleteGroup: Operation = {
+  id: 'deleteGroup',
+  method: 'delete',
+  path: '/groups/{group}',
+  summary: 'Deletes a group without members, and its offsets.',
+  run: ({ c, param }) => c.var.clients.admin.deleteGroups([param('group')]),
+};
+
+const preview = { 'preview?': flag('Only answer what would change.') };
+const target = {
+  anyOf: [
+    choice(['earliest', 'latest']),
+    members({ timestampMs: integer('Milliseconds since 1970.', 0) }),
+    members({ offset: integer(undefined, 0) }),
+    members({ by: integer('From the committed offset; negative for earlier records.', Number.MIN_SAFE_INTEGER) }),
+  ],
+};
+const topics = list(members({ topic: text(), 'partitions?': list(partitionNumber) }), 'Default: those with offsets.');
+
+const resetOffsets: Operation<OffsetReset & { readonly preview?: boolean }> = {
+  id: 'resetOffsets',
+  method: 'post',
+  path: '/groups/{group}/reset',
+  summary: 'Sets the offsets of a group without members: to a position or time, or each to its own offset.',
+  body: {
+    anyOf: [
+      members({ to: target, 'topics?': topics, ...preview }),
+      members({ offsets: list(members({ ...place, offset: integer(undefined, 0) })), ...preview }),
+    ],
+  },
+  answer: members({
+    groupId: text(),
+    groupExists: flag(),
+    memberCount: integer(),
+    offsets: list(members({ ...place, offset: integer('Before the reset.'), newOffset: integer(), newLag: integer() })),
+  }),
+  run: ({ c, param, input }) =>
+    c.var.clients.admin[input.preview === true ? 'previewOffsetReset' : 'resetOffsets'](param('group'), input),
+};
+
+export const groupOperations: readonly Operation[] = [listGroups, describeGroup, deleteGroup, resetOffsets];

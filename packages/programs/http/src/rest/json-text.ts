@@ -1,0 +1,43 @@
+/** JSON as the client has written it. Parsing and printing it again would round large numbers. */
+import { HttpError } from '../http-error.ts';
+
+/** Decodes UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell saves files. */
+export function jsonText(body: Uint8Array): string {
+  const mark = ((body[0] ?? 0) << 8) | (body[1] ?? 0);
+  try {
+    if (mark === 0xfeff) return new TextDecoder('utf-16le', { fatal: true }).decode(Buffer.from(body).swap16());
+    return new TextDecoder(mark === 0xfffe ? 'utf-16le' : 'utf-8', { fatal: true }).decode(body);
+  } catch {
+    throw new HttpError(400, 'the body is not UTF-8; save it as UTF-8, and send binary keys and values as base64');
+  }
+}
+
+/** The texts of the members of an object by name, or of the items of an array by index. `json` must be valid. */
+export function partsOf(json: string): Map<string, string> {
+  const parts = new Map<string, string>();
+  let [depth, start] = [0, 0];
+  let name: string | undefined;
+  for (let at = 0; at < json.length; at += 1) {
+    const char = json[at];
+    if (char === '"') at = endOfString(json, at);
+    else if (char === '{' || char === '[') {
+      depth += 1;
+      if (depth === 1) start = at + 1;
+    } else if (depth > 1) depth -= char === '}' || char === ']' ? 1 : 0;
+    else if (char === ':') {
+      name = JSON.parse(json.slice(start, at)) as string;
+      start = at + 1;
+    } else if (char === ',' || char === '}' || char === ']') {
+      const part = json.slice(start, at).trim();
+      if (part !== '') parts.set(name ?? String(parts.size), part);
+      start = at + 1;
+    }
+  }
+  return parts;
+}
+
+function endOfString(json: string, start: number): number {
+  let at = start + 1;
+  while (json[at] !== '"') at += json[at] === '\\' ? 2 : 1;
+  return at;
+}

@@ -1,0 +1,140 @@
+/** Reads records: those that exist as one answer, or live as server-sent events. */
+import { messageOf } from '@ottla/base';
+import type { Consumer, TopicPartition } from '@ottla/consumer';
+import { HttpError, refusalOf } from '../http-error.ts';
+import { eventsQuietMs, httpReadBytesMax, httpRecordsMax, httpRecordsMsMax } from '../limits.ts';
+import { type Call, choice, flag, integer, list, members, type Operation, text } from './operation.ts';
+import { bytesOf, type Encoding, recordJson, shownRecord } from './record-shape.ts';
+import { begin, cursorOf, type Offsets, placesOf, type Start, startQuery } from './start-offsets.ts';
+
+interface Reading extends Start {
+  readonly encoding?: Encoding;
+  readonly isolation?: 'read_committed' | 'read_uncommitted';
+  readonly limit?: number;
+}
+
+const query = {
+  ...startQuery,
+  'encoding?': choice(['text', 'base64'], 'Default: text, and base64 for bytes that are not UTF-8.'),
+  'isolation?': choice(['read_committed', 'read_uncommitted'], 'Default: read_committed.'),
+};
+
+/** Markers and aborted records move a position without ending a poll, so the end is checked this often. */
+const pollMs = 50;
+
+const readRecords: Operation<Reading> = {
+  id: 'readRecords',
+  method: 'get',
+  path: '/topics/{topic}/records',
+  summary: 'Reads the records that exist, by default from the earliest. Those of a partition are in order.',
+  query: { ...query, 'limit?': integer('Default: 100.', 1, httpRecordsMax) },
+  answer: members({
+    records: list(shownRecord),
+    cursor: text('Continues behind these records.'),
+    isAtEnd: flag('Whether no further record existed when the request began.'),
+  }),
+  run: async (call) => {
+    const { clients } = call.c.var;
+    const reader = clients.openReader(call.input.isolation ?? 'read_committed');
+    try {
+      return await readPage(reader, call);
+    } finally {
+      await clients.closeReader(reader);
+    }
+  },
+};
+
+async function readPage(reader: Consumer, { c, param, input }: Call<Reading>): Promise<object> {
+  const { clock } = c.var.node.platform;
+  const deadlineMs = clock.monotonicMs() + httpRecordsMsMax;
+  const places = await placesOf(reader, param('topic'), input);
+  const { next, ends } = await begin(reader, places, { ...input, fallback: 'earliest' });
+  const isBeforeEnd = (partition: number, offset = 0): boolean => offset < (ends.get(partition) ?? 0);
+  const unread = (): TopicPartition[] => places.filter(({ partition }) => isBeforeEnd(partition, next.get(partition)));
+  const records: object[] = [];
+  let bytes = 0;
+  const isFull = (): boolean => records.length >= (input.limit ?? 100) || bytes >= httpReadBytesMax;
+  const page = (): object => ({ records, cursor: cursorOf(next), isAtEnd: unread().length === 0 });
+  for (let left = unread(); left.length > 0 && !isFull() && !c.env.outgoing.destroyed; left = unread()) {
+    if (clock.monotonicMs() > deadlineMs) {
+      if (records.length > 0) break;
+      const reason = reader.unreachable()[0]?.reason ?? 'no answer';
+      throw new HttpError(504, `partition ${left[0]?.partition ?? 0} could not be read: ${reason}`);
+    }
+    reader.assign(left);
+    for (const record of await reader.poll(pollMs)) {
+      if (!isBeforeEnd(record.partition, record.offset)) continue;
+      if (isFull()) return page();
+      records.push(recordJson(record, input.encoding ?? 'text'));
+      bytes += bytesOf(record);
+      next.set(record.partition, record.offset + 1);
+    }
+    for (const place of left) {
+      const position = reader.positionNow(place) ?? next.get(place.partition) ?? 0;
+      next.set(place.partition, Math.min(position, ends.get(place.partition) ?? 0));
+    }
+  }
+  return page();
+}
+
+const followRecords: Operation<Reading> = {
+  id: 'followRecords',
+  method: 'get',
+  path: '/topics/{topic}/events',
+  summary:
+    'Follows a topic, by default from its end. Each record is an event whose id is a cursor, so `Last-Event-ID` resumes on any node. The first event is named `start`; one named `failure` ends the stream.',
+  query,
+  answer: shownRecord,
+  isStream: true,
+  run: async (call) => {
+    const { c, param, input } = call;
+    const reader = c.var.clients.openReader(input.isolation ?? 'read_committed');
+    const close = (): void => void c.var.clients.closeReader(reader);
+    c.env.outgoing.once('close', close);
+    if (c.env.outgoing.destroyed) close();
+    const cursor = c.req.header('last-event-id') ?? input.cursor;
+    const places = await placesOf(reader, param('topic'), input);
+    const start = { ...input, ...(cursor === undefined ? {} : { cursor }), fallback: 'latest' } as const;
+    const events = eventsOf(reader, (await begin(reader, places, start)).next, call);
+    const body = new ReadableStream<Uint8Array>({
+      pull: async (controller) => {
+        const { value } = await events.next();
+        if (value === undefined) controller.close();
+        else controller.enqueue(Buffer.from(value));
+      },
+    });
+    return c.body(body, 200, { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' });
+  },
+};
+
+/** Text of the stream that is written at once. */
+const chunkCharsMax = 64 * 1024;
+
+async function* eventsOf(reader: Consumer, next: Offsets, call: Call<Reading>): AsyncGenerator<string, undefined> {
+  const { c, param, input } = call;
+  const { clock } = c.var.node.platform;
+  let checkedMs = clock.monotonicMs();
+  yield `event: start\nid: ${cursorOf(next)}\ndata: {}\n\n`;
+  try {
+    while (true) {
+      let chunk = '';
+      for (const record of await reader.poll(eventsQuietMs)) {
+        next.set(record.partition, record.offset + 1);
+        chunk += `id: ${cursorOf(next)}\ndata: ${JSON.stringify(recordJson(record, input.encoding ?? 'text'))}\n\n`;
+        if (chunk.length < chunkCharsMax) continue;
+        yield chunk;
+        chunk = '';
+      }
+      yield chunk === '' ? ':\n\n' : chunk;
+      if (clock.monotonicMs() - checkedMs < eventsQuietMs) continue;
+      checkedMs = clock.monotonicMs();
+      // Fails if the topic was deleted. New partitions begin with their first record.
+      reader.assign(await placesOf(reader, param('topic'), input));
+    }
+  } catch (error) {
+    const failure = { error: messageOf(error), code: refusalOf(error)?.code ?? 'INTERNAL_ERROR' };
+    yield `event: failure\ndata: ${JSON.stringify(failure)}\n\n`;
+  }
+}
+
+export const readOperations: readonly Operation[] = [readRecords, followRecords];

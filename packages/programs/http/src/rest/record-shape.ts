@@ -1,0 +1,41 @@
+/** Records in JSON. A record that was read can be written again as it is, and keeps its bytes. */
+import { isUtf8 } from 'node:buffer';
+import type { ConsumerRecord } from '@ottla/consumer';
+import { choice, integer, list, members, partitionNumber, type Shape, text } from './operation.ts';
+
+export type Encoding = 'text' | 'base64';
+export type StoredRecord = ConsumerRecord<Uint8Array | null, Uint8Array | null>;
+
+export const encoding: Shape = choice(['text', 'base64'], 'How the string holds the bytes. Absent: text, in UTF-8.');
+export const textOrNull: Shape = { type: ['string', 'null'] };
+export const headerList: Shape = list(members({ key: text(), value: textOrNull, 'valueEncoding?': encoding }));
+
+export const shownRecord: Shape = members({
+  topic: text(),
+  partition: partitionNumber,
+  offset: integer(),
+  timestamp: integer('Milliseconds since 1970.'),
+  key: textOrNull,
+  'keyEncoding?': encoding,
+  value: textOrNull,
+  'valueEncoding?': encoding,
+  headers: headerList,
+});
+
+/** With `text`, only bytes that are not UTF-8 become base64. */
+export function recordJson(record: StoredRecord, wanted: Encoding): object {
+  const { topic, partition, offset, timestamp } = record;
+  const field = (name: string, bytes: Uint8Array | null): object => {
+    if (bytes === null) return { [name]: null };
+    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    if (wanted === 'text' && isUtf8(buffer)) return { [name]: buffer.toString() };
+    return { [name]: buffer.toString('base64'), [`${name}Encoding`]: 'base64' };
+  };
+  const headers = record.headers.map(({ key, value }) => ({ key, ...field('value', value) }));
+  return { topic, partition, offset, timestamp, ...field('key', record.key), ...field('value', record.value), headers };
+}
+
+export function bytesOf({ key, value, headers }: StoredRecord): number {
+  const own = (key?.length ?? 0) + (value?.length ?? 0);
+  return headers.reduce((sum, header) => sum + header.key.length + (header.value?.length ?? 0) + 1, own);
+}

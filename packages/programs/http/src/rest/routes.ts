@@ -1,0 +1,93 @@
+/** The routes of the REST API. */
+import type { Ajv, ErrorObject } from 'ajv';
+import { type Context, Hono } from 'hono';
+import type { HttpEnv } from '../context.ts';
+import { HttpError } from '../http-error.ts';
+import { clusterOperations } from './cluster.ts';
+import { configOperations } from './configs.ts';
+import { groupOperations } from './groups.ts';
+import { jsonText } from './json-text.ts';
+import { openApiDocument } from './open-api.ts';
+import { members, type Operation, type Shape } from './operation.ts';
+import { readOperations } from './read-records.ts';
+import { topicOperations } from './topics.ts';
+import { writeRecords } from './write-records.ts';
+
+export const restPrefix = '/api/v1';
+
+const operations: readonly Operation[] = [
+  writeRecords,
+  ...readOperations,
+  ...topicOperations,
+  ...configOperations,
+  ...groupOperations,
+  ...clusterOperations,
+];
+
+export function restRoutes(): Hono<HttpEnv> {
+  const routes = new Hono<HttpEnv>();
+  const routeOf = (path: string): string => path.replace(/\{(\w+)\}/g, ':$1');
+  routes.get('/openapi.json', (c) => c.json(openApiDocument(operations, restPrefix, c.var.node)));
+  for (const operation of operations) {
+    const query = members(operation.query ?? {});
+    routes.on(operation.method, routeOf(operation.path), (c) => perform(c, operation, query));
+  }
+  for (const path of new Set(operations.map((operation) => operation.path))) {
+    const allow = operations.flatMap((one) => (one.path === path ? [one.method.toUpperCase()] : [])).join(', ');
+    routes.all(routeOf(path), () => {
+      throw new HttpError(405, `this path takes only ${allow}`, { headers: { allow } });
+    });
+  }
+  return routes;
+}
+
+async function perform(c: Context<HttpEnv>, operation: Operation, queryShape: Shape): Promise<Response> {
+  const checkers = await loadCheckers();
+  const given = Object.entries(c.req.queries()).map(([name, all]) => [name, all.length === 1 ? all[0] : all] as const);
+  const query = checked(checkers.query, queryShape, Object.fromEntries(given), 'the query');
+  const text = operation.body === undefined ? '' : jsonText(c.var.body);
+  const input = operation.body === undefined ? query : checked(checkers.body, operation.body, parsed(text), 'the body');
+  const answer = await operation.run({ c, param: (name) => c.req.param(name) ?? '', input: input as never, text });
+  if (operation.isStream === true) return answer as Response;
+  if (operation.answer === undefined) return c.body(null, 204);
+  return c.body(`${JSON.stringify(answer)}\n`, operation.status ?? 200, { 'content-type': 'application/json' });
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    const reason = text.trim() === '' ? 'it is empty' : (error as SyntaxError).message;
+    throw new HttpError(400, `the body is not JSON: ${reason}`);
+  }
+}
+
+let loaded: Promise<Readonly<Record<'query' | 'body', Ajv>>> | undefined;
+
+/** Requests to the Schema Registry do not need the library. */
+function loadCheckers(): Promise<Readonly<Record<'query' | 'body', Ajv>>> {
+  const options = { meta: false, validateSchema: false, strict: false, ownProperties: true, verbose: true };
+  loaded ??= import('ajv').then((library) => ({
+    query: new library.Ajv({ ...options, coerceTypes: 'array' }),
+    body: new library.Ajv(options),
+  }));
+  return loaded;
+}
+
+function checked(checker: Ajv, shape: Shape, value: unknown, what: string): unknown {
+  const check = checker.compile(shape);
+  if (check(value)) return value;
+  // Of the alternatives of a shape, the one that came furthest is the one that was meant.
+  const depthOf = ({ instancePath, keyword }: ErrorObject): number =>
+    instancePath.split('/').length + (keyword === 'type' || keyword === 'anyOf' ? 0 : 0.5);
+  const [error] = [...(check.errors ?? [])].sort((one, other) => depthOf(other) - depthOf(one));
+  throw new HttpError(400, error === undefined ? `${what} is invalid` : problemOf(error, what));
+}
+
+function problemOf({ instancePath, keyword, params, message = '', parentSchema }: ErrorObject, what: string): string {
+  const place = instancePath === '' ? what : `${instancePath.slice(1, 200)} in ${what}`;
+  if (keyword === 'enum') return `${place} must be one of ${(params['allowedValues'] as string[]).join(', ')}`;
+  if (keyword !== 'additionalProperties') return `${place} ${message}`;
+  const known = Object.keys((parentSchema?.['properties'] ?? {}) as object).join(', ') || 'none';
+  return `${place} has the unknown name "${String(params['additionalProperty']).slice(0, 100)}"; its names are: ${known}`;
+}

@@ -1,0 +1,105 @@
+/** Writes records. */
+import type { ProducerRecord } from '@ottla/producer';
+import { HttpError, refusalOf } from '../http-error.ts';
+import { httpRecordsMax } from '../limits.ts';
+import { partsOf } from './json-text.ts';
+import { integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
+import { type Encoding, encoding, headerList, textOrNull } from './record-shape.ts';
+
+interface GivenHeader {
+  readonly key: string;
+  readonly value: string | null;
+  readonly valueEncoding?: Encoding;
+}
+
+interface GivenRecord {
+  readonly key?: unknown;
+  readonly keyEncoding?: Encoding;
+  readonly value: unknown;
+  readonly valueEncoding?: Encoding;
+  readonly headers?: readonly GivenHeader[] | Readonly<Record<string, string | null>>;
+  readonly partition?: number;
+  readonly timestamp?: number;
+}
+
+const data = { description: 'A string is stored without its quotes, null as null, and other JSON as it is written.' };
+
+const givenRecord = members({
+  'key?': data,
+  'keyEncoding?': encoding,
+  value: data,
+  'valueEncoding?': encoding,
+  'headers?': { anyOf: [headerList, { type: 'object', additionalProperties: textOrNull }] },
+  'partition?': partitionNumber,
+  'timestamp?': integer('Milliseconds since 1970. Absent or -1: now.'),
+  'topic?': text('Ignored.'),
+  'offset?': integer('Ignored.'),
+});
+
+const place = members({ topic: text(), partition: partitionNumber, offset: integer(), timestamp: integer() });
+
+export const writeRecords: Operation<GivenRecord | GivenRecord[]> = {
+  id: 'writeRecords',
+  method: 'post',
+  path: '/topics/{topic}/records',
+  summary:
+    'Writes a record, or an array of records in order, and answers when all in-sync replicas have them. If a part of an array fails, `results` in the failure has the place or the error of each record.',
+  body: { anyOf: [givenRecord, { ...list(givenRecord), minItems: 1, maxItems: httpRecordsMax }] },
+  answer: { anyOf: [place, list(place)] },
+  run: async ({ c, param, input, text: json }) => {
+    const topic = param('topic');
+    const { producer } = c.var.clients;
+    if (!Array.isArray(input)) return producer.send(recordOf(topic, input, json, ''));
+    const texts = [...partsOf(json).values()];
+    const records = input.map((given, index) => recordOf(topic, given, texts[index] ?? '', `${index}/`));
+    const settled = await Promise.allSettled(records.map((record) => producer.send(record)));
+    const results = settled.map((one) => (one.status === 'fulfilled' ? one.value : failureOf(one.reason)));
+    const failures = results.filter((result) => result instanceof HttpError);
+    const [first] = failures;
+    if (first === undefined) return results;
+    const shown = results.map((one) => (one instanceof HttpError ? { error: one.message, code: one.code } : one));
+    const message = `${failures.length} of ${results.length} records failed, first number ${results.indexOf(first)}: ${first.message}`;
+    throw new HttpError(first.status, message, { code: first.code, more: { results: shown } });
+  },
+};
+
+function failureOf(error: unknown): HttpError {
+  const refusal = refusalOf(error);
+  if (refusal === undefined) throw error;
+  return refusal;
+}
+
+/** `json` is the text of the record, and `at` its place in the body. */
+function recordOf(topic: string, given: GivenRecord, json: string, at: string): ProducerRecord<Buffer, Buffer> {
+  const { headers = [], partition, timestamp = -1 } = given;
+  const field = (name: 'key' | 'value'): Buffer | null => {
+    const [content = null, how] = [given[name], given[`${name}Encoding`]];
+    if (content === null || typeof content === 'string') return bytesFrom(content, how, at + name);
+    if (how === 'base64') throw new HttpError(400, `${at}${name} must be a string, because its encoding is base64`);
+    return Buffer.from(partsOf(json).get(name) ?? '');
+  };
+  const listed: readonly GivenHeader[] = isList(headers)
+    ? headers
+    : Object.entries(headers).map(([key, value]) => ({ key, value }));
+  return {
+    topic,
+    key: field('key'),
+    value: field('value'),
+    headers: listed.map(({ key, value, valueEncoding }) => [key, bytesFrom(value, valueEncoding, `${at}headers`)]),
+    ...(partition === undefined ? {} : { partition }),
+    ...(timestamp < 0 ? {} : { timestamp }),
+  };
+}
+
+function isList(headers: GivenRecord['headers']): headers is readonly GivenHeader[] {
+  return Array.isArray(headers);
+}
+
+function bytesFrom(content: string | null, how: Encoding | undefined, name: string): Buffer | null {
+  if (content === null) return null;
+  if (how !== 'base64') return Buffer.from(content);
+  // Node skips what is not base64.
+  const digits = content.replace(/\s/g, '').replace(/={1,2}$/, '');
+  if (/[^\w+/-]/.test(digits) || digits.length % 4 === 1) throw new HttpError(400, `${name} is not base64`);
+  return Buffer.from(digits, 'base64');
+}

@@ -1,0 +1,207 @@
+/**
+ * The calls that the HTTP routes make for their callers. They reach this node in memory, and other nodes on their peer ports: a client
+ * port would demand the caller's credentials, which a certificate does not hand over.
+ */
+import {
+  type BrokerId,
+  type MessageCodec,
+  type Platform,
+  type RpcCallInfo,
+  type RpcChannel,
+  RpcError,
+  type RpcMethod,
+  type RpcNetwork,
+  type RpcRegistration,
+  type RpcStream,
+  type RpcStreamHandler,
+  serve,
+} from '@ottla/base';
+import { type Caller, type Principal, withCaller } from '@ottla/broker';
+import type { MetadataAccess } from '@ottla/metadata-core';
+import { asRpcError, createMemoryRpc, nodeIdKey, unaryCall } from '@ottla/rpc';
+import { behalfChannelsPerNode, grpcMessageBytesMax } from '../limits.ts';
+
+const asBytes: MessageCodec<Uint8Array> = { encode: (bytes) => bytes, decode: (bytes) => bytes };
+
+/** Carries the messages of a public method. The metadata names that method and the caller. */
+const carrying: RpcMethod<Uint8Array, Uint8Array> = {
+  path: '/ottla.peer.v1.OnBehalf/Call',
+  kind: 'bidirectional',
+  request: asBytes,
+  response: asBytes,
+};
+const methodKey = 'ottla-method';
+const callerKey = 'ottla-caller';
+
+const ignoring: RpcStreamHandler<unknown> = {
+  message: () => undefined,
+  drained: () => undefined,
+  ended: () => undefined,
+  failed: () => undefined,
+};
+
+/** Serves such calls. The peer port opens before the public services exist, so they are attached later. */
+export class BehalfServer {
+  readonly registration: RpcRegistration = serve(carrying, (stream, call) => this.#serve(stream, call));
+  #services: readonly RpcRegistration[] = [];
+
+  attach(services: readonly RpcRegistration[]): void {
+    this.#services = services;
+  }
+
+  #serve(stream: RpcStream<Uint8Array>, call: RpcCallInfo): RpcStreamHandler<Uint8Array> {
+    const service = this.#services.find(({ method }) => method.path === call.metadata.get(methodKey));
+    const caller = callerFrom(call.metadata.get(callerKey));
+    if (service === undefined || caller === undefined) {
+      stream.abort(new RpcError('unavailable', 'this node does not serve the call', { isUnprocessed: true }));
+      return ignoring;
+    }
+    const { request, response } = service.method;
+    const handler = service.handler(encoding(stream, response), withCaller(call, caller));
+    return decoding(handler, request, (error) => stream.abort(error));
+  }
+}
+
+function encoding<Message>(stream: RpcStream<Uint8Array>, codec: MessageCodec<Message>): RpcStream<Message> {
+  return {
+    write: (message, released) => {
+      const bytes = codec.encode(message);
+      released?.();
+      return stream.write(bytes);
+    },
+    pause: () => stream.pause(),
+    resume: () => stream.resume(),
+    end: () => stream.end(),
+    abort: (error) => stream.abort(error),
+  };
+}
+
+function decoding<Message>(
+  handler: RpcStreamHandler<Message>,
+  codec: MessageCodec<Message>,
+  abort: (error: RpcError) => void,
+): RpcStreamHandler<Uint8Array> {
+  return {
+    message: (bytes) => {
+      let message: Message;
+      try {
+        message = codec.decode(bytes);
+      } catch (error) {
+        abort(asRpcError(error));
+        handler.failed(asRpcError(error));
+        return;
+      }
+      handler.message(message);
+    },
+    drained: () => handler.drained(),
+    ended: () => handler.ended(),
+    failed: (error) => handler.failed(error),
+    closing: () => handler.closing?.(),
+  };
+}
+
+/** With the mechanism and the expiry, so that each node ends the calls of a deleted user and of an expired token. */
+function callerText({ principal, host }: Caller): string {
+  const { kind, name, mechanism = '', expiresAtMs } = principal;
+  return new URLSearchParams({ kind, name, mechanism, expiresAtMs: String(expiresAtMs ?? ''), host }).toString();
+}
+
+function callerFrom(text: string | undefined): Caller | undefined {
+  const { kind, name, mechanism = '', expiresAtMs = '', host } = Object.fromEntries(new URLSearchParams(text));
+  if ((kind !== 'user' && kind !== 'anonymous') || name === undefined || host === undefined) return undefined;
+  const principal: Principal = {
+    kind,
+    name,
+    mechanism: mechanism === '' ? undefined : (mechanism as Principal['mechanism']),
+    expiresAtMs: expiresAtMs === '' ? undefined : Number(expiresAtMs),
+  };
+  return { principal, host, clientId: undefined, listener: 'http' };
+}
+
+export interface BehalfParts {
+  readonly platform: Pick<Platform, 'rpc' | 'timers'>;
+  readonly nodeId: number;
+  readonly metadata: Pick<MetadataAccess, 'image'>;
+  readonly server: BehalfServer;
+}
+
+/** Makes such calls. All callers share a few connections to each node, which must have room for those of replication too. */
+export class CallsOnBehalf {
+  readonly #parts: BehalfParts;
+  readonly #own: RpcChannel;
+  readonly #peers = new Map<string, RpcChannel>();
+  #turn = 0;
+
+  constructor(parts: BehalfParts) {
+    this.#parts = parts;
+    const memory = createMemoryRpc(parts.platform);
+    const address = { host: 'node', port: 1, messageBytesMax: grpcMessageBytesMax };
+    const unlimited = { streamsPerConnectionMax: Infinity, connectionsMax: 1, healthAndReflection: false };
+    void memory.listen({ ...address, ...unlimited }, [parts.server.registration]);
+    this.#own = memory.channel(address);
+  }
+
+  /** A call goes to the node that its metadata names, else to this one. The addresses of channels do not matter. */
+  networkOf(caller: Caller): RpcNetwork {
+    return {
+      listen: () => Promise.reject(new RpcError('unimplemented', 'a client does not listen')),
+      channel: () => this.#channelOf(callerText(caller)),
+    };
+  }
+
+  close(): void {
+    for (const channel of [this.#own, ...this.#peers.values()]) channel.close();
+  }
+
+  #channelOf(caller: string): RpcChannel {
+    const open = new Map<object, () => void>();
+    const channel: RpcChannel = {
+      unary: (method, request, options = {}) => unaryCall(channel, method, request, options),
+      open: (method, handler, options = {}) => {
+        const metadata = new Map([...(options.metadata ?? []), [methodKey, method.path], [callerKey, caller]]);
+        const abort = (error: RpcError): void => stream.abort(error);
+        const ending: typeof handler = {
+          message: (message) => handler.message(message),
+          drained: () => handler.drained(),
+          ended: () => {
+            if (open.delete(ending)) handler.ended();
+          },
+          failed: (error) => {
+            if (open.delete(ending)) handler.failed(error);
+          },
+        };
+        const node = this.#to(metadata.get(nodeIdKey));
+        const stream = node.open(carrying, decoding(ending, method.response, abort), {
+          ...options,
+          metadata,
+          borrowsResponses: false,
+        });
+        open.set(ending, () => {
+          const error = new RpcError('unavailable', 'The channel was closed.');
+          ending.failed(error);
+          abort(error);
+        });
+        return encoding(stream, method.request);
+      },
+      close: () => {
+        for (const end of open.values()) this.#parts.platform.timers.soon(end);
+      },
+    };
+    return channel;
+  }
+
+  /** This node refuses a call for one that is not registered. */
+  #to(id: string | undefined): RpcChannel {
+    const { platform, nodeId, metadata } = this.#parts;
+    const broker =
+      id === undefined || id === String(nodeId) ? undefined : metadata.image().brokers.get(Number(id) as BrokerId);
+    const endpoint = broker?.endpoints.find(({ name }) => name === 'peer');
+    if (endpoint === undefined) return this.#own;
+    const { host, port } = endpoint;
+    this.#turn = (this.#turn + 1) % behalfChannelsPerNode;
+    const key = `${host}:${port}/${this.#turn}`;
+    const channel = this.#peers.get(key) ?? platform.rpc.channel({ host, port, messageBytesMax: grpcMessageBytesMax });
+    this.#peers.set(key, channel);
+    return channel;
+  }
+}

@@ -1,0 +1,89 @@
+/** Connects the routes of `@ottla/http` to a node. They are loaded by the first request, so a node without any pays nothing for them. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { type ConnectionSecurity, ottlaVersion, type Platform, settingValue } from '@ottla/base';
+import type { Caller } from '@ottla/broker';
+import type { HttpRoutes, NodeAccess } from '@ottla/http';
+import type { AssembledNode } from '../node/assemble.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
+import { isLoopback, requiresLogin } from '../settings/security.ts';
+import { typedConfig } from '../settings/typed-configs.ts';
+import { CallsOnBehalf } from './calls-on-behalf.ts';
+import { httpSettings } from './http-settings.ts';
+
+type HttpModule = typeof import('@ottla/http');
+
+/** Why the node does not serve the routes, or undefined if it does. */
+export function httpApiOffBecause(settings: NodeSettings): string | undefined {
+  const choice = settingValue(settings.resolved, httpSettings.httpApi);
+  if (choice === 'off') return 'the setting http.api is off';
+  if (choice === 'on' || isLoopback(settings.host) || requiresLogin(settings, settings.security.http)) return undefined;
+  return 'this port is open beyond loopback without logins; require logins, or set http.api=on';
+}
+
+export class HttpApi {
+  readonly #node: AssembledNode;
+  readonly #platform: Platform;
+  readonly #settings: NodeSettings;
+  readonly #security = new WeakMap<IncomingMessage, ConnectionSecurity>();
+  #opened: Promise<HttpRoutes> | undefined;
+  #calls: CallsOnBehalf | undefined;
+
+  constructor(node: AssembledNode, platform: Platform, settings: NodeSettings) {
+    this.#node = node;
+    this.#platform = platform;
+    this.#settings = settings;
+  }
+
+  async answer(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void> {
+    this.#security.set(request, security);
+    this.#opened ??= import('@ottla/http').then((http) => http.createHttpRoutes(this.#access(http)));
+    await (await this.#opened).answer(request, response);
+  }
+
+  async close(): Promise<void> {
+    await (await this.#opened?.catch(() => undefined))?.close();
+    this.#calls?.close();
+  }
+
+  #access(http: HttpModule): NodeAccess {
+    const [{ broker, metadata, identity, behalf }, platform, settings] = [this.#node, this.#platform, this.#settings];
+    const calls = new CallsOnBehalf({ platform, nodeId: identity.nodeId, metadata, server: behalf });
+    this.#calls = calls;
+    const advertised = [...settings.listeners.kafka, ...settings.listeners.grpc].map(
+      (one) => one.advertised.host ?? one.host,
+    );
+    const hostNames = [settings.host, ...advertised, ...settingValue(settings.resolved, httpSettings.httpAllowedHosts)];
+    return {
+      services: broker.services,
+      version: ottlaVersion,
+      platform,
+      hostNames: hostNames.map((name) => name.toLowerCase()),
+      isOnLoopback: isLoopback(settings.host),
+      requiresLogin: requiresLogin(settings, settings.security.http),
+      identify: (request) => this.#identify(request as IncomingMessage, http),
+      networkOf: (caller) => calls.networkOf(caller),
+      storedConfig: typedConfig,
+    };
+  }
+
+  async #identify(request: IncomingMessage, { HttpError }: HttpModule): Promise<Caller> {
+    const { authenticator } = this.#node.broker.admission;
+    const { remoteAddress: host, remotePort: port } = request.socket;
+    const security = this.#security.get(request);
+    if (host === undefined || security === undefined) throw new HttpError(400, 'the connection has ended');
+    const { authorization } = request.headers;
+    const { caller, refusal } = await authenticator.authenticate({
+      listener: 'http',
+      security,
+      host,
+      port,
+      authorization,
+    });
+    if (refusal?.isRetriable === true) throw new HttpError(503, refusal.message);
+    if (refusal !== undefined)
+      throw new HttpError(401, refusal.message, {
+        headers: { 'www-authenticate': authenticator.challenges.join(', ') },
+      });
+    return caller;
+  }
+}

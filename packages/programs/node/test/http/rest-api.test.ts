@@ -1,0 +1,361 @@
+import { request as httpRequest } from 'node:http';
+import { Producer } from '@ottla/producer';
+import { Ajv } from 'ajv';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type Cluster, startCluster, startNode } from '../../src/index.ts';
+
+type Json = Record<string, unknown>;
+interface Answer {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, unknown>>;
+  readonly body: Json;
+}
+interface Sending {
+  readonly body?: unknown;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly port?: number;
+}
+interface Documented {
+  readonly operationId: string;
+  readonly responses: Record<string, { readonly content?: Record<string, { readonly schema: object }> }>;
+}
+
+let cluster: Cluster;
+let paths: Record<string, Record<string, Documented>>;
+const ajv = new Ajv({ strict: false });
+const used = new Set<string>();
+const portOf = (index: number): number => cluster.nodes[index]!.ports.http;
+
+beforeAll(async () => {
+  cluster = await startCluster({
+    settings: { 'offsets.topic.num.partitions': 2, 'transaction.state.log.num.partitions': 1 },
+  });
+  paths = (await send('GET', '/api/v1/openapi.json')).body['paths'] as typeof paths;
+});
+afterAll(() => cluster.stop());
+
+/** Unlike `fetch`, it sends any header. */
+function send(method: string, path: string, { body, headers, port = portOf(0) }: Sending = {}): Promise<Answer> {
+  const bytes = body === undefined || typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body);
+  const type = bytes === undefined ? {} : { 'content-type': 'application/json' };
+  return new Promise((resolve, reject) => {
+    httpRequest({ host: '127.0.0.1', port, method, path, headers: { ...type, ...headers } }, (response) => {
+      response.toArray().then((parts) => {
+        const json = JSON.parse(Buffer.concat(parts).toString() || '{}') as Json;
+        resolve({ status: response.statusCode ?? 0, headers: response.headers, body: json });
+      }, reject);
+    })
+      .on('error', reject)
+      .end(bytes);
+  });
+}
+
+/** Expects the success that the OpenAPI document describes. */
+async function ok(method: string, path: string, body?: unknown): Promise<Json> {
+  const answer = await send(method, `/api/v1${path}`, { body });
+  const [, entries] = Object.entries(paths).find(([one]) =>
+    RegExp(`^${one.replace(/\{\w+\}/g, '[^/]+')}(\\?|$)`).test(path),
+  )!;
+  const { operationId, responses } = entries[method.toLowerCase()]!;
+  expect(responses[answer.status], JSON.stringify(answer.body)).toBeDefined();
+  const schema = responses[answer.status]?.content?.['application/json']?.schema ?? {};
+  expect(ajv.validate(schema, answer.body), ajv.errorsText()).toBe(true);
+  used.add(operationId);
+  return answer.body;
+}
+
+async function refusal(method: string, path: string, body?: unknown): Promise<string> {
+  const answer = await send(method, `/api/v1${path}`, { body });
+  return `${answer.status} ${String(answer.body['code'])} ${String(answer.body['error'])}`;
+}
+
+async function read(topic: string, query = ''): Promise<Json[]> {
+  return (await ok('GET', `/topics/${topic}/records?${query}`))['records'] as Json[];
+}
+
+const valuesOf = (records: readonly Json[]): unknown[] => records.map((record) => record['value']);
+
+/** The events of a stream, each as its fields. */
+async function* follow(port: number, path: string, lastId?: string): AsyncGenerator<Record<string, string>, undefined> {
+  const headers = lastId === undefined ? {} : { 'last-event-id': lastId };
+  const response = await fetch(`http://127.0.0.1:${port}/api/v1${path}`, { headers });
+  let rest = '';
+  used.add('followRecords');
+  for await (const text of response.body!.pipeThrough(new TextDecoderStream())) {
+    const events = (rest + text).split('\n\n');
+    rest = events.pop() ?? '';
+    for (const event of events.filter((one) => one !== ':'))
+      yield Object.fromEntries(event.split('\n').map((line) => line.split(/: (.*)/s)));
+  }
+}
+
+describe('records over HTTP', () => {
+  it('keeps JSON as it is written, null apart from empty, binary values and repeated headers', async () => {
+    const value = '{ "id": 9223372036854775807, "__proto__": [1.10, "a\\"}, "] }';
+    const headers = [
+      { key: 'h', value: 'é' },
+      { key: 'h', value: null },
+      { key: 'h', value: '/w==', valueEncoding: 'base64' },
+    ];
+    await ok('POST', '/topics/exact/records', `{"key": 1e3, "value": ${value}, "headers": {"a": "b"}}`);
+    await ok('POST', '/topics/exact/records', [
+      { key: '', value: null, headers, timestamp: 1_700_000_000_000 },
+      { value: '/wA=', valueEncoding: 'base64' },
+    ]);
+
+    const records = await read('exact');
+    await ok('POST', '/topics/copy/records', records);
+
+    expect(records).toMatchObject([
+      { offset: 0, key: '1e3', value, headers: [{ key: 'a', value: 'b' }] },
+      { offset: 1, key: '', value: null, headers, timestamp: 1_700_000_000_000 },
+      { offset: 2, key: null, value: '/wA=', valueEncoding: 'base64' },
+    ]);
+    expect(await read('copy')).toEqual(records.map((record) => ({ ...record, topic: 'copy' })));
+    expect(await read('copy', 'encoding=base64&limit=1')).toMatchObject([{ key: 'MWUz', keyEncoding: 'base64' }]);
+  });
+
+  it('accepts a body as Windows saves it', async () => {
+    const text = '\uFEFF{\r\n"value": "größe"\r\n}\r\n';
+    for (const body of [Buffer.from(text), Buffer.from(text, 'utf16le'), Buffer.from(text, 'utf16le').swap16()])
+      await ok('POST', '/topics/saved/records', body);
+
+    expect(valuesOf(await read('saved'))).toEqual(['größe', 'größe', 'größe']);
+    expect(await refusal('POST', '/topics/saved/records', Buffer.from('{"value":"größe"}', 'latin1'))).toMatch(
+      /400.*UTF-8/,
+    );
+  });
+
+  it('reads partitions of all nodes in pages, by offset and by time', async () => {
+    await ok('POST', '/topics', { name: 'pages', partitions: 3, configs: { 'retention.ms': -1 } });
+    const sent = Array.from({ length: 30 }, (_, n) => ({
+      value: String(n),
+      partition: n % 3,
+      timestamp: 1e12 + n * 1000,
+    }));
+    await ok('POST', '/topics/pages/records', sent);
+
+    const paged: Json[] = [];
+    for (let page: Json = {}; page['isAtEnd'] !== true; paged.push(...(page['records'] as Json[])))
+      page = await ok('GET', `/topics/pages/records?limit=7&cursor=${(page['cursor'] as string | undefined) ?? '0:0'}`);
+
+    expect(valuesOf(paged).sort()).toEqual(valuesOf(sent).sort());
+    expect(valuesOf(await read('pages', 'partition=1&offset=8'))).toEqual(['25', '28']);
+    expect(valuesOf(await read('pages', 'offset=-1')).sort()).toEqual(['27', '28', '29']);
+    expect(valuesOf(await read('pages', 'time=2001-09-09T02:47:08+01:00')).sort()).toEqual(['28', '29']);
+    expect(await ok('GET', '/topics/pages/records?offset=99')).toEqual({
+      records: [],
+      cursor: '0:10,1:10,2:10',
+      isAtEnd: true,
+    });
+  });
+
+  it('ends behind markers, and hides aborted records unless they are asked for', async () => {
+    const producer = new Producer({ bootstrapServers: cluster.grpcBootstrap, transactionalId: 'rest' });
+    const aborted = await producer.beginTransaction();
+    await aborted.send({ topic: 'marked', value: 'aborted' });
+    await aborted.abort();
+    await producer.transaction((tx) => tx.send({ topic: 'marked', value: 'committed' }));
+    await producer.close();
+
+    await expect
+      .poll(() => ok('GET', '/topics/marked/records'))
+      .toMatchObject({ records: [{ value: 'committed' }], cursor: '0:4', isAtEnd: true });
+    expect(valuesOf(await read('marked', 'isolation=read_uncommitted'))).toEqual(['aborted', 'committed']);
+  });
+
+  it('resumes live events on another node without a gap or a repetition', async () => {
+    await ok('POST', '/topics', { name: 'live', partitions: 3 });
+    const write = (...values: number[]) =>
+      ok(
+        'POST',
+        '/topics/live/records',
+        values.map((value) => ({ value, partition: value % 3 })),
+      );
+    await write(0);
+    const first = follow(portOf(1), '/topics/live/events');
+    const start = (await first.next()).value;
+    await write(1, 2, 3, 4);
+    const events = [(await first.next()).value, (await first.next()).value];
+    await first.return(undefined);
+    await write(5, 6);
+
+    for await (const event of follow(portOf(2), '/topics/live/events', events[1]?.['id']))
+      if (event['event'] === undefined && events.push(event) === 6) break;
+
+    expect(start).toMatchObject({ event: 'start', id: '0:1,1:0,2:0' });
+    expect(valuesOf(events.map((event) => JSON.parse(event?.['data'] ?? '') as Json)).sort()).toEqual([
+      '1',
+      '2',
+      '3',
+      '4',
+      '5',
+      '6',
+    ]);
+  });
+
+  it('says which records of an array were stored', async () => {
+    await ok('POST', '/topics', { name: 'partly' });
+
+    const { status, body } = await send('POST', '/api/v1/topics/partly/records', {
+      body: [{ value: 'small' }, { value: 'x'.repeat(2_000_000) }],
+    });
+
+    expect([status, body['results']]).toMatchObject([413, [{ offset: 0 }, { code: 'MESSAGE_TOO_LARGE' }]]);
+  });
+
+  it.each([
+    ['POST', '/topics/exact/records', '', /400.*not JSON: it is empty/],
+    ['POST', '/topics/exact/records', { vaule: 1, value: 1 }, /400.*unknown name "vaule"; its names are: key/],
+    ['POST', '/topics/exact/records', [{ value: 1 }, {}], /400.*1 in the body must have required property 'value'/],
+    [
+      'POST',
+      '/topics/exact/records',
+      [{ value: 1 }, { value: '*', valueEncoding: 'base64' }],
+      /400.*1\/value is not base64/,
+    ],
+    ['POST', '/topics/a%20b/records', { value: 1 }, /400 INVALID_TOPIC/],
+    ['POST', '/topics/exact/records', { value: 1, partition: 7 }, /40\d.*partition/],
+    ['GET', '/topics/missing/records', undefined, /404 UNKNOWN_TOPIC_OR_PARTITION.*missing/],
+    ['GET', '/topics/missing/events', undefined, /404 UNKNOWN_TOPIC_OR_PARTITION/],
+    ['GET', '/topics/exact/records?partition=1', undefined, /404.*no partition 1/],
+    ['GET', '/topics/exact/records?limit=10001', undefined, /400.*limit in the query must be <= 10000/],
+    ['GET', '/topics/exact/records?time=1700000000', undefined, /400.*not seconds/],
+    ['GET', '/topics/exact/records?time=2030-02-30', undefined, /400.*time must be/],
+    ['GET', '/topics/exact/records?cursor=x', undefined, /400.*cursor/],
+    ['GET', '/topics/exact/records?ofset=1', undefined, /400.*unknown name "ofset"/],
+    ['POST', '/topics', { name: 'exact' }, /409 TOPIC_ALREADY_EXISTS/],
+    ['PUT', '/topics', undefined, /405.*GET, POST/],
+    ['GET', '/nothing', undefined, /404 NOT_FOUND.*openapi.json/],
+  ])('refuses %s %s %j with the reason', async (method, path, body, reason) => {
+    expect(await refusal(method, path, body)).toMatch(reason);
+    expect(await read('exact')).toHaveLength(3);
+  });
+});
+
+describe('administration over HTTP', () => {
+  it('creates, changes and deletes a topic', async () => {
+    await ok('POST', '/topics', { name: 'managed', configs: { 'retention.ms': '7d', 'segment.ms': '1h' } });
+    await ok('PATCH', '/topics/managed/configs', { 'retention.bytes': '1GiB', 'segment.ms': null });
+    await ok('PATCH', '/topics/managed', { partitions: 2 });
+
+    const described = await ok('GET', '/topics/managed');
+    const { configs } = await ok('GET', '/topics/managed/configs');
+    await ok('DELETE', '/topics/managed');
+
+    expect(described['configs']).toEqual({ 'retention.ms': '604800000', 'retention.bytes': '1073741824' });
+    expect(described['partitions']).toHaveLength(2);
+    expect(configs).toContainEqual(expect.objectContaining({ name: 'segment.ms', source: 'default' }));
+    expect((await ok('GET', '/topics'))['topics']).not.toContainEqual(expect.objectContaining({ name: 'managed' }));
+  });
+
+  it('previews and resets the offsets of a group with any name', async () => {
+    const path = `/groups/${encodeURIComponent('a/ü 100%')}`;
+    const reset = { to: { offset: 1 }, topics: [{ topic: 'exact' }] };
+    await ok('POST', `${path}/reset`, { ...reset, preview: true });
+    const before = await refusal('GET', path);
+    await ok('POST', `${path}/reset`, reset);
+
+    expect(before).toMatch(/404/);
+    expect(await ok('GET', path)).toMatchObject({ groupId: 'a/ü 100%', offsets: [{ offset: 1, lag: 2 }] });
+    await ok('DELETE', path);
+    expect(await ok('GET', '/groups')).toEqual({ groups: [] });
+  });
+
+  it.each([
+    ['/cluster', 'log.retention.bytes', '1000000'],
+    ['/nodes/2', 'log.retention.bytes', '2000000'],
+    ['/groups/g', 'consumer.session.timeout.ms', '50000'],
+  ])('changes a config of %s', async (owner, name, value) => {
+    await ok('PATCH', `${owner}/configs`, { [name]: value });
+
+    await expect
+      .poll(async () => (await ok('GET', `${owner}/configs`))['configs'])
+      .toContainEqual(expect.objectContaining({ name, value }));
+  });
+
+  it('describes the cluster, and has no operation without a test', async () => {
+    expect((await ok('GET', '/cluster'))['nodes']).toHaveLength(3);
+    expect((await ok('GET', '/cluster/quorum'))['brokers']).toHaveLength(3);
+    const documented = Object.values(paths).flatMap((entries) => Object.values(entries).map((one) => one.operationId));
+    expect(documented.filter((id) => !used.has(id))).toEqual([]);
+  });
+});
+
+describe('the guards of the HTTP port', () => {
+  const foreign: readonly Readonly<Record<string, string>>[] = [
+    { host: 'shop.example' },
+    { host: 'localhost.shop.example:80' },
+    { host: '127.0.0.1.shop.example' },
+    { host: 'intranet' },
+    { origin: 'https://shop.example' },
+    { origin: 'null' },
+    { origin: 'http://127.0.0.1:1' },
+    { 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'script' },
+    { 'sec-fetch-site': 'same-site', 'sec-fetch-dest': 'iframe' },
+  ];
+
+  it.each(foreign)('refuses every operation for a page that sends %j', async (headers) => {
+    const all = Object.entries(paths).flatMap(([path, entries]) =>
+      Object.keys(entries).map(
+        (method) => [method.toUpperCase(), `/api/v1${path.replace(/\{\w+\}/g, 'exact')}`] as const,
+      ),
+    );
+    for (const [method, path] of [...all, ['OPTIONS', '/api/v1/topics'], ['GET', '/subjects']] as const) {
+      const answer = await send(method, path, { headers });
+
+      expect([method, path, answer.status, answer.headers['access-control-allow-origin']]).toEqual([
+        method,
+        path,
+        403,
+        undefined,
+      ]);
+    }
+  });
+
+  it.each([
+    'text/plain',
+    'application/x-www-form-urlencoded',
+    'multipart/form-data',
+    'text/plain; application/json',
+    '',
+  ])('refuses a body of the type "%s", which any page can send', async (type) => {
+    const answer = await send('POST', '/api/v1/topics/exact/records', {
+      body: { value: 1 },
+      headers: { 'content-type': type },
+    });
+
+    expect([answer.status, answer.body['error']]).toEqual([415, expect.stringContaining('--json')]);
+  });
+
+  it('serves its own pages, and forbids frames and scripts', async () => {
+    const host = `localhost:${portOf(0)}`;
+
+    const { status, headers } = await send('GET', '/api/v1/topics', { headers: { host, origin: `http://${host}` } });
+
+    expect([status, headers['content-security-policy']]).toEqual([200, "default-src 'none'; frame-ancestors 'none'"]);
+  });
+
+  it('refuses a large body by its announced length, and while it arrives', async () => {
+    const path = '/api/v1/topics/exact/records';
+    const announced = await send('POST', path, { body: '', headers: { 'content-length': '4194305' } });
+    const arriving = await send('POST', path, {
+      body: ' '.repeat(4_194_305),
+      headers: { 'transfer-encoding': 'chunked' },
+    });
+
+    expect([announced.status, arriving.status]).toEqual([413, 413]);
+  });
+
+  it('is off beyond loopback, unless it is switched on', async () => {
+    const answerOf = async (settings: Record<string, string>): Promise<Answer> => {
+      const node = await startNode({ memory: true, host: '0.0.0.0', settings });
+      return send('GET', '/api/v1/topics', { port: node.ports.http, headers: { host: 'api.example' } }).finally(() =>
+        node.stop(),
+      );
+    };
+
+    expect(await answerOf({})).toMatchObject({ status: 404, body: { error: expect.stringContaining('http.api=on') } });
+    expect(await answerOf({ 'http.api': 'on', 'http.allowed.hosts': 'API.example' })).toMatchObject({ status: 200 });
+  });
+});
