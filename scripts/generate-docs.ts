@@ -20,6 +20,7 @@ import { createGrpcNetwork } from '@ottla/rpc';
 import { cliDocument } from './documents/cli.ts';
 import { limitsDocument } from './documents/limits.ts';
 import { filesOf, page, read, root, table } from './documents/markdown.ts';
+import { rightsDocument } from './documents/rights.ts';
 import { sdkDocument } from './documents/sdk.ts';
 
 const check = process.argv.includes('--check');
@@ -29,6 +30,7 @@ write('docs/reference/settings.md', settingsDocument());
 write('docs/reference/topic-configs.md', topicConfigsDocument());
 write('docs/reference/errors.md', errorsDocument());
 write('docs/reference/kafka-apis.md', apisDocument());
+write('docs/reference/rights.md', rightsDocument());
 write('docs/reference/metrics.md', await metricsDocument());
 write('docs/reference/limits.md', await limitsDocument());
 write('docs/reference/cli.md', await cliDocument());

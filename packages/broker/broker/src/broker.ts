@@ -21,9 +21,11 @@ import { declareReadings } from './measuring/readings.ts';
 import { countWithoutLeader } from './partitions/led-partitions.ts';
 import { PartitionTable } from './partitions/partition-table.ts';
 import { Replication } from './replication/replication.ts';
+import { AclsService } from './services/acls-service.ts';
 import type { BrokerServices } from './services/broker-services.ts';
 import { ClusterService } from './services/cluster-service.ts';
 import { ConfigsService } from './services/configs-service.ts';
+import { CoordinationService } from './services/coordination-service.ts';
 import { DiagnosisService } from './services/diagnosis-service.ts';
 import { FetchService } from './services/fetch.ts';
 import { GroupOffsetsService } from './services/group-offsets-service.ts';
@@ -82,6 +84,7 @@ class AssembledBroker implements Broker {
     this.#waiting = new Purgatory(options.platform, settings.memory.parkedRequests);
     // A waiting fetch is authorized again when it reads.
     this.admission.authorizer.onChange(() => this.#waiting.expireReads());
+    this.admission.authorizer.onChange(() => this.admission.openCalls.recheck());
     this.#readiness = new Readiness(this.#waiting, (topicId) => this.#publisher.isReady(topicId));
     this.#replication = this.#makeReplication(settings);
     this.#publisher = this.#makePublisher(settings);
@@ -92,7 +95,8 @@ class AssembledBroker implements Broker {
       ...options.platform,
       nodeId: options.nodeId,
       metadata: options.metadata,
-      rpc: options.rpc,
+      peers: this.#transactions.peers,
+      server: this.#transactions.server,
       services: this.services,
     });
     this.watchConnections('kafka', () => this.#listener.connections.size);
@@ -308,6 +312,8 @@ class AssembledBroker implements Broker {
       configs: new ConfigsService(context),
       quotas: new QuotasService(context),
       users: new UsersService(context),
+      acls: new AclsService(context),
+      coordination: new CoordinationService(context),
       producers,
       transactions: transactions.service,
       transactionAdmin: transactions.adminService,

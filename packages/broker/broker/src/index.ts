@@ -1,5 +1,6 @@
 export * from './admission/admission.ts';
 export { nodeCaller } from './admission/authorization/authorizer.ts';
+export { grpcRules, kafkaRules, type RequestRules } from './admission/authorization/request-rules.ts';
 export { connectionsAllowed } from './admission/connection-limits.ts';
 export * from './admission/memory-budget.ts';
 export * from './admission/principal.ts';

@@ -17,6 +17,7 @@ export * from './memory/buffer-pool.ts';
 export * from './memory/buffer-ref.ts';
 export * from './message-text.ts';
 export * from './murmur2.ts';
+export * from './name-of-value.ts';
 export * from './ports/byte-network.ts';
 export * from './ports/checksum.ts';
 export * from './ports/clock.ts';

@@ -33,3 +33,5 @@ export const passwordFileBytesMax = 8192;
 
 /** Bytes of a profile, or of a file with a password or a token. Above: refused. */
 export const smallFileBytesMax = 65_536;
+/** Deleted rules for which `acl revoke` checks whether another rule still allows the same. */
+export const revokedCheckedMax = 20;

@@ -16,6 +16,7 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
   ['group', async () => (await import('./commands/group.ts')).addGroupCommands],
   ['transaction', async () => (await import('./commands/transaction.ts')).addTransactionCommands],
   ['config', async () => (await import('./commands/config.ts')).addConfigCommands],
+  ['acl', async () => (await import('./commands/acl.ts')).addAclCommands],
   ['quota', async () => (await import('./commands/quota.ts')).addQuotaCommands],
   ['user', async () => (await import('./commands/user.ts')).addUserCommands],
   ['key', async () => (await import('./commands/key.ts')).addKeyCommands],

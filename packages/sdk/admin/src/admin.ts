@@ -19,6 +19,7 @@ import {
 import { Coordination } from '@ottla/coordination';
 import { adminService, clusterService, quorumService, replicasService } from '@ottla/rpc';
 import { type AbortOptions, abortable } from './abortable.ts';
+import { AclAdmin } from './acl-admin.ts';
 import type { Call } from './call.ts';
 import { ConfigAdmin } from './config-admin.ts';
 import { diagnose } from './doctor/diagnose.ts';
@@ -84,6 +85,8 @@ export class Admin {
   readonly transactions: TransactionAdmin;
   /** Creates, lists and deletes users, and changes their passwords. */
   readonly users: UserAdmin;
+  /** Lists, creates and deletes ACLs, and explains decisions. */
+  readonly acls: AclAdmin;
   readonly #connection: Connection;
   readonly #topics: TopicAdmin;
   readonly #configs: ConfigAdmin;
@@ -105,6 +108,7 @@ export class Admin {
     const leaders = new LeaderCalls(this.#connection, metadata);
     this.#topics = new TopicAdmin(call, adminService, new PartitionSizes(this.#connection, leaders));
     this.#configs = new ConfigAdmin(call, (brokerId) => this.#callOf(brokerId), adminService);
+    this.acls = new AclAdmin(call);
     this.#quotas = new QuotaAdmin(call, adminService);
     this.users = new UserAdmin(call);
     this.#quorum = new QuorumAdmin(call, quorumService);

@@ -41,3 +41,7 @@ export const blockingWarningMs = 120_000;
 
 /** The same before `diagnose` reports a problem. Five minutes above the default of `transaction.max.timeout.ms`. */
 export const blockingProblemMs = 1_200_000;
+/** ACLs in one call. More are created with several calls. */
+export const aclsPerCallMax = 1_000;
+/** Filters of ACLs in one call. More are sent with several calls. */
+export const aclFiltersPerCallMax = 100;

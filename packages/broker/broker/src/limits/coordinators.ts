@@ -26,8 +26,6 @@ export const groupLagPartitionsMax = 1_000;
 export const groupLagWaitMs = 1_000;
 /** Milliseconds that another node may take to answer for the partitions that it leads. Then their lags are missing. */
 export const groupLagCallMs = 500;
-/** Bytes of the response with these lags. A larger one is refused, and its lags are missing. */
-export const groupLagAnswerBytesMax: number = 1024 * 1024;
 /**
  * Milliseconds between a change in a group and the new assignments of its gRPC members. Changes in this time cause one
  * request for each member.

@@ -55,3 +55,7 @@ export const subscriptionBytesMax: number = 1024 * 1024;
 export const subscriptionWaitMs = 5000;
 /** Milliseconds that an administrative call waits for readiness if the request contains no timeout. */
 export const adminWaitMsDefault = 30_000;
+/** Characters of a user's name that become part of a request id. Names that differ only behind them share their ids. */
+export const requestIdUserCharsMax = 128;
+/** ACLs in one response of ListAcls. Further ones are on the next page. */
+export const aclsPerListMax = 1_000;

@@ -2,23 +2,17 @@
  * The lag of the consumer groups that this node coordinates. It is measured before a scrape, at the leaders of the
  * partitions.
  */
-import {
-  type BrokerId,
-  type Clock,
-  ErrorCode,
-  type Logger,
-  type Metrics,
-  messageOf,
-  type RpcNetwork,
-  type Timers,
-} from '@ottla/base';
+import { type BrokerId, type Clock, ErrorCode, type Logger, type Metrics, messageOf, type Timers } from '@ottla/base';
 import type { ListedGroup } from '@ottla/coordinators';
 import { type MetadataAccess, topicByName } from '@ottla/metadata-core';
-import { IsolationLevel, logService } from '@ottla/rpc';
+import { type LagPosition, type MeasuredLag, peerGroupsService } from '@ottla/rpc';
 import { nodeCaller as caller } from '../admission/authorization/authorizer.ts';
-import { groupLagAnswerBytesMax, groupLagCallMs, groupLagPartitionsMax, groupLagWaitMs } from '../limits.ts';
+import { groupLagCallMs, groupLagPartitionsMax, groupLagWaitMs } from '../limits.ts';
+import type { PeerCallServer } from '../peers/peer-call-server.ts';
+import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { BrokerServices } from '../services/broker-services.ts';
 import { type OffsetResult, resultOf } from '../services/groups-types.ts';
+import type { OffsetAnswer } from '../services/offsets-types.ts';
 import { topicNamed } from '../services/request-types.ts';
 
 /** The collaborators. */
@@ -28,31 +22,19 @@ export interface GroupLagContext {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly metadata: MetadataAccess;
-  readonly services: Pick<BrokerServices, 'groups' | 'groupOffsets' | 'offsets' | 'cluster'>;
-  /** For partitions that other nodes lead. Without it, their lag is not measured. */
-  readonly rpc: Pick<RpcNetwork, 'channel'> | undefined;
+  readonly services: Pick<BrokerServices, 'groups' | 'groupOffsets' | 'offsets'>;
+  readonly peers: PeerCalls;
+  readonly server: PeerCallServer;
 }
 
 /** A committed offset of a group. */
-interface Committed {
+interface Committed extends LagPosition {
   readonly groupId: string;
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
 }
 
-interface Measured extends Committed {
-  readonly lag: number;
-  /** The timestamp of the first record that is not consumed; -1 if there is none. */
-  readonly nextMs: number;
-}
+type Measured = Committed & MeasuredLag;
 
-/** An offset as a leader returns it. */
-interface Found {
-  readonly offset: number;
-  readonly timestampMs: number;
-  readonly isKnown: boolean;
-}
+const unknownLag: MeasuredLag = { lag: -1, nextMs: -1 };
 
 export class GroupLagMetrics {
   readonly #context: GroupLagContext;
@@ -62,6 +44,9 @@ export class GroupLagMetrics {
 
   constructor(metrics: Metrics, context: GroupLagContext) {
     this.#context = context;
+    context.server.handle(peerGroupsService.measureLags, async ({ positions }) => ({
+      lags: await this.#lagsHere(positions).catch(() => []),
+    }));
     const labels = ['group', 'topic', 'partition'] as const;
     const behind = 'of a consumer group that this node coordinates';
     metrics.reading(
@@ -118,11 +103,11 @@ export class GroupLagMetrics {
     }
     const lags = await Promise.all(
       [...byLeader].map(async ([leader, offsets]) => {
-        const found = await (leader === this.#context.nodeId ? this.#askHere(offsets) : this.#askAt(leader, offsets));
-        return offsets.flatMap((committed, index) => lagOf(committed, found.slice(2 * index, 2 * index + 2)));
+        const found = await (leader === this.#context.nodeId ? this.#lagsHere(offsets) : this.#lagsAt(leader, offsets));
+        return offsets.map((committed, index) => ({ ...committed, ...(found[index] ?? unknownLag) }));
       }),
     );
-    this.#measured = lags.flat();
+    this.#measured = lags.flat().filter(({ lag }) => lag >= 0);
   }
 
   /** The committed offsets of the first groups, up to the limit. Groups without offsets count too, as one each. */
@@ -155,7 +140,7 @@ export class GroupLagMetrics {
     return leader === undefined || leader < 0 ? undefined : leader;
   }
 
-  async #askHere(offsets: readonly Committed[]): Promise<readonly Found[]> {
+  async #lagsHere(offsets: readonly LagPosition[]): Promise<readonly MeasuredLag[]> {
     const requested = offsets.flatMap(({ topic, partition, offset }) => {
       const place = { topic: topicNamed(topic), partition, currentLeaderEpoch: -1 };
       return [
@@ -164,45 +149,24 @@ export class GroupLagMetrics {
       ];
     });
     const answers = await this.#context.services.offsets.listOffsets(caller, 'readUncommitted', requested);
-    return answers.map(({ offset, timestampMs, error }) => ({
-      offset,
-      timestampMs,
-      isKnown: error === ErrorCode.NONE,
-    }));
+    return offsets.map((_, index) => lagOf(answers[2 * index], answers[2 * index + 1]));
   }
 
   /** A node that does not answer in time has no lags in this scrape. */
-  async #askAt(leader: BrokerId, offsets: readonly Committed[]): Promise<readonly Found[]> {
-    const { rpc, services } = this.#context;
-    const node = services.cluster.describe('grpc').nodes.find(({ id }) => id === leader);
-    if (rpc === undefined || node?.port === undefined) return [];
-    const host = node.host === undefined || node.host === '' ? '127.0.0.1' : node.host;
-    const channel = rpc.channel({ host, port: node.port, messageBytesMax: groupLagAnswerBytesMax });
-    const partitions = offsets.flatMap(({ topic, partition, offset }) => {
-      const place = { topic, partition, currentLeaderEpoch: -1 };
-      return [
-        { ...place, at: { kind: 'latest' as const } },
-        { ...place, at: { kind: 'fromOffset' as const, value: offset } },
-      ];
+  #lagsAt(leader: BrokerId, positions: readonly LagPosition[]): Promise<readonly MeasuredLag[]> {
+    const { peers, timers } = this.#context;
+    return new Promise((resolve) => {
+      const timer = timers.after(groupLagCallMs, () => resolve([]));
+      void peers.call(leader, peerGroupsService.measureLags, { positions }).then((response) => {
+        timer.cancel();
+        resolve(response?.lags ?? []);
+      });
     });
-    const request = { isolationLevel: IsolationLevel.readUncommitted, partitions, timeoutMs: 0 };
-    try {
-      const answer = await channel.unary(logService.listOffsets, request, { deadlineMs: groupLagCallMs });
-      return answer.partitions.map(({ offset, timestampMs, error }) => ({
-        offset,
-        timestampMs,
-        isKnown: error === undefined,
-      }));
-    } catch {
-      return [];
-    } finally {
-      channel.close();
-    }
   }
 }
 
-function lagOf(committed: Committed, [end, next]: readonly Found[]): readonly Measured[] {
-  if (end?.isKnown !== true || next?.isKnown !== true) return [];
+function lagOf(end: OffsetAnswer | undefined, next: OffsetAnswer | undefined): MeasuredLag {
+  if (end?.error !== ErrorCode.NONE || next?.error !== ErrorCode.NONE) return unknownLag;
   const lag = next.offset < 0 ? 0 : Math.max(0, end.offset - next.offset);
-  return [{ ...committed, lag, nextMs: lag === 0 ? -1 : next.timestampMs }];
+  return { lag, nextMs: lag === 0 ? -1 : next.timestampMs };
 }

@@ -1,5 +1,7 @@
-import { ErrorCode } from '@ottla/base';
+import { ErrorCode, type ProtocolOutcome } from '@ottla/base';
 import { type MetadataAccess, type TopicReference, type TopicState, topicByName } from '@ottla/metadata-core';
+import type { Admission } from '../admission/admission.ts';
+import type { Caller, Operation } from '../admission/principal.ts';
 import { type CurrentLeader, unknownTopic } from '../services/request-types.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
@@ -31,6 +33,35 @@ export function findPartition(
       return { topicName: local.name, partition, error: ErrorCode.NONE, currentLeader: undefined };
   }
   return elsewhere(topicOf(where.metadata, topic), topic, index);
+}
+
+/** The same for a client. Without the right, the result is the same whether or not a topic of that name exists. */
+export function findPermitted(
+  where: Parameters<typeof findPartition>[0] & { readonly admission: Admission },
+  caller: Caller,
+  operation: Operation,
+  { topic, partition }: { readonly topic: TopicReference; readonly partition: number },
+): PartitionLookup {
+  const found = findPartition(where, topic, partition);
+  const name = found.topicName ?? topic.name;
+  return name === undefined || where.admission.authorize(caller, operation, { kind: 'topic', name }) ? found : denied;
+}
+
+const denied: PartitionLookup = {
+  topicName: undefined,
+  partition: undefined,
+  error: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  currentLeader: undefined,
+};
+
+/** The error for a caller who lacks a right on a topic. It does not reveal the name that belongs to an id. */
+export function topicDenial(
+  admission: Admission,
+  caller: Caller,
+  operation: Operation,
+  { name, topicId }: TopicReference,
+): ProtocolOutcome {
+  return admission.authorizer.denial(caller, operation, { kind: 'topic', name: name ?? topicId ?? '' });
 }
 
 /** Finds a topic in the metadata. If both name and id are given, both must match. */

@@ -1,5 +1,7 @@
+import type { AclsService } from './acls-service.ts';
 import type { ClusterService } from './cluster-service.ts';
 import type { ConfigsService } from './configs-service.ts';
+import type { CoordinationService } from './coordination-service.ts';
 import type { DiagnosisService } from './diagnosis-service.ts';
 import type { FetchService } from './fetch.ts';
 import type { GroupOffsetsService } from './group-offsets-service.ts';
@@ -30,6 +32,8 @@ export interface BrokerServices {
   readonly configs: ConfigsService;
   readonly quotas: QuotasService;
   readonly users: UsersService;
+  readonly acls: AclsService;
+  readonly coordination: CoordinationService;
   readonly producers: ProducersService;
   readonly transactions: TransactionsService;
   readonly transactionAdmin: TransactionAdminService;

@@ -100,7 +100,10 @@ export class ClusterService {
 
   /** The operations that the caller may perform on the cluster, as Kafka's bit field. */
   authorizedOperations(caller: Caller): number {
-    return authorizedOperations(this.#context.admission, caller, clusterResource);
+    const { admission } = this.#context;
+    return admission.permits(caller, 'describe', clusterResource)
+      ? authorizedOperations(admission, caller, clusterResource)
+      : 0;
   }
 
   /** The features that this version supports, and their levels in the cluster. Disabled features are omitted. */
@@ -134,7 +137,7 @@ export class ClusterService {
     wanted: ReadonlyMap<string, readonly number[]> | undefined,
   ): Promise<LogDirectoryDescription> {
     const { admission, logDirectory, freeBytes, volumeBytes } = this.#context;
-    const nothing = { path: logDirectory, topics: [], freeBytes: -1, volumeBytes: -1 };
+    const nothing = { path: '', topics: [], freeBytes: -1, volumeBytes: -1 };
     if (!admission.authorize(caller, 'describe', clusterResource))
       return { ...nothing, error: ErrorCode.CLUSTER_AUTHORIZATION_FAILED };
     const topics = new Map<string, { index: number; sizeBytes: number; lagOffsets: number }[]>();

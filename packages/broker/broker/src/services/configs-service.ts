@@ -29,7 +29,8 @@ import {
   topicNameProblem,
 } from '@ottla/metadata-core';
 import type { Admission } from '../admission/admission.ts';
-import { type Caller, clusterResource, type Operation } from '../admission/principal.ts';
+import { type Caller, clusterResource, type Operation, type Resource } from '../admission/principal.ts';
+import { audited } from './audited.ts';
 import { submit } from './submit.ts';
 
 /** The collaborators of the service. */
@@ -99,11 +100,15 @@ export class ConfigsService {
   }
 
   /**
-   * The effective configs of a topic that is created with `configs`. Empty if the caller is not authorized to read
+   * The effective configs of a topic that is created with `configs`. Undefined if the caller is not authorized to read
    * them.
    */
-  ofNewTopic(caller: Caller, topic: string, configs: ReadonlyMap<string, string | null>): ConfigDescription[] {
-    if (!this.#may(caller, 'describeConfigs', { type: ConfigResourceType.topic, name: topic })) return [];
+  ofNewTopic(
+    caller: Caller,
+    topic: string,
+    configs: ReadonlyMap<string, string | null>,
+  ): ConfigDescription[] | undefined {
+    if (!this.#context.admission.permits(caller, 'describeConfigs', { kind: 'topic', name: topic })) return undefined;
     const own = new Map([...configs].flatMap(([name, value]) => (value === null ? [] : [[name, value.trim()]])));
     const { metadata, defaults } = this.#context;
     const effective = effectiveConfigOf(metadata.image(), own, defaults);
@@ -115,8 +120,8 @@ export class ConfigsService {
    */
   resources(caller: Caller): readonly NamedResource[] | ProtocolOutcome {
     const { admission, metadata } = this.#context;
-    if (!admission.authorize(caller, 'describeConfigs', clusterResource))
-      return outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    const refusal = admission.refusal(caller, 'describeConfigs', clusterResource);
+    if (refusal !== undefined) return refusal;
     const { brokers, topics, configs } = metadata.image();
     return [
       ...[...brokers.values()].map(({ id }) => ({ type: ConfigResourceType.broker, name: String(id) })),
@@ -133,14 +138,18 @@ export class ConfigsService {
       readonly validateOnly: boolean;
     },
   ): Promise<readonly AlteredResource[]> {
-    const allowed = request.resources.filter((resource) => this.#may(caller, 'alterConfigs', resource));
+    const refusals = request.resources.map((resource) => this.#refusal(caller, 'alterConfigs', resource));
+    const allowed = request.resources.filter((_, slot) => refusals[slot] === undefined);
     const { validateOnly } = request;
     const result = await submit(this.#context.metadata, {
       kind: 'incrementalAlterConfigs',
       resources: allowed,
       validateOnly,
     });
-    return merged(request.resources, allowed, result.ok ? result.reply.resources : result.outcome);
+    const altered = merged(request.resources, refusals, result.ok ? result.reply.resources : result.outcome);
+    const names = request.resources.map(({ changes }) => changes.map(({ name }) => name));
+    if (!validateOnly) this.#audit(caller, 'config.alter', altered, names);
+    return altered;
   }
 
   /** Replaces all configs that are set on the resources. */
@@ -151,10 +160,26 @@ export class ConfigsService {
       readonly validateOnly: boolean;
     },
   ): Promise<readonly AlteredResource[]> {
-    const allowed = request.resources.filter((resource) => this.#may(caller, 'alterConfigs', resource));
+    const refusals = request.resources.map((resource) => this.#refusal(caller, 'alterConfigs', resource));
+    const allowed = request.resources.filter((_, slot) => refusals[slot] === undefined);
     const { validateOnly } = request;
     const result = await submit(this.#context.metadata, { kind: 'alterConfigs', resources: allowed, validateOnly });
-    return merged(request.resources, allowed, result.ok ? result.reply.resources : result.outcome);
+    const altered = merged(request.resources, refusals, result.ok ? result.reply.resources : result.outcome);
+    const names = request.resources.map(({ configs }) => [...configs.keys()]);
+    if (!validateOnly) this.#audit(caller, 'config.replace', altered, names);
+    return altered;
+  }
+
+  /** Logs the names of the configs and not their values, which may be secret. */
+  #audit(caller: Caller, action: string, altered: readonly AlteredResource[], names: readonly string[][]): void {
+    for (const [slot, resource] of altered.entries()) {
+      const fields = {
+        resourceType: resourceOf(resource).kind,
+        resourceName: resource.name,
+        configs: names[slot]?.join(),
+      };
+      audited(this.#context, caller, { action, outcome: resource.outcome, fields });
+    }
   }
 
   #find(
@@ -162,8 +187,8 @@ export class ConfigsService {
     { type, name }: NamedResource,
     known: KnownDescriptions,
   ): readonly ConfigDescription[] | ProtocolOutcome {
-    if (!this.#may(caller, 'describeConfigs', { type, name }))
-      return outcome(denials.get(type) ?? ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    const refusal = this.#refusal(caller, 'describeConfigs', { type, name });
+    if (refusal !== undefined) return refusal;
     if (type === ConfigResourceType.group) return groupNameProblem(name) ?? this.#groupConfigs(name);
     if (type === ConfigResourceType.topic) return this.#topicConfigs(name, known);
     if (type === ConfigResourceType.broker) {
@@ -240,20 +265,16 @@ export class ConfigsService {
       });
   }
 
-  #may(caller: Caller, operation: Operation, resource: NamedResource): boolean {
-    const { admission } = this.#context;
-    if (resource.type === ConfigResourceType.group)
-      return admission.authorize(caller, operation, { kind: 'group', name: resource.name });
-    if (resource.type !== ConfigResourceType.topic) return admission.authorize(caller, operation, clusterResource);
-    return admission.authorize(caller, operation, { kind: 'topic', name: resource.name });
+  #refusal(caller: Caller, operation: Operation, resource: NamedResource): ProtocolOutcome | undefined {
+    return this.#context.admission.refusal(caller, operation, resourceOf(resource));
   }
 }
 
-/** The errors for callers who may not read the configs of a resource. Other types belong to the cluster. */
-const denials: ReadonlyMap<number, ErrorCode> = new Map<number, ErrorCode>([
-  [ConfigResourceType.topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED],
-  [ConfigResourceType.group, ErrorCode.GROUP_AUTHORIZATION_FAILED],
-]);
+/** The resource whose ACLs protect these configs. */
+function resourceOf({ type, name }: NamedResource): Resource {
+  if (type === ConfigResourceType.group) return { kind: 'group', name };
+  return type === ConfigResourceType.topic ? { kind: 'topic', name } : clusterResource;
+}
 
 function sorted(configs: ConfigDescription[]): ConfigDescription[] {
   return configs.sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -281,16 +302,10 @@ function describeEffective(config: EffectiveConfig): ConfigDescription {
 /** Puts the replies in the order of the request, with errors for resources that the caller may not change. */
 function merged(
   requested: readonly NamedResource[],
-  allowed: readonly NamedResource[],
+  refusals: readonly (ProtocolOutcome | undefined)[],
   replies: readonly AlteredResource[] | ProtocolOutcome,
 ): AlteredResource[] {
-  const outcomes = new Map(
-    allowed.map((resource, index) => [resource, 'code' in replies ? replies : (replies[index]?.outcome ?? success)]),
-  );
-  const denied = outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
-  return requested.map((resource) => ({
-    type: resource.type,
-    name: resource.name,
-    outcome: outcomes.get(resource) ?? denied,
-  }));
+  const inOrder = 'code' in replies ? undefined : replies.values();
+  const next = (): ProtocolOutcome => ('code' in replies ? replies : (inOrder?.next().value?.outcome ?? success));
+  return requested.map(({ type, name }, slot) => ({ type, name, outcome: refusals[slot] ?? next() }));
 }

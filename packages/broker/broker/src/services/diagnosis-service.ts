@@ -1,4 +1,4 @@
-import { type Clock, ErrorCode, type NetworkAddress, outcome, type ProtocolOutcome } from '@ottla/base';
+import { type Clock, type NetworkAddress, type ProtocolOutcome } from '@ottla/base';
 import type { MetadataAccess } from '@ottla/metadata-core';
 import type { Admission } from '../admission/admission.ts';
 import type { DiskSpace } from '../admission/disk-space.ts';
@@ -63,8 +63,8 @@ export class DiagnosisService {
   /** Returns only an outcome if the caller is not authorized. */
   async examine(caller: Caller): Promise<NodeExamination | ProtocolOutcome> {
     const { admission, metadata, version, clock, handlesMax, cluster, openPorts = [] } = this.#context;
-    if (!admission.authorize(caller, 'describe', clusterResource))
-      return outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    const refusal = admission.refusal(caller, 'describe', clusterResource);
+    if (refusal !== undefined) return refusal;
     const disk = await this.#disk();
     const { nodeId } = metadata.quorum.local();
     const options = { includeFenced: true, through: caller.through };

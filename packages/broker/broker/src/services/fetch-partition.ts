@@ -3,7 +3,7 @@ import { CodecId, ErrorCode, releaseAll } from '@ottla/base';
 import type { ReadBatches, ReadOutcome } from '@ottla/log';
 import type { Admission } from '../admission/admission.ts';
 import type { Caller } from '../admission/principal.ts';
-import { findPartition } from '../partitions/lookup.ts';
+import { findPermitted } from '../partitions/lookup.ts';
 import type { Partition } from '../partitions/partition.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
 import type { ReadRoom } from './fetch-memory.ts';
@@ -23,10 +23,8 @@ export function readPartition(
   item: FetchPartition,
   room: ReadRoom,
 ): FetchResult | Promise<FetchResult> {
-  const found = findPartition(context, item.topic, item.partition);
-  const { partition, topicName } = found;
-  if (topicName !== undefined && !context.admission.authorize(caller, 'read', { kind: 'topic', name: topicName }))
-    return failedFetch(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  const found = findPermitted(context, caller, 'read', item);
+  const { partition } = found;
   if (partition === undefined) return failedFetch(found.error, found.currentLeader);
   if (request.knowsZstd === false && partition.log.settings.compressionCodec === CodecId.zstd)
     return failedFetch(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);

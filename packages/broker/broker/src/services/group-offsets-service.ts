@@ -50,7 +50,12 @@ export class GroupOffsetsService {
       if (error === ErrorCode.NONE) offsets.push({ topic, topicId, partition, offset, leaderEpoch, metadata });
     });
     if (offsets.length === 0 && found.length > 0) {
-      answer({ ok: true, reply: found.map(({ error }) => error) });
+      const mayRead = this.#context.admission.authorize(caller, 'read', { kind: 'group', name: request.groupId });
+      answer(
+        mayRead
+          ? { ok: true, reply: found.map(({ error }) => error) }
+          : { ok: false, error: ErrorCode.GROUP_AUTHORIZATION_FAILED },
+      );
       return nothingToCancel;
     }
     const { groupId, memberId, instanceId, generation, retentionMs, producer } = request;
@@ -59,6 +64,14 @@ export class GroupOffsetsService {
     };
     return this.#context.groups.askWith(caller, { kind: 'commitOffsets', groupId, input }, (result) =>
       answer(result.ok ? { ok: true, reply: merged(found, result.reply) } : result),
+    );
+  }
+
+  /** Whether the caller may commit none of these offsets, because it may not read their topics. */
+  refusesAll(caller: Caller, offsets: readonly OffsetItem[]): boolean {
+    if (!this.#context.admission.authorizer.isEnforced || offsets.length === 0) return false;
+    return this.#findAll(caller, 'read', offsets, 'must exist').every(
+      ({ error }) => error === ErrorCode.TOPIC_AUTHORIZATION_FAILED,
     );
   }
 
@@ -104,7 +117,11 @@ export class GroupOffsetsService {
     return this.#context.groups.ask(caller, 'deleteOffsets', { groupId, partitions }, (result) => {
       if (!result.ok) answer(result);
       else if (result.reply.error !== ErrorCode.NONE) answer({ ok: false, error: result.reply.error });
-      else answer({ ok: true, reply: merged(found, result.reply.partitions) });
+      else {
+        if (result.reply.partitions.includes(ErrorCode.NONE))
+          this.#context.admission.audit.changed(caller, 'group.offsets.delete', { group: groupId });
+        answer({ ok: true, reply: merged(found, result.reply.partitions) });
+      }
     });
   }
 
@@ -124,7 +141,7 @@ export class GroupOffsetsService {
     const { metadata, admission } = this.#context;
     const { topicIds } = metadata.image();
     return offsets
-      .filter(({ topic }) => admission.authorize(caller, 'describe', { kind: 'topic', name: topic }))
+      .filter(({ topic }) => admission.permits(caller, 'describe', { kind: 'topic', name: topic }))
       .map((offset) => ({ ...offset, topicId: topicIds.get(offset.topic) ?? noTopicId, error: errorOf(offset) }));
   }
 
@@ -155,8 +172,12 @@ export class GroupOffsetsService {
     const mayUse = name === undefined || admission.authorize(caller, operation, { kind: 'topic', name });
     const isRefused = topic === undefined && (name === undefined || missing === 'must exist');
     const error = isRefused ? unknownTopic(requested) : ErrorCode.NONE;
+    if (!mayUse) {
+      const { name: given = '', topicId = noTopicId } = requested;
+      return { error: ErrorCode.TOPIC_AUTHORIZATION_FAILED, topic: given, topicId, partitions: [] };
+    }
     return {
-      error: mayUse ? error : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+      error,
       topic: name ?? '',
       topicId: topic?.id ?? requested.topicId ?? noTopicId,
       partitions: topic?.partitions ?? [],

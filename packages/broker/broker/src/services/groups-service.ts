@@ -117,9 +117,10 @@ export class GroupsService {
   }
 
   /** Committed offsets are deleted with their topic. Groups may need another assignment. */
-  follow({ topicsCreated, topicsDeleted, partitions }: MetadataDelta): void {
+  follow({ topicsCreated, topicsDeleted, partitions, acls }: MetadataDelta): void {
     const hasGrown = partitions.some(({ before }) => before === undefined);
-    if (topicsCreated.length > 0 || topicsDeleted.length > 0 || hasGrown)
+    // Regular expressions match only the topics that their members may see.
+    if (topicsCreated.length > 0 || topicsDeleted.length > 0 || hasGrown || acls.length > 0)
       this.#runtime.notify({ kind: 'topicsChanged' });
     if (topicsDeleted.length === 0) return;
     const topics = topicsDeleted.map(({ name, id }) => ({ name, topicId: id }));
@@ -128,7 +129,8 @@ export class GroupsService {
 
   /** The broker that coordinates a group. The first call creates the topic, and waits until it is ready. */
   async findCoordinator(caller: Caller, groupId: string): Promise<GroupCoordinatorNode> {
-    if (!this.#may(caller, 'describe', groupId)) return unknownNode(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+    const refusal = this.#context.admission.refusal(caller, 'describe', { kind: 'group', name: groupId });
+    if (refusal !== undefined) return unknownNode(refusal.code, refusal.message);
     const problem = await this.#topic.ensure();
     if (problem !== undefined) return unknownNode(ErrorCode.COORDINATOR_NOT_AVAILABLE, problem);
     const partitions = this.#topic.partitions;
@@ -176,6 +178,50 @@ export class GroupsService {
       : this.#runtime.ask(partition, input, receiver);
   }
 
+  /** Deletes a group without members. */
+  delete(caller: Caller, groupId: string, answer: (result: GroupResult<ErrorCode>) => void): Cancel {
+    return this.ask(caller, 'delete', { groupId }, (result) => {
+      if (result.ok && result.reply === ErrorCode.NONE)
+        this.#context.admission.audit.changed(caller, 'group.delete', { group: groupId });
+      answer(result);
+    });
+  }
+
+  /** The heartbeat of a member with server-side assignment, which must be allowed to see the topics that it subscribes to. */
+  heartbeat(
+    caller: Caller,
+    heartbeat: Omit<GroupRequest<'consumerHeartbeat'>, 'maySee'>,
+    answer: (result: GroupResult<GroupReplies['consumerHeartbeat']>) => void,
+  ): Cancel {
+    const { admission } = this.#context;
+    const { groupId, subscribedTopicNames } = heartbeat.request;
+    let refusal = admission.refusal(caller, 'read', { kind: 'group', name: groupId });
+    for (const name of subscribedTopicNames ?? [])
+      refusal ??= admission.refusal(caller, 'describe', { kind: 'topic', name });
+    const maySee = (name: string): boolean => admission.permits(caller, 'describe', { kind: 'topic', name });
+    if (refusal === undefined) return this.ask(caller, 'consumerHeartbeat', { ...heartbeat, maySee }, answer);
+    const nothing = { throttleTimeMs: 0, memberEpoch: 0, heartbeatIntervalMs: 0 };
+    answer({ ok: true, reply: { ...nothing, errorCode: refusal.code, errorMessage: refusal.message } });
+    return nothingToCancel;
+  }
+
+  /** A group with server-side assignment. As in Kafka, the caller must be allowed to see all topics of its assignments. */
+  describeConsumers(
+    caller: Caller,
+    groupId: string,
+    answer: (result: GroupResult<GroupReplies['describeConsumers']>) => void,
+  ): Cancel {
+    return this.ask(caller, 'describeConsumers', { groupId }, (result) => {
+      const isHidden = (result.ok ? (result.reply?.members ?? []) : [])
+        .flatMap(({ assignment, targetAssignment }) => [
+          ...assignment.topicPartitions,
+          ...targetAssignment.topicPartitions,
+        ])
+        .some(({ topicName: name }) => !this.#context.admission.authorize(caller, 'describe', { kind: 'topic', name }));
+      answer(isHidden ? { ok: false, error: ErrorCode.TOPIC_AUTHORIZATION_FAILED } : result);
+    });
+  }
+
   /** Appends the marker of a transaction that has written offsets. Undefined unless the coordinator is loaded on this node. */
   endTransaction(partition: number, batch: Uint8Array, end: TransactionEnd): AppendOutcome | undefined {
     return this.#runtime.appendMarker(partition, batch, end);
@@ -183,7 +229,8 @@ export class GroupsService {
 
   /** The groups of this node that the caller may see. */
   list(caller: Caller, answer: (result: GroupResult<readonly ListedGroup[]>) => void): void {
-    const seesAll = this.#context.admission.authorize(caller, 'describe', clusterResource);
+    const { admission } = this.#context;
+    const seesAll = admission.permits(caller, 'describe', clusterResource);
     const groups: ListedGroup[] = [];
     const errors: ErrorCode[] = [];
     // The coordinators answer this request immediately.
@@ -191,7 +238,8 @@ export class GroupsService {
       this.#runtime.ask(index, (to) => ({ kind: 'list', to }), {
         replied: (reply) => {
           for (const group of reply as GroupReplies['list'])
-            if (seesAll || this.#may(caller, 'describe', group.groupId)) groups.push(group);
+            if (seesAll || admission.permits(caller, 'describe', { kind: 'group', name: group.groupId }))
+              groups.push(group);
         },
         failed: (code) => {
           if (code !== ErrorCode.NOT_COORDINATOR) errors.push(code);
@@ -231,8 +279,8 @@ export class GroupsService {
   }
 
   #reasonAgainst(caller: Caller, kind: GroupRequestKind, groupId: string): ErrorCode {
-    if (groupId.length > groupIdCharsMax || (groupId === '' && !withoutId.has(kind))) return ErrorCode.INVALID_GROUP_ID;
     if (!this.#may(caller, operations[kind], groupId)) return ErrorCode.GROUP_AUTHORIZATION_FAILED;
+    if (groupId.length > groupIdCharsMax || (groupId === '' && !withoutId.has(kind))) return ErrorCode.INVALID_GROUP_ID;
     return this.#topic.partitions.length === 0 ? ErrorCode.NOT_COORDINATOR : ErrorCode.NONE;
   }
 

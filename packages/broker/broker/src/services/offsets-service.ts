@@ -8,9 +8,10 @@ import {
   type TopicReference,
 } from '@ottla/metadata-core';
 import type { Admission } from '../admission/admission.ts';
-import type { Caller, Operation } from '../admission/principal.ts';
+import { nodeCaller } from '../admission/authorization/authorizer.ts';
+import { type Caller, clusterResource, type Operation } from '../admission/principal.ts';
 import { deletionWaitMs, deletionWaitMsMax, partitionsReadPerTurnMax } from '../limits.ts';
-import { findPartition } from '../partitions/lookup.ts';
+import { findPermitted } from '../partitions/lookup.ts';
 import type { Partition } from '../partitions/partition.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
 import { deletedEverywhere } from '../waiting/delayed-deletion.ts';
@@ -69,8 +70,10 @@ export class OffsetsService {
 
   /** Returns the end offsets of leader epochs (KIP-320). With these a reader detects that the log was truncated. */
   epochEnds(caller: Caller, requested: readonly EpochQuestion[]): EpochAnswer[] {
+    // As in Kafka, where followers send this request.
+    const asker = this.#context.admission.permits(caller, 'clusterAction', clusterResource) ? nodeCaller : caller;
     return requested.map((item) => {
-      const found = this.#led(caller, 'describe', item);
+      const found = this.#led(asker, 'describe', item);
       if ('error' in found) return { error: found.error, leaderEpoch: -1, endOffset: -1 };
       const end = found.partition.log.endOffsetForEpoch(item.leaderEpoch as Partition['leaderEpoch']);
       return { error: ErrorCode.NONE, leaderEpoch: end.leaderEpoch, endOffset: end.endOffset };
@@ -103,6 +106,11 @@ export class OffsetsService {
       // The log has reported and logged the reason. The client can only retry.
       return { error: ErrorCode.KAFKA_STORAGE_ERROR, logStartOffset: -1 };
     }
+    this.#context.admission.audit.changed(caller, 'records.delete', {
+      topic: partition.topicName,
+      partition: item.partition,
+      before,
+    });
     return deletedEverywhere(this.#context.waiting, { partition, before, timeoutMs });
   }
 
@@ -120,11 +128,7 @@ export class OffsetsService {
     operation: Operation,
     item: Requested,
   ): { readonly partition: Partition } | { readonly error: ErrorCode } {
-    const found = findPartition(this.#context, item.topic, item.partition);
-    if (found.topicName !== undefined) {
-      const allowed = this.#context.admission.authorize(caller, operation, { kind: 'topic', name: found.topicName });
-      if (!allowed) return { error: ErrorCode.TOPIC_AUTHORIZATION_FAILED };
-    }
+    const found = findPermitted(this.#context, caller, operation, item);
     if (found.partition === undefined) return { error: found.error };
     const error = found.partition.checkEpoch(item.currentLeaderEpoch);
     return error === ErrorCode.NONE ? { partition: found.partition } : { error };

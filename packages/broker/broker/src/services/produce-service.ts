@@ -16,7 +16,7 @@ import type { DiskSpace } from '../admission/disk-space.ts';
 import type { Caller } from '../admission/principal.ts';
 import { produceWaitMsMax } from '../limits.ts';
 import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
-import { findPartition, type PartitionLookup, topicOf } from '../partitions/lookup.ts';
+import { findPermitted, type PartitionLookup, topicDenial, topicOf } from '../partitions/lookup.ts';
 import type { Partition } from '../partitions/partition.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
 import type { WriteGate } from '../transactions/write-gate.ts';
@@ -87,7 +87,13 @@ export class ProduceService {
     const found = this.#find(call, item);
     if (found.error === ErrorCode.NOT_LEADER_OR_FOLLOWER) this.#noteEarly(found, item);
     call.delayed.results[call.slot] =
-      found.partition === undefined ? refusal(found) : this.#append(call, found.partition, item);
+      found.partition === undefined ? this.#refusal(call, item, found) : this.#append(call, found.partition, item);
+  }
+
+  #refusal({ caller }: ProduceCall, { topic }: ProducePartition, found: PartitionLookup): ProduceResult {
+    const { error, currentLeader } = found;
+    if (error !== ErrorCode.TOPIC_AUTHORIZATION_FAILED) return { ...failure(error), currentLeader };
+    return failure(error, topicDenial(this.#context.admission, caller, 'write', topic).message);
   }
 
   /**
@@ -105,10 +111,8 @@ export class ProduceService {
   }
 
   #find(call: ProduceCall, item: ProducePartition): PartitionLookup {
-    const found = findPartition(this.#context, item.topic, item.partition);
+    const found = findPermitted(this.#context, call.caller, 'write', item);
     if (found.topicName === undefined) return found;
-    if (!this.#context.admission.authorize(call.caller, 'write', { kind: 'topic', name: found.topicName }))
-      return { ...found, partition: undefined, error: ErrorCode.TOPIC_AUTHORIZATION_FAILED };
     // Only the coordinators write to these topics.
     if (isInternalTopic(found.topicName))
       return { ...found, partition: undefined, error: ErrorCode.INVALID_TOPIC_EXCEPTION };
@@ -296,10 +300,6 @@ function faultOf({ faultCode, faultMessage, keyless }: PreparedBatch): ProduceRe
  */
 function safeCode(code: number): ErrorCode {
   return code === ErrorCode.UNKNOWN_SERVER_ERROR ? ErrorCode.KAFKA_STORAGE_ERROR : (code as ErrorCode);
-}
-
-function refusal(found: PartitionLookup): ProduceResult {
-  return { ...failure(found.error), currentLeader: found.currentLeader };
 }
 
 function failure(error: ErrorCode, message?: string): ProduceResult {

@@ -4,7 +4,7 @@ import type { MetadataAccess, TopicReference } from '@ottla/metadata-core';
 import type { Admission } from '../admission/admission.ts';
 import { type Caller, clusterResource } from '../admission/principal.ts';
 import { producerIdWaitersMax } from '../limits.ts';
-import { findPartition } from '../partitions/lookup.ts';
+import { findPermitted } from '../partitions/lookup.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
 
 /** The collaborators of the service. */
@@ -44,8 +44,10 @@ export class ProducersService {
 
   /** Returns a new id with epoch 0, even if the producer already had one. */
   async initProducerId(caller: Caller): Promise<ProducerIdentity> {
-    if (!this.#context.admission.authorize(caller, 'idempotentWrite', clusterResource))
-      return refused(outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
+    const { authorizer } = this.#context.admission;
+    const mayWrite = authorizer.permitsAny(caller, 'write', 'topic');
+    if (!mayWrite && !authorizer.authorize(caller, 'idempotentWrite', clusterResource))
+      return refused(authorizer.denial(caller, 'write', 'any topic'));
     for (;;) {
       const producerId = this.takeId();
       if (producerId !== undefined) return { outcome: success, producerId, producerEpoch: 0 };
@@ -78,11 +80,7 @@ export class ProducersService {
 
   /** The active producers of a partition that this broker leads. */
   describeProducers(caller: Caller, topic: TopicReference, partition: number): PartitionProducers {
-    const found = findPartition(this.#context, topic, partition);
-    if (found.topicName !== undefined) {
-      const allowed = this.#context.admission.authorize(caller, 'read', { kind: 'topic', name: found.topicName });
-      if (!allowed) return { error: ErrorCode.TOPIC_AUTHORIZATION_FAILED, producers: [] };
-    }
+    const found = findPermitted(this.#context, caller, 'read', { topic, partition });
     if (found.partition === undefined) return { error: found.error, producers: [] };
     if (!found.partition.isLeader) return { error: ErrorCode.NOT_LEADER_OR_FOLLOWER, producers: [] };
     return { error: ErrorCode.NONE, producers: found.partition.log.producers() };

@@ -13,6 +13,7 @@ import {
 } from '@ottla/metadata-core';
 import type { Admission } from '../admission/admission.ts';
 import { type Caller, clusterResource } from '../admission/principal.ts';
+import { audited } from './audited.ts';
 import { submit } from './submit.ts';
 
 /** The collaborators of the service. */
@@ -41,26 +42,34 @@ export class QuorumService {
   /** Returns only an outcome if the caller is not authorized. */
   async describe(caller: Caller): Promise<ClusterHealth | ProtocolOutcome> {
     const { admission, metadata } = this.#context;
-
-    if (!admission.authorize(caller, 'describe', clusterResource)) return forbidden;
+    const refusal = admission.refusal(caller, 'describe', clusterResource);
+    if (refusal !== undefined) return refusal;
     const described = await metadata.quorum.describe();
     const brokers = [...metadata.image().brokers.values()].sort((a, b) => a.id - b.id);
     return { requested: metadata.quorum.local(), quorum: described, brokers };
   }
 
   async changeMembers(caller: Caller, change: MemberChange): Promise<ProtocolOutcome> {
-    return this.#mayAlter(caller) ? await this.#context.metadata.quorum.changeMembers(change) : forbidden;
+    const result = this.#refusal(caller) ?? (await this.#context.metadata.quorum.changeMembers(change));
+    const members = JSON.stringify(change, (_, value: unknown) =>
+      value instanceof Map || value instanceof Set ? [...value] : value,
+    );
+    return audited(this.#context, caller, { action: 'quorum.change', outcome: result, fields: { members } });
   }
 
   async transferLeadership(caller: Caller, to: number): Promise<ProtocolOutcome> {
-    return this.#mayAlter(caller) ? await this.#context.metadata.quorum.transferLeadership(to) : forbidden;
+    const result = this.#refusal(caller) ?? (await this.#context.metadata.quorum.transferLeadership(to));
+    return audited(this.#context, caller, { action: 'quorum.transfer', outcome: result, fields: { to } });
   }
 
   async takeSnapshot(caller: Caller): Promise<SnapshotTaken & { readonly nodeId: number }> {
     const { quorum } = this.#context.metadata;
     const { nodeId } = quorum.local();
-    if (!this.#mayAlter(caller)) return { nodeId, outcome: forbidden, position: 0 };
-    return { nodeId, ...(await quorum.takeSnapshot()) };
+    const refusal = this.#refusal(caller);
+    if (refusal !== undefined) return { nodeId, outcome: refusal, position: 0 };
+    const taken = await quorum.takeSnapshot();
+    audited(this.#context, caller, { action: 'snapshot.take', outcome: taken.outcome });
+    return { nodeId, ...taken };
   }
 
   /**
@@ -71,8 +80,12 @@ export class QuorumService {
     caller: Caller,
   ): Promise<{ readonly image: MetadataImage; readonly position: number } | ProtocolOutcome> {
     const { metadata } = this.#context;
-    if (!this.#mayAlter(caller)) return forbidden;
-    if (await metadata.caughtUp()) return { image: metadata.image(), position: metadata.position() - 1 };
+    const refusal = this.#refusal(caller);
+    if (refusal !== undefined) return refusal;
+    if (await metadata.caughtUp()) {
+      this.#context.admission.audit.changed(caller, 'snapshot.save');
+      return { image: metadata.image(), position: metadata.position() - 1 };
+    }
     return outcome(
       ErrorCode.NOT_CONTROLLER,
       'No metadata leader confirmed that this node has the latest metadata, so nothing was saved; try again, or use another node.',
@@ -82,7 +95,8 @@ export class QuorumService {
   /** Unregisters a broker that is out of service. Its partitions remain without a leader. */
   async unregisterBroker(caller: Caller, id: number): Promise<ProtocolOutcome> {
     const { metadata } = this.#context;
-    if (!this.#mayAlter(caller)) return forbidden;
+    const refusal = this.#refusal(caller);
+    if (refusal !== undefined) return refusal;
     const brokerId = id as BrokerId;
     // This node may be behind, or may have been removed from the quorum, so its image may be old.
     if (!(await metadata.caughtUp()))
@@ -96,7 +110,12 @@ export class QuorumService {
         `Broker ${id} is in service and would register again at once; stop it first. Nothing was changed.`,
       );
     const result = await submit(metadata, { kind: 'unregisterBroker', brokerId });
-    return result.ok ? result.reply.outcome : result.outcome;
+    if (!result.ok) return result.outcome;
+    return audited(this.#context, caller, {
+      action: 'broker.unregister',
+      outcome: result.reply.outcome,
+      fields: { brokerId },
+    });
   }
 
   /** Raises the feature levels as far as all nodes support it. Returns the levels before the change. */
@@ -105,7 +124,8 @@ export class QuorumService {
     { validateOnly }: { readonly validateOnly: boolean },
   ): Promise<readonly ReachableLevel[] | ProtocolOutcome> {
     const { metadata } = this.#context;
-    if (!this.#mayAlter(caller)) return forbidden;
+    const refusal = this.#refusal(caller);
+    if (refusal !== undefined) return refusal;
     if (!(await metadata.caughtUp()))
       return outcome(
         ErrorCode.NOT_CONTROLLER,
@@ -118,12 +138,16 @@ export class QuorumService {
     if (validateOnly || updates.length === 0) return levels;
     const result = await submit(metadata, { kind: 'updateFeatures', updates, validateOnly });
     if (!result.ok) return result.outcome;
+    for (const [slot, update] of result.reply.updates.entries())
+      audited(this.#context, caller, {
+        action: 'feature.raise',
+        outcome: update.outcome,
+        fields: { ...updates[slot] },
+      });
     return result.reply.updates.find((update) => !succeeded(update.outcome))?.outcome ?? levels;
   }
 
-  #mayAlter(caller: Caller): boolean {
-    return this.#context.admission.authorize(caller, 'alter', clusterResource);
+  #refusal(caller: Caller): ProtocolOutcome | undefined {
+    return this.#context.admission.refusal(caller, 'alter', clusterResource);
   }
 }
-
-const forbidden = outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);

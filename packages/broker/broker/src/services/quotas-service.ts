@@ -1,4 +1,4 @@
-import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import type { ProtocolOutcome } from '@ottla/base';
 import {
   type AlterQuotas,
   type ClientQuota,
@@ -8,6 +8,7 @@ import {
 } from '@ottla/metadata-core';
 import type { Admission } from '../admission/admission.ts';
 import { type Caller, clusterResource } from '../admission/principal.ts';
+import { audited } from './audited.ts';
 import { submit } from './submit.ts';
 
 /** The collaborators of the service. */
@@ -31,18 +32,24 @@ export class QuotasService {
     strict: boolean,
   ): { readonly quotas: readonly ClientQuota[] } | ProtocolOutcome {
     const { admission, metadata } = this.#context;
-    if (!admission.authorize(caller, 'describeConfigs', clusterResource))
-      return outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    const refusal = admission.refusal(caller, 'describeConfigs', clusterResource);
+    if (refusal !== undefined) return refusal;
     return { quotas: findQuotas(metadata.image(), conditions, strict) };
   }
 
   /** Sets and removes quotas. The outcomes have the order of the request. */
   async alter(caller: Caller, request: Omit<AlterQuotas, 'kind'>): Promise<readonly ProtocolOutcome[]> {
     const { admission, metadata } = this.#context;
-    if (!admission.authorize(caller, 'alterConfigs', clusterResource))
-      return request.entries.map(() => outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
+    const refusal = admission.refusal(caller, 'alterConfigs', clusterResource);
+    if (refusal !== undefined) return request.entries.map(() => refusal);
     const result = await submit(metadata, { kind: 'alterQuotas', ...request });
     if (!result.ok) return request.entries.map(() => result.outcome);
-    return result.reply.entries.map((entry) => entry.outcome);
+    return result.reply.entries.map(({ outcome }, slot) => {
+      const { parts = [], changes = [] } = request.entries[slot] ?? {};
+      const entity = parts.map(({ type, name }) => `${type}=${name ?? '(default)'}`).join();
+      const limits = changes.map(({ name, value }) => `${name}=${value ?? '(none)'}`).join();
+      if (request.validateOnly) return outcome;
+      return audited(this.#context, caller, { action: 'quota.alter', outcome, fields: { entity, limits } });
+    });
   }
 }

@@ -1,4 +1,4 @@
-import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import type { ProtocolOutcome } from '@ottla/base';
 import {
   type ElectLeaders,
   type ElectLeadersReply,
@@ -11,6 +11,7 @@ import {
 } from '@ottla/metadata-core';
 import type { Admission } from '../admission/admission.ts';
 import { type Caller, clusterResource } from '../admission/principal.ts';
+import { audited } from './audited.ts';
 import { submit } from './submit.ts';
 
 /** The collaborators of the service. */
@@ -35,33 +36,42 @@ export class ReplicasService {
 
   /** Undefined partitions: all. Those that need no election are then omitted. */
   async electLeaders(caller: Caller, request: Omit<ElectLeaders, 'kind'>): Promise<PartitionResults | ProtocolOutcome> {
-    if (!this.#may(caller, 'alter')) return forbidden;
+    const refusal = this.#refusal(caller, 'alter');
+    if (refusal !== undefined) return refusal;
     const result = await submit(this.#context.metadata, { kind: 'electLeaders', ...request });
-    return result.ok ? result.reply.partitions : result.outcome;
+    return result.ok
+      ? this.#audited(caller, `leader.elect.${request.election}`, result.reply.partitions)
+      : result.outcome;
   }
 
   async reassign(
     caller: Caller,
     request: Omit<ReassignPartitions, 'kind'>,
   ): Promise<PartitionResults | ProtocolOutcome> {
-    if (!this.#may(caller, 'alter')) return forbidden;
+    const refusal = this.#refusal(caller, 'alter');
+    if (refusal !== undefined) return refusal;
     const result = await submit(this.#context.metadata, { kind: 'reassignPartitions', ...request });
-    return result.ok ? result.reply.partitions : result.outcome;
+    return result.ok ? this.#audited(caller, 'partition.reassign', result.reply.partitions) : result.outcome;
   }
 
   /** The partitions whose replicas are being moved. */
   reassignments(caller: Caller): ReturnType<typeof reassignmentsIn> | ProtocolOutcome {
-    return this.#may(caller, 'describe') ? reassignmentsIn(this.#context.metadata.image()) : forbidden;
+    return this.#refusal(caller, 'describe') ?? reassignmentsIn(this.#context.metadata.image());
   }
 
   proposeMoves(caller: Caller, aim: MoveAim): ProposedMoves {
-    if (!this.#may(caller, 'describe')) return { ok: false, outcome: forbidden };
+    const refusal = this.#refusal(caller, 'describe');
+    if (refusal !== undefined) return { ok: false, outcome: refusal };
     return proposeMoves(this.#context.metadata.image(), aim);
   }
 
-  #may(caller: Caller, operation: 'alter' | 'describe'): boolean {
-    return this.#context.admission.authorize(caller, operation, clusterResource);
+  #audited(caller: Caller, action: string, results: PartitionResults): PartitionResults {
+    for (const { topic, partition, outcome } of results)
+      audited(this.#context, caller, { action, outcome, fields: { topic, partition } });
+    return results;
+  }
+
+  #refusal(caller: Caller, operation: 'alter' | 'describe'): ProtocolOutcome | undefined {
+    return this.#context.admission.refusal(caller, operation, clusterResource);
   }
 }
-
-const forbidden: ProtocolOutcome = outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);

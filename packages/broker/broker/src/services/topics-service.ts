@@ -22,8 +22,9 @@ import {
   autoCreateWaitMsMax,
   topicsDeletedPerCommandMax,
 } from '../limits.ts';
-import { topicOf } from '../partitions/lookup.ts';
+import { topicDenial, topicOf } from '../partitions/lookup.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
+import { audited } from './audited.ts';
 import { describeTopic } from './describe-topic.ts';
 import { topicNamed, unknownTopic } from './request-types.ts';
 import { submit } from './submit.ts';
@@ -67,7 +68,7 @@ export class TopicsService {
   /** The names of all topics that the caller may see, sorted. */
   namesOf(caller: Caller): readonly string[] {
     const names = [...this.#context.metadata.image().topicIds.keys()];
-    return names.filter((name) => this.#may(caller, 'describe', name)).sort();
+    return names.filter((name) => this.#maySee(caller, name)).sort();
   }
 
   /**
@@ -82,7 +83,7 @@ export class TopicsService {
     const missing: string[] = [];
     for (const { name, topicId } of requested) {
       if (name === undefined || topicId !== undefined || isInternalTopic(name)) continue;
-      if (!image.topicIds.has(name)) missing.push(name);
+      if (!image.topicIds.has(name) && this.#maySee(caller, name)) missing.push(name);
     }
     if (missing.length === 0 || !this.#mayAutoCreate()) return undefined;
     return this.#ensureAll(caller, missing.slice(0, autoCreateTopicsPerRequestMax));
@@ -98,11 +99,17 @@ export class TopicsService {
     const allowed = topics.filter((topic) => !denied.has(topic));
     const result = await submit(this.#context.metadata, { kind: 'createTopics', topics: allowed, validateOnly });
     const created = result.ok ? result.reply.topics : allowed.map((topic) => uncreated(topic.name, result.outcome));
+    for (const { name, outcome: result, partitions, replicationFactor } of validateOnly ? [] : created)
+      audited(this.#context, caller, {
+        action: 'topic.create',
+        outcome: result,
+        fields: { topic: name, partitions, replicationFactor },
+      });
     const ready = await Promise.all(created.map((topic) => this.#whenReady(topic, validateOnly ? 0 : timeoutMs)));
     const inOrder = ready.values();
     return topics.map((topic) =>
       denied.has(topic)
-        ? uncreated(topic.name, outcome(ErrorCode.TOPIC_AUTHORIZATION_FAILED))
+        ? uncreated(topic.name, this.#denial(caller, 'create', topicNamed(topic.name)))
         : (inOrder.next().value ?? uncreated(topic.name, outcome(ErrorCode.REQUEST_TIMED_OUT))),
     );
   }
@@ -111,13 +118,29 @@ export class TopicsService {
     const { metadata, defaults } = this.#context;
     if (!brokerConfigValue(metadata.image(), defaults, clusterConfigDeclarations.deleteTopicEnable))
       return topics.map((topic) => undeleted(topic, outcome(ErrorCode.TOPIC_DELETION_DISABLED)));
-    const denied = new Set(topics.filter((topic) => !this.#may(caller, 'delete', topicOf(metadata, topic)?.name)));
-    const deleted = await this.#deleteInTurns(topics.filter((topic) => !denied.has(topic)));
-    return topics.map((topic) =>
-      denied.has(topic)
-        ? undeleted(topic, outcome(ErrorCode.TOPIC_AUTHORIZATION_FAILED))
-        : (deleted.get(topic) ?? undeleted(topic, outcome(ErrorCode.REQUEST_TIMED_OUT))),
+    const refusals = topics.map((topic) => this.#refusedDeletion(caller, topic));
+    const deleted = await this.#deleteInTurns(topics.filter((_, slot) => refusals[slot] === undefined));
+    for (const { name, outcome: result } of deleted.values())
+      audited(this.#context, caller, { action: 'topic.delete', outcome: result, fields: { topic: name } });
+    return topics.map(
+      (topic, slot) => refusals[slot] ?? deleted.get(topic) ?? undeleted(topic, outcome(ErrorCode.REQUEST_TIMED_OUT)),
     );
+  }
+
+  /** A topic that this node does not know is not passed on without a right, because the metadata leader may know it. */
+  #refusedDeletion(caller: Caller, topic: TopicReference): DeletedTopic | undefined {
+    const { admission, metadata } = this.#context;
+    // The plan refuses a reference with both name and id, or with neither.
+    if ((topic.name === undefined) === (topic.topicId === undefined)) return undefined;
+    if (admission.permits(caller, 'delete', clusterResource)) return undefined;
+    const known = topicOf(metadata, topic);
+    const name = known?.name ?? topic.name;
+    const isVisible = name === undefined || this.#maySee(caller, name);
+    if (known === undefined && isVisible) return undeleted(topic, outcome(unknownTopic(topic)));
+    if (!this.#may(caller, 'delete', name))
+      return undeleted(isVisible ? { ...topic, name } : topic, this.#denial(caller, 'delete', topic));
+    const mayName = topic.name === undefined || this.#may(caller, 'describe', name);
+    return mayName ? undefined : undeleted(topic, this.#denial(caller, 'describe', topic));
   }
 
   /** Deletes many topics with several commands. After a failed command, the remaining topics get the same error. */
@@ -151,11 +174,17 @@ export class TopicsService {
     const allowed = topics.filter((topic) => !denied.has(topic));
     const result = await submit(this.#context.metadata, { kind: 'createPartitions', topics: allowed, validateOnly });
     const grown = result.ok ? result.reply.topics : allowed.map(({ name }) => ({ name, outcome: result.outcome }));
+    for (const [slot, { name, outcome: result }] of validateOnly ? [] : grown.entries())
+      audited(this.#context, caller, {
+        action: 'topic.grow',
+        outcome: result,
+        fields: { topic: name, partitions: allowed[slot]?.count },
+      });
     if (!validateOnly) await Promise.all(grown.map(({ name }) => this.#whenOpen(name, timeoutMs)));
     const inOrder = grown.values();
     return topics.map((topic) =>
       denied.has(topic)
-        ? { name: topic.name, outcome: outcome(ErrorCode.TOPIC_AUTHORIZATION_FAILED) }
+        ? { name: topic.name, outcome: this.#denial(caller, 'alter', topicNamed(topic.name)) }
         : (inOrder.next().value ?? { name: topic.name, outcome: outcome(ErrorCode.REQUEST_TIMED_OUT) }),
     );
   }
@@ -178,7 +207,7 @@ export class TopicsService {
     const topic = topicOf(metadata, requested);
     const nowhere = { name: requested.name, topicId: requested.topicId ?? noTopicId, internal: false, partitions: [] };
     if (!this.#may(caller, 'describe', topic?.name ?? requested.name))
-      return { ...nowhere, outcome: outcome(ErrorCode.TOPIC_AUTHORIZATION_FAILED) };
+      return { ...nowhere, outcome: this.#denial(caller, 'describe', requested) };
     if (topic === undefined) return { ...nowhere, outcome: outcome(whyMissing(requested)) };
     return describeTopic(topic, { image: metadata.image(), nodeId, partitions });
   }
@@ -197,6 +226,9 @@ export class TopicsService {
   }
 
   #createOnDemand(caller: Caller, name: string): Promise<OnDemandOutcome> {
+    // The result of a shared command must not depend on the rights of the caller who began it.
+    if (!this.#mayCreate(caller, name))
+      return Promise.resolve({ ...this.#denial(caller, 'create', topicNamed(name)), isNew: false });
     const underWay = this.#creating.get(name);
     if (underWay !== undefined) return underWay;
     const topic = { name, partitions: -1, replicationFactor: -1, assignments: [], configs: new Map<string, string>() };
@@ -220,7 +252,15 @@ export class TopicsService {
 
   #mayCreate(caller: Caller, name: string): boolean {
     const { admission } = this.#context;
-    return admission.authorize(caller, 'create', clusterResource) || this.#may(caller, 'create', name);
+    return admission.permits(caller, 'create', clusterResource) || this.#may(caller, 'create', name);
+  }
+
+  #maySee(caller: Caller, name: string): boolean {
+    return this.#context.admission.permits(caller, 'describe', { kind: 'topic', name });
+  }
+
+  #denial(caller: Caller, operation: Operation, topic: TopicReference): ProtocolOutcome {
+    return topicDenial(this.#context.admission, caller, operation, topic);
   }
 
   #may(caller: Caller, operation: Operation, name: string | undefined): boolean {

@@ -53,6 +53,8 @@ export class TransactionAdminService {
     const error = this.#reasonAgainst(caller, 'write', transactionalId);
     if (error !== undefined) return error;
     const result = await this.#context.coordinators.ask('abort', { transactionalId });
+    if (result.ok && result.reply === ErrorCode.NONE)
+      this.#context.admission.audit.changed(caller, 'transaction.abort', { transactionalId });
     return result.ok ? result.reply : result.error;
   }
 
@@ -88,13 +90,23 @@ export class TransactionAdminService {
     const isValid =
       producerId >= 0 && producerEpoch >= 0 && partitions.every(({ topic }) => topic !== transactionTopicName);
     const error = this.#markerRefusal(caller)?.code ?? (isValid ? undefined : ErrorCode.INVALID_REQUEST);
-    return error === undefined ? writeMarkers(this.#context, request) : partitions.map(() => error);
+    if (error !== undefined) return partitions.map(() => error);
+    const codes = await writeMarkers(this.#context, request);
+    for (const { topic, partition } of partitions.filter((_, slot) => codes[slot] === ErrorCode.NONE))
+      this.#context.admission.audit.changed(caller, 'transaction.marker', {
+        topic,
+        partition,
+        producerId,
+        commit: request.commit,
+      });
+    return codes;
   }
 
   #markerRefusal(caller: Caller): ProtocolOutcome | undefined {
     const { admission, metadata } = this.#context;
-    if (!admission.authorize(caller, 'alter', clusterResource)) return outcome(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
-    return levelProblem(metadata.image(), 'transactions');
+    const isBroker = admission.permits(caller, 'clusterAction', clusterResource);
+    const refusal = isBroker ? undefined : admission.refusal(caller, 'alter', clusterResource);
+    return refusal ?? levelProblem(metadata.image(), 'transactions');
   }
 
   #reasonAgainst(caller: Caller, operation: 'describe' | 'write', transactionalId: string): ErrorCode | undefined {
@@ -104,6 +116,6 @@ export class TransactionAdminService {
   }
 
   #maySee(caller: Caller, kind: Resource['kind'], name: string): boolean {
-    return this.#context.admission.authorize(caller, 'describe', { kind, name });
+    return this.#context.admission.permits(caller, 'describe', { kind, name });
   }
 }

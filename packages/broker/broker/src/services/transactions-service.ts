@@ -10,6 +10,7 @@ import {
 } from '@ottla/coordinators';
 import { isInternalTopic, levelProblem, type MetadataAccess, topicByName } from '@ottla/metadata-core';
 import type { Admission } from '../admission/admission.ts';
+import { nodeCaller } from '../admission/authorization/authorizer.ts';
 import type { Caller, Operation } from '../admission/principal.ts';
 import { findPartition } from '../partitions/lookup.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
@@ -95,7 +96,7 @@ export class TransactionsService {
   async addOffsets(caller: Caller, producer: TransactionalProducer, groupId: string): Promise<ErrorCode> {
     const refusal = this.#offsetsRefusal(caller, producer, groupId);
     if (refusal !== undefined) return refusal;
-    const { partition } = await this.#context.groups.findCoordinator(caller, groupId);
+    const { partition } = await this.#context.groups.findCoordinator(nodeCaller, groupId);
     // This error does not make the producer look for its own coordinator.
     if (partition < 0) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     const partitions = [{ topic: offsetsTopicName, partition }];
@@ -116,6 +117,9 @@ export class TransactionsService {
     const refusal = this.#offsetsRefusal(caller, writer, request.groupId);
     if (refusal !== undefined || partition?.isLeader !== true)
       return Promise.resolve({ ok: false, error: refusal ?? ErrorCode.NOT_COORDINATOR });
+    // The gate would add the group to the transaction.
+    if (groupOffsets.refusesAll(caller, request.offsets))
+      return Promise.resolve({ ok: true, reply: request.offsets.map(() => ErrorCode.TOPIC_AUTHORIZATION_FAILED) });
     return new Promise((resolve) => {
       gate.enter(partition, writer, 0, (pass) => {
         const code = pass.use();
@@ -147,8 +151,8 @@ export function transactionRefusal(
   operation: Operation,
   transactionalId: string,
 ): ProtocolOutcome | undefined {
-  if (!admission.authorize(caller, operation, { kind: 'transactionalId', name: transactionalId }))
-    return outcome(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+  const refusal = admission.refusal(caller, operation, { kind: 'transactionalId', name: transactionalId });
+  if (refusal !== undefined) return refusal;
   if (transactionalId === '' || transactionalId.length > transactionalIdCharsMax)
     return outcome(
       ErrorCode.INVALID_REQUEST,

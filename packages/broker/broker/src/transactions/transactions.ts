@@ -34,19 +34,19 @@ export class Transactions {
   readonly gate: WriteGate;
   readonly service: TransactionsService;
   readonly adminService: TransactionAdminService;
+  readonly server: PeerCallServer;
+  readonly peers: PeerCalls;
   readonly #coordinators: TransactionCoordinators;
   readonly #blocked: BlockedReaders;
-  readonly #server: PeerCallServer;
-  readonly #peers: PeerCalls;
   readonly #deadlines: Deadlines;
 
   constructor(parts: TransactionsContext) {
     const { nodeId, metadata, timers, groups, peerCallServer: server = new PeerCallServer() } = parts;
     this.#deadlines = new Deadlines(parts);
     const context = { ...parts, deadlines: this.#deadlines };
-    this.#server = server;
-    this.#peers = new PeerCalls({ ...context, rpc: parts.rpc, server });
-    const coordinators = new TransactionCoordinators({ ...context, peers: this.#peers });
+    this.server = server;
+    this.peers = new PeerCalls({ ...context, rpc: parts.rpc, server });
+    const coordinators = new TransactionCoordinators({ ...context, peers: this.peers });
     this.#coordinators = coordinators;
     this.gate = new WriteGate({
       enlist: (request) => {
@@ -93,8 +93,8 @@ export class Transactions {
   /** The partitions are closed. */
   close(): void {
     this.#blocked.close();
-    this.#peers.close();
-    this.#server.close();
+    this.peers.close();
+    this.server.close();
     this.#deadlines.expireAll();
   }
 }

@@ -21,6 +21,7 @@ import {
 import {
   type Broker,
   brokerSettingDeclarations,
+  type Caller,
   createBroker,
   logSettingsOf,
   nodeDefaults,
@@ -183,7 +184,12 @@ export class TestNode {
   }
 
   /** Creates a topic through the services. */
-  async createTopic(name: string, partitions = 1, configs: Readonly<Record<string, string>> = {}): Promise<string> {
+  async createTopic(
+    name: string,
+    partitions = 1,
+    configs: Readonly<Record<string, string>> = {},
+    caller: Caller = testCaller,
+  ): Promise<string> {
     const topic = {
       name,
       partitions,
@@ -192,7 +198,7 @@ export class TestNode {
       configs: new Map(Object.entries(configs)),
     };
     const request = { topics: [topic], validateOnly: false, timeoutMs: 10_000 };
-    const [created] = await this.settle(this.broker.services.topics.create(testCaller, request));
+    const [created] = await this.settle(this.broker.services.topics.create(caller, request));
     if (created?.outcome.code !== ErrorCode.NONE) throw new Error(created?.outcome.message);
     return created.topicId;
   }

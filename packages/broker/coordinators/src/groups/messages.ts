@@ -61,6 +61,8 @@ export interface ConsumerHeartbeatInput {
   readonly kind: 'consumerHeartbeat';
   readonly to: RequestId;
   readonly request: ConsumerGroupHeartbeatRequest;
+  /** Whether the member's regular expression may match a topic. Default: every topic. */
+  readonly maySee?: (topic: string) => boolean;
   readonly clientId: string;
   readonly clientHost: string;
 }

@@ -591,6 +591,180 @@ export function readWriteMarkersResponse(reader: ProtoReader): WriteMarkersRespo
   return { codes };
 }
 
+/** The message MeasureLagsRequest. */
+export interface MeasureLagsRequest {
+  readonly positions: readonly LagPosition[];
+}
+
+/** Encodes and decodes {@link MeasureLagsRequest}. */
+export const MeasureLagsRequest: MessageCodec<MeasureLagsRequest> = {
+  encode: (message) => encodeWith(message, writeMeasureLagsRequest, 0),
+  decode: (bytes) => readMeasureLagsRequest(new ProtoReader(bytes)),
+};
+
+export function writeMeasureLagsRequest(writer: ProtoWriter, message: MeasureLagsRequest): void {
+  for (let index = message.positions.length - 1; index >= 0; index -= 1) {
+    const mark1 = writer.written;
+    writeLagPosition(writer, message.positions[index] as LagPosition);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readMeasureLagsRequest(reader: ProtoReader): MeasureLagsRequest {
+  const positions: LagPosition[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        reader.element();
+        positions.push(readLagPosition(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { positions };
+}
+
+/** A committed offset. */
+export interface LagPosition {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+/** Encodes and decodes {@link LagPosition}. */
+export const LagPosition: MessageCodec<LagPosition> = {
+  encode: (message) => encodeWith(message, writeLagPosition, 0),
+  decode: (bytes) => readLagPosition(new ProtoReader(bytes)),
+};
+
+export function writeLagPosition(writer: ProtoWriter, message: LagPosition): void {
+  if (message.offset !== 0) {
+    writer.int64(message.offset);
+    writer.tag(24);
+  }
+  if (message.partition !== 0) {
+    writer.int32(message.partition);
+    writer.tag(16);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
+}
+
+export function readLagPosition(reader: ProtoReader): LagPosition {
+  let topic: string = '';
+  let partition: number = 0;
+  let offset: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      case 16:
+        partition = reader.int32();
+        break;
+      case 24:
+        offset = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topic, partition, offset };
+}
+
+/** The message MeasureLagsResponse. */
+export interface MeasureLagsResponse {
+  /** In the order of the request. */
+  readonly lags: readonly MeasuredLag[];
+}
+
+/** Encodes and decodes {@link MeasureLagsResponse}. */
+export const MeasureLagsResponse: MessageCodec<MeasureLagsResponse> = {
+  encode: (message) => encodeWith(message, writeMeasureLagsResponse, 0),
+  decode: (bytes) => readMeasureLagsResponse(new ProtoReader(bytes)),
+};
+
+export function writeMeasureLagsResponse(writer: ProtoWriter, message: MeasureLagsResponse): void {
+  for (let index = message.lags.length - 1; index >= 0; index -= 1) {
+    const mark1 = writer.written;
+    writeMeasuredLag(writer, message.lags[index] as MeasuredLag);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readMeasureLagsResponse(reader: ProtoReader): MeasureLagsResponse {
+  const lags: MeasuredLag[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        reader.element();
+        lags.push(readMeasuredLag(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { lags };
+}
+
+/** The message MeasuredLag. */
+export interface MeasuredLag {
+  /** Offsets from the next record to the end. -1: unknown. */
+  readonly lag: number;
+  /** The timestamp of the next record. -1: there is none. */
+  readonly nextMs: number;
+}
+
+/** Encodes and decodes {@link MeasuredLag}. */
+export const MeasuredLag: MessageCodec<MeasuredLag> = {
+  encode: (message) => encodeWith(message, writeMeasuredLag, 0),
+  decode: (bytes) => readMeasuredLag(new ProtoReader(bytes)),
+};
+
+export function writeMeasuredLag(writer: ProtoWriter, message: MeasuredLag): void {
+  if (message.nextMs !== 0) {
+    writer.int64(message.nextMs);
+    writer.tag(16);
+  }
+  if (message.lag !== 0) {
+    writer.int64(message.lag);
+    writer.tag(8);
+  }
+}
+
+export function readMeasuredLag(reader: ProtoReader): MeasuredLag {
+  let lag: number = 0;
+  let nextMs: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        lag = reader.int64();
+        break;
+      case 16:
+        nextMs = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { lag, nextMs };
+}
+
 /** The methods of the service ottla.peer.v1.PeerCalls. */
 export const peerCallsService: {
   /**
@@ -625,5 +799,18 @@ export const peerTransactionsService: {
     kind: 'unary',
     request: WriteMarkersRequest,
     response: WriteMarkersResponse,
+  },
+};
+
+/** Carried by `PeerCalls.Carry` too. */
+export const peerGroupsService: {
+  /** From the coordinator of consumer groups to the leader of partitions, for the metrics. */
+  readonly measureLags: RpcMethod<MeasureLagsRequest, MeasureLagsResponse>;
+} = {
+  measureLags: {
+    path: '/ottla.peer.v1.PeerGroups/MeasureLags',
+    kind: 'unary',
+    request: MeasureLagsRequest,
+    response: MeasureLagsResponse,
   },
 };

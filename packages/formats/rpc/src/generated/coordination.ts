@@ -123,7 +123,7 @@ export interface CallRequest {
   /**
    * Identifies a change on all streams and nodes. A repeated request with the same id does not make the change again, and gets the same
    * response, also from another leader. The cluster stores an id for 3.5 minutes, or until 87,500 later changes with ids. At most 256
-   * characters. Empty: none.
+   * characters, together with the name of the user. Each user has ids of its own. Empty: none.
    */
   readonly requestId: string;
   readonly ask?:

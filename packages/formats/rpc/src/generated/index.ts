@@ -5,12 +5,17 @@ export {
   EnlistPartitionsRequest,
   EnlistPartitionsResponse,
   EnlistedPartition,
+  LagPosition,
   MarkedPartition,
+  MeasureLagsRequest,
+  MeasureLagsResponse,
+  MeasuredLag,
   PeerCall,
   PeerResult,
   WriteMarkersRequest,
   WriteMarkersResponse,
   peerCallsService,
+  peerGroupsService,
   peerTransactionsService,
 } from './calls.ts';
 export {
@@ -80,6 +85,25 @@ export {
   ReplicationWelcome,
   replicationService,
 } from './replication.ts';
+export {
+  AccessReason,
+  Acl,
+  AclOperation,
+  AclPattern,
+  AclPermission,
+  AclResourceType,
+  CheckAccessRequest,
+  CheckAccessResponse,
+  CreateAclsRequest,
+  CreateAclsResponse,
+  CreatedAcl,
+  DeleteAclsRequest,
+  DeleteAclsResponse,
+  DeletedAcls,
+  ListAclsRequest,
+  ListAclsResponse,
+  aclsService,
+} from './acls.ts';
 export {
   AlterConfigsRequest,
   AlterConfigsResource,

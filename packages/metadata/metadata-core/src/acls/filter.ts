@@ -3,9 +3,20 @@ import type { MetadataImage } from '../image.ts';
 import { type Acl, AclPattern, isKafkaResourceType, wildcard } from './acl.ts';
 import type { AclFilter } from './commands.ts';
 
-/** All ACLs that match the filter, in a fixed order. Reads every ACL. */
-export function findAcls(image: MetadataImage, filter: AclFilter): Acl[] {
-  return [...image.acls.values()].filter((acl) => fulfils(acl, filter));
+/** A filter with a page: at most `limit` ACLs, from the one with the `aclKey` in `from` on. */
+export interface AclQuery extends AclFilter {
+  readonly from?: string;
+  readonly limit?: number;
+}
+
+/** The ACLs that match, in the order of their keys. May read every ACL. */
+export function findAcls(image: MetadataImage, query: AclQuery): Acl[] {
+  const found: Acl[] = [];
+  for (const [, acl] of image.acls.from(query.from ?? '')) {
+    if (found.length === query.limit) break;
+    if (fulfils(acl, query)) found.push(acl);
+  }
+  return found;
 }
 
 function fulfils(acl: Acl, filter: AclFilter): boolean {

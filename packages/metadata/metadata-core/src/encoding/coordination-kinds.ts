@@ -15,10 +15,19 @@ export const coordinationFormats: RecordFormats<CoordinationRecord['kind']> = {
   sessionOpened: {
     number: 13,
     write: ({ session }, fields) =>
-      void fields.number(1, session.id).text(2, session.owner).number(3, session.timeoutMs),
+      void fields
+        .number(1, session.id)
+        .text(2, session.owner)
+        .number(3, session.timeoutMs)
+        .text(4, session.user ?? ''),
     read: (fields) => ({
       kind: 'sessionOpened',
-      session: { id: fields.number(1) as SessionId, owner: fields.text(2), timeoutMs: fields.number(3) },
+      session: {
+        id: fields.number(1) as SessionId,
+        owner: fields.text(2),
+        timeoutMs: fields.number(3),
+        ...(fields.text(4) === '' ? {} : { user: fields.text(4) }),
+      },
     }),
   },
   sessionEnded: {

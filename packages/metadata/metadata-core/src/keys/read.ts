@@ -12,6 +12,8 @@ export interface KeyQuery {
   readonly after: string | undefined;
   /** The maximum number of keys, limited to `keysPerListMax`. */
   readonly limit: number;
+  /** Only the paths that pass this test. Default: all. */
+  readonly includes?: (path: string) => boolean;
 }
 
 /** Keys in the order of their paths. `more` is true if there are further keys. */
@@ -24,10 +26,11 @@ export function keyAt(image: MetadataImage, path: string): KeyState | undefined 
   return image.coordination.keys.get(path);
 }
 
-export function listKeys(image: MetadataImage, { prefix, after, limit }: KeyQuery): KeyList {
+export function listKeys(image: MetadataImage, { prefix, after, limit, includes }: KeyQuery): KeyList {
   const most = Math.min(limit, keysPerListMax);
   const keys: KeyState[] = [];
   for (const key of keysFrom(image, prefix, after)) {
+    if (includes?.(key.path) === false) continue;
     if (keys.length >= most) return { keys, more: true };
     keys.push(key);
   }

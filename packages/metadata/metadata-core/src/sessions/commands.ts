@@ -5,6 +5,7 @@ import type { SessionEnd, SessionId } from './session.ts';
 export interface OpenSession {
   readonly kind: 'openSession';
   readonly owner: string;
+  readonly user?: string | undefined;
   readonly timeoutMs: number;
 }
 

@@ -4,11 +4,16 @@ import type { MetadataImage } from '../image.ts';
 import type { SessionId, SessionState } from './session.ts';
 
 /** The first sessions with ids above `after`, in the order of their ids. */
-export function sessionsBehind(image: MetadataImage, after: number, limit: number): readonly SessionState[] {
+export function sessionsBehind(
+  image: MetadataImage,
+  after: number,
+  limit: number,
+  includes: (session: SessionState) => boolean = () => true,
+): readonly SessionState[] {
   const found: SessionState[] = [];
   for (const session of image.coordination.sessions.after(after)) {
     if (found.length >= limit) break;
-    found.push(session);
+    if (includes(session)) found.push(session);
   }
   return found;
 }

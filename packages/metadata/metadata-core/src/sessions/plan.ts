@@ -3,7 +3,7 @@ import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { fencingRecords } from '../brokers/fence.ts';
 import { holdingCount } from '../coordination/coordination-state.ts';
 import { nextRevision, type Revision } from '../coordination/revision.ts';
-import { levelProblem } from '../features/levels.ts';
+import { hasCapability, levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import {
   holdingsPerCommandMax,
@@ -23,9 +23,10 @@ export function planOpenSession(image: MetadataImage, command: OpenSession): Pla
   const problem = levelProblem(image, 'sessions') ?? openingProblem(image, command);
   if (problem !== undefined) return { records: [], reply: { outcome: problem, sessionId: 0 as SessionId } };
   const id = nextRevision(image.coordination.revision) as number as SessionId;
-  const { owner, timeoutMs } = command;
+  const { owner, timeoutMs, user = '' } = command;
+  const ofUser = user !== '' && hasCapability(image, 'accessControl') ? { user } : {};
   return {
-    records: [{ kind: 'sessionOpened', session: { id, owner, timeoutMs } }],
+    records: [{ kind: 'sessionOpened', session: { id, owner, timeoutMs, ...ofUser } }],
     reply: { outcome: success, sessionId: id },
   };
 }

@@ -10,11 +10,10 @@ export type SessionId = Branded<number, 'SessionId'>;
  */
 export interface SessionState {
   readonly id: SessionId;
-  /**
-   * The owner that was given when the session was opened (a principal or a broker). Used in listings, and by the
-   * services to check access.
-   */
+  /** The description that was given when the session was opened. Brokers have reserved ones. */
   readonly owner: string;
+  /** The user who opened the session. Absent for brokers and anonymous clients. */
+  readonly user?: string;
   /** The time without a keep-alive after which the session expires. */
   readonly timeoutMs: number;
 }

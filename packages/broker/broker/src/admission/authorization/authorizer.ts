@@ -93,10 +93,10 @@ export class Authorizer {
     return this.authorize(caller, operation, resource) ? undefined : this.denial(caller, operation, resource);
   }
 
-  /** The error that says who lacks which right. It does not depend on whether the resource exists. */
-  denial(requester: Requester, operation: Operation, { kind, name }: Resource): ProtocolOutcome {
-    const { code, words } = kinds[kind];
-    const object = kind === 'cluster' ? words : `${words} ${JSON.stringify(name.slice(0, 256))}`;
+  /** The error that says who lacks which right. A text stands for a resource that cannot be named. */
+  denial(requester: Requester, operation: Operation, resource: Resource | string): ProtocolOutcome {
+    const [code, object] =
+      typeof resource === 'string' ? [ofCluster, resource] : [kinds[resource.kind].code, wordsOf(resource)];
     const remedy =
       levelProblem(this.#image, 'accessControl')?.message ?? 'An administrator grants rights with "ottla acl grant".';
     return outcome(code, `${principalOf(requester)} lacks the right "${dashed(operation)}" on ${object}. ${remedy}`);
@@ -128,8 +128,13 @@ export function principalOf({ principal }: Requester): string {
 }
 
 /** `describeConfigs` as the command line writes it: `describe-configs`. */
-export function dashed(name: string): string {
+function dashed(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+}
+
+function wordsOf({ kind, name }: Resource): string {
+  const { words } = kinds[kind];
+  return kind === 'cluster' ? words : `${words} ${JSON.stringify(name.slice(0, 256))}`;
 }
 
 const { CLUSTER_AUTHORIZATION_FAILED: ofCluster } = ErrorCode;

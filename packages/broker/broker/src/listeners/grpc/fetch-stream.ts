@@ -7,6 +7,7 @@ import { type FetchRequest, type FetchResponse, logService, type FetchPartition 
 import type { ApiMeter, RequestTiming } from '../../measuring/request-metrics.ts';
 import { boundsWithin, type FetchAnswer, type FetchResult } from '../../services/fetch-types.ts';
 import { joined } from './bytes.ts';
+import { lacking } from './lacking.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { isolationOf, itemError, leaderOf, topicReference } from './proto-values.ts';
 import { costOfFetched, costOfRequest, fetchableBytes } from './quota-costs.ts';
@@ -95,7 +96,7 @@ class FetchServer implements RequestServer<FetchRequest> {
       if (result === undefined || !hasNews(item, result)) continue;
       const batches = joined(this.#parts.platform.buffers, result.chunks, result.bytes);
       if (batches.bufferRef !== undefined) bufferRefs.push(batches.bufferRef);
-      partitions.push(wireResult(item, result, batches.bytes));
+      partitions.push(wireResult(this.#call, item, result, batches.bytes));
     }
     // The batches are sent without a copy.
     const writable = this.#call.stream.write({ correlationId: request.correlationId, partitions }, () =>
@@ -123,6 +124,7 @@ function hasNews(item: WirePartition, result: FetchResult): boolean {
 }
 
 function wireResult(
+  { parts, caller }: FetchCall,
   item: WirePartition,
   result: FetchResult,
   batches: Uint8Array,
@@ -131,7 +133,10 @@ function wireResult(
     topic: item.topic,
     topicId: item.topicId,
     partition: item.partition,
-    error: itemError(result.error),
+    error:
+      result.error === 0
+        ? undefined
+        : itemError(...lacking(parts, caller, result.error, { topic: ['read', item.topic || item.topicId] })),
     highWatermark: result.highWatermark,
     lastStableOffset: result.lastStableOffset,
     logStartOffset: result.logStartOffset,

@@ -21,6 +21,7 @@ import type {
 } from '@ottla/rpc';
 import type { Caller } from '../../admission/principal.ts';
 import { type OffsetResult, resultOf } from '../../services/groups-types.ts';
+import { lacking, type Rights } from './lacking.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { failureOf, itemError, topicReference } from './proto-values.ts';
 
@@ -56,30 +57,37 @@ export async function describeGroups(
   return { groups: await Promise.all(groupIds.map((groupId) => describeOne(parts, caller, groupId))) };
 }
 
-async function describeOne(
-  { services }: GrpcListenerParts,
-  caller: Caller,
-  groupId: string,
-): Promise<GroupDescription> {
+async function describeOne(parts: GrpcListenerParts, caller: Caller, groupId: string): Promise<GroupDescription> {
+  const { services, admission } = parts;
+  const undescribed = (code: ErrorCode): GroupDescription => {
+    const error = groupError(parts, caller, code, { group: ['describe', groupId] });
+    return { groupId, error, state: '', protocolType: '', protocol: '', members: [], offsets: [] };
+  };
   const classic = await resultOf<GroupReplies['describe']>((answer) =>
     services.groups.ask(caller, 'describe', { groupId }, answer),
   );
-  if (!classic.ok) return undescribed(groupId, classic.error);
+  if (!classic.ok) return undescribed(classic.error);
   const assigned = await resultOf<GroupReplies['describeConsumers']>((answer) =>
-    services.groups.ask(caller, 'describeConsumers', { groupId }, answer),
+    services.groups.describeConsumers(caller, groupId, answer),
   );
-  if (!assigned.ok) return undescribed(groupId, assigned.error);
+  if (!assigned.ok) return undescribed(assigned.error);
   const offsets = await resultOf<readonly OffsetResult[]>((answer) =>
     services.groupOffsets.fetch(caller, { groupId, partitions: 'all' }, answer),
   );
-  if (!offsets.ok) return undescribed(groupId, offsets.error);
+  if (!offsets.ok) return undescribed(offsets.error);
   const group =
     classic.reply === undefined ? assigned.reply && assignedGroup(assigned.reply) : classicGroup(classic.reply);
-  if (group === undefined) return undescribed(groupId, ErrorCode.GROUP_ID_NOT_FOUND);
+  if (group === undefined) return undescribed(ErrorCode.GROUP_ID_NOT_FOUND);
   return {
     groupId,
     error: undefined,
     ...group,
+    members: group.members.map((member) => ({
+      ...member,
+      partitions: member.partitions.filter(({ topic: name }) =>
+        admission.permits(caller, 'describe', { kind: 'topic', name }),
+      ),
+    })),
     offsets: offsets.reply.map(({ topic, partition, offset, leaderEpoch, metadata }) => ({
       topic,
       partition,
@@ -126,10 +134,6 @@ function assignedGroup(group: NonNullable<GroupReplies['describeConsumers']>): G
   };
 }
 
-function undescribed(groupId: string, error: ErrorCode): GroupDescription {
-  return { groupId, error: groupError(error), state: '', protocolType: '', protocol: '', members: [], offsets: [] };
-}
-
 /** All versions of the assignment begin with the fields of version 0. An unreadable one counts as empty. */
 function assignedPartitions(assignment: Uint8Array): readonly GroupPartition[] {
   if (assignment.length === 0) return [];
@@ -146,21 +150,24 @@ function assignedPartitions(assignment: Uint8Array): readonly GroupPartition[] {
 }
 
 export async function deleteGroups(
-  { services }: GrpcListenerParts,
+  parts: GrpcListenerParts,
   caller: Caller,
   { groupIds }: DeleteGroupsRequest,
 ): Promise<DeleteGroupsResponse> {
   const groups = await Promise.all(
     groupIds.map(async (groupId) => {
-      const result = await resultOf<ErrorCode>((answer) => services.groups.ask(caller, 'delete', { groupId }, answer));
-      return { groupId, error: groupError(result.ok ? result.reply : result.error) };
+      const result = await resultOf<ErrorCode>((answer) => parts.services.groups.delete(caller, groupId, answer));
+      return {
+        groupId,
+        error: groupError(parts, caller, result.ok ? result.reply : result.error, { group: ['delete', groupId] }),
+      };
     }),
   );
   return { groups };
 }
 
 export async function setGroupOffsets(
-  { services }: GrpcListenerParts,
+  parts: GrpcListenerParts,
   caller: Caller,
   { groupId, offsets }: SetGroupOffsetsRequest,
 ): Promise<SetGroupOffsetsResponse> {
@@ -169,35 +176,51 @@ export async function setGroupOffsets(
   const withoutMembership = { groupId, memberId: '', instanceId: null, generation: -1, retentionMs: -1 };
   const items = offsets.map(({ topic, ...item }) => ({ ...item, topic: topicReference(topic) }));
   const result = await resultOf<readonly ErrorCode[]>((answer) =>
-    services.groupOffsets.commit(caller, { ...withoutMembership, offsets: items }, answer),
+    parts.services.groupOffsets.commit(caller, { ...withoutMembership, offsets: items }, answer),
   );
+  if (result.ok && result.reply.includes(ErrorCode.NONE))
+    parts.admission.audit.changed(caller, 'group.offsets.set', { group: groupId });
   // A group with members refuses a commit without membership like that of an unknown member.
   const codes = result.ok
     ? result.reply.map((code) => (code === ErrorCode.UNKNOWN_MEMBER_ID ? ErrorCode.NON_EMPTY_GROUP : code))
     : offsets.map(() => result.error);
-  return { offsets: resultsOf(offsets, codes) };
+  return { offsets: resultsOf(parts, caller, { places: offsets, codes, group: ['read', groupId] }) };
 }
 
 export async function deleteGroupOffsets(
-  { services }: GrpcListenerParts,
+  parts: GrpcListenerParts,
   caller: Caller,
   { groupId, partitions }: DeleteGroupOffsetsRequest,
 ): Promise<DeleteGroupOffsetsResponse> {
   const items = partitions.map(({ topic, partition }) => ({ topic: topicReference(topic), partition }));
   const result = await resultOf<readonly ErrorCode[]>((answer) =>
-    services.groupOffsets.delete(caller, { groupId, partitions: items }, answer),
+    parts.services.groupOffsets.delete(caller, { groupId, partitions: items }, answer),
   );
-  return { partitions: resultsOf(partitions, result.ok ? result.reply : partitions.map(() => result.error)) };
+  const codes = result.ok ? result.reply : partitions.map(() => result.error);
+  return { partitions: resultsOf(parts, caller, { places: partitions, codes, group: ['delete', groupId] }) };
 }
 
-function resultsOf(places: readonly GroupPartition[], codes: readonly ErrorCode[]): SetGroupOffsetsResponse['offsets'] {
+interface OffsetCodes {
+  readonly places: readonly GroupPartition[];
+  readonly codes: readonly ErrorCode[];
+  readonly group: NonNullable<Rights['group']>;
+}
+
+function resultsOf(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  { places, codes, group }: OffsetCodes,
+): SetGroupOffsetsResponse['offsets'] {
   return places.map(({ topic, partition }, index) => ({
     topic,
     partition,
-    error: groupError(codes[index] ?? ErrorCode.NONE),
+    error: groupError(parts, caller, codes[index] ?? ErrorCode.NONE, { group, topic: ['read', topic] }),
   }));
 }
 
-function groupError(code: ErrorCode): ItemError | undefined {
-  return itemError(code, code === ErrorCode.NON_EMPTY_GROUP ? 'The group has members; stop them first.' : '');
+function groupError(parts: GrpcListenerParts, caller: Caller, code: ErrorCode, rights: Rights): ItemError | undefined {
+  if (code === ErrorCode.NON_EMPTY_GROUP) return itemError(code, 'The group has members; stop them first.');
+  if (code === ErrorCode.TOPIC_AUTHORIZATION_FAILED && rights.topic === undefined)
+    return itemError(code, parts.admission.authorizer.denial(caller, 'describe', 'a topic of the group').message);
+  return itemError(...lacking(parts, caller, code, rights));
 }

@@ -15,6 +15,7 @@ import {
 } from '@ottla/rpc';
 import type { BrokerMetrics } from '../../measuring/broker-metrics.ts';
 import { topicNamed } from '../../services/request-types.ts';
+import { aclRegistrations } from './acl-calls.ts';
 import { authenticated } from './authenticated.ts';
 import { CallMetrics } from './call-metrics.ts';
 import { describeCluster, getMetadata } from './cluster-calls.ts';
@@ -79,6 +80,7 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
     ...logRegistrations(parts),
     ...messagesRegistrations(parts),
     ...adminRegistrations(parts),
+    ...aclRegistrations(parts),
     ...coordinationRegistrations(parts),
     ...quorumRegistrations(parts),
     ...replicaRegistrations(parts),

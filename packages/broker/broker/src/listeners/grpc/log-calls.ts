@@ -13,6 +13,7 @@ import type {
 } from '@ottla/rpc';
 import type { Caller } from '../../admission/principal.ts';
 import type { OffsetQuestion } from '../../services/offsets-types.ts';
+import { lacking } from './lacking.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { failureOf, isolationOf, itemError, topicReference } from './proto-values.ts';
 
@@ -32,7 +33,9 @@ export async function listOffsets(
     partitions: request.partitions.map(({ topic, partition }, slot) => ({
       topic,
       partition,
-      error: itemError(answers[slot]?.error ?? ErrorCode.NONE),
+      error: itemError(
+        ...lacking(parts, caller, answers[slot]?.error ?? ErrorCode.NONE, { topic: ['describe', topic] }),
+      ),
       offset: answers[slot]?.offset ?? -1,
       timestampMs: answers[slot]?.timestampMs ?? -1,
       leaderEpoch: answers[slot]?.leaderEpoch ?? -1,
@@ -76,7 +79,9 @@ export async function offsetForLeaderEpoch(
     partitions: request.partitions.map(({ topic, partition }, slot) => ({
       topic,
       partition,
-      error: itemError(answers[slot]?.error ?? ErrorCode.NONE),
+      error: itemError(
+        ...lacking(parts, caller, answers[slot]?.error ?? ErrorCode.NONE, { topic: ['describe', topic] }),
+      ),
       leaderEpoch: answers[slot]?.leaderEpoch ?? -1,
       endOffset: answers[slot]?.endOffset ?? -1,
     })),
@@ -113,7 +118,7 @@ export async function deleteRecords(
     partitions: request.partitions.map(({ topic, partition }, slot) => ({
       topic,
       partition,
-      error: itemError(answers[slot]?.error ?? ErrorCode.NONE),
+      error: itemError(...lacking(parts, caller, answers[slot]?.error ?? ErrorCode.NONE, { topic: ['delete', topic] })),
       logStartOffset: answers[slot]?.logStartOffset ?? -1,
     })),
   };

@@ -2,7 +2,7 @@
  * Packs single records into record batches, at least one for each partition, in the order of their arrival. Only this
  * file and `subscription.ts` handle single records in the broker.
  */
-import { ErrorCode, partitionOfKey } from '@ottla/base';
+import { ErrorCode, type ProtocolOutcome, partitionOfKey } from '@ottla/base';
 import { RecordBatchBuilder, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
 import type { PublishRecord } from '@ottla/rpc';
 import { publishBatchBytesMax } from '../../limits.ts';
@@ -40,19 +40,24 @@ interface OpenBatch {
 
 /**
  * Packs the records of one request. All records without a key and a partition go to the same partition:
- * `stickyPartition` modulo the number of partitions.
+ * `stickyPartition` modulo the number of partitions. Records for the topics of `refusals` get those errors.
  */
 export function packRecords(
   parts: GrpcListenerParts,
   records: readonly PublishRecord[],
   stickyPartition: number,
+  refusals: ReadonlyMap<string, ProtocolOutcome>,
 ): { readonly batches: readonly PackedBatch[]; readonly unpacked: readonly Unpacked[] } {
   const open = new Map<string, OpenBatch>();
   const batches: PackedBatch[] = [];
   const unpacked: Unpacked[] = [];
   const nowMs = parts.platform.clock.wallMs();
   for (const [slot, record] of records.entries()) {
-    const partition = choosePartition(parts, record, stickyPartition);
+    const refusal = refusals.get(record.topic);
+    const partition =
+      refusal === undefined
+        ? choosePartition(parts, record, stickyPartition)
+        : { error: refusal.code, message: refusal.message };
     if (typeof partition !== 'number') {
       unpacked.push({ slot, partition: record.partition ?? -1, ...partition });
       continue;

@@ -35,6 +35,8 @@ const statuses = new Map<ErrorCode, RpcStatusName>([
   [ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, 'notFound'],
   [ErrorCode.TOPIC_ALREADY_EXISTS, 'alreadyExists'],
   [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'permissionDenied'],
+  [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'permissionDenied'],
+  [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 'permissionDenied'],
   [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'permissionDenied'],
   [ErrorCode.OFFSET_OUT_OF_RANGE, 'outOfRange'],
   [ErrorCode.REQUEST_TIMED_OUT, 'deadlineExceeded'],

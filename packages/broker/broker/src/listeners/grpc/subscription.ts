@@ -18,7 +18,7 @@ import {
 import type { TopicReference } from '@ottla/metadata-core';
 import { batchEndOffset, forEachBatch, RecordBatchError, RecordCursor, recordAt } from '@ottla/record-batch';
 import { type Message, messagesService, type SubscribeRequest, type SubscribeResponse } from '@ottla/rpc';
-import type { Caller } from '../../admission/principal.ts';
+import type { Caller, RightCheck } from '../../admission/principal.ts';
 import {
   messagesInFlightDefault,
   messagesInFlightMax,
@@ -26,6 +26,7 @@ import {
   subscriptionBytesMax,
   subscriptionWaitMs,
 } from '../../limits.ts';
+import { topicDenial } from '../../partitions/lookup.ts';
 import type { FetchAnswer } from '../../services/fetch-types.ts';
 import type { IsolationLevel } from '../../services/request-types.ts';
 import { topicNamed } from '../../services/request-types.ts';
@@ -118,6 +119,11 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
   }
 
   async #begin(request: SubscribeRequest): Promise<void> {
+    const check: RightCheck = () =>
+      this.#parts.admission.refusal(this.#caller, 'read', { kind: 'topic', name: request.topic });
+    const refusal = check();
+    if (refusal !== undefined) throw failureOf(refusal.code, refusal.message);
+    this.#caller.openCall?.keepWhile('topic', check);
     if (this.#parts.partitionCount(request.topic) === undefined)
       await this.#parts.makeTopics(this.#caller, [request.topic]);
     const { topicIds } = this.#parts.metadata.image();
@@ -185,6 +191,9 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
     this.#parts.metrics.sent(answer.bytes);
     if (this.#over) return;
     try {
+      const isDenied = answer.results.some(({ error }) => error === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      const denial = isDenied ? topicDenial(this.#parts.admission, this.#caller, 'read', this.#topic) : undefined;
+      if (denial !== undefined) throw failureOf(denial.code, denial.message);
       this.#unread = batchesOf(partitions, answer);
       this.#advanceLater(costOfRead(this.#parts, this.#caller, answer.bytes));
     } catch (error) {

@@ -143,6 +143,7 @@ function described(parts: GrpcListenerParts, caller: Caller, topic: TopicDescrip
 /** Only the configs that are set on the topic itself. DescribeConfigs returns the others. */
 function ownConfigs(parts: GrpcListenerParts, caller: Caller, topic: TopicDescription): WireTopic['configs'] {
   if (topic.name === undefined || topic.outcome.code !== ErrorCode.NONE) return [];
+  if (!parts.admission.permits(caller, 'describeConfigs', { kind: 'topic', name: topic.name })) return [];
   const requested = { type: ConfigResourceType.topic, name: topic.name, names: undefined };
   const [resource] = parts.services.configs.describe(caller, [requested]);
   return (resource?.configs ?? [])

@@ -11,11 +11,16 @@ import type { Refusal } from './refusal.ts';
  * Compares the topics with an expression, if it is new or the topics have changed. Each heartbeat does this for the
  * expression of its own member only, so the work of one request is bounded.
  */
-export function refreshExpression(turn: Turn, group: ConsumerGroup, expression: string): Refusal | undefined {
+export function refreshExpression(
+  turn: Turn,
+  group: ConsumerGroup,
+  expression: string,
+  maySee: (topic: string) => boolean = () => true,
+): Refusal | undefined {
   const known = group.matches.get(expression);
   if (expression === '' || known?.revision === group.topicsRevision) return undefined;
   try {
-    const topics = matchingTopics(expression, turn.topics.names());
+    const topics = matchingTopics(expression, [...turn.topics.names()].filter(maySee));
     group.matches.set(expression, { topics, revision: group.topicsRevision });
     if (known?.topics.join() === topics.join()) return undefined;
     group.isOutdated = true;

@@ -27,7 +27,7 @@ export function consumerHeartbeat(turn: Turn, group: ConsumerGroup, input: Consu
   const refusal =
     reasonAgainst(turn, group, request) ??
     reasonAgainstGrowth(turn, group, input) ??
-    refreshExpression(turn, group, expression) ??
+    refreshExpression(turn, group, expression, input.maySee) ??
     // The expression may match more topics now.
     reasonAgainstGrowth(turn, group, input);
   if (refusal !== undefined) {

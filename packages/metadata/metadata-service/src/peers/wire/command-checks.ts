@@ -237,7 +237,7 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     entries: list(fields({ parts: list(quotaPart), changes: list(quotaChange) })),
     validateOnly: flag,
   }),
-  openSession: fields<OpenSession>({ kind: one('openSession'), owner: text, timeoutMs: double }),
+  openSession: fields<OpenSession>({ kind: one('openSession'), owner: text, user: maybe(text), timeoutMs: double }),
   endSessions: fields<EndSessions>({
     kind: one('endSessions'),
     sessionIds: list(integer<SessionId>),

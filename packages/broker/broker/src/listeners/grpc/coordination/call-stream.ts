@@ -85,7 +85,7 @@ class CallStream implements RpcStreamHandler<CallRequests> {
 
   #do(call: Call): void {
     const timing = this.#parts.metrics.begin(this.#meter, 0);
-    answerTo(this.#parts, call.request).then(
+    answerTo(this.#parts, this.#caller, call.request).then(
       (response) => {
         timing.answered();
         this.#resume(() => this.#done(call, response));

@@ -1,20 +1,11 @@
 /** Serves one request of the `Coordination` service. */
 import { ErrorCode, type ProtocolOutcome, RpcError } from '@ottla/base';
-import {
-  candidatesOf,
-  type KeyState,
-  keyAt,
-  listKeys,
-  type MetadataAccess,
-  type MetadataCommand,
-  type MetadataImage,
-  type ReplyTo,
-  type SessionId,
-  sizeOfKey,
-} from '@ottla/metadata-core';
+import { type Candidate, type KeyList, type KeyState, type ReplyTo, sizeOfKey } from '@ottla/metadata-core';
 import type { CallRequest, CallResponse } from '@ottla/rpc';
-import { isBrokerOwner } from '../../../cluster/registration/registration-step.ts';
+import type { Caller } from '../../../admission/principal.ts';
 import { electionBytesMax, listBytesMax } from '../../../limits.ts';
+import type { CoordinationCommand } from '../../../services/coordination-rights.ts';
+import type { Found } from '../../../services/coordination-service.ts';
 import { failureOf, itemError } from '../proto-values.ts';
 import { wireCandidacy, wireCandidate, wireKey, wireTransaction } from './coordination-to-proto.ts';
 import { type ListingParts, listElections, listSessions } from './listings.ts';
@@ -22,15 +13,14 @@ import { electionOf, mustBePath, mustBePrefix, sessionOf, transactOf } from './p
 
 type Answer = NonNullable<CallResponse['answer']>;
 type Ask = NonNullable<CallRequest['ask']>;
-type AskOf<Kind extends Ask['kind']> = Extract<Ask, { kind: Kind }>['value'];
 
 /**
  * An invalid request gets an error response and does not end the stream, because other requests of the client are in
  * flight.
  */
-export async function answerTo(parts: ListingParts, request: CallRequest): Promise<CallResponse> {
+export async function answerTo(parts: ListingParts, caller: Caller, request: CallRequest): Promise<CallResponse> {
   const { correlationId } = request;
-  const answer = await orRefused(() => answerOf(parts, askOf(request), request.requestId));
+  const answer = await orRefused(() => answerOf(parts, caller, askOf(request), request.requestId));
   return 'kind' in answer
     ? { correlationId, error: undefined, answer }
     : { correlationId, error: itemError(answer.code, answer.message), answer: undefined };
@@ -50,24 +40,29 @@ async function orRefused(work: () => Promise<Answer | ProtocolOutcome>): Promise
   }
 }
 
-function answerOf(parts: ListingParts, ask: Ask, requestId: string): Promise<Answer | ProtocolOutcome> {
-  const { metadata } = parts;
-  const session = sessionUsedBy(ask);
-  if (session !== undefined && isBrokers(metadata.image(), session)) return Promise.resolve(brokersSession);
-  const change = <Command extends MetadataCommand>(
+async function answerOf(
+  parts: ListingParts,
+  caller: Caller,
+  ask: Ask,
+  requestId: string,
+): Promise<Answer | ProtocolOutcome> {
+  const { coordination } = parts.services;
+  const change = async <Command extends CoordinationCommand>(
     command: Command,
     notify: (reply: ReplyTo<Command>) => Answer | ProtocolOutcome,
-  ): Promise<Answer | ProtocolOutcome> => changed(metadata, { command, requestId }, notify);
+  ): Promise<Answer | ProtocolOutcome> => {
+    const result = await coordination.change(caller, command, requestId);
+    return result.ok ? notify(result.reply) : result.outcome;
+  };
   switch (ask.kind) {
     case 'openSession': {
       const { owner, timeoutMs } = ask.value;
-      if (isBrokerOwner(owner)) return Promise.resolve(reservedOwner);
       return change({ kind: 'openSession', owner, timeoutMs }, ({ outcome, sessionId }) =>
         unless(outcome, { kind: 'sessionOpened', value: { sessionId } }),
       );
     }
     case 'keepAlive':
-      return keptAlive(metadata, ask.value);
+      return unless(await coordination.keepAlive(caller, sessionOf(ask.value.sessionId)), { kind: 'keptAlive' });
     case 'closeSession': {
       const sessionIds = [sessionOf(ask.value.sessionId)];
       return change({ kind: 'endSessions', sessionIds, reason: 'closed' }, ({ sessions: [ended] }) =>
@@ -90,106 +85,61 @@ function answerOf(parts: ListingParts, ask: Ask, requestId: string): Promise<Ans
       const requested = { ...electionOf(election), sessionId: sessionOf(sessionId), campaigned: campaigned as never };
       return change({ kind: 'resign', ...requested }, ({ outcome }) => unless(outcome, { kind: 'resigned' }));
     }
+    default:
+      return readOf(parts, caller, ask);
+  }
+}
+
+async function readOf(
+  parts: ListingParts,
+  caller: Caller,
+  ask: Extract<Ask, { kind: 'get' | 'list' | 'election' | 'sessions' | 'elections' }>,
+): Promise<Answer | ProtocolOutcome> {
+  const { coordination } = parts.services;
+  switch (ask.kind) {
     case 'get':
       mustBePath(ask.value.path);
-      return read(metadata, ask.value, (image) => gotten(image, ask.value));
-    case 'list':
-      mustBePrefix(ask.value.prefix);
-      mustBePrefix(ask.value.after);
-      return read(metadata, ask.value, (image) => listed(image, ask.value));
-    case 'election':
-      return read(metadata, ask.value, (image) => elected(image, ask.value));
+      return answered(await coordination.key(caller, ask.value), gotten);
+    case 'list': {
+      const { prefix, after, limit } = ask.value;
+      mustBePrefix(prefix);
+      mustBePrefix(after);
+      const query = { ...ask.value, after: after === '' ? undefined : after, limit: limit > 0 ? limit : Infinity };
+      return answered(await coordination.keys(caller, query), listed);
+    }
+    case 'election': {
+      const { election, limit, stale } = ask.value;
+      const query = { election: electionOf(election), limit: Math.max(1, limit), stale };
+      return answered(await coordination.candidates(caller, query), elected);
+    }
     case 'sessions':
-      return read(metadata, ask.value, async () => ({ kind: 'sessions', value: await listSessions(parts, ask.value) }));
+      return { kind: 'sessions', value: await listSessions(parts, caller, ask.value) };
     case 'elections':
-      return read(metadata, ask.value, async () => ({
-        kind: 'elections',
-        value: await listElections(parts, ask.value),
-      }));
+      return { kind: 'elections', value: await listElections(parts, caller, ask.value) };
   }
 }
 
-async function changed<Command extends MetadataCommand>(
-  metadata: MetadataAccess,
-  requested: { readonly command: Command; readonly requestId: string },
-  notify: (reply: ReplyTo<Command>) => Answer | ProtocolOutcome,
-): Promise<Answer | ProtocolOutcome> {
-  const { command, requestId } = requested;
-  const result = await metadata.submit(command, requestId === '' ? {} : { requestId });
-  return result.kind === 'committed' ? notify(result.reply) : result.outcome;
+function answered<Value>(
+  found: Found<Value>,
+  answer: (value: Value, revision: number) => Answer,
+): Answer | ProtocolOutcome {
+  return 'code' in found ? found : answer(found.value, found.image.coordination.revision);
 }
 
-async function keptAlive(
-  metadata: MetadataAccess,
-  { sessionId }: AskOf<'keepAlive'>,
-): Promise<Answer | ProtocolOutcome> {
-  const sign = await metadata.keepAlive(sessionOf(sessionId));
-  if (sign === 'alive') return { kind: 'keptAlive' };
-  if (sign === 'notLeader') return noLeader;
-  const message = `session ${sessionId} does not exist or has ended, and its keys and locks are gone: open a new session and start again`;
-  return { code: ErrorCode.FENCED_MEMBER_EPOCH, message };
-}
-
-async function read(
-  metadata: MetadataAccess,
-  { stale }: { readonly stale: boolean },
-  look: (image: MetadataImage) => Answer | Promise<Answer>,
-): Promise<Answer | ProtocolOutcome> {
-  if (!stale && !(await metadata.caughtUp())) return noLeader;
-  return look(metadata.image());
-}
-
-/** The session that a request uses. */
-function sessionUsedBy(ask: Ask): SessionId | undefined {
-  switch (ask.kind) {
-    case 'keepAlive':
-    case 'closeSession':
-    case 'campaign':
-    case 'resign':
-      return sessionOf(ask.value.sessionId);
-    default:
-      return undefined;
-  }
-}
-
-function isBrokers(image: MetadataImage, session: SessionId): boolean {
-  return isBrokerOwner(image.coordination.sessions.get(session)?.owner ?? '');
-}
-
-const brokersSession: ProtocolOutcome = {
-  code: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-  message: 'the session belongs to a broker, and only that broker may use or close it: open your own session',
-};
-
-const reservedOwner: ProtocolOutcome = {
-  code: ErrorCode.INVALID_REQUEST,
-  message: 'owner names that begin with "broker " are reserved for brokers; choose another name',
-};
-
-const noLeader: ProtocolOutcome = {
-  code: ErrorCode.NOT_CONTROLLER,
-  message: 'no metadata leader can be reached at the moment; try again shortly',
-};
-
-function gotten(image: MetadataImage, { path }: AskOf<'get'>): Answer {
-  return { kind: 'get', value: { key: wireKey(keyAt(image, path)), revision: image.coordination.revision } };
+function gotten(key: KeyState | undefined, revision: number): Answer {
+  return { kind: 'get', value: { key: wireKey(key), revision } };
 }
 
 /** As many keys as fit into one response. */
-function listed(image: MetadataImage, { prefix, after, limit, keysOnly }: AskOf<'list'>): Answer {
-  const query = { prefix, after: after === '' ? undefined : after, limit: limit > 0 ? limit : Infinity };
-  const { keys: found, more } = listKeys(image, query);
-  const keys = keysOnly ? found.map((key) => ({ ...key, value: noValue })) : found;
+function listed({ keys, more }: KeyList, revision: number): Answer {
   const fitting = fittingCount(keys);
   const value = {
     keys: keys.slice(0, fitting).map((key) => wireKey(key)),
     more: more || fitting < keys.length,
-    revision: image.coordination.revision,
+    revision,
   };
   return { kind: 'list', value };
 }
-
-const noValue = new Uint8Array(0);
 
 function fittingCount(keys: readonly KeyState[]): number {
   let bytes = 0;
@@ -200,8 +150,7 @@ function fittingCount(keys: readonly KeyState[]): number {
   return keys.length;
 }
 
-function elected(image: MetadataImage, { election, limit }: AskOf<'election'>): Answer {
-  const candidates = candidatesOf(image, electionOf(election), Math.max(1, limit));
+function elected(candidates: readonly Candidate[], revision: number): Answer {
   let bytes = 0;
   for (const [at, { value }] of candidates.entries()) {
     bytes += candidateBytes + value.byteLength;
@@ -210,11 +159,7 @@ function elected(image: MetadataImage, { election, limit }: AskOf<'election'>): 
       throw failureOf(ErrorCode.INVALID_REQUEST, sentence);
     }
   }
-  const value = {
-    candidates: candidates.map((candidate) => wireCandidate(candidate)),
-    revision: image.coordination.revision,
-  };
-  return { kind: 'election', value };
+  return { kind: 'election', value: { candidates: candidates.map((candidate) => wireCandidate(candidate)), revision } };
 }
 
 /** The numbers of a candidate and the headers of its fields, at most. */

@@ -3,12 +3,10 @@ import {
   type Candidate,
   countHoldings,
   type ElectionSummary,
-  electionsOf,
   type MetadataAccess,
   type MetadataImage,
   type SessionId,
   type SessionState,
-  sessionsBehind,
 } from '@ottla/metadata-core';
 import type {
   CandidateDetails,
@@ -19,12 +17,16 @@ import type {
   SessionDetails,
   SessionList,
 } from '@ottla/rpc';
+import type { Caller } from '../../../admission/principal.ts';
 import { candidatesListedMax, electionsPerListMax, listBytesMax, sessionsPerListMax } from '../../../limits.ts';
+import type { BrokerServices } from '../../../services/broker-services.ts';
+import { failureOf } from '../proto-values.ts';
 import { wireCandidate } from './coordination-to-proto.ts';
 import type { Age } from './revision-ages.ts';
 
 /** The sources of the lists. */
 export interface ListingParts {
+  readonly services: Pick<BrokerServices, 'coordination'>;
   readonly metadata: MetadataAccess;
   /** The time since a revision was committed. */
   readonly ageOf: (revision: number) => Age;
@@ -32,11 +34,13 @@ export interface ListingParts {
 
 export async function listSessions(
   parts: ListingParts,
+  caller: Caller,
   { after, limit, stale }: ListSessionsRequest,
 ): Promise<SessionList> {
-  const image = parts.metadata.image();
   const most = atMost(limit, sessionsPerListMax);
-  const found = sessionsBehind(image, after, most + 1);
+  const read = await parts.services.coordination.sessions(caller, { after, limit: most + 1, stale });
+  if ('code' in read) throw failureOf(read.code, read.message);
+  const { image, value: found } = read;
   const listed = found.slice(0, most);
   const details = await detailsOf(parts, { image, stale, sessions: listed });
   return {
@@ -46,15 +50,21 @@ export async function listSessions(
   };
 }
 
-export async function listElections(parts: ListingParts, request: ListElectionsRequest): Promise<ElectionList> {
+export async function listElections(
+  parts: ListingParts,
+  caller: Caller,
+  request: ListElectionsRequest,
+): Promise<ElectionList> {
   const { locks, prefix, after, limit, candidates, stale } = request;
-  const image = parts.metadata.image();
   const candidatesMax = atMost(Math.max(1, candidates), candidatesListedMax);
-  const query = { purpose: locks ? 'lock' : 'election', prefix, after, candidatesMax } as const;
+  const query = { purpose: locks ? 'lock' : 'election', prefix, after, candidatesMax, stale } as const;
+  const read = await parts.services.coordination.elections(caller, query);
+  if ('code' in read) throw failureOf(read.code, read.message);
+  const { image } = read;
   const listed: ElectionSummary[] = [];
   let bytes = 0;
   let more = false;
-  for (const election of electionsOf(image, query)) {
+  for (const election of read.value) {
     more = listed.length >= atMost(limit, electionsPerListMax) || bytes > listBytesMax;
     if (more) break;
     listed.push(election);

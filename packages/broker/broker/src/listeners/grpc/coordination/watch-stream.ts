@@ -7,25 +7,29 @@
 import { RpcError, type RpcServerHandler, type RpcStream, type RpcStreamHandler } from '@ottla/base';
 import type { Revision, Watch } from '@ottla/metadata-core';
 import { coordinationService, type WatchRequest, type WatchResponse } from '@ottla/rpc';
+import type { Caller } from '../../../admission/principal.ts';
 import { resumeCall } from '../guarded.ts';
-import type { GrpcListenerParts } from '../listener-parts.ts';
+import { callerOf, type GrpcListenerParts } from '../listener-parts.ts';
+import { failureOf } from '../proto-values.ts';
 import { wireBatch } from './coordination-to-proto.ts';
 import { filterOf } from './proto-to-coordination.ts';
 
 /** Serves the call. */
 export function watchStream(parts: GrpcListenerParts): RpcServerHandler<WatchRequest, WatchResponse> {
-  return (stream) => new WatchStream(parts, stream);
+  return (stream, call) => new WatchStream(parts, stream, callerOf(parts, call));
 }
 
 class WatchStream implements RpcStreamHandler<WatchRequest> {
   readonly #parts: GrpcListenerParts;
   readonly #stream: RpcStream<WatchResponse>;
+  readonly #caller: Caller;
   #watch: Watch | undefined;
   #isWritable = true;
   #isOver = false;
   #isScheduled = false;
 
-  constructor(parts: GrpcListenerParts, stream: RpcStream<WatchResponse>) {
+  constructor(parts: GrpcListenerParts, stream: RpcStream<WatchResponse>, caller: Caller) {
+    this.#caller = caller;
     this.#parts = parts;
     this.#stream = stream;
   }
@@ -72,7 +76,11 @@ class WatchStream implements RpcStreamHandler<WatchRequest> {
 
   #open(request: WatchRequest): Watch {
     const after = request.afterRevision as Revision;
-    const watch = this.#parts.metadata.watch(filterOf(request), after, () => this.#later());
+    const { coordination } = this.#parts.services;
+    const filter = filterOf(request);
+    const watch = coordination.watch(this.#caller, filter, after, () => this.#later());
+    if (watch !== undefined && 'code' in watch) throw failureOf(watch.code, watch.message);
+    this.#caller.openCall?.keepWhile('watch', () => coordination.watchRefusal(this.#caller, filter));
     if (watch !== undefined) return watch;
     throw new RpcError(
       'resourceExhausted',

@@ -93,6 +93,8 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     const previous = this.#groups.enter(this);
     this.#epoch = memberEpoch > 0 ? Math.max(memberEpoch, previous ?? 0) : 0;
     this.#watch(sessionTimeoutMs);
+    // After a change of the ACLs the heartbeat is repeated. Its refusal ends the stream.
+    this.#caller.openCall?.keepWhile('group', () => void this.refresh());
   }
 
   refresh(): void {
@@ -143,7 +145,7 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     const { clientId = '', host } = this.#caller;
     const heartbeat = { request, clientId, clientHost: host };
     const call = { path: membershipService.join.path, stream: this.#stream, failed: () => this.#finish() };
-    this.#parts.services.groups.ask(this.#caller, 'consumerHeartbeat', heartbeat, (result) =>
+    this.#parts.services.groups.heartbeat(this.#caller, heartbeat, (result) =>
       resumeCall(this.#parts.platform.logger, call, () => answer(result)),
     );
   }
@@ -174,10 +176,13 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
   /** Returns whether the assignment has changed. */
   #assign({ assignment, addedFrom }: ConsumerHeartbeatReply): boolean {
     if (assignment === null || assignment === undefined) return false;
-    const { topics: known } = this.#parts.metadata.image();
+    const { metadata, admission } = this.#parts;
+    const { topics: known } = metadata.image();
     const partitions = assignment.topicPartitions.flatMap(({ topicId, partitions: indexes }): MemberTopic[] => {
       const topic = known.get(topicId)?.name;
-      if (topic === undefined) return [];
+      // Members with the same regular expression share its topics, but may have different rights.
+      if (topic === undefined || !admission.permits(this.#caller, 'describe', { kind: 'topic', name: topic }))
+        return [];
       const first = addedFrom?.get(topicId) ?? Infinity;
       const hasAdded = indexes.some((index) => index >= first);
       return [{ topic, topicId, partitions: indexes, ...(hasAdded ? { addedFrom: first } : {}) }];
@@ -272,7 +277,8 @@ function heartbeatOf(request: JoinRequest, memberEpoch: number, assignment: numb
     ...{ groupId, memberId, memberEpoch, rebalanceTimeoutMs },
     instanceId: instanceId === '' ? null : instanceId,
     rackId: rack === '' ? null : rack,
-    subscribedTopicNames: topics,
+    // A member may leave without a right on its topics.
+    subscribedTopicNames: memberEpoch < 0 ? null : topics,
     subscribedTopicRegex: memberEpoch === 0 && topicPattern === '' ? null : topicPattern,
     serverAssignor: null,
     topicPartitions: isCurrent

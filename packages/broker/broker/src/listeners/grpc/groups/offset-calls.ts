@@ -8,6 +8,7 @@ import type {
 } from '@ottla/rpc';
 import type { Caller } from '../../../admission/principal.ts';
 import type { GroupResult } from '../../../services/groups-types.ts';
+import { lacking, type Rights } from '../lacking.ts';
 import type { GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf, itemError, topicReference } from '../proto-values.ts';
 import { coordinatorOf } from './coordinator-node.ts';
@@ -28,10 +29,11 @@ export async function commitOffsets(
   const result = await new Promise<GroupResult<readonly ErrorCode[]>>((resolve) => {
     parts.services.groupOffsets.commit(caller, commit, resolve);
   });
-  if (!result.ok) return { coordinator: await elsewhere(parts, caller, groupId, result.error), offsets: [] };
+  if (!result.ok) return { coordinator: await elsewhere(parts, caller, ['read', groupId], result.error), offsets: [] };
   return {
     offsets: request.offsets.map(({ topic, partition }, index) => {
-      return { topic, partition, error: itemError(result.reply[index] ?? ErrorCode.UNKNOWN_SERVER_ERROR) };
+      const code = result.reply[index] ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+      return { topic, partition, error: itemError(...lacking(parts, caller, code, { topic: ['read', topic] })) };
     }),
   };
 }
@@ -46,19 +48,26 @@ export async function fetchOffsets(
   const result = await new Promise<Fetched>((resolve) => {
     parts.services.groupOffsets.fetch(caller, { groupId, partitions: requested, requireStable }, resolve);
   });
-  if (!result.ok) return { coordinator: await elsewhere(parts, caller, groupId, result.error), offsets: [] };
+  if (!result.ok)
+    return { coordinator: await elsewhere(parts, caller, ['describe', groupId], result.error), offsets: [] };
   return {
-    offsets: result.reply.map(({ offset, leaderEpoch, metadata, error }, index) => {
+    offsets: result.reply.map(({ offset, leaderEpoch, metadata, error: code }, index) => {
       const { topic = '', partition = -1 } = partitions[index] ?? {};
-      return { topic, partition, error: itemError(error), offset, leaderEpoch, metadata };
+      const error = itemError(...lacking(parts, caller, code, { topic: ['describe', topic] }));
+      return { topic, partition, error, offset, leaderEpoch, metadata };
     }),
   };
 }
 
 /** The node to ask instead. Throws if the request failed for another reason. */
-async function elsewhere(parts: GrpcListenerParts, caller: Caller, groupId: string, error: ErrorCode) {
-  if (error !== ErrorCode.NOT_COORDINATOR) throw failureOf(error);
-  const found = await coordinatorOf(parts, caller, groupId);
+async function elsewhere(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  group: NonNullable<Rights['group']>,
+  error: ErrorCode,
+) {
+  if (error !== ErrorCode.NOT_COORDINATOR) throw failureOf(...lacking(parts, caller, error, { group }));
+  const found = await coordinatorOf(parts, caller, group[1]);
   if ('error' in found) throw failureOf(found.error, found.message);
   return found.node;
 }

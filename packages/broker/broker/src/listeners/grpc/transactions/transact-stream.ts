@@ -1,5 +1,5 @@
 /** `Transactions.Transact`: the calls of transactional producers, many on one stream. */
-import { ErrorCode, outcome, type ProtocolOutcome, type RpcServerHandler } from '@ottla/base';
+import { ErrorCode, type ProtocolOutcome, type RpcServerHandler } from '@ottla/base';
 import {
   type CommitOffsetsRequest,
   type TransactRequest,
@@ -8,6 +8,7 @@ import {
 } from '@ottla/rpc';
 import type { ApiMeter } from '../../../measuring/request-metrics.ts';
 import { coordinatorOf } from '../groups/coordinator-node.ts';
+import { lacking } from '../lacking.ts';
 import type { GrpcListenerParts } from '../listener-parts.ts';
 import { itemError, topicReference } from '../proto-values.ts';
 import { RequestStream } from '../request-stream.ts';
@@ -76,9 +77,17 @@ async function commitOffsets(
     { transactionalId, producerId, producerEpoch, verifyOnly: false },
     { groupId, memberId, generation, offsets, instanceId: instanceId === '' ? null : instanceId },
   );
-  if (!result.ok) return refusal(call, outcome(result.error), groupId, 'groups');
+  const { parts, caller } = call;
+  if (!result.ok) {
+    const [code, message] = lacking(parts, caller, result.error, {
+      transactionalId: ['write', transactionalId],
+      group: ['read', groupId],
+    });
+    return refusal(call, { code, message }, groupId, 'groups');
+  }
   const results = commit.offsets.map(({ topic, partition }, index) => {
-    return { topic, partition, error: itemError(result.reply[index] ?? ErrorCode.UNKNOWN_SERVER_ERROR) };
+    const code = result.reply[index] ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+    return { topic, partition, error: itemError(...lacking(parts, caller, code, { topic: ['read', topic] })) };
   });
   return { ...nothing, offsets: results };
 }

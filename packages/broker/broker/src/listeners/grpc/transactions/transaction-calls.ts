@@ -14,6 +14,7 @@ import {
 } from '@ottla/rpc';
 import type { Caller } from '../../../admission/principal.ts';
 import { coordinatorOf } from '../groups/coordinator-node.ts';
+import { lacking, type Rights } from '../lacking.ts';
 import type { GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf } from '../proto-values.ts';
 import { unary } from '../unary-call.ts';
@@ -54,7 +55,7 @@ async function describeTransaction(
   { transactionalId }: DescribeTransactionRequest,
 ): Promise<DescribeTransactionResponse> {
   const result = await parts.services.transactionAdmin.describe(caller, transactionalId);
-  if (!result.ok) return { coordinator: await elsewhere(parts, caller, transactionalId, result.error) };
+  if (!result.ok) return { coordinator: await elsewhere(parts, caller, ['describe', transactionalId], result.error) };
   const topics = [...result.reply.partitions].map(([topic, indexes]) => ({ topic, partitions: [...indexes] }));
   return { transaction: { ...summary(result.reply), topics } };
 }
@@ -66,7 +67,7 @@ async function abortTransaction(
 ): Promise<AbortTransactionResponse> {
   const code = await parts.services.transactionAdmin.abort(caller, transactionalId);
   if (code === ErrorCode.NONE || code === ErrorCode.INVALID_TXN_STATE) return { aborted: code === ErrorCode.NONE };
-  return { coordinator: await elsewhere(parts, caller, transactionalId, code), aborted: false };
+  return { coordinator: await elsewhere(parts, caller, ['write', transactionalId], code), aborted: false };
 }
 
 function summary(transaction: Transaction): TransactionDescription {
@@ -78,11 +79,11 @@ function summary(transaction: Transaction): TransactionDescription {
 async function elsewhere(
   parts: GrpcListenerParts,
   caller: Caller,
-  transactionalId: string,
+  transactionalId: NonNullable<Rights['transactionalId']>,
   error: ErrorCode,
 ): Promise<Node> {
-  if (error !== ErrorCode.NOT_COORDINATOR) throw failureOf(error);
-  const found = await coordinatorOf(parts, caller, transactionalId, 'transactions');
+  if (error !== ErrorCode.NOT_COORDINATOR) throw failureOf(...lacking(parts, caller, error, { transactionalId }));
+  const found = await coordinatorOf(parts, caller, transactionalId[1], 'transactions');
   if ('error' in found) throw failureOf(found.error, found.message);
   return found.node;
 }

@@ -77,6 +77,10 @@ function result(
   if (version < 5) return base;
   const isCreated = what.code === ErrorCode.NONE && own !== undefined;
   const described = isCreated ? listener.services.configs.ofNewTopic(caller, name, own) : [];
+  if (described === undefined) {
+    const hidden = { ...base, topicConfigErrorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED };
+    return version < 7 ? hidden : { ...hidden, topicId };
+  }
   const configs = described.map(({ name: config, value, readOnly, source, sensitive }) => ({
     name: config,
     value: value ?? null,

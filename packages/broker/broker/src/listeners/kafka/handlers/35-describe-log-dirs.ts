@@ -1,4 +1,5 @@
 /** DescribeLogDirs (35), versions 1 to 5: the log directory and its sizes. */
+import { ErrorCode } from '@ottla/base';
 import {
   ApiKey,
   type DescribeLogDirsRequest,
@@ -40,6 +41,8 @@ function partitionsByTopic(
 
 function responseOf(version: number, directory: LogDirectoryDescription): DescribeLogDirsResponseInput {
   const { error, path, topics, freeBytes, volumeBytes } = directory;
+  if (error === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+    return { throttleTimeMs: 0, ...(version < 3 ? {} : { errorCode: error }), results: [] };
   const result = {
     errorCode: error,
     logDir: path,

@@ -30,7 +30,7 @@ export const deleteGroupsHandler: AnyApiHandler = sealed(handler);
 
 function deleteOne(call: KafkaCall, groupId: string): Promise<DeleteGroupsResponse['results'][number]> {
   return new Promise((resolve) => {
-    call.listener.services.groups.ask(call.caller, 'delete', { groupId }, (result) =>
+    call.listener.services.groups.delete(call.caller, groupId, (result) =>
       resolve({ groupId, errorCode: result.ok ? result.reply : result.error }),
     );
   });

@@ -42,7 +42,11 @@ async function elect(call: KafkaCall, request: ElectLeadersRequest): Promise<Ele
     all.map((partition) => ({ topic, partition })),
   );
   const elected = await call.listener.services.replicas.electLeaders(call.caller, { election, partitions });
-  if ('code' in elected) return responseOf(call.version, elected.code, []);
+  if ('code' in elected) {
+    // Version 0 has no error of the whole response.
+    const refused = (partitions ?? []).map((partition) => ({ ...partition, outcome: elected }));
+    return responseOf(call.version, elected.code, refused);
+  }
   return responseOf(call.version, ErrorCode.NONE, elected);
 }
 

@@ -18,18 +18,14 @@ const handler: ApiHandler<DescribeClientQuotasRequest, DescribeClientQuotasRespo
   encode: encodeDescribeClientQuotasResponse,
   handle(call, request, answer) {
     const conditions = conditionsOf(request);
-    if ('code' in conditions) {
-      answer(refused(conditions));
-      return;
+    const all = 'code' in conditions ? [] : conditions.all;
+    const found = call.listener.services.quotas.describe(call.caller, all, request.strict);
+    if ('code' in found) answer(refused(found));
+    else if ('code' in conditions) answer(refused(conditions));
+    else {
+      const entries = conditions.ofAddresses ? [] : found.quotas.map(entryOf);
+      answer({ throttleTimeMs: 0, errorCode: 0, errorMessage: '', entries });
     }
-    const found = conditions.ofAddresses
-      ? { quotas: [] }
-      : call.listener.services.quotas.describe(call.caller, conditions.all, request.strict);
-    answer(
-      'code' in found
-        ? refused(found)
-        : { throttleTimeMs: 0, errorCode: 0, errorMessage: '', entries: found.quotas.map(entryOf) },
-    );
   },
 };
 

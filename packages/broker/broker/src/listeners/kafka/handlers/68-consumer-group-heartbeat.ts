@@ -25,7 +25,7 @@ const handler: ApiHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatR
     }
     const { clientId, host } = call.caller;
     const input = { request, clientId: clientId ?? '', clientHost: `/${host}` };
-    const cancel = call.listener.services.groups.ask(call.caller, 'consumerHeartbeat', input, (result) =>
+    const cancel = call.listener.services.groups.heartbeat(call.caller, input, (result) =>
       call.resume(() => answer(result.ok ? result.reply : refused(asInKafka(result.error)))),
     );
     call.whenGone(cancel);

@@ -21,7 +21,7 @@ const handler: ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeRes
     const described: ConsumerGroupDescribeResponseDescribedGroupInput[] = [];
     // The coordinator answers immediately.
     for (const groupId of groupIds)
-      groups.ask(call.caller, 'describeConsumers', { groupId }, (result) => {
+      groups.describeConsumers(call.caller, groupId, (result) => {
         if (!result.ok) described.push(failed(groupId, result.error));
         else if (result.reply === undefined) described.push(failed(groupId, ErrorCode.GROUP_ID_NOT_FOUND));
         else if (!includeAuthorizedOperations) described.push(result.reply);

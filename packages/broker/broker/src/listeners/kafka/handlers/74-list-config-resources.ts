@@ -32,13 +32,13 @@ const typesWithoutResources: readonly number[] = [8, 16];
 const knownTypes: ReadonlySet<number> = new Set([...Object.values(ConfigResourceType), ...typesWithoutResources]);
 
 function list(call: KafkaCall, request: ListConfigResourcesRequest): ListConfigResourcesResponseInput {
+  const found = call.listener.services.configs.resources(call.caller);
+  if ('code' in found) return { throttleTimeMs: 0, errorCode: found.code, configResources: [] };
   if (call.version === 0) return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, configResources: [] };
   const { resourceTypes } = request;
   if (resourceTypes.some((type) => !knownTypes.has(type)))
     return { throttleTimeMs: 0, errorCode: ErrorCode.UNSUPPORTED_VERSION, configResources: [] };
   const wanted = resourceTypes.length === 0 ? knownTypes : new Set(resourceTypes);
-  const found = call.listener.services.configs.resources(call.caller);
-  if ('code' in found) return { throttleTimeMs: 0, errorCode: found.code, configResources: [] };
   return {
     throttleTimeMs: 0,
     errorCode: ErrorCode.NONE,

@@ -1,0 +1,170 @@
+/** The flags of `ottla acl` that select resources and operations, and the rights that they stand for. */
+import { isIP } from 'node:net';
+import type { Acl, AclOperation, AclResourceType } from '@ottla/admin';
+import { spellingAdvice } from '@ottla/base';
+import { type Command, InvalidArgumentError } from 'commander';
+import { UsageError } from '../usage-error.ts';
+import type { ClientFlags } from './client-options.ts';
+
+const namedTypes = ['topic', 'group', 'transactionalId', 'key', 'lock', 'election', 'subject'] as const;
+
+export interface AclFlags
+  extends ClientFlags,
+    Readonly<Partial<Record<(typeof namedTypes)[number], readonly string[]>>> {
+  readonly cluster?: boolean;
+  readonly prefix?: boolean;
+  readonly operation?: readonly AclOperation[];
+  readonly producer?: boolean;
+  readonly consumer?: boolean;
+  readonly deny?: boolean;
+  readonly host?: readonly string[];
+}
+
+export type Target = Pick<Acl, 'resourceType' | 'resourceName' | 'pattern'>;
+export type Right = Target & Pick<Acl, 'operation'>;
+
+const configs = ['describeConfigs', 'alterConfigs'] as const;
+
+/** The operations that have an effect on each type of resource. */
+const operationsOf: Readonly<Record<AclResourceType, readonly AclOperation[]>> = {
+  topic: ['read', 'write', 'create', 'delete', 'alter', 'describe', ...configs],
+  group: ['read', 'delete', 'describe', ...configs],
+  transactionalId: ['write', 'describe'],
+  cluster: ['create', 'delete', 'alter', 'describe', ...configs, 'clusterAction', 'idempotentWrite'],
+  key: ['read', 'write', 'delete', 'describe'],
+  lock: ['write', 'describe'],
+  election: ['write', 'describe'],
+  subject: ['read', 'write', 'delete', 'describe', ...configs],
+  delegationToken: [],
+  user: [],
+};
+const operations: readonly AclOperation[] = ['all', ...new Set(Object.values(operationsOf).flat())];
+
+type Role = Readonly<Partial<Record<AclResourceType, readonly AclOperation[]>>>;
+
+/** The operations on topics, groups and transactional ids are those that `kafka-acls` grants. */
+const roles: Readonly<Record<'producer' | 'consumer', Role>> = {
+  producer: {
+    topic: ['write', 'describe', 'create'],
+    transactionalId: ['write', 'describe'],
+    subject: ['read', 'write'],
+  },
+  consumer: { topic: ['read', 'describe'], group: ['read'], subject: ['read'] },
+};
+
+/** Adds the flags that name resources. Each may be repeated. */
+export function resourceOptions(command: Command): Command {
+  const names = (text: string, before: readonly string[] = []): readonly string[] => {
+    if (text === '') throw new InvalidArgumentError("it is empty; '*' means all");
+    return [...before, text];
+  };
+  return command
+    .option('--topic <name>', "a topic, or '*' for all; each of these flags may be repeated", names)
+    .option('--group <id>', 'a consumer group', names)
+    .option('--transactional-id <id>', 'a transactional id', names)
+    .option('--key <path>', 'a coordination key', names)
+    .option('--lock <name>', 'a lock', names)
+    .option('--election <name>', 'an election', names)
+    .option('--subject <name>', 'a subject of the schema registry', names)
+    .option('--cluster', 'the cluster');
+}
+
+/** Adds the flags that name operations and hosts. */
+export function rightOptions(command: Command): Command {
+  return resourceOptions(command)
+    .option('--producer', 'write and create the topics, register their schemas, use the transactional ids')
+    .option('--consumer', 'read the topics and their schemas, join the groups')
+    .option('--operation <name>', `several separated by commas: ${operations.map(dashed).join(', ')}`, operationsFrom)
+    .option('--host <address>', 'for clients at this IP address', hostsFrom);
+}
+
+/** Accepts `describe-configs`, and the spellings of Kafka: `DescribeConfigs`, `DESCRIBE_CONFIGS`. */
+function operationsFrom(text: string, before: readonly AclOperation[] = []): readonly AclOperation[] {
+  const named = text.split(',').map((name) => {
+    const found = operations.find((one) => one.toLowerCase() === name.toLowerCase().replace(/[\s_-]/g, ''));
+    if (found !== undefined) return found;
+    const known = operations.map(dashed);
+    throw new InvalidArgumentError(`the operations are ${known.join(', ')}. ${spellingAdvice(name, known)}`);
+  });
+  return [...before, ...named];
+}
+
+function hostsFrom(text: string, before: readonly string[] = []): readonly string[] {
+  if (text === '*' || isIP(text) !== 0) return [...before, text];
+  throw new InvalidArgumentError('it must be one IP address, such as 10.0.0.7; names and ranges never match');
+}
+
+/** The resources of the flags. */
+export function targetsOf(flags: AclFlags): readonly Target[] {
+  const pattern = flags.prefix === true ? 'prefixed' : 'literal';
+  const named = namedTypes.flatMap((resourceType) =>
+    (flags[resourceType] ?? []).map((resourceName): Target => ({ resourceType, resourceName, pattern })),
+  );
+  if (flags.cluster !== true) return named;
+  return [...named, { resourceType: 'cluster', resourceName: 'kafka-cluster', pattern: 'literal' }];
+}
+
+/** Throws for a name that no resource of its type can have, because such a rule would have no effect. */
+export function checkNames(targets: readonly Target[]): void {
+  for (const { resourceType, resourceName: name, pattern } of targets) {
+    if (name === '*' && pattern === 'literal') continue;
+    if (name.endsWith('*'))
+      throw new UsageError(
+        `"${name}" is no pattern; write the beginning of the names and --prefix, or '*' alone for all`,
+      );
+    if (resourceType === 'key' && !name.startsWith('/'))
+      throw new UsageError(`paths of keys begin with a slash; use "/${name}"`);
+    if (resourceType === 'key' && name.endsWith('/') && pattern === 'literal')
+      throw new UsageError(`no key ends with a slash; add --prefix for all keys below ${name}`);
+    if (resourceType === 'topic' && !/^[\w.-]+$/.test(name))
+      throw new UsageError(`no topic can be named "${name}"; repeat --topic for several topics`);
+  }
+}
+
+/** Whether the flags name operations. */
+export function hasOperations({ producer, consumer, operation }: AclFlags): boolean {
+  return producer === true || consumer === true || operation !== undefined;
+}
+
+/** The rights of the flags, each once. Throws if a resource or an operation would be left out. */
+export function rightsOf(flags: AclFlags): readonly Right[] {
+  const targets = targetsOf(flags);
+  if (targets.length === 0) throw new UsageError('name a resource, for example with --topic, --group or --cluster');
+  if (!hasOperations(flags)) throw new UsageError('choose the rights: --producer, --consumer or --operation');
+  const chosen = (['producer', 'consumer'] as const).filter((role) => flags[role] === true).map((role) => roles[role]);
+  const ofRoles = (type: AclResourceType): readonly AclOperation[] => chosen.flatMap((role) => role[type] ?? []);
+  const rights = targets.flatMap((target) => {
+    const possible = operationsOf[target.resourceType];
+    const named = (flags.operation ?? []).filter((one) => one === 'all' || possible.includes(one));
+    const all = [...new Set([...ofRoles(target.resourceType), ...named])];
+    if (all.length > 0) return all.map((operation) => ({ ...target, operation }));
+    throw new UsageError(
+      `--${dashed(target.resourceType)} needs --operation with one of ${possible.map(dashed).join(', ')}`,
+    );
+  });
+  const unused = flags.operation?.find((named) => !rights.some(({ operation }) => operation === named));
+  if (unused !== undefined) throw new UsageError(`the operation ${dashed(unused)} has no effect on these resources`);
+  const ofSchemas = [...new Set(ofRoles('subject'))];
+  return [
+    ...rights,
+    ...targets.flatMap(subjectsOf).flatMap((subject) => ofSchemas.map((operation) => ({ ...subject, operation }))),
+  ];
+}
+
+/** The single operations that `all` stands for. */
+export function singleRights(right: Right): readonly Right[] {
+  if (right.operation !== 'all') return [right];
+  return operationsOf[right.resourceType].map((operation) => ({ ...right, operation }));
+}
+
+/** The subjects under which serializers register the schemas of a topic. */
+function subjectsOf({ resourceType, resourceName, pattern }: Target): readonly Target[] {
+  if (resourceType !== 'topic') return [];
+  const suffixes = pattern === 'prefixed' || resourceName === '*' ? [''] : ['-key', '-value'];
+  return suffixes.map((suffix) => ({ resourceType: 'subject', resourceName: resourceName + suffix, pattern }));
+}
+
+/** `describeConfigs` as it is typed: `describe-configs`. */
+export function dashed(name: string): string {
+  return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+}

@@ -1,0 +1,155 @@
+/** The ACLs part of the admin client. */
+import { nameOfValue } from '@ottla/base';
+import {
+  errorOfItem,
+  InvalidOptionError,
+  listArgument,
+  objectArgument,
+  RequestFailedError,
+  shown,
+  textArgument,
+} from '@ottla/client-core';
+import {
+  AccessReason,
+  AclOperation,
+  AclPattern,
+  AclPermission,
+  AclResourceType,
+  aclsService,
+  type Acl as WireAcl,
+} from '@ottla/rpc';
+import type { AccessDecision, AccessQuestion, Acl, AclFilter, NewAcl } from './acl-types.ts';
+import type { Call } from './call.ts';
+import { aclFiltersPerCallMax, aclsPerCallMax } from './limits.ts';
+import { isNotHere } from './not-here.ts';
+
+/** Lists, creates and deletes ACLs, and explains decisions. */
+export class AclAdmin {
+  readonly #call: Call;
+
+  constructor(call: Call) {
+    this.#call = call;
+  }
+
+  /** Creates ACLs; existing ones are no error. Rejects if one of them is refused; the others may exist then. */
+  async create(acls: readonly NewAcl[]): Promise<void> {
+    const all = listArgument('acls', acls).map((acl) => withDefaults(wireAcl(acl)));
+    const about = 'create ACLs';
+    for (let at = 0; at < all.length; at += aclsPerCallMax) {
+      const request = { acls: all.slice(at, at + aclsPerCallMax) };
+      const { results } = await this.#call(aclsService.createAcls, request, about, (answer) =>
+        isNotHere(answer.results),
+      );
+      for (const { error } of results) if (error !== undefined) throw errorOfItem(error, about);
+    }
+  }
+
+  /** Deletes the ACLs that match at least one filter, and returns them. The filter `{}` deletes all ACLs. */
+  async delete(filters: readonly AclFilter[]): Promise<readonly Acl[]> {
+    const all = listArgument('filters', filters).map(wireAcl);
+    const about = 'delete ACLs';
+    const deleted: Acl[] = [];
+    for (let at = 0; at < all.length; at += aclFiltersPerCallMax) {
+      const request = { filters: all.slice(at, at + aclFiltersPerCallMax) };
+      const { results } = await this.#call(aclsService.deleteAcls, request, about, (answer) =>
+        isNotHere(answer.results),
+      );
+      for (const { error, acls } of results) {
+        if (error !== undefined) throw errorOfItem(error, about);
+        for (const acl of acls) deleted.push(aclOf(acl));
+      }
+    }
+    return deleted;
+  }
+
+  /** The ACLs that match the filter, grouped by resource. */
+  async list(filter: AclFilter = {}): Promise<readonly Acl[]> {
+    const found: Acl[] = [];
+    const request = { filter: wireAcl(filter), page: '' };
+    do {
+      const { acls, nextPage } = await this.#call(aclsService.listAcls, request, 'list the ACLs');
+      found.push(...acls.map(aclOf));
+      request.page = nextPage;
+    } while (request.page !== '');
+    return found;
+  }
+
+  /** Whether a node allows a user an operation, and which rule decides that. */
+  async check(question: AccessQuestion): Promise<AccessDecision> {
+    const { allowed, reason, acl } = await this.#call(aclsService.checkAccess, wireAcl(question), 'check a right');
+    return { allowed, reason: known(AccessReason, reason), acl: acl && aclOf(acl) };
+  }
+}
+
+/** Each generated enum has these members. */
+const noValues = ['unspecified', 'unrecognized'] as const;
+type NoValue = (typeof noValues)[number];
+
+const fields = ['principal', 'permission', 'operation', 'resourceType', 'resourceName', 'pattern', 'host'];
+
+/** Throws an `InvalidOptionError`. A misspelt or empty field must not become a filter that matches more. */
+function wireAcl(given: AclFilter): WireAcl {
+  const acl = objectArgument('an ACL', given, `an object with ${fields.join(', ')}`);
+  const unknown = Object.keys(acl).find((name) => !fields.includes(name));
+  if (unknown !== undefined)
+    throw new InvalidOptionError(`an ACL has no field ${JSON.stringify(unknown)}; it has ${fields.join(', ')}`);
+  const principal = textOf('principal', acl.principal);
+  return {
+    principal: principal === '' || principal.startsWith('User:') ? principal : `User:${principal}`,
+    permission: numberOf('permission', AclPermission, acl.permission),
+    operation: numberOf('operation', AclOperation, acl.operation),
+    resourceType: numberOf('resourceType', AclResourceType, acl.resourceType),
+    resourceName: textOf('resourceName', acl.resourceName),
+    pattern: numberOf('pattern', AclPattern, acl.pattern),
+    host: textOf('host', acl.host),
+  };
+}
+
+function withDefaults(acl: WireAcl): WireAcl {
+  const { permission, pattern, host } = acl;
+  return {
+    ...acl,
+    permission: permission === AclPermission.unspecified ? AclPermission.allow : permission,
+    pattern: pattern === AclPattern.unspecified ? AclPattern.literal : pattern,
+    host: host === '' ? '*' : host,
+  };
+}
+
+function textOf(field: string, value: string | undefined): string {
+  if (value === undefined) return '';
+  textArgument(`the ${field} of an ACL`, value);
+  if (value === '') throw new InvalidOptionError(`the ${field} of an ACL is empty; * means all`);
+  return value;
+}
+
+function numberOf<Value extends number>(
+  field: string,
+  table: Readonly<Record<string, Value>>,
+  name: string | undefined,
+): Value | 0 {
+  if (name === undefined) return 0;
+  const names = Object.keys(table).filter((one) => !noValues.includes(one as NoValue));
+  const value = names.includes(name) ? table[name] : undefined;
+  if (value === undefined)
+    throw new InvalidOptionError(`the ${field} of an ACL is ${shown(name)}; it must be one of ${names.join(', ')}`);
+  return value;
+}
+
+function aclOf({ principal, permission, operation, resourceType, resourceName, pattern, host }: WireAcl): Acl {
+  return {
+    principal,
+    permission: known(AclPermission, permission),
+    operation: known(AclOperation, operation),
+    resourceType: known(AclResourceType, resourceType),
+    resourceName,
+    pattern: pattern === AclPattern.prefixed ? 'prefixed' : 'literal',
+    host,
+  };
+}
+
+function known<Name extends string>(table: Readonly<Record<Name, number>>, value: number): Exclude<Name, NoValue> {
+  const name = nameOfValue(table, value);
+  if (name === undefined || noValues.includes(name as NoValue))
+    throw new RequestFailedError(`an ACL has a value that only a later version of this client knows`);
+  return name as Exclude<Name, NoValue>;
+}
