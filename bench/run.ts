@@ -7,6 +7,7 @@ import { writeDocuments } from './report/documents.ts';
 import type { BenchRun } from './report/result.ts';
 import { currentCommit, sourceDigest } from './report/sources.ts';
 import { resultText } from './report/text.ts';
+import { aclsScenario } from './scenarios/acls.ts';
 import { commitsScenario } from './scenarios/commits.ts';
 import { compactionScenario } from './scenarios/compaction.ts';
 import { consumeScenario } from './scenarios/consume.ts';
@@ -42,6 +43,7 @@ const scenarios: readonly Scenario[] = [
   sessionsScenario,
   commitsScenario,
   groupsScenario,
+  aclsScenario,
   soakScenario,
 ];
 

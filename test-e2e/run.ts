@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { startNodeProcess } from './lib/node-process.ts';
 import { type Found, findProcessFiles, findSpace } from './lib/requirements.ts';
 import { summaryOf, type Verdict } from './lib/verdict.ts';
+import { aclToolFlags, runAclTool } from './suites/acl-tool.ts';
 import { runBesideKafka } from './suites/beside-kafka.ts';
 import { runBigLog } from './suites/big-log.ts';
 import { runChaos } from './suites/chaos.ts';
@@ -74,7 +75,15 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
     runBesideKafka({
       firstSeed: Number(process.env['OTTLA_E2E_SEED'] ?? 1),
       requests: Number(process.env['OTTLA_E2E_KAFKA_REQUESTS'] ?? 20_000),
+      hasAcls: false,
     }),
+  'beside-kafka-acls': () =>
+    runBesideKafka({
+      firstSeed: Number(process.env['OTTLA_E2E_SEED'] ?? 1),
+      requests: Number(process.env['OTTLA_E2E_KAFKA_REQUESTS'] ?? 3_000),
+      hasAcls: true,
+    }),
+  'acl-tool': () => onNode(runAclTool, aclToolFlags),
   limits: () => ifFound(findProcessFiles(), runLimits),
   kill: runKill,
   cluster: runCluster,

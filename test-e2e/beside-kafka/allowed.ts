@@ -4,7 +4,7 @@
  * `missing`: `` `results.configs[flush.ms].value: "1" → "2"` ``. Brackets may have several elements, each of which must
  * occur, or `*`. The path `*` is the whole response.
  */
-import { cases } from './cases.ts';
+import { cases, withAcls } from './cases.ts';
 import type { Difference } from './differences.ts';
 import type { Finding, HistoryResult } from './history.ts';
 
@@ -27,13 +27,16 @@ export interface Allowed {
 const header = /^\| API \| versions \| case \| difference \| reason \|$/;
 
 /** Reads the table. Throws for a row with a wrong format. */
-export function readAllowed(document: string): Allowed[] {
+export function readAllowed(document: string, hasAcls: boolean): Allowed[] {
   const lines = document.split('\n');
   const start = lines.findIndex((line) => header.test(line));
   if (start < 0) throw new Error('there is no table with the columns API, versions, case, difference, reason');
   const rows = lines.slice(start + 2);
   const end = rows.findIndex((line) => !line.startsWith('|'));
-  return rows.slice(0, end < 0 ? rows.length : end).flatMap(readRow);
+  return rows
+    .slice(0, end < 0 ? rows.length : end)
+    .filter((row) => hasAcls || !row.includes(`| ${withAcls} |`))
+    .flatMap(readRow);
 }
 
 function readRow(line: string): Allowed[] {

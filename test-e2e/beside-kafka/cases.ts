@@ -2,9 +2,13 @@
 
 type Structure = Readonly<Record<string, unknown>>;
 
+/** Rows of this case apply only to histories with random ACLs. */
+export const withAcls = 'with ACLs';
+
 /** Whether a request is of the kind. */
 export const cases: ReadonlyMap<string, (request: Structure) => boolean> = new Map([
   ['any', () => true],
+  [withAcls, () => true],
   ['a partition twice', (request: Structure) => isRepeated(partitionsOf(request))],
   ['a resource of an unknown type', (request: Structure) => listAt(request, 'resources').some(isOfUnknownType)],
   ['null as records', (request: Structure) => recordsOf(request).includes(null)],

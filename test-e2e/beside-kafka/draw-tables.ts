@@ -5,6 +5,7 @@
  */
 
 import { encodeConsumerProtocolSubscription, Writer } from '@ottla/kafka-protocol';
+import { drawAcl, drawFilter } from './acls.ts';
 import { configEntry, configNames, resource } from './config-draws.ts';
 import type { Draws } from './draws.ts';
 
@@ -145,6 +146,21 @@ const table: Readonly<Record<string, Draw>> = {
   'AlterPartitionReassignments.topics.partitions': undefinedDraw,
   'AlterPartitionReassignments.topics.partitions.replicas[]': among([1], [1], [1], null, [2], [], [1, 1]),
   'ListPartitionReassignments.topics.name': topic,
+
+  'CreateAcls.creations': drawAcl,
+  /** Kafka lists an ACL under each filter that matches it, so there is only one. */
+  'DeleteAcls.filters[]': (draws) => [drawFilter(draws)],
+  ...Object.fromEntries(
+    [
+      'resourceTypeFilter',
+      'resourceNameFilter',
+      'patternTypeFilter',
+      'principalFilter',
+      'hostFilter',
+      'operation',
+      'permissionType',
+    ].map((field): [string, Draw] => [`DescribeAcls.${field}`, (draws) => drawFilter(draws)[field]]),
+  ),
 
   'DescribeLogDirs.topics.partitions': partition,
 

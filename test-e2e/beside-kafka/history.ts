@@ -6,6 +6,7 @@
 import { ApiKey, type JoinGroupResponse } from '@ottla/kafka-protocol';
 import { createSeededRandomness } from '@ottla/testing';
 import { sleep } from '../lib/processes.ts';
+import { addressOf, randomAcls, removalOf } from './acls.ts';
 import { cases } from './cases.ts';
 import { type Difference, differencesOf } from './differences.ts';
 import { Draws } from './draws.ts';
@@ -23,6 +24,8 @@ export interface Stage {
   readonly settling: Settling;
   /** The base of the timestamps of records, for all histories of a run. */
   readonly timeMs: number;
+  /** Whether the brokers enforce ACLs, and each history has random ones. */
+  readonly hasAcls: boolean;
 }
 
 /** The versions of an API that Ottla supports and the schema has. */
@@ -75,6 +78,8 @@ const changing: ReadonlySet<number> = new Set([
   ApiKey.AlterPartitionReassignments,
   ApiKey.IncrementalAlterConfigs,
   ApiKey.AlterClientQuotas,
+  ApiKey.CreateAcls,
+  ApiKey.DeleteAcls,
   ...groupChanges,
 ]);
 /** Changes that are in effect at their response, because they do not change the metadata. */
@@ -139,6 +144,8 @@ class History implements HistoryResult {
   readonly #draws: Draws;
   readonly #kafka: Peer;
   readonly #ottla: Peer;
+  /** The address of a history with ACLs. */
+  readonly #from: string | undefined;
   #step = 0;
 
   constructor(stage: Stage, seed: number, time: number) {
@@ -146,13 +153,16 @@ class History implements HistoryResult {
     this.#seed = seed;
     const prefix = `beside-${stage.timeMs}-${time}-${String(seed).padStart(8, '0')}-`;
     this.#draws = new Draws(createSeededRandomness(seed), prefix, stage.timeMs);
-    this.#kafka = new Peer('Kafka', stage.kafkaPort);
-    this.#ottla = new Peer('Ottla', stage.ottlaPort);
+    this.#from = stage.hasAcls ? addressOf(seed, time) : undefined;
+    this.#kafka = new Peer('Kafka', stage.kafkaPort, this.#from);
+    this.#ottla = new Peer('Ottla', stage.ottlaPort, this.#from);
   }
 
   async play(): Promise<void> {
-    for (const ask of this.#beginning()) await this.#compare(ask);
+    for (const ask of this.#beginning()) await this.#compare({ ...ask, isAdmin: true });
+    if (this.#from !== undefined) await this.#compare(randomAcls(this.#draws, this.#from));
     await this.#playRandom();
+    if (this.#from !== undefined) return;
     for (const ask of rareRequests(this.#seed, this.#draws.name(rareTopic))) await this.#compare(ask);
   }
 
@@ -254,7 +264,8 @@ class History implements HistoryResult {
     for (const peer of [this.#kafka, this.#ottla]) {
       const topicNames = [...peer.topicIds.keys()];
       const request = { topicNames, topics: [], timeoutMs: 20_000 };
-      if (topicNames.length > 0) await peer.ask({ key: ApiKey.DeleteTopics, version: 5, request });
+      if (topicNames.length > 0) await peer.ask({ key: ApiKey.DeleteTopics, version: 5, request, isAdmin: true });
+      if (this.#from !== undefined) await peer.ask(removalOf(this.#draws, this.#from));
       peer.close();
     }
   }

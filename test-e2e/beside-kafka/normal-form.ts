@@ -34,6 +34,8 @@ const present =
   (word: string, isPresent: (value: unknown) => boolean): Rule =>
   (value) =>
     isPresent(value) ? word : value;
+const unordered: Rule = (value, reading) =>
+  (normalForm(value, reading) as unknown[]).sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
 const isText = (value: unknown): boolean => typeof value === 'string' && value !== '';
 const isPositive = (value: unknown): boolean => typeof value === 'number' && value > 0;
 
@@ -77,8 +79,11 @@ const rules: Readonly<Record<string, Rule>> = {
   'DescribeQuorum.highWatermark': present('a position', isPositive),
   'DescribeQuorum.leaderEpoch': present('an epoch', isPositive),
   // Kafka returns refused topics in any order.
-  'DeleteTopics.responses': (value, reading) =>
-    (normalForm(value, reading) as unknown[]).sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1)),
+  'DeleteTopics.responses': unordered,
+  // ACLs have no order.
+  'DescribeAcls.resources': unordered,
+  acls: unordered,
+  matchingAcls: unordered,
   // The parts of a quota's entity have no order.
   entity: (value, reading) => (normalForm(value, reading) as unknown[]).map((part) => JSON.stringify(part)).sort(),
   // Null and an empty list both mean that there are none.

@@ -23,6 +23,8 @@ export interface Ask {
   readonly version: number;
   /** Its leaves may be functions of the peer. */
   readonly request: unknown;
+  /** Sent from 127.0.0.1, also if the peer has another address. */
+  readonly isAdmin?: boolean;
 }
 
 /** An id and an epoch from InitProducerId. */
@@ -34,6 +36,7 @@ export interface KnownProducer {
 const answerBytesMax = 1 << 27;
 const answerMsMax = 15_000;
 const clientId = 'beside-kafka';
+const adminAddress = '127.0.0.1';
 
 export class Peer {
   readonly name: 'Kafka' | 'Ottla';
@@ -46,17 +49,22 @@ export class Peer {
   generation = 0;
   /** The latest fetch session; 0 without one. */
   sessionId = 0;
-  #connection: Connection | undefined;
+  readonly #from: string;
+  /** By local address. */
+  readonly #connections = new Map<string, Connection>();
 
-  constructor(name: 'Kafka' | 'Ottla', port: number) {
+  constructor(name: 'Kafka' | 'Ottla', port: number, from: string = adminAddress) {
+    this.#from = from;
     this.name = name;
     this.port = port;
   }
 
   /** Sends a request and returns its result. */
-  async ask({ key, version, request }: Ask): Promise<Outcome> {
-    const connection = this.#connection?.isClosed === false ? this.#connection : await Connection.open(this.port);
-    this.#connection = connection;
+  async ask({ key, version, request, isAdmin = false }: Ask): Promise<Outcome> {
+    const from = isAdmin ? adminAddress : this.#from;
+    const known = this.#connections.get(from);
+    const connection = known?.isClosed === false ? known : await Connection.open(this.port, from);
+    this.#connections.set(from, connection);
     const resolved = resolveFor(this, request);
     const frame = await connection.ask(key, version, resolved, isSilent(key, resolved));
     if (typeof frame === 'string') return { kind: frame };
@@ -70,16 +78,16 @@ export class Peer {
 
   /** Sends a request that must succeed. */
   async need<Answer>(key: number, version: number, request: unknown): Promise<Answer> {
-    let outcome = await this.ask({ key, version, request });
+    let outcome = await this.ask({ key, version, request, isAdmin: true });
     // The broker may have closed the connection because of the previous requests.
-    if (outcome.kind === 'closed') outcome = await this.ask({ key, version, request });
+    if (outcome.kind === 'closed') outcome = await this.ask({ key, version, request, isAdmin: true });
     if (outcome.kind === 'answered') return outcome.answer as Answer;
     throw new Error(`${this.name} did not answer API ${key} version ${version}: ${JSON.stringify(outcome)}`);
   }
 
   close(): void {
-    this.#connection?.socket.destroy();
-    this.#connection = undefined;
+    for (const { socket } of this.#connections.values()) socket.destroy();
+    this.#connections.clear();
   }
 }
 
@@ -116,9 +124,9 @@ class Connection {
     });
   }
 
-  static open(port: number): Promise<Connection> {
+  static open(port: number, localAddress: string): Promise<Connection> {
     return new Promise((resolve, reject) => {
-      const socket = connect({ host: '127.0.0.1', port });
+      const socket = connect({ host: '127.0.0.1', port, localAddress });
       socket.once('error', reject);
       socket.once('connect', () => resolve(new Connection(socket)));
     });

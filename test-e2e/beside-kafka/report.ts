@@ -53,12 +53,12 @@ export class Report {
   }
 
   /** One text for each kind of difference, the most frequent first. */
-  problems(): string[] {
-    return [...this.#kinds.values()].sort((one, other) => other.count - one.count).map(textOf);
+  problems(suite: string): string[] {
+    return [...this.#kinds.values()].sort((one, other) => other.count - one.count).map((kind) => textOf(kind, suite));
   }
 }
 
-function textOf({ title, example, versions, count }: Kind): string {
+function textOf({ title, example, versions, count }: Kind, suite: string): string {
   const { seed, step, version, request, outcomes } = example;
   const [kafka, ottla] = outcomes;
   return [
@@ -66,7 +66,7 @@ function textOf({ title, example, versions, count }: Kind): string {
     `  request ${step} of seed ${seed}, version ${version}: ${shortJson(request)}`,
     `  Kafka: ${shortOutcome(kafka)}`,
     `  Ottla: ${shortOutcome(ottla)}`,
-    `  again: OTTLA_E2E_SEED=${seed} OTTLA_E2E_KAFKA_REQUESTS=1 npm run e2e -- beside-kafka`,
+    `  again: OTTLA_E2E_SEED=${seed} OTTLA_E2E_KAFKA_REQUESTS=1 npm run e2e -- ${suite}`,
   ].join('\n');
 }
 

@@ -7,6 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ApiKey, apis } from '@ottla/kafka-protocol';
+import { aclKeys, aclSettings, closeForOthers } from '../beside-kafka/acls.ts';
 import { type Allowed, type Evaluated, evaluated, readAllowed } from '../beside-kafka/allowed.ts';
 import { playHistory, type ServedVersions, type Stage } from '../beside-kafka/history.ts';
 import { Peer } from '../beside-kafka/peer.ts';
@@ -25,6 +26,8 @@ export interface BesideKafkaOptions {
   readonly firstSeed: number;
   /** Histories are run until this number of requests was sent to each broker. */
   readonly requests: number;
+  /** Both brokers enforce ACLs, and each history has random ones. */
+  readonly hasAcls: boolean;
 }
 
 const historiesAtOnce = 12;
@@ -67,26 +70,37 @@ export async function runBesideKafka(options: BesideKafkaOptions): Promise<Verdi
   }
   const folder = mkdtempSync(join(tmpdir(), 'ottla-beside-'));
   try {
-    return await withBoth(kafka.found, folder, (stage) => compareAll(stage, options));
+    return await withBoth(kafka.found, folder, options.hasAcls, (stage) => compareAll(stage, options));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-async function withBoth(classPath: string, folder: string, use: (stage: Stage) => Promise<Verdict>): Promise<Verdict> {
-  const flags = commonSettings.flatMap((setting) => ['--set', setting]);
+async function withBoth(
+  classPath: string,
+  folder: string,
+  hasAcls: boolean,
+  use: (stage: Stage) => Promise<Verdict>,
+): Promise<Verdict> {
+  const more = hasAcls ? aclSettings : [];
+  const flags = [...commonSettings, ...more].flatMap((setting) => ['--set', setting]);
   const ottla = await startNodeProcess({ dataDir: join(folder, 'ottla'), flags });
   const kafka =
-    runningKafka() ?? (await startKafkaProcess({ classPath, folder, heapMegabytes, settings: kafkaSettings }));
+    runningKafka() ??
+    (await startKafkaProcess({ classPath, folder, heapMegabytes, settings: [...kafkaSettings, ...more] }));
   try {
     const peers = [new Peer('Kafka', kafka.port), new Peer('Ottla', ottla.ports.kafka)] as const;
     await Promise.race([untilReady(peers[0]), kafka.ended]);
+    if (hasAcls) await Promise.all(peers.map(closeForOthers));
     const settling = new Settling(peers[0]);
     await settling.begin();
     await Promise.all(peers.map(untilCoordinating));
-    const served = await servedBy(peers[1]);
+    const served = (await servedBy(peers[1])).filter(({ key }) => hasAcls || !aclKeys.has(key));
     const ports = { kafkaPort: kafka.port, ottlaPort: ottla.ports.kafka };
-    const verdict = await Promise.race([use({ ...ports, apis: served, settling, timeMs: Date.now() }), kafka.ended]);
+    const verdict = await Promise.race([
+      use({ ...ports, apis: served, settling, hasAcls, timeMs: Date.now() }),
+      kafka.ended,
+    ]);
     for (const peer of peers) peer.close();
     if (verdict.problems.length > 0) tellOutput(ottla);
     return verdict;
@@ -112,8 +126,8 @@ function runningKafka(): Pick<KafkaProcess, 'port' | 'ended' | 'stop'> | undefin
   return { port: Number(port), ended: new Promise<never>(() => undefined), stop: () => Promise.resolve() };
 }
 
-async function compareAll(stage: Stage, { firstSeed, requests }: BesideKafkaOptions): Promise<Verdict> {
-  const allowed = readAllowed(readFileSync(join(root, 'docs/reference/kafka-compatibility.md'), 'utf8'));
+async function compareAll(stage: Stage, { firstSeed, requests, hasAcls }: BesideKafkaOptions): Promise<Verdict> {
+  const allowed = readAllowed(readFileSync(join(root, 'docs/reference/kafka-compatibility.md'), 'utf8'), hasAcls);
   const report = new Report();
   let next = firstSeed;
   const playOn = async (): Promise<void> => {
@@ -133,7 +147,8 @@ async function compareAll(stage: Stage, { firstSeed, requests }: BesideKafkaOpti
     evaluated(await playHistory(one, seed, time), allowed);
   await Promise.all(Array.from({ length: historiesAtOnce }, playOn));
   report.print();
-  const problems = [...report.problems()];
+  if (hasAcls) return { problems: report.problems('beside-kafka-acls'), notEvaluated: [] };
+  const problems = report.problems('beside-kafka');
   // They come last, because their internal topic would appear in the other histories at different moments.
   for (let index = 0; index * requestsPerTransactionHistory < requests; index += 1)
     problems.push(...(await compareTransactions(stage, firstSeed + index)));

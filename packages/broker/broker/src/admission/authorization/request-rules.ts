@@ -143,7 +143,10 @@ export const grpcRules: RequestRules = {
   'Users/DeleteUser': needs('alter cluster'),
   'Groups/FindCoordinators': needs('describe group'),
   'Groups/ListGroups': listsGroups,
-  'Groups/DescribeGroups': { ...needs('describe group'), note: 'With server-side assignment, also describe on its topics.' },
+  'Groups/DescribeGroups': {
+    ...needs('describe group'),
+    note: 'With server-side assignment, also describe on its topics.',
+  },
   'Groups/DeleteGroups': needs('delete group'),
   'Groups/SetGroupOffsets': commits,
   'Groups/DeleteGroupOffsets': needs('delete group', 'read topic'),
