@@ -22,8 +22,12 @@ root.resolvePath = (_origin, target) => join(folder, target);
 root.loadSync(readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.proto')));
 root.resolveAll();
 const own = root.lookup('ottla.v1') as protobuf.Namespace;
+/** FAULT-168: the messages between nodes are not trusted either. */
+const peer = root.lookup('ottla.peer.v1') as protobuf.Namespace;
 const types = new Map(
-  own.nestedArray.filter((object) => object instanceof protobuf.Type).map((type) => [type.name, type]),
+  [...own.nestedArray, ...peer.nestedArray]
+    .filter((object) => object instanceof protobuf.Type)
+    .map((type) => [type.name, type]),
 );
 
 /** The names of all messages. */

@@ -58,6 +58,14 @@ const kafkaSettings = [
   'log.cleaner.dedupe.buffer.size=10000000',
 ];
 
+/** They need a listener with SASL, or show the users of all histories. The suite `logins` has Kafka's own client use them. */
+const loginKeys: ReadonlySet<number> = new Set([
+  ApiKey.SaslHandshake,
+  ApiKey.SaslAuthenticate,
+  ApiKey.DescribeUserScramCredentials,
+  ApiKey.AlterUserScramCredentials,
+]);
+
 /** One history of transactions is played for this many other requests. */
 const requestsPerTransactionHistory = 100;
 
@@ -201,7 +209,7 @@ async function servedBy(ottla: Peer): Promise<ServedVersions[]> {
   const { apiKeys } = await ottla.need<{ readonly apiKeys: readonly Served[] }>(ApiKey.ApiVersions, 0, {});
   return apiKeys.flatMap(({ apiKey, minVersion, maxVersion }) => {
     const known = apis.find(({ key }) => key === apiKey);
-    if (known === undefined || transactionKeys.has(apiKey)) return [];
+    if (known === undefined || transactionKeys.has(apiKey) || loginKeys.has(apiKey)) return [];
     const { name } = known;
     return [
       {

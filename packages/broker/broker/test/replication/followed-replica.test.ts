@@ -52,6 +52,25 @@ function message(startOffset: number, ...offsets: number[]) {
   return { subscription: 1, batches: offsets.map(stored), remainingBytes: 0, startOffset };
 }
 
+test('FAULT-168: a follower stores no batch of its leader that is cut off or has a changed byte', async () => {
+  const { replica, retries } = await follow();
+  const whole = stored(0);
+  // The checksum covers neither the base offset (bytes 0 to 7), which compaction may raise, nor the epoch (12 to 15).
+  const places = [...whole.keys()].filter((at) => (at > 7 && at < 12) || at > 15);
+  const changed = places.map((at) => whole.map((byte, index) => (index === at ? byte ^ 0x55 : byte)));
+
+  for (const batch of [...changed, whole.subarray(0, 5), whole.subarray(0, -1)]) {
+    replica.take({ ...message(0), batches: [batch] }, undefined);
+    for (const one of retries) one.retry();
+  }
+  await node.time.advance(100);
+  expect(replica.partition.log.endOffset).toBe(0);
+
+  replica.take(message(0, 0), undefined);
+  await node.time.advance(100);
+  expect(replica.partition.log.endOffset).toBe(1);
+});
+
 test.each([
   ['that it has already', message(0, 0, 1)],
   ['after a gap', message(3, 3)],

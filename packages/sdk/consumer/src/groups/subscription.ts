@@ -1,7 +1,8 @@
 /** The topics that a group reads, and the functions that follow its rebalances. */
-import type { Logger } from '@ottla/base';
+import { ErrorCode, type Logger } from '@ottla/base';
 import {
   type Connection,
+  errorOfItem,
   InvalidOptionError,
   type KnownOptions,
   listArgument,
@@ -90,6 +91,8 @@ export async function knownTopics(
 ): Promise<KnownTopics> {
   const request = { topics, allTopics: pattern !== '', allowAutoCreate: false };
   const answer = await connection.readAny(clusterService.getMetadata, request, 'the partitions of the topics');
+  for (const { name, error } of answer.topics)
+    if (error?.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw errorOfItem(error, `topic ${name}`);
   return new Map(
     answer.topics.flatMap(({ name, topicId, partitions }) =>
       partitions.length === 0 ? [] : [[name, { topicId, partitions: partitions.length }]],
