@@ -27,6 +27,12 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'programs/http':
       'httpBodyBytesMax httpBodiesBytesMax httpRecordsMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpPartitionsMax httpBatchBytesMax',
   },
+  Logins: {
+    'broker/broker':
+      'loginMsMax credentialCharsMax passwordCharsMax pendingLoginsPerHostMax freeLoginFailuresMax loginDelayMsMax auditEventsPerSecondMax auditRepeatMs',
+    'metadata/metadata-core': 'credentialsMax',
+    'programs/node': 'tokenKeysAgeMsMax',
+  },
   Memory: {
     'programs/node': 'grantedMemoryShare heapMemoryFactor',
     'broker/broker':

@@ -1,3 +1,4 @@
+export type { SaslOptions, TokenProvider } from '@ottla/client-core';
 export {
   BufferFullError,
   ClosedError,

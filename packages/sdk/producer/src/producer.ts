@@ -74,7 +74,12 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     });
     this.#accumulator = new Accumulator(settings, platform);
     const parts = { connection: this.#connection, metadata: this.#metadata, accumulator: this.#accumulator };
-    this.#sender = new Sender(parts, settings, { progressed: () => this.#progressed() });
+    this.#sender = new Sender(parts, settings, {
+      progressed: () => this.#progressed(),
+      loginRefused: (error) => {
+        if (this.#accumulator.hasRoom) this.#admission.close(error);
+      },
+    });
     this.#admission = new Admission({
       timers: platform.timers,
       maxBlockMs: settings.maxBlockMs,

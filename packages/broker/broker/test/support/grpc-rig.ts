@@ -24,6 +24,8 @@ export interface GrpcRig {
   readonly channel: RpcChannel;
   readonly listener: RpcListener;
   readonly registrations: readonly RpcRegistration[];
+  /** The same, not behind a listener. */
+  readonly bare: readonly RpcRegistration[];
   /** Pending timers of the listener: neither fired nor cancelled. */
   readonly liveTimers: ReadonlySet<object>;
 }
@@ -64,7 +66,7 @@ export async function startGrpcRig(options: GrpcRigOptions = {}): Promise<GrpcRi
     { ...address, streamsPerConnectionMax: 100, connectionsMax: 100, healthAndReflection: false },
     registrations,
   );
-  return { node, channel: network.channel(address), listener, registrations, liveTimers };
+  return { node, channel: network.channel(address), listener, registrations, bare: all, liveTimers };
 }
 
 /** Sets the default quota of all clients. */

@@ -48,13 +48,6 @@ const kafkaPort = 9092;
 const directory = '/data';
 const volumeBytes = 3_000_000;
 
-/** Virtual time does not wait for other threads. */
-const testHashing: Hashing = {
-  ...nodeHashing,
-  derive: async (algorithm, password, salt, iterations) =>
-    pbkdf2Sync(password, salt, iterations, algorithm === 'sha256' ? 32 : 64, algorithm),
-};
-
 /** Starts a node. */
 export async function startTestNode(options: TestNodeOptions = {}): Promise<TestNode> {
   const node = new TestNode(options);
@@ -71,6 +64,8 @@ export class TestNode {
   syncMs: number;
   /** Free bytes on the volume of the logs. */
   freeBytes = 1_000_000;
+  /** The number of hashed passwords. */
+  hashes = 0;
   readonly #keyValueStores = new VirtualKeyValueStores();
   readonly #options: TestNodeOptions;
   #broker: Broker | undefined;
@@ -139,7 +134,7 @@ export class TestNode {
     this.#broker = createBroker({
       platform: { ...platform, buffers },
       nodeId,
-      login: { hashing: testHashing, verifyToken: this.#options.verifyToken, isSecured: true },
+      login: { hashing: this.#hashing(), verifyToken: this.#options.verifyToken, isSecured: true },
       directoryId: 'directory-1',
       metadata: this.#metadata,
       logManager: this.#logManager,
@@ -201,6 +196,15 @@ export class TestNode {
     const [created] = await this.settle(this.broker.services.topics.create(caller, request));
     if (created?.outcome.code !== ErrorCode.NONE) throw new Error(created?.outcome.message);
     return created.topicId;
+  }
+
+  /** Virtual time does not wait for other threads, so passwords are hashed in this one. */
+  #hashing(): Hashing {
+    const derive: Hashing['derive'] = async (algorithm, password, salt, iterations) => {
+      this.hashes += 1;
+      return pbkdf2Sync(password, salt, iterations, algorithm === 'sha256' ? 32 : 64, algorithm);
+    };
+    return { ...nodeHashing, derive };
   }
 
   #platform() {

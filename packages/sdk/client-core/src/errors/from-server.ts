@@ -66,6 +66,11 @@ export function errorOfRpc(error: RpcError, about: string): OttlaClientError {
   }
 }
 
+/** Whether the server has refused the client's login. Waiting does not help then. */
+export function isLoginRefused(error: unknown): error is OttlaClientError {
+  return error instanceof OttlaClientError && error.kafkaError === 'SASL_AUTHENTICATION_FAILED';
+}
+
 /** Converts any thrown value to a client error. */
 export function asClientError(thrown: unknown, about: string): OttlaClientError {
   if (thrown instanceof OttlaClientError) return thrown as OttlaClientError;

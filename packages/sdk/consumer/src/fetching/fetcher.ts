@@ -5,6 +5,8 @@
 import { ErrorCode, type Timer } from '@ottla/base';
 import {
   type Connection,
+  errorOfRpc,
+  isLoginRefused,
   LateAnswers,
   type LeaderAnswer,
   type LeaderView,
@@ -177,7 +179,7 @@ export class Fetcher {
     const { topic, partition } = state;
     const isKnown = view.topics.has(topic) || view.problems.has(topic);
     if (!isKnown && failure === undefined) return;
-    const error = isKnown ? leaderlessError(view, topic, partition) : undefined;
+    const error = isKnown ? leaderlessError(view, topic, partition) : isLoginRefused(failure) ? failure : undefined;
     state.failed(error?.message ?? failure?.message ?? '', this.#moment());
     if (error === undefined || error.retriable) return;
     state.problem = error;
@@ -210,7 +212,12 @@ export class Fetcher {
         if (this.#closed) return;
         this.#parts.connection.platform.logger.debug('consumer.fetch.failed', { reason: error.message });
         const moment = this.#moment();
-        for (const { state } of requested.filter(settle)) state.failed(error.message, moment);
+        const reported = errorOfRpc(error, 'fetch');
+        for (const { state } of requested.filter(settle)) {
+          state.failed(error.message, moment);
+          if (isLoginRefused(reported)) state.problem = reported;
+        }
+        if (isLoginRefused(reported)) this.#parts.arrived();
         this.wake();
         this.#refresh();
       },

@@ -128,7 +128,10 @@ export class MemberStream {
         },
         drained: () => undefined,
         ended: () => over('the server ended the stream'),
-        failed: (error) => over(error.message),
+        failed: ({ kafkaCode: code, message }) => {
+          if (code !== ErrorCode.SASL_AUTHENTICATION_FAILED) over(message);
+          else if (this.#stream === stream) this.#failed({ code, message });
+        },
       },
       { metadata: new Map([['ottla-client-id', settings.clientId]]) },
     );

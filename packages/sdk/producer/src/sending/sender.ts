@@ -7,6 +7,7 @@ import { messageOf, type RpcError, type Timer } from '@ottla/base';
 import {
   type Connection,
   type Failure,
+  isLoginRefused,
   LateAnswers,
   type MetadataView,
   nodesOf,
@@ -29,6 +30,8 @@ import { NodeLanes } from './node-lane.ts';
 export interface SenderEvents {
   /** Memory was freed, metadata arrived, or a batch is complete. */
   progressed(): void;
+  /** A metadata request has failed, and will fail again. */
+  loginRefused(error: OttlaClientError): void;
 }
 
 type Sent = { readonly queue: PartitionQueue; readonly batch: PendingBatch };
@@ -124,6 +127,7 @@ export class Sender {
     if (error !== undefined)
       this.#connection.platform.logger.warn('producer.metadata.failed', { reason: messageOf(error) });
     else this.#late.refreshed();
+    if (isLoginRefused(error)) this.#events.loginRefused(error);
     this.#events.progressed();
     this.wake();
   }
