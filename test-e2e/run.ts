@@ -28,6 +28,7 @@ import { runKafkaStreams } from './suites/kafka-streams.ts';
 import { runKill } from './suites/kill-node.ts';
 import { runKubernetes } from './suites/kubernetes.ts';
 import { runLimits } from './suites/limits.ts';
+import { runLogins } from './suites/logins.ts';
 import { runMirrorMaker } from './suites/mirror-maker.ts';
 import { runMoves } from './suites/moves.ts';
 import { runPostgresOffsets } from './suites/postgres-offsets.ts';
@@ -63,6 +64,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'group-tool': () => onNode(runGroupTool),
   'mirror-maker': () => onNode(runMirrorMaker),
   groups: () => onNode(runGroups, groupFlags),
+  logins: runLogins,
   faults: () => runFaults(process.env['OTTLA_E2E_FAULT'] ?? ''),
   hostile: () => ifFound(findProcessFiles(), runHostile),
   'hostile-bytes': () =>

@@ -157,7 +157,7 @@ test('FAULT-154 a waiting consumer fails when its user is deleted', async () => 
 });
 
 test('the command creates, lists and deletes users, and changes passwords', async () => {
-  const login = ['--user', 'admin', '--password-file', join(directory, 'admin.password')];
+  const login = ['--sasl-username', 'admin', '--sasl-password-file', join(directory, 'admin.password')];
   const user = (...args: string[]) => ottla('user', ...args, '--bootstrap-server', node.grpcBootstrap, ...login);
   const file = await fileOf('alice', Buffer.from('\ufeffcanary-für-alice\r\n', 'utf16le'));
 
@@ -179,7 +179,7 @@ test('FAULT-157 no password or token appears in logs, metrics, settings, errors 
   const invalid = await Promise.resolve()
     .then(() => new Admin(optionsOf({ token: 'canary with spaces' })))
     .catch(inspect);
-  const configs = await admin.describeConfigs({ kind: 'broker', name: String(node.nodeId) });
+  const configs = await admin.describeConfigs({ type: 'broker', name: String(node.nodeId) });
   const metrics = await (await fetch(`http://127.0.0.1:${node.ports.http}/metrics`)).text();
 
   const all = inspect([swapped, invalid, configs, metrics, logger.events, admin, await admin.users.list()], {

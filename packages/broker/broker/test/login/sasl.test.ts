@@ -154,7 +154,7 @@ test('after version 0 of the handshake, the messages have no Kafka header', asyn
 
 test('FAULT-138 before its login, a connection gets little memory, few requests and little time', async () => {
   const [large, busy, silent] = [await connect(), await connect(), await connect()];
-  const size = Buffer.alloc(16);
+  const size = Buffer.alloc(4 + ungrantedFrameBytesMax);
   size.writeInt32BE(ungrantedFrameBytesMax + 1);
 
   large.kafka.sendBytes(size);

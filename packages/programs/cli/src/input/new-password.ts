@@ -20,9 +20,7 @@ export async function readNewPassword(user: string, file: string | undefined): P
   if (password !== undefined) return password;
   if (path !== undefined || bytes.length > 0)
     throw new UsageError(`${path ?? 'standard input'} must contain the password as one short line of text`);
-  throw new UsageError(
-    'the new password is missing; pipe it in, or use --new-password-file or --generate (--password-file is for your own login)',
-  );
+  throw new UsageError('the new password is missing; pipe it in, or use --new-password-file or --generate');
 }
 
 async function firstBytes(input: Readable): Promise<Buffer> {
