@@ -7,7 +7,7 @@ const entries = [
   ['All clients', 'sdk/client-core', ['ClientOptions']],
   ['ottla/producer', 'sdk/producer', ['Producer', 'ProducerOptions', 'ProducerRecord', 'Transaction']],
   ['ottla/consumer', 'sdk/consumer', ['Consumer', 'ConsumerOptions', 'RunOptions', 'RebalanceListener']],
-  ['ottla/admin', 'sdk/admin', ['Admin', 'NewTopic', 'ReplicaMoves', 'TransactionAdmin']],
+  ['ottla/admin', 'sdk/admin', ['Admin', 'NewTopic', 'ReplicaMoves', 'TransactionAdmin', 'UserAdmin']],
   [
     'ottla/coordination',
     'sdk/coordination',

@@ -6,17 +6,19 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
 import { Admin, type SaslOptions } from '@ottla/admin';
+import type { Logger } from '@ottla/base';
 import { Consumer } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';
 import { type Node, startNode } from '@ottla/node';
 import { Producer } from '@ottla/producer';
-import { createRecordingLogger } from '@ottla/testing';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { ottla } from './typed.ts';
 
 const secret = 'canary-of-admin';
 const issuerKeys = generateKeyPairSync('ed25519');
-const logger = createRecordingLogger();
+const events: unknown[] = [];
+const log = (...event: unknown[]): void => void events.push(event);
+const logger: Logger = { debug: log, info: log, warn: log, error: log, child: () => logger };
 const refusal = { kafkaError: 'SASL_AUTHENTICATION_FAILED', retriable: false };
 
 let directory: string;
@@ -182,7 +184,7 @@ test('FAULT-157 no password or token appears in logs, metrics, settings, errors 
   const configs = await admin.describeConfigs({ type: 'broker', name: String(node.nodeId) });
   const metrics = await (await fetch(`http://127.0.0.1:${node.ports.http}/metrics`)).text();
 
-  const all = inspect([swapped, invalid, configs, metrics, logger.events, admin, await admin.users.list()], {
+  const all = inspect([swapped, invalid, configs, metrics, events, admin, await admin.users.list()], {
     depth: null,
     maxArrayLength: null,
     maxStringLength: null,

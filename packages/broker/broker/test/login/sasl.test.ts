@@ -153,15 +153,17 @@ test('after version 0 of the handshake, the messages have no Kafka header', asyn
 });
 
 test('FAULT-138 before its login, a connection gets little memory, few requests and little time', async () => {
-  const [large, busy, silent] = [await connect(), await connect(), await connect()];
+  const [large, huge, busy, silent] = [await connect(), await connect(), await connect(), await connect()];
   const size = Buffer.alloc(4 + ungrantedFrameBytesMax);
   size.writeInt32BE(ungrantedFrameBytesMax + 1);
 
   large.kafka.sendBytes(size);
+  // The start of a Produce request above socket.request.max.bytes.
+  huge.kafka.sendBytes(Uint8Array.of(127, 0, 0, 0, 0, 0, 0, 9));
   for (let sent = 0; sent < requestsBeforeLoginMax; sent += 1)
     await node.settle(busy.kafka.send(ApiKey.ApiVersions, 0, {}));
   await expect(node.settle(busy.kafka.send(ApiKey.ApiVersions, 0, {}))).rejects.toThrow('closed');
-  expect([large.kafka.isClosed, silent.kafka.isClosed]).toEqual([true, false]);
+  expect([large, huge, silent].map(({ kafka }) => kafka.isClosed)).toEqual([true, true, false]);
   await node.time.advance(loginMsMax + 1000);
 
   expect(silent.kafka.isClosed).toBe(true);

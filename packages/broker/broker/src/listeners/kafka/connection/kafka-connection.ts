@@ -218,6 +218,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
    */
   #canGoOn(): boolean {
     if (this.#reader.want === 'bytes') {
+      if (this.#refusesBeforeLogin(this.#reader.oversizedBytes)) return false;
       const next = this.#ahead.take();
       if (next !== undefined) {
         this.#read(next.bytes, next.atMs);
@@ -241,14 +242,15 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
     return `the request has ${bytes} bytes and socket.request.max.bytes is ${this.#parts.frameBytesMax}: send smaller batches, or raise the setting`;
   }
 
+  #refusesBeforeLogin(bytes: number): boolean {
+    if (bytes <= ungrantedFrameBytesMax || this.login.isLoggedIn) return false;
+    const detail = `a frame of ${bytes} bytes before the login; at most ${ungrantedFrameBytesMax} are accepted`;
+    this.close('frameRefused', detail);
+    return true;
+  }
+
   #askMemory(bytes: number): boolean {
-    if (!this.login.isLoggedIn && bytes > ungrantedFrameBytesMax) {
-      this.close(
-        'frameRefused',
-        `a frame of ${bytes} bytes before authentication; at most ${ungrantedFrameBytesMax} are accepted`,
-      );
-      return false;
-    }
+    if (this.#refusesBeforeLogin(bytes)) return false;
     const { frameMemory } = this.#parts.admission;
     if (frameMemory.tryTake(bytes)) {
       this.#reader.grant();
