@@ -22,7 +22,7 @@ function clientOf(open: (attempt: Attempt) => Writer): LoginClient {
       await writer.send(`${attempt.user} ${attempt.mechanism} 2`);
       return '';
     } catch (error) {
-      return inspect(error, { depth: 6 });
+      return inspect(error, { depth: 20 });
     } finally {
       await writer.close();
     }
@@ -43,7 +43,7 @@ export const kafkajsClient: LoginClient = clientOf(({ kafka, caFile, mechanism, 
     authenticationTimeout: 30_000,
     // Its default is longer than the session.
     reauthenticationThreshold: 500,
-    retry: { retries: 2 },
+    retry: { retries: 8 },
     logLevel: kafkajs.logLevel.NOTHING,
   }).producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner });
   return {
@@ -61,7 +61,7 @@ export const platformaticClient: LoginClient = clientOf(
       sasl: mechanism === 'OAUTHBEARER' ? { mechanism, token } : { mechanism, username, password },
       connectTimeout: 30_000,
       timeout: 30_000,
-      retries: 2,
+      retries: 3,
     });
     return {
       send: (value) => producer.send({ messages: [{ topic, value: Buffer.from(value) }] }),

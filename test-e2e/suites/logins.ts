@@ -36,6 +36,8 @@ interface Participant {
 
 const password = 'canary-of-clients';
 const wrongPassword = 'canary-that-is-wrong';
+/** The tokens of the later clients have a key that the node has not seen. */
+const clientsWithFirstKey = 4;
 
 export async function runLogins(): Promise<string[]> {
   const participants = await findParticipants();
@@ -108,27 +110,23 @@ async function check(
     await admin.createTopics([{ name: topic, partitions: 1 }]);
     const problems: string[] = [];
     const missing = new Set<string | null>();
-    for (const participant of participants) {
+    const take = async (participant: Participant): Promise<void> => {
       const { name: user, client } = participant;
       if ('missing' in client) {
         console.log(`SKIPPED ${user}: ${client.missing}`);
-        continue;
+        return;
       }
       for (const name of [user, `${user}-mistaken`]) await admin.users.create(name, password);
-      const login = {
-        ...addresses,
-        caFile,
-        user,
-        password,
-        token: await issuer.token(user),
-        tokenUrl: `${issuer.url}/token`,
-      };
-      problems.push(...(await logIn(participant, client.found, login)));
+      const tokens = { token: await issuer.token(user), tokenUrl: `${issuer.url}/token` };
+      problems.push(...(await logIn(participant, client.found, { ...addresses, ...tokens, caFile, user, password })));
       for (const mechanism of participant.mechanisms)
         for (const number of [1, 2]) missing.add(`${user} ${mechanism} ${number}`);
-      // The next client's token has a key that the node has not seen.
-      if (user === 'kcat') await issuer.rotate();
-    }
+    };
+    await Promise.all(participants.slice(0, clientsWithFirstKey).map(take));
+    await issuer.rotate();
+    await Promise.all(participants.slice(clientsWithFirstKey).map(take));
+    const late = node.output().split('did not log in again').length - 1;
+    console.log(`${late} connections were closed because they did not log in again in time`);
     const [end] = await admin.listOffsets([{ topic, partition: 0 }], 'latest');
     consumer.assign([{ topic, partition: 0 }]);
     for (let read = 0; read < (end?.offset ?? 0); )

@@ -45,7 +45,7 @@ export class AuditLog {
   /** The caller has changed the cluster. `action` is like `topic.create`. */
   changed(caller: Caller, action: string, fields: AuditFields = {}): void {
     if (this.#hasRoom('changed'))
-      this.#write('changed', shown({ ...fields, ...who(caller), clientId: caller.clientId, action }));
+      this.#write('changed', shown({ action, ...fields, ...who(caller), clientId: caller.clientId }));
   }
 
   /** The next event that is logged has the number of repeats that were left out before it. */
