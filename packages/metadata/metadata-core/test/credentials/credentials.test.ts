@@ -1,7 +1,14 @@
 /** FAULT-146, the part in this package: credentials that are easy to guess are refused. */
 import { ErrorCode } from '@ottla/base';
 import { expect, test } from 'vitest';
-import { type CredentialChange, credentialKey, ScramMechanism } from '../../src/index.ts';
+import {
+  type CredentialChange,
+  credentialKey,
+  emptyImage,
+  replayAll,
+  ScramMechanism,
+  snapshotRecords,
+} from '../../src/index.ts';
 import { run, withSessions } from '../cluster-of-tests.ts';
 
 const set = (more: Partial<Extract<CredentialChange, { kind: 'set' }>> = {}): CredentialChange => ({
@@ -61,4 +68,15 @@ test('a credential replaces the previous one, and can be deleted', () => {
 
   expect(second.credentials.get(key)?.iterations).toBe(8_192);
   expect(gone.credentials.size).toBe(0);
+});
+
+test('the first user is created once, and a snapshot remembers its deletion', () => {
+  const first = { ...alter(set({ user: 'admin' })), condition: 'first' } as const;
+  const created = run(none, first).image;
+  const deleted = run(created, alter({ kind: 'delete', user: 'admin', mechanism: 1 })).image;
+  const again = run(deleted, alter(set({ user: 'admin' }))).image;
+  const restored = [deleted, again].map((image) => replayAll(emptyImage, snapshotRecords(image)));
+
+  expect([created, deleted, ...restored].map((image) => run(image, first).records)).toEqual([[], [], [], []]);
+  expect(restored.map(({ credentials }) => credentials.size)).toEqual([0, 1]);
 });
