@@ -67,7 +67,7 @@ async function runRound(
     await untilCopied(admin, names, records.length);
   } catch (error) {
     const outputs = copiers.map(({ program, ends, errors }) => `${program.name}: ${ends.at(-1) ?? ''}${errors}`);
-    return [[messageOf(error), ...outputs].join('\n')];
+    return [[messageOf(error), ...outputs, ...(await stateOf(admin, names))].join('\n')];
   } finally {
     await Promise.all([...copiers, producer, admin].map((client) => client.close()));
   }
@@ -115,6 +115,12 @@ async function untilCopied(admin: Admin, groups: readonly string[], count: numbe
     return copied > before;
   };
   while (copied < count * groups.length) await waitUntil('the groups commit more of the input', hangMsMax, hasAdvanced);
+}
+
+/** The view of the coordinators, which tells whether a copier waits for its group, for a transaction or for input. */
+async function stateOf(admin: Admin, groups: readonly string[]): Promise<string[]> {
+  const views = [admin.describeGroups(groups), admin.transactions.list(), admin.transactions.listBlocking()];
+  return Promise.all(views.map((view) => view.then((found) => JSON.stringify(found), messageOf)));
 }
 
 /** Kafka's clients give up after some faults, and are started again. The SDK must continue. */

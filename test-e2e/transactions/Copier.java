@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /** The Java client as a copier; see copier-flags.ts. */
 public class Copier {
   /** With the default of 30 s, the client waits for a suspended node until it continues. */
-  private static final int requestTimeoutMs = 3_000;
+  private static final int requestTimeoutMs = 5_000;
   private static final Map<String, String> flags = new HashMap<>();
 
   public static void main(String[] parameters) {
@@ -34,6 +34,8 @@ public class Copier {
             "bootstrap.servers", flags.get("bootstrap"),
             "transactional.id", flags.get("id"),
             "transaction.timeout.ms", flags.get("timeout-ms"),
+            // With the default of 16 KiB, a transaction needs ten round trips for each partition.
+            "batch.size", 128 * 1024,
             "request.timeout.ms", requestTimeoutMs),
         new ByteArraySerializer(), new ByteArraySerializer());
     producer.initTransactions();

@@ -1,5 +1,6 @@
 """confluent-kafka (librdkafka) as a copier; see ../../transactions/copier-flags.ts."""
 import argparse
+import faulthandler
 import random
 import sys
 import time
@@ -9,6 +10,8 @@ from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from member import print_record
 
 RECORDS_MAX = 500
+CALL_SECONDS_MAX = 20
+SILENT_SECONDS_MAX = 90
 parser = argparse.ArgumentParser()
 for flag in ['bootstrap', 'topic', 'group', 'session-ms', 'id', 'seed', 'timeout-ms']:
     parser.add_argument(f'--{flag}', required=True)
@@ -33,12 +36,14 @@ def assigned(*_):
 
 
 def repeated(call, *parameters):
+    """Without a timeout, librdkafka waits without end and without a message."""
     while True:
         try:
-            return call(*parameters)
+            return call(*parameters, CALL_SECONDS_MAX)
         except KafkaException as error:
             if not error.args[0].retriable():
                 raise
+            print(error, file=sys.stderr, flush=True)
 
 
 def copy():
@@ -70,15 +75,19 @@ def rewind():
         consumer.seek(TopicPartition(flags.topic, partition, offset))
 
 
+faulthandler.dump_traceback_later(SILENT_SECONDS_MAX)
 repeated(producer.init_transactions)
 consumer.subscribe([flags.topic], on_assign=assigned, on_revoke=lambda *_: records.clear())
 while True:
     polled = consumer.poll(0 if records else 1)
     if polled is not None and polled.error() is None:
         records.append(polled)
+    elif polled is not None:
+        print(polled.error(), file=sys.stderr, flush=True)
     if records and (polled is None or len(records) >= RECORDS_MAX):
         if copy():
             print_record(records[-1].partition(), records[-1].offset())
+            faulthandler.dump_traceback_later(SILENT_SECONDS_MAX)
         else:
             rewind()
         records.clear()
