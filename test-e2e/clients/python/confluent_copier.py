@@ -1,11 +1,12 @@
 """confluent-kafka (librdkafka) as a copier; see ../../transactions/copier-flags.ts."""
 import argparse
 import faulthandler
+import os
 import random
 import sys
 import time
 
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 
 from member import print_record
 
@@ -36,14 +37,19 @@ def assigned(*_):
 
 
 def repeated(call, *parameters):
-    """Without a timeout, librdkafka waits without end and without a message."""
+    """
+    Ends the process at a timeout. `send_offsets_to_transaction` can hang for good if the group coordinator was missing in a metadata
+    response, as a suspended node is: https://github.com/confluentinc/librdkafka/issues/5511
+    """
     while True:
         try:
             return call(*parameters, CALL_SECONDS_MAX)
         except KafkaException as error:
             if not error.args[0].retriable():
                 raise
-            print(error, file=sys.stderr, flush=True)
+            print(call.__name__, error, file=sys.stderr, flush=True)
+            if error.args[0].code() == KafkaError._TIMED_OUT:
+                os._exit(1)
 
 
 def copy():
