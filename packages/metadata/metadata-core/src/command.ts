@@ -32,6 +32,7 @@ import type {
 import type { ReassignPartitions, ReassignPartitionsReply } from './partitions/reassignment-commands.ts';
 import type { AllocateProducerIds, AllocateProducerIdsReply } from './producer-ids/commands.ts';
 import type { AlterQuotas, AlterQuotasReply } from './quotas/commands.ts';
+import type { ChangeRegistry, ChangeRegistryReply } from './schemas/commands.ts';
 import type { EndSessions, EndSessionsReply, OpenSession, OpenSessionReply } from './sessions/commands.ts';
 import type { CreateTopics, CreateTopicsReply, DeleteTopics, DeleteTopicsReply } from './topics/commands.ts';
 
@@ -61,6 +62,7 @@ export type MetadataCommand =
   | DeleteAcls
   | AlterCredentials
   | UpdateFeatures
+  | ChangeRegistry
   | BeginGeneration;
 
 /** The reply to each kind of command. */
@@ -90,6 +92,7 @@ export interface RepliesByKind {
   readonly deleteAcls: DeleteAclsReply;
   readonly alterCredentials: AlterCredentialsReply;
   readonly updateFeatures: UpdateFeaturesReply;
+  readonly changeRegistry: ChangeRegistryReply;
   readonly beginGeneration: BeginGenerationReply;
 }
 

@@ -16,6 +16,7 @@ import type { MetadataImage } from './image.ts';
 import type { PartitionState } from './partitions/partition.ts';
 import type { ClientQuota } from './quotas/quota-entity.ts';
 import type { RequestNames } from './requests/request-names.ts';
+import type { RegistryState } from './schemas/registry.ts';
 import type { TopicState } from './topics/topic.ts';
 import { foldTopicName } from './topics/topic-name.ts';
 
@@ -52,6 +53,8 @@ export interface MetadataDelta {
   /** All stored request ids with their replies; undefined if there is no new one. */
   readonly requests: RequestNames | undefined;
   readonly generation: Generation | undefined;
+  /** The whole schema registry; undefined if it has not changed. */
+  readonly registry: RegistryState | undefined;
 }
 
 export interface BrokerChange {
@@ -111,6 +114,7 @@ export function deltaBetween(
     credentials: before.credentials.changesTo(after.credentials),
     requests: before.requests === after.requests ? undefined : after.requests,
     generation: before.generation === after.generation ? undefined : after.generation,
+    registry: before.registry === after.registry ? undefined : after.registry,
   };
 }
 
@@ -149,6 +153,7 @@ export function applyDelta(image: MetadataImage, delta: MetadataDelta): Metadata
     credentials: applied(image.credentials, delta.credentials, keyOf),
     requests: delta.requests ?? image.requests,
     generation: delta.generation ?? image.generation,
+    registry: delta.registry ?? image.registry,
   };
 }
 
@@ -166,7 +171,8 @@ export function isEmptyDelta(delta: MetadataDelta): boolean {
     delta.credentials,
   ];
   const { cluster, nextBrokerEpoch, nextProducerId, coordination, requests, generation } = delta;
-  const single = cluster ?? nextBrokerEpoch ?? nextProducerId ?? coordination ?? requests ?? generation;
+  const single =
+    cluster ?? nextBrokerEpoch ?? nextProducerId ?? coordination ?? requests ?? generation ?? delta.registry;
   return single === undefined && lists.every((list) => list.length === 0);
 }
 

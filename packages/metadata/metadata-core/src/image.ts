@@ -16,6 +16,7 @@ import { firstGeneration, type Generation } from './generation/generation.ts';
 import type { PartitionState } from './partitions/partition.ts';
 import type { ClientQuota } from './quotas/quota-entity.ts';
 import { noRequests, type RequestNames } from './requests/request-names.ts';
+import { emptyRegistry, type RegistryState } from './schemas/registry.ts';
 import type { TopicState } from './topics/topic.ts';
 
 export interface MetadataImage {
@@ -48,6 +49,7 @@ export interface MetadataImage {
   /** The request ids of committed changes, with their replies. */
   readonly requests: RequestNames;
   readonly generation: Generation;
+  readonly registry: RegistryState;
 }
 
 /** The image before the first record. */
@@ -69,6 +71,7 @@ export const emptyImage: MetadataImage = Object.freeze({
   credentials: PersistentMap.empty<string, ScramCredential>(),
   requests: noRequests,
   generation: firstGeneration,
+  registry: emptyRegistry,
 });
 
 /** The topic of this name. */

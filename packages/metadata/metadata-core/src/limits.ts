@@ -130,6 +130,20 @@ export const scramIterationsMax = 16_384;
 export const scramSaltBytesMin = 8;
 /** Most bytes of a salt. Above: UNACCEPTABLE_CREDENTIAL. */
 export const scramSaltBytesMax = 64;
+/** Characters of the name of a subject. Above: error 42208 of the registry. */
+export const subjectCharsMax = 1_024;
+/** Versions of one subject, including those that are deleted softly. Above: error 42205 of the registry. */
+export const versionsPerSubjectMax = 10_000;
+/** Bytes of all schemas and subjects, because every node has them in memory. Above: error 42209 of the registry. */
+export const registryBytesMax: number = 128 * 1024 * 1024;
+/** Share of the heap for all schemas and subjects, if that is less. Above: error 42209 of the registry. */
+export const registryHeapShare: number = 1 / 16;
+/** Bytes that a version or a reference counts besides its names. A schema counts twice as many besides its text. */
+export const schemaEntryBytes = 400;
+/** The highest id of a schema and the highest version, because clients store them in 32 bits with a sign. */
+export const schemaIdMax = 0x7fff_ffff;
+/** The ids of schemas continue above this number times the generation after a restored backup. */
+export const schemaIdsPerGeneration = 1_000_000;
 /** Features in a broker registration. Above: INVALID_REGISTRATION. */
 export const featuresPerBrokerMax = 100;
 /** Request ids in one group. A group is deleted as a whole. Above: the next group begins. */

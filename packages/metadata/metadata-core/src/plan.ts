@@ -21,6 +21,7 @@ import { planReassignPartitions } from './partitions/plan-reassign.ts';
 import type { Plan, PlanContext } from './plan-context.ts';
 import { planAllocateProducerIds } from './producer-ids/plan.ts';
 import { planAlterQuotas } from './quotas/plan.ts';
+import { planChangeRegistry } from './schemas/plan.ts';
 import { planEndSessions, planOpenSession } from './sessions/plan.ts';
 import { planCreateTopics } from './topics/plan-create.ts';
 import { planDeleteTopics } from './topics/plan-delete.ts';
@@ -73,5 +74,6 @@ const planners: Planners = {
   deleteAcls: planDeleteAcls,
   alterCredentials: planAlterCredentials,
   updateFeatures: planUpdateFeatures,
+  changeRegistry: planChangeRegistry,
   beginGeneration: planBeginGeneration,
 };

@@ -13,6 +13,7 @@ import type { GenerationBegun, GenerationReached } from './generation/records.ts
 import type { PartitionState } from './partitions/partition.ts';
 import type { QuotaEntity } from './quotas/quota-entity.ts';
 import type { RequestDone } from './requests/records.ts';
+import type { RegistryRecord } from './schemas/records.ts';
 
 export type MetadataRecord =
   | ClusterInitialised
@@ -34,6 +35,7 @@ export type MetadataRecord =
   | AclSet
   | CredentialSet
   | CredentialDeleted
+  | RegistryRecord
   | RequestDone
   | GenerationBegun
   | GenerationReached;

@@ -24,6 +24,7 @@ import { replayProducerIds } from './producer-ids/plan.ts';
 import { replayQuotaSet } from './quotas/replay.ts';
 import type { MetadataRecord, PartitionReassigning, PartitionSet } from './record.ts';
 import { replayRequestDone } from './requests/request-names.ts';
+import { replayRegistry } from './schemas/replay.ts';
 import { replayTopicCreated, replayTopicDeleted } from './topics/replay.ts';
 
 /** The image after this record. */
@@ -78,6 +79,12 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
     case 'candidateResigned':
     case 'revisionReached':
       return { ...image, coordination: replayCoordination(image.coordination, record) };
+    case 'schemaStored':
+    case 'versionSet':
+    case 'versionsDeleted':
+    case 'subjectSettingsSet':
+    case 'registryReached':
+      return { ...image, registry: replayRegistry(image.registry, record) };
     default:
       return unreachable(record);
   }

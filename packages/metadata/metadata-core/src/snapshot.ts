@@ -11,6 +11,7 @@ import type { MetadataImage } from './image.ts';
 import { partitionRecord } from './partitions/partition-records.ts';
 import type { MetadataRecord } from './record.ts';
 import { requestRecords } from './requests/request-names.ts';
+import { registryRecords } from './schemas/replay.ts';
 
 /**
  * The records that build this image from the empty one. They are generated lazily, so that a large image can be written
@@ -31,6 +32,7 @@ export function* snapshotRecords(image: MetadataImage): IterableIterator<Metadat
   if (image.cluster.wasFirstUserDeleted === true)
     yield { kind: 'credentialDeleted', user: firstUser, mechanism: ScramMechanism.sha256 };
   for (const key of sorted(image.credentials.keys())) yield* credentialRecords(image, key);
+  yield* registryRecords(image.registry);
   yield* requestRecords(image.requests);
   const { number: generation, due } = image.generation;
   if (due > 0) yield { kind: 'generationReached', generation, due };

@@ -28,6 +28,7 @@ import {
   resourceKey,
 } from './commands.ts';
 import { type ConfigResource, ConfigResourceType, type ResourceConfig, resourceOfKey } from './config-resource.ts';
+import { schemaConfigProblem } from './schema-configs.ts';
 
 type Values = Map<string, string>;
 type Worked =
@@ -89,7 +90,9 @@ function planResources<Item extends NamedResource>(
     const named = knownResource(item);
     if (!named.ok) return { type, name, outcome: named.outcome };
     const worked = work.apply(named.resource, item);
-    const conflict = worked.ok ? configConflict(named.resource.type, worked.values) : worked.outcome;
+    const conflict = worked.ok
+      ? (configConflict(named.resource.type, worked.values) ?? schemaConfigProblem(image, worked.values))
+      : worked.outcome;
     const isGroup = worked.ok && type === ConfigResourceType.group;
     const problem =
       conflict ?? (isGroup ? groupProblem(named.resource, worked.values) : absence(image, named.resource));

@@ -1,4 +1,4 @@
-/** The declarations of all topic configs: Kafka's names and defaults, and Ottla's own `flush.policy`. */
+/** The declarations of all topic configs: Kafka's names and defaults, and Ottla's own. */
 import {
   type BooleanSetting,
   type EnumSetting,
@@ -8,6 +8,7 @@ import {
   type SettingDeclaration,
 } from '@ottla/base';
 import { inertTopicConfigs } from './inert-topic-configs.ts';
+import { schemaConfigs } from './schema-configs.ts';
 import { throttledReplicas } from './throttle-configs.ts';
 
 const dayMs = 86_400_000;
@@ -23,6 +24,9 @@ export interface TopicConfigDeclarations {
   readonly flushMs: NumberSetting;
   readonly flushPolicy: EnumSetting<'group' | 'os'>;
   readonly indexIntervalBytes: NumberSetting;
+  readonly keySchemaValidation: EnumSetting<'off' | 'id' | 'full'>;
+  readonly valueSchemaValidation: EnumSetting<'off' | 'id' | 'full'>;
+  readonly schemaSubjectStrategy: EnumSetting<'topic' | 'topic-record' | 'record'>;
   readonly maxCompactionLagMs: NumberSetting;
   readonly maxMessageBytes: NumberSetting;
   readonly messageTimestampType: EnumSetting<'CreateTime' | 'LogAppendTime'>;
@@ -81,6 +85,7 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
   indexIntervalBytes: whole('int', 'index.interval.bytes', 4096, { min: 0 }, [
     'Bytes of log between two entries of an index.',
   ]),
+  ...schemaConfigs,
   maxCompactionLagMs: whole('long', 'max.compaction.lag.ms', longUnbounded, { min: 1 }, [
     'The maximum time before a record of a compacted topic is compacted.',
   ]),

@@ -9,6 +9,7 @@ import { coordinationFormats, readSession } from './coordination-kinds.ts';
 import { type FieldReader, FieldWriter } from './fields.ts';
 import type { RecordFormats, RecordKind } from './record-format.ts';
 import { RecordFormatError } from './record-format-error.ts';
+import { registryFormats } from './registry-kinds.ts';
 import { restorationFormats } from './restoration-kinds.ts';
 import { securityFormats } from './security-kinds.ts';
 
@@ -18,6 +19,7 @@ export const recordFormats: RecordFormats<RecordKind> = {
   ...coordinationFormats,
   ...securityFormats,
   ...restorationFormats,
+  ...registryFormats,
   clusterInitialised: {
     number: 1,
     write: (record, fields) => void fields.text(1, record.clusterId).number(2, record.metadataLevel),

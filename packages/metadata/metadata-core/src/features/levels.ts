@@ -27,6 +27,7 @@ const capabilities = {
   transactions: { level: 5, words: 'Transactions' },
   groupConfigs: { level: 5, words: 'Configs of consumer groups' },
   accessControl: { level: 5, words: 'Enforced ACLs' },
+  schemas: { level: 5, words: 'Schemas and their validation' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -14,6 +14,7 @@ import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { configConflict, configValueProblem } from '../configs/check-config.ts';
 import { ConfigResourceType } from '../configs/config-resource.ts';
 import { brokerConfigValue } from '../configs/effective-config.ts';
+import { schemaConfigProblem } from '../configs/schema-configs.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax } from '../limits.ts';
 import { type Assigned, assignByHand, assignByPlacement } from '../partitions/assign.ts';
@@ -78,7 +79,8 @@ function itemProblem(topic: NewTopic, index: number, repeated: ReadonlySet<strin
 }
 
 function planTopic(image: MetadataImage, topic: NewTopic, context: PlanContext): Assigned {
-  const problem = nameTaken(image, topic.name) ?? configsProblem(topic.configs);
+  const problem =
+    nameTaken(image, topic.name) ?? configsProblem(topic.configs) ?? schemaConfigProblem(image, topic.configs);
   if (problem !== undefined) return { ok: false, outcome: problem };
   return topic.assignments.length > 0 ? byHand(image, topic) : byPlacement(image, topic, context);
 }

@@ -223,6 +223,28 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
     { kind: 'requestDone', requestId: 'r', reply: Uint8Array.of(1), group: 9, atMs: 2 ** 41, keptFrom: 2 },
     { kind: 'requestDone', requestId: '', reply: new Uint8Array(0), group: 1, atMs: 0, keptFrom: 1 },
   ],
+  schemaStored: [
+    {
+      kind: 'schemaStored',
+      schema: {
+        id: 7,
+        type: 'AVRO',
+        text: `"${'ä'.repeat(300)}"`,
+        references: [{ name: 'n', subject: 's', version: 2 }],
+        metadata: '{}',
+        fingerprint: 'f',
+        normalFingerprint: 'n',
+        guid: 'g',
+      },
+    },
+  ],
+  versionSet: [{ kind: 'versionSet', subject: 's', version: 2, id: 7, deleted: true, revision: 3 }],
+  versionsDeleted: [{ kind: 'versionsDeleted', subject: 's', versions: [1, 2], permanent: true, revision: 4 }],
+  subjectSettingsSet: [
+    { kind: 'subjectSettingsSet', subject: '', settings: { normalize: false, mode: 'IMPORT' }, revision: 5 },
+    { kind: 'subjectSettingsSet', subject: 's', settings: { compatibility: 'FULL' }, revision: 6 },
+  ],
+  registryReached: [{ kind: 'registryReached', nextId: 8, revision: 6 }],
   generationBegun: [{ kind: 'generationBegun', generation: 2, revision: (2 ** 51) as Revision }],
   generationReached: [{ kind: 'generationReached', generation: 1, due: 2 }],
 };

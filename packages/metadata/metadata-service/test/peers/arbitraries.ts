@@ -172,6 +172,28 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
   deleteAcls: fc.record({ filters: list(aclFilter) }),
   alterCredentials: fc.record({ changes: list(credential) }),
   updateFeatures: fc.record({ updates: list(fc.record({ name: text, level: int })), validateOnly }),
+  changeRegistry: fc.record({
+    subject: text,
+    change: fc.oneof(
+      fc.record({
+        kind: fc.constant('addVersion' as const),
+        schema: fc.record({
+          type: text,
+          text,
+          references: list(fc.record({ name: text, subject: text, version: int })),
+          metadata: text,
+          fingerprint: text,
+          normalFingerprint: text,
+          guid: text,
+        }),
+        id: maybe(int),
+        version: maybe(int),
+        read: list(fc.record({ subject: text, revision: int })),
+      }),
+      fc.record({ kind: fc.constant('deleteVersion' as const), version: int, permanent: fc.boolean() }),
+      fc.record({ kind: fc.constant('setMode' as const), mode: maybe(text), force: fc.boolean() }),
+    ),
+  }),
   beginGeneration: fc.record({ generation: int, nowMs: int }),
 };
 
@@ -228,6 +250,7 @@ const replies: { readonly [Of in Kind]: Arbitrary<FieldsOf<RepliesByKind[Of]>> }
   deleteAcls: fc.record({ filters: itemsWith({ deleted: list(acl) }) }),
   alterCredentials: fc.record({ users: itemsWith({ user: text }) }),
   updateFeatures: fc.record({ updates: itemsWith({ name: text }) }),
+  changeRegistry: fc.record({ kind: fc.constant('changed'), versions: list(int), id: int, guid: text }),
   beginGeneration: fc.record({ outcome }),
 };
 

@@ -65,6 +65,7 @@ import {
   orNull,
   text,
 } from './check.ts';
+import { changeRegistry } from './registry-checks.ts';
 
 type CheckOf<Kind extends MetadataCommand['kind']> = Check<Extract<MetadataCommand, { readonly kind: Kind }>>;
 
@@ -270,5 +271,6 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     updates: list(fields({ name: text, level: integer })),
     validateOnly: flag,
   }),
+  changeRegistry,
   beginGeneration: fields<BeginGeneration>({ kind: one('beginGeneration'), generation: integer, nowMs: integer }),
 };

@@ -1,0 +1,43 @@
+/** The topic configs for the validation of records against the schema registry. */
+import type { EnumSetting, ProtocolOutcome } from '@ottla/base';
+import type { ClusterState } from '../cluster/cluster.ts';
+import { levelProblem } from '../features/levels.ts';
+
+type Validation = EnumSetting<'off' | 'id' | 'full'>;
+
+export const schemaConfigs: {
+  readonly keySchemaValidation: Validation;
+  readonly valueSchemaValidation: Validation;
+  readonly schemaSubjectStrategy: EnumSetting<'topic' | 'topic-record' | 'record'>;
+} = {
+  keySchemaValidation: validation('key'),
+  valueSchemaValidation: validation('value'),
+  schemaSubjectStrategy: {
+    kind: 'enum',
+    name: 'schema.subject.strategy',
+    documentation:
+      'The subjects whose schemas pass the validation. "topic": TOPIC-key and TOPIC-value. "topic-record": TOPIC- and the name of a record. "record": all.',
+    default: 'topic',
+    allowed: ['topic', 'topic-record', 'record'],
+    applies: 'dynamic',
+  },
+};
+
+function validation(part: string): Validation {
+  return {
+    kind: 'enum',
+    name: `${part}.schema.validation`,
+    documentation: `What the broker checks in each ${part} that is not null. "id": it names a registered schema. "full": it also matches that schema.`,
+    default: 'off',
+    allowed: ['off', 'id', 'full'],
+    applies: 'dynamic',
+  };
+}
+
+/** The reason to refuse these configs while a node of an older version could accept invalid records, or undefined. */
+export function schemaConfigProblem(
+  image: { readonly cluster: ClusterState },
+  values: ReadonlyMap<string, string | null>,
+): ProtocolOutcome | undefined {
+  return Object.values(schemaConfigs).some(({ name }) => values.has(name)) ? levelProblem(image, 'schemas') : undefined;
+}

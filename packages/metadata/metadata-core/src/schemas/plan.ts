@@ -1,0 +1,111 @@
+/** Plans the changes of the schema registry. The leader alone assigns ids and versions, so they are unique. */
+import { levelProblem } from '../features/levels.ts';
+import type { MetadataImage } from '../image.ts';
+import { registryBytesMax, registryHeapShare } from '../limits.ts';
+import type { Plan, PlanContext } from '../plan-context.ts';
+import {
+  type ChangeRegistry,
+  type ChangeRegistryReply,
+  type RegistryChange,
+  RegistryCode,
+  type RegistryRefusal,
+} from './commands.ts';
+import { planAddVersion } from './plan-add.ts';
+import { planDeleteSubject, planDeleteVersion } from './plan-delete.ts';
+import type { RegistryRecord } from './records.ts';
+import { readOnlyProblem, registryRefusal, subjectNameProblem } from './refusals.ts';
+import {
+  type RegistryState,
+  type Subject,
+  type SubjectSettings,
+  settingsInEffect,
+  subjectOf,
+  wholeRegistry,
+} from './registry.ts';
+import { replayRegistry } from './replay.ts';
+
+type Planned = { readonly records: readonly RegistryRecord[]; readonly reply: ChangeRegistryReply } | RegistryRefusal;
+
+export function planChangeRegistry(
+  image: MetadataImage,
+  command: ChangeRegistry,
+  context: PlanContext,
+): Plan<ChangeRegistryReply> {
+  const planned = problemOf(image, command) ?? planChange(image, command);
+  if ('code' in planned) return { records: [], reply: planned };
+  // The mode of the registry can always be changed, because a read-only registry could otherwise never be emptied.
+  const full = command.subject === wholeRegistry ? undefined : budgetProblem(image.registry, planned.records, context);
+  return full === undefined ? planned : { records: [], reply: full };
+}
+
+function problemOf(image: MetadataImage, { subject, change }: ChangeRegistry): RegistryRefusal | undefined {
+  const level = levelProblem(image, 'schemas');
+  if (level !== undefined) return registryRefusal(RegistryCode.notPermitted, level.message);
+  const isSetting = change.kind === 'setConfig' || change.kind === 'setMode';
+  return isSetting && subject === wholeRegistry ? undefined : subjectNameProblem(subject);
+}
+
+function planChange(image: MetadataImage, { subject: name, change }: ChangeRegistry): Planned {
+  const { registry } = image;
+  const subject = subjectOf(registry, name);
+  switch (change.kind) {
+    case 'addVersion':
+      return planAddVersion(image, subject, change);
+    case 'deleteVersion':
+      return planDeleteVersion(registry, subject, change);
+    case 'deleteSubject':
+      return planDeleteSubject(registry, subject, change.permanent);
+    case 'setConfig':
+      return readOnlyProblem(registry, name) ?? planSettings(registry, subject, configured(subject.settings, change));
+    case 'setMode':
+      return (
+        (change.mode === 'IMPORT' && !change.force ? importProblem(registry, subject) : undefined) ??
+        planSettings(registry, subject, { ...subject.settings, mode: change.mode })
+      );
+  }
+}
+
+function configured(
+  settings: SubjectSettings,
+  { config, unset }: Extract<RegistryChange, { kind: 'setConfig' }>,
+): SubjectSettings {
+  const value = <Name extends keyof typeof config>(name: Name): SubjectSettings[Name] =>
+    unset.includes(name) ? undefined : (config[name] ?? settings[name]);
+  return {
+    compatibility: value('compatibility'),
+    compatibilityPolicy: value('compatibilityPolicy'),
+    normalize: value('normalize'),
+    mode: settings.mode,
+  };
+}
+
+function planSettings(registry: RegistryState, subject: Subject, settings: SubjectSettings): Planned {
+  return {
+    records: [{ kind: 'subjectSettingsSet', subject: subject.name, settings, revision: registry.revision + 1 }],
+    reply: { kind: 'changed', versions: [], settings: { before: subject.settings, after: settings } },
+  };
+}
+
+function importProblem(registry: RegistryState, subject: Subject): RegistryRefusal | undefined {
+  if (settingsInEffect(registry, subject.name).mode === 'IMPORT') return undefined;
+  const subjects = subject.name === wholeRegistry ? [...registry.subjects.values()] : [subject];
+  if (subjects.every(({ versions }) => versions.every(({ deleted }) => deleted))) return undefined;
+  const message =
+    'Mode IMPORT is for subjects without versions, and versions exist. Add force=true to import beside them.';
+  return registryRefusal(RegistryCode.notPermitted, message);
+}
+
+function budgetProblem(
+  registry: RegistryState,
+  records: readonly RegistryRecord[],
+  { heapBytesMax = Number.POSITIVE_INFINITY }: PlanContext,
+): RegistryRefusal | undefined {
+  if (records[0]?.kind === 'versionsDeleted') return undefined;
+  const budget = Math.min(registryBytesMax, Math.floor(heapBytesMax * registryHeapShare));
+  const { bytes } = records.reduce(replayRegistry, registry);
+  if (bytes <= Math.max(budget, registry.bytes)) return undefined;
+  return registryRefusal(
+    RegistryCode.tooLarge,
+    `The registry is full: it has ${registry.bytes} of ${budget} bytes. Delete unused versions permanently.`,
+  );
+}
