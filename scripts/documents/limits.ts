@@ -46,6 +46,11 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/metadata-core': 'configuredGroupsMax',
   },
   Transactions: { 'broker/coordinators': 'transactionalIdCharsMax', 'broker/broker': 'transactionHeapShare' },
+  'Schema registry': {
+    'metadata/metadata-core': 'subjectCharsMax versionsPerSubjectMax registryBytesMax registryHeapShare',
+    'broker/broker': 'registrationsWaitingMax referencedSchemasMax checkedSchemaCharsMax schemasPerBatchMax',
+    'programs/node': 'schemaJobMsMax schemaJobHeapBytesMax',
+  },
   Coordination: {
     'metadata/metadata-core':
       'keyPathCharsMax keyValueBytesMax keysMax childrenMax keyBytesMax conditionsPerTransactionMax operationsPerTransactionMax transactionBytesMax transactionReplyBytesMax sessionsMax sessionTimeoutMsMin sessionTimeoutMsMax holdingsPerSessionMax electionNameCharsMax candidateValueBytesMax candidatesPerElectionMax candidatesMax',

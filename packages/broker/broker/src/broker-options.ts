@@ -8,6 +8,7 @@ import type { LoginOptions } from './login/login-types.ts';
 import type { BrokerMetrics } from './measuring/broker-metrics.ts';
 import type { PeerCallServer } from './peers/peer-call-server.ts';
 import type { ReplicationServer } from './replication/replication-server.ts';
+import type { SchemaWorkers } from './schemas/schema-workers.ts';
 import type { BrokerServices } from './services/broker-services.ts';
 
 /** The parts that a broker needs. The caller opens them, and closes them after `stop`. */
@@ -35,6 +36,8 @@ export interface BrokerOptions {
   /** Default: `replicationRules`. */
   readonly replicationRules?: ReplicationRules | undefined;
   readonly login: LoginOptions;
+  /** Without them, the registry accepts no schemas. */
+  readonly schemaWorkers?: SchemaWorkers | undefined;
   readonly nodeId: BrokerId;
   /** Whether `register` will be called. A node with only the metadata is never a ready broker. Default: true. */
   readonly registers?: boolean;

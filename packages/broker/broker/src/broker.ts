@@ -21,6 +21,7 @@ import { declareReadings } from './measuring/readings.ts';
 import { countWithoutLeader } from './partitions/led-partitions.ts';
 import { PartitionTable } from './partitions/partition-table.ts';
 import { Replication } from './replication/replication.ts';
+import { SchemasService } from './schemas/schemas-service.ts';
 import { AclsService } from './services/acls-service.ts';
 import type { BrokerServices } from './services/broker-services.ts';
 import { ClusterService } from './services/cluster-service.ts';
@@ -318,6 +319,7 @@ class AssembledBroker implements Broker {
       transactions: transactions.service,
       transactionAdmin: transactions.adminService,
       cluster,
+      schemas: new SchemasService(context),
       quorum: new QuorumService(context),
       diagnosis: new DiagnosisService({ ...context, cluster }),
     });

@@ -8,4 +8,5 @@ export * from './limits/partitions.ts';
 export * from './limits/registration.ts';
 export * from './limits/replication.ts';
 export * from './limits/requests.ts';
+export * from './limits/schemas.ts';
 export * from './limits/transactions.ts';

@@ -21,7 +21,7 @@ import type { LogSettings } from './settings.ts';
 import { LogCompaction } from './upkeep/compaction/log-compaction.ts';
 import { LogUpkeep, quietly } from './upkeep/log-upkeep.ts';
 import { dropBelowStart, raiseStart } from './upkeep/retention.ts';
-import { appendBatches, noteRefused } from './writing/append.ts';
+import { appendBatches, isRepeated, noteRefused } from './writing/append.ts';
 import type { AppendOptions, AppendOutcome } from './writing/append-outcome.ts';
 import { failLog, rewindAfterNoSpace } from './writing/failure.ts';
 import { isNoSpace } from './writing/file-shortage.ts';
@@ -154,6 +154,10 @@ export class DiskPartitionLog implements PartitionLog {
 
   noteRefused(batch: Uint8Array): void {
     noteRefused(this.#core, batch);
+  }
+
+  isRepeated(batch: Uint8Array): boolean {
+    return isRepeated(this.#core, batch);
   }
 
   read(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {

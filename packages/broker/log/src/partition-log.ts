@@ -136,6 +136,8 @@ export interface PartitionLog {
    * until this one is sent again. The header of the batch is sufficient.
    */
   noteRefused(batch: Uint8Array): void;
+  /** Whether `append` would find that an idempotent producer has sent this batch before. The header is sufficient. */
+  isRepeated(batch: Uint8Array): boolean;
   /**
    * Returns the result directly if the records are in the tail cache, otherwise a promise. Damage and disk errors are
    * part of the result; the promise never rejects because of them.

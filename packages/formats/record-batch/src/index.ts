@@ -13,6 +13,7 @@ export * from './record-batch-error.ts';
 export * from './tasks/compact-batches-task.ts';
 export * from './tasks/find-record-task.ts';
 export * from './tasks/list-keys-task.ts';
+export * from './tasks/list-schema-ids-task.ts';
 export * from './tasks/open-records-task.ts';
 export * from './tasks/prepare-batch-task.ts';
 export * from './validate/batch-fault.ts';

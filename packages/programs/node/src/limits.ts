@@ -73,3 +73,17 @@ export const authorityDays = 3_650;
 export const certificateDaysDefault = 730;
 /** Milliseconds before its creation from which a certificate is valid, for machines whose clock is behind. */
 export const clockSkewMs = 3_600_000;
+
+/**
+ * Milliseconds for the check of one schema, or for the validation of one batch. Above: the thread is ended, with error
+ * 42209 of the registry or INVALID_RECORD.
+ */
+export const schemaJobMsMax = 5_000;
+/** Heap of a thread for schemas. Above: as for `schemaJobMsMax`. */
+export const schemaJobHeapBytesMax: number = 256 * 1024 * 1024;
+/** Threads that check schemas, and threads that validate batches. With two, one slow job does not delay the others. */
+export const schemaThreadsMax = 2;
+/** Schemas whose codecs a thread keeps. Above: all are built again when they are needed. */
+export const keptCodecsMax = 1_000;
+/** Characters of these schemas. Above: the same. */
+export const keptCodecCharsMax: number = 2 * 1024 * 1024;

@@ -36,6 +36,7 @@ import { NodeError } from './node/node-error.ts';
 import { outOfSyncText } from './node/not-ready-text.ts';
 import { type NodePorts, writePortsFile } from './node/ports-file.ts';
 import { StartWatch } from './node/start-watch.ts';
+import { createSchemaThreads } from './schemas/schema-workers.ts';
 import { type NodeTls, openNodeTls } from './security/node-tls.ts';
 import { type TestSecurity, withTestSecurity } from './security/test-security.ts';
 import { interBrokerListener } from './settings/client-listeners.ts';
@@ -176,10 +177,12 @@ async function startMeasured(
       throw error;
     },
   );
+  const schemaWorkers = createSchemaThreads();
   choice.process?.owns(async () => {
     metrics.close();
     tls?.close();
     await own.workerPool.close();
+    await schemaWorkers.close();
     await http.close();
   });
   try {
@@ -187,7 +190,7 @@ async function startMeasured(
       fail(error);
       watch.giveUp(error);
     };
-    state.node = await assembleNode(platform, { settings, directory, lock, onFailure, watch, tls });
+    state.node = await assembleNode(platform, { settings, directory, lock, onFailure, watch, tls, schemaWorkers });
     state.api = new HttpApi(state.node, platform, settings);
     choice.process?.assembled(state.node);
     return await handleOf(state.node, { platform, settings, directory, failed, metrics, state, http, tls });

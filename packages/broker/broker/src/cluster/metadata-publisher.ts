@@ -244,6 +244,7 @@ export class MetadataPublisher {
     const traffic = this.#context.traffic.of(topicName);
     const identity = { topicId: log.topicId, topicName, index: log.partition, log, traffic };
     const partition = new Partition(identity, state, this.#context);
+    partition.schemaRule = settings.schemaRule;
     partition.takeRole(state, settings.minInsyncReplicas);
     for (const header of partitions.earlyWrites.take(log.topicId, log.partition)) log.noteRefused(header);
     partitions.addTopic(log.topicId, topicName).partitions[log.partition] = partition;
@@ -284,6 +285,7 @@ export class MetadataPublisher {
 
   #apply(partition: Partition, settings: TopicSettings): void {
     partition.log.configure(settings.log);
+    partition.schemaRule = settings.schemaRule;
     partition.requireReplicas(settings.minInsyncReplicas);
   }
 

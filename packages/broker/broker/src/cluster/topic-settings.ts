@@ -14,6 +14,7 @@ import {
   type NodeDefaults,
   resolveTopicConfig,
 } from '@ottla/metadata-core';
+import { type SchemaRule, schemaRuleOf } from '../schemas/record-validation.ts';
 import { brokerSettings } from '../settings.ts';
 
 const storedCodecs = {
@@ -29,6 +30,7 @@ const storedCodecs = {
 export interface TopicSettings {
   readonly log: LogSettings;
   readonly minInsyncReplicas: number;
+  readonly schemaRule: SchemaRule | undefined;
 }
 
 /** The settings of a node that apply to all of its logs. */
@@ -73,7 +75,7 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
     maxCompactionLagMs: config.maxCompactionLagMs,
     deleteRetentionMs: config.deleteRetentionMs,
   });
-  return { log, minInsyncReplicas: config.minInsyncReplicas };
+  return { log, minInsyncReplicas: config.minInsyncReplicas, schemaRule: schemaRuleOf(topic, config) };
 }
 
 /** `topicSettings` with a cache for the last topic, because successive partitions often belong to the same topic. */

@@ -4,6 +4,7 @@ import type { AppendOutcome, LogListener, PartitionLog } from '@ottla/log';
 import type { PartitionState } from '@ottla/metadata-core';
 import { canCommit, knowsCommitted, type ReplicationRules, replicationRules, type WaitId } from '@ottla/replication';
 import type { TopicTraffic } from '../measuring/topic-traffic.ts';
+import type { SchemaRule } from '../schemas/record-validation.ts';
 import type { Acks, CurrentLeader, IsolationLevel } from '../services/request-types.ts';
 import { AppendQueue } from './append-queue.ts';
 import { Following } from './following.ts';
@@ -30,6 +31,8 @@ export class Partition implements LogListener {
   readonly rules: ReplicationRules;
   /** A stored batch is damaged or unreadable. Another replica leads then, if there is one, until this broker has restarted. */
   isDamaged = false;
+  /** The validation that the topic demands of produced records; undefined if it demands none. */
+  schemaRule: SchemaRule | undefined;
   readonly #context: PartitionContext<Partition>;
   readonly #readers = new ReadWaiters();
   readonly #leading: Leading;

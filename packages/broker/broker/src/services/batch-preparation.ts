@@ -52,7 +52,7 @@ export function prepareBatch(
 }
 
 /** Whether the header is valid enough for the preparation. The log rejects any other batch with a precise error. */
-function isPreparable(batch: Uint8Array, { maxMessageBytes }: LogSettings): boolean {
+export function isPreparable(batch: Uint8Array, { maxMessageBytes }: LogSettings): boolean {
   if (batch.length < batchHeaderBytes || batch.length > maxMessageBytes) return false;
   return (
     batchMagic(batch, 0) === batchMagic2 && batchSizeBytes(batch, 0) === batch.length && isCodec(batchCodec(batch, 0))

@@ -1,3 +1,4 @@
+import type { SchemasService } from '../schemas/schemas-service.ts';
 import type { AclsService } from './acls-service.ts';
 import type { ClusterService } from './cluster-service.ts';
 import type { ConfigsService } from './configs-service.ts';
@@ -38,6 +39,7 @@ export interface BrokerServices {
   readonly transactions: TransactionsService;
   readonly transactionAdmin: TransactionAdminService;
   readonly cluster: ClusterService;
+  readonly schemas: SchemasService;
   readonly quorum: QuorumService;
   readonly diagnosis: DiagnosisService;
 }

@@ -19,16 +19,18 @@ import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
 import { findPermitted, type PartitionLookup, topicDenial, topicOf } from '../partitions/lookup.ts';
 import type { Partition } from '../partitions/partition.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
+import type { ValidationContext } from '../schemas/record-validation.ts';
 import type { WriteGate } from '../transactions/write-gate.ts';
 import { DelayedProduce } from '../waiting/delayed-produce.ts';
 import type { Purgatory } from '../waiting/purgatory.ts';
-import { type PreparationContext, type PreparedBatch, prepareBatch } from './batch-preparation.ts';
+import { type CheckedBatch, checkBatch } from './batch-checks.ts';
+import type { PreparedBatch } from './batch-preparation.ts';
 import type { ProducePartition, ProduceRequest, ProduceResult } from './produce-types.ts';
 import { type Cancel, nothingToCancel } from './request-types.ts';
 import { transactionRefusal } from './transactions-service.ts';
 
 /** The collaborators of the service. */
-export interface ProduceContext extends PreparationContext {
+export interface ProduceContext extends ValidationContext {
   readonly clock: Clock;
   readonly metadata: MetadataAccess;
   readonly partitions: PartitionTable;
@@ -134,9 +136,9 @@ export class ProduceService {
       return error === ErrorCode.NONE ? failure(ErrorCode.KAFKA_STORAGE_ERROR, noSpace) : failure(error);
     }
     if (isTransactional(batches)) return this.#appendInTransaction(call, partition, batches);
-    const prepared = prepareBatch(this.#context, batches, partition.log.settings);
-    if (!(prepared instanceof Promise) && partition.appendQueue.isFree) {
-      const stored = this.#store(request, partition, { batches, prepared });
+    const checked = checkBatch(this.#context, partition, batches);
+    if (!(checked instanceof Promise) && partition.appendQueue.isFree) {
+      const stored = this.#store(request, partition, { batches, checked });
       if (stored.outcome === undefined) return stored.result;
       delayed.results[slot] = stored.result;
       if (request.acks !== 'none') delayed.beginWait(slot, partition, request.acks);
@@ -145,8 +147,8 @@ export class ProduceService {
     }
     delayed.beginWait(slot, partition, request.acks);
     request.bufferRef?.retain();
-    partition.appendQueue.add(prepared, (ready) => {
-      this.#appendLater(call, partition, { batches, prepared: ready });
+    partition.appendQueue.add(checked, (ready) => {
+      this.#appendLater(call, partition, { batches, checked: ready });
       request.bufferRef?.release();
     });
     // A placeholder: the result follows after the append.
@@ -167,13 +169,13 @@ export class ProduceService {
     delayed.beginWait(slot, partition, request.acks);
     request.bufferRef?.retain();
     this.#context.gate.enter(partition, { ...producer, transactionalId, verifyOnly }, batches.length, (pass) => {
-      const append = (ready: PreparedBatch | undefined): void => {
-        this.#appendLater(call, partition, { batches, prepared: ready, refusal: pass.use() });
+      const append = (ready: CheckedBatch): void => {
+        this.#appendLater(call, partition, { batches, checked: ready, refusal: pass.use() });
         request.bufferRef?.release();
       };
-      const prepared = prepareBatch(this.#context, batches, partition.log.settings);
-      if (!(prepared instanceof Promise) && partition.appendQueue.isFree) append(prepared);
-      else partition.appendQueue.add(prepared, append);
+      const checked = checkBatch(this.#context, partition, batches);
+      if (!(checked instanceof Promise) && partition.appendQueue.isFree) append(checked);
+      else partition.appendQueue.add(checked, append);
     });
     return delayed.results[slot] ?? failure(ErrorCode.REQUEST_TIMED_OUT);
   }
@@ -201,8 +203,12 @@ export class ProduceService {
     return { result, outcome: undefined };
   }
 
-  #store({ bufferRef }: ProduceRequest, partition: Partition, { batches, prepared }: ReadyBatch): StoredBatch {
-    const refused = prepared === undefined ? undefined : faultOf(prepared);
+  #store({ bufferRef }: ProduceRequest, partition: Partition, { batches, checked }: ReadyBatch): StoredBatch {
+    const { prepared, schemaFault } = checked;
+    let refused = prepared === undefined ? undefined : faultOf(prepared);
+    // A repeated batch is in the log already, even if its schema was deleted or the validation was turned on since then.
+    if (schemaFault !== undefined && !partition.log.isRepeated(batches))
+      refused ??= { ...failure(schemaFault.code, schemaFault.message), recordFaults: schemaFault.recordFaults };
     if (refused !== undefined) {
       partition.log.noteRefused(batches);
       return { result: refused, outcome: undefined };
@@ -251,10 +257,10 @@ function waitMsOf({ timeoutMs, waitMsMax = produceWaitMsMax }: ProduceRequest, a
   return awaitsFollowers ? Math.min(Math.max(timeoutMs, 0), waitMsMax) : waitMsMax;
 }
 
-/** A batch that can be appended, with the result of its preparation; undefined if it needed none. */
+/** A batch that can be appended, with the results of its checks. */
 interface ReadyBatch {
   readonly batches: Uint8Array;
-  readonly prepared: PreparedBatch | undefined;
+  readonly checked: CheckedBatch;
   /** The decision about the batch's transaction. Default: NONE. */
   readonly refusal?: ErrorCode;
 }

@@ -74,6 +74,10 @@ export function noteRefused(core: LogCore, batches: Uint8Array): void {
   core.producers.noteRefused(producerFields(batches, 0));
 }
 
+export function isRepeated(core: LogCore, batch: Uint8Array): boolean {
+  return batchProducerId(batch, 0) >= 0 && core.producers.check(producerFields(batch, 0)).kind === 'duplicate';
+}
+
 function refuseEpoch(core: LogCore, options: AppendOptions): RefusedAppend | undefined {
   assert(options.leaderEpoch >= 0 || options.origin === 'replica', 'a leader that appends has an epoch');
   if (options.origin === 'replica' || options.leaderEpoch >= core.epochs.last) return undefined;

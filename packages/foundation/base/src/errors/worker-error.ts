@@ -1,7 +1,7 @@
 import { OttlaError } from './ottla-error.ts';
 
 /**
- * A task of a worker pool has no result. The pool is `closed` or `overloaded`, the task threw an error (`failed`), or
- * its worker ended during the task (`crashed`).
+ * A task of a worker pool has no result. The pool is `closed` or `overloaded`, the task threw an error (`failed`), it
+ * needed more time or memory than the pool allows (`exceeded`), or its worker ended during the task (`crashed`).
  */
-export class WorkerError extends OttlaError<'closed' | 'overloaded' | 'failed' | 'crashed'> {}
+export class WorkerError extends OttlaError<'closed' | 'overloaded' | 'failed' | 'exceeded' | 'crashed'> {}

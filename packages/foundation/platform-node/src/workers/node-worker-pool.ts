@@ -23,6 +23,8 @@ export interface NodeWorkerPoolOptions {
   readonly entry: URL;
   /** The number of workers. Default: one less than the number of cores, at least one and at most `workersMax`. */
   readonly workers?: number;
+  /** A worker that exceeds one of these is ended. The time counts for tasks of `LazyTask`, when they are loaded. */
+  readonly limits?: { readonly taskMsMax: number; readonly heapBytesMax: number };
 }
 
 /** Loads a program that is written in TypeScript. */
@@ -35,6 +37,8 @@ export type TaskAnswer = { readonly output: object } | { readonly failure: strin
 interface BusyWorker {
   readonly worker: Worker;
   current: WaitingTask | undefined;
+  deadline?: NodeJS.Timeout;
+  hasExceeded?: boolean;
 }
 
 export function createNodeWorkerPool(options: NodeWorkerPoolOptions): WorkerPool {
@@ -44,10 +48,12 @@ export function createNodeWorkerPool(options: NodeWorkerPoolOptions): WorkerPool
 class NodeWorkerPool implements WorkerPool {
   readonly #entry: URL;
   readonly #most: number;
+  readonly #limits: NodeWorkerPoolOptions['limits'];
   readonly #queue = new TaskQueue();
   readonly #workers = new Set<BusyWorker>();
 
-  constructor({ entry, workers }: NodeWorkerPoolOptions) {
+  constructor({ entry, workers, limits }: NodeWorkerPoolOptions) {
+    this.#limits = limits;
     this.#entry = entry;
     this.#most = workers ?? Math.min(Math.max(availableParallelism() - 1, 1), workersMax);
   }
@@ -79,18 +85,31 @@ class NodeWorkerPool implements WorkerPool {
 
   #start(): BusyWorker | undefined {
     if (this.#workers.size >= this.#most) return undefined;
-    const started: BusyWorker = { worker: startWorker(this.#entry), current: undefined };
+    const started: BusyWorker = { worker: startWorker(this.#entry, this.#limits?.heapBytesMax), current: undefined };
     this.#workers.add(started);
     let reason = 'it ended by itself';
-    started.worker.on('message', (answer: TaskAnswer) => this.#finish(started, answer));
+    started.worker.on('message', (answer: TaskAnswer | 'loaded') => {
+      if (answer === 'loaded') this.#limitTime(started);
+      else if (started.hasExceeded !== true) this.#finish(started, answer);
+    });
     started.worker.on('error', (thrown) => {
       reason = messageOf(thrown);
+      if (this.#limits !== undefined && reason.includes('memory limit')) started.hasExceeded = true;
     });
     started.worker.on('exit', () => this.#replace(started, reason));
     return started;
   }
 
+  #limitTime(busy: BusyWorker): void {
+    if (this.#limits === undefined) return;
+    busy.deadline = setTimeout(() => {
+      busy.hasExceeded = true;
+      void busy.worker.terminate();
+    }, this.#limits.taskMsMax);
+  }
+
   #finish(worker: BusyWorker, answer: TaskAnswer): void {
+    clearTimeout(worker.deadline);
     const { current } = worker;
     worker.current = undefined;
     worker.worker.unref();
@@ -102,19 +121,29 @@ class NodeWorkerPool implements WorkerPool {
   /** If a worker ends, its task fails. The next task starts another worker. */
   #replace(ended: BusyWorker, reason: string): void {
     this.#workers.delete(ended);
+    clearTimeout(ended.deadline);
     const { current } = ended;
     if (current === undefined) return;
     const { name } = current.task;
-    const crashed = new WorkerError('crashed', `the worker thread of the task ${name} ended: ${reason}; try again`);
+    const crashed =
+      ended.hasExceeded === true
+        ? new WorkerError('exceeded', `the task ${name} exceeded its limit of time or memory`)
+        : new WorkerError('crashed', `the worker thread of the task ${name} ended: ${reason}; try again`);
     current.reject(this.#queue.isClosed ? poolClosed(name) : crashed);
     this.#assign();
   }
 }
 
-function startWorker(entry: URL): Worker {
+function startWorker(entry: URL, heapBytesMax: number | undefined): Worker {
+  const limits =
+    heapBytesMax === undefined ? {} : { resourceLimits: { maxOldGenerationSizeMb: heapBytesMax / 2 ** 20 } };
   const worker = entry.pathname.endsWith('.ts')
-    ? new Worker(sourceLoader, { workerData: { entry: entry.href }, execArgv: ['--conditions', '@ottla/source'] })
-    : new Worker(entry, { execArgv: [] });
+    ? new Worker(sourceLoader, {
+        ...limits,
+        workerData: { entry: entry.href },
+        execArgv: ['--conditions', '@ottla/source'],
+      })
+    : new Worker(entry, { ...limits, execArgv: [] });
   worker.unref();
   return worker;
 }

@@ -5,17 +5,35 @@ import { nodeCrc32c } from '../checksum/node-crc32c.ts';
 import { createNodeCompression } from '../compression/node-compression.ts';
 import type { TaskAnswer } from './node-worker-pool.ts';
 
+/** A task whose code is loaded with its first use. */
+export interface LazyTask {
+  readonly name: string;
+  load(): Promise<(input: never, tools: TaskTools) => Promise<object>>;
+}
+
 /** Runs the pool's tasks, one at a time, until the thread ends. */
-export function serveTasks(tasks: readonly WorkerTask<never, object>[]): void {
+export function serveTasks(tasks: readonly WorkerTask<never, object>[], lazyTasks: readonly LazyTask[] = []): void {
   const port = parentPort;
   assert(port !== null, 'tasks are served in a worker thread');
   const byName = new Map(tasks.map((task) => [task.name, task]));
   const tools: TaskTools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
-  port.on('message', ({ name, input }: { readonly name: string; readonly input: object }) => {
-    const answer = answerOf(byName.get(name), input, tools);
+  const loaded = new Map<string, ReturnType<LazyTask['load']>>();
+  const runLazy = async (task: LazyTask, input: object): Promise<TaskAnswer> => {
+    const loading = loaded.get(task.name) ?? task.load();
+    loaded.set(task.name, loading);
+    const run = await loading;
+    port.postMessage('loaded');
+    return { output: await run(input as never, tools) };
+  };
+  const send = (answer: TaskAnswer): void => {
     // Memory of native modules cannot be transferred, but this copy can.
     const { copy, buffers } = copyTaskData('output' in answer ? answer.output : {});
     port.postMessage('output' in answer ? { output: copy } : answer, buffers);
+  };
+  port.on('message', ({ name, input }: { readonly name: string; readonly input: object }) => {
+    const lazy = lazyTasks.find((task) => task.name === name);
+    if (lazy === undefined) send(answerOf(byName.get(name), input, tools));
+    else runLazy(lazy, input).then(send, (thrown: unknown) => send({ failure: messageOf(thrown) }));
   });
 }
 

@@ -67,6 +67,32 @@ describe('worker threads that end', () => {
   });
 });
 
+describe('a pool with limits', () => {
+  const endless: WorkerTask<{ hoards: boolean }, object> = { name: 'test.endless', run: () => ({}) };
+  const heapBytesMax = 32 * 2 ** 20;
+
+  it.each([
+    ['time', 50, false],
+    ['memory', 3_600_000, true],
+  ])('ends a task that needs too much %s, and runs the next one', async (_, taskMsMax, hoards) => {
+    const pool = createNodeWorkerPool({ entry, workers: 1, limits: { taskMsMax, heapBytesMax } });
+    const ended = pool.run(endless, { hoards });
+    const next = pool.run(incrementBytes, { bytes: Uint8Array.of(4) });
+
+    await expect(ended).rejects.toMatchObject({ code: 'exceeded' });
+    expect((await next).bytes[0]).toBe(5);
+    await pool.close();
+  });
+
+  it('runs other tasks in its second thread while one does not end', async () => {
+    const pool = createNodeWorkerPool({ entry, workers: 2, limits: { taskMsMax: 3_600_000, heapBytesMax } });
+    const ended = expect(pool.run(endless, { hoards: false })).rejects.toMatchObject({ code: 'closed' });
+
+    expect((await pool.run(incrementBytes, { bytes: Uint8Array.of(4) })).bytes[0]).toBe(5);
+    await Promise.all([pool.close(), ended]);
+  });
+});
+
 it('an idle worker does not keep the process running, a running task does', async () => {
   const child = spawn(process.execPath, ['--input-type=module'], {
     stdio: ['pipe', 'pipe', 'inherit'],

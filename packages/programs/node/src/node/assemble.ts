@@ -28,6 +28,7 @@ import { BehalfServer } from '../http/calls-on-behalf.ts';
 import { stopGraceMs } from '../limits.ts';
 import { createFirstUser } from '../login/first-user.ts';
 import { loginOptions } from '../login/login-options.ts';
+import type { SchemaThreads } from '../schemas/schema-workers.ts';
 import type { NodeTls } from '../security/node-tls.ts';
 import { peerHost } from '../settings/client-listeners.ts';
 import { logClusterWarnings } from '../settings/cluster-warnings.ts';
@@ -81,6 +82,8 @@ export interface AssembleOptions {
   readonly watch?: StartWatch;
   /** Required if a port has TLS. */
   readonly tls?: NodeTls | undefined;
+  /** Without them, the node accepts no schemas. They are closed when it stops. */
+  readonly schemaWorkers?: SchemaThreads | undefined;
   /** For simulations with planted bugs. */
   readonly replicationRules?: BrokerOptions['replicationRules'];
 }
@@ -155,6 +158,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     readAheadBytesMax: shares.fileReadAheadBytes,
   });
   undo.add(() => logs.close());
+  undo.add(async () => options.schemaWorkers?.close());
   const broker = createBroker({
     platform,
     rpc: platform.rpc,
@@ -162,6 +166,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     replicationServer,
     peerCallServer,
     replicationRules: options.replicationRules,
+    schemaWorkers: options.schemaWorkers,
     nodeId,
     registers: isBroker(settings),
     directoryId: identity.directoryId,

@@ -4,8 +4,13 @@ import {
   compactBatchesTask,
   findRecordTask,
   listKeysTask,
+  listSchemaIdsTask,
   openRecordsTask,
   prepareBatchTask,
 } from '@ottla/record-batch';
+import { schemaTaskName } from '../schemas/schema-task.ts';
 
-serveTasks([compactBatchesTask, findRecordTask, listKeysTask, openRecordsTask, prepareBatchTask]);
+serveTasks(
+  [compactBatchesTask, findRecordTask, listKeysTask, listSchemaIdsTask, openRecordsTask, prepareBatchTask],
+  [{ name: schemaTaskName, load: async () => (await import('../schemas/schema-jobs.ts')).loadSchemaJobs() }],
+);

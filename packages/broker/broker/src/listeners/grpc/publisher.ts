@@ -92,9 +92,17 @@ function takeResults(
       partition: batch.partition,
       offset: failed ? -1 : produced.baseOffset + index,
       timestampMs: failed ? -1 : produced.logAppendTimeMs >= 0 ? produced.logAppendTimeMs : timestampMs,
-      error: produced === undefined ? itemError(ErrorCode.REQUEST_TIMED_OUT) : produceError(produced),
+      error: produced === undefined ? itemError(ErrorCode.REQUEST_TIMED_OUT) : errorOfRecord(produced, index),
     };
   }
+}
+
+/** The client does not know the batches, so an index in one would not help it. */
+function errorOfRecord(produced: ProduceResult, index: number): PublishResult['error'] {
+  const { recordFaults = [] } = produced;
+  if (recordFaults.length === 0) return produceError(produced);
+  const own = recordFaults.find((fault) => fault.index === index)?.message;
+  return itemError(produced.error, own ?? 'Not written, because another record for this partition is invalid.');
 }
 
 function unpackedResult(publication: Publication, item: Unpacked): PublishResult {

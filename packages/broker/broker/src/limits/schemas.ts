@@ -1,0 +1,17 @@
+/** The limits of the schema registry and of the validation of records. */
+
+/** Registrations that wait or run on one node. Above: error 42901 of the registry. */
+export const registrationsWaitingMax = 256;
+/** Checks of one registration, if other nodes change its subject meanwhile. Above: error 50002 of the registry. */
+export const registrationAttemptsMax = 50;
+/** Schemas that one schema references, also indirectly. Above: error 42209 of the registry. */
+export const referencedSchemasMax = 1_000;
+/**
+ * Characters of all schemas of one check, with earlier versions and references. Above: error 42209 of the registry, or
+ * INVALID_RECORD for a batch.
+ */
+export const checkedSchemaCharsMax: number = 16 * 1024 * 1024;
+/** Different schemas in one validated batch. Above: INVALID_RECORD. */
+export const schemasPerBatchMax = 1_000;
+/** Bytes of an uncompressed batch whose schema ids the main thread reads. Above: a worker reads them. */
+export const inPlaceScanBytesMax: number = 128 * 1024;

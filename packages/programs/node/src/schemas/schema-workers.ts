@@ -1,0 +1,46 @@
+/**
+ * The threads that parse schemas. Registry and validation each have their own, so that a slow schema delays neither
+ * producers nor the node's other worker tasks. A thread starts with its first job.
+ */
+import { WorkerError, type WorkerPool, type WorkerTask } from '@ottla/base';
+import { RegistryError, type SchemaJobs, type SchemaWorkers } from '@ottla/broker';
+import { RegistryCode } from '@ottla/metadata-core';
+import { createNodeWorkerPool } from '@ottla/platform-node';
+import { schemaJobHeapBytesMax, schemaJobMsMax, schemaThreadsMax } from '../limits.ts';
+import { workerEntry } from '../workers/worker-entry.ts';
+import { type SchemaTaskInput, type SchemaTaskOutput, schemaTaskName } from './schema-task.ts';
+
+export interface SchemaThreads extends SchemaWorkers {
+  close(): Promise<void>;
+}
+
+export function createSchemaThreads(): SchemaThreads {
+  const limits = { taskMsMax: schemaJobMsMax, heapBytesMax: schemaJobHeapBytesMax };
+  const pool = (): WorkerPool => createNodeWorkerPool({ entry: workerEntry, workers: schemaThreadsMax, limits });
+  const [registry, records] = [pool(), pool()];
+  return {
+    async run<Kind extends keyof SchemaJobs>(kind: Kind, input: SchemaJobs[Kind]['input'], batch?: Uint8Array) {
+      const job = { kind, input: new TextEncoder().encode(JSON.stringify(input)), batch };
+      const { result, refusal, isTooLarge } = await (batch === undefined ? registry : records)
+        .run(schemaTask, job)
+        .catch(exceeded);
+      if (refusal === undefined) return JSON.parse(result) as SchemaJobs[Kind]['result'];
+      throw new RegistryError(isTooLarge ? RegistryCode.tooLarge : RegistryCode.invalidSchema, refusal);
+    },
+    close: async () => void (await Promise.all([registry.close(), records.close()])),
+  };
+}
+
+/** A pool of threads needs only the name, so the main thread loads no parser. */
+const schemaTask: WorkerTask<SchemaTaskInput, SchemaTaskOutput> = {
+  name: schemaTaskName,
+  run() {
+    throw new Error('schemas are parsed only in worker threads');
+  },
+};
+
+function exceeded(error: unknown): never {
+  if (!(error instanceof WorkerError) || error.code !== 'exceeded') throw error;
+  const limits = `${schemaJobMsMax / 1000} s and ${schemaJobHeapBytesMax / 2 ** 20} MiB`;
+  throw new RegistryError(RegistryCode.tooLarge, `The check exceeded its limits of ${limits}; use a simpler schema.`);
+}

@@ -1,0 +1,46 @@
+/** Decodes the records of a batch with their schemas, in a thread for schemas. */
+import type { TaskTools } from '@ottla/base';
+import type { RecordFault, ValidateJob } from '@ottla/broker';
+import { RecordCursor, schemaHeaderOf, schemaIdOf } from '@ottla/record-batch';
+import { loadCodecs, parseSchema, type SchemaType } from '@ottla/schema-formats';
+import { keptCodecCharsMax, keptCodecsMax } from '../limits.ts';
+
+type Codecs = Awaited<ReturnType<typeof loadCodecs>>;
+
+const kept = new Map<string, Codecs>();
+let keptChars = 0;
+
+/** The first invalid records. The broker has checked the batch and the ids of its records. */
+export async function validateBatch(
+  { parts, schemas, faultsMax }: ValidateJob,
+  batch: Uint8Array,
+  { compression }: TaskTools,
+): Promise<RecordFault[]> {
+  const codecs = new Map<number | string, Codecs>();
+  for (const [id, schema] of Object.entries(schemas))
+    codecs.set(id.includes('-') ? id : Number(id), kept.get(schema.key) ?? (await loaded(schema)));
+  const faults: RecordFault[] = [];
+  const cursor = new RecordCursor(batch, 0, { compression });
+  for (let index = 0; faults.length < faultsMax && cursor.next(); index += 1) {
+    for (const part of parts) {
+      const bytes = cursor[part]();
+      if (bytes === null) continue;
+      const header = schemaHeaderOf(cursor, part);
+      const id = schemaIdOf(bytes, header);
+      const problem = codecs.get(id)?.problemOf(bytes, header);
+      if (problem !== undefined) faults.push({ index, message: `The ${part} does not match schema ${id}: ${problem}` });
+    }
+  }
+  return faults;
+}
+
+async function loaded({ key, type, text, references }: ValidateJob['schemas'][string]): Promise<Codecs> {
+  const codecs = await loadCodecs(await parseSchema({ type: type as SchemaType, text, references }));
+  if (kept.size >= keptCodecsMax || keptChars > keptCodecCharsMax) {
+    kept.clear();
+    keptChars = 0;
+  }
+  kept.set(key, codecs);
+  keptChars += references.reduce((sum, reference) => sum + reference.text.length, text.length);
+  return codecs;
+}
