@@ -104,3 +104,7 @@ export const lateCallMsMax = 5000;
 
 /** Attempts of one call of a transaction. Then the producer gives the transaction up. */
 export const transactionAttemptsMax = 12;
+/** Virtual milliseconds that the check of a schema takes. */
+export const schemaCheckMs = 5;
+/** Virtual milliseconds after which a client of the schema registry gives up a request. */
+export const schemaRequestMsMax = 2_000;

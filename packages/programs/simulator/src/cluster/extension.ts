@@ -2,6 +2,7 @@ import type { Violation } from '../checkers/violation.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
+import type { Member } from './cluster.ts';
 import type { ClusterSwarm } from './swarm.ts';
 
 /** Further clients in one run of the cluster, with their own topics and rules. */
@@ -12,7 +13,7 @@ export interface ClusterExtension {
   readonly keys: readonly PartitionKey[];
   /** Changes of the parameters that the seed has selected. */
   swarm(drawn: ClusterSwarm): Partial<ClusterSwarm>;
-  start(clients: Clients, context: Context): void;
+  start(clients: Clients, context: Context, members: () => readonly Member[]): void;
   /** All faults have ended. */
   healed(context: Context): void;
   /** A final read. All clients have ended. */

@@ -162,7 +162,7 @@ class ClusterSimulation {
     await control.within(startWithinMs, 'topics', this.#clients.makeTopics(this.#extension?.topics));
     this.#sample();
     this.#clients.start();
-    this.#extension?.start(this.#clients, this.#context);
+    this.#extension?.start(this.#clients, this.#context, () => this.#cluster.members);
     const fault = this.#nemesis.run();
     await control.pass(this.#swarm.safetyMs);
     await control.within(clusterRecoverWithinMs, 'recovery', Promise.all([this.#nemesis.heal(), fault]));

@@ -4,6 +4,7 @@ import { metadataScenario } from './metadata-scenario.ts';
 import { nodeScenario } from './node-scenario.ts';
 import { raftScenario } from './raft-scenario.ts';
 import type { Scenario } from './scenario.ts';
+import { schemasScenario } from './schemas-scenario.ts';
 import { transactionsScenario } from './transactions-scenario.ts';
 
 export const scenarios: readonly [Scenario, ...Scenario[]] = [
@@ -12,6 +13,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   metadataScenario,
   clusterScenario,
   transactionsScenario,
+  schemasScenario,
 ];
 
 /** The scenario of this name. */

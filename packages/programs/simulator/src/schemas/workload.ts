@@ -1,0 +1,146 @@
+/** Clients that register, read and delete schemas at all nodes of a cluster, and make the nodes write snapshots. */
+import { nodeCaller } from '@ottla/broker';
+import type { Violation } from '../checkers/violation.ts';
+import type { Member } from '../cluster/cluster.ts';
+import type { ClusterExtension } from '../cluster/extension.ts';
+import type { ClusterSwarm } from '../cluster/swarm.ts';
+import { recoveryLookMs } from '../limits.ts';
+import { BaseActor } from '../workload/actor.ts';
+import type { Clients } from '../workload/clients.ts';
+import type { Context } from '../workload/surroundings.ts';
+import { nameOf, type Registration, SchemaHistory } from './history.ts';
+import type { SchemaPlant } from './plants.ts';
+import { Registries } from './registries.ts';
+
+/** All clients add versions to this subject, each of which is compatible only with the one before it. */
+const chain = 'chain';
+const clientCount = 4;
+
+interface Shared {
+  readonly history: SchemaHistory;
+  readonly registries: Registries;
+  readonly members: () => readonly Member[];
+}
+
+export class SchemaWorkload implements ClusterExtension {
+  readonly topics: ReadonlyMap<string, number> = new Map();
+  readonly keys: ClusterExtension['keys'] = [];
+  readonly #history = new SchemaHistory();
+  readonly #plant: SchemaPlant | undefined;
+  #shared: Shared | undefined;
+
+  constructor(plant: SchemaPlant | undefined) {
+    this.#plant = plant;
+  }
+
+  /** Of the other clients, only one producer and one consumer remain. Slow links are enough to find each planted bug. */
+  swarm(): Partial<ClusterSwarm> {
+    return {
+      ...(this.#plant === undefined ? {} : { faults: ['slow-link'], safetyMs: 8000, wireMs: [1, 30], thinkMs: 60 }),
+      partitions: 1,
+      idempotentProducers: 1,
+      plainProducers: 0,
+      sdkProducers: 0,
+      sdkConsumers: 0,
+      administrators: 0,
+      topicRecreators: 0,
+      groupConsumers: 0,
+      classicMembers: 0,
+      assignedMembers: 0,
+    };
+  }
+
+  start(clients: Clients, context: Context, members: () => readonly Member[]): void {
+    const shared = { history: this.#history, registries: new Registries(context.timers, this.#plant), members };
+    this.#shared = shared;
+    clients.add(clientCount, 'schemas', (name) => new SchemaClient(name, context, shared));
+  }
+
+  healed(): void {
+    // No rule depends on that time.
+  }
+
+  /** Runs before and after the loss of power on all nodes. A node without a leader is asked again. */
+  async readAll({ timers }: Context): Promise<void> {
+    if (this.#shared === undefined) return;
+    const { history, registries, members } = this.#shared;
+    const read = async (member: Member): Promise<void> => {
+      const check = async (one: Registration): Promise<void> =>
+        history.answered(member.host, one, await registries.answers(member, one));
+      try {
+        await Promise.all(history.registrations.map(check));
+        history.chainRead(
+          (await registries.call(member, (service) => service.view(nodeCaller))).history(chain, 'with'),
+        );
+      } catch {
+        await new Promise<void>((resolve) => timers.after(recoveryLookMs, resolve));
+        await read(member);
+      }
+    };
+    await Promise.all(members().map(read));
+  }
+
+  check(): readonly Violation[] {
+    const idle = { invariant: 'schema-traffic', message: 'no schema was registered' };
+    return this.#history.registrations.length === 0 ? [idle] : this.#history.violations.slice(0, 10);
+  }
+}
+
+class SchemaClient extends BaseActor {
+  readonly #shared: Shared;
+  /** Only this client deletes these, so their state cannot change while it reads them. */
+  readonly #own: Registration[] = [];
+  #serial = 0;
+
+  constructor(name: string, context: Context, shared: Shared) {
+    super(name, context);
+    this.#shared = shared;
+  }
+
+  async step(): Promise<void> {
+    const { history, registries, members } = this.#shared;
+    const member = this.random.pick(members());
+    if (!this.isWorking() && history.registrations.length > 0) return;
+    if (this.random.chance(0.1)) {
+      this.context.history.tally.add('snapshot');
+      await registries.call(member, async () => member.machine.node?.metadata.quorum.takeSnapshot());
+      return;
+    }
+    const old = this.#own.length > 0 && this.random.chance(0.3) ? this.random.pick(this.#own) : undefined;
+    const changed = old === undefined ? await this.#register(member) : await this.#delete(member, old);
+    const check = async (other: Member): Promise<void> =>
+      history.answered(other.host, changed, await registries.answers(other, changed));
+    await Promise.allSettled(members().map(check));
+  }
+
+  async #register(member: Member): Promise<Registration> {
+    this.#serial += 1;
+    const name = `${this.name}.${this.#serial}`;
+    const subject = this.random.pick([chain, 'shared', name]);
+    const registered = await this.#shared.registries.call(member, async (service) => {
+      const before = subject === chain ? (await service.view(nodeCaller)).history(chain, 'with').at(-1) : undefined;
+      const text = subject === chain ? `${name} after ${nameOf(before?.text ?? '')}` : name;
+      return service.register(nodeCaller, { subject, type: 'AVRO', text, references: [], normalize: false });
+    });
+    this.note(`registered ${name} in ${subject} as id ${registered.id}, version ${registered.version}`);
+    this.context.history.tally.add('schema registered');
+    const registration = this.#shared.history.acknowledged(registered);
+    if (subject !== chain) this.#own.push(registration);
+    return registration;
+  }
+
+  /** A permanent deletion frees the number of a version, so only subjects with one version get it. */
+  async #delete(member: Member, registration: Registration): Promise<Registration> {
+    const { subject, version, state } = registration;
+    if (state !== 'live' && (state !== 'deleted' || subject === 'shared')) return registration;
+    const permanent = state === 'deleted';
+    registration.state = 'unknown';
+    await this.#shared.registries.call(member, (service) =>
+      service.change(nodeCaller, subject, { kind: 'deleteVersion', version, permanent }),
+    );
+    registration.state = permanent ? 'removed' : 'deleted';
+    this.note(`${registration.state} version ${version} of ${subject}`);
+    this.context.history.tally.add(`schema ${registration.state}`);
+    return registration;
+  }
+}
