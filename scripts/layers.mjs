@@ -40,7 +40,7 @@ export const layers = [
   {
     path: 'programs/http',
     pure: false,
-    imports: ['base', 'broker', 'client-core', 'producer', 'consumer', 'admin'],
+    imports: ['base', 'schema-formats', 'metadata-core', 'broker', 'client-core', 'producer', 'consumer', 'admin'],
   },
   {
     path: 'programs/node',

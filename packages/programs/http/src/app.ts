@@ -7,6 +7,7 @@ import type { HttpEnv, NodeAccess } from './context.ts';
 import { Bodies, hasBody } from './guards/bodies.ts';
 import { checkContentType, checkHost, checkOrigin, guardHeaders } from './guards/origin.ts';
 import { HttpError, refusalOf } from './http-error.ts';
+import { registryRoutes } from './registry/routes.ts';
 import { restPrefix, restRoutes } from './rest/routes.ts';
 
 /** The routes, for a server of `node:http`. */
@@ -38,6 +39,7 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
     );
   });
   app.route(restPrefix, restRoutes());
+  app.route('/', registryRoutes());
   app.notFound((c) => refuse(c, new HttpError(404, noSuchPath)));
   app.onError((error, c) => {
     const refusal = refusalOf(error);

@@ -1,4 +1,5 @@
 /** Refusals, and the status of each error of the SDKs. */
+import { RegistryError } from '@ottla/broker';
 import { OttlaClientError } from '@ottla/client-core';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 
@@ -64,6 +65,10 @@ const statusOfCode = new Map<string, ContentfulStatusCode>([
 /** The refusal for something that was thrown; undefined if it is a fault of the node. */
 export function refusalOf(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
+  if (error instanceof RegistryError)
+    return new HttpError(Math.floor(error.code / 100) as ContentfulStatusCode, error.message, {
+      errorCode: error.code,
+    });
   if (!(error instanceof OttlaClientError)) return undefined;
   const { kafkaError = '', code, retriable, outcome } = error as OttlaClientError;
   const status =

@@ -53,7 +53,7 @@ function planDeletion(
   return { records, reply: { kind: 'changed', versions } };
 }
 
-/** INV-SCHEMA-3: each reference of a stored schema names a stored version. The message names no other subject. */
+/** Each reference of a stored schema names a stored version. The message names no other subject. */
 function referenceProblem(
   registry: RegistryState,
   name: string,

@@ -24,7 +24,7 @@ export interface SchemaContent {
   readonly guid: string;
 }
 
-/** INV-SCHEMA-1: the content of an id never changes while a version uses it. */
+/** The content of an id never changes while a version uses it. */
 export interface StoredSchema extends SchemaContent {
   readonly id: number;
 }
@@ -61,7 +61,7 @@ export interface RegistryState {
   readonly index: OrderedMap<number>;
   /** The versions that use each id, by `useKey`. */
   readonly uses: OrderedMap<SchemaUse>;
-  /** INV-SCHEMA-2: above every id that was ever stored. */
+  /** Above every id that was ever stored. */
   readonly nextId: number;
   readonly revision: number;
   /** The estimated memory of all schemas and subjects. */
