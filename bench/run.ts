@@ -19,6 +19,7 @@ import { metadataScenario } from './scenarios/metadata.ts';
 import { partitionsScenario } from './scenarios/partitions.ts';
 import { produceScenario } from './scenarios/produce.ts';
 import type { Scenario } from './scenarios/scenario.ts';
+import { schemasScenario } from './scenarios/schemas.ts';
 import { sdkScenario } from './scenarios/sdk.ts';
 import { sessionsScenario } from './scenarios/sessions.ts';
 import { soakScenario } from './scenarios/soak.ts';
@@ -37,6 +38,7 @@ const scenarios: readonly Scenario[] = [
   startScenario,
   memoryScenario,
   compactionScenario,
+  schemasScenario,
   sdkScenario,
   partitionsScenario,
   metadataScenario,
