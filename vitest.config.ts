@@ -1,6 +1,24 @@
-import { defineConfig } from 'vitest/config';
+import { dirname, resolve } from 'node:path';
+import { defineConfig, type Plugin } from 'vitest/config';
 
-const conditions = ['@ottla/source', 'node', 'import', 'module', 'default'];
+/**
+ * `npm test` and `npm run verify` build first, and set this. Node then loads the compiled packages itself. That saves their translation, and the
+ * getter that Vitest puts before each imported name.
+ */
+const isBuilt = process.env['OTTLA_TEST_BUILT'] === '1';
+
+const conditions = [...(isBuilt ? [] : ['@ottla/source']), 'node', 'import', 'module', 'default'];
+
+/** A test that imports a source file gets the module that other packages get. */
+const compiledSources: Plugin = {
+  name: 'compiled sources',
+  enforce: 'pre',
+  resolveId: (path, importer = '') => {
+    const file = path.startsWith('.') ? resolve(dirname(importer), path).replaceAll('\\', '/') : '';
+    const [, home, module] = /^(.*\/packages\/[\w-]+\/[\w-]+)\/src\/(.*)\.ts$/.exec(file) ?? [];
+    return home === undefined ? undefined : `${home}/dist/${module ?? ''}.js`;
+  },
+};
 
 const include = ['packages/*/*/test/**/*.test.ts', 'fuzz/test/**/*.test.ts', 'examples/**/*.test.ts'];
 
@@ -29,10 +47,12 @@ const searches = [
 const frozen = ['scripts/frozen-prototype.mjs', 'scripts/fixed-seeds.mjs'];
 
 export default defineConfig({
+  plugins: isBuilt ? [compiledSources] : [],
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
     pool: 'forks',
+    server: { deps: { external: isBuilt ? [/\/dist\//] : [] } },
     // Only a test that hangs takes that long, also on a busy machine.
     testTimeout: 120_000,
     hookTimeout: 60_000,

@@ -10,6 +10,7 @@ const steps = [
     name: 'unit, property, contract, crash tests',
     command: tool('vitest'),
     args: ['run', '--project=!searches', `--maxWorkers=${workers}`],
+    env: { OTTLA_TEST_BUILT: '1' },
     quiet: false,
   },
   {

@@ -69,6 +69,7 @@ const steps = [
     name: 'simulation tests and planted bugs',
     command: tool('vitest'),
     args: ['run', '--project=searches', '--maxWorkers=100%'],
+    env: { OTTLA_TEST_BUILT: '1' },
   },
 ];
 
