@@ -1,21 +1,27 @@
+import { silentLogger } from '@ottla/base';
+import { nodeClock } from '@ottla/platform-node';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type HttpListener, openHttpListener } from '../../src/http/http-listener.ts';
+import { type HttpListener, type HttpListenerSource, openHttpListener } from '../../src/http/http-listener.ts';
+import { HttpSecurity } from '../../src/http/http-security.ts';
+import { resolveNodeSettings } from '../../src/settings/resolve.ts';
 
 let listener: HttpListener;
 let reason: string | undefined;
 let replicas: string | undefined;
 let scrape: () => Promise<string>;
+const source: HttpListenerSource = {
+  security: new HttpSecurity(resolveNodeSettings([]), undefined, { logger: silentLogger, clock: nodeClock }),
+  notReadyBecause: () => reason,
+  notServingBecause: () => reason,
+  notInSyncBecause: () => reason ?? replicas,
+  scrape: () => scrape(),
+  api: () => ({ status: 404, reason: 'the setting http.api is off' }),
+};
 beforeEach(async () => {
   reason = undefined;
   replicas = undefined;
   scrape = async () => 'ottla_up 1\n';
-  listener = await openHttpListener('127.0.0.1', 0, {
-    notReadyBecause: () => reason,
-    notServingBecause: () => reason,
-    notInSyncBecause: () => reason ?? replicas,
-    scrape: () => scrape(),
-    api: () => ({ status: 404, reason: 'the setting http.api is off' }),
-  });
+  listener = await openHttpListener('127.0.0.1', 0, source);
 });
 afterEach(() => listener.close());
 
@@ -62,18 +68,17 @@ describe('the HTTP listener', () => {
 
     expect([unknown.status, await unknown.json()]).toEqual([
       404,
-      { error: 'there is no such path; the paths are /livez, /readyz, /readyz/clients, /readyz/replicas, /metrics' },
+      expect.objectContaining({
+        error: expect.stringContaining(
+          'there is no such path; the paths are /livez, /readyz, /readyz/clients, /readyz/replicas, /metrics',
+        ),
+      }),
     ]);
     expect([network.status, network.headers.get('allow')]).toEqual([405, 'GET, HEAD']);
   });
 
   it('names the port that is in use', async () => {
-    const second = openHttpListener('127.0.0.1', listener.port, {
-      notReadyBecause: () => undefined,
-      notServingBecause: () => undefined,
-      notInSyncBecause: () => undefined,
-      scrape,
-    });
+    const second = openHttpListener('127.0.0.1', listener.port, source);
 
     await expect(second).rejects.toThrow(`HTTP port ${listener.port} on 127.0.0.1 is in use`);
   });

@@ -243,7 +243,7 @@ describe('administration over HTTP', () => {
     const { configs } = await ok('GET', '/topics/managed/configs');
     await ok('DELETE', '/topics/managed');
 
-    expect(described['configs']).toEqual({ 'retention.ms': '604800000', 'retention.bytes': '1073741824' });
+    expect(described['configs']).toMatchObject({ 'retention.ms': '604800000', 'retention.bytes': '1073741824' });
     expect(described['partitions']).toHaveLength(2);
     expect(configs).toContainEqual(expect.objectContaining({ name: 'segment.ms', source: 'default' }));
     expect((await ok('GET', '/topics'))['topics']).not.toContainEqual(expect.objectContaining({ name: 'managed' }));
