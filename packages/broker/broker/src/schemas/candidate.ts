@@ -7,6 +7,7 @@ import {
   settingsInEffect,
   subjectNameProblem,
   subjectOf,
+  versionOf,
   wholeRegistry,
 } from '@ottla/metadata-core';
 import { RegistryError, throwIfRefused } from './registry-error.ts';
@@ -104,7 +105,8 @@ export class Candidate {
     const { state } = this.#view;
     if (id === undefined) {
       for (const reference of this.#references)
-        if (this.#view.version(reference.subject, reference.version, 'with').deleted) throw missingReference(reference);
+        if (versionOf(subjectOf(state, reference.subject), reference.version)?.deleted !== false)
+          throw missingReference(reference);
       const problems = await this.incompatibilities(this.#view.history(subject, 'without'));
       if (problems.length > 0) throw incompatible(subject, problems);
     }
@@ -123,7 +125,8 @@ export class Candidate {
     throwIfRefused(subjectNameProblem(reference.subject));
     this.#view.require('read', reference.subject);
     if (reference.version !== latestVersion) return reference;
-    const latest = this.#view.history(reference.subject, 'without').at(-1);
+    const { versions } = subjectOf(this.#view.state, reference.subject);
+    const latest = versions.findLast(({ deleted }) => !deleted);
     if (latest === undefined) throw missingReference(reference);
     return { ...reference, version: latest.version };
   }

@@ -4,7 +4,9 @@ import {
   type RegistryState,
   type SchemaContent,
   type SchemaReference,
+  schemaEntryBytes,
   subjectOf,
+  versionOf,
 } from '@ottla/metadata-core';
 import { checkedSchemaCharsMax, referencedSchemasMax } from '../limits.ts';
 import { RegistryError } from './registry-error.ts';
@@ -26,20 +28,20 @@ export class SchemaResolver {
     const references: { name: string; text: string }[] = [];
     const names = new Set<string>();
     let key = '';
-    this.#count(schema.text);
+    this.#count(schema.text.length);
     // Breadth first, so that a name means the version that the nearest schema has chosen.
     const waiting: (readonly SchemaReference[])[] = [schema.references];
     for (const level of waiting) {
       for (const { name, subject, version } of level) {
-        this.#count(name);
+        this.#count(name.length + schemaEntryBytes);
         if (names.has(name)) continue;
         if (names.add(name).size > referencedSchemasMax)
           throw new RegistryError(RegistryCode.tooLarge, `A schema can reference ${referencedSchemasMax} others.`);
-        const id = subjectOf(this.#registry, subject).versions.find((entry) => entry.version === version)?.id;
+        const id = versionOf(subjectOf(this.#registry, subject), version)?.id;
         const found = this.#registry.schemas.get(id ?? -1);
         if (found === undefined) throw missingReference({ name, subject, version });
         this.subjects.add(subject);
-        this.#count(found.text);
+        this.#count(found.text.length);
         key += found.fingerprint;
         references.push({ name, text: found.text });
         waiting.push(found.references);
@@ -48,8 +50,8 @@ export class SchemaResolver {
     return { type: schema.type, text: schema.text, references, key };
   }
 
-  #count(text: string): void {
-    this.#chars += text.length;
+  #count(chars: number): void {
+    this.#chars += chars;
     if (this.#chars <= checkedSchemaCharsMax) return;
     throw new RegistryError(
       RegistryCode.tooLarge,

@@ -12,6 +12,7 @@ import {
   type Subject,
   schemasWith,
   subjectOf,
+  versionOf,
 } from './registry.ts';
 
 export function planAddVersion(
@@ -74,15 +75,16 @@ function idProblem(registry: RegistryState, schema: StoredSchema): RegistryRefus
 }
 
 function versionProblem(
-  { name, versions }: Subject,
+  subject: Subject,
   { version, id }: { readonly version: number; readonly id: number },
   expected: number,
 ): RegistryRefusal | undefined {
+  const { name, versions } = subject;
   if (version < 1 || version > schemaIdMax)
     return registryRefusal(RegistryCode.invalidVersion, `A version is from 1 to ${schemaIdMax}, not ${version}.`);
   if (version !== expected)
     return registryRefusal(RegistryCode.invalidSchema, `The next version of '${name}' is ${expected}, not ${version}.`);
-  const taken = versions.find((entry) => entry.version === version);
+  const taken = versionOf(subject, version);
   if (taken !== undefined && taken.id !== id) {
     const message = `Version ${version} of '${name}' has the schema with id ${taken.id}; delete it permanently first.`;
     return registryRefusal(RegistryCode.notPermitted, message);

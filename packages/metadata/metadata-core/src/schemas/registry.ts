@@ -93,6 +93,17 @@ export function subjectOf(registry: RegistryState, name: string): Subject {
   return registry.subjects.get(name) ?? { name, versions: [], settings: {}, revision: 0 };
 }
 
+/** One version of a subject, found by a binary search. */
+export function versionOf({ versions }: Subject, version: number): SubjectVersion | undefined {
+  let low = 0;
+  for (let high = versions.length; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if ((versions[middle]?.version ?? 0) < version) low = middle + 1;
+    else high = middle;
+  }
+  return versions[low]?.version === version ? versions[low] : undefined;
+}
+
 /** The settings of a subject, completed with those of the registry and the defaults. */
 export function settingsInEffect(
   registry: RegistryState,

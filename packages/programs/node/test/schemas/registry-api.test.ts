@@ -10,7 +10,7 @@ import { type Cluster, startCluster } from '../../src/index.ts';
 
 let cluster: Cluster;
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: 1 });
+  cluster = await startCluster({ brokers: 1, settings: { 'transaction.state.log.num.partitions': 1 } });
 });
 afterAll(() => cluster.stop());
 
@@ -262,5 +262,9 @@ it('a topic with full validation refuses a value that does not match, and its pr
     message: expect.stringContaining(`does not match schema ${id}`),
   });
   await expect(send(2)).resolves.toMatchObject({ offset: 1 });
-  await Promise.all([admin.close(), producer.close()]);
+  const transactional = new Producer({ ...options, transactionalId: 'checked' });
+  await expect(transactional.transaction((tx) => tx.send({ topic: 'checked', value: 'plain' }))).rejects.toThrow(
+    'no schema id',
+  );
+  await Promise.all([admin.close(), producer.close(), transactional.close()]);
 });
