@@ -139,6 +139,12 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is full.
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaCertificateExpires
+        expr: ottla_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate of {{ $labels.instance }} expires within two weeks.
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaCompactionFails
         expr: ottla_log_compaction_failing_partitions > 0
         for: 10m

@@ -22,6 +22,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'broker/broker':
       'connectionsShare requestsInFlightPerConnectionMax frameSilenceMsMax frameBytesPerSecondMin frameSilenceMsPressed frameBytesPerSecondPressed answerStallMsMax',
     'programs/node': 'listenersPerProtocolMax httpConnectionsMax',
+    'foundation/platform-node': 'tlsHandshakeMsMax tlsHandshakesMax',
   },
   HTTP: {
     'programs/http':

@@ -1,4 +1,4 @@
-# Port 9094 has no access control of its own, so only Ottla's pods may connect to it.
+# Without TLS, port 9094 has no access control of its own, so only Ottla's pods may connect to it.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -40,7 +40,7 @@ import { createSchemaThreads } from './schemas/schema-workers.ts';
 import { type NodeTls, openNodeTls } from './security/node-tls.ts';
 import { type TestSecurity, withTestSecurity } from './security/test-security.ts';
 import { interBrokerListener } from './settings/client-listeners.ts';
-import { singleNodeWarnings } from './settings/cluster-warnings.ts';
+import { securityWarnings, singleNodeWarnings } from './settings/cluster-warnings.ts';
 import { grantedMemory, withinGrantedMemory } from './settings/memory.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
 import { nodeSettings } from './settings/node-settings.ts';
@@ -140,9 +140,10 @@ export interface ProcessControl {
 /** Starts a node from resolved settings. The command line program uses this function. */
 export async function startNodeWith(settings: NodeSettings, choice: PlatformChoice): Promise<Node> {
   const metrics = createPrometheusMetrics();
+  for (const message of securityWarnings(settings)) choice.logger.warn('security.open', { message });
   let tls: NodeTls | undefined;
   try {
-    tls = openNodeTls(settings, { logger: choice.logger, clock: nodeClock, metrics });
+    tls = openNodeTls(settings, { logger: choice.logger, clock: nodeClock });
     return await startMeasured(withinGrantedMemory(settings, grantedMemory()), choice, metrics, tls);
   } catch (error) {
     tls?.close();

@@ -29,7 +29,7 @@ import { stopGraceMs } from '../limits.ts';
 import { createFirstUser } from '../login/first-user.ts';
 import { loginOptions } from '../login/login-options.ts';
 import type { SchemaThreads } from '../schemas/schema-workers.ts';
-import type { NodeTls } from '../security/node-tls.ts';
+import { measureCertificate, type NodeTls } from '../security/node-tls.ts';
 import { peerHost } from '../settings/client-listeners.ts';
 import { logClusterWarnings } from '../settings/cluster-warnings.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
@@ -121,6 +121,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   const identity = await takeIdentity(platform.files, platform.randomness, directory, wanted, prepare);
   const memory = hasOthers ? await openKnownDirectoriesFile(platform.files, directory) : undefined;
   logClusterWarnings(platform.logger, settings, identity);
+  measureCertificate(platform.metrics, options.tls);
   // If the log existed before this start, the node was a member and was removed. A node with a new log may still be
   // added again.
   const onRemoved = (): void => {

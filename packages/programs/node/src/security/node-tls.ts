@@ -1,5 +1,6 @@
 /** TLS for all ports of a real node, and for its connections to other nodes. */
 import {
+  type Metrics,
   type Platform,
   type RpcNetwork,
   type SecurityProtocol,
@@ -31,10 +32,12 @@ export interface NodeTls {
   forPeerPort(rpc: RpcNetwork): RpcNetwork;
   /** The network whose channels send the certificate of this node, and accept only those of nodes. */
   withPeerChannels(rpc: RpcNetwork): RpcNetwork;
+  /** The end of the current certificate, in milliseconds since the epoch. */
+  validUntilMs(): number;
   close(): void;
 }
 
-type TlsPlatform = Pick<Platform, 'logger' | 'clock' | 'metrics'>;
+type TlsPlatform = Pick<Platform, 'logger' | 'clock'>;
 
 /** Reads the files. Undefined if no port has TLS. Throws a `NodeError` (`invalidSettings`). */
 export function openNodeTls(settings: NodeSettings, platform: TlsPlatform): NodeTls | undefined {
@@ -80,8 +83,17 @@ export function openNodeTls(settings: NodeSettings, platform: TlsPlatform): Node
         : undefined,
     forPeerPort: security.peer === 'SSL' ? forPeerPort : (rpc) => rpc,
     withPeerChannels: security.peer === 'SSL' ? withPeerChannels : (rpc) => rpc,
+    validUntilMs: () => Date.parse(files.current.certificate.validTo),
     close: () => files.close(),
   };
+}
+
+/** The metric has no value on a node without TLS. */
+export function measureCertificate(metrics: Metrics, tls: NodeTls | undefined): void {
+  const help = 'The end of the certificate of this node, if it has TLS.';
+  metrics.reading({ name: 'ottla_tls_certificate_expiry_timestamp_seconds', help }, (report) => {
+    if (tls !== undefined) report(tls.validUntilMs() / 1_000);
+  });
 }
 
 function clientChecks(
@@ -103,7 +115,7 @@ function clientChecks(
   };
 }
 
-function openFiles(settings: NodeSettings, nodeNames: NodeNames, { logger, metrics }: TlsPlatform): TlsFiles {
+function openFiles(settings: NodeSettings, nodeNames: NodeNames, { logger }: TlsPlatform): TlsFiles {
   const { resolved, nodeId, security, initialVoters } = settings;
   const fileOf = (setting: StringSetting): PemFile => ({
     setting: setting.name,
@@ -114,7 +126,7 @@ function openFiles(settings: NodeSettings, nodeNames: NodeNames, { logger, metri
   const needed =
     security.peer === 'SSL' && initialVoters.size > 0 && nodeId !== undefined ? nodeNames.of(nodeId) : undefined;
   try {
-    const files = new TlsFiles({
+    return new TlsFiles({
       certificate: fileOf(tlsSettings.keystore),
       key: optional(fileOf(tlsSettings.key)),
       authorities: optional(fileOf(tlsSettings.truststore)),
@@ -126,14 +138,6 @@ function openFiles(settings: NodeSettings, nodeNames: NodeNames, { logger, metri
           : `lacks the DNS name ${needed}, by which other nodes know this one (it has ${names.join(', ') || 'none'}); issue one with that name, or change ${tlsSettings.peerName.name}`,
       logger,
     });
-    metrics.reading(
-      {
-        name: 'ottla_tls_certificate_expiry_timestamp_seconds',
-        help: 'The end of the certificate of this node. Only with TLS.',
-      },
-      (report) => report(Date.parse(files.current.certificate.validTo) / 1_000),
-    );
-    return files;
   } catch (error) {
     if (!(error instanceof PemError)) throw error;
     const isMissing = systemCodeOf(error.cause) === 'ENOENT' && error.message.includes(`node-${nodeId ?? 1}.pem`);

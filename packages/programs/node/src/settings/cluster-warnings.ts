@@ -12,7 +12,6 @@ export function logClusterWarnings(
 ): void {
   const { initialVoters, peerPort, warnings = [] } = settings;
   for (const message of warnings) logger.warn('settings.of_kafka', { message });
-  for (const message of securityWarnings(settings)) logger.warn('security.open', { message });
   if (settings.clusterId !== undefined && settings.clusterId !== clusterId)
     logger.warn('cluster.id_as_number', {
       message: `cluster.id is ${settings.clusterId}, and the data directory belongs to cluster ${clusterId}, which is the same number; the node continues as a member of ${clusterId}; write cluster.id: "${clusterId}"`,

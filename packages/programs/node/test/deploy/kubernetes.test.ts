@@ -1,12 +1,18 @@
 /** Runs the pods of the Kubernetes manifests as nodes in this process: their environment, ports and probes. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
-import { silentLogger } from '@ottla/base';
+import { type SettingSource, silentLogger } from '@ottla/base';
 import { createNodeRandomness } from '@ottla/platform-node';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../../src/cluster/free-ports.ts';
 import {
   allSettings,
   environmentSource,
+  environmentWarnings,
+  fileSource,
+  initSecurity,
   type Node,
   type NodeSettings,
   resolveNodeSettings,
@@ -121,10 +127,30 @@ describe.skipIf(!hasKubectl)('the overlay production', () => {
   });
 });
 
-async function start(pods: readonly Pod[]): Promise<readonly Node[]> {
+it.skipIf(!hasKubectl)(
+  'the overlay secure starts with the files of its Secret, and answers probes in plain text',
+  async () => {
+    const secret = mkdtempSync(join(tmpdir(), 'ottla-secret-'));
+    onTestFinished(() => rmSync(secret, { recursive: true }));
+    await initSecurity(secret, { nodes: new Map([10, 11, 12].map((id) => [id, []])) });
+    const pods = podsOf(render('secure'));
+    const path = pods[0]!.environment['OTTLA_CONFIG']!.replace('/etc/ottla', secret);
+    const file = (await fileSource(path, readFileSync(path))) as SettingSource;
+
+    const nodes = await start(pods, [file]);
+    onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
+
+    const statusOf = async (url: string): Promise<number> =>
+      (await fetch(`http://${local}:${nodes[0]?.ports.http}${url}`)).status;
+    expect(await statusOf(pods[0]!.container.startupProbe.httpGet.path)).toBe(200);
+    expect(await statusOf('/metrics')).toBe(400);
+  },
+);
+
+async function start(pods: readonly Pod[], files: readonly SettingSource[] = []): Promise<readonly Node[]> {
   const free = await freePorts(local, pods.length * portsPerPod, createNodeRandomness());
   const places = new Map(pods.map((pod, index) => [pod.name, free.slice(index * portsPerPod)]));
-  const settings = pods.map((pod) => settingsOf(pod, (text) => relocated(text, pod.name, places)));
+  const settings = pods.map((pod) => settingsOf(pod, (text) => relocated(text, pod.name, places), files));
   return await Promise.all(settings.map((one) => startNodeWith(one, { memory: true, logger: silentLogger })));
 }
 
@@ -136,9 +162,13 @@ const portsPerPod = 6;
 const podPorts = [9092, 9093, 9094, 9095, 19_092, 19_093];
 
 /** The settings of a pod. `change` replaces addresses. */
-function settingsOf(pod: Pod, change: (text: string) => string = (text) => text): NodeSettings {
-  const { source, unknown } = environmentSource(pod.environment, allSettings);
-  expect(unknown).toEqual([]);
+function settingsOf(
+  pod: Pod,
+  change: (text: string) => string = (text) => text,
+  files: readonly SettingSource[] = [],
+): NodeSettings {
+  const { source } = environmentSource(pod.environment, allSettings);
+  expect(environmentWarnings(pod.environment)).toEqual([]);
   const defaults = [
     ['kafka.port', '9092'],
     ['grpc.port', '9093'],
@@ -146,7 +176,7 @@ function settingsOf(pod: Pod, change: (text: string) => string = (text) => text)
     ['http.port', '9095'],
   ] as const;
   const texts = new Map([...defaults, ...source.texts].map(([name, text]) => [name, change(text)]));
-  return resolveNodeSettings([{ name: pod.name, texts }]);
+  return resolveNodeSettings([{ name: pod.name, texts }, ...files]);
 }
 
 function portsOf({ listeners, peerPort, httpPort, roles }: NodeSettings): number[] {

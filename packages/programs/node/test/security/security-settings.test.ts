@@ -1,6 +1,7 @@
 /** Which port has which protocol, which ones are open, and the mapping rules. */
+import { Admin } from '@ottla/admin';
 import { expect, test } from 'vitest';
-import { type NodeSettings, resolveNodeSettings } from '../../src/index.ts';
+import { type NodeSettings, resolveNodeSettings, startCluster } from '../../src/index.ts';
 import { parseMappingRules } from '../../src/security/mapping-rules.ts';
 import { openPorts } from '../../src/settings/security.ts';
 
@@ -60,4 +61,13 @@ test.each([
   const rules = parseMappingRules(text);
 
   expect(typeof rules === 'string' ? rules : rules(subject)).toBe(user);
+});
+
+test('a node tells `ottla doctor` which ports are open', async () => {
+  await using cluster = await startCluster({ brokers: 1, clock: 'virtual' });
+  const admin = new Admin({ bootstrapServers: cluster.grpcBootstrap, platform: cluster.clientPlatform });
+
+  const [node] = await cluster.clock.until(admin.examineNodes().finally(() => admin.close()));
+
+  expect(node?.examination?.openPorts).toContain('Kafka node-1:9092');
 });
