@@ -32,6 +32,7 @@ it('each value has its limit', async () => {
   expect(await levelsOf({ disk: { ...disk, syncMs: [200] } })).toEqual(['problem: sync of the disk']);
   expect(await levelsOf({ disk: { ...disk, freeBytes: 1.5e9 } })).toEqual(['warning: free space']);
   expect(await levelsOf({ disk: { ...disk, freeBytes: 0.5e9 } })).toEqual(['problem: free space']);
+  expect(await levelsOf({ openPorts: ['Kafka 0.0.0.0:9092'] })).toEqual(['warning: logins']);
   expect(await levelsOf({ openFilesMax: 1024 })).toEqual(['warning: open files']);
   expect(await levelsOf({ partitions: { ...partitions, underReplicated: 1 } })).toEqual(['warning: partitions']);
   expect(await levelsOf({ partitions: { ...partitions, underMinIsr: 1 } })).toEqual(['problem: partitions']);

@@ -56,3 +56,28 @@ export function adoptSocket(accepted: net.Socket): AdoptedSocket | undefined {
     },
   };
 }
+
+/**
+ * Reads a TLS socket into the shared buffer. Otherwise each record of 16 KiB gets new memory. Returns the function that sets the sink and
+ * starts reading, or undefined if this version of Node does not allow it.
+ */
+export function readSecuredInPlace(socket: net.Socket): AdoptedSocket['start'] | undefined {
+  const inside = socket as unknown as Inside & Record<symbol, unknown>;
+  const symbols = Object.getOwnPropertySymbols(socket);
+  const [buffer, callback] = ['kBuffer', 'kBufferCb'].map((name) =>
+    symbols.find(({ description }) => description === name),
+  );
+  const handle = inside._handle;
+  if (buffer === undefined || callback === undefined || typeof handle?.useUserBuffer !== 'function') return undefined;
+  return (sink) => {
+    inside[buffer] = shared;
+    inside[callback] = (count: number): boolean => {
+      // After a pause, TLS still passes on the records that it has received. They wait in the stream, in their order.
+      if (socket.isPaused() || socket.readableLength > 0) return socket.push(shared.slice(0, count));
+      sink(shared.subarray(0, count));
+      return true;
+    };
+    (handle as { useUserBuffer(bytes: Uint8Array): void }).useUserBuffer(shared);
+    socket.on('data', (chunk: Buffer) => sink(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength)));
+  };
+}

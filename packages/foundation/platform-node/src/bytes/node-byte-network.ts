@@ -11,7 +11,7 @@ import {
   NetworkError,
 } from '@ottla/base';
 import { acceptBacklog, keepAliveDelayMs } from '../limits.ts';
-import { adoptSocket } from './adopted-socket.ts';
+import { adoptSocket, readSecuredInPlace } from './adopted-socket.ts';
 import { connectError, listenError } from './network-errors.ts';
 import { plainHost, SocketConnection } from './socket-connection.ts';
 
@@ -86,7 +86,7 @@ function takeAccepted(accepted: net.Socket, accept: Accept): void {
 
 function takeSecured(socket: net.Socket, security: ConnectionSecurity | undefined, accept: Accept): void {
   if (security === undefined) return void socket.destroy();
-  const connection = new SocketConnection(socket);
+  const connection = new SocketConnection(socket, readSecuredInPlace(socket));
   connection.security = security;
   connection.start(accept(connection));
 }

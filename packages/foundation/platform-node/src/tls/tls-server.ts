@@ -30,6 +30,9 @@ export interface TlsServerOptions {
   readonly logger: Logger;
 }
 
+/** Only those with forward secrecy and authenticated encryption. AES-128 is first, because it takes the least processor time. */
+const ciphers =
+  'TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:ECDHE+AES128+AESGCM:ECDHE+AESGCM:ECDHE+CHACHA20';
 /** The type of the TLS record with which a client begins. */
 const handshakeRecord = 0x16;
 /** The socket of an HTTP/2 session is a proxy, so a `WeakMap` would not find it. */
@@ -116,6 +119,7 @@ class Acceptor {
     if (this.#handshakes?.loaded === loaded) return this.#handshakes.server;
     const server = createServer({
       ...loaded.options,
+      ciphers,
       requestCert: clientAuth !== 'none',
       rejectUnauthorized: clientAuth === 'required',
       ...(port === 'kafka' ? {} : { ALPNProtocols: [port === 'http' ? 'http/1.1' : 'h2'] }),

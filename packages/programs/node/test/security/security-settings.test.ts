@@ -67,7 +67,7 @@ test('a node tells `ottla doctor` which ports are open', async () => {
   await using cluster = await startCluster({ brokers: 1, clock: 'virtual' });
   const admin = new Admin({ bootstrapServers: cluster.grpcBootstrap, platform: cluster.clientPlatform });
 
-  const [node] = await cluster.clock.until(admin.examineNodes().finally(() => admin.close()));
+  const [node] = await cluster.clock.settle(admin.examineNodes().finally(() => admin.close()));
 
   expect(node?.examination?.openPorts).toContain('Kafka node-1:9092');
 });

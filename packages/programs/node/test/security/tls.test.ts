@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { type ConnectionOptions, connect } from 'node:tls';
 import { Admin } from '@ottla/admin';
 import type { TlsOptions } from '@ottla/client-core';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { type Node, startNode } from '../../src/index.ts';
 import { Authority, Files, Log } from './tls-rig.ts';
 
@@ -24,6 +24,7 @@ const mutual = {
   'ssl.principal.mapping.rules': 'RULE:^CN=([A-Z]\\w+)$/$1/L',
   'ssl.keystore.location': files.write('node.pem', await authority.node(1)),
   'ssl.truststore.location': files.write('ca.pem', ca),
+  'ssl.key.password': 'canary',
   'super.users': 'User:alice',
 };
 const node = await startNode({ memory: true, settings: mutual, logger: log.logger });
@@ -136,9 +137,12 @@ test.each(['TLSv1.2', 'TLSv1.3'] as const)(
   },
 );
 
-test('the Kafka port refuses TLS 1.1, plain text and another CA, and logs why', async () => {
+test('the Kafka port refuses TLS 1.1, old ciphers, plain text and another CA, and logs why', async () => {
   const old = { ca, minVersion: 'TLSv1.1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' } as const;
   await expect(askKafka(node, old)).rejects.toThrow(/protocol version/);
+  await expect(askKafka(node, { ca, maxVersion: 'TLSv1.2', ciphers: 'ECDHE-ECDSA-AES128-SHA256' })).rejects.toThrow(
+    /handshake failure/,
+  );
   await expect(askKafka(node, { ca: other.pem })).rejects.toThrow(/certificate/);
   const socket = connectPlain(node.ports.kafka, '127.0.0.1').on('error', () => undefined);
   socket.resume().write(kafkaRequest);
@@ -147,7 +151,20 @@ test('the Kafka port refuses TLS 1.1, plain text and another CA, and logs why', 
   expect(socket.bytesRead).toBe(0);
   await log.has(/"kafka".*TLS 1.2 is the oldest/);
   await log.has(/"kafka".*does not trust the CA/);
+  await log.has(/"kafka".*offers no cipher/);
   await log.has(/"kafka".*sent plain text/);
+});
+
+test('a client neither reads the password of the key nor makes the node read a file', async () => {
+  const admin = new Admin({ bootstrapServers: node.grpcBootstrap, tls: { ca, cert: alice } });
+  onTestFinished(() => admin.close());
+  const broker = { type: 'broker', name: '1' } as const;
+
+  expect(JSON.stringify(await admin.describeConfigs(broker)) + log.text).not.toContain('canary');
+  for (const name of ['ssl.keystore.location', 'ssl.truststore.location', 'admin.password.file'])
+    await expect(admin.alterConfigs(broker, [{ name, operation: 'set', value: files.directory }])).rejects.toThrow(
+      name,
+    );
 });
 
 test('probes need neither TLS nor a certificate, and the other HTTP paths need both', async () => {

@@ -1,0 +1,46 @@
+/** A connection with TLS keeps the promises of the byte network. */
+import { connect } from 'node:tls';
+import { silentLogger } from '@ottla/base';
+import { createTlsServer, type LoadedTls, materialOf, nodeByteNetwork } from '@ottla/platform-node';
+import { expect, onTestFinished, test } from 'vitest';
+import { Authority } from './tls-rig.ts';
+
+test('a paused connection gets nothing, and then all bytes in their order before the end', async () => {
+  const authority = await Authority.create();
+  const current = materialOf({
+    certificate: { name: 'node', bytes: Buffer.from(await authority.node(1)) },
+  }) as LoadedTls;
+  const tls = createTlsServer({
+    ...{ files: { current }, port: 'kafka', protocol: 'SSL', clientAuth: 'none', allowsPlaintext: false },
+    ...{ identify: (principal) => ({ principal }), logger: silentLogger },
+  });
+  const sent = Buffer.from(Uint32Array.from({ length: 250_000 }, (_, index) => index).buffer);
+  const received: Uint8Array[] = [];
+  let [isPaused, whilePaused] = [false, 0];
+  const listener = await nodeByteNetwork.listen({ host: '127.0.0.1', port: 0, tls }, (connection) => ({
+    data: (chunk) => {
+      if (isPaused) whilePaused += 1;
+      if (received.push(chunk.slice()) % 5 !== 0) return;
+      isPaused = true;
+      connection.pause();
+      setImmediate(() => {
+        isPaused = false;
+        connection.resume();
+      });
+    },
+    drained: () => undefined,
+    ended: () => {
+      connection.write([Buffer.from(String(Buffer.concat(received).equals(sent)))]);
+      connection.end();
+    },
+    closed: () => undefined,
+  }));
+  onTestFinished(() => listener.close());
+
+  const socket = connect({ ...listener.address, ca: authority.pem });
+  for (let at = 0; at < sent.length; at += 5_000) socket.write(sent.subarray(at, at + 5_000));
+  socket.end();
+
+  expect((await socket.toArray()).join('')).toBe('true');
+  expect(whilePaused).toBe(0);
+});
