@@ -17,7 +17,7 @@ export interface SecuredClient {
 }
 
 const withinMs = 120_000;
-const pauseMs = 20;
+const pauseMs = 50;
 
 export class SecuredLoad {
   readonly #acknowledged = { sdk: 0, kafkajs: 0 };

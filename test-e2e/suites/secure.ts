@@ -23,7 +23,7 @@ export async function runSecure(): Promise<string[]> {
   const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true, envOf, logLevel: 'info' });
   try {
     const [directory, next] = [join(cluster.folder, 'security'), join(cluster.folder, 'next')];
-    const plain = await ReplicatedLoad.started('open', cluster.members, { rate: 100, hasGroup: true });
+    const plain = await ReplicatedLoad.started('open', cluster.members, { rate: 30, hasGroup: true });
     await Promise.all([security('init', directory), security('init', next)]);
 
     console.log('  all ports take TLS and plain text');

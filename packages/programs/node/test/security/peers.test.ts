@@ -1,4 +1,4 @@
-/** The peer port opens only for the certificates of nodes, and each of them speaks only for its own id. */
+/** The peer port opens only for the certificates of nodes, and each of them speaks only for its own id (FAULT-162). */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Admin } from '@ottla/admin';

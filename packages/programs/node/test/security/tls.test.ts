@@ -1,4 +1,4 @@
-/** TLS on the four ports of a real node, and the messages of both sides when it fails. */
+/** TLS on the four ports of a real node, and the messages of both sides when it fails (FAULT-155, FAULT-156). */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, renameSync, symlinkSync } from 'node:fs';
