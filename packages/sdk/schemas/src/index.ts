@@ -1,2 +1,12 @@
 /** The registry client, serializers and typed topics. */
-export {};
+export { ConnectionFailedError, OttlaClientError, serdes } from '@ottla/client-core';
+export { CodecError, type CompatibilityLevel, SchemaError, type SchemaType } from '@ottla/schema-formats';
+export * from './formats.ts';
+export { type ImportedVersion, importSchemas } from './import-schemas.ts';
+export { type RegistryOptions, registryUrlDefault } from './registry-calls.ts';
+export { type RegistryConfig, SchemaRegistry } from './schema-registry.ts';
+export type { SchemaSerde } from './schema-serde.ts';
+export type { OwnSchemaOptions, RegisteredSchemaOptions, SerdeOptions, SubjectStrategy } from './serde-options.ts';
+export type { StandardSchema } from './standard-schema.ts';
+export * from './topic.ts';
+export * from './types.ts';

@@ -1,0 +1,138 @@
+/** The HTTP requests of a registry client: its options, the login, and the change to another server. */
+import { isError, messageOf } from '@ottla/base';
+import {
+  backoff,
+  type ClientOptions,
+  type ClientPlatform,
+  type ClientSettings,
+  ConnectionFailedError,
+  InvalidOptionError,
+  integerOption,
+  objectArgument,
+  OttlaClientError,
+  platformOf,
+  resolveClientOptions,
+  wait,
+  warnOfUnknownOptions,
+} from '@ottla/client-core';
+import { sendHttp } from './main.ts';
+import { RegistryError } from './types.ts';
+
+export interface RegistryOptions
+  extends Pick<ClientOptions, 'requestTimeoutMs' | 'retryBackoffMs' | 'retryBackoffMaxMs' | 'logger' | 'platform'> {
+  /** The HTTP addresses of some nodes: a list, or one string with commas. Default: `http://127.0.0.1:9095`. */
+  readonly url?: string | readonly string[] | undefined;
+  /** How often a call tries all addresses again. Producers and consumers go on retrying after that. Default: 2. */
+  readonly retries?: number;
+}
+
+/** The registry of a node with the default settings on this machine. */
+export const registryUrlDefault = 'http://127.0.0.1:9095';
+
+const contentType = 'application/vnd.schemaregistry.v1+json';
+
+export class RegistryCalls {
+  readonly #servers: readonly Server[];
+  readonly #settings: ClientSettings;
+  readonly #platform: ClientPlatform;
+  readonly #retries: number;
+  /** The server that has answered last. */
+  #current = 0;
+
+  constructor(options: RegistryOptions) {
+    objectArgument('options', options, `an object, for example { url: '${registryUrlDefault}' }`);
+    this.#settings = resolveClientOptions(options);
+    this.#platform = platformOf(options);
+    this.#retries = integerOption('retries', options.retries ?? 2, 0);
+    const urls = [options.url ?? registryUrlDefault].flat().join(',').split(',');
+    this.#servers = urls.map((url) => serverOf(url.trim()));
+    warnOfUnknownOptions(this.#platform.logger, options, {
+      event: 'registry.option.unknown',
+      of: 'new SchemaRegistry',
+      names: { url: true, retries: true, tls: true, sasl: true, requestTimeoutMs: true, retryBackoffMs: true, retryBackoffMaxMs: true, logger: true, platform: true },
+      renamed: { host: 'url', baseURLs: 'url', auth: 'sasl', basicAuthCredentials: 'sasl', ssl: 'tls' },
+    });
+  }
+
+  /** Resolves with the JSON of the response. */
+  async call<Result>(method: string, path: string, body?: object): Promise<Result> {
+    const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax } = this.#settings;
+    const { length } = this.#servers;
+    const first = this.#current;
+    for (let attempts = 1; ; attempts++) {
+      const index = (first + attempts - 1) % length;
+      try {
+        const result = await this.#send(this.#servers[index] as Server, method, path, body);
+        this.#current = index;
+        return result as Result;
+      } catch (thrown) {
+        // A second deletion of `latest` would delete another version.
+        const mayRepeat = thrown instanceof OttlaClientError && thrown.retriable && (method !== 'DELETE' || thrown.outcome !== 'unknown');
+        if (!mayRepeat || attempts >= length * (this.#retries + 1)) throw thrown;
+      }
+      const chance = this.#platform.randomness.uint32() / 2 ** 32;
+      if (attempts % length === 0)
+        await wait(this.#platform.timers, backoff({ attempts: attempts / length, backoffMs, backoffMsMax, chance }));
+    }
+  }
+
+  async #send({ url, login }: Server, method: string, path: string, body: object | undefined): Promise<unknown> {
+    const authorization = login;
+    const headers = { accept: `${contentType}, application/json`, 'content-type': contentType, ...(authorization && { authorization }) };
+    const { status, text } = await sendHttp({
+      server: url,
+      method,
+      path: url.pathname.replace(/\/$/, '') + path,
+      headers,
+      body: body && JSON.stringify(body),
+      timeoutMs: this.#settings.requestTimeoutMs,
+      agent: undefined,
+    }).catch((cause: unknown) => {
+      throw unreachable(url, cause);
+    });
+    const json = jsonOf(text);
+    if (status < 300 && json !== undefined) return json;
+    const { error_code: errorCode, message } = (json ?? {}) as { error_code?: unknown; message?: unknown };
+    if (typeof errorCode === 'number' && typeof message === 'string')
+      throw new RegistryError(`schema registry ${url.origin}: ${message}`, status, errorCode);
+    throw new RegistryError(`${url.origin} responds with status ${status} and not like a schema registry; ${portHint}`, status, undefined);
+  }
+}
+
+const portHint = 'is this the HTTP port of a node (9095 unless set otherwise)?';
+
+interface Server {
+  /** Without a login. */
+  readonly url: URL;
+  /** The header for the login in the given URL. */
+  readonly login: string | undefined;
+}
+
+function serverOf(text: string): Server {
+  const whole = text.includes('://') ? text : `http://${text}`;
+  const url = URL.canParse(whole) && !/^\d+$/.test(text) ? new URL(whole) : undefined;
+  if (url?.protocol !== 'http:' && url?.protocol !== 'https:')
+    throw new InvalidOptionError(`the registry's address "${text.replace(/^.*@/, '')}" is no URL such as ${registryUrlDefault}`);
+  const login = url.username === '' ? undefined : basicLogin(decodeURIComponent(url.username), decodeURIComponent(url.password));
+  url.username = '';
+  url.password = '';
+  return { url, login };
+}
+
+const basicLogin = (user: string, password: string): string => `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
+
+function unreachable(url: URL, cause: unknown): ConnectionFailedError {
+  const code = isError(cause) && 'code' in cause ? String(cause.code) : '';
+  const isUnsent = code === 'ECONNREFUSED' || code === 'ENOTFOUND';
+  const message = `the schema registry at ${url.origin} cannot be reached: ${messageOf(cause) || code}; ${portHint}`;
+  return new ConnectionFailedError(message, { cause, outcome: isUnsent ? 'definitelyFailed' : 'unknown' });
+}
+
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    // The caller reports the status.
+    return undefined;
+  }
+}

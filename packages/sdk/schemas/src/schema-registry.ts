@@ -1,0 +1,153 @@
+/** The client of a schema registry with Confluent's REST API: an Ottla node, or another one. */
+import { textArgument } from '@ottla/client-core';
+import {
+  type CompatibilityLevel,
+  type ParsedSchema,
+  parseSchema,
+  type ReferencedSchema,
+  referencesMax,
+  type SchemaType,
+} from '@ottla/schema-formats';
+import { RegistryCalls, type RegistryOptions } from './registry-calls.ts';
+import { RegistryError, type Schema, type SchemaId, type SubjectVersion } from './types.ts';
+
+/** The configuration of a subject or of the registry. */
+export interface RegistryConfig {
+  readonly compatibility?: CompatibilityLevel | undefined;
+  readonly normalize?: boolean | undefined;
+  /** `LENIENT` lets an open JSON object gain and lose optional properties. */
+  readonly compatibilityPolicy?: 'STRICT' | 'LENIENT' | undefined;
+}
+
+type Stored = Omit<SubjectVersion, 'type'> & { readonly schemaType?: SchemaType };
+
+/**
+ * ```ts
+ * const registry = new SchemaRegistry({ url: 'http://127.0.0.1:9095' });
+ * const { id } = await registry.register('orders-value', { type: 'AVRO', schema: text });
+ * ```
+ *
+ * Calls reject with a `RegistryError` or a `ConnectionFailedError`. An idle client does not keep the process alive.
+ */
+export class SchemaRegistry {
+  readonly #calls: RegistryCalls;
+
+  /** Throws an `InvalidOptionError`. */
+  constructor(options: RegistryOptions | string = {}) {
+    this.#calls = new RegistryCalls(typeof options === 'string' ? { url: options } : options);
+  }
+
+  /** Adds a version, unless the subject has this schema. `id`, `guid` and `version` need the mode `IMPORT`. */
+  async register(
+    subject: string,
+    schema: Schema,
+    options: { readonly normalize?: boolean | undefined; readonly version?: number } & Partial<SchemaId> = {},
+  ): Promise<SchemaId> {
+    const { normalize, id, guid, version } = options;
+    const path = `/subjects/${segment(subject)}/versions${query({ normalize })}`;
+    const added = await this.#calls.call<SchemaId>('POST', path, { ...bodyOf(schema), id, guid, version });
+    return { id: added.id, guid: added.guid };
+  }
+
+  /** The version of the subject that has this schema. */
+  async lookUp(subject: string, schema: Schema, options: { readonly normalize?: boolean | undefined } = {}): Promise<SubjectVersion> {
+    return versionOf(await this.#calls.call('POST', `/subjects/${segment(subject)}${query(options)}`, bodyOf(schema)));
+  }
+
+  /** The reasons why `register` would refuse the schema as incompatible; none if it would not. */
+  async check(subject: string, schema: Schema, options: { readonly normalize?: boolean | undefined } = {}): Promise<string[]> {
+    const path = `/compatibility/subjects/${segment(subject)}/versions${query({ ...options, verbose: true })}`;
+    const verdict = await this.#calls.call<{ is_compatible: boolean; messages?: string[] }>('POST', path, bodyOf(schema));
+    if (verdict.is_compatible) return [];
+    return verdict.messages?.length ? verdict.messages : ['the registry gives no reason'];
+  }
+
+  /** The schema with this id or GUID. */
+  async schema(id: number | string): Promise<Schema> {
+    const path = typeof id === 'number' ? `/schemas/ids/${id}` : `/schemas/guids/${encodeURIComponent(id)}`;
+    const { type, schema, references, metadata } = versionOf(await this.#calls.call('GET', path));
+    return { type, schema, references, metadata };
+  }
+
+  /** `deleted` includes what was deleted, but not permanently. */
+  async subjects(options: { readonly deleted?: boolean | undefined } = {}): Promise<string[]> {
+    return this.#calls.call('GET', `/subjects${query(options)}`);
+  }
+
+  async versions(subject: string, options: { readonly deleted?: boolean | undefined } = {}): Promise<number[]> {
+    return this.#calls.call('GET', `/subjects/${segment(subject)}/versions${query(options)}`);
+  }
+
+  async version(subject: string, version: number | 'latest' = 'latest', options: { readonly deleted?: boolean | undefined } = {}): Promise<SubjectVersion> {
+    return versionOf(await this.#calls.call('GET', `/subjects/${segment(subject)}/versions/${version}${query(options)}`));
+  }
+
+  /** Deletes a version or all, and returns their numbers. Records stay readable until a second call with `permanent`. */
+  async delete(
+    subject: string,
+    options: { readonly version?: number | 'latest' | undefined; readonly permanent?: boolean | undefined } = {},
+  ): Promise<number[]> {
+    const { version, permanent } = options;
+    const path = `/subjects/${segment(subject)}${version === undefined ? '' : `/versions/${version}`}${query({ permanent })}`;
+    return [await this.#calls.call<number | number[]>('DELETE', path)].flat();
+  }
+
+  /** The subject's own configuration, which may be empty. Without a subject: that of the registry. */
+  async config(subject?: string): Promise<RegistryConfig> {
+    type Read = RegistryConfig & { readonly compatibilityLevel?: CompatibilityLevel };
+    const read = await this.#calls.call<Read>('GET', `/config${below(subject)}`).catch(ifMissing<Read>({}));
+    return { compatibility: read.compatibilityLevel, normalize: read.normalize, compatibilityPolicy: read.compatibilityPolicy };
+  }
+
+  async setConfig(subject: string | undefined, config: RegistryConfig): Promise<void> {
+    await this.#calls.call('PUT', `/config${below(subject)}`, config);
+  }
+
+  /** The subject's own mode, such as `READONLY`, if it has one. */
+  async mode(subject: string): Promise<string | undefined> {
+    type Read = { readonly mode?: string };
+    return (await this.#calls.call<Read>('GET', `/mode${below(subject)}`).catch(ifMissing<Read>({}))).mode;
+  }
+
+  /** Undefined removes the subject's own mode. */
+  async setMode(subject: string, mode: string | undefined): Promise<void> {
+    if (mode === undefined) await this.#calls.call('DELETE', `/mode${below(subject)}`);
+    else await this.#calls.call('PUT', `/mode${below(subject)}?force=true`, { mode });
+  }
+
+  /** Parses a schema with all that it references. Rejects with a `SchemaError` if it is invalid. */
+  async parse({ type, schema, references = [] }: Schema): Promise<ParsedSchema> {
+    const found = new Map<string, ReferencedSchema>();
+    const pending = [...references];
+    for (const { name, subject, version } of pending) {
+      // `parseSchema` refuses the surplus.
+      if (found.has(name) || found.size > referencesMax) continue;
+      const referenced = await this.version(subject, version, { deleted: true });
+      found.set(name, { name, text: referenced.schema });
+      pending.push(...(referenced.references ?? []));
+    }
+    return parseSchema({ type, text: schema, references: [...found.values()] });
+  }
+}
+
+/** For `catch`: the result if the registry does not have the subject, version or setting. */
+export const ifMissing =
+  <Result>(result: Result) =>
+  (thrown: unknown): Result => {
+    if (thrown instanceof RegistryError && Math.floor((thrown.errorCode ?? 0) / 100) === 404) return result;
+    throw thrown;
+  };
+
+const segment = (subject: string): string => encodeURIComponent(textArgument('subject', subject));
+const below = (subject: string | undefined): string => (subject === undefined ? '' : `/${segment(subject)}`);
+
+function query(flags: Readonly<Record<string, boolean | undefined>>): string {
+  const set = Object.keys(flags).filter((name) => flags[name] === true);
+  return set.length === 0 ? '' : `?${set.map((name) => `${name}=true`).join('&')}`;
+}
+
+const bodyOf = ({ type, schema, references, metadata }: Schema): object => ({ schemaType: type, schema, references, metadata });
+
+function versionOf({ subject, version, id, guid, schemaType, schema, references, metadata }: Stored): SubjectVersion {
+  return { subject, version, id, guid, type: schemaType ?? 'AVRO', schema, references: references ?? [], metadata };
+}

@@ -1,0 +1,189 @@
+/** Serializers in Confluent's wire format. Schemas are loaded before the first record that needs them; then each record is synchronous. */
+import { messageOf } from '@ottla/base';
+import {
+  type DeserializerContext,
+  InvalidOptionError,
+  InvalidStateError,
+  platformOf,
+  type RecordPart,
+  type Serde,
+  SerializationError,
+  type SerializerContext,
+} from '@ottla/client-core';
+import {
+  CodecError,
+  type Codecs,
+  frameBytes,
+  loadCodecs,
+  type MessageCodec,
+  type ParsedSchema,
+  readFrame,
+  SchemaError,
+  schemaHeaderNames,
+} from '@ottla/schema-formats';
+import { unknownSchemaKeptMs } from './limits.ts';
+import { Loaded } from './loaded.ts';
+import { SchemaRegistry } from './schema-registry.ts';
+import { type OwnSchemaOptions, type RegisteredSchemaOptions, subjectOf } from './serde-options.ts';
+import { RegistryError, type Schema } from './types.ts';
+
+interface Writing {
+  readonly codec: MessageCodec;
+  /** The prefix, or the value of the header. */
+  readonly frame: Uint8Array;
+}
+
+/** The codecs of a writer's schema, or why its records cannot be read, until a time on the monotonic clock. */
+type Reading = { readonly codecs: Codecs } | { readonly problem: string; readonly untilMs: number };
+
+const noHeaders: DeserializerContext = { part: 'value', headers: [] };
+/** Confluent's code for an unknown id or GUID. */
+const schemaNotFound = 40403;
+
+/** Null stands for a record without a key or value. */
+export class SchemaSerde<Value> implements Serde<Value | null> {
+  readonly #schema: Schema | undefined;
+  readonly #options: OwnSchemaOptions & RegisteredSchemaOptions;
+  readonly #registry: SchemaRegistry;
+  readonly #writings = { key: new Loaded<string, Writing>(), value: new Loaded<string, Writing>() };
+  readonly #readings = new Loaded<number | string, Reading>();
+  /** The program's schema under '', or the chosen version of each subject. */
+  readonly #parsed = new Loaded<string, ParsedSchema>();
+
+  /** Use `avro`, `jsonSchema`, `protobuf` or `fromRegistry`. */
+  constructor(schema: Schema | undefined, options: OwnSchemaOptions & RegisteredSchemaOptions) {
+    this.#schema = schema;
+    this.#options = options;
+    const { registry } = options;
+    this.#registry = typeof registry === 'object' ? registry : new SchemaRegistry({ url: registry });
+  }
+
+  /** This serializer with a registry, unless its options name one. */
+  withRegistry(registry: SchemaRegistry | string): SchemaSerde<Value> {
+    return this.#options.registry === undefined ? new SchemaSerde(this.#schema, { ...this.#options, registry }) : this;
+  }
+
+  loadToSerialize(topic: string, part: RecordPart = 'value'): Promise<void> | undefined {
+    const writings = this.#writings[part];
+    return writings.get(topic) === undefined ? writings.load(topic, () => this.#writing(topic, part)) : undefined;
+  }
+
+  serialize(value: Value | null, topic: string): Uint8Array | null {
+    if (this.#options.schemaIdIn === 'header') throw new InvalidStateError("schemaIdIn: 'header' needs serializeWith");
+    return this.serializeWith(value, topic, { part: 'value', headers: [] });
+  }
+
+  serializeWith(value: Value | null, topic: string, { part, headers }: SerializerContext): Uint8Array | null {
+    if (value === null) return null;
+    const writing = this.#writings[part].get(topic);
+    if (writing === undefined) throw new InvalidStateError(`the schema for ${topic} is not loaded; await loadToSerialize first`);
+    const name = schemaHeaderNames[part];
+    // A forwarded header would name the schema of another record, and readers prefer it to the prefix.
+    for (let index = headers.length - 1; index >= 0; index--) if (headers[index]?.key === name) headers.splice(index, 1);
+    const { codec, frame } = writing;
+    const prefix = this.#options.schemaIdIn === 'header' ? undefined : frame;
+    if (prefix === undefined) headers.push({ key: name, value: frame });
+    return this.#options.jsonText === true ? codec.encodeJson(value as string, prefix) : codec.encode(value, prefix);
+  }
+
+  loadToDeserialize(bytes: Uint8Array | null, topic: string, context: DeserializerContext = noHeaders): Promise<void> | undefined {
+    if (bytes === null) return undefined;
+    let id: number | string;
+    try {
+      id = schemaIdOf(bytes, schemaHeaderOf(context));
+    } catch {
+      // It is a bad record, which `deserializeWith` reports.
+      return undefined;
+    }
+    const key = this.#readingKey(id, topic, context.part);
+    const known = this.#readings.get(key);
+    if (known !== undefined && ('codecs' in known || nowMs() < known.untilMs)) return undefined;
+    return this.#readings.load(key, () => this.#reading(id, topic, context.part));
+  }
+
+  deserialize(bytes: Uint8Array | null, topic: string): Value | null {
+    return this.deserializeWith(bytes, topic, noHeaders);
+  }
+
+  deserializeWith(bytes: Uint8Array | null, topic: string, context: DeserializerContext): Value | null {
+    if (bytes === null) return null;
+    const header = schemaHeaderOf(context);
+    const id = schemaIdOf(bytes, header);
+    const reading = this.#readings.get(this.#readingKey(id, topic, context.part));
+    if (reading === undefined) throw new InvalidStateError(`schema ${id} is not loaded; await loadToDeserialize first`);
+    if (!('codecs' in reading)) throw new CodecError(reading.problem);
+    const { codec, start } = reading.codecs.open(bytes, header);
+    return (this.#options.jsonText === true ? codec.decodeJson(bytes, start) : codec.decode(bytes, start)) as Value;
+  }
+
+  /** With `version`, the reader's schema depends on the topic. */
+  #readingKey(id: number | string, topic: string, part: RecordPart): number | string {
+    return this.#options.version === undefined ? id : `${id} ${part} ${topic}`;
+  }
+
+  async #writing(topic: string, part: RecordPart): Promise<Writing> {
+    const { message, normalize, autoRegister = true, version, schemaIdIn } = this.#options;
+    const registry = this.#registry;
+    const codecOf = async (parsed: ParsedSchema) => (await loadCodecs(parsed, { allowsBacktracking: true })).codec(message);
+    const framed = (codec: MessageCodec, id: number | string | undefined): Writing => {
+      if (id === undefined) throw new InvalidOptionError("schemaIdIn is 'header', but this registry has no GUIDs");
+      return { codec, frame: frameBytes(id, codec.indexes) };
+    };
+    try {
+      if (this.#schema === undefined) {
+        const found = await registry.version(subjectOf(this.#options, topic, part, message), version);
+        return framed(await codecOf(await registry.parse(found)), schemaIdIn === 'header' ? found.guid : found.id);
+      }
+      const codec = await codecOf(await this.#parse('', () => this.#schema as Schema));
+      const subject = subjectOf(this.#options, topic, part, codec.name);
+      const found = await registry[autoRegister ? 'register' : 'lookUp'](subject, this.#schema, { normalize });
+      return framed(codec, schemaIdIn === 'header' ? found.guid : found.id);
+    } catch (cause) {
+      if (!isOfSchema(cause)) throw cause;
+      throw new SerializationError(`the schema for the ${part} of ${topic} is invalid: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  /** Rejects unless the record itself is at fault. */
+  async #reading(id: number | string, topic: string, part: RecordPart): Promise<Reading> {
+    const reader = await this.#reader(topic, part);
+    try {
+      const writer = await this.#registry.parse(await this.#registry.schema(id));
+      return { codecs: await loadCodecs(writer, { reader, allowsBacktracking: true }) };
+    } catch (thrown) {
+      if (isOfSchema(thrown)) return { problem: `schema ${id}: ${messageOf(thrown)}`, untilMs: Infinity };
+      if (!(thrown instanceof RegistryError) || thrown.errorCode !== schemaNotFound) throw thrown;
+      return { problem: `the registry has no schema ${id}`, untilMs: nowMs() + unknownSchemaKeptMs };
+    }
+  }
+
+  async #reader(topic: string, part: RecordPart): Promise<ParsedSchema | undefined> {
+    const { version, message } = this.#options;
+    const schema = this.#schema;
+    if (schema !== undefined) return this.#parse('', () => schema);
+    if (version === undefined) return undefined;
+    const subject = subjectOf(this.#options, topic, part, message);
+    return this.#parse(subject, () => this.#registry.version(subject, version));
+  }
+
+  async #parse(key: string, find: () => Schema | Promise<Schema>): Promise<ParsedSchema> {
+    for (;;) {
+      const parsed = this.#parsed.get(key);
+      if (parsed !== undefined) return parsed;
+      await this.#parsed.load(key, async () => this.#registry.parse(await find()));
+    }
+  }
+}
+
+const nowMs = (): number => platformOf({}).clock.monotonicMs();
+
+const isOfSchema = (thrown: unknown): boolean => thrown instanceof SchemaError || thrown instanceof CodecError;
+
+export function schemaHeaderOf({ part, headers }: DeserializerContext): Uint8Array | undefined {
+  return headers.length === 0 ? undefined : (headers.findLast(({ key }) => key === schemaHeaderNames[part])?.value ?? undefined);
+}
+
+function schemaIdOf(bytes: Uint8Array, header: Uint8Array | undefined): number | string {
+  const { id, guid } = readFrame(bytes, header);
+  return id ?? guid ?? '';
+}

@@ -1,0 +1,87 @@
+/** Values as JSON that a Standard Schema (standardschema.dev) checks, such as one of Zod, Valibot or ArkType. */
+import { isDeepStrictEqual } from 'node:util';
+import { messageOf } from '@ottla/base';
+import { type Deserializer, InvalidOptionError, type Serializer, serdes } from '@ottla/client-core';
+import { CodecError, parseExact, readFrame, stringifyExact } from '@ottla/schema-formats';
+import { jsonSchema } from './formats.ts';
+import type { SchemaRegistry } from './schema-registry.ts';
+
+interface Issue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
+
+type Result<Output> = { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
+
+/** The part of the standard that is used here. */
+export interface StandardSchema<Input = unknown, Output = Input> {
+  readonly '~standard': {
+    readonly validate: (value: unknown) => Result<Output> | Promise<Result<Output>>;
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
+    readonly jsonSchema?: { readonly input: (options: { readonly target: 'draft-07' }) => object };
+  };
+}
+
+/** With a registry, the schema is registered as JSON Schema and records carry its id. Records with and without an id are read. */
+export function standardSerde(schema: StandardSchema, registry: SchemaRegistry | string | undefined): Serializer<unknown> & Deserializer<unknown> {
+  const deserialize = (bytes: Uint8Array | null, topic: string): unknown => {
+    if (bytes === null) return null;
+    const payload = bytes[0] === 0 || bytes[0] === 1 ? bytes.subarray(readFrame(bytes).start) : bytes;
+    return checked(schema, parseExact(serdes.string.deserialize(payload, topic) ?? ''));
+  };
+  const textOf = (value: unknown): string | null => (value === null ? null : jsonFor(schema, value));
+  if (registry === undefined) return { deserialize, serialize: (value, topic) => serdes.string.serialize(textOf(value), topic) };
+  const framing = jsonSchema<string>(jsonSchemaOf(schema), { registry, jsonText: true });
+  return {
+    deserialize,
+    serialize: (value, topic) => framing.serialize(textOf(value), topic),
+    serializeWith: (value, topic, context) => framing.serializeWith(textOf(value), topic, context),
+    loadToSerialize: (topic, part) => framing.loadToSerialize(topic, part),
+  };
+}
+
+function jsonSchemaOf({ '~standard': standard }: StandardSchema): object {
+  try {
+    if (standard.jsonSchema !== undefined) return standard.jsonSchema.input({ target: 'draft-07' });
+    throw new Error('its library does not offer Standard JSON Schema');
+  } catch (thrown) {
+    throw new InvalidOptionError(`the schema cannot be registered as JSON Schema: ${messageOf(thrown)}; leave out the option registry`);
+  }
+}
+
+/**
+ * JSON from which a consumer gets what the schema makes of the value. That is the schema's output, with defaults and without stripped
+ * properties. If the schema transforms values, it is the input, because the consumer transforms it again.
+ */
+function jsonFor(schema: StandardSchema, input: unknown): string {
+  const output = checked(schema, input);
+  let similar: string | undefined;
+  let problem = 'the schema makes another value of it';
+  for (const candidate of [output, input]) {
+    try {
+      const text = stringifyExact(candidate);
+      const read = checked(schema, parseExact(text));
+      if (isDeepStrictEqual(read, output)) return text;
+      // JSON drops properties that are undefined.
+      if (stringifyExact(read) === stringifyExact(output)) similar ??= text;
+    } catch (thrown) {
+      problem = messageOf(thrown);
+    }
+  }
+  if (similar !== undefined) return similar;
+  throw new CodecError(`a consumer could not read it from JSON (${problem}); let the schema convert such values, as z.coerce.date() does`);
+}
+
+function checked({ '~standard': standard }: StandardSchema, value: unknown): unknown {
+  const result = standard.validate(value);
+  if ('then' in result) {
+    result.catch(() => undefined);
+    throw new CodecError('the schema validates asynchronously, or one of its functions has thrown');
+  }
+  if (result.issues === undefined) return result.value;
+  const lines = result.issues.slice(0, 5).map(({ message, path = [] }) => {
+    const steps = path.map((step) => String(typeof step === 'object' ? step.key : step));
+    return steps.length === 0 ? message : `${steps.join('.')}: ${message}`;
+  });
+  throw new CodecError(lines.join('; '));
+}

@@ -1,0 +1,102 @@
+/** Typed topics: one definition gives the producer and the consumer their serializers and their types. */
+import { type Deserializer, InvalidOptionError, objectArgument, type Serializer, serdes, shown, textArgument } from '@ottla/client-core';
+import { Consumer, type ConsumerOptions } from '@ottla/consumer';
+import { Producer, type ProducerOptions, type ProducerRecord, type RecordMetadata, type SentMany, type SentRange } from '@ottla/producer';
+import type { SchemaRegistry } from './schema-registry.ts';
+import { SchemaSerde } from './schema-serde.ts';
+import { type StandardSchema, standardSerde } from './standard-schema.ts';
+
+/** Describes keys or values: a serializer such as `avro(…)` or `serdes.string`, or a Standard Schema. */
+export type PartDefinition = StandardSchema | (Serializer<never> & Deserializer<unknown>);
+
+/** What a producer takes. */
+export type InputOf<Part> = Part extends StandardSchema<infer Input, unknown> ? Input : Part extends Serializer<infer Value> ? Value : never;
+
+/** What a consumer returns. Null: the record has no key or no value. */
+export type OutputOf<Part> = Part extends StandardSchema<unknown, infer Output> ? Output | null : Part extends Deserializer<infer Value> ? Value : never;
+
+export interface TopicDefinition<Key, Value> {
+  /** Default: `serdes.string`. */
+  readonly key?: Key;
+  readonly value: Value;
+  /** For serializers without a registry of their own. With it, a Standard Schema is registered as JSON Schema. */
+  readonly registry?: SchemaRegistry | string | undefined;
+}
+
+export interface Topic<Key extends PartDefinition, Value extends PartDefinition> {
+  readonly name: string;
+  readonly key: Serializer<InputOf<Key>> & Deserializer<OutputOf<Key>>;
+  readonly value: Serializer<InputOf<Value>> & Deserializer<OutputOf<Value>>;
+  /** A producer whose records need no `topic`. */
+  producer(options?: Omit<ProducerOptions<never, never>, 'keySerializer' | 'valueSerializer'>): TopicProducer<InputOf<Key>, InputOf<Value>>;
+  /** With a `groupId`, the consumer has subscribed to the topic. */
+  consumer(options?: Omit<ConsumerOptions<never, never>, 'keyDeserializer' | 'valueDeserializer'>): Consumer<OutputOf<Key>, OutputOf<Value>>;
+}
+
+/**
+ * ```ts
+ * const orders = defineTopic('orders', { value: z.object({ total: z.number() }) });
+ * await orders.producer().send({ key: 'a', value: { total: 5 } });
+ * ```
+ */
+export function defineTopic<Value extends PartDefinition, Key extends PartDefinition = typeof serdes.string>(
+  name: string,
+  definition: TopicDefinition<Key, Value>,
+): Topic<Key, Value> {
+  textArgument('the name of the topic', name);
+  const { registry } = objectArgument('the definition', definition, 'an object, for example { value: avro(schema) }');
+  const key = serdeOf('key', definition.key ?? serdes.string, registry) as Topic<Key, Value>['key'];
+  const value = serdeOf('value', definition.value, registry) as Topic<Key, Value>['value'];
+  return {
+    name,
+    key,
+    value,
+    producer: (options) => new TopicProducer(name, { ...options, keySerializer: key, valueSerializer: value }),
+    consumer: (options) => {
+      const consumer = new Consumer({ ...options, keyDeserializer: key, valueDeserializer: value });
+      if (options?.groupId !== undefined) consumer.subscribe([name]);
+      return consumer;
+    },
+  };
+}
+
+function serdeOf(part: string, given: unknown, registry: SchemaRegistry | string | undefined): unknown {
+  if (given instanceof SchemaSerde) return registry === undefined ? given : given.withRegistry(registry);
+  // The schemas of ArkType are functions.
+  const members = Object(given) as object;
+  if ('~standard' in members) return standardSerde(members as StandardSchema, registry);
+  if ('serialize' in members && 'deserialize' in members) return given;
+  throw new InvalidOptionError(
+    `the ${part} of the topic is ${shown(given)}; give a Standard Schema, or a serializer: avro(schema), jsonSchema(schema), protobuf(text), fromRegistry() or one of serdes`,
+  );
+}
+
+/** A record whose topic is that of its producer, unless it names another. */
+export type TopicRecord<Key, Value> = Omit<ProducerRecord<Key, Value>, 'topic'> & { readonly topic?: string };
+
+export class TopicProducer<Key, Value> extends Producer<Key, Value> {
+  readonly #topic: string;
+
+  /** Use `producer` of a typed topic. */
+  constructor(topic: string, options: ProducerOptions<Key, Value>) {
+    super(options);
+    this.#topic = topic;
+  }
+
+  override send(record: TopicRecord<Key, Value>): Promise<RecordMetadata> {
+    return super.send({ topic: this.#topic, ...record });
+  }
+
+  override sendMany(records: readonly TopicRecord<Key, Value>[]): Promise<SentRange[]> {
+    return super.sendMany(this.#addressed(records));
+  }
+
+  override settleMany(records: readonly TopicRecord<Key, Value>[]): Promise<SentMany> {
+    return super.settleMany(this.#addressed(records));
+  }
+
+  /** The producer refuses what is no array. */
+  #addressed(records: readonly TopicRecord<Key, Value>[]): ProducerRecord<Key, Value>[] {
+    return Array.isArray(records as unknown) ? records.map((record) => ({ topic: this.#topic, ...record })) : (records as never);
+  }
+}

@@ -1,0 +1,46 @@
+/** Schemas as a registry holds them. */
+import { OttlaClientError } from '@ottla/client-core';
+import type { SchemaType } from '@ottla/schema-formats';
+
+/** A schema that another one uses. `name` is an Avro name, the address in a `$ref`, or the path of an import. */
+export interface SchemaReference {
+  readonly name: string;
+  readonly subject: string;
+  readonly version: number;
+}
+
+export interface Schema {
+  readonly type: SchemaType;
+  /** The text: JSON, or the content of a `.proto` file. */
+  readonly schema: string;
+  readonly references?: readonly SchemaReference[] | undefined;
+  /** Confluent's tags and properties, which are only stored. */
+  readonly metadata?: unknown;
+}
+
+/** The names of a schema in records. Older registries have no GUIDs. */
+export interface SchemaId {
+  readonly id: number;
+  readonly guid?: string | undefined;
+}
+
+/** One version of a subject. */
+export interface SubjectVersion extends Schema, SchemaId {
+  readonly subject: string;
+  readonly version: number;
+}
+
+/** The registry has refused a request. */
+export class RegistryError extends OttlaClientError<'requestFailed'> {
+  /** The status of the HTTP response. */
+  readonly status: number;
+  /** Confluent's code, such as 40401 for an unknown subject or 409 for an incompatible schema. */
+  readonly errorCode: number | undefined;
+
+  constructor(message: string, status: number, errorCode: number | undefined) {
+    const retriable = status >= 500 || status === 408 || status === 429;
+    super('requestFailed', message, { retriable, outcome: status >= 500 ? 'unknown' : 'definitelyFailed' });
+    this.status = status;
+    this.errorCode = errorCode;
+  }
+}
