@@ -64,7 +64,7 @@ export const layers = [
   {
     path: 'programs/cli',
     pure: false,
-    imports: ['base', 'node', 'producer', 'consumer', 'admin', 'coordination'],
+    imports: ['base', 'node', 'producer', 'consumer', 'admin', 'coordination', 'schema-formats', 'schemas'],
   },
   {
     path: 'programs/simulator',

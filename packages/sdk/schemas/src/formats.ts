@@ -11,7 +11,10 @@ export function avro<Value = unknown>(schema: string | object, options: OwnSchem
 }
 
 /** Writes and reads JSON, and checks each value against this JSON Schema. */
-export function jsonSchema<Value = unknown>(schema: string | object, options: OwnSchemaOptions = {}): SchemaSerde<Value> {
+export function jsonSchema<Value = unknown>(
+  schema: string | object,
+  options: OwnSchemaOptions = {},
+): SchemaSerde<Value> {
   return own('JSON', schema, options, 'jsonSchema');
 }
 
@@ -29,7 +32,12 @@ export function fromRegistry<Value = unknown>(options: RegisteredSchemaOptions =
 function own<Value>(type: SchemaType, schema: unknown, options: OwnSchemaOptions, call: string): SchemaSerde<Value> {
   checkSerdeOptions(options, call);
   const isJson = type !== 'PROTOBUF' && typeof schema === 'object' && schema !== null;
-  const text = ArrayBuffer.isView(schema) ? new TextDecoder().decode(schema as Uint8Array) : isJson ? stringifyExact(schema) : schema;
-  if (typeof text !== 'string') throw new InvalidOptionError(`the schema of ${call}() is ${shown(schema)}; it must be its text`);
+  const text = ArrayBuffer.isView(schema)
+    ? new TextDecoder().decode(schema as Uint8Array)
+    : isJson
+      ? stringifyExact(schema)
+      : schema;
+  if (typeof text !== 'string')
+    throw new InvalidOptionError(`the schema of ${call}() is ${shown(schema)}; it must be its text`);
   return new SchemaSerde({ type, schema: text.replace(/^\uFEFF/, ''), references: options.references }, options);
 }

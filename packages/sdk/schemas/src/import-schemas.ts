@@ -35,10 +35,15 @@ export async function importSchemas(
       const { id, guid } = found;
       const copied = { subject, version, id, deleted: !live.includes(version) };
       imported.push(copied);
-      const present = copied.deleted ? await target.version(subject, version, { deleted: true }).catch(ifMissing(undefined)) : undefined;
+      const present = copied.deleted
+        ? await target.version(subject, version, { deleted: true }).catch(ifMissing(undefined))
+        : undefined;
       if (present?.id !== id)
         await target.register(subject, found, { id, guid, version }).catch((cause: unknown) => {
-          throw new RequestFailedError(`version ${version} of ${subject} (id ${id}) was not imported: ${messageOf(cause)}`, { cause });
+          throw new RequestFailedError(
+            `version ${version} of ${subject} (id ${id}) was not imported: ${messageOf(cause)}`,
+            { cause },
+          );
         });
       if (copied.deleted) toDelete.unshift(copied);
     }
@@ -55,7 +60,8 @@ export async function importSchemas(
   }
 
   try {
-    for (const subject of options.subjects ?? (await source.subjects({ deleted: true }))) await copyUpTo(subject, Infinity);
+    for (const subject of options.subjects ?? (await source.subjects({ deleted: true })))
+      await copyUpTo(subject, Infinity);
     for (const { subject, version } of toDelete) await target.delete(subject, { version }).catch(ifMissing([]));
     for (const subject of subjects.keys()) {
       const config = await source.config(subject);

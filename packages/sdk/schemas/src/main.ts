@@ -1,6 +1,6 @@
 /** Sends one HTTP request over the real network. Redirects are not followed, so a login goes to no other server. */
 import { request as plainRequest } from 'node:http';
-import type { Agent } from 'node:https';
+import type { RequestOptions } from 'node:https';
 import { responseBytesMax } from './limits.ts';
 
 export interface HttpRequest {
@@ -11,13 +11,19 @@ export interface HttpRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | undefined;
   readonly timeoutMs: number;
-  readonly agent: Agent | undefined;
+  readonly tls: RequestOptions | undefined;
 }
 
-export async function sendHttp({ server, body, timeoutMs, ...options }: HttpRequest): Promise<{ status: number; text: string }> {
+export async function sendHttp({
+  server,
+  body,
+  timeoutMs,
+  tls,
+  ...options
+}: HttpRequest): Promise<{ status: number; text: string }> {
   const request = server.protocol === 'https:' ? (await import('node:https')).request : plainRequest;
   return new Promise((resolve, reject) => {
-    const outgoing = request(server, options, (response) => {
+    const outgoing = request(server, { ...tls, ...options }, (response) => {
       const chunks: Buffer[] = [];
       let bytes = 0;
       response.on('data', (chunk: Buffer) => {

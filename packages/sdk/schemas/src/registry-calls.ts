@@ -2,16 +2,18 @@
 import { isError, messageOf } from '@ottla/base';
 import {
   backoff,
+  bearerHeader,
   type ClientOptions,
   type ClientPlatform,
   type ClientSettings,
   ConnectionFailedError,
   InvalidOptionError,
   integerOption,
-  objectArgument,
   OttlaClientError,
+  objectArgument,
   platformOf,
   resolveClientOptions,
+  tlsRequestOptions,
   wait,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
@@ -19,7 +21,10 @@ import { sendHttp } from './main.ts';
 import { RegistryError } from './types.ts';
 
 export interface RegistryOptions
-  extends Pick<ClientOptions, 'requestTimeoutMs' | 'retryBackoffMs' | 'retryBackoffMaxMs' | 'logger' | 'platform'> {
+  extends Pick<
+    ClientOptions,
+    'tls' | 'sasl' | 'requestTimeoutMs' | 'retryBackoffMs' | 'retryBackoffMaxMs' | 'logger' | 'platform'
+  > {
   /** The HTTP addresses of some nodes: a list, or one string with commas. Default: `http://127.0.0.1:9095`. */
   readonly url?: string | readonly string[] | undefined;
   /** How often a call tries all addresses again. Producers and consumers go on retrying after that. Default: 2. */
@@ -36,6 +41,7 @@ export class RegistryCalls {
   readonly #settings: ClientSettings;
   readonly #platform: ClientPlatform;
   readonly #retries: number;
+  readonly #tls: Exclude<RegistryOptions['tls'], false>;
   /** The server that has answered last. */
   #current = 0;
 
@@ -44,12 +50,23 @@ export class RegistryCalls {
     this.#settings = resolveClientOptions(options);
     this.#platform = platformOf(options);
     this.#retries = integerOption('retries', options.retries ?? 2, 0);
-    const urls = [options.url ?? registryUrlDefault].flat().join(',').split(',');
-    this.#servers = urls.map((url) => serverOf(url.trim()));
+    this.#tls = options.tls === false ? undefined : options.tls;
+    const urls = [options.url ?? new URL(registryUrlDefault).host].flat().join(',').split(',');
+    this.#servers = urls.map((url) => serverOf(url.trim(), this.#tls !== undefined));
     warnOfUnknownOptions(this.#platform.logger, options, {
       event: 'registry.option.unknown',
       of: 'new SchemaRegistry',
-      names: { url: true, retries: true, tls: true, sasl: true, requestTimeoutMs: true, retryBackoffMs: true, retryBackoffMaxMs: true, logger: true, platform: true },
+      names: {
+        url: true,
+        retries: true,
+        tls: true,
+        sasl: true,
+        requestTimeoutMs: true,
+        retryBackoffMs: true,
+        retryBackoffMaxMs: true,
+        logger: true,
+        platform: true,
+      },
       renamed: { host: 'url', baseURLs: 'url', auth: 'sasl', basicAuthCredentials: 'sasl', ssl: 'tls' },
     });
   }
@@ -67,7 +84,10 @@ export class RegistryCalls {
         return result as Result;
       } catch (thrown) {
         // A second deletion of `latest` would delete another version.
-        const mayRepeat = thrown instanceof OttlaClientError && thrown.retriable && (method !== 'DELETE' || thrown.outcome !== 'unknown');
+        const mayRepeat =
+          thrown instanceof OttlaClientError &&
+          thrown.retriable &&
+          (method !== 'DELETE' || thrown.outcome !== 'unknown');
         if (!mayRepeat || attempts >= length * (this.#retries + 1)) throw thrown;
       }
       const chance = this.#platform.randomness.uint32() / 2 ** 32;
@@ -77,8 +97,16 @@ export class RegistryCalls {
   }
 
   async #send({ url, login }: Server, method: string, path: string, body: object | undefined): Promise<unknown> {
-    const authorization = login;
-    const headers = { accept: `${contentType}, application/json`, 'content-type': contentType, ...(authorization && { authorization }) };
+    const { credentials } = this.#settings;
+    const authorization =
+      credentials?.kind === 'provided'
+        ? bearerHeader('the result of sasl.token', await credentials.token())
+        : (credentials?.header() ?? login);
+    const headers = {
+      accept: `${contentType}, application/json`,
+      'content-type': contentType,
+      ...(authorization && { authorization }),
+    };
     const { status, text } = await sendHttp({
       server: url,
       method,
@@ -86,7 +114,7 @@ export class RegistryCalls {
       headers,
       body: body && JSON.stringify(body),
       timeoutMs: this.#settings.requestTimeoutMs,
-      agent: undefined,
+      tls: this.#tls && tlsRequestOptions(this.#tls),
     }).catch((cause: unknown) => {
       throw unreachable(url, cause);
     });
@@ -95,7 +123,11 @@ export class RegistryCalls {
     const { error_code: errorCode, message } = (json ?? {}) as { error_code?: unknown; message?: unknown };
     if (typeof errorCode === 'number' && typeof message === 'string')
       throw new RegistryError(`schema registry ${url.origin}: ${message}`, status, errorCode);
-    throw new RegistryError(`${url.origin} responds with status ${status} and not like a schema registry; ${portHint}`, status, undefined);
+    throw new RegistryError(
+      `${url.origin} responds with status ${status} and not like a schema registry; ${portHint}`,
+      status,
+      undefined,
+    );
   }
 }
 
@@ -108,18 +140,24 @@ interface Server {
   readonly login: string | undefined;
 }
 
-function serverOf(text: string): Server {
-  const whole = text.includes('://') ? text : `http://${text}`;
+function serverOf(text: string, hasTls: boolean): Server {
+  const whole = text.includes('://') ? text : `http${hasTls ? 's' : ''}://${text}`;
   const url = URL.canParse(whole) && !/^\d+$/.test(text) ? new URL(whole) : undefined;
   if (url?.protocol !== 'http:' && url?.protocol !== 'https:')
-    throw new InvalidOptionError(`the registry's address "${text.replace(/^.*@/, '')}" is no URL such as ${registryUrlDefault}`);
-  const login = url.username === '' ? undefined : basicLogin(decodeURIComponent(url.username), decodeURIComponent(url.password));
+    throw new InvalidOptionError(
+      `the registry's address "${text.replace(/^.*@/, '')}" is no URL such as ${registryUrlDefault}`,
+    );
+  if (hasTls && url.protocol === 'http:')
+    throw new InvalidOptionError(`the option tls is set, so the address of ${url.host} must begin with https://`);
+  const login =
+    url.username === '' ? undefined : basicLogin(decodeURIComponent(url.username), decodeURIComponent(url.password));
   url.username = '';
   url.password = '';
   return { url, login };
 }
 
-const basicLogin = (user: string, password: string): string => `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
+const basicLogin = (user: string, password: string): string =>
+  `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
 
 function unreachable(url: URL, cause: unknown): ConnectionFailedError {
   const code = isError(cause) && 'code' in cause ? String(cause.code) : '';

@@ -50,14 +50,26 @@ export class SchemaRegistry {
   }
 
   /** The version of the subject that has this schema. */
-  async lookUp(subject: string, schema: Schema, options: { readonly normalize?: boolean | undefined } = {}): Promise<SubjectVersion> {
+  async lookUp(
+    subject: string,
+    schema: Schema,
+    options: { readonly normalize?: boolean | undefined } = {},
+  ): Promise<SubjectVersion> {
     return versionOf(await this.#calls.call('POST', `/subjects/${segment(subject)}${query(options)}`, bodyOf(schema)));
   }
 
   /** The reasons why `register` would refuse the schema as incompatible; none if it would not. */
-  async check(subject: string, schema: Schema, options: { readonly normalize?: boolean | undefined } = {}): Promise<string[]> {
+  async check(
+    subject: string,
+    schema: Schema,
+    options: { readonly normalize?: boolean | undefined } = {},
+  ): Promise<string[]> {
     const path = `/compatibility/subjects/${segment(subject)}/versions${query({ ...options, verbose: true })}`;
-    const verdict = await this.#calls.call<{ is_compatible: boolean; messages?: string[] }>('POST', path, bodyOf(schema));
+    const verdict = await this.#calls.call<{ is_compatible: boolean; messages?: string[] }>(
+      'POST',
+      path,
+      bodyOf(schema),
+    );
     if (verdict.is_compatible) return [];
     return verdict.messages?.length ? verdict.messages : ['the registry gives no reason'];
   }
@@ -78,8 +90,14 @@ export class SchemaRegistry {
     return this.#calls.call('GET', `/subjects/${segment(subject)}/versions${query(options)}`);
   }
 
-  async version(subject: string, version: number | 'latest' = 'latest', options: { readonly deleted?: boolean | undefined } = {}): Promise<SubjectVersion> {
-    return versionOf(await this.#calls.call('GET', `/subjects/${segment(subject)}/versions/${version}${query(options)}`));
+  async version(
+    subject: string,
+    version: number | 'latest' = 'latest',
+    options: { readonly deleted?: boolean | undefined } = {},
+  ): Promise<SubjectVersion> {
+    return versionOf(
+      await this.#calls.call('GET', `/subjects/${segment(subject)}/versions/${version}${query(options)}`),
+    );
   }
 
   /** Deletes a version or all, and returns their numbers. Records stay readable until a second call with `permanent`. */
@@ -96,7 +114,11 @@ export class SchemaRegistry {
   async config(subject?: string): Promise<RegistryConfig> {
     type Read = RegistryConfig & { readonly compatibilityLevel?: CompatibilityLevel };
     const read = await this.#calls.call<Read>('GET', `/config${below(subject)}`).catch(ifMissing<Read>({}));
-    return { compatibility: read.compatibilityLevel, normalize: read.normalize, compatibilityPolicy: read.compatibilityPolicy };
+    return {
+      compatibility: read.compatibilityLevel,
+      normalize: read.normalize,
+      compatibilityPolicy: read.compatibilityPolicy,
+    };
   }
 
   async setConfig(subject: string | undefined, config: RegistryConfig): Promise<void> {
@@ -146,7 +168,12 @@ function query(flags: Readonly<Record<string, boolean | undefined>>): string {
   return set.length === 0 ? '' : `?${set.map((name) => `${name}=true`).join('&')}`;
 }
 
-const bodyOf = ({ type, schema, references, metadata }: Schema): object => ({ schemaType: type, schema, references, metadata });
+const bodyOf = ({ type, schema, references, metadata }: Schema): object => ({
+  schemaType: type,
+  schema,
+  references,
+  metadata,
+});
 
 function versionOf({ subject, version, id, guid, schemaType, schema, references, metadata }: Stored): SubjectVersion {
   return { subject, version, id, guid, type: schemaType ?? 'AVRO', schema, references: references ?? [], metadata };

@@ -76,17 +76,23 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   serializeWith(value: Value | null, topic: string, { part, headers }: SerializerContext): Uint8Array | null {
     if (value === null) return null;
     const writing = this.#writings[part].get(topic);
-    if (writing === undefined) throw new InvalidStateError(`the schema for ${topic} is not loaded; await loadToSerialize first`);
+    if (writing === undefined)
+      throw new InvalidStateError(`the schema for ${topic} is not loaded; await loadToSerialize first`);
     const name = schemaHeaderNames[part];
     // A forwarded header would name the schema of another record, and readers prefer it to the prefix.
-    for (let index = headers.length - 1; index >= 0; index--) if (headers[index]?.key === name) headers.splice(index, 1);
+    for (let index = headers.length - 1; index >= 0; index--)
+      if (headers[index]?.key === name) headers.splice(index, 1);
     const { codec, frame } = writing;
     const prefix = this.#options.schemaIdIn === 'header' ? undefined : frame;
     if (prefix === undefined) headers.push({ key: name, value: frame });
     return this.#options.jsonText === true ? codec.encodeJson(value as string, prefix) : codec.encode(value, prefix);
   }
 
-  loadToDeserialize(bytes: Uint8Array | null, topic: string, context: DeserializerContext = noHeaders): Promise<void> | undefined {
+  loadToDeserialize(
+    bytes: Uint8Array | null,
+    topic: string,
+    context: DeserializerContext = noHeaders,
+  ): Promise<void> | undefined {
     if (bytes === null) return undefined;
     let id: number | string;
     try {
@@ -124,7 +130,8 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   async #writing(topic: string, part: RecordPart): Promise<Writing> {
     const { message, normalize, autoRegister = true, version, schemaIdIn } = this.#options;
     const registry = this.#registry;
-    const codecOf = async (parsed: ParsedSchema) => (await loadCodecs(parsed, { allowsBacktracking: true })).codec(message);
+    const codecOf = async (parsed: ParsedSchema) =>
+      (await loadCodecs(parsed, { allowsBacktracking: true })).codec(message);
     const framed = (codec: MessageCodec, id: number | string | undefined): Writing => {
       if (id === undefined) throw new InvalidOptionError("schemaIdIn is 'header', but this registry has no GUIDs");
       return { codec, frame: frameBytes(id, codec.indexes) };
@@ -180,7 +187,9 @@ const nowMs = (): number => platformOf({}).clock.monotonicMs();
 const isOfSchema = (thrown: unknown): boolean => thrown instanceof SchemaError || thrown instanceof CodecError;
 
 export function schemaHeaderOf({ part, headers }: DeserializerContext): Uint8Array | undefined {
-  return headers.length === 0 ? undefined : (headers.findLast(({ key }) => key === schemaHeaderNames[part])?.value ?? undefined);
+  return headers.length === 0
+    ? undefined
+    : (headers.findLast(({ key }) => key === schemaHeaderNames[part])?.value ?? undefined);
 }
 
 function schemaIdOf(bytes: Uint8Array, header: Uint8Array | undefined): number | string {

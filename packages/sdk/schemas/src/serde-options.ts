@@ -1,5 +1,12 @@
 /** The options of the serializers, and the names of subjects. */
-import { InvalidOptionError, objectArgument, platformOf, type RecordPart, warnOfUnknownOptions, wordArgument } from '@ottla/client-core';
+import {
+  InvalidOptionError,
+  objectArgument,
+  platformOf,
+  type RecordPart,
+  warnOfUnknownOptions,
+  wordArgument,
+} from '@ottla/client-core';
 import type { SchemaRegistry } from './schema-registry.ts';
 import type { SchemaReference } from './types.ts';
 
@@ -8,10 +15,7 @@ import type { SchemaReference } from './types.ts';
  * topic hold several types.
  */
 export type SubjectStrategy =
-  | 'topic'
-  | 'record'
-  | 'topic-record'
-  | ((topic: string, part: RecordPart, recordName: string | undefined) => string);
+  'topic' | 'record' | 'topic-record' | ((topic: string, part: RecordPart, recordName: string | undefined) => string);
 
 /** The options of all serializers. */
 export interface SerdeOptions {
@@ -44,20 +48,38 @@ export interface RegisteredSchemaOptions extends SerdeOptions {
   readonly version?: number | 'latest' | undefined;
 }
 
-const shared = { registry: true, subject: true, subjectStrategy: true, message: true, schemaIdIn: true, jsonText: true } as const;
+const shared = {
+  registry: true,
+  subject: true,
+  subjectStrategy: true,
+  message: true,
+  schemaIdIn: true,
+  jsonText: true,
+} as const;
 
 /** Throws an `InvalidOptionError`. */
 export function checkSerdeOptions(options: SerdeOptions, of: string): void {
   objectArgument('options', options, "an object, for example { registry: 'http://127.0.0.1:9095' }");
   const own = of === 'fromRegistry' ? { version: true } : { references: true, autoRegister: true, normalize: true };
   const renamed = { url: 'registry', autoRegisterSchemas: 'autoRegister', subjectNameStrategy: 'subjectStrategy' };
-  warnOfUnknownOptions(platformOf({}).logger, options, { event: 'serde.option.unknown', of, names: { ...shared, ...own }, renamed });
+  warnOfUnknownOptions(platformOf({}).logger, options, {
+    event: 'serde.option.unknown',
+    of,
+    names: { ...shared, ...own },
+    renamed,
+  });
   const { subjectStrategy = 'topic', schemaIdIn = 'prefix' } = options;
-  if (typeof subjectStrategy !== 'function') wordArgument('subjectStrategy', subjectStrategy, ['topic', 'record', 'topic-record']);
+  if (typeof subjectStrategy !== 'function')
+    wordArgument('subjectStrategy', subjectStrategy, ['topic', 'record', 'topic-record']);
   wordArgument('schemaIdIn', schemaIdIn, ['prefix', 'header']);
 }
 
-export function subjectOf(options: SerdeOptions, topic: string, part: RecordPart, recordName: string | undefined): string {
+export function subjectOf(
+  options: SerdeOptions,
+  topic: string,
+  part: RecordPart,
+  recordName: string | undefined,
+): string {
   const { subject, subjectStrategy = 'topic' } = options;
   if (subject !== undefined) return subject;
   if (typeof subjectStrategy === 'function') return subjectStrategy(topic, part, recordName);

@@ -23,14 +23,18 @@ export interface StandardSchema<Input = unknown, Output = Input> {
 }
 
 /** With a registry, the schema is registered as JSON Schema and records carry its id. Records with and without an id are read. */
-export function standardSerde(schema: StandardSchema, registry: SchemaRegistry | string | undefined): Serializer<unknown> & Deserializer<unknown> {
+export function standardSerde(
+  schema: StandardSchema,
+  registry: SchemaRegistry | string | undefined,
+): Serializer<unknown> & Deserializer<unknown> {
   const deserialize = (bytes: Uint8Array | null, topic: string): unknown => {
     if (bytes === null) return null;
     const payload = bytes[0] === 0 || bytes[0] === 1 ? bytes.subarray(readFrame(bytes).start) : bytes;
     return checked(schema, parseExact(serdes.string.deserialize(payload, topic) ?? ''));
   };
   const textOf = (value: unknown): string | null => (value === null ? null : jsonFor(schema, value));
-  if (registry === undefined) return { deserialize, serialize: (value, topic) => serdes.string.serialize(textOf(value), topic) };
+  if (registry === undefined)
+    return { deserialize, serialize: (value, topic) => serdes.string.serialize(textOf(value), topic) };
   const framing = jsonSchema<string>(jsonSchemaOf(schema), { registry, jsonText: true });
   return {
     deserialize,
@@ -45,7 +49,9 @@ function jsonSchemaOf({ '~standard': standard }: StandardSchema): object {
     if (standard.jsonSchema !== undefined) return standard.jsonSchema.input({ target: 'draft-07' });
     throw new Error('its library does not offer Standard JSON Schema');
   } catch (thrown) {
-    throw new InvalidOptionError(`the schema cannot be registered as JSON Schema: ${messageOf(thrown)}; leave out the option registry`);
+    throw new InvalidOptionError(
+      `the schema cannot be registered as JSON Schema: ${messageOf(thrown)}; leave out the option registry`,
+    );
   }
 }
 
@@ -69,7 +75,9 @@ function jsonFor(schema: StandardSchema, input: unknown): string {
     }
   }
   if (similar !== undefined) return similar;
-  throw new CodecError(`a consumer could not read it from JSON (${problem}); let the schema convert such values, as z.coerce.date() does`);
+  throw new CodecError(
+    `a consumer could not read it from JSON (${problem}); let the schema convert such values, as z.coerce.date() does`,
+  );
 }
 
 function checked({ '~standard': standard }: StandardSchema, value: unknown): unknown {

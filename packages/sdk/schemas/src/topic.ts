@@ -1,7 +1,22 @@
 /** Typed topics: one definition gives the producer and the consumer their serializers and their types. */
-import { type Deserializer, InvalidOptionError, objectArgument, type Serializer, serdes, shown, textArgument } from '@ottla/client-core';
+import {
+  type Deserializer,
+  InvalidOptionError,
+  objectArgument,
+  type Serializer,
+  serdes,
+  shown,
+  textArgument,
+} from '@ottla/client-core';
 import { Consumer, type ConsumerOptions } from '@ottla/consumer';
-import { Producer, type ProducerOptions, type ProducerRecord, type RecordMetadata, type SentMany, type SentRange } from '@ottla/producer';
+import {
+  Producer,
+  type ProducerOptions,
+  type ProducerRecord,
+  type RecordMetadata,
+  type SentMany,
+  type SentRange,
+} from '@ottla/producer';
 import type { SchemaRegistry } from './schema-registry.ts';
 import { SchemaSerde } from './schema-serde.ts';
 import { type StandardSchema, standardSerde } from './standard-schema.ts';
@@ -10,10 +25,16 @@ import { type StandardSchema, standardSerde } from './standard-schema.ts';
 export type PartDefinition = StandardSchema | (Serializer<never> & Deserializer<unknown>);
 
 /** What a producer takes. */
-export type InputOf<Part> = Part extends StandardSchema<infer Input, unknown> ? Input : Part extends Serializer<infer Value> ? Value : never;
+export type InputOf<Part> =
+  Part extends StandardSchema<infer Input, unknown> ? Input : Part extends Serializer<infer Value> ? Value : never;
 
 /** What a consumer returns. Null: the record has no key or no value. */
-export type OutputOf<Part> = Part extends StandardSchema<unknown, infer Output> ? Output | null : Part extends Deserializer<infer Value> ? Value : never;
+export type OutputOf<Part> =
+  Part extends StandardSchema<unknown, infer Output>
+    ? Output | null
+    : Part extends Deserializer<infer Value>
+      ? Value
+      : never;
 
 export interface TopicDefinition<Key, Value> {
   /** Default: `serdes.string`. */
@@ -28,9 +49,13 @@ export interface Topic<Key extends PartDefinition, Value extends PartDefinition>
   readonly key: Serializer<InputOf<Key>> & Deserializer<OutputOf<Key>>;
   readonly value: Serializer<InputOf<Value>> & Deserializer<OutputOf<Value>>;
   /** A producer whose records need no `topic`. */
-  producer(options?: Omit<ProducerOptions<never, never>, 'keySerializer' | 'valueSerializer'>): TopicProducer<InputOf<Key>, InputOf<Value>>;
+  producer(
+    options?: Omit<ProducerOptions<never, never>, 'keySerializer' | 'valueSerializer'>,
+  ): TopicProducer<InputOf<Key>, InputOf<Value>>;
   /** With a `groupId`, the consumer has subscribed to the topic. */
-  consumer(options?: Omit<ConsumerOptions<never, never>, 'keyDeserializer' | 'valueDeserializer'>): Consumer<OutputOf<Key>, OutputOf<Value>>;
+  consumer(
+    options?: Omit<ConsumerOptions<never, never>, 'keyDeserializer' | 'valueDeserializer'>,
+  ): Consumer<OutputOf<Key>, OutputOf<Value>>;
 }
 
 /**
@@ -97,6 +122,8 @@ export class TopicProducer<Key, Value> extends Producer<Key, Value> {
 
   /** The producer refuses what is no array. */
   #addressed(records: readonly TopicRecord<Key, Value>[]): ProducerRecord<Key, Value>[] {
-    return Array.isArray(records as unknown) ? records.map((record) => ({ topic: this.#topic, ...record })) : (records as never);
+    return Array.isArray(records as unknown)
+      ? records.map((record) => ({ topic: this.#topic, ...record }))
+      : (records as never);
   }
 }

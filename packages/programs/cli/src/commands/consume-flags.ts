@@ -1,7 +1,7 @@
-import type { ClientFlags } from './client-options.ts';
+import type { RegistryFlags } from './registry-flags.ts';
 
 /** The options of `ottla consume`. */
-export interface ConsumeFlags extends ClientFlags {
+export interface ConsumeFlags extends RegistryFlags {
   readonly group?: string;
   readonly partition: readonly number[];
   readonly fromBeginning?: boolean;
@@ -10,6 +10,7 @@ export interface ConsumeFlags extends ClientFlags {
   readonly isolationLevel: 'read_committed' | 'read_uncommitted';
   readonly exitAtEnd?: boolean;
   readonly maxMessages?: number;
+  readonly decode?: boolean;
   readonly format?: string;
   readonly keySeparator?: string;
 }

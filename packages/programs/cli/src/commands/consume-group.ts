@@ -6,6 +6,7 @@ import { partitionsText } from '../output/partition-list.ts';
 import { notice } from '../output/print.ts';
 import { stopWithOutput, written } from '../output/standard-streams.ts';
 import { Fault } from '../output/trouble.ts';
+import type { Decoding } from '../reading/decoding.ts';
 import { GroupEnds } from '../reading/group-ends.ts';
 import { GroupNotices } from '../reading/group-notices.ts';
 import { UsageError } from '../usage-error.ts';
@@ -26,12 +27,13 @@ const requestTimeoutMs = 10_000;
 /** With `--exit-at-end`: milliseconds after which a partition that cannot be read ends the command. */
 const giveUpMs = 10_000;
 
-export async function consumeAsMember(topic: string, flags: ConsumeFlags, format: RecordFormat): Promise<void> {
+export async function consumeAsMember(topic: string, flags: ConsumeFlags, format: RecordFormat, deserializers?: Decoding['deserializers']): Promise<void> {
   const group = flags.group ?? '';
   mustFit(group, flags);
   const notices = new GroupNotices(group, notice);
   const consumer = new Consumer<Bytes, Bytes>({
     ...clientOptionsOf(flags),
+    ...deserializers,
     groupId: group,
     autoOffsetReset: flags.fromBeginning === true || flags.offset === 'earliest' ? 'earliest' : 'latest',
     isolationLevel: flags.isolationLevel,

@@ -9,11 +9,13 @@ import { defaultFormat, type RecordFormat, recordFormat, recordJson } from '../o
 import { notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { Fault } from '../output/trouble.ts';
+import type { Decoding } from '../reading/decoding.ts';
 import { Reading } from '../reading/reading.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, clientOptionsOf } from './client-options.ts';
 import type { ConsumeFlags } from './consume-flags.ts';
 import { consumeAsMember } from './consume-group.ts';
+import { registryOf, withRegistryFlag } from './registry-flags.ts';
 
 type Bytes = Uint8Array | null;
 
@@ -25,7 +27,9 @@ const requestTimeoutMs = 10_000;
 
 /** Adds the command. */
 export function addConsumeCommand(program: Command): void {
-  clientCommand(program.command('consume <topic>').description('print records (default: only new ones)'))
+  withRegistryFlag(
+    clientCommand(program.command('consume <topic>').description('print records (default: only new ones)')),
+  )
     .option(
       '--group <name>',
       'share the partitions with the other members of this consumer group, and commit what was written',
@@ -56,15 +60,15 @@ export function addConsumeCommand(program: Command): void {
       '%t topic, %p partition, %o offset, %T timestamp, %D date, %k key, %s value, %K %S lengths, %h headers, \\n \\t (default: "%s\\n")',
     )
     .option('--key-separator <text>', 'print the key, this text and the value of each record')
+    .option('--decode', 'print keys and values that have a schema as JSON')
     .action(consume);
 }
 
 async function consume(topic: string, flags: ConsumeFlags): Promise<void> {
   mustHaveOneStart(flags);
-  const format: RecordFormat =
-    flags.json === true ? (record) => Buffer.from(recordJson(record)) : recordFormat(formatOf(flags));
+  const { format, deserializers } = await decodingOf(flags);
   if (flags.group !== undefined) {
-    await consumeAsMember(topic, flags, format);
+    await consumeAsMember(topic, flags, format, deserializers);
     return;
   }
   const timestamp = flags.time === undefined ? undefined : timeFrom(flags.time, Date.now());
@@ -72,6 +76,7 @@ async function consume(topic: string, flags: ConsumeFlags): Promise<void> {
     ...clientOptionsOf(flags),
     autoOffsetReset: flags.fromBeginning === true || flags.offset === 'earliest' ? 'earliest' : 'latest',
     isolationLevel: flags.isolationLevel,
+    ...deserializers,
     maxPollRecords: 2000,
     requestTimeoutMs,
     // The command reports faults itself.
@@ -96,6 +101,12 @@ async function consume(topic: string, flags: ConsumeFlags): Promise<void> {
     process.off('SIGINT', stop);
     await consumer.close();
   }
+}
+
+async function decodingOf(flags: ConsumeFlags): Promise<Decoding> {
+  const format = flags.json === true ? 'json' : recordFormat(formatOf(flags));
+  if (flags.decode === true) return (await import('../reading/decoding.ts')).decoding(await registryOf(flags), format);
+  return { format: format === 'json' ? (record) => Buffer.from(recordJson(record)) : format };
 }
 
 async function printRecords(

@@ -17,10 +17,12 @@ import { notice, printJson, progressOutput } from '../output/print.ts';
 import { type Progress, startProgress } from '../output/progress.ts';
 import { Fault } from '../output/trouble.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, clientOptionsOf, counted, repeated, withAdmin } from './client-options.ts';
+import { clientCommand, clientOptionsOf, counted, repeated, withAdmin } from './client-options.ts';
 import { CreatedTopic } from './created-topic.ts';
+import type { ProduceSchemaFlags } from './produce-schema.ts';
+import { withRegistryFlag } from './registry-flags.ts';
 
-interface ProduceFlags extends ClientFlags {
+interface ProduceFlags extends ProduceSchemaFlags {
   readonly file?: string;
   readonly delimiter: string;
   readonly key?: string;
@@ -37,6 +39,8 @@ interface ProduceFlags extends ClientFlags {
   readonly raw?: boolean;
 }
 
+type PlainRecord = ProducerRecord<string | Uint8Array, Uint8Array>;
+
 /** Milliseconds between two checks for partitions that cannot be written. */
 const lookMs = 250;
 
@@ -49,7 +53,7 @@ const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
 /** Adds the command. */
 export function addProduceCommand(program: Command): void {
-  clientCommand(program.command('produce <topic>').description('send lines or documents from standard input'))
+  withRegistryFlag(clientCommand(program.command('produce <topic>').description('send lines or documents from standard input')))
     .option('--file <path>', 'read this file instead of standard input', pathOption('--file'))
     .option(
       '--delimiter <text>',
@@ -63,6 +67,9 @@ export function addProduceCommand(program: Command): void {
     )
     .option('--header <name=value>', 'a header for all records; may be repeated', repeated, [])
     .option('--header-pattern <name=regex>', 'a header taken from the record; may be repeated', repeated, [])
+    .option('--schema [file|subject]', 'each record is JSON for this schema; a file is registered, and subject:3 selects a version (default: the subject TOPIC-value)')
+    .option('--key-schema [file|subject]', 'the same for keys (default: the subject TOPIC-key)')
+    .option('--message <name>', 'the Protobuf message of --schema (default: the first one)')
     .option('--partition <number>', 'send everything to this partition', wholeNumber(0))
     .addOption(
       new Option('--acks <when>', 'replicas that must have a record before it is acknowledged')
@@ -87,10 +94,13 @@ export function addProduceCommand(program: Command): void {
 async function produce(topic: string, flags: ProduceFlags): Promise<void> {
   const withoutKey = { count: 0 };
   const toRecord = recordMaker(topic, flags, withoutKey);
+  if (flags.message !== undefined && flags.schema === undefined) throw new UsageError('--message needs --schema');
   if (flags.file !== undefined) await mustBeReadable(flags.file);
   // The producer would wait for a cluster that is not running. This request fails immediately.
   await withAdmin(flags, (admin) => admin.describeCluster());
   const delimiter = delimiterBytes(flags.delimiter);
+  const hasSchema = (flags.schema ?? flags.keySchema) !== undefined;
+  const encode = hasSchema ? await (await import('./produce-schema.ts')).recordEncoder(topic, flags) : undefined;
   const created = new CreatedTopic(flags);
   const producer = new Producer<string | Uint8Array, Uint8Array>({
     ...clientOptionsOf(flags),
@@ -114,7 +124,7 @@ async function produce(topic: string, flags: ProduceFlags): Promise<void> {
     const input = raw ? inputOf(flags) : textInput(inputOf(flags));
     if (!quiet) explainHowToEnd(flags);
     for await (const document of documentsOf(input, delimiter, { raw })) {
-      await sending.add(toRecord(document));
+      await sending.add(toRecord(document), encode);
       if (sending.hasFailed) break;
     }
   } finally {
@@ -154,8 +164,14 @@ class Sending {
     return this.#failure !== undefined;
   }
 
-  async add(record: ProducerRecord<string | Uint8Array, Uint8Array>): Promise<void> {
-    this.#gathered.push(record);
+  /** An error of `encode` is a failure like any other: the records before it are sent and counted. */
+  async add(record: PlainRecord, encode?: (record: PlainRecord) => PlainRecord | undefined): Promise<void> {
+    try {
+      const encoded = encode === undefined ? record : encode(record);
+      if (encoded !== undefined) this.#gathered.push(encoded);
+    } catch (error) {
+      this.#failure ??= error;
+    }
     if (this.#gathered.length >= recordsPerCall) this.#send();
     else if (!this.#scheduled) {
       this.#scheduled = true;

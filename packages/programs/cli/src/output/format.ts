@@ -54,18 +54,15 @@ export function recordFormat(text: string): RecordFormat {
   return (record) => Buffer.concat(pieces.map((piece) => bytesOf(typeof piece === 'function' ? piece(record) : piece)));
 }
 
-/** A record as one line of JSON. */
-export function recordJson(record: FormattedRecord): string {
-  const json = JSON.stringify({
-    topic: record.topic,
-    partition: record.partition,
-    offset: record.offset,
-    timestamp: record.timestamp,
-    ...jsonField('key', record.key),
-    ...jsonField('value', record.value),
-    headers: record.headers.map(({ key, value }) => ({ key, ...jsonField('value', value) })),
-  });
-  return `${printableJson(json)}\n`;
+/** A record as one line of JSON. A key or value that `isJson` is embedded with all its digits. */
+export function recordJson(record: FormattedRecord, isJson?: (bytes: Uint8Array) => boolean): string {
+  const { topic, partition, offset, timestamp } = record;
+  const members = (object: object): string => JSON.stringify(object).slice(1, -1);
+  const part = (name: string, bytes: Uint8Array | null): string =>
+    bytes !== null && isJson?.(bytes) === true ? `"${name}":${textOf(bytes)}` : members(jsonField(name, bytes));
+  const headers = record.headers.map(({ key, value }) => ({ key, ...jsonField('value', value) }));
+  const place = members({ topic, partition, offset, timestamp });
+  return `${printableJson(`{${place},${part('key', record.key)},${part('value', record.value)},${members({ headers })}}`)}\n`;
 }
 
 /** Bytes as a JSON field: text if they are valid UTF-8, otherwise base64 with `…Encoding` as a second field. */

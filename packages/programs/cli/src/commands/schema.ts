@@ -1,0 +1,269 @@
+/** `ottla schema register, list, get, diff, check, delete, compatibility, import, types`. */
+import { compatibilityLevels, diffSchemas } from '@ottla/schema-formats';
+import {
+  type CompatibilityLevel,
+  importSchemas,
+  RegistryError,
+  SchemaRegistry,
+  type SubjectVersion,
+} from '@ottla/schemas';
+import { type Command, Option } from 'commander';
+import { pathOption } from '../input/home-path.ts';
+import { word } from '../input/typed-values.ts';
+import { noticeInterruption, printJson, printLines } from '../output/print.ts';
+import { UsageError } from '../usage-error.ts';
+import { clientCommand, counted, print, repeated, say } from './client-options.ts';
+import { type RegistryFlags, registryOf, withRegistryFlag } from './registry-flags.ts';
+import { type SchemaFileFlags, schemaOfFile } from './schema-input.ts';
+import { indented, writeTypes } from './schema-text.ts';
+
+type Version = number | 'latest';
+
+interface FileFlags extends RegistryFlags, SchemaFileFlags {
+  readonly normalize?: boolean;
+}
+
+const types = ['avro', 'json', 'protobuf'] as const;
+
+/** Adds the commands. */
+export function addSchemaCommands(program: Command): void {
+  const schema = program.command('schema').description('the schemas of the registry');
+  const command = (usage: string, description: string): Command =>
+    withRegistryFlag(clientCommand(schema.command(usage).description(description)));
+  const withFile = (one: Command): Command =>
+    one
+      .addOption(
+        new Option('--type <format>', 'the format (default: from the name or the content of the file)')
+          .choices(types)
+          .argParser(word(types)),
+      )
+      .option(
+        '--reference <name=subject[:version]>',
+        'a schema that the file imports or names; may be repeated',
+        repeated,
+        [],
+      );
+  withFile(
+    command('register <subject> <file>', 'add a version, unless the subject has this schema; - reads standard input'),
+  )
+    .option('--normalize', 'store the normalized form')
+    .action(register);
+  command('list [subject]', 'list the subjects, or the versions of one')
+    .option('--deleted', 'also deleted ones')
+    .action(list);
+  command('get [subject] [version]', 'print a schema (default: the latest version)')
+    .option('--id <id>', 'instead, the schema with this id or GUID')
+    .action(get);
+  withFile(
+    command(
+      'diff <subject> [old] [new]',
+      'compare versions or files (default: the last two versions; a single file with the latest)',
+    ),
+  ).action(diff);
+  withFile(command('check <subject> <file>', 'test whether register would accept the file; exit code 1 if not')).action(
+    check,
+  );
+  command('delete <subject> [version]', 'delete a version or all; their records stay readable')
+    .option('--permanent', 'also remove the ids, so that their records cannot be decoded')
+    .action(remove);
+  command('compatibility <subject> [level]', `show or set the level: ${compatibilityLevels.join(', ')}`)
+    .addOption(
+      new Option('--policy <policy>', 'lenient lets open JSON objects gain and lose optional properties')
+        .choices(['strict', 'lenient'])
+        .argParser(word(['strict', 'lenient'])),
+    )
+    .action(compatibility);
+  command('import [subject...]', 'copy subjects (default: all) from another registry, with their ids and versions')
+    .addOption(
+      new Option('--from <url>', 'the other registry; the variable may hold https://user:password@host')
+        .env('OTTLA_IMPORT_URL')
+        .makeOptionMandatory(),
+    )
+    .option('--from-ca-file <file>', 'the CAs of the other registry, in PEM', pathOption('--from-ca-file'))
+    .action(importFrom);
+  command('types [subject...]', 'print TypeScript types for subjects (default: all); subject:3 selects a version')
+    .option('--out <file>', 'write this file instead', pathOption('--out'))
+    .action(writeTypes);
+}
+
+async function register(subject: string, file: string, flags: FileFlags): Promise<void> {
+  const registry = await registryOf(flags);
+  const schema = await schemaOfFile(registry, file, flags);
+  const options = { normalize: flags.normalize };
+  const before = await registry.versions(subject).catch(ifNoSubject<number[]>([]));
+  const { id, guid } = await registry.register(subject, schema, options);
+  const { version } = await registry.lookUp(subject, schema, options);
+  const created = !before.includes(version);
+  const text = created
+    ? `registered version ${version} of ${subject} with id ${id}`
+    : `${subject} already has this schema: version ${version}, id ${id}`;
+  say(flags, text, { subject, version, id, guid, created });
+}
+
+const ifNoSubject =
+  <Result>(result: Result) =>
+  (error: unknown): Result => {
+    if (error instanceof RegistryError && error.errorCode === 40401) return result;
+    throw error;
+  };
+
+async function list(subject: string | undefined, flags: RegistryFlags & { readonly deleted?: boolean }): Promise<void> {
+  const registry = await registryOf(flags);
+  const options = { deleted: flags.deleted };
+  const wanted: (readonly [string, Version])[] =
+    subject === undefined
+      ? (await registry.subjects(options)).toSorted().map((name) => [name, 'latest'])
+      : (await registry.versions(subject, options)).map((version) => [subject, version]);
+  const rows: Pick<SubjectVersion, 'subject' | 'version' | 'id' | 'guid' | 'type'>[] = [];
+  for (const [name, number] of wanted) {
+    // A subject may be deleted meanwhile.
+    const found = await registry.version(name, number, options).catch(ifNoSubject(undefined));
+    if (found !== undefined)
+      rows.push({ subject: name, version: found.version, id: found.id, guid: found.guid, type: found.type });
+  }
+  print(flags, rows, {
+    subject: (row) => row.subject,
+    version: (row) => row.version,
+    id: (row) => row.id,
+    type: (row) => row.type,
+  });
+}
+
+async function get(
+  subject: string | undefined,
+  version: string | undefined,
+  flags: RegistryFlags & { readonly id?: string },
+): Promise<void> {
+  const { id } = flags;
+  if ((subject === undefined) === (id === undefined)) throw new UsageError('give either a subject or --id');
+  const registry = await registryOf(flags);
+  const found = await (id === undefined
+    ? registry.version(subject ?? '', versionFrom(version ?? 'latest'))
+    : registry.schema(/^\d+$/.test(id) ? Number(id) : id));
+  if (flags.json === true) printJson(found);
+  else printLines(...(found.type === 'PROTOBUF' ? found.schema : indented(found.schema)).trimEnd().split('\n'));
+}
+
+const isVersion = (text: string): boolean => /^(latest|v?[1-9]\d*)$/i.test(text);
+
+function versionFrom(text: string): Version {
+  if (!isVersion(text)) throw new UsageError(`"${text}" is no version; give a number from 1 on, or latest`);
+  return /\d/.test(text) ? Number(text.replace(/^v/i, '')) : 'latest';
+}
+
+async function diff(
+  subject: string,
+  first: string | undefined,
+  second: string | undefined,
+  flags: FileFlags,
+): Promise<void> {
+  const registry = await registryOf(flags);
+  const lastTwo = async (): Promise<string[]> => {
+    const versions = await registry.versions(subject);
+    if (versions.length < 2) throw new UsageError(`${subject} has only one version; name a file to compare it with`);
+    return versions.slice(-2).map(String);
+  };
+  const [old = '', next = ''] =
+    first === undefined
+      ? await lastTwo()
+      : second !== undefined
+        ? [first, second]
+        : isVersion(first)
+          ? [first, 'latest']
+          : ['latest', first];
+  const parse = async (name: string) =>
+    isVersion(name)
+      ? registry.parse(await registry.version(subject, versionFrom(name)))
+      : (await schemaOfFile(registry, name, flags)).parsed;
+  const differences = diffSchemas(await parse(old), await parse(next));
+  if (differences.length === 0 && flags.json !== true) printLines('no differences');
+  else
+    print(flags, differences, {
+      change: (one) => one.change,
+      path: (one) => one.path,
+      old: (one) => one.before ?? '-',
+      new: (one) => one.after ?? '-',
+    });
+}
+
+async function check(subject: string, file: string, flags: FileFlags): Promise<void> {
+  const registry = await registryOf(flags);
+  const schema = await schemaOfFile(registry, file, flags);
+  const isNew = (await registry.versions(subject).catch(ifNoSubject([]))).length === 0;
+  const problems = isNew ? [] : await registry.check(subject, schema);
+  const compatible = problems.length === 0;
+  const verdict = isNew
+    ? `is valid; ${subject} has no version yet`
+    : `is ${compatible ? '' : 'not '}compatible with ${subject}`;
+  say(flags, [`${file} ${verdict}`, ...problems.map((problem) => `  ${problem}`)], { subject, compatible, problems });
+  if (!compatible) process.exitCode = 1;
+}
+
+async function remove(
+  subject: string,
+  given: string | undefined,
+  flags: RegistryFlags & { readonly permanent?: boolean },
+): Promise<void> {
+  const registry = await registryOf(flags);
+  const chosen = given === undefined ? undefined : versionFrom(given);
+  const version = chosen === 'latest' ? (await registry.version(subject)).version : chosen;
+  const permanent = flags.permanent === true;
+  // The registry removes only what was deleted before.
+  let versions = await registry.delete(subject, { version }).catch((error: unknown) => {
+    if (permanent && error instanceof RegistryError && error.status === 404) return [];
+    throw error;
+  });
+  if (permanent) versions = await registry.delete(subject, { version, permanent });
+  const text = `deleted ${versions.length === 1 ? 'version' : 'versions'} ${versions.join(', ')} of ${subject}${permanent ? ' permanently' : ''}`;
+  say(flags, text, { subject, versions, permanent });
+}
+
+async function compatibility(
+  subject: string,
+  level: string | undefined,
+  flags: RegistryFlags & { readonly policy?: string },
+): Promise<void> {
+  const wanted = level?.toUpperCase().replace('-', '_') as CompatibilityLevel | undefined;
+  if (wanted !== undefined && !compatibilityLevels.includes(wanted))
+    throw new UsageError(`"${level ?? ''}" is no level; there are ${compatibilityLevels.join(', ')}`);
+  const registry = await registryOf(flags);
+  const compatibilityPolicy = flags.policy?.toUpperCase() as 'STRICT' | 'LENIENT' | undefined;
+  if ((wanted ?? compatibilityPolicy) !== undefined)
+    await registry.setConfig(subject, { compatibility: wanted, compatibilityPolicy });
+  const [own, global] = [await registry.config(subject), await registry.config()];
+  const result = {
+    subject,
+    compatibility: own.compatibility ?? global.compatibility,
+    policy: own.compatibilityPolicy ?? global.compatibilityPolicy ?? 'STRICT',
+  };
+  say(flags, `${subject}: ${result.compatibility ?? 'BACKWARD'}, ${result.policy}`, result);
+}
+
+async function importFrom(
+  subjects: string[],
+  flags: RegistryFlags & { readonly from: string; readonly fromCaFile?: string },
+): Promise<void> {
+  // The other registry gets nothing of this cluster's login.
+  const source = new SchemaRegistry({
+    url: flags.from,
+    tls: flags.fromCaFile === undefined ? undefined : { caFile: flags.fromCaFile },
+  });
+  const target = await registryOf(flags);
+  const stopping = new AbortController();
+  const stop = (): void => stopping.abort();
+  process.once('SIGINT', stop);
+  try {
+    const imported = await importSchemas(source, target, {
+      subjects: subjects.length > 0 ? subjects : undefined,
+      signal: stopping.signal,
+    });
+    const names = new Set(imported.map(({ subject }) => subject));
+    say(flags, `imported ${counted(imported.length, 'version')} of ${counted(names.size, 'subject')}`, { imported });
+  } catch (error) {
+    if (!stopping.signal.aborted) throw error;
+    noticeInterruption('repeat the command to import the rest');
+    process.exitCode = 130;
+  } finally {
+    process.off('SIGINT', stop);
+  }
+}
