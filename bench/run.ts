@@ -21,6 +21,7 @@ import { produceScenario } from './scenarios/produce.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 import { schemasScenario } from './scenarios/schemas.ts';
 import { sdkScenario } from './scenarios/sdk.ts';
+import { serializersScenario } from './scenarios/serializers.ts';
 import { sessionsScenario } from './scenarios/sessions.ts';
 import { soakScenario } from './scenarios/soak.ts';
 import { startScenario } from './scenarios/start.ts';
@@ -40,6 +41,7 @@ const scenarios: readonly Scenario[] = [
   compactionScenario,
   schemasScenario,
   sdkScenario,
+  serializersScenario,
   partitionsScenario,
   metadataScenario,
   sessionsScenario,

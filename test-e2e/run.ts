@@ -37,6 +37,7 @@ import { runReleased } from './suites/released.ts';
 import { runReplication } from './suites/replication.ts';
 import { runRoles } from './suites/roles.ts';
 import { runRunbook } from './suites/runbook.ts';
+import { runSchemas } from './suites/schemas.ts';
 import { runSecure } from './suites/secure.ts';
 import { runStalls } from './suites/stalls.ts';
 import { runStart } from './suites/start.ts';
@@ -61,6 +62,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   released: runReleased,
   clients: () => onNode(async (listeners) => counted(await runFullMatrix(listeners)), matrixFlags),
   'python-grpc': () => onNode(({ grpc }) => runPythonGrpc(grpc)),
+  schemas: runSchemas,
   'group-tool': () => onNode(runGroupTool),
   'mirror-maker': () => onNode(runMirrorMaker),
   groups: () => onNode(runGroups, groupFlags),

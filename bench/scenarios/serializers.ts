@@ -23,14 +23,25 @@ export const serializersScenario: Scenario = {
     const records = options.quick ? 2_000 : 30_000;
     try {
       // Their fastest setting: the others derive the schema from each record.
-      for (const pair of await serdePairs(peer.found, `http://127.0.0.1:${node.ports.http}`, { useLatestVersion: true }))
+      for (const pair of await serdePairs(peer.found, `http://127.0.0.1:${node.ports.http}`, {
+        useLatestVersion: true,
+      }))
         for (const [direction, [ours, theirs]] of Object.entries(await worksOf(pair))) {
           const name = `${pair.type}, ${direction}`;
           progress(name);
-          const { first, second } = await inTurn(options.pairs, () => rateOf(ours, records), () => rateOf(theirs, records));
+          const { first, second } = await inTurn(
+            options.pairs,
+            () => rateOf(ours, records),
+            () => rateOf(theirs, records),
+          );
           measures.push({ name: `${name}: Ottla`, unit: 'records/CPU s', value: spreadOf(first) });
           measures.push({ name: `${name}: Confluent`, unit: 'records/CPU s', value: spreadOf(second) });
-          measures.push({ name: `${name}: Ottla over Confluent`, unit: 'times', value: ratiosOf(first, second), wanted: '>= 2.0' });
+          measures.push({
+            name: `${name}: Ottla over Confluent`,
+            unit: 'times',
+            value: ratiosOf(first, second),
+            wanted: '>= 2.0',
+          });
         }
     } finally {
       await node.stop();
@@ -41,9 +52,16 @@ export const serializersScenario: Scenario = {
 };
 
 /** Ours makes the calls that a producer and a consumer make for each record. */
-async function worksOf({ topic, ours, serializer, deserializer, theirValue }: SerdePair): Promise<Record<string, [Work, Work]>> {
+async function worksOf({
+  topic,
+  ours,
+  serializer,
+  deserializer,
+  theirValue,
+}: SerdePair): Promise<Record<string, [Work, Work]>> {
   const bytes = await serializer.serialize(topic, theirValue);
-  if (!bytes.equals(ours.serialize(order, topic)!)) throw new Error(`the serializers write different bytes for ${topic}`);
+  if (!bytes.equals(ours.serialize(order, topic)!))
+    throw new Error(`the serializers write different bytes for ${topic}`);
   await ours.loadToDeserialize(bytes, topic);
   const context = () => ({ part: 'value' as const, headers: [] });
   return {

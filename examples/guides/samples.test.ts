@@ -75,7 +75,13 @@ function isRunHere({ language, file, code }: Sample): boolean {
 /** A program that calls `run` has no end, so it gets SIGTERM after its output. */
 function run(sample: Sample): Promise<{ printed: string; complaints: string; succeeded: boolean }> {
   const [command = '', ...args] = commandOf(sample);
-  const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: '0', OTTLA_BOOTSTRAP_SERVER: node.grpcBootstrap };
+  const env = {
+    ...process.env,
+    NO_COLOR: '1',
+    FORCE_COLOR: '0',
+    OTTLA_BOOTSTRAP_SERVER: node.grpcBootstrap,
+    OTTLA_REGISTRY_URL: `127.0.0.1:${node.ports.http}`,
+  };
   const child = spawn(command, args, { cwd: root, env, timeout: runMsMax, stdio: ['ignore', 'pipe', 'pipe'] });
   let printed = '';
   let complaints = '';
@@ -99,6 +105,7 @@ function commandOf({ language, file, code }: Sample): string[] {
   if (language === 'sh')
     return ['sh', '-ec', code.replaceAll('npx ottla', `"${process.execPath}" packages/programs/cli/bin/ottla.js`)];
   const onThisNode = code
+    .replaceAll('127.0.0.1:9095', `127.0.0.1:${node.ports.http}`)
     .replaceAll('127.0.0.1:9093', node.grpcBootstrap)
     .replaceAll('127.0.0.1:9092', node.kafkaBootstrap);
   const copy = join(copies, `${basename(file)}.mjs`);

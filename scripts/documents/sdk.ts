@@ -4,7 +4,7 @@ import { filesOf, page, read, sentencesOf, table } from './markdown.ts';
 
 /** The documented classes and interfaces of each import, by their package. */
 const entries = [
-  ['All clients', 'sdk/client-core', ['ClientOptions']],
+  ['All clients', 'sdk/client-core', ['ClientOptions', 'Serializer', 'Deserializer']],
   ['ottla/producer', 'sdk/producer', ['Producer', 'ProducerOptions', 'ProducerRecord', 'Transaction']],
   ['ottla/consumer', 'sdk/consumer', ['Consumer', 'ConsumerOptions', 'RunOptions', 'RebalanceListener']],
   ['ottla/admin', 'sdk/admin', ['Admin', 'NewTopic', 'ReplicaMoves', 'TransactionAdmin', 'UserAdmin']],
@@ -12,6 +12,19 @@ const entries = [
     'ottla/coordination',
     'sdk/coordination',
     ['Coordination', 'Session', 'SessionOptions', 'PutOptions', 'ListOptions', 'WatchOptions', 'LockOptions'],
+  ],
+  [
+    'ottla/schemas',
+    'sdk/schemas',
+    [
+      'TopicDefinition',
+      'Topic',
+      'SerdeOptions',
+      'OwnSchemaOptions',
+      'RegisteredSchemaOptions',
+      'SchemaRegistry',
+      'RegistryOptions',
+    ],
   ],
   ['ottla', 'programs/node', ['StartNodeOptions', 'Node', 'StartClusterOptions', 'Cluster']],
 ] as const;
@@ -31,7 +44,7 @@ type Declaration = ts.ClassDeclaration | ts.InterfaceDeclaration;
 
 function declarationOf(home: string, name: string): Declaration {
   const exported = new RegExp(`^export (class|interface) ${name}\\b`, 'm');
-  const text = filesOf(`packages/${home}/src/*.ts`)
+  const text = [...filesOf(`packages/${home}/src/*.ts`), ...filesOf(`packages/${home}/src/serialization/*.ts`)]
     .map(read)
     .find((one) => exported.test(one));
   const found = ts

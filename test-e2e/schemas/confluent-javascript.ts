@@ -9,7 +9,14 @@ interface TheirSerde {
   deserialize(topic: string, bytes: Buffer): Promise<object>;
 }
 
-type Module = Record<`${'Avro' | 'Json' | 'Protobuf'}${'Serializer' | 'Deserializer'}`, new (client: unknown, part: string, config: object) => TheirSerde> & {
+type Module = Record<
+  `${'Avro' | 'Json' | 'Protobuf'}${'Serializer' | 'Deserializer'}`,
+  new (
+    client: unknown,
+    part: string,
+    config: object,
+  ) => TheirSerde
+> & {
   readonly SchemaRegistryClient: new (config: object) => object;
 };
 
@@ -43,7 +50,11 @@ const properties = {
   address: { type: 'object', properties: { street: text, city: text } },
 };
 const schemas = {
-  AVRO: JSON.stringify({ type: 'record', name: 'Order', fields: fields({ ...scalars, tags: { type: 'array', items: 'string' }, address }) }),
+  AVRO: JSON.stringify({
+    type: 'record',
+    name: 'Order',
+    fields: fields({ ...scalars, tags: { type: 'array', items: 'string' }, address }),
+  }),
   JSON: JSON.stringify({ type: 'object', properties, required: ['id'] }),
   PROTOBUF: `syntax = "proto3"; message Order { string id = 1; string customer = 2; int32 quantity = 3; double total = 4;
     bool paid = 5; repeated string tags = 6; Address address = 7; } message Address { string street = 1; string city = 2; }`,
@@ -57,7 +68,10 @@ const formats = [
 /** Ours has registered its schema. `config` is that of their serializers; both sides validate JSON. */
 export async function serdePairs(folder: string, url: string, config: object): Promise<SerdePair[]> {
   const confluent = requireFrom(folder, '@confluentinc/schemaregistry') as Module;
-  const { create, createFileRegistry, createMutableRegistry, fromBinary } = requireFrom(folder, '@bufbuild/protobuf') as typeof Protobuf;
+  const { create, createFileRegistry, createMutableRegistry, fromBinary } = requireFrom(
+    folder,
+    '@bufbuild/protobuf',
+  ) as typeof Protobuf;
   const { FileDescriptorProtoSchema } = requireFrom(folder, '@bufbuild/protobuf/wkt') as typeof WellKnown;
   const parsed = await new SchemaRegistry(url).parse({ type: 'PROTOBUF', schema: schemas.PROTOBUF });
   const file = fromBinary(FileDescriptorProtoSchema, Buffer.from(parsed.formatted('serialized'), 'base64'));
@@ -69,9 +83,20 @@ export async function serdePairs(folder: string, url: string, config: object): P
     const topic = `confluent-${name}`;
     const ours = serdeOf(schemas[type], { registry: url });
     await ours.loadToSerialize(topic);
-    const serializer = new confluent[`${name}Serializer`](client, 'VALUE', { ...config, validate: true, registry: createMutableRegistry(message) });
+    const serializer = new confluent[`${name}Serializer`](client, 'VALUE', {
+      ...config,
+      validate: true,
+      registry: createMutableRegistry(message),
+    });
     const deserializer = new confluent[`${name}Deserializer`](client, 'VALUE', { validate: true });
-    pairs.push({ type, topic, ours, serializer, deserializer, theirValue: type === 'PROTOBUF' ? create(message, order) : order });
+    pairs.push({
+      type,
+      topic,
+      ours,
+      serializer,
+      deserializer,
+      theirValue: type === 'PROTOBUF' ? create(message, order) : order,
+    });
   }
   return pairs;
 }

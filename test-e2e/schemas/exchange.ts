@@ -2,7 +2,15 @@
 import assert from 'node:assert/strict';
 import { Consumer, type ConsumerRecord } from '@ottla/consumer';
 import { parseSchema } from '@ottla/schema-formats';
-import { avro, defineTopic, fromRegistry, jsonSchema, type OwnSchemaOptions, protobuf, SchemaRegistry } from '@ottla/schemas';
+import {
+  avro,
+  defineTopic,
+  fromRegistry,
+  jsonSchema,
+  type OwnSchemaOptions,
+  protobuf,
+  SchemaRegistry,
+} from '@ottla/schemas';
 import { root, runToEnd } from '../lib/processes.ts';
 
 export interface Addresses {
@@ -37,7 +45,11 @@ const message = (name: string) => (options: OwnSchemaOptions) => protobuf(proto,
 const cases = [
   ['avro', (options: OwnSchemaOptions) => avro(avroWithScale(2), options), order],
   ['json', (options: OwnSchemaOptions) => jsonSchema(json, options), extremes],
-  ['first', message('Order'), { least: extremes.least, most: 2n ** 64n - 1n, tags: { a: 1 }, at: { seconds: 5n, nanos: 0 } }],
+  [
+    'first',
+    message('Order'),
+    { least: extremes.least, most: 2n ** 64n - 1n, tags: { a: 1 }, at: { seconds: 5n, nanos: 0 } },
+  ],
   ['later', message('Refund'), { reasons: { a: 'b' } }],
   ['nested', message('Refund.Line'), { count: -1 }],
 ] as const;
@@ -57,7 +69,13 @@ export async function exchangeWithPython({ kafka, grpc, url }: Addresses, python
   for (const [name, serdeOf, value] of cases) {
     for (const valueDeserializer of [serdeOf({ registry: url }), fromRegistry({ registry: url })]) {
       const records = await firstTwo(new Consumer({ ...client, valueDeserializer }), `py-${name}`);
-      assert.deepEqual(records.map((record) => [record.value, record.headers.length]), [[value, 0], [value, 1]]);
+      assert.deepEqual(
+        records.map((record) => [record.value, record.headers.length]),
+        [
+          [value, 0],
+          [value, 1],
+        ],
+      );
     }
     if (name === 'json') continue;
     const bytesOf = async (topic: string): Promise<string[]> =>
@@ -84,7 +102,10 @@ export async function nestedRecord(url: string): Promise<string> {
 
 const hexOf = (bytes: Uint8Array | null, start: number): string => Buffer.from(bytes ?? []).toString('hex', start);
 
-async function firstTwo<Value>(consumer: Consumer<Uint8Array | null, Value>, topic: string): Promise<ConsumerRecord<unknown, Value>[]> {
+async function firstTwo<Value>(
+  consumer: Consumer<Uint8Array | null, Value>,
+  topic: string,
+): Promise<ConsumerRecord<unknown, Value>[]> {
   const records: ConsumerRecord<unknown, Value>[] = [];
   try {
     consumer.assign([{ topic, partition: 0 }]);

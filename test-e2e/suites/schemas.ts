@@ -60,7 +60,9 @@ const plain = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value, (name, member: unknown) => (name === '$typeName' ? undefined : member)));
 
 async function confluentJavaScript(folder: string, url: string): Promise<void> {
-  for (const { topic, ours, serializer, deserializer, theirValue } of await serdePairs(folder, url, { useLatestVersion: true })) {
+  for (const { topic, ours, serializer, deserializer, theirValue } of await serdePairs(folder, url, {
+    useLatestVersion: true,
+  })) {
     assert.deepEqual(plain(await deserializer.deserialize(topic, Buffer.from(ours.serialize(order, topic)!))), order);
     assert.deepEqual(await readByUs(url, await serializer.serialize(topic, theirValue)), order);
   }

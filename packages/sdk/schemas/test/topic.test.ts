@@ -7,7 +7,11 @@ type Polled<Topic extends { consumer(): { poll(ms: number): Promise<readonly obj
   ReturnType<ReturnType<Topic['consumer']>['poll']>
 >[number];
 
-const order = z.object({ total: z.number().positive(), currency: z.string().default('EUR'), at: z.coerce.date().optional() });
+const order = z.object({
+  total: z.number().positive(),
+  currency: z.string().default('EUR'),
+  at: z.coerce.date().optional(),
+});
 const textOf = (bytes: Uint8Array | null): string => Buffer.from(bytes ?? []).toString();
 
 test('a definition gives the producer and the consumer their types', () => {
@@ -26,7 +30,9 @@ test('a definition gives the producer and the consumer their types', () => {
   expectTypeOf<Polled<typeof _checked>['key']>().toEqualTypeOf<string | null>();
   expectTypeOf<Polled<typeof _binary>['value']>().toEqualTypeOf<{ id: bigint } | null>();
   expectTypeOf<Polled<typeof _binary>['key']>().toEqualTypeOf<bigint | null>();
-  expect(() => defineTopic('orders', { value: { type: 'string' } as never })).toThrow(/give a Standard Schema, or a serializer/);
+  expect(() => defineTopic('orders', { value: { type: 'string' } as never })).toThrow(
+    /give a Standard Schema, or a serializer/,
+  );
 });
 
 test('a Standard Schema checks both directions, and what it strips is not written', () => {

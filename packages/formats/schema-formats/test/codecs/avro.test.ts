@@ -20,8 +20,18 @@ const cases: [schema: unknown, value: unknown, bytes: string, json: string][] = 
   ['string', 'é\uFFFD', '0ac3a9efbfbd', '"é\uFFFD"'],
   ['bytes', Uint8Array.of(1, 255), '01ff', '"Af8="'],
   [{ type: 'array', items: 'long' }, [3n, 27n], '04063600', '[3,27]'],
-  [{ type: 'map', values: 'boolean' }, JSON.parse('{"__proto__":true}'), '02125f5f70726f746f5f5f0100', '{"__proto__":true}'],
-  [record('R', { toString: 'int', b: ['null', 'string'] }), { toString: 1, b: 'a' }, '02020261', '{"toString":1,"b":"a"}'],
+  [
+    { type: 'map', values: 'boolean' },
+    JSON.parse('{"__proto__":true}'),
+    '02125f5f70726f746f5f5f0100',
+    '{"__proto__":true}',
+  ],
+  [
+    record('R', { toString: 'int', b: ['null', 'string'] }),
+    { toString: 1, b: 'a' },
+    '02020261',
+    '{"toString":1,"b":"a"}',
+  ],
   [[record('A', { n: 'int' }), record('B', { n: 'int' })], { B: { n: 1 } }, '0202', '{"B":{"n":1}}'],
   [['string', 'bytes'], Uint8Array.of(1), '020201', '{"bytes":"AQ=="}'],
   [['long', 'double'], 5n, '000a', '{"long":5}'],
@@ -112,8 +122,13 @@ test('few bytes cannot make a huge or deep value', async () => {
 
 test('damaged bytes give a reason or a value, and no other error', async () => {
   const flat = cases.filter(([schema]) => !JSON.stringify(schema).includes('"R"'));
-  const codecs = await codecsOf('AVRO', record('All', Object.fromEntries(flat.map(([schema], index) => [`f${index}`, schema]))));
-  const bytes = codecs.codec().encode(Object.fromEntries(flat.map(([, value], index) => [`f${index}`, value])), framed(''));
+  const codecs = await codecsOf(
+    'AVRO',
+    record('All', Object.fromEntries(flat.map(([schema], index) => [`f${index}`, schema]))),
+  );
+  const bytes = codecs
+    .codec()
+    .encode(Object.fromEntries(flat.map(([, value], index) => [`f${index}`, value])), framed(''));
 
   const valid = [...damaged(bytes)].filter((one) => codecs.problemOf(one) === undefined);
 

@@ -14,13 +14,20 @@ const schemas: object[] = [
   { enum: [1, 'a', [1], { a: null }] },
   { prefixItems: [{ type: 'number' }], items: { type: 'string' }, uniqueItems: true, maxItems: 2 },
   { contains: { type: 'number' }, minContains: 1, maxContains: 1 },
-  { properties: { a: { type: 'number' } }, patternProperties: { '^b': { type: 'string' } }, additionalProperties: false },
+  {
+    properties: { a: { type: 'number' } },
+    patternProperties: { '^b': { type: 'string' } },
+    additionalProperties: false,
+  },
   { required: ['a'], dependentRequired: { b: ['c'] }, propertyNames: { not: { const: 'bb' } }, maxProperties: 2 },
   { oneOf: [{ type: 'number' }, { type: 'integer' }, { required: ['a'], type: 'object' }] },
   { if: { type: 'object' }, else: { not: { type: 'string' } }, dependentSchemas: { a: { minProperties: 2 } } },
   { allOf: [{ properties: { a: true } }, { properties: { b: { type: 'number' } } }], unevaluatedProperties: false },
   { allOf: [{ prefixItems: [true] }], unevaluatedItems: { type: 'number' } },
-  { $ref: '#node', $defs: { n: { $anchor: 'node', anyOf: [{ type: 'number' }, { type: 'array', items: { $ref: '#' } }] } } },
+  {
+    $ref: '#node',
+    $defs: { n: { $anchor: 'node', anyOf: [{ type: 'number' }, { type: 'array', items: { $ref: '#' } }] } },
+  },
 ];
 
 test('verdicts equal those of Ajv', async () => {
@@ -58,7 +65,11 @@ test('integers of 64 bits and decimal multiples are exact (R12)', async () => {
 
 test('older drafts have their own keywords', async () => {
   const draft4 = { $schema: 'http://json-schema.org/draft-04/schema#', minimum: 1, exclusiveMinimum: true };
-  const besideRef = { definitions: { a: {} }, items: [{ $ref: '#/definitions/a', type: 'string' }], additionalItems: false };
+  const besideRef = {
+    definitions: { a: {} },
+    items: [{ $ref: '#/definitions/a', type: 'string' }],
+    additionalItems: false,
+  };
 
   expect(await problemOf(draft4, '1')).toBe('expected more than 1, found 1');
   expect(await problemOf(besideRef, '[1]')).toBeUndefined();
@@ -67,7 +78,8 @@ test('older drafts have their own keywords', async () => {
 
 test('a $ref finds a referenced schema, and a reader checks what is decoded', async () => {
   const references = [{ name: 'money.json', text: '{"definitions":{"a/b":{"type":"string"}}}' }];
-  const text = '{"$id":"https://example.com/order.json","properties":{"total":{"$ref":"money.json#/definitions/a~1b"}}}';
+  const text =
+    '{"$id":"https://example.com/order.json","properties":{"total":{"$ref":"money.json#/definitions/a~1b"}}}';
   const reader = await parseSchema({ type: 'JSON', text, references });
   const codec = (await loadCodecs(await parseSchema({ type: 'JSON', text: '{}' }), { reader })).codec();
 
@@ -75,11 +87,18 @@ test('a $ref finds a referenced schema, and a reader checks what is decoded', as
 });
 
 test('no schema makes a check take long', async () => {
-  const level = (index: number) => ({ allOf: [{ $ref: `#/definitions/${index + 1}` }, { $ref: `#/definitions/${index + 1}` }] });
-  const definitions = { ...Object.fromEntries(Array.from({ length: 60 }, (_, index) => [index, level(index)])), 60: {} };
+  const level = (index: number) => ({
+    allOf: [{ $ref: `#/definitions/${index + 1}` }, { $ref: `#/definitions/${index + 1}` }],
+  });
+  const definitions = {
+    ...Object.fromEntries(Array.from({ length: 60 }, (_, index) => [index, level(index)])),
+    60: {},
+  };
 
   expect(await problemOf({ $ref: '#/definitions/0', definitions }, '1')).toMatch(/too many steps/);
   expect(await problemOf({ pattern: '^(a+)+$' }, `"${'a'.repeat(100)}!"`)).toMatch(/expected the pattern/);
   expect(await problemOf({ pattern: '^(?!a)' }, '"b"')).toMatch(/cannot be checked; use the syntax of RE2/);
-  expect(await problemOf({ items: { $ref: '#' } }, `${'['.repeat(999)}${']'.repeat(999)}`)).toMatch(/nested too deeply/);
+  expect(await problemOf({ items: { $ref: '#' } }, `${'['.repeat(999)}${']'.repeat(999)}`)).toMatch(
+    /nested too deeply/,
+  );
 });

@@ -8,7 +8,7 @@ message All {
   int32 a = 1; sint32 b = 2; uint32 c = 3; int64 d = 4; sint64 e = 5; uint64 f = 6; fixed32 g = 7; sfixed64 h = 8;
   float i = 9; double j = 10; bool k = 11; string long_text = 12; bytes m = 13; Kind kind = 14; repeated sint64 packed = 15;
   map<int64, Inner> by_id = 16; repeated Inner inners = 17; optional int32 zero = 18; oneof choice { string x = 19; All y = 20; }
-  string constructor = 536870911;
+  string last = 536870911;
   message Inner { string name = 1; }
   enum Kind { NONE = 0; SOME = -1; }
 }
@@ -17,7 +17,7 @@ message Second { map<string, string> tags = 1; message Deep { int32 n = 1; } }`;
 const value = {
   ...{ a: -1, b: -(2 ** 31), c: 2 ** 32 - 1, d: -(2n ** 63n), e: 2n ** 63n - 1n, f: 2n ** 64n - 1n, g: 7, h: -2n },
   ...{ i: 0.5, j: 1e300, k: true, longText: 'é', m: Uint8Array.of(1), kind: 'SOME', packed: [-1n, 1n] },
-  ...{ byId: { '-5': { name: 'a' } }, inners: [{ name: 'b' }, { name: '' }], zero: 0, x: '', constructor: 'c' },
+  ...{ byId: { '-5': { name: 'a' } }, inners: [{ name: 'b' }, { name: '' }], zero: 0, x: '', last: 'c' },
 };
 
 test('values have the bytes of protobuf-es, also behind long lengths (R12)', async () => {
@@ -30,10 +30,18 @@ test('values have the bytes of protobuf-es, also behind long lengths (R12)', asy
     const json = codec.decodeJson(bytes);
 
     expect(codec.decode(bytes)).toEqual(given);
-    expect(JSON.parse(json)).toMatchObject({ d: '-9223372036854775808', f: '18446744073709551615', b: value.b, kind: 'SOME' });
+    expect(JSON.parse(json)).toMatchObject({
+      d: '-9223372036854775808',
+      f: '18446744073709551615',
+      b: value.b,
+      kind: 'SOME',
+    });
     expect(hex(bytes)).toBe(hex(toBinary(message, fromJsonString(message, json))));
   }
-  expect(codec.decode(codec.encodeJson('{"f":18446744073709551615,"long_text":"a"}'))).toMatchObject({ f: value.f, longText: 'a' });
+  expect(codec.decode(codec.encodeJson('{"f":18446744073709551615,"long_text":"a"}'))).toMatchObject({
+    f: value.f,
+    longText: 'a',
+  });
 });
 
 test('missing fields read as zero, unknown ones are skipped, and the last member of a oneof counts', async () => {
@@ -50,7 +58,8 @@ test('missing fields read as zero, unknown ones are skipped, and the last member
 });
 
 test('proto2 has required fields and groups', async () => {
-  const proto2 = 'syntax = "proto2"; message M { required int32 id = 1; optional group G = 2 { repeated int32 n = 3; } }';
+  const proto2 =
+    'syntax = "proto2"; message M { required int32 id = 1; optional string constructor = 4; optional group G = 2 { repeated int32 n = 3; } }';
   const codecs = await codecsOf('PROTOBUF', proto2);
 
   expect(hex(codecs.codec().encode({ id: 0, g: { n: [1, 2] } }))).toBe('0800131801180214');
@@ -71,7 +80,8 @@ test('indexes name first, later and nested messages, and bad ones get clear erro
 });
 
 test("a reader's message is found by its name", async () => {
-  const reader = 'syntax = "proto3"; package shop; message Second { message Deep { int64 renamed = 1; string added = 2; } }';
+  const reader =
+    'syntax = "proto3"; package shop; message Second { message Deep { int64 renamed = 1; string added = 2; } }';
   const { codec, start } = (await codecsOf('PROTOBUF', text, reader)).open(framed('0402020807'));
 
   expect(codec.decode(framed('0402020807'), start)).toEqual({ renamed: 7n, added: '' });

@@ -27,7 +27,12 @@ const requestTimeoutMs = 10_000;
 /** With `--exit-at-end`: milliseconds after which a partition that cannot be read ends the command. */
 const giveUpMs = 10_000;
 
-export async function consumeAsMember(topic: string, flags: ConsumeFlags, format: RecordFormat, deserializers?: Decoding['deserializers']): Promise<void> {
+export async function consumeAsMember(
+  topic: string,
+  flags: ConsumeFlags,
+  format: RecordFormat,
+  deserializers?: Decoding['deserializers'],
+): Promise<void> {
   const group = flags.group ?? '';
   mustFit(group, flags);
   const notices = new GroupNotices(group, notice);

@@ -53,7 +53,9 @@ const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
 /** Adds the command. */
 export function addProduceCommand(program: Command): void {
-  withRegistryFlag(clientCommand(program.command('produce <topic>').description('send lines or documents from standard input')))
+  withRegistryFlag(
+    clientCommand(program.command('produce <topic>').description('send lines or documents from standard input')),
+  )
     .option('--file <path>', 'read this file instead of standard input', pathOption('--file'))
     .option(
       '--delimiter <text>',
@@ -67,7 +69,10 @@ export function addProduceCommand(program: Command): void {
     )
     .option('--header <name=value>', 'a header for all records; may be repeated', repeated, [])
     .option('--header-pattern <name=regex>', 'a header taken from the record; may be repeated', repeated, [])
-    .option('--schema [file|subject]', 'each record is JSON for this schema; a file is registered, and subject:3 selects a version (default: the subject TOPIC-value)')
+    .option(
+      '--schema [file|subject]',
+      'each record is JSON for this schema; a file is registered, and subject:3 selects a version (default: the subject TOPIC-value)',
+    )
     .option('--key-schema [file|subject]', 'the same for keys (default: the subject TOPIC-key)')
     .option('--message <name>', 'the Protobuf message of --schema (default: the first one)')
     .option('--partition <number>', 'send everything to this partition', wholeNumber(0))

@@ -180,10 +180,26 @@ function unionWrite(type: AvroUnion): Write {
   const writes = type.branches.map(writeOf);
   const branchOf = branchFinder(type);
   return (writer, value) => {
+    if (value instanceof InBranch) {
+      writer.zigzag(value.index);
+      writes[value.index]?.(writer, value.value);
+      return;
+    }
     const { index, isWrapped } = branchOf(value);
     writer.zigzag(index);
     writes[index]?.(writer, isWrapped ? Object.values(value as object)[0] : value);
   };
+}
+
+/** A value of a union whose branch is known. */
+export class InBranch {
+  readonly index: number;
+  readonly value: unknown;
+
+  constructor(index: number, value: unknown) {
+    this.index = index;
+    this.value = value;
+  }
 }
 
 export interface Branch {

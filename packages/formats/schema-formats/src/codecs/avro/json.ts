@@ -7,8 +7,8 @@ import { isList, isObject, type Json, JsonNumber } from '../../json-text.ts';
 import { CodecError, type Fields, inside, isBytes, isDate, mismatch } from '../codec.ts';
 import { plainOf } from '../exact-json.ts';
 import { isSpecialNumber } from './defaults.ts';
-import { branchFinder } from './encode.ts';
-import { isWrappedUnion, kindOfType, logicalOf } from './values.ts';
+import { branchFinder, InBranch } from './encode.ts';
+import { kindOfType, logicalOf } from './values.ts';
 
 /** Converts what has a special form in JSON. The encoder refuses what does not fit. */
 export function valueOfJson(type: AvroType, json: Json): unknown {
@@ -43,7 +43,7 @@ export function valueOfJson(type: AvroType, json: Json): unknown {
 function unionValue(type: AvroUnion, json: Json): unknown {
   if (json === null) return null;
   const as = (branch: AvroType, one: Json): unknown =>
-    isWrappedUnion(type) ? { [branchName(branch)]: valueOfJson(branch, one) } : valueOfJson(branch, one);
+    new InBranch(type.branches.indexOf(branch), valueOfJson(branch, one));
   const others = type.branches.filter(({ kind }) => kind !== 'null');
   const alike = others.filter((branch) => jsonKindOf(branch) === kindOfJson(json));
   const [name, inner = null] = isObject(json) && json.size === 1 ? ([...json][0] ?? []) : [];
