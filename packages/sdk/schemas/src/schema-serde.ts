@@ -144,7 +144,10 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
       const codec = await codecOf(await this.#parse('', () => this.#schema as Schema));
       const subject = subjectOf(this.#options, topic, part, codec.name);
       const found = await registry[autoRegister ? 'register' : 'lookUp'](subject, this.#schema, { normalize });
-      return framed(codec, schemaIdIn === 'header' ? found.guid : found.id);
+      // The stored text may order nested messages and the entries of maps differently, and readers count in that one.
+      const isNested = (codec.indexes?.length ?? 0) > 1;
+      const stored = isNested ? await codecOf(await registry.parse(await registry.schema(found.id))) : codec;
+      return framed(stored, schemaIdIn === 'header' ? found.guid : found.id);
     } catch (cause) {
       if (!isOfSchema(cause)) throw cause;
       throw new SerializationError(`the schema for the ${part} of ${topic} is invalid: ${messageOf(cause)}`, { cause });

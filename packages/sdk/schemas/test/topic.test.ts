@@ -17,7 +17,7 @@ const textOf = (bytes: Uint8Array | null): string => Buffer.from(bytes ?? []).to
 test('a definition gives the producer and the consumer their types', () => {
   const _checked = defineTopic('orders', { value: order });
   const _binary = defineTopic('orders', { key: serdes.int64, value: avro<{ id: bigint }>('"null"') });
-  const _sends = (producer: ReturnType<typeof _checked.producer>) => [
+  const sends = (producer: ReturnType<typeof _checked.producer>) => [
     producer.send({ key: 'a', value: { total: 1 } }),
     producer.sendMany([{ key: 'a', value: null }]),
     // @ts-expect-error The total is a number.
@@ -26,6 +26,7 @@ test('a definition gives the producer and the consumer their types', () => {
     producer.send({ key: 1, value: { total: 1 } }),
   ];
 
+  expectTypeOf(sends).returns.toBeArray();
   expectTypeOf<Polled<typeof _checked>['value']>().toEqualTypeOf<z.output<typeof order> | null>();
   expectTypeOf<Polled<typeof _checked>['key']>().toEqualTypeOf<string | null>();
   expectTypeOf<Polled<typeof _binary>['value']>().toEqualTypeOf<{ id: bigint } | null>();

@@ -125,6 +125,16 @@ test('one topic mixes prefixes, headers, formats and plain records, and a forwar
   expect(await new SchemaRegistry(url).subjects()).toEqual(expect.arrayContaining(['mixed-User', 'mixed-value']));
 });
 
+test('a nested message keeps its type when the stored text has another order (R13)', async () => {
+  const text =
+    'syntax = "proto3"; message O { message A { int32 a = 1; } message B { int32 b = 1; } map<int32, A> m = 1; }';
+  const flags = ['--schema', file('nested.proto', text), '--message', 'O.B', '--file', file('b.json', '{"b":1}')];
+
+  await run('produce', 'nested', ...flags);
+
+  expect((await decoded('nested')).out).toBe('{"b":1}\n');
+});
+
 test('import keeps ids, versions, references and deletions, can be repeated, and refuses a collision (R14)', async () => {
   const other = await startNode({ memory: true });
   const into = ['--from', url, '--registry-url', `http://127.0.0.1:${other.ports.http}`];

@@ -225,5 +225,7 @@ export class RecordRunner<Key, Value> {
 function laneOf({ key, offset }: ConsumerRecord<unknown, unknown>): string {
   if (key === null || key === undefined) return `-${offset}`;
   if (key instanceof Uint8Array) return String(murmur2(key));
-  return typeof key === 'bigint' ? key.toString() : JSON.stringify(key);
+  if (typeof key === 'string') return `"${key}`;
+  // A key with a schema may contain bigints, which `JSON.stringify` refuses.
+  return JSON.stringify(key, (_name, member: unknown) => (typeof member === 'bigint' ? String(member) : member));
 }

@@ -66,3 +66,20 @@ test('a load that is an async method does not stop the consumer', async () => {
   expect(await coordinator.time.settle(consumer.poll(5000))).toMatchObject([{ value: 'value' }]);
   await coordinator.time.settle(consumer.close());
 });
+
+test('keys that contain bigints can order the handlers', async () => {
+  const coordinator = await VirtualCoordinator.start([['a', 'b']], [0]);
+  const consumer = coordinator.consumer({ keyDeserializer: { deserialize: () => ({ id: 1n }) as never } });
+  consumer.subscribe(['t']);
+  const offsets: number[] = [];
+
+  const running = consumer.run({
+    orderBy: 'key',
+    concurrency: 2,
+    eachRecord: ({ offset }) => void offsets.push(offset),
+  });
+  await coordinator.time.advance(2000);
+  await coordinator.time.settle(Promise.all([consumer.close(), running]));
+
+  expect(offsets).toEqual([0, 1]);
+});
