@@ -122,8 +122,8 @@ export class TopicProducer<Key, Value> extends Producer<Key, Value> {
 
   /** The producer refuses what is no array. */
   #addressed(records: readonly TopicRecord<Key, Value>[]): ProducerRecord<Key, Value>[] {
-    return Array.isArray(records as unknown)
-      ? records.map((record) => ({ topic: this.#topic, ...record }))
-      : (records as never);
+    const given: unknown = records;
+    const isList = Array.isArray(given);
+    return isList ? records.map((record) => ({ topic: this.#topic, ...record })) : (records as never);
   }
 }

@@ -34,14 +34,14 @@ export function plainOf(json: Json, large: (digits: string) => unknown): unknown
 }
 
 export function stringifyExact(value: unknown): string {
-  let text: string | undefined;
+  let text: unknown;
   try {
     text = JSON.stringify(value);
   } catch {
     // A bigint, or a value that the second attempt refuses too.
     text = withBigints(value);
   }
-  return (text as string | undefined) ?? fail(`JSON cannot hold a value of type ${typeof value}`);
+  return typeof text === 'string' ? text : fail(`JSON cannot hold a value of type ${typeof value}`);
 }
 
 /** Writes each bigint as a string with a mark that the value does not contain, and then removes marks and quotes. */

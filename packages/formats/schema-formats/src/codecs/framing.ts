@@ -37,7 +37,13 @@ export function frameBytes(schema: number | string, indexes: readonly number[] |
   else if (head.write(`01${schema.replaceAll('-', '')}`, 'hex') !== 17) fail(`${schema} is no GUID`);
   // The first message of a file has the short form 0.
   const numbers = indexes === undefined ? [] : indexes.join() === '0' ? [0] : [indexes.length, ...indexes];
-  return written((writer) => numbers.forEach((number) => void writer.zigzag(number)), undefined, head);
+  return written(
+    (writer) => {
+      for (const number of numbers) writer.zigzag(number);
+    },
+    undefined,
+    head,
+  );
 }
 
 const firstMessage: readonly number[] = [0];

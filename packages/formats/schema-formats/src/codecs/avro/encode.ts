@@ -34,7 +34,9 @@ const writeLong: Write = (writer, value) => writer.zigzag(integerIn(value, int64
 function plainWrite(type: AvroType): Write {
   switch (type.kind) {
     case 'null':
-      return (_writer, value) => void (value === null || mismatch(value, 'null'));
+      return (_writer, value) => {
+        if (value !== null) mismatch(value, 'null');
+      };
     case 'boolean':
       return (writer, value) => writer.byte(typeof value === 'boolean' ? Number(value) : mismatch(value, 'a boolean'));
     case 'int':

@@ -83,7 +83,7 @@ function typeOf(value: unknown): string {
 function valueChecks(schema: Fields): Check[] {
   const checks: Check[] = [];
   if (schema['type'] !== undefined) {
-    const names = [schema['type']].flat();
+    const names = [schema['type']].flat().map(String);
     const types = new Set(names.includes('number') ? [...names, 'integer'] : names);
     checks.push((value) =>
       types.has(typeOf(value)) ? undefined : problem(() => `expected ${names.join(' or ')}, found ${described(value)}`),
