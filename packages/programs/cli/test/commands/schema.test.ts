@@ -135,6 +135,19 @@ test('a nested message keeps its type when the stored text has another order (R1
   expect((await decoded('nested')).out).toBe('{"b":1}\n');
 });
 
+test('the client reaches a secured registry with TLS and a login', async () => {
+  const secured = await startNode({ memory: true, security: true });
+  try {
+    const { tls, sasl } = secured.clientOptions;
+    const address = `127.0.0.1:${secured.ports.http}`;
+
+    expect(await new SchemaRegistry({ url: address, tls, sasl }).subjects()).toEqual([]);
+    await expect(new SchemaRegistry({ url: address, tls }).subjects()).rejects.toMatchObject({ status: 401, retriable: false });
+  } finally {
+    await secured.stop();
+  }
+});
+
 test('import keeps ids, versions, references and deletions, can be repeated, and refuses a collision (R14)', async () => {
   const other = await startNode({ memory: true });
   const into = ['--from', url, '--registry-url', `http://127.0.0.1:${other.ports.http}`];
