@@ -34,7 +34,7 @@ export const order: Readonly<Record<string, unknown>> = {
   id: 'order-2026-000123',
   customer: 'Alice Example',
   quantity: 3,
-  total: 149.97,
+  total: 149.75,
   paid: true,
   tags: ['gift', 'express'],
   address: { street: '1 Main Street', city: 'Springfield' },

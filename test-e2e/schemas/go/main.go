@@ -35,7 +35,7 @@ func main() {
 	fmt.Println("compatible", verdict.Is, len(verdict.Messages) > 0)
 	var refusal *sr.ResponseError
 	_, err := client.CreateSchema(ctx, subject, breaking)
-	fmt.Println("refused", errors.As(err, &refusal) && refusal.ErrorCode == 409)
+	fmt.Println("refused", errors.As(err, &refusal) && refusal.StatusCode == 409)
 	set := client.SetCompatibility(ctx, sr.SetCompatibility{Level: sr.CompatNone}, subject)[0]
 	fmt.Println("level", must(client.Compatibility(ctx, subject)[0].Level, set.Err))
 	fmt.Println("mode", client.Mode(ctx)[0].Mode)

@@ -138,11 +138,14 @@ test('a nested message keeps its type when the stored text has another order (R1
 test('the client reaches a secured registry with TLS and a login', async () => {
   const secured = await startNode({ memory: true, security: true });
   try {
-    const { tls, sasl } = secured.clientOptions;
+    const { tls, sasl } = secured.security!.clientOptions;
     const address = `127.0.0.1:${secured.ports.http}`;
 
     expect(await new SchemaRegistry({ url: address, tls, sasl }).subjects()).toEqual([]);
-    await expect(new SchemaRegistry({ url: address, tls }).subjects()).rejects.toMatchObject({ status: 401, retriable: false });
+    await expect(new SchemaRegistry({ url: address, tls }).subjects()).rejects.toMatchObject({
+      status: 401,
+      retriable: false,
+    });
   } finally {
     await secured.stop();
   }
