@@ -32,9 +32,9 @@ export interface SubjectVersion extends Schema, SchemaId {
 
 /** The registry has refused a request. */
 export class RegistryError extends OttlaClientError<'requestFailed'> {
-  /** The status of the HTTP response. */
+  /** The status of the HTTP response: 409 for an incompatible schema. */
   readonly status: number;
-  /** Confluent's code, such as 40401 for an unknown subject or 409 for an incompatible schema. */
+  /** Confluent's code, such as 40401 for an unknown subject. */
   readonly errorCode: number | undefined;
 
   constructor(message: string, status: number, errorCode: number | undefined) {
