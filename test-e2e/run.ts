@@ -9,6 +9,7 @@ import { startNodeProcess } from './lib/node-process.ts';
 import { type Found, findProcessFiles, findSpace } from './lib/requirements.ts';
 import { summaryOf, type Verdict } from './lib/verdict.ts';
 import { aclToolFlags, runAclTool } from './suites/acl-tool.ts';
+import { runAvroVerdicts } from './suites/avro-verdicts.ts';
 import { runBesideKafka } from './suites/beside-kafka.ts';
 import { runBigLog } from './suites/big-log.ts';
 import { runChaos } from './suites/chaos.ts';
@@ -88,6 +89,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
       hasAcls: true,
     }),
   'acl-tool': () => onNode(runAclTool, aclToolFlags),
+  'avro-verdicts': runAvroVerdicts,
   limits: () => ifFound(findProcessFiles(), runLimits),
   kill: runKill,
   cluster: runCluster,
@@ -116,6 +118,7 @@ const runByNameOnly: readonly string[] = [
   'node-clients',
   'beside-kafka-acls',
   'acl-tool',
+  'avro-verdicts',
   'stalls',
   'stops',
   'kafka-streams',

@@ -8,6 +8,7 @@ import { logRecovery } from './log-recovery.ts';
 import { metadataRecords } from './metadata.ts';
 import { raftStored } from './raft-stored.ts';
 import { recordBatches } from './record-batches.ts';
+import { schemaTargets } from './schemas.ts';
 import { cliDocuments, nodeIdentity, settingsFile, settingsTexts } from './settings.ts';
 import { indexFiles, sideFiles } from './side-files.ts';
 
@@ -28,4 +29,5 @@ export const targets: readonly Target[] = [
   settingsFile,
   settingsTexts,
   cliDocuments,
+  ...schemaTargets,
 ];

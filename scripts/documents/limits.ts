@@ -11,6 +11,10 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'formats/record-batch': 'DECOMPRESSION_LIMITS',
     'broker/log': 'SEGMENT_BYTES_MAX PRODUCERS_MAX COMPACTION_KEYS_MAX',
   },
+  Schemas: {
+    'formats/schema-formats':
+      'schemaLengthMax referencedLengthMax referencesMax nestingDepthMax protobufDepthMax walkDepthMax walkStepsMax nameLengthMax',
+  },
   Requests: {
     'broker/broker':
       'plainRequestBytesMax produceWaitMsMax fetchWaitMsMax adminWaitMsMax deletionWaitMsMax autoCreateTopicsPerRequestMax fetchSessionPartitionsMax parkedRequestsMax',

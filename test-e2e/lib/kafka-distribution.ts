@@ -9,6 +9,7 @@ export const kafkaVersion = '4.3.0';
 const kafkaFolder = join(root, '.cache', 'apache-kafka', kafkaVersion);
 const flinkVersion = '2.2.0';
 const flinkConnectorVersion = '5.0.0-2.2';
+const avroVersion = '1.12.2';
 const logger = 'org.slf4j:slf4j-simple:1.7.36';
 const fetchTimeoutMs = 900_000;
 
@@ -51,6 +52,13 @@ export function findFlink(progress: (line: string) => void): Promise<Found<strin
   ];
   const folder = join(root, '.cache', 'apache-flink', `${flinkVersion}_${flinkConnectorVersion}`);
   return findJars({ name: 'Apache Flink', folder, marker: 'complete', artifacts }, progress);
+}
+
+/** The class path of Apache Avro, or the reason why it is not available. */
+export function findAvro(progress: (line: string) => void): Promise<Found<string>> {
+  const folder = join(root, '.cache', 'apache-avro', avroVersion);
+  const artifacts = [`org.apache.avro:avro:${avroVersion}`];
+  return findJars({ name: 'Apache Avro', folder, marker: 'complete', artifacts }, progress);
 }
 
 function ofKafka(name: string): string {

@@ -2,6 +2,7 @@
 import { incompatibilitiesMax } from './limits.ts';
 import type { ParsedSchema } from './parse-schema.ts';
 import type { CompatibilityPolicy, Incompatibility, Reading, SchemaBase } from './schema.ts';
+import { abridged } from './schema-error.ts';
 
 export const compatibilityLevels = [
   'NONE',
@@ -63,5 +64,11 @@ function problemsOf(reader: ParsedSchema, writer: ParsedSchema, reading: Reading
 }
 
 function described(found: Incompatibility, earlier: number, direction: 'backward' | 'forward'): CompatibilityProblem {
-  return { ...found, earlier, direction, message: `${found.path}: ${found.reason} ${found.remedy} (${found.rule})` };
+  const [rule, path, reason, remedy] = [
+    found.rule,
+    abridged(found.path),
+    abridged(found.reason),
+    abridged(found.remedy),
+  ];
+  return { rule, path, reason, remedy, earlier, direction, message: `${path}: ${reason} ${remedy} (${rule})` };
 }

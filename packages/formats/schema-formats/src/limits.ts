@@ -1,6 +1,6 @@
 /** The limits of schemas. Beyond each, a schema is refused with `SCHEMA_TOO_COMPLEX`, unless its comment says otherwise. */
 
-/** The characters of one schema. */
+/** The characters of one schema. A schema beyond this limit or one of the following is refused. */
 export const schemaLengthMax: number = 1024 * 1024;
 
 /** The characters of a schema and all schemas that it references. */
@@ -9,13 +9,13 @@ export const referencedLengthMax: number = 4 * 1024 * 1024;
 /** The schemas that one schema references, also indirectly. */
 export const referencesMax = 1_000;
 
-/** Levels of brackets in a text. An Avro record inside a record needs three. */
+/** Levels of brackets in an Avro or JSON schema. An Avro record inside a record needs three. */
 export const nestingDepthMax = 200;
 
-/** Levels that a walk follows through named types and references. Node's stack holds several times as many. */
+/** Levels of types, references and imports that one check follows. */
 export const walkDepthMax = 400;
 
-/** The steps of one walk, such as the comparison of two schemas. A step visits one type or field. */
+/** The steps to parse one schema or to compare two. A step visits one type or field. */
 export const walkStepsMax = 500_000;
 
 /** The incompatibilities that one check reports. Further ones are left out. */
@@ -29,3 +29,6 @@ export const protobufDepthMax = 40;
 
 /** The characters of a key of `patternProperties` that a comparison runs. A longer one counts as matching every name. */
 export const patternLengthMax = 1_000;
+
+/** The characters of a path or reason in a message. A longer one loses its middle. */
+export const sentenceLengthMax = 500;

@@ -16,6 +16,8 @@ const parsers: Record<SchemaType, () => Promise<Parser>> = {
   PROTOBUF: async () => (await import('./protobuf/protobuf-schema.ts')).parseProtobuf,
 };
 
+const loaded: Partial<Record<SchemaType, Parser>> = {};
+
 /** Parses and validates a schema. Rejects with a `SchemaError`. */
 export async function parseSchema<Type extends SchemaType>(
   source: SchemaSource & { readonly type: Type },
@@ -26,7 +28,7 @@ export async function parseSchema<Type extends SchemaType>(
   requireAtMost(references.length, referencesMax, 'references');
   requireAtMost(length, referencedLengthMax, 'characters with its references');
   if (text.trim() === '') refuse('line 1, column 1', 'the schema is empty');
-  const parse = await parsers[source.type]();
+  const parse = (loaded[source.type] ??= await parsers[source.type]());
   const used = references.map(({ name, text }) => ({ name, text: withoutMark(text) }));
   return parse(withoutMark(text), used, strict) as Extract<ParsedSchema, { type: Type }>;
 }

@@ -1,4 +1,5 @@
 import { OttlaError } from '@ottla/base';
+import { sentenceLengthMax } from './limits.ts';
 
 /** `SCHEMA_INVALID`: the text is not a schema. `SCHEMA_TOO_COMPLEX`: it is beyond a limit of `limits.ts`. */
 export type SchemaErrorCode = 'SCHEMA_INVALID' | 'SCHEMA_TOO_COMPLEX';
@@ -8,7 +9,7 @@ export class SchemaError extends OttlaError<SchemaErrorCode> {}
 
 /** Throws `SCHEMA_INVALID`. */
 export function refuse(position: string, problem: string): never {
-  throw new SchemaError('SCHEMA_INVALID', `${position}: ${problem}`);
+  throw new SchemaError('SCHEMA_INVALID', `${abridged(position)}: ${abridged(problem)}`);
 }
 
 /** The line and column of an offset, counted from 1. */
@@ -29,3 +30,10 @@ export function inReference<T>(name: string, parse: () => T): T {
 
 /** The start of a user's text, for a message. */
 export const excerpt = (text: string): string => (text.length > 80 ? `${text.slice(0, 80)}…` : text);
+
+/** A path or sentence without its middle, if it is too long for a message. */
+export function abridged(text: string): string {
+  return text.length > sentenceLengthMax
+    ? `${text.slice(0, sentenceLengthMax / 2)}…${text.slice(-sentenceLengthMax / 2)}`
+    : text;
+}

@@ -21,7 +21,7 @@ export const schemaMapKeywords: readonly string[] = [
   ...['properties', 'patternProperties', 'dependencies', 'dependentSchemas', 'definitions', '$defs'],
 ];
 
-const defaultBase = 'schema://root/';
+const defaultBase = 'schema://document/';
 const metaSchema = /^https?:\/\/json-schema\.org\//;
 
 export function draftOf(document: Json, fallback: JsonDraft): JsonDraft {
@@ -113,11 +113,13 @@ export class Documents {
     if (id !== undefined) this.#add(base, subschema);
     for (const anchor of [id?.split('#')[1], source.get('$anchor'), source.get('$dynamicAnchor')])
       if (typeof anchor === 'string') this.#add(`${base}#${anchor}`, subschema);
-    for (const [keyword, value] of source) {
+    // The first of two equal ids counts, and that must be the same one in the normalized form.
+    for (const keyword of [...source.keys()].sort()) {
+      const value = source.get(keyword);
       if (schemaKeywords.includes(keyword)) this.#index(this.child(subschema, keyword));
       if (!schemaMapKeywords.includes(keyword) || !isObject(value)) continue;
       const members = { ...subschema, source: value, path: below(subschema.path, keyword) };
-      for (const name of value.keys()) this.#index(this.child(members, name));
+      for (const name of [...value.keys()].sort()) this.#index(this.child(members, name));
     }
   }
 }

@@ -1,4 +1,5 @@
 /** Reads the text of a `.proto` file into a syntax tree. Names are resolved later, by the linker. */
+import { nameLengthMax } from '../limits.ts';
 import {
   type Declaration,
   type EnumNode,
@@ -39,6 +40,8 @@ class Parser extends Tokens {
       } else if (this.take('package')) {
         if (file.package !== undefined) this.refuse('the file has two packages', at);
         file.package = this.atName ? this.dottedName() : this.fail('a name');
+        if (file.package.length > nameLengthMax)
+          this.refuse(`the package has more than ${nameLengthMax} characters`, at);
         this.expect(';');
       } else this.fail('message, enum, service, extend, import, package or option');
     }

@@ -3,6 +3,7 @@ import { create, type DescMessage } from '@bufbuild/protobuf';
 import * as wkt from '@bufbuild/protobuf/wkt';
 import { type Checking, checkEnum, checkMessage, defaultOf } from './check.ts';
 import type { OptionSite } from './options.ts';
+import { printValue } from './print.ts';
 import type { FileSymbols } from './symbols.ts';
 import {
   type EnumNode,
@@ -130,7 +131,9 @@ class Builder {
       extensionRange: node.extensions.flatMap(({ ranges, options }) =>
         ranges.map((range) => {
           const bounds = { start: range.from, end: lastOf(range, fieldNumberMax) + 1 };
-          this.#symbols.table.budget.spend(options.length);
+          // Each range gets a copy of the options.
+          for (const { name, value } of options)
+            this.#symbols.table.budget.spend(1 + ((name.join().length + printValue(value).length) >> 2));
           const target = create(wkt.DescriptorProto_ExtensionRangeSchema, bounds);
           return this.#withOptions(target, wkt.ExtensionRangeOptionsSchema, options, scope);
         }),
