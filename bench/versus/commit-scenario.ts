@@ -14,6 +14,7 @@ import { nothing, type ScenarioResult } from '../report/result.ts';
 import { spreadText } from '../report/text.ts';
 import type { BenchContext, Scenario } from '../scenarios/scenario.ts';
 import { type Candidate, consumeAll, dropTopic, type KcatRun, makeTopic, produceAll } from './candidate.ts';
+import { compareStarts, startLabel } from './commit-start.ts';
 import { type Input, writeInput } from './inputs.ts';
 import { ottlaCluster, whileRunning } from './three-nodes.ts';
 
@@ -49,7 +50,10 @@ export const commitScenario = (revision: string): Scenario => ({
       if (measured.length === 0) skipped.push(`${each.nodes} nodes, because ${revision} does not replicate partitions`);
       rows.push(...measured);
     }
-    return { ...report(rows, revision), skipped };
+    const { options } = context;
+    const starts = isChosen(options, startLabel) ? await compareStarts(other.found, revision, options.pairs) : nothing;
+    const { measures, tables } = report(rows, revision);
+    return { ...nothing, measures: [...measures, ...starts.measures], tables: [...tables, ...starts.tables], skipped };
   },
 });
 
