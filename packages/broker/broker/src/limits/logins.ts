@@ -26,6 +26,8 @@ export const recentEntriesMax = 10_000;
 export const verifiedHeaderMsMax = 300_000;
 /** Milliseconds that a login waits for the newest users from the metadata leader. Then it uses the known ones. */
 export const newestUsersMsMax = 500;
+/** Milliseconds after the expiry of a token in which begun coordination requests are answered. Then the stream fails. */
+export const expiredCallsMsMax = 1000;
 /** Iterations of the hash of a new password. */
 export const passwordIterations = 8192;
 /** Characters of a new password. A longer one is refused. */

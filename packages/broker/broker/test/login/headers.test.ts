@@ -1,6 +1,6 @@
 /** Logins with an Authorization header, the slowing of failures, and the audit log. */
 import { ErrorCode, type RpcChannel, type RpcRegistration } from '@ottla/base';
-import { clusterService, createMemoryRpc, logService, usersService } from '@ottla/rpc';
+import { clusterService, coordinationService, createMemoryRpc, logService, usersService } from '@ottla/rpc';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Authentication, anonymous, type ClientRequest, withCaller } from '../../src/index.ts';
 import { auditEventsPerSecondMax, auditRepeatMs, pendingLoginsPerHostMax } from '../../src/limits.ts';
@@ -129,6 +129,23 @@ test('FAULT-154 streams end when their token expires or their user is deleted, a
 
   expect(outcomes()).toEqual(['unauthenticated', 'unauthenticated', '']);
   expect([delayed.outcomes, delayed.answers]).toEqual([['unauthenticated'], []]);
+});
+
+test('when a token expires, a coordination stream ends without an error, so later requests are known to have no effect', async () => {
+  const { stream, answers, outcomes } = openStream(channelWith(bearer(1000)), coordinationService.call);
+  const open = (correlationId: number): void => {
+    const ask = { kind: 'openSession', value: { owner: 'test', timeoutMs: 10_000 } } as const;
+    stream.write({ requests: [{ correlationId, requestId: '', ask }] });
+  };
+  const { timers } = node.time;
+  await node.time.advance(900);
+
+  timers.after(99, () => open(1));
+  timers.after(101, () => open(2));
+  await node.time.advance(2000);
+
+  expect(answers.flatMap(({ responses }) => responses.map(({ correlationId }) => correlationId))).toEqual([1]);
+  expect(outcomes).toEqual(['ended']);
 });
 
 test('guessing is slowed, also in parallel, and neither open connections nor other addresses suffer', async () => {

@@ -11,10 +11,13 @@ import {
   type RpcRegistration,
   type RpcStream,
   type RpcStreamHandler,
+  type Timer,
+  type Timers,
 } from '@ottla/base';
-import { asRpcError } from '@ottla/rpc';
+import { asRpcError, coordinationService } from '@ottla/rpc';
 import type { Admission } from '../../admission/admission.ts';
 import type { Caller, Principal } from '../../admission/principal.ts';
+import { expiredCallsMsMax } from '../../limits.ts';
 import { type Authentication, refused } from '../../login/login-types.ts';
 import type { TrackedCall } from '../../login/open-calls.ts';
 
@@ -39,8 +42,9 @@ export function knownCaller(call: RpcCallInfo): Caller {
 }
 
 /** The same method for authenticated callers only. */
-export function authenticated(registration: RpcRegistration, admission: Admission): RpcRegistration {
-  return { ...registration, handler: (stream, call) => new AuthenticatedCall(admission, registration, stream, call) };
+export function authenticated(registration: RpcRegistration, admission: Admission, timers: Timers): RpcRegistration {
+  const parts = { admission, registration, timers };
+  return { ...registration, handler: (stream, call) => new AuthenticatedCall(parts, stream, call) };
 }
 
 function authenticate({ authenticator }: Admission, call: MarkedCall): Authentication | Promise<Authentication> {
@@ -60,22 +64,31 @@ function authenticate({ authenticator }: Admission, call: MarkedCall): Authentic
   });
 }
 
+interface MethodParts {
+  readonly admission: Admission;
+  readonly registration: RpcRegistration;
+  readonly timers: Timers;
+}
+
 /** waiting for the login → open → over. */
 class AuthenticatedCall implements RpcStreamHandler<unknown> {
   readonly #admission: Admission;
   readonly #registration: RpcRegistration;
+  readonly #timers: Timers;
   readonly #stream: RpcStream<unknown>;
   readonly #call: RpcCallInfo;
   #inner: RpcStreamHandler<unknown> | undefined;
   #tracked: TrackedCall | undefined;
+  #grace: Timer | undefined;
   /** It is checked again with the request, because a client can delay that. */
   #unaryPrincipal: Principal | undefined;
   #hasEnded = false;
   #isOver = false;
 
-  constructor(admission: Admission, registration: RpcRegistration, stream: RpcStream<unknown>, call: RpcCallInfo) {
+  constructor({ admission, registration, timers }: MethodParts, stream: RpcStream<unknown>, call: RpcCallInfo) {
     this.#admission = admission;
     this.#registration = registration;
+    this.#timers = timers;
     this.#stream = stream;
     this.#call = call;
     const result = authenticate(admission, call);
@@ -110,10 +123,10 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
     }
     // A unary call that has begun its work may complete, so that its client knows the result.
     const isUnary = this.#registration.method.kind === 'unary';
-    const openCall = isUnary ? undefined : openCalls.open(caller.principal, (error) => this.#abort(error));
+    const openCall = isUnary ? undefined : openCalls.open(caller.principal, (error) => this.#lose(error));
     this.#tracked = openCall;
     this.#unaryPrincipal = isUnary ? caller.principal : undefined;
-    const stream = openCall === undefined ? this.#stream : this.#innerStream(openCall);
+    const stream = openCall === undefined ? this.#stream : this.#innerStream();
     try {
       this.#inner = this.#registration.handler(stream, withCaller(this.#call, { ...caller, openCall }));
     } catch (thrown) {
@@ -121,21 +134,39 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
     }
   }
 
-  #innerStream(openCall: TrackedCall): RpcStream<unknown> {
+  #innerStream(): RpcStream<unknown> {
     const stream = this.#stream;
     return {
       write: (message, released) => stream.write(message, released),
       pause: () => stream.pause(),
       resume: () => stream.resume(),
       end: () => {
-        openCall.close();
+        this.#release();
         stream.end();
       },
       abort: (error) => {
-        openCall.close();
+        this.#release();
         stream.abort(error);
       },
     };
+  }
+
+  /**
+   * The login or a right has ended. Clients cannot repeat a change of a key whose result is unknown. So at the expiry of a
+   * token, which has no Kafka code, that stream begins no further request and answers the begun ones.
+   */
+  #lose(error: RpcError): void {
+    if (error.kafkaCode !== undefined || this.#registration.method.path !== coordinationService.call.path) {
+      this.#abort(error);
+      return;
+    }
+    this.#grace = this.#timers.after(expiredCallsMsMax, () => this.#abort(error));
+    this.#inner?.closing?.();
+  }
+
+  #release(): void {
+    this.#tracked?.close();
+    this.#grace?.cancel();
   }
 
   #abort(error: RpcError): void {
@@ -167,7 +198,7 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
   failed(error: RpcError): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#tracked?.close();
+    this.#release();
     this.#inner?.failed(error);
   }
 }

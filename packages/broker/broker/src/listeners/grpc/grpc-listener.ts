@@ -90,7 +90,9 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
     ...transactionRegistrations(parts),
     ...userRegistrations(parts),
   ];
-  return all.map((registration) => authenticated(guarded(registration, parts.platform.logger), parts.admission));
+  return all.map((registration) =>
+    authenticated(guarded(registration, parts.platform.logger), parts.admission, parts.platform.timers),
+  );
 }
 
 /**
