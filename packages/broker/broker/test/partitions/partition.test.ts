@@ -22,6 +22,7 @@ import type { FetchAnswer } from '../../src/services/fetch-types.ts';
 import { topicNamed } from '../../src/services/request-types.ts';
 import { Purgatory } from '../../src/waiting/purgatory.ts';
 import { batchOf, storedBatches } from '../support/batches.ts';
+import { noLogins } from '../support/no-logins.ts';
 import { openAuthorizer } from '../support/open-authorizer.ts';
 import { startTestNode, type TestNode, type TestNodeOptions, testCaller } from '../support/test-node.ts';
 
@@ -62,6 +63,7 @@ async function setUp(
   const partitions = new PartitionTable();
   partitions.addTopic(topicId, 'p').partitions[0] = partition;
   const admission = new Admission({
+    ...noLogins(node.time),
     authorizer: openAuthorizer(),
     quotas: { clock: node.time.clock, metrics: node.metrics, samples: 11, sampleMs: 1000 },
     connectionsMax: 1,

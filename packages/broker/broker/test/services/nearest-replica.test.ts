@@ -22,6 +22,7 @@ import type { FetchResult } from '../../src/services/fetch-types.ts';
 import { topicNamed } from '../../src/services/request-types.ts';
 import { Purgatory } from '../../src/waiting/purgatory.ts';
 import { batchOf } from '../support/batches.ts';
+import { noLogins } from '../support/no-logins.ts';
 import { openAuthorizer } from '../support/open-authorizer.ts';
 import { startTestNode, type TestNode, testCaller } from '../support/test-node.ts';
 
@@ -75,6 +76,7 @@ beforeEach(async () => {
     metadata: node.metadata,
     partitions,
     admission: new Admission({
+      ...noLogins(node.time),
       authorizer: openAuthorizer(),
       quotas: { clock: node.time.clock, metrics: node.metrics, samples: 11, sampleMs: 1000 },
       connectionsMax: 1,

@@ -170,7 +170,10 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
   resign: fc.record({ purpose, name: text, sessionId: int, campaigned: int }),
   createAcls: fc.record({ acls: list(acl) }),
   deleteAcls: fc.record({ filters: list(aclFilter) }),
-  alterCredentials: fc.record({ changes: list(credential) }),
+  alterCredentials: fc.record({
+    changes: list(credential),
+    condition: maybe(fc.constantFrom('new' as const, 'existing' as const, 'first' as const)),
+  }),
   updateFeatures: fc.record({ updates: list(fc.record({ name: text, level: int })), validateOnly }),
   changeRegistry: fc.record({
     subject: text,

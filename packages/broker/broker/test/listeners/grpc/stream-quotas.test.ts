@@ -7,6 +7,7 @@ import { Admission } from '../../../src/admission/admission.ts';
 import { ReadingGate } from '../../../src/listeners/grpc/reading-gate.ts';
 import { batchOf } from '../../support/batches.ts';
 import { limitEveryClient, openStream, startGrpcRig } from '../../support/grpc-rig.ts';
+import { noLogins } from '../../support/no-logins.ts';
 import { openAuthorizer } from '../../support/open-authorizer.ts';
 
 const slowMachine = (): Clock => {
@@ -77,6 +78,7 @@ test('a response that a quota holds back is not counted, and earlier responses s
 test('a longer throttle time replaces a shorter one, but not vice versa', async () => {
   const time = new VirtualTime();
   const admission = new Admission({
+    ...noLogins(time),
     authorizer: openAuthorizer(),
     connectionsMax: 1,
     connectionsPerAddressMax: 1,

@@ -1,0 +1,33 @@
+/** The parts of an `Admission` for logins, in a cluster without users. */
+import { type Platform, silentLogger } from '@ottla/base';
+import { emptyImage } from '@ottla/metadata-core';
+import { nodeHashing as hashing } from '@ottla/platform-node';
+import { createSeededRandomness } from '@ottla/testing';
+import type { AdmissionOptions } from '../../src/admission/admission.ts';
+import { AuditLog } from '../../src/login/audit-log.ts';
+import { Authenticator } from '../../src/login/authenticator.ts';
+import { OpenCalls } from '../../src/login/open-calls.ts';
+import { Passwords } from '../../src/login/passwords.ts';
+
+export function noLogins({
+  clock,
+  timers,
+}: Pick<Platform, 'clock' | 'timers'>): Pick<AdmissionOptions, 'audit' | 'authenticator' | 'openCalls'> {
+  const ports = { clock, timers, hashing, randomness: createSeededRandomness(1), logger: silentLogger };
+  const audit = new AuditLog(ports, false);
+  const authenticator = new Authenticator({
+    ...ports,
+    audit,
+    passwords: new Passwords({ ...ports, metadata: { image: () => emptyImage, caughtUp: async () => true } }),
+    settings: {
+      mechanisms: [],
+      adminPasswordFile: undefined,
+      tokens: undefined,
+      sessionMsMax: Infinity,
+      failureDelayMs: 0,
+    },
+    verifyToken: undefined,
+    isSecured: false,
+  });
+  return { audit, authenticator, openCalls: new OpenCalls({ ...ports, endOf: (one) => authenticator.endOf(one) }) };
+}
