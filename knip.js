@@ -35,7 +35,7 @@ export default {
   workspaces: {
     '.': {
       // The root is the package that users install: its program needs what the packages of the workspace import, and its tools use them.
-      ignoreDependencies: [/^@ottla\//, 'csv-parse', 'level', 'pino', 'prom-client', 'yaml'],
+      ignoreDependencies: [/^@ottla\//, /hono/, '@peculiar/x509', 'csv-parse', 'level', 'lmdb', 'pino', 'prom-client', 're2js', 'yaml'],
       entry: ['scripts/*.{mjs,ts}', 'scripts/package/*.mjs', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/main.ts', 'fuzz/test/*.ts', ...(has('examples', '.ts') ? ['examples/**/*.ts'] : [])],
       project: ['scripts/**/*.{mjs,ts}', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/**/*.ts'],
     },
