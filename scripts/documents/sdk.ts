@@ -44,7 +44,7 @@ type Declaration = ts.ClassDeclaration | ts.InterfaceDeclaration;
 
 function declarationOf(home: string, name: string): Declaration {
   const exported = new RegExp(`^export (class|interface) ${name}\\b`, 'm');
-  const text = [...filesOf(`packages/${home}/src/*.ts`), ...filesOf(`packages/${home}/src/serialization/*.ts`)]
+  const text = filesOf(`packages/${home}/src/*.ts`)
     .map(read)
     .find((one) => exported.test(one));
   const found = ts
