@@ -119,7 +119,11 @@ async function untilCopied(admin: Admin, groups: readonly string[], count: numbe
 
 /** The view of the coordinators, which tells whether a copier waits for its group, for a transaction or for input. */
 async function stateOf(admin: Admin, groups: readonly string[]): Promise<string[]> {
-  const views = [admin.describeGroups(groups), admin.transactions.list(), admin.transactions.listBlocking()];
+  const views: Promise<unknown>[] = [
+    admin.describeGroups(groups),
+    admin.transactions.list(),
+    admin.transactions.listBlocking(),
+  ];
   return Promise.all(views.map((view) => view.then((found) => JSON.stringify(found), messageOf)));
 }
 
