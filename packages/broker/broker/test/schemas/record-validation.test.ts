@@ -32,7 +32,10 @@ interface Sent {
   readonly headers?: { key: string; value: Uint8Array }[];
 }
 
-function batchOf(records: readonly Sent[], { codec = CodecId.none as CodecId, sequence = -1 } = {}): Uint8Array {
+function batchOf(
+  records: readonly Sent[],
+  { codec = CodecId.none, sequence = -1 }: { codec?: CodecId; sequence?: number } = {},
+): Uint8Array {
   const producer = { producerId: 7 as ProducerId, producerEpoch: 0, baseSequence: sequence };
   const builder = new RecordBatchBuilder({ codec, ...(sequence < 0 ? {} : { producer }) });
   for (const record of records) builder.tryAppend({ key: null, timestampMs: 1_704_067_200_000, ...record });

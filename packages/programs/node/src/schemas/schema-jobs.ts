@@ -68,15 +68,23 @@ async function identify(job: Input<'identify'>): Result<'identify'> {
   };
 }
 
+interface Metadata {
+  readonly tags?: Record<string, string[]>;
+  readonly properties?: Record<string, string>;
+  readonly sensitive?: string[];
+}
+
 /** The MD5 sum of the parts that Confluent's registry sums, so that records with a GUID stay readable after an import. */
 function guidOf(text: string, { references, metadata }: Input<'identify'>): string {
   const hash = createHash('md5').update(text);
   for (const { name, subject, version } of references)
     hash.update(name).update(subject).update(version.toString(16).padStart(8, '0'), 'hex');
   if (metadata !== '') {
-    const { tags = {}, properties = {}, sensitive = [] } = JSON.parse(metadata) as Record<string, object | undefined>;
-    const entries = [tags, properties].flatMap((part) => Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)));
-    hash.update(Uint8Array.of(1)).update([entries, sensitive].flat(3).join(''));
+    const { tags = {}, properties = {}, sensitive = [] } = JSON.parse(metadata) as Metadata;
+    const entries = [tags, properties].flatMap((part) =>
+      Object.entries<string | string[]>(part).sort(([a], [b]) => (a < b ? -1 : 1)),
+    );
+    hash.update(Uint8Array.of(1)).update([...entries.flat(2), ...sensitive].join(''));
   }
   return asUuid(hash.digest('hex'));
 }

@@ -27,7 +27,9 @@ export function createSchemaThreads(): SchemaThreads {
       if (refusal === undefined) return JSON.parse(result) as SchemaJobs[Kind]['result'];
       throw new RegistryError(isTooLarge ? RegistryCode.tooLarge : RegistryCode.invalidSchema, refusal);
     },
-    close: async () => void (await Promise.all([registry.close(), records.close()])),
+    async close() {
+      await Promise.all([registry.close(), records.close()]);
+    },
   };
 }
 
