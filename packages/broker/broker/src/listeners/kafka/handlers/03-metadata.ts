@@ -108,7 +108,8 @@ function topicResponses(
   const present = isAll ? described.filter(({ outcome }) => outcome.code === ErrorCode.NONE) : described;
   return present.map((topic) => {
     const response = topicResponse(call.version, topic, { created, unreachable });
-    if (!request.includeTopicAuthorizedOperations || topic.name === undefined) return response;
+    const isRefused = response.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+    if (!request.includeTopicAuthorizedOperations || topic.name === undefined || isRefused) return response;
     return { ...response, topicAuthorizedOperations: topics.authorizedOperations(call.caller, topic.name) };
   });
 }

@@ -43,7 +43,8 @@ const handler: ApiHandler<JoinGroupRequest, JoinGroupResponseInput> = {
 export const joinGroupHandler: AnyApiHandler = sealed(handler);
 
 function refused({ memberId }: JoinGroupRequest, errorCode: ErrorCode): JoinGroupResponseInput {
-  return { errorCode, memberId, protocolName: null, leader: '', members: [] };
+  const isDenied = errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED;
+  return { errorCode, memberId: isDenied ? '' : memberId, protocolName: null, leader: '', members: [] };
 }
 
 /** The name of the protocol can be null from version 7 on. */

@@ -31,7 +31,7 @@ async function respond({ listener, caller }: KafkaCall, request: DeleteAclsReque
     : request.filters.map(() => ({ outcome: securityDisabled, deleted: [] }));
   const filterResults = results.map(({ outcome, deleted }) => ({
     errorCode: outcome.code,
-    errorMessage: messageOrNull(outcome) ?? '',
+    errorMessage: messageOrNull(outcome),
     matchingAcls: deleted.map(({ pattern: patternType, permission: permissionType, ...rest }) => {
       return { errorCode: 0, errorMessage: null, ...rest, patternType, permissionType };
     }),

@@ -39,9 +39,11 @@ function describe(call: KafkaCall, request: DescribeTopicPartitionsRequest): Des
   const described =
     names.length === 0 ? topics.describe(call.caller, 'all') : topics.describe(call.caller, names.map(topicNamed));
   let left = Math.min(Math.max(request.responsePartitionLimit, 1), describedPartitionsMax);
-  const answered: DescribeTopicPartitionsResponseTopicInput[] = [];
+  const wanted = described.filter(({ name }) => (name ?? '') >= from);
+  // Refused topics take no room, so each page has all of them.
+  const answered = wanted.filter(isRefused).map((topic) => topicResponse(topic, []));
   let nextCursor: DescribeTopicPartitionsResponseCursor | null = null;
-  for (const topic of described.filter(({ name }) => (name ?? '') >= from)) {
+  for (const topic of wanted.filter((one) => !isRefused(one))) {
     const first = topic.name === from ? Math.max(request.cursor?.partitionIndex ?? 0, 0) : 0;
     if (left === 0) {
       nextCursor = { topicName: topic.name ?? '', partitionIndex: first };
@@ -59,6 +61,10 @@ function describe(call: KafkaCall, request: DescribeTopicPartitionsRequest): Des
     }
   }
   return { throttleTimeMs: 0, topics: answered, nextCursor };
+}
+
+function isRefused({ outcome }: TopicDescription): boolean {
+  return outcome.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
 }
 
 /** Whether the cursor is valid: it must name a partition of a requested topic. */
