@@ -38,6 +38,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/metadata-core': 'credentialsMax',
     'programs/node': 'tokenKeysAgeMsMax',
   },
+  ACLs: { 'metadata/metadata-core': 'aclsMax aclTextCharsMax aclFiltersPerCommandMax' },
   Memory: {
     'programs/node': 'grantedMemoryShare heapMemoryFactor',
     'broker/broker':

@@ -163,7 +163,7 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
     ),
     validateOnly,
   }),
-  openSession: fc.record({ owner: text, timeoutMs: int }),
+  openSession: fc.record({ owner: text, user: text, timeoutMs: int }),
   endSessions: fc.record({ sessionIds: list(int), reason: fc.constantFrom('closed' as const, 'expired' as const) }),
   transact: fc.record({ conditions: list(condition), operations: list(operation), otherwise: list(operation) }),
   campaign: fc.record({ purpose, name: text, sessionId: int, value: bytes, wait: fc.boolean() }),

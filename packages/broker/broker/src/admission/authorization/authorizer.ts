@@ -123,7 +123,7 @@ export class Authorizer {
 }
 
 /** The name of a caller in ACLs. */
-export function principalOf({ principal }: Requester): string {
+function principalOf({ principal }: Requester): string {
   return `User:${principal.name}`;
 }
 
