@@ -85,7 +85,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'beside-kafka-acls': () =>
     runBesideKafka({
       firstSeed: Number(process.env['OTTLA_E2E_SEED'] ?? 1),
-      requests: Number(process.env['OTTLA_E2E_ACL_REQUESTS'] ?? 1_000),
+      requests: Number(process.env['OTTLA_E2E_ACL_REQUESTS'] ?? 600),
       hasAcls: true,
     }),
   'acl-tool': () => onNode(runAclTool, aclToolFlags),

@@ -136,9 +136,9 @@ test('a topic is created on demand only with the right to create it', async () =
     { errorCode: 29 },
   ]);
   expect(rig.node.metadata.image().topicIds.has('auto-no')).toBe(false);
-  expect(textOf(rig.node.logger.events.filter(({ event }) => event === 'audit.changed').at(-1))).toMatch(
-    /"topic":"auto-yes".*"user":"ANONYMOUS".*"topic.create"/,
-  );
+  expect(rig.node.logger.events.filter(({ event }) => event === 'audit.changed').at(-1)).toMatchObject({
+    fields: { action: 'topic.create', topic: 'auto-yes', user: 'ANONYMOUS' },
+  });
 });
 
 test('a regular expression matches the topics that the member may see, and follows the ACLs', async () => {
