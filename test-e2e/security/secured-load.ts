@@ -106,10 +106,10 @@ export class SecuredLoad {
     await this.#write('kafkajs', send).finally(() => producer.disconnect());
   }
 
-  async #consume(consumer: Consumer<unknown, string>, topic: string): Promise<void> {
+  async #consume(consumer: Consumer<unknown, string | null>, topic: string): Promise<void> {
     try {
       consumer.subscribe([topic]);
-      while (this.#phase !== 'over') for (const { value } of await consumer.poll(100)) this.#read.add(String(value));
+      while (this.#phase !== 'over') for (const { value } of await consumer.poll(100)) this.#read.add(value ?? '');
     } finally {
       await consumer.close();
     }

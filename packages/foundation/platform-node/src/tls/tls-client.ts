@@ -52,7 +52,10 @@ function handshake(
   { connected }: TlsClientOptions,
 ): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
-    if (socket.destroyed) return reject(new Error('the connection was closed'));
+    if (socket.destroyed) {
+      reject(new Error('the connection was closed'));
+      return;
+    }
     const secured = connect({
       socket,
       secureContext,

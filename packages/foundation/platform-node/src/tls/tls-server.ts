@@ -89,10 +89,16 @@ class Acceptor {
     socket.on('error', () => socket.destroy()).once('close', () => this.#settle(socket));
     socket.once('readable', () => {
       const first = socket.read() as Buffer | null;
-      if (first === null) return this.#drop(socket);
+      if (first === null) {
+        this.#drop(socket);
+        return;
+      }
       socket.unshift(first);
       // The stream leaves its `readable` mode in the next tick.
-      if (first[0] !== handshakeRecord) return process.nextTick(() => this.#plain(socket));
+      if (first[0] !== handshakeRecord) {
+        process.nextTick(() => this.#plain(socket));
+        return;
+      }
       // A client that refuses the certificate only ends its direction, and the handshake must fail then.
       socket.allowHalfOpen = false;
       this.#handshakeServer().emit('connection', socket);
@@ -106,7 +112,10 @@ class Acceptor {
     // The HTTP port answers probes in plain text, and reports the other requests itself.
     else if (port !== 'http') {
       this.#warn(remoteOf(socket), 'the client sent plain text, and this port requires TLS');
-      if (port === 'kafka') return this.#drop(socket);
+      if (port === 'kafka') {
+        this.#drop(socket);
+        return;
+      }
       setTimeout(() => socket.destroy(), plainRefusalMsMax).unref();
     }
     this.#serve(socket);
@@ -135,8 +144,10 @@ class Acceptor {
     socket.on('error', () => socket.destroy());
     socket.disableRenegotiation();
     const certificate = socket.getPeerX509Certificate();
-    if (certificate === undefined ? clientAuth === 'required' : !socket.authorized)
-      return this.#failed(socket, loaded, new Error('the client has no valid certificate'));
+    if (certificate === undefined ? clientAuth === 'required' : !socket.authorized) {
+      this.#failed(socket, loaded, new Error('the client has no valid certificate'));
+      return;
+    }
     if (certificate === undefined) socket[securityKey] = { protocol };
     else {
       const [subject, certificateNames] = [subjectOf(certificate), dnsNamesOf(certificate)];

@@ -87,7 +87,10 @@ function wishesOf({
 }
 
 function report({ json }: SecurityFlags, files: readonly SecurityFile[]): void {
-  if (json === true) return printJson(files);
+  if (json === true) {
+    printJson(files);
+    return;
+  }
   printTable(
     ['file', 'valid until', 'purpose'],
     files.map(({ path, validUntil, purpose }) => [path, validUntil?.slice(0, 10) ?? '-', purpose]),

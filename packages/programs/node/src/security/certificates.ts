@@ -1,5 +1,5 @@
 /** Creates a CA and its certificates, with keys on the curve P-256. This module loads the library, so import it on demand. */
-import { createPrivateKey, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
+import { createPrivateKey, webcrypto as crypto, randomBytes, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import * as x509 from '@peculiar/x509';
 
@@ -21,8 +21,7 @@ export interface CertificateRequest extends Validity {
 }
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-const crypto = webcrypto as Parameters<typeof x509.cryptoProvider.set>[1];
-type Keys = x509.X509CertificateCreateSelfSignedParams['keys'];
+type Keys = crypto.CryptoKeyPair;
 
 export async function createAuthority(validity: Validity): Promise<KeyedCertificate> {
   const keys = await newKeys();

@@ -130,7 +130,10 @@ function checking<Message>(
   return {
     message: (message, bufferRef) => {
       const error = refusalOf(message);
-      if (error === undefined) return handler.message(message, bufferRef);
+      if (error === undefined) {
+        handler.message(message, bufferRef);
+        return;
+      }
       stream().abort(error);
       handler.failed(error);
     },

@@ -138,7 +138,9 @@ it.skipIf(!hasKubectl)(
     const file = (await fileSource(path, readFileSync(path))) as SettingSource;
 
     const nodes = await start(pods, [file]);
-    onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
+    onTestFinished(async () => {
+      await Promise.all(nodes.map((node) => node.stop()));
+    });
 
     const statusOf = async (url: string): Promise<number> =>
       (await fetch(`http://${local}:${nodes[0]?.ports.http}${url}`)).status;

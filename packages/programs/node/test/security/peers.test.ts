@@ -44,7 +44,9 @@ function channelWith(file: string | undefined, isPlain = false): RpcChannel {
 test('the option security requires TLS and a login, and has those of admin', async () => {
   const admin = new Admin({ bootstrapServers: cluster.grpcBootstrap, ...clientOptions });
   const stranger = new Admin({ bootstrapServers: cluster.grpcBootstrap, tls: { ca } });
-  onTestFinished(async () => void (await Promise.all([admin.close(), stranger.close()])));
+  onTestFinished(async () => {
+    await Promise.all([admin.close(), stranger.close()]);
+  });
 
   await admin.createTopics([{ name: 'orders' }]);
 
@@ -66,7 +68,7 @@ test("the peer port opens for no client's certificate, and not without one", asy
 const hello = { clusterId, from: 2, to: 1, fromEpoch: 1, address: '' };
 const vote = { from: 2, to: 1, term: 99, content: { kind: 'voteReply', value: true } };
 
-test.each<[string, RpcMethod<never, unknown>, object]>([
+test.each<[string, RpcMethod<unknown, unknown>, object]>([
   ['Raft', raftService.deliver, { hello }],
   ['a Raft message behind its own hello', raftService.deliver, { hello: { ...hello, from: 7 }, messages: [vote] }],
   ['replication', replicationService.replicate, { hello }],
@@ -75,7 +77,7 @@ test.each<[string, RpcMethod<never, unknown>, object]>([
   ['the bootstrap', foundingService.meet, hello],
   ['joining', learnersService.joinQuorum, { clusterId, nodeId: 2 }],
 ])('the certificate of node 7 does not speak for node 2 in %s', async (_, method, fields) => {
-  const request = { ...(method.request.decode(new Uint8Array()) as object), ...fields } as never;
+  const request = { ...(method.request.decode(new Uint8Array()) as object), ...fields };
 
   await expect(channelWith('node-7.pem').unary(method, request)).rejects.toThrow(/node-7.* was used for node 2/);
 });
