@@ -1,2 +1,10 @@
 /** Stateful stream processing as a library. */
-export {};
+export { type Serde, serdes } from '@ottla/client-core';
+export type * from './dsl/options.ts';
+export type * from './dsl/processor.ts';
+export { jsonTopic, Topology } from './dsl/topology.ts';
+export type * from './dsl/types.ts';
+export { StreamsError, type StreamsErrorCode } from './errors.ts';
+export type { View, WindowView } from './state/views.ts';
+export type { Counts, ErrorPolicy } from './task/task.ts';
+export * from './test-driver.ts';

@@ -1,0 +1,89 @@
+/** Checks the arguments of the DSL, which JavaScript programs pass without types. */
+import { type Serde, serdes, shown } from '@ottla/client-core';
+import { type Codec, codecOf } from '../encoding/codec.ts';
+import { invalidTopology } from '../errors.ts';
+import { checkedName, checkedNumber, type Flow } from '../graph/graph.ts';
+import { windowsPerRecordMax } from '../limits.ts';
+import type { Storing } from '../operators/tables.ts';
+import type { Windowing } from '../operators/windows.ts';
+
+export type Options = Readonly<Record<string, unknown>>;
+
+/** A function of the user. */
+export type UserFunction = (...parameters: unknown[]) => unknown;
+
+export function functionOf(call: string, given: unknown): UserFunction {
+  if (typeof given === 'function') return given as UserFunction;
+  throw invalidTopology(`${call} needs a function, and has got ${shown(given)}`);
+}
+
+/** Refuses other names, because a misspelled `graceMs` would silently drop records. */
+export function optionsOf(call: string, given: unknown, names: readonly string[]): Options {
+  if (given === undefined) return {};
+  if (typeof given !== 'object' || given === null)
+    throw invalidTopology(`the options of ${call} are ${shown(given)}; they are an object with ${names.join(', ')}`);
+  const unknown = Object.keys(given).find((name) => !names.includes(name));
+  if (unknown !== undefined) throw invalidTopology(`${call} has no option ${unknown} here; it has ${names.join(', ')}`);
+  return given as Options;
+}
+
+export function optionalNumber(options: Options, name: string, least: number): number | undefined {
+  return options[name] === undefined ? undefined : checkedNumber(name, options[name], least);
+}
+
+export function optionalCodec(serde: unknown, topic: string, part: 'key' | 'value'): Codec | undefined {
+  if (serde === undefined) return undefined;
+  if (typeof (serde as Partial<Serde<unknown>> | null)?.serialize === 'function')
+    return codecOf(serde as Serde<unknown>, topic, part);
+  throw invalidTopology(`the ${part} serde of ${topic} is ${shown(serde)}; it must be a serde such as serdes.string`);
+}
+
+/** A topic with its codecs; those of text if it has none. */
+export function topicOf(topic: unknown): { readonly name: string; readonly key: Codec; readonly value: Codec } {
+  const given = (typeof topic === 'object' && topic !== null ? topic : { name: topic }) as Options;
+  const name = given['name'];
+  if (typeof name !== 'string' || !/^[\w.-]{1,249}$/.test(name))
+    throw invalidTopology(`a topic is ${shown(name ?? topic)}; give its name, or an object with name, key and value`);
+  const codec = (part: 'key' | 'value'): Codec => optionalCodec(given[part] ?? serdes.string, name, part) as Codec;
+  return { name, key: codec('key'), value: codec('value') };
+}
+
+/** `more`: the options beside `name` and `value`. */
+export function storingOf(call: string, store: unknown, more: readonly string[]): Storing & { options: Options } {
+  const options = typeof store === 'string' ? { name: store } : optionsOf(call, store, ['name', 'value', ...more]);
+  const name = checkedName(`the store of ${call}`, options['name']);
+  const value = optionalCodec(options['value'], name, 'value');
+  return { name, value, ttlMs: optionalNumber(options, 'ttlMs', 1), options };
+}
+
+export const latenessNames: readonly string[] = ['graceMs', 'idleTimeoutMs', 'late'];
+
+export function latenessOf(
+  options: Options,
+  wrap: (flow: Flow) => unknown,
+): Pick<Windowing, 'graceMs' | 'idleTimeoutMs' | 'late'> {
+  const late = options['late'] === undefined ? undefined : functionOf('the option late', options['late']);
+  return {
+    graceMs: optionalNumber(options, 'graceMs', 0) ?? 0,
+    idleTimeoutMs: optionalNumber(options, 'idleTimeoutMs', 1),
+    late: late && ((flow) => void late(wrap(flow))),
+  };
+}
+
+export function windowingOf(given: unknown, wrap: (flow: Flow) => unknown): Windowing {
+  const kinds = { sizeMs: 'fixed', slidingMs: 'sliding', gapMs: 'session' } as const;
+  const sizes = Object.keys(kinds) as (keyof typeof kinds)[];
+  const options = optionsOf('windowedBy', given, [...sizes, 'advanceMs', 'emit', 'retentionMs', ...latenessNames]);
+  const [size, second] = sizes.filter((name) => options[name] !== undefined);
+  if (size === undefined || second !== undefined)
+    throw invalidTopology('windowedBy needs exactly one of sizeMs, slidingMs and gapMs');
+  const sizeMs = checkedNumber(size, options[size], 1);
+  const advanceMs = optionalNumber(options, 'advanceMs', Math.ceil(sizeMs / windowsPerRecordMax)) ?? sizeMs;
+  if (advanceMs > sizeMs || (size !== 'sizeMs' && options['advanceMs'] !== undefined))
+    throw invalidTopology('advanceMs needs a sizeMs that is at least as large');
+  const { emit = 'updates' } = options;
+  if (emit !== 'updates' && emit !== 'final')
+    throw invalidTopology(`emit is ${shown(emit)}; it must be 'updates' or 'final'`);
+  const retentionMs = optionalNumber(options, 'retentionMs', 0) ?? 0;
+  return { kind: kinds[size], sizeMs, advanceMs, retentionMs, isFinal: emit === 'final', ...latenessOf(options, wrap) };
+}

@@ -1,0 +1,101 @@
+/** Topics, windows and the options of operators. Durations are in milliseconds of event time, unless they say otherwise. */
+import type { Deserializer, Serde, Serializer } from '@ottla/client-core';
+
+/** A topic to read, with its serdes. Typed topics of `ottla/schemas` fit. A name alone means text keys and values. */
+export interface InputTopic<Key, Value> {
+  readonly name: string;
+  readonly key: Deserializer<Key> & Serializer<never>;
+  readonly value: Deserializer<Value> & Serializer<never>;
+}
+
+/** A topic to write. With a name alone, unchanged keys and values keep their serdes; text and bytes stay as they are; all else is JSON. */
+export interface OutputTopic<Key, Value> {
+  readonly name: string;
+  readonly key: { readonly serialize: (key: Key, topic: string) => Uint8Array | null };
+  readonly value: { readonly serialize: (value: Value, topic: string) => Uint8Array | null };
+}
+
+export interface SourceOptions<Key, Value> {
+  /** Returns the event time of a record. Default: its timestamp. */
+  readonly timestamp?: (value: Value, record: { readonly key: Key; readonly timestamp: number }) => number | Date;
+}
+
+export interface StoreOptions<Value> {
+  /** Names the state and its internal topics. The state remains as long as the name does. */
+  readonly name: string;
+  /** Default: all that `structuredClone` copies. Instances of classes come back as plain objects. */
+  readonly value?: Serde<Value> | Serde<Value | null>;
+}
+
+export interface ExpiringStoreOptions<Value> extends StoreOptions<Value> {
+  /** A key is deleted when the store gets a record that is this much later than its last change. Default: never. */
+  readonly ttlMs?: number;
+}
+
+export interface GroupOptions<Key> {
+  /** Default: text as UTF-8, other keys in a format of their own. */
+  readonly key?: Serde<Key> | Serde<Key | null>;
+}
+
+/** When an operator stops waiting for records. */
+export interface LatenessOptions<Late> {
+  /** How long records may come after the end of their window. Default: 0. */
+  readonly graceMs?: number;
+  /**
+   * Closes all open windows of a partition that has had no record for this wall-clock time, unless a record is on its way. Later records
+   * for these windows are late. Default: only records close windows.
+   */
+  readonly idleTimeoutMs?: number;
+  /** Gets the stream of the records that came after all their windows had closed. They are counted in any case. */
+  readonly late?: (records: Late) => void;
+}
+
+/** Give one of `sizeMs`, `slidingMs` and `gapMs`. */
+export type WindowShape =
+  /** Tumbling windows, or hopping ones that begin every `advanceMs`. They are aligned to 1970, and exclude their end. */
+  | { readonly sizeMs: number; readonly advanceMs?: number }
+  /** A window for each distinct set of records whose times differ by at most this. */
+  | { readonly slidingMs: number }
+  /** Sessions, which end at a pause longer than this. */
+  | { readonly gapMs: number };
+
+export interface WindowResults {
+  /** `updates`: a result after each record. `final`: one result when the window closes. Default: `updates`. */
+  readonly emit?: 'updates' | 'final';
+  /** How long queries can still read a closed window. Default: 0. */
+  readonly retentionMs?: number;
+}
+
+/** The key of a result in a window. Times are in milliseconds since 1970. */
+export interface Windowed<Key> {
+  readonly key: Key;
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface StreamJoinOptions<Late> extends LatenessOptions<Late> {
+  /** Names the state and its internal topics. */
+  readonly name: string;
+  /** Records join if their times differ by at most this. */
+  readonly withinMs?: number;
+  /** How much earlier the other record may be. Default: `withinMs`. */
+  readonly beforeMs?: number;
+  /** How much later the other record may be. Default: `withinMs`. */
+  readonly afterMs?: number;
+}
+
+/** With `graceMs`, a record waits that long for delayed rows, and then meets the row that was valid at its own time. */
+export interface TableJoinOptions<Late> extends LatenessOptions<Late> {
+  /** Names the internal topics. Default: the name of the table with `-join`. */
+  readonly name?: string;
+}
+
+export interface GlobalJoinOptions<Key, Value, RowKey> {
+  /** The key of the row for a record. Default: the key of the record. */
+  readonly key?: (key: Key, value: Value) => RowKey | null | undefined;
+}
+
+export interface ForeignKeyOptions<Key, Value, RowKey, Result> extends StoreOptions<Result> {
+  /** The key of the row of the other table. */
+  readonly foreignKey: (value: Value, key: Key) => RowKey | null | undefined;
+}

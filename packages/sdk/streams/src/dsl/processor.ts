@@ -1,0 +1,61 @@
+/** The processor API: code with its own stores and timers. */
+import type { Header } from '../encoding/codec.ts';
+
+declare const types: unique symbol;
+
+/** State that queries can read by key. */
+export interface Queryable<Key, Value> {
+  readonly name: string;
+  /** Carries the types, and does not exist at run time. */
+  readonly [types]?: { readonly key: Key; readonly value: Value };
+}
+
+/** A store for processors, from `Topology.store`. */
+export interface StoreDefinition<Key, Value> extends Queryable<Key, Value> {
+  readonly kind: 'store';
+}
+
+/** Both bounds are included. Keys are in the order of their bytes. */
+export interface KeyRange<Key> {
+  readonly from?: Key;
+  readonly to?: Key;
+}
+
+/** The part of a store that belongs to the partition of the current record. */
+export interface KeyValueStore<Key, Value> {
+  /** If you change the returned object, `put` it. */
+  get(key: Key): Value | undefined;
+  /** Null deletes the key. */
+  put(key: Key, value: Value | null): void;
+  delete(key: Key): void;
+  range(range?: KeyRange<Key>): Iterable<[Key, Value]>;
+}
+
+export interface ProcessorContext<Key, KeyOut, ValueOut> {
+  readonly partition: number;
+  /** The event time of the record or timer. In `tick`, the latest event time so far, or the time of day if there is none. */
+  readonly timestamp: number;
+  /** Those of the input record. */
+  readonly headers: readonly Header[];
+  /** One of the `stores` of the processor. */
+  store<StoreKey, Value>(definition: StoreDefinition<StoreKey, Value>): KeyValueStore<StoreKey, Value>;
+  /** Passes a record on. Default: with `timestamp`. */
+  forward(key: KeyOut, value: ValueOut, timestamp?: number): void;
+  /** Calls `timer` when the event time reaches `atMs`. Timers survive restarts. A key has one timer for each time. */
+  setTimer(key: NonNullable<Key>, atMs: number): void;
+  cancelTimer(key: NonNullable<Key>, atMs: number): void;
+}
+
+/** Its functions are synchronous. It gets all records of a key, and keeps its state only in stores. */
+export interface Processor<Key, Value, KeyOut, ValueOut> {
+  /** Names its timers and internal topics. */
+  readonly name: string;
+  readonly stores?: readonly StoreDefinition<unknown, unknown>[];
+  /** Set it if `forward` gets only the keys of the records. Later operators then need no repartition topic. */
+  readonly keepsKeys?: boolean;
+  readonly record: (key: Key, value: Value, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
+  readonly timer?: (key: NonNullable<Key>, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
+  /** Called for each partition every `tickMs` of wall-clock time. */
+  readonly tick?: (wallMs: number, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
+  readonly tickMs?: number;
+}

@@ -1,0 +1,102 @@
+/** The start of the DSL. */
+import { type Serde, serdes, shown } from '@ottla/client-core';
+import { anyKey, anyValue } from '../encoding/codec.ts';
+import { invalidTopology } from '../errors.ts';
+import { describeGraph } from '../graph/describe.ts';
+import { checkedName, type Flow, Graph, type Source } from '../graph/graph.ts';
+import { latest } from '../operators/tables.ts';
+import { storedTableOf, streamOf } from './builders.ts';
+import { functionOf, type Options, optionalCodec, optionalNumber, optionsOf, storingOf, topicOf } from './checks.ts';
+import type { ExpiringStoreOptions, GroupOptions, InputTopic, SourceOptions } from './options.ts';
+import type { StoreDefinition } from './processor.ts';
+import type { GlobalTable, StoredTable, Stream } from './types.ts';
+
+const graphs = new WeakMap<object, Graph>();
+
+type Text = string | null;
+
+/**
+ * What an application reads, computes and writes. `Streams` runs it on a cluster, and `TestDriver` without one.
+ *
+ * ```ts
+ * const topology = new Topology();
+ * topology.stream('clicks').groupByKey().count('clicks-by-user').toStream().to('click-counts');
+ * ```
+ */
+export class Topology {
+  readonly #graph = new Graph();
+
+  constructor() {
+    graphs.set(this, this.#graph);
+  }
+
+  /** The records of a topic. A name alone means text keys and values. */
+  stream<Key = Text, Value = Text>(
+    topic: string | InputTopic<Key, Value>,
+    options?: SourceOptions<Key, Value>,
+  ): Stream<Key, Value> {
+    return streamOf(this.#source(topic, optionsOf('stream', options, ['timestamp']))) as Stream<Key, Value>;
+  }
+
+  /** The last value of each key of a topic. The default `name` of its store is that of the topic. */
+  table<Key = Text, Value = Text>(
+    topic: string | InputTopic<Key, Value>,
+    options?: SourceOptions<Key, Value> & { readonly name?: string; readonly ttlMs?: number },
+  ): StoredTable<NonNullable<Key>, NonNullable<Value>> {
+    const given = optionsOf('table', options, ['timestamp', 'name', 'ttlMs']);
+    const name = checkedName('a table', given['name'] ?? topicOf(topic).name);
+    const storing = { name, value: undefined, ttlMs: optionalNumber(given, 'ttlMs', 1) };
+    return storedTableOf(latest(this.#source(topic, given), storing)) as never;
+  }
+
+  /** A table that each instance reads completely before it processes records. A stream can join it by any key. */
+  globalTable<Key = Text, Value = Text>(
+    topic: string | InputTopic<Key, Value>,
+  ): GlobalTable<NonNullable<Key>, NonNullable<Value>> {
+    const { name, key, value } = topicOf(topic);
+    this.#graph.addStore({ name, shape: 'global table', key, value: anyValue, global: { topic: name, value } });
+    return { kind: 'globalTable', name };
+  }
+
+  /** A store for `Stream.process`. */
+  store<Key = string, Value = unknown>(
+    store: string | (ExpiringStoreOptions<Value> & GroupOptions<Key>),
+  ): StoreDefinition<Key, Value> {
+    const { name, ttlMs, value = anyValue, options } = storingOf('store', store, ['key', 'ttlMs']);
+    const key = optionalCodec(options['key'], name, 'key') ?? anyKey;
+    this.#graph.addStore({ name, shape: ttlMs === undefined ? 'store' : 'store with expiry', key, value, ttlMs });
+    return { kind: 'store', name };
+  }
+
+  /** The operators, topics and stores as a Mermaid flowchart. */
+  describe(): string {
+    return describeGraph(this.#graph);
+  }
+
+  #source(topic: unknown, options: Options): Flow {
+    const { name, key, value } = topicOf(topic);
+    const graph = this.#graph;
+    const extract = options['timestamp'];
+    const timestamp: Source['timestamp'] = extract === undefined ? undefined : functionOf('the option timestamp', extract);
+    const known = graph.sources.find((source) => !source.topic.isInternal && source.topic.name === name);
+    if (known && (known.key.serde !== key.serde || known.value.serde !== value.serde || known.timestamp !== timestamp))
+      throw invalidTopology(`topic ${name} is read twice with different serdes or timestamps; use one stream for both`);
+    const node = known?.node ?? graph.addSource({ topic: { name, isInternal: false }, key, value, timestamp });
+    return { graph, node, key, value, isPartitioned: true };
+  }
+}
+
+/** A topic with text keys and JSON values of this type, which is not checked. A record without a value has null. */
+export function jsonTopic<Value>(name: string): {
+  readonly name: string;
+  readonly key: Serde<Text>;
+  readonly value: Serde<Value | null>;
+} {
+  return { name, key: serdes.string, value: serdes.json as Serde<Value | null> };
+}
+
+export function graphOf(topology: Topology): Graph {
+  const graph = graphs.get(topology);
+  if (graph === undefined) throw invalidTopology(`the topology is ${shown(topology)}; it must be a Topology`);
+  return graph;
+}

@@ -1,0 +1,209 @@
+/** Streams and tables, with the names and semantics of Kafka Streams. All functions are synchronous, except that of `mapAsync`. */
+import type {
+  ExpiringStoreOptions,
+  ForeignKeyOptions,
+  GlobalJoinOptions,
+  GroupOptions,
+  LatenessOptions,
+  OutputTopic,
+  StoreOptions,
+  StreamJoinOptions,
+  TableJoinOptions,
+  Windowed,
+  WindowResults,
+  WindowShape,
+} from './options.ts';
+import type { Processor, Queryable } from './processor.ts';
+
+type Some<Type> = NonNullable<Type>;
+
+/** Records, each a fact of its own. */
+export interface Stream<Key, Value> {
+  readonly kind: 'stream';
+  /** Keeps the records that pass. A type guard narrows the values. */
+  filter<Kept extends Value>(passes: (key: Key, value: Value) => value is Kept): Stream<Key, Kept>;
+  filter(passes: (key: Key, value: Value) => boolean): Stream<Key, Value>;
+  /** Drops the records without a value. */
+  dropNulls(): Stream<Key, Some<Value>>;
+  /** Replaces each record by a pair of key and value. */
+  map<NewKey, NewValue>(map: (key: Key, value: Value) => readonly [NewKey, NewValue]): Stream<NewKey, NewValue>;
+  /** Keeps the keys, so later operators need no repartition topic. */
+  mapValues<NewValue>(map: (value: Value, key: Key) => NewValue): Stream<Key, NewValue>;
+  /**
+   * Like `mapValues`, for calls of services. Up to `concurrency` (default: 16) calls of an instance run at a time, one for each key. The
+   * records keep their order. A call may be repeated after a crash.
+   */
+  mapAsync<NewValue>(
+    map: (value: Value, key: Key) => PromiseLike<NewValue>,
+    options?: { readonly concurrency?: number },
+  ): Stream<Key, NewValue>;
+  /** Replaces each record by any number of pairs. */
+  flatMap<NewKey, NewValue>(
+    map: (key: Key, value: Value) => Iterable<readonly [NewKey, NewValue]>,
+  ): Stream<NewKey, NewValue>;
+  /** Replaces each value by any number of values. */
+  flatMapValues<NewValue>(map: (value: Value, key: Key) => Iterable<NewValue>): Stream<Key, NewValue>;
+  /** Gives each record another key. */
+  selectKey<NewKey>(select: (key: Key, value: Value) => NewKey): Stream<NewKey, Value>;
+  /** Shows each record to a function. After a crash it may see a record again. */
+  peek(action: (key: Key, value: Value) => void): Stream<Key, Value>;
+  /** A stream for each name. A record goes to the first one whose test it passes, or else to `rest`. */
+  branch<Name extends string>(
+    tests: Readonly<Record<Name, (key: Key, value: Value) => boolean>>,
+  ): Record<Name | 'rest', Stream<Key, Value>>;
+  /** The records of both streams. */
+  merge(other: Stream<Key, Value>): Stream<Key, Value>;
+  /** Moves the records to the partitions of their keys, through an internal topic. Operators that need this do it themselves. */
+  repartition(options: { readonly name: string; readonly partitions?: number } & GroupOptions<Some<Key>>): Stream<Key, Value>;
+  /** Groups by key. Records without one are dropped. */
+  groupByKey(): GroupedStream<Some<Key>, Value>;
+  /** Groups by a new key. */
+  groupBy<NewKey>(
+    select: (key: Key, value: Value) => NewKey,
+    options?: GroupOptions<Some<NewKey>>,
+  ): GroupedStream<Some<NewKey>, Value>;
+  /** Joins with the records of another stream in a window, with the current row of a table, or with any row of a global table. */
+  join<Other, Result>(
+    other: Stream<Key, Other> | Stream<Key | null, Other> | Stream<Some<Key>, Other>,
+    join: (value: Some<Value>, other: Some<Other>, key: Key) => Result,
+    options: StreamJoinOptions<Stream<Key, Value | Other>>,
+  ): Stream<Key, Result>;
+  join<Row, Result>(
+    table: Table<Some<Key>, Row>,
+    join: (value: Some<Value>, row: Row, key: Key) => Result,
+    options?: TableJoinOptions<Stream<Key, Value>>,
+  ): Stream<Key, Result>;
+  join<RowKey, Row, Result>(
+    table: GlobalTable<RowKey, Row>,
+    join: (value: Some<Value>, row: Row, key: Key) => Result,
+    options?: GlobalJoinOptions<Key, Some<Value>, RowKey>,
+  ): Stream<Key, Result>;
+  /** Like `join`. A record without a partner is joined with null: with a stream, when its window closes. */
+  leftJoin<Other, Result>(
+    other: Stream<Key, Other> | Stream<Key | null, Other> | Stream<Some<Key>, Other>,
+    join: (value: Some<Value>, other: Other | null, key: Key) => Result,
+    options: StreamJoinOptions<Stream<Key, Value | Other>>,
+  ): Stream<Key, Result>;
+  leftJoin<Row, Result>(
+    table: Table<Some<Key>, Row>,
+    join: (value: Some<Value>, row: Row | null, key: Key) => Result,
+    options?: TableJoinOptions<Stream<Key, Value>>,
+  ): Stream<Key, Result>;
+  leftJoin<RowKey, Row, Result>(
+    table: GlobalTable<RowKey, Row>,
+    join: (value: Some<Value>, row: Row | null, key: Key) => Result,
+    options?: GlobalJoinOptions<Key, Some<Value>, RowKey>,
+  ): Stream<Key, Result>;
+  /** Like `leftJoin`, for the records of both streams. */
+  outerJoin<Other, Result>(
+    other: Stream<Key, Other> | Stream<Key | null, Other> | Stream<Some<Key>, Other>,
+    join: (value: Value | null, other: Other | null, key: Key) => Result,
+    options: StreamJoinOptions<Stream<Key, Value | Other>>,
+  ): Stream<Key, Result>;
+  /** Runs your code with stores and timers. */
+  process<NewKey = Key, NewValue = Value>(processor: Processor<Key, Value, NewKey, NewValue>): Stream<NewKey, NewValue>;
+  /** The last value of each key. Null deletes the key. */
+  toTable(store: string | ExpiringStoreOptions<Some<Value>>): StoredTable<Some<Key>, Some<Value>>;
+  /** Writes the records to a topic, with their event time and headers. */
+  to(topic: string | OutputTopic<Key, Value>): void;
+}
+
+/** Without windows, records without a value are dropped. */
+export interface GroupedStream<Key, Value> {
+  count(store: string | ExpiringStoreOptions<number>): StoredTable<Key, number>;
+  reduce(
+    reduce: (result: Some<Value>, value: Some<Value>) => Some<Value> | null,
+    store: string | ExpiringStoreOptions<Some<Value>>,
+  ): StoredTable<Key, Some<Value>>;
+  /** `add` may change the result and return it. Null deletes the key. */
+  aggregate<Result>(
+    initial: () => Result,
+    add: (key: Key, value: Some<Value>, result: Result) => Result | null,
+    store: string | ExpiringStoreOptions<Result>,
+  ): StoredTable<Key, Result>;
+  windowedBy(windows: WindowShape & WindowResults & LatenessOptions<Stream<Key, Value>>): WindowedStream<Key, Value>;
+}
+
+export interface WindowedStream<Key, Value> {
+  count(store: string | StoreOptions<number>): WindowedTable<Key, number>;
+  reduce(
+    reduce: (result: Some<Value>, value: Value) => Value,
+    store: string | StoreOptions<Some<Value>>,
+  ): WindowedTable<Key, Some<Value>>;
+  /** Sessions need `merge`, which combines the results of two of them. */
+  aggregate<Result>(
+    initial: () => Result,
+    add: (key: Key, value: Value, result: Result) => Result,
+    store: string | (StoreOptions<Result> & { readonly merge?: (key: Key, one: Result, other: Result) => Result }),
+  ): WindowedTable<Key, Result>;
+}
+
+/** The current row of each key. */
+export interface Table<Key, Value> {
+  readonly kind: 'table';
+  /** The rows that pass. */
+  filter(passes: (key: Key, value: Value) => boolean): Table<Key, Value>;
+  /** Null removes the row. The function runs again whenever the row is read. */
+  mapValues<NewValue>(map: (value: Value, key: Key) => NewValue): Table<Key, Some<NewValue>>;
+  /** Groups the rows by a new key, as pairs of key and value. */
+  groupBy<NewKey, NewValue>(
+    select: (key: Key, value: Value) => readonly [NewKey, NewValue],
+    options?: GroupOptions<Some<NewKey>>,
+  ): GroupedTable<Some<NewKey>, Some<NewValue>>;
+  /** Joins the rows with equal keys, or each row with that of its `foreignKey`. */
+  join<Row, Result>(
+    other: Table<Key, Row>,
+    join: (value: Value, row: Row, key: Key) => Result,
+  ): Table<Key, Some<Result>>;
+  join<RowKey, Row, Result>(
+    other: Table<RowKey, Row>,
+    join: (value: Value, row: Row, key: Key) => Result,
+    options: ForeignKeyOptions<Key, Value, RowKey, Result>,
+  ): StoredTable<Key, Some<Result>>;
+  /** Like `join`. A row without a partner is joined with null. */
+  leftJoin<Row, Result>(
+    other: Table<Key, Row>,
+    join: (value: Value, row: Row | null, key: Key) => Result,
+  ): Table<Key, Some<Result>>;
+  leftJoin<RowKey, Row, Result>(
+    other: Table<RowKey, Row>,
+    join: (value: Value, row: Row | null, key: Key) => Result,
+    options: ForeignKeyOptions<Key, Value, RowKey, Result>,
+  ): StoredTable<Key, Some<Result>>;
+  /** Like `leftJoin` by key, for the rows of both tables. */
+  outerJoin<Row, Result>(
+    other: Table<Key, Row>,
+    join: (value: Value | null, row: Row | null, key: Key) => Result,
+  ): Table<Key, Some<Result>>;
+  /** A record for each change. A deleted row has the value null. */
+  toStream(): Stream<Key, Value | null>;
+}
+
+/** A table with a store of its own, which queries can read. */
+export interface StoredTable<Key, Value> extends Table<Key, Value>, Queryable<Key, Value> {}
+
+export interface WindowedTable<Key, Value> extends Table<Windowed<Key>, Value> {
+  readonly name: string;
+  readonly isWindowed: true;
+}
+
+/** A row that changes is subtracted from its previous group and added to its new one. */
+export interface GroupedTable<Key, Value> {
+  count(store: string | StoreOptions<number>): StoredTable<Key, number>;
+  reduce(
+    add: (result: Value, value: Value) => Value,
+    subtract: (result: Value, value: Value) => Value | null,
+    store: string | StoreOptions<Value>,
+  ): StoredTable<Key, Value>;
+  aggregate<Result>(
+    initial: () => Result,
+    add: (key: Key, value: Value, result: Result) => Result,
+    subtract: (key: Key, value: Value, result: Result) => Result | null,
+    store: string | StoreOptions<Result>,
+  ): StoredTable<Key, Result>;
+}
+
+/** A table of which each instance has all rows. It follows its topic regardless of event time. */
+export interface GlobalTable<Key, Value> extends Queryable<Key, Value> {
+  readonly kind: 'globalTable';
+}

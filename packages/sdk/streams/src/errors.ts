@@ -1,0 +1,17 @@
+/** The errors of stream processing. */
+import { OttlaError } from '@ottla/base';
+
+/**
+ * - `invalidTopology`: the program describes something that cannot run.
+ * - `incompatibleTopology`: it does not fit the topics or the state in the cluster.
+ * - `recordFailed`: a record could not be processed; `cause` has the error.
+ * - `notHere`: this instance does not have the state now; see `locate`.
+ * - `stateInUse`: another instance uses the state directory or the application.
+ */
+export type StreamsErrorCode = 'invalidTopology' | 'incompatibleTopology' | 'recordFailed' | 'notHere' | 'stateInUse';
+
+export class StreamsError extends OttlaError<StreamsErrorCode> {}
+
+export function invalidTopology(message: string): StreamsError {
+  return new StreamsError('invalidTopology', message);
+}

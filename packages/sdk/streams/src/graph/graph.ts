@@ -1,0 +1,149 @@
+/** The graph of operators that the DSL builds, and what an operator can ask of its task. */
+import { shown } from '@ottla/client-core';
+import type { Codec, Header } from '../encoding/codec.ts';
+import { invalidTopology } from '../errors.ts';
+import type { Shelf } from '../state/storage.ts';
+import type { Store } from '../state/store.ts';
+
+/** Takes a record. For a change of a table, `old` is the previous value, if an operator has asked for it. */
+export type Receiver = (key: unknown, value: unknown, timestamp: number, old?: unknown) => void;
+
+export interface Node {
+  readonly label: string;
+  /** Makes the operator for one task. `forward` reaches all children. */
+  readonly create: (task: TaskContext, forward: Receiver) => Receiver;
+  readonly children: Node[];
+  /** Nodes that get only some records, through `receiverOf`. */
+  readonly sides: Node[];
+  /** Nodes whose state it reads, so that they must run in the same task. */
+  readonly reads: Node[];
+  readonly stores: StoreSpec[];
+  /** The topic to which it writes. */
+  sink?: TopicRef;
+}
+
+/** The name of an internal topic depends on the application. */
+export interface TopicRef {
+  readonly name: string;
+  readonly isInternal: boolean;
+  /** The wanted number, for an internal topic. */
+  readonly partitions?: number | undefined;
+  readonly dropsNullKeys?: boolean;
+}
+
+export interface Source {
+  readonly topic: TopicRef;
+  readonly node: Node;
+  readonly key: Codec;
+  readonly value: Codec;
+  readonly timestamp: ((value: unknown, record: { key: unknown; timestamp: number }) => unknown) | undefined;
+}
+
+export interface StoreSpec {
+  readonly name: string;
+  /** Everything that gives the entries their meaning. State with another shape cannot be used. */
+  readonly shape: string;
+  readonly key: Codec;
+  readonly value: Codec;
+  /** How queries find windows: by their fixed size, or in a timeline. */
+  readonly windows?: { readonly kind: 'fixed' | 'sliding' | 'session'; readonly sizeMs: number };
+  /** Of a store for processors. */
+  readonly ttlMs?: number | undefined;
+  /** The topic of a global table, and the codec of its values there. Such a store has no changelog. */
+  readonly global?: { readonly topic: string; readonly value: Codec };
+}
+
+/** A call of `mapAsync`. */
+export interface AsyncCall {
+  readonly node: Node;
+  readonly concurrency: number;
+  /** Calls with the same lane run one after another. */
+  readonly lane: string | undefined;
+  readonly start: () => unknown;
+  readonly finish: (result: unknown) => void;
+}
+
+export interface TaskContext {
+  readonly partition: number;
+  /** Those of the current input record. */
+  readonly headers: readonly Header[];
+  readonly counts: { late: number; dropped: number };
+  store(spec: StoreSpec): Store;
+  globalShelf(spec: StoreSpec): Shelf;
+  receiverOf(node: Node): Receiver;
+  /** A function that writes records to the topic. */
+  writerTo(
+    topic: TopicRef,
+    key: Codec,
+    value: Codec,
+  ): (key: unknown, value: unknown, timestamp: number, partition?: number) => void;
+  /**
+   * Passes on a result that time has made due. If it fails, it is the failed record. Otherwise each record that advances the time would
+   * fail in its place.
+   */
+  emitDue(receiver: Receiver, key: unknown, value: unknown, timestamp: number, old?: unknown): void;
+  onIdle(timeoutMs: number, close: () => void): void;
+  onTick(intervalMs: number, tick: (wallMs: number) => void): void;
+  defer(call: AsyncCall): void;
+}
+
+/** Records at a node. */
+export interface Flow {
+  readonly graph: Graph;
+  readonly node: Node;
+  readonly key: Codec;
+  /** Undefined after the values were mapped. */
+  readonly value: Codec | undefined;
+  /** Whether each record is in the partition of its key. */
+  readonly isPartitioned: boolean;
+}
+
+export class Graph {
+  /** Parents come before their children. */
+  readonly nodes: Node[] = [];
+  readonly sources: Source[] = [];
+  readonly stores: Map<string, StoreSpec> = new Map();
+  /** The codecs that write. */
+  readonly encoders: Set<Codec> = new Set();
+  hasAsyncCalls = false;
+
+  add(label: string, parents: readonly Node[], create: Node['create'] = (_task, forward) => forward): Node {
+    const node: Node = { label, create, children: [], sides: [], reads: [], stores: [] };
+    for (const parent of parents) parent.children.push(node);
+    this.nodes.push(node);
+    return node;
+  }
+
+  addSource(source: Omit<Source, 'node'>): Node {
+    const { name, isInternal } = source.topic;
+    if (isInternal && this.sources.some(({ topic }) => topic.isInternal && topic.name === name))
+      throw invalidTopology(`two operators need the internal topic ${name}; give one of them another name`);
+    const node = this.add('source', []);
+    this.sources.push({ ...source, node });
+    return node;
+  }
+
+  addStore(spec: StoreSpec): StoreSpec {
+    if (this.stores.has(spec.name))
+      throw invalidTopology(`two stores have the name ${spec.name}; give one of them another name`);
+    this.stores.set(spec.name, spec);
+    this.encoders.add(spec.key);
+    this.encoders.add(spec.value);
+    return spec;
+  }
+}
+
+/** Returns a name that can be part of the name of a topic. */
+export function checkedName(what: string, name: unknown): string {
+  if (typeof name === 'string' && /^[\w.-]{1,200}$/.test(name)) return name;
+  throw invalidTopology(
+    `the name of ${what} is ${shown(name)}; it must have 1 to 200 letters, digits, dots, hyphens or underscores`,
+  );
+}
+
+/** Returns a duration or count, or throws. */
+export function checkedNumber(name: string, value: unknown, least: number): number {
+  if (typeof value === 'number' && Number.isSafeInteger(value) && value >= least) return value;
+  const given = typeof value === 'number' ? value : shown(value);
+  throw invalidTopology(`${name} is ${given}; it must be an integer from ${least} on`);
+}

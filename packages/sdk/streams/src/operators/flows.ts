@@ -1,0 +1,77 @@
+/** Operators without state, and the topics between stages. */
+import { anyValue, type Codec } from '../encoding/codec.ts';
+import { checkedName, type Flow, type Graph, type Node, type Receiver, type TopicRef } from '../graph/graph.ts';
+
+/** The flow behind one more operator. */
+export function through(flow: Flow, label: string, create: Node['create'], changes: Partial<Flow> = {}): Flow {
+  const { graph, key, value, isPartitioned } = flow;
+  return { graph, key, value, isPartitioned, ...changes, node: graph.add(label, [flow.node], create) };
+}
+
+/** A flow of the records that the operator at `node` hands to `task.receiverOf(side.node)`. */
+export function sideOf(flow: Flow, node: Node, label: string): Flow {
+  const side = flow.graph.add(label, []);
+  node.sides.push(side);
+  return { ...flow, node: side };
+}
+
+export function sink(flow: Flow, topic: TopicRef, key: Codec, value: Codec): void {
+  const { node } = through(flow, 'sink', (task) => {
+    const write = task.writerTo(topic, key, value);
+    const dropsNullKeys = topic.dropsNullKeys === true;
+    return (recordKey, recordValue, timestamp) => {
+      if (recordKey === null && dropsNullKeys) task.counts.dropped += 1;
+      else write(recordKey, recordValue, timestamp);
+    };
+  });
+  node.sink = topic;
+  flow.graph.encoders.add(key).add(value);
+}
+
+/** The source of an internal topic. */
+export function internalSource(graph: Graph, topic: TopicRef, key: Codec, value: Codec = anyValue): Node {
+  checkedName('a repartition topic', topic.name);
+  graph.encoders.add(key).add(value);
+  return graph.addSource({ topic, key, value, timestamp: undefined });
+}
+
+/** Sends the records through an internal topic to the partitions of their keys. */
+export function repartition(flow: Flow, wanted: Omit<TopicRef, 'isInternal'>, key: Codec = flow.key): Flow {
+  const topic = { ...wanted, isInternal: true };
+  sink(flow, topic, key, anyValue);
+  return { ...flow, node: internalSource(flow.graph, topic, key), key, isPartitioned: true };
+}
+
+/** For operators that need all records of a key, and have no use for those without one. */
+export function byKey(flow: Flow, name: string): Flow {
+  return flow.isPartitioned ? flow : repartition(flow, { name, dropsNullKeys: true });
+}
+
+/** Offers late records to a side flow. Call it before `create` runs. */
+export class LateRecords {
+  #side: Node | undefined;
+
+  connect(flow: Flow, node: Node, listener: ((late: Flow) => void) | undefined): void {
+    if (listener === undefined) return;
+    const side = sideOf(flow, node, 'late');
+    this.#side = side.node;
+    listener(side);
+  }
+
+  receiverIn(task: Parameters<Node['create']>[0]): Receiver {
+    const side = this.#side && task.receiverOf(this.#side);
+    return (key, value, timestamp) => {
+      task.counts.late += 1;
+      side?.(key, value, timestamp);
+    };
+  }
+}
+
+/** Users' functions may return undefined. A promise would be stored or sent as an empty object. */
+export function resultOf(result: unknown): unknown {
+  if (result instanceof Promise) {
+    result.catch(() => undefined);
+    throw new TypeError('a function has returned a promise; only that of mapAsync may be asynchronous');
+  }
+  return result ?? null;
+}

@@ -1,0 +1,91 @@
+/** Runs a processor of the user. */
+import type { KeyRange, KeyValueStore, Processor, ProcessorContext } from '../dsl/processor.ts';
+import { anyKey, anyValue, type Codec } from '../encoding/codec.ts';
+import { entriesEnd, entryId, packedKeyOf } from '../encoding/ids.ts';
+import { invalidTopology } from '../errors.ts';
+import { checkedName, checkedNumber, type Flow, type Node, type StoreSpec } from '../graph/graph.ts';
+import { eventTime } from '../task/input.ts';
+import { repartition, resultOf, through } from './flows.ts';
+import { Rows } from './tables.ts';
+
+export function processed(flow: Flow, processor: Processor<unknown, unknown, unknown, unknown>): Flow {
+  const { graph } = flow;
+  const name = checkedName('a processor', processor.name);
+  const tickMs = processor.tick && checkedNumber('tickMs', processor.tickMs, 1);
+  const specs = (processor.stores ?? []).map((definition) => {
+    const spec = graph.stores.get(definition.name);
+    if (spec?.shape.startsWith('store') === true) return spec;
+    throw invalidTopology(`the stores of processor ${name} must come from the method store of its topology`);
+  });
+  const hasTime = processor.timer !== undefined || tickMs !== undefined;
+  const timers = hasTime
+    ? graph.addStore({ name: `${name}-timers`, shape: 'timers', key: flow.key, value: anyValue })
+    : undefined;
+  const input = flow.isPartitioned || (specs.length === 0 && !hasTime) ? flow : repartition(flow, { name });
+  const create: Node['create'] = (task, forward) => {
+    const clock = timers && task.store(timers);
+    const allRows = specs.map((spec) => ({ spec, rows: new Rows(task, spec, spec.ttlMs) }));
+    const stores = new Map(allRows.map(({ spec, rows }) => [spec.name, userStore(spec, rows, () => context.timestamp)]));
+    const timerStore = () => (processor.timer && clock) ?? fail(`processor ${name} has no function timer`);
+    const context: ProcessorContext<unknown, unknown, unknown> & { timestamp: number } = {
+      partition: task.partition,
+      timestamp: -1,
+      get headers() {
+        return task.headers;
+      },
+      store: (definition) =>
+        (stores.get(definition.name) ?? fail(`add ${definition.name} to the stores of processor ${name}`)) as never,
+      forward: (key, value, timestamp = context.timestamp) => forward(key ?? null, resultOf(value), eventTime(timestamp)),
+      setTimer: (key, atMs) => timerStore().schedule(eventTime(atMs), flow.key.pack(key)),
+      cancelTimer: (key, atMs) => timerStore().cancel(eventTime(atMs), flow.key.pack(key)),
+    };
+    const call = (timestamp: number, work: () => unknown): void => {
+      context.timestamp = timestamp;
+      resultOf(work());
+    };
+    const fire = (key: unknown, _value: unknown, atMs: number): void =>
+      call(atMs, () => processor.timer?.(key as object, context));
+    const fireDue = (): void =>
+      clock?.takeDue((packedKey, { timestamp }) => task.emitDue(fire, flow.key.unpack(packedKey), null, timestamp));
+    if (clock !== undefined && tickMs !== undefined)
+      task.onTick(tickMs, (wallMs) => {
+        call(clock.timeMs < 0 ? wallMs : clock.timeMs, () => processor.tick?.(wallMs, context));
+        fireDue();
+      });
+    return (key, value, timestamp) => {
+      // Timers before the record see the state without it.
+      clock?.observe(timestamp);
+      fireDue();
+      for (const { rows } of allRows) rows.observe(timestamp);
+      call(timestamp, () => processor.record(key, value, context));
+      fireDue();
+    };
+  };
+  const keys = processor.keepsKeys === true ? {} : { key: anyKey, isPartitioned: false };
+  const result = through(input, `process ${name}`, create, { ...keys, value: undefined });
+  result.node.stores.push(...specs, ...(timers === undefined ? [] : [timers]));
+  return result;
+}
+
+/** The first id of a range, and the one behind its last. */
+export function idsOf(key: Codec, { from, to }: KeyRange<unknown>): [string, string] {
+  return [from === undefined ? '' : entryId(key.pack(from)), to === undefined ? entriesEnd : `${entryId(key.pack(to))}\0`];
+}
+
+function userStore(spec: StoreSpec, rows: Rows, timestamp: () => number): KeyValueStore<unknown, unknown> {
+  const idOf = (key: unknown): string =>
+    key === null || key === undefined ? fail(`a key for store ${spec.name} is ${String(key)}`) : rows.idOf(key);
+  return {
+    get: (key) => rows.store.get(idOf(key))?.value,
+    put: (key, value) => rows.set(idOf(key), resultOf(value), timestamp(), false),
+    delete: (key) => rows.store.delete(idOf(key)),
+    *range(range = {}) {
+      for (const { id, value } of rows.store.scan(...idsOf(spec.key, range)))
+        yield [spec.key.unpack(packedKeyOf(id)), value];
+    },
+  };
+}
+
+function fail(message: string): never {
+  throw new TypeError(message);
+}

@@ -1,0 +1,236 @@
+/** Joins of a stream with another stream, with a table, and with a global table. */
+import { anyValue, type Codec, partitionsAlike } from '../encoding/codec.ts';
+import { entryId, sizedId, timeChars, timeId } from '../encoding/ids.ts';
+import { invalidTopology } from '../errors.ts';
+import type { Flow, Node, Receiver, StoreSpec, TaskContext } from '../graph/graph.ts';
+import { segmentMsMin } from '../limits.ts';
+import type { Store } from '../state/store.ts';
+import { Timeline } from '../state/timeline.ts';
+import { LateRecords, repartition, resultOf, through } from './flows.ts';
+import type { Changes } from './tables.ts';
+
+export type JoinKind = 'inner' | 'left' | 'outer';
+export type Joiner = (left: unknown, right: unknown, key: unknown) => unknown;
+
+export interface Joining {
+  readonly kind: JoinKind;
+  readonly name: string;
+  readonly join: Joiner;
+  readonly graceMs: number;
+  readonly idleTimeoutMs: number | undefined;
+  readonly late: ((late: Flow) => void) | undefined;
+}
+
+/** A right record joins if its time is from `beforeMs` before to `afterMs` after that of the left record. */
+export interface JoinWindow {
+  readonly beforeMs: number;
+  readonly afterMs: number;
+}
+
+/**
+ * One store has the records of both sides, with the side before the key. A record of an outer side without a partner is also in the queue
+ * of the store, until a partner comes or its window closes.
+ */
+export function joinStreams(left: Flow, right: Flow, joining: Joining, window: JoinWindow): Flow {
+  const { kind, name, join, graceMs, idleTimeoutMs } = joining;
+  const { graph } = left;
+  const key = left.isPartitioned || !right.isPartitioned ? left.key : right.key;
+  const shape = `${kind} join of streams, ${window.beforeMs} ms before to ${window.afterMs} ms after`;
+  const spec = graph.addStore({ name, shape: `${shape}, ${graceMs} ms grace`, key, value: anyValue });
+  const sides = [
+    { tag: 'l', other: 'r', backMs: window.beforeMs, aheadMs: window.afterMs, isOuter: kind !== 'inner' },
+    { tag: 'r', other: 'l', backMs: window.afterMs, aheadMs: window.beforeMs, isOuter: kind === 'outer' },
+  ] as const;
+  const spanMs = window.beforeMs + window.afterMs;
+  const nodes = sides.map(({ tag, other, backMs, aheadMs, isOuter }, index) => {
+    const input = keyedBy(index === 0 ? left : right, key, `${name}-${index === 0 ? 'left' : 'right'}`);
+    const lateRecords = new LateRecords();
+    const pair: Joiner = index === 0 ? join : (own, partner, recordKey) => join(partner, own, recordKey);
+    const partnerIsOuter = sides[1 - index]?.isOuter === true;
+    const { node } = through(input, `${name}: ${shape}`, (task, forward) => {
+      const store = task.store(spec);
+      const timeline = new Timeline(store, Math.max(2 * spanMs, segmentMsMin));
+      const late = lateRecords.receiverIn(task);
+      const close = missCloser({ task, store, timeline, forward }, key, join, spanMs + graceMs);
+      if (idleTimeoutMs !== undefined && index === 0)
+        task.onIdle(idleTimeoutMs, () => {
+          const previousMs = store.timeMs;
+          store.advance(store.recordTimeMs + Math.max(backMs, aheadMs) + graceMs + 1);
+          close(previousMs);
+        });
+      return (recordKey, value, timestamp) => {
+        if (recordKey === null || value === null) {
+          if (isOuter && value !== null) forward(null, resultOf(pair(value, null, null)), timestamp);
+          else task.counts.dropped += 1;
+          return;
+        }
+        const previousMs = store.timeMs;
+        store.observe(timestamp);
+        close(previousMs);
+        if (timestamp + aheadMs + graceMs < store.timeMs) late(recordKey, value, timestamp);
+        const packedKey = key.pack(recordKey);
+        const oldestMs = store.timeMs - spanMs - graceMs;
+        const id = timeline.idOf(tag + packedKey, timestamp) + store.nextSuffix();
+        if (timestamp >= oldestMs) store.put(id, value, timestamp);
+        const partners = timeline.between(other + packedKey, Math.max(timestamp - backMs, oldestMs), timestamp + aheadMs);
+        for (const partner of partners) {
+          if (partnerIsOuter) store.cancel(partner.timestamp + backMs + graceMs + 1, partner.id);
+          forward(recordKey, resultOf(pair(value, partner.value, recordKey)), Math.max(timestamp, partner.timestamp));
+        }
+        if (!isOuter || partners.length > 0) return;
+        const dueMs = timestamp + aheadMs + graceMs + 1;
+        if (dueMs > store.timeMs) store.schedule(dueMs, id);
+        else forward(recordKey, resultOf(pair(value, null, recordKey)), timestamp);
+      };
+    });
+    node.stores.push(spec);
+    return { node, input, lateRecords };
+  });
+  const joined = graph.add('joined', nodes.map(({ node }) => node));
+  if (joining.late !== undefined) {
+    const lateNodes: Node[] = [];
+    for (const { node, input, lateRecords } of nodes) lateRecords.connect(input, node, (side) => lateNodes.push(side.node));
+    joining.late({ graph, node: graph.add('merge', lateNodes), key, value: undefined, isPartitioned: true });
+  }
+  return { graph, node: joined, key, value: undefined, isPartitioned: true };
+}
+
+interface JoinParts {
+  readonly task: TaskContext;
+  readonly store: Store;
+  readonly timeline: Timeline;
+  readonly forward: Receiver;
+}
+
+/** Emits the records whose windows have closed without a partner, and deletes those that no record can join any more. */
+function missCloser(parts: JoinParts, key: Codec, join: Joiner, keptMs: number): (previousMs: number) => void {
+  const { task, store, timeline, forward } = parts;
+  const receivers: Record<string, Receiver> = {
+    l: (recordKey, value, timestamp) => forward(recordKey, resultOf(join(value, null, recordKey)), timestamp),
+    r: (recordKey, value, timestamp) => forward(recordKey, resultOf(join(null, value, recordKey)), timestamp),
+  };
+  const emit = (id: string): void => {
+    const entry = store.get(id);
+    const receiver = receivers[id.charAt(timeChars + 2)];
+    if (entry === undefined || receiver === undefined) return;
+    task.emitDue(receiver, key.unpack(id.slice(timeChars + 3, -2 * timeChars)), entry.value, entry.timestamp);
+  };
+  return (previousMs) => {
+    store.takeDue(emit);
+    timeline.expire(previousMs - keptMs, store.timeMs - keptMs);
+  };
+}
+
+/** Each record meets the current row of its key. */
+export function joinTable(stream: Flow, table: Changes, joining: Joining): Flow {
+  if (table.origins.some(({ windows }) => windows !== undefined))
+    throw invalidTopology('a stream cannot join a table of windows; call toStream and toTable on it first');
+  const input = keyedBy(stream, table.key, joining.name);
+  if (joining.graceMs > 0) return joinTableHistory(input, table, joining);
+  const create: Node['create'] = (task, forward) => {
+    const read = table.readerIn(task);
+    return lookUp(task, forward, joining, (key) => (key === null ? undefined : (read(key)?.value ?? null)));
+  };
+  const result = through(input, `${joining.kind} join with a table`, create, { value: undefined });
+  result.node.reads.push(table.node);
+  return result;
+}
+
+export function joinGlobal(
+  stream: Flow,
+  spec: StoreSpec,
+  joining: Pick<Joining, 'kind' | 'join'>,
+  keyOf: (key: unknown, value: unknown) => unknown,
+): Flow {
+  const create: Node['create'] = (task, forward) => {
+    const shelf = task.globalShelf(spec);
+    return lookUp(task, forward, joining, (key, value) => {
+      const wanted = resultOf(keyOf(key, value));
+      if (wanted === null) return undefined;
+      const stored = shelf.get(entryId(spec.key.pack(wanted)));
+      return stored === undefined ? null : spec.value.unpack(stored.slice(timeChars));
+    });
+  };
+  return through(stream, `${joining.kind} join with ${spec.name}`, create, { value: undefined });
+}
+
+/** `find` returns null if there is no row, and undefined if the record has no key for one. */
+function lookUp(
+  task: TaskContext,
+  forward: Receiver,
+  { kind, join }: Pick<Joining, 'kind' | 'join'>,
+  find: (key: unknown, value: unknown, timestamp: number) => unknown,
+): Receiver {
+  return (key, value, timestamp) => {
+    const row = value === null ? undefined : find(key, value, timestamp);
+    if (value === null || (row === undefined && kind === 'inner')) task.counts.dropped += 1;
+    else if (row !== null || kind === 'left') forward(key, resultOf(join(value, row ?? null, key)), timestamp);
+  };
+}
+
+/**
+ * Each record waits for the grace, and then meets the row that was valid at its time (S9). The store has the waiting records in its
+ * queue, and the versions of each row as entries. A version is deleted when a newer one is older than the grace.
+ */
+function joinTableHistory(stream: Flow, table: Changes, joining: Joining): Flow {
+  const { name, graceMs, idleTimeoutMs } = joining;
+  const { graph, key } = stream;
+  const shape = `join with a table, ${graceMs} ms grace`;
+  const spec = graph.addStore({ name, shape, key, value: anyValue });
+  const lateRecords = new LateRecords();
+  const partsIn = (task: TaskContext, forward: Receiver): { store: Store; meet: Receiver; release: () => void } => {
+    const store = task.store(spec);
+    const versions = (prefix: string, timeMs: number) => store.list(prefix, prefix + timeId(timeMs + 1));
+    const meet = lookUp(task, forward, joining, (recordKey, _value, timestamp) => {
+      if (recordKey === null) return undefined;
+      return (versions(entryId(sizedId(key.pack(recordKey))), timestamp).at(-1)?.value as unknown[] | undefined)?.[0] ?? null;
+    });
+    const handle: Parameters<Store['takeDue']>[0] = (item, { value, timestamp: dueMs }) => {
+      const timeMs = dueMs - graceMs - 1;
+      if (item.startsWith('r')) {
+        task.emitDue(meet, key.unpack(item.slice(1 + timeChars)), value, timeMs);
+        return;
+      }
+      const outdated = versions(item.slice(1), timeMs);
+      if ((outdated.at(-1)?.value as unknown[] | undefined)?.[0] !== null) outdated.pop();
+      for (const { id } of outdated) store.delete(id);
+    };
+    return { store, meet, release: () => store.takeDue(handle) };
+  };
+  const rows = through(table, `${name}: versions`, (task, forward) => {
+    const { store, release } = partsIn(task, forward);
+    return (rowKey, value, timestamp) => {
+      const prefix = entryId(sizedId(key.pack(rowKey)));
+      store.put(prefix + timeId(timestamp), [value], timestamp);
+      store.schedule(timestamp + graceMs + 1, `v${prefix}`);
+      store.observe(timestamp);
+      release();
+    };
+  });
+  const records = through(stream, `${name}: ${shape}`, (task, forward) => {
+    const { store, meet, release } = partsIn(task, forward);
+    const late = lateRecords.receiverIn(task);
+    if (idleTimeoutMs !== undefined)
+      task.onIdle(idleTimeoutMs, () => {
+        store.advance(store.recordTimeMs + graceMs + 1);
+        release();
+      });
+    return (recordKey, value, timestamp) => {
+      if (recordKey === null || value === null) meet(recordKey, value, timestamp);
+      else if (timestamp + graceMs < store.timeMs) late(recordKey, value, timestamp);
+      else {
+        store.schedule(timestamp + graceMs + 1, `r${store.nextSuffix()}${key.pack(recordKey)}`, value);
+        store.observe(timestamp);
+        release();
+      }
+    };
+  });
+  for (const { node } of [rows, records]) node.stores.push(spec);
+  lateRecords.connect(stream, records.node, joining.late);
+  return { ...records, node: graph.add('joined', [rows.node, records.node]), value: undefined };
+}
+
+/** The flow in the partitions that this codec gives to its keys. */
+function keyedBy(flow: Flow, key: Codec, name: string): Flow {
+  return flow.isPartitioned && partitionsAlike(flow.key, key) ? { ...flow, key } : repartition(flow, { name }, key);
+}

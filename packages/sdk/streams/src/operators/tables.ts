@@ -1,0 +1,209 @@
+/** Tables: flows of changes whose current rows can be read. Here are those with a store, and their views without one. */
+import { anyKey, anyValue, type Codec } from '../encoding/codec.ts';
+import { entryId, packedKeyOf } from '../encoding/ids.ts';
+import type { Flow, Node, Receiver, StoreSpec, TaskContext } from '../graph/graph.ts';
+import type { Store, Timed } from '../state/store.ts';
+import { byKey, repartition, resultOf, through } from './flows.ts';
+
+export type RowReader = (key: unknown) => Timed | undefined;
+
+export interface Changes extends Flow {
+  /** The stores from which the rows are computed. */
+  readonly origins: readonly StoreSpec[];
+  readonly readerIn: (task: TaskContext) => RowReader;
+  /** Asks for the previous value with each change. */
+  readonly needOld: () => void;
+}
+
+/** The options of a store, checked. */
+export interface Storing {
+  readonly name: string;
+  readonly value: Codec | undefined;
+  readonly ttlMs: number | undefined;
+}
+
+/** `current` is undefined for the first record. */
+export type Adder = (key: unknown, value: unknown, current: unknown) => unknown;
+
+/** The rows of a table in one task. */
+export class Rows {
+  readonly store: Store;
+  readonly #key: Codec;
+  readonly #ttlMs: number | undefined;
+  readonly #expire: (id: string) => void;
+
+  constructor(task: TaskContext, spec: StoreSpec, ttlMs: number | undefined, expired?: Receiver) {
+    const store = task.store(spec);
+    this.store = store;
+    this.#key = spec.key;
+    this.#ttlMs = ttlMs;
+    this.#expire = (id) => {
+      const row = store.get(id);
+      if (row === undefined) return;
+      const dueMs = row.timestamp + (ttlMs ?? 0);
+      if (dueMs > store.timeMs) {
+        store.schedule(dueMs, id);
+        return;
+      }
+      const old = row.value;
+      store.delete(id);
+      if (expired !== undefined) task.emitDue(expired, spec.key.unpack(packedKeyOf(id)), null, dueMs, old);
+    };
+  }
+
+  idOf(key: unknown): string {
+    return entryId(this.#key.pack(key));
+  }
+
+  /** Removes the rows that have expired at the time of a record. */
+  observe(timestamp: number): void {
+    if (this.#ttlMs === undefined) return;
+    this.store.observe(timestamp);
+    this.store.takeDue(this.#expire);
+  }
+
+  /** Null deletes the row. `isOwn`: nobody else has the object. */
+  set(id: string, value: unknown, timestamp: number, isOwn: boolean): void {
+    // A row has one item in the queue, which is moved when it is due.
+    if (this.#ttlMs !== undefined && value !== null && this.store.get(id) === undefined)
+      this.store.schedule(timestamp + this.#ttlMs, id);
+    if (value === null) this.store.delete(id);
+    else if (isOwn) this.store.keep(id, value, timestamp);
+    else this.store.put(id, value, timestamp);
+  }
+}
+
+/** What the operator of a stored table gets. */
+interface Writing {
+  readonly task: TaskContext;
+  readonly rows: Rows;
+  readonly forward: Receiver;
+  readonly sendsOld: boolean;
+}
+
+/** A table whose operator writes its rows to a store. */
+export function storedTable(flow: Flow, kind: string, storing: Storing, create: (writing: Writing) => Receiver): Changes {
+  const { name, ttlMs, value = anyValue } = storing;
+  const shape = `${kind}${ttlMs === undefined ? '' : ' with expiry'}`;
+  const spec = flow.graph.addStore({ name, shape, key: flow.key, value });
+  let sendsOld = false;
+  const result = through(flow, `${kind} ${name}`, (task, forward) =>
+    create({ task, forward, sendsOld, rows: new Rows(task, spec, ttlMs, forward) }),
+  );
+  result.node.stores.push(spec);
+  return {
+    ...result,
+    value: storing.value,
+    origins: [spec],
+    needOld: () => {
+      sendsOld = true;
+    },
+    readerIn: (task) => {
+      const store = task.store(spec);
+      return (key) => store.get(entryId(spec.key.pack(key)));
+    },
+  };
+}
+
+/** The last value of each key. */
+export function latest(flow: Flow, storing: Storing): Changes {
+  const table = storedTable(byKey(flow, storing.name), 'table', storing, ({ task, rows, forward, sendsOld }) => {
+    return (key, value, timestamp) => {
+      if (key === null) {
+        task.counts.dropped += 1;
+        return;
+      }
+      rows.observe(timestamp);
+      const id = rows.idOf(key);
+      const old = sendsOld ? (rows.store.get(id)?.value ?? null) : null;
+      rows.set(id, value, timestamp, false);
+      forward(key, value, timestamp, old);
+    };
+  });
+  return { ...table, value: storing.value ?? flow.value };
+}
+
+export function aggregated(flow: Flow, kind: string, storing: Storing, add: Adder): Changes {
+  return storedTable(byKey(flow, storing.name), kind, storing, ({ task, rows, forward, sendsOld }) => {
+    const { store } = rows;
+    return (key, value, timestamp) => {
+      if (key === null || value === null) {
+        task.counts.dropped += 1;
+        return;
+      }
+      rows.observe(timestamp);
+      const id = rows.idOf(key);
+      const row = store.get(id);
+      const time = row === undefined || row.timestamp < timestamp ? timestamp : row.timestamp;
+      const old = sendsOld && row !== undefined ? store.copy(row.value) : null;
+      const result = resultOf(add(key, value, row?.value));
+      rows.set(id, result, time, result !== value);
+      forward(key, result, time, old);
+    };
+  });
+}
+
+/** A flow of `[new value, old value]` by group. A row that stays in its group is one record, so no total lacks it (S8). */
+export function regrouped(table: Changes, select: (key: unknown, value: unknown) => unknown, key: Codec = anyKey): Flow {
+  table.needOld();
+  const pairOf = (rowKey: unknown, value: unknown): readonly [unknown, unknown] | undefined => {
+    if (value === null || value === undefined) return undefined;
+    const [group = null, member = null] = resultOf(select(rowKey, value)) as readonly unknown[];
+    return group === null || member === null ? undefined : [group, member];
+  };
+  const create: Node['create'] = (_task, forward) => (rowKey, value, timestamp, old) => {
+    const [next, previous] = [pairOf(rowKey, value), pairOf(rowKey, old)];
+    if (next !== undefined && previous !== undefined && key.pack(next[0]) === key.pack(previous[0])) {
+      forward(next[0], [next[1], previous[1]], timestamp);
+      return;
+    }
+    if (previous !== undefined) forward(previous[0], [null, previous[1]], timestamp);
+    if (next !== undefined) forward(next[0], [next[1], null], timestamp);
+  };
+  return through(table, 'groupBy', create, { key, value: undefined, isPartitioned: false });
+}
+
+/** Aggregates the records of `regrouped`. */
+export function reaggregated(flow: Flow, kind: string, storing: Storing, steps: { add: Adder; subtract: Adder }): Changes {
+  const input = repartition(flow, { name: storing.name });
+  return storedTable(input, `${kind} of a table`, storing, ({ rows, forward, sendsOld }) => (key, pair, timestamp) => {
+    const [added, removed] = pair as readonly [unknown, unknown];
+    const id = rows.idOf(key);
+    const row = rows.store.get(id);
+    const time = Math.max(timestamp, row?.timestamp ?? -1);
+    let result = row?.value ?? null;
+    const old = sendsOld ? rows.store.copy(result) : null;
+    if (removed !== null && result !== null) result = resultOf(steps.subtract(key, removed, result));
+    if (added !== null) result = resultOf(steps.add(key, added, result ?? undefined));
+    rows.set(id, result, time, true);
+    forward(key, result, time, old);
+  });
+}
+
+/** Maps each row, where null removes it. With `isFilter`, a row that was absent and stays so causes no change. */
+export function mappedRows(table: Changes, map: (key: unknown, value: unknown) => unknown, isFilter: boolean): Changes {
+  let sendsOld = isFilter;
+  if (isFilter) table.needOld();
+  const apply = (key: unknown, value: unknown): unknown =>
+    value === null || value === undefined ? null : resultOf(map(key, value));
+  const create: Node['create'] = (_task, forward) => (key, value, timestamp, old) => {
+    const [next, previous] = [apply(key, value), sendsOld ? apply(key, old) : null];
+    if (!isFilter || next !== null || previous !== null) forward(key, next, timestamp, previous);
+  };
+  return {
+    ...through(table, isFilter ? 'filter' : 'mapValues', create, isFilter ? {} : { value: undefined }),
+    origins: table.origins,
+    needOld: () => {
+      sendsOld = true;
+      table.needOld();
+    },
+    readerIn: (task) => {
+      const read = table.readerIn(task);
+      return (key) => {
+        const row = read(key);
+        const value = apply(key, row?.value);
+        return row === undefined || value === null ? undefined : { value, timestamp: row.timestamp };
+      };
+    },
+  };
+}

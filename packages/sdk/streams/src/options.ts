@@ -1,0 +1,122 @@
+/** The options of an application. */
+import {
+  type ClientOptions,
+  clientOptionNames,
+  InvalidOptionError,
+  integerOption,
+  type KnownOptions,
+  resolveClientOptions,
+  shown,
+  textArgument,
+  wordArgument,
+} from '@ottla/client-core';
+import type { CompressionType } from '@ottla/producer';
+import type { ErrorPolicy } from './task/task.ts';
+
+export interface StreamsOptions extends ClientOptions {
+  /** The same for all instances. It is the name of their consumer group, and begins the names of their internal topics. */
+  readonly applicationId: string;
+  /** `atLeastOnce` uses no transactions, so a crash may repeat records, also in the state. Default: `exactlyOnce`. */
+  readonly guarantee?: 'exactlyOnce' | 'atLeastOnce';
+  /** A directory of this instance alone. State is then on disk, and a restart replays only its tail. Default: state is in memory. */
+  readonly stateDirectory?: string;
+  /** The memory for cached objects in front of all stores, roughly. Default: 33 554 432. */
+  readonly cacheBytes?: number;
+  /** The time from a record to the commit that makes its results visible. Default: 100. */
+  readonly commitIntervalMs?: number;
+  /**
+   * What happens to a record whose decoding, function or encoding throws: `'stop'`, `'skip'` or `{ deadLetterTopic }`. With the last two,
+   * its changes of state and its results are taken back. Default: `'stop'`.
+   */
+  readonly onError?: ErrorPolicy;
+  /** The number of other instances that keep a copy of each store, so that they take over quickly. Default: 0. */
+  readonly standbys?: number;
+  /** How other instances reach this one, for example its URL. `locate` returns it. Default: none. */
+  readonly address?: string;
+  /** Names of stores and repartition topics that an earlier topology had, and whose contents may be abandoned. Default: none. */
+  readonly retired?: readonly string[];
+  /** Where a new application begins to read. Default: `earliest`. */
+  readonly autoOffsetReset?: 'earliest' | 'latest';
+  /** Makes the instance a static member, which keeps its tasks over a restart within the session timeout. Default: none. */
+  readonly groupInstanceId?: string;
+  /** The tasks of a silent instance move after this time. Default: 10 000. */
+  readonly sessionTimeoutMs?: number;
+  /** The open transaction of a killed instance blocks readers for this time. Default: 10 000. */
+  readonly transactionTimeoutMs?: number;
+  /** Of internal topics. Default: that of the cluster. */
+  readonly replicationFactor?: number;
+  /** Of all written records. Default: `none`. */
+  readonly compressionType?: CompressionType;
+  /** The maximum size of a written record or an entry of a store, in bytes. Default: 1 048 576. */
+  readonly maxRequestSize?: number;
+}
+
+type Defaulted = Required<Omit<StreamsOptions, keyof ClientOptions | OptionalNames>>;
+type OptionalNames = 'stateDirectory' | 'address' | 'groupInstanceId' | 'replicationFactor';
+
+/** All options with their effective values. */
+export interface StreamsSettings extends Defaulted, Pick<StreamsOptions, OptionalNames> {
+  /** For each client of the instance. */
+  readonly client: ClientOptions;
+}
+
+export const streamsOptionNames: KnownOptions<StreamsOptions> = {
+  event: 'streams.option.unknown',
+  of: 'new Streams',
+  names: {
+    ...clientOptionNames.names,
+    ...{ applicationId: true, guarantee: true, stateDirectory: true, cacheBytes: true, commitIntervalMs: true },
+    ...{ onError: true, standbys: true, address: true, retired: true, autoOffsetReset: true, groupInstanceId: true },
+    ...{ sessionTimeoutMs: true, transactionTimeoutMs: true, replicationFactor: true, compressionType: true },
+    maxRequestSize: true,
+  },
+  renamed: {
+    ...clientOptionNames.renamed,
+    groupId: 'applicationId',
+    stateDir: 'stateDirectory',
+    processingGuarantee: 'guarantee',
+    numStandbyReplicas: 'standbys',
+    applicationServer: 'address',
+  },
+  advice: clientOptionNames.advice,
+};
+
+/** Sets the defaults and checks all options. Throws an `InvalidOptionError`. */
+export function resolveStreamsOptions(options: StreamsOptions): StreamsSettings {
+  resolveClientOptions(options);
+  const applicationId = textArgument('applicationId', options.applicationId);
+  if (!/^[\w.-]{1,100}$/.test(applicationId))
+    throw new InvalidOptionError(
+      `applicationId is ${shown(applicationId)}; it must have at most 100 letters, digits, dots, hyphens or underscores`,
+    );
+  for (const name of ['stateDirectory', 'address', 'groupInstanceId'] as const)
+    if (options[name] !== undefined) textArgument(name, options[name]);
+  if (options.replicationFactor !== undefined) integerOption('replicationFactor', options.replicationFactor, 1);
+  const transactionTimeoutMs = integerOption('transactionTimeoutMs', options.transactionTimeoutMs ?? 10_000, 2);
+  return {
+    ...options,
+    client: clientOptionsOf(options),
+    guarantee: wordArgument('guarantee', options.guarantee ?? 'exactlyOnce', ['exactlyOnce', 'atLeastOnce']),
+    cacheBytes: integerOption('cacheBytes', options.cacheBytes ?? 33_554_432, 0, Number.MAX_SAFE_INTEGER),
+    commitIntervalMs: integerOption('commitIntervalMs', options.commitIntervalMs ?? 100, 0, transactionTimeoutMs >> 1),
+    onError: checkedPolicy(options.onError),
+    standbys: integerOption('standbys', options.standbys ?? 0, 0),
+    retired: [options.retired ?? []].flat(),
+    autoOffsetReset: wordArgument('autoOffsetReset', options.autoOffsetReset ?? 'earliest', ['earliest', 'latest']),
+    sessionTimeoutMs: integerOption('sessionTimeoutMs', options.sessionTimeoutMs ?? 10_000, 1),
+    transactionTimeoutMs,
+    compressionType: options.compressionType ?? 'none',
+    maxRequestSize: integerOption('maxRequestSize', options.maxRequestSize ?? 1_048_576, 1_024, 33_554_432),
+  };
+}
+
+export function checkedPolicy(policy: unknown = 'stop'): ErrorPolicy {
+  if (policy === 'stop' || policy === 'skip') return policy;
+  const { deadLetterTopic } = Object(policy) as { deadLetterTopic?: unknown };
+  if (typeof deadLetterTopic === 'string' && deadLetterTopic !== '') return { deadLetterTopic };
+  throw new InvalidOptionError(`onError is ${shown(policy)}; it must be 'stop', 'skip' or { deadLetterTopic: 'name' }`);
+}
+
+function clientOptionsOf(options: ClientOptions): ClientOptions {
+  return Object.fromEntries(Object.entries(options).filter(([name]) => Object.hasOwn(clientOptionNames.names, name)));
+}

@@ -1,0 +1,202 @@
+/** Runs a topology without a cluster. */
+import { partitionOfKey } from '@ottla/client-core';
+import { topicOf } from './dsl/checks.ts';
+import type { InputTopic, OutputTopic } from './dsl/options.ts';
+import type { Queryable } from './dsl/processor.ts';
+import { graphOf, type Topology } from './dsl/topology.ts';
+import type { WindowedTable } from './dsl/types.ts';
+import type { Header } from './encoding/codec.ts';
+import { invalidTopology } from './errors.ts';
+import { checkedNumber, type StoreSpec } from './graph/graph.ts';
+import { Plan } from './graph/plan.ts';
+import { checkedPolicy } from './options.ts';
+import { memoryStorage, type Shelf } from './state/storage.ts';
+import { specOf, type View, viewOf, type WindowView } from './state/views.ts';
+import { CallRunner } from './task/call-runner.ts';
+import { globalChange } from './task/global-rows.ts';
+import type { InputRecord } from './task/input.ts';
+import { type Counts, type ErrorPolicy, type OutputRecord, Task, type TaskSetup } from './task/task.ts';
+
+export interface TestDriverOptions {
+  /** The partitions of each topic. Default: 1. */
+  readonly partitions?: number;
+  /** Default: `stop`, so that `write` throws. */
+  readonly onError?: ErrorPolicy;
+  /** The wall-clock time at the start, which is also the default timestamp of records. Default: 0. */
+  readonly wallMs?: number;
+}
+
+/** A record that the topology has written. */
+export interface TestRecord<Key, Value> {
+  readonly key: Key;
+  readonly value: Value;
+  readonly timestamp: number;
+  readonly partition: number;
+  readonly headers: readonly Header[];
+}
+
+type Written = InputRecord & { readonly partition: number };
+
+/**
+ * The same tasks as on a cluster, with topics in memory and a clock that you move. Each record is processed completely and committed
+ * before `write` returns. Cached objects are dropped then, so a value that does not survive its store fails here too.
+ */
+export class TestDriver {
+  /** Processed, late, dropped and failed records. */
+  readonly counts: Readonly<Counts>;
+  readonly #setup: TaskSetup;
+  readonly #partitions: number;
+  readonly #taskCounts: readonly number[];
+  readonly #calls = new CallRunner();
+  readonly #unread = new Map<string, Written[]>();
+  readonly #endOffsets = new Map<string, number>();
+  #tasks: Task[] = [];
+  #wallMs: number;
+  #lastWriteMs: number;
+
+  constructor(topology: Topology, options: TestDriverOptions = {}) {
+    const storage = memoryStorage('test');
+    const counts = { processed: 0, late: 0, dropped: 0, failed: 0 };
+    this.counts = counts;
+    this.#setup = {
+      plan: new Plan(graphOf(topology), 'test'),
+      onError: checkedPolicy(options.onError),
+      recordBytesMax: 2 ** 20,
+      counts,
+      shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
+      skipped: () => undefined,
+    };
+    this.#partitions = checkedNumber('partitions', options.partitions ?? 1, 1);
+    this.#taskCounts = this.#setup.plan.taskCounts(() => this.#partitions);
+    this.#wallMs = options.wallMs ?? 0;
+    this.#lastWriteMs = this.#wallMs;
+    this.restart();
+  }
+
+  /** Processes a record. With `mapAsync`, await `settle` before you read the results. */
+  write<Key = string, Value = string>(
+    topic: string | OutputTopic<Key, Value>,
+    record: {
+      readonly key?: NoInfer<Key> | null;
+      readonly value: NoInfer<Value> | null;
+      readonly timestamp?: number;
+      readonly partition?: number;
+      readonly headers?: Readonly<Record<string, string | Uint8Array | null>>;
+    },
+  ): void {
+    const { name, ...codecs } = topicOf(topic);
+    const { plan } = this.#setup;
+    const inputs = [...plan.inputs('external'), ...plan.globals.map((spec) => spec.name)];
+    if (!inputs.includes(name)) throw invalidTopology(`the topology does not read ${name}; it reads ${inputs.join(', ')}`);
+    const { key = null, value, headers = {}, ...rest } = record;
+    const own = Object.entries(headers).map(([header, data]) => headerOf(header, data));
+    this.#lastWriteMs = this.#wallMs;
+    const bytes = {
+      key: key === null ? null : codecs.key.encode(key, own),
+      value: value === null ? null : codecs.value.encode(value, own),
+    };
+    this.#deliver({ ...rest, ...bytes, topic: name, headers: own.map((header) => [header.key, header.value]) }, false);
+    this.#run();
+  }
+
+  /** The records that the topology has written to a topic since the last call. */
+  read<Key = string | null, Value = string | null>(topic: string | InputTopic<Key, Value>): TestRecord<Key, Value>[] {
+    const codecs = topicOf(topic);
+    return (this.#unread.get(codecs.name)?.splice(0) ?? []).map(({ key, value, timestamp, partition, headers }) => ({
+      key: codecs.key.decode(key, headers) as Key,
+      value: codecs.value.decode(value, headers) as Value,
+      ...{ timestamp, partition, headers },
+    }));
+  }
+
+  /** Waits for the calls of `mapAsync`, and processes their results. */
+  async settle(): Promise<void> {
+    while (this.#tasks.some(({ calls }) => calls.length > 0)) {
+      await this.#calls.ended();
+      this.#run();
+    }
+  }
+
+  /** Lets wall-clock time pass, for ticks and idle timeouts. */
+  advanceTime(delayMs: number): void {
+    this.#wallMs += delayMs;
+    for (const task of this.#tasks) {
+      task.tick(this.#wallMs);
+      task.idle(this.#wallMs - this.#lastWriteMs);
+      this.#run();
+    }
+  }
+
+  /** Forgets everything but the committed state, as a new process does. */
+  restart(): void {
+    this.#tasks = this.#setup.plan.stages.flatMap((stage) =>
+      Array.from({ length: this.#taskCounts[stage.index] ?? 0 }, (_, partition) => {
+        return new Task(this.#setup, stage, partition, (topic) => partition < this.#partitionsOf(topic));
+      }),
+    );
+    for (const task of this.#tasks) task.tick(this.#wallMs);
+  }
+
+  /** Reads a table or store. */
+  view<Key, Value>(table: WindowedTable<Key, Value>): WindowView<Key, Value>;
+  view<Key = string, Value = unknown>(store: string | Queryable<Key, Value>): View<Key, Value>;
+  view(store: string | { readonly name: string }): unknown {
+    return viewOf(specOf(this.#setup.plan.graph, store), (spec) => this.#shelvesOf(spec));
+  }
+
+  /** The entries that a store has, with those for its time and timers. Use it to test that state stays bounded. */
+  entryCount(store: string | { readonly name: string }): number {
+    const shelves = this.#shelvesOf(specOf(this.#setup.plan.graph, store));
+    return shelves.reduce((sum, shelf) => sum + shelf.range('', '\u0100', Infinity).length, 0);
+  }
+
+  #shelvesOf(spec: StoreSpec): Shelf[] {
+    const owners = this.#tasks.filter(({ stage }) => stage.stores.includes(spec)).map(({ partition }) => partition);
+    return (spec.global === undefined ? owners : [0]).map((partition) => this.#setup.shelfOf(spec, partition));
+  }
+
+  #run(): void {
+    for (let isBusy = true; isBusy; ) {
+      isBusy = false;
+      this.#calls.step(this.#tasks);
+      for (const task of this.#tasks) {
+        isBusy = task.run(() => false) > 0 || task.outputs.length > 0 || isBusy;
+        for (const [spec, store] of task.stores) {
+          this.#setup.shelfOf(spec, task.partition).write(store.takeChanges(), undefined);
+          store.trim(0);
+        }
+        for (const output of task.outputs.splice(0)) this.#deliver(output, true);
+      }
+    }
+  }
+
+  #deliver(output: OutputRecord, isReadable: boolean): void {
+    const { topic, key, value, timestamp = this.#wallMs } = output;
+    const count = this.#partitionsOf(topic);
+    const partition = output.partition ?? (key === null ? 0 : partitionOfKey(key, count));
+    if (partition >= count) throw invalidTopology(`topic ${topic} has no partition ${partition}; raise partitions`);
+    const offset = this.#endOffsets.get(`${topic}/${partition}`) ?? 0;
+    this.#endOffsets.set(`${topic}/${partition}`, offset + 1);
+    const headers = (output.headers ?? []).map(([name, data]) => headerOf(name, data));
+    const record = { topic, partition, offset, key, value, timestamp, headers };
+    const { plan, shelfOf } = this.#setup;
+    if (isReadable && !plan.inputs('internal').includes(topic)) {
+      if (!this.#unread.has(topic)) this.#unread.set(topic, []);
+      this.#unread.get(topic)?.push(record);
+    }
+    for (const spec of plan.globals) {
+      const change = spec.name === topic ? globalChange(spec, record, this.#setup) : undefined;
+      if (change !== undefined) shelfOf(spec, 0).write([change], undefined);
+    }
+    for (const task of this.#tasks)
+      if (task.partition === partition) task.inputs.find((input) => input.topic === topic)?.add([record]);
+  }
+
+  #partitionsOf(topic: string): number {
+    return this.#setup.plan.internalPartitions(topic, this.#taskCounts) ?? this.#partitions;
+  }
+}
+
+function headerOf(key: string, value: string | Uint8Array | null): Header {
+  return { key, value: typeof value === 'string' ? Buffer.from(value) : value };
+}
