@@ -36,7 +36,11 @@ export const layers = [
   { path: 'sdk/admin', pure: false, imports: ['base', 'rpc', 'client-core', 'coordination'] },
   { path: 'formats/schema-formats', pure: false, imports: ['base'] },
   { path: 'sdk/schemas', pure: false, imports: ['base', 'client-core', 'schema-formats', 'producer', 'consumer'] },
-  { path: 'sdk/streams', pure: false, imports: ['base', 'client-core', 'producer', 'consumer', 'admin'] },
+  {
+    path: 'sdk/streams',
+    pure: false,
+    imports: ['base', 'platform-node', 'client-core', 'producer', 'consumer', 'admin'],
+  },
   {
     path: 'programs/http',
     pure: false,
@@ -64,7 +68,7 @@ export const layers = [
   {
     path: 'programs/cli',
     pure: false,
-    imports: ['base', 'node', 'producer', 'consumer', 'admin', 'coordination', 'schema-formats', 'schemas'],
+    imports: ['base', 'node', 'producer', 'consumer', 'admin', 'coordination', 'schema-formats', 'schemas', 'streams'],
   },
   {
     path: 'programs/simulator',

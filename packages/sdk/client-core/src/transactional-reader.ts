@@ -21,11 +21,18 @@ export interface TransactionalReader {
   /**
    * The positions behind all records that the application has received. Throws an error with UNKNOWN_MEMBER_ID if a partition has moved
    * away with received records that are not committed: the next member processes them again, so the transaction must abort. Also throws
-   * while the application holds records from before `rewind`.
+   * while the application holds records from before `rewind`. With `chosen`: these positions, if their partitions are assigned.
    */
-  positions(): TransactionalPositions;
+  positions(chosen?: readonly ChosenOffset[]): TransactionalPositions;
   /** After an abort: discards received and buffered records. All partitions continue at their committed offsets. */
   rewind(): void;
+}
+
+/** The offset of the next record to read in a partition. */
+export interface ChosenOffset {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
 }
 
 export interface TransactionalPositions {

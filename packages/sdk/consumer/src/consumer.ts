@@ -163,6 +163,14 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     return startAt === undefined ? reader.position : undefined;
   }
 
+  /** The offsets between the position and the readable end, by the last response of the node. Undefined before the first one. */
+  currentLag(place: TopicPartition): number | undefined {
+    const { position, readableEndOffset } = this.#owner(place).state;
+    return position === undefined || readableEndOffset < 0
+      ? undefined
+      : Math.max(0, readableEndOffset - position.offset);
+  }
+
   /** The offset of the next record that `poll` will return. Waits until it is known. */
   async position(place: TopicPartition, timeoutMs: number = offsetsTimeoutMsDefault): Promise<number> {
     return findPosition(this.#owner(place), this.#parts, timeoutMs);

@@ -22,6 +22,7 @@ export const consumerOptionNames: KnownOptions<ConsumerOptions<never, never>> = 
     checkCrcs: true,
     groupId: true,
     groupInstanceId: true,
+    assignor: true,
     sessionTimeoutMs: true,
     maxPollIntervalMs: true,
     enableAutoCommit: true,

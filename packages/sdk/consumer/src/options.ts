@@ -60,6 +60,11 @@ export interface ConsumerOptions<Key, Value> extends ClientOptions {
    */
   readonly groupInstanceId?: string;
   /**
+   * How the coordinator spreads the partitions; the choice of most members applies. `uniform` balances and moves few partitions. `range`
+   * gives each member a range of each topic. `copartitioned` keeps equal partition numbers together and moves few. Default: `uniform`.
+   */
+  readonly assignor?: 'uniform' | 'range' | 'copartitioned';
+  /**
    * The member loses its partitions if the coordinator receives nothing from it for this time, for example because the process was
    * killed. The setting `group.consumer.session.timeout.ms` of the nodes limits it. Default: 45 000.
    */
@@ -83,6 +88,7 @@ export interface GroupSettings {
   readonly groupId: string;
   /** Empty for a dynamic member. */
   readonly groupInstanceId: string;
+  readonly assignor: string | undefined;
   readonly sessionTimeoutMs: number;
   readonly maxPollIntervalMs: number;
   readonly enableAutoCommit: boolean;
@@ -143,10 +149,12 @@ export function resolveConsumerOptions(options: ConsumerOptions<unknown, unknown
 }
 
 function groupSettings(groupId: string, options: ConsumerOptions<unknown, unknown>): GroupSettings {
-  const { groupInstanceId } = options;
+  const { groupInstanceId, assignor } = options;
   return {
     groupId: textArgument('groupId', groupId),
     groupInstanceId: groupInstanceId === undefined ? '' : textArgument('groupInstanceId', groupInstanceId),
+    assignor:
+      assignor === undefined ? undefined : wordArgument('assignor', assignor, ['uniform', 'range', 'copartitioned']),
     sessionTimeoutMs: integerOption('sessionTimeoutMs', options.sessionTimeoutMs ?? 45_000, 1),
     maxPollIntervalMs: integerOption('maxPollIntervalMs', options.maxPollIntervalMs ?? 300_000, 1),
     enableAutoCommit: flagOption('enableAutoCommit', options.enableAutoCommit ?? true),

@@ -59,3 +59,12 @@ export const rejoinPauseMs = 500;
 
 /** The shortest segment of a timeline. A look-up reads each segment of its range, and entries expire by segments. */
 export const segmentMsMin = 1_000;
+
+/** The time for which one task processes records without a pause. Heartbeats, commits and the other tasks come next. */
+export const sliceMsMax = 50;
+
+/** The longest wait for records while a restore or a merge by time may only lack a transaction marker, which ends no poll. */
+export const markerPollMs = 10;
+
+/** The pause between two log lines about the progress of a restore. */
+export const restoreReportMs = 5_000;

@@ -35,8 +35,6 @@ export interface StreamsOptions extends ClientOptions {
   readonly address?: string;
   /** Names of stores and repartition topics that an earlier topology had, and whose contents may be abandoned. Default: none. */
   readonly retired?: readonly string[];
-  /** Where a new application begins to read. Default: `earliest`. */
-  readonly autoOffsetReset?: 'earliest' | 'latest';
   /** Makes the instance a static member, which keeps its tasks over a restart within the session timeout. Default: none. */
   readonly groupInstanceId?: string;
   /** The tasks of a silent instance move after this time. Default: 10 000. */
@@ -66,7 +64,7 @@ export const streamsOptionNames: KnownOptions<StreamsOptions> = {
   names: {
     ...clientOptionNames.names,
     ...{ applicationId: true, guarantee: true, stateDirectory: true, cacheBytes: true, commitIntervalMs: true },
-    ...{ onError: true, standbys: true, address: true, retired: true, autoOffsetReset: true, groupInstanceId: true },
+    ...{ onError: true, standbys: true, address: true, retired: true, groupInstanceId: true },
     ...{ sessionTimeoutMs: true, transactionTimeoutMs: true, replicationFactor: true, compressionType: true },
     maxRequestSize: true,
   },
@@ -102,7 +100,6 @@ export function resolveStreamsOptions(options: StreamsOptions): StreamsSettings 
     onError: checkedPolicy(options.onError),
     standbys: integerOption('standbys', options.standbys ?? 0, 0),
     retired: [options.retired ?? []].flat(),
-    autoOffsetReset: wordArgument('autoOffsetReset', options.autoOffsetReset ?? 'earliest', ['earliest', 'latest']),
     sessionTimeoutMs: integerOption('sessionTimeoutMs', options.sessionTimeoutMs ?? 10_000, 1),
     transactionTimeoutMs,
     compressionType: options.compressionType ?? 'none',

@@ -87,7 +87,8 @@ export class TestDriver {
     const { name, ...codecs } = topicOf(topic);
     const { plan } = this.#setup;
     const inputs = [...plan.inputs('external'), ...plan.globals.map((spec) => spec.name)];
-    if (!inputs.includes(name)) throw invalidTopology(`the topology does not read ${name}; it reads ${inputs.join(', ')}`);
+    if (!inputs.includes(name))
+      throw invalidTopology(`the topology does not read ${name}; it reads ${inputs.join(', ')}`);
     const { key = null, value, headers = {}, ...rest } = record;
     const own = Object.entries(headers).map(([header, data]) => headerOf(header, data));
     this.#lastWriteMs = this.#wallMs;

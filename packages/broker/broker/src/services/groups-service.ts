@@ -30,6 +30,7 @@ import {
   effectiveGroupConfig,
   type GroupConfig,
   groupConfigs,
+  hasCapability,
   type MetadataAccess,
   type MetadataDelta,
   type NodeDefaults,
@@ -148,6 +149,12 @@ export class GroupsService {
     answer: (result: GroupResult<GroupReplies[Kind]>) => void,
   ): Cancel {
     const groupId = groupOf(request as unknown as AnyRequest);
+    // The group stores the name, and a coordinator of an earlier version fails at one that it does not know.
+    const { serverAssignor } = (request as { request?: { serverAssignor?: unknown } }).request ?? {};
+    if (serverAssignor === 'copartitioned' && !hasCapability(this.#context.metadata.image(), 'copartitioning')) {
+      answer({ ok: false, error: ErrorCode.UNSUPPORTED_ASSIGNOR });
+      return nothingToCancel;
+    }
     const input = (to: RequestId): GroupInput => ({ ...request, kind, to }) as unknown as GroupInput;
     return this.askWith(caller, { kind, groupId, input }, answer);
   }

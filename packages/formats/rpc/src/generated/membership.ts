@@ -38,6 +38,11 @@ export interface JoinRequest {
    * is missing here.
    */
   readonly partitions: readonly MemberTopic[];
+  /**
+   * How the coordinator spreads the partitions: `uniform`, `range` or `copartitioned`. The choice of most members applies. Absent: no
+   * preference, which means `uniform`.
+   */
+  readonly assignor?: string | undefined;
 }
 
 /** Encodes and decodes {@link JoinRequest}. */
@@ -47,6 +52,10 @@ export const JoinRequest: MessageCodec<JoinRequest> = {
 };
 
 export function writeJoinRequest(writer: ProtoWriter, message: JoinRequest): void {
+  if (message.assignor !== undefined) {
+    writer.string(message.assignor);
+    writer.tag(106);
+  }
   for (let index = message.partitions.length - 1; index >= 0; index -= 1) {
     const mark12 = writer.written;
     writeMemberTopic(writer, message.partitions[index] as MemberTopic);
@@ -112,6 +121,7 @@ export function readJoinRequest(reader: ProtoReader): JoinRequest {
   let topicPattern: string = '';
   let assignment: number = 0;
   const partitions: MemberTopic[] = [];
+  let assignor: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -156,11 +166,14 @@ export function readJoinRequest(reader: ProtoReader): JoinRequest {
         reader.leave(outer);
         break;
       }
+      case 106:
+        assignor = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { correlationId, groupId, memberId, memberEpoch, instanceId, rack, sessionTimeoutMs, rebalanceTimeoutMs, topics, topicPattern, assignment, partitions };
+  return { correlationId, groupId, memberId, memberEpoch, instanceId, rack, sessionTimeoutMs, rebalanceTimeoutMs, topics, topicPattern, assignment, partitions, assignor };
 }
 
 /** Partitions of one topic. */

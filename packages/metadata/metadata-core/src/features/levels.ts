@@ -26,6 +26,7 @@ const capabilities = {
   reassignments: { level: 4, words: 'Reassignments' },
   transactions: { level: 5, words: 'Transactions' },
   groupConfigs: { level: 5, words: 'Configs of consumer groups' },
+  copartitioning: { level: 5, words: 'Stream applications' },
   accessControl: { level: 5, words: 'Enforced ACLs' },
   schemas: { level: 5, words: 'Schemas and their validation' },
 } as const;

@@ -49,6 +49,7 @@ export function applyAnswer(
       return { ...nothing, truncation: diverged(state, result.divergingEpoch, known.settings.autoOffsetReset) };
     }
     state.highWatermark = result.highWatermark;
+    state.readableEndOffset = known.settings.readCommitted ? result.lastStableOffset : result.highWatermark;
     state.reader.push(result.batches, result.abortedTransactions);
     return nothing;
   }

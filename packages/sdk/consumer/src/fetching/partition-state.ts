@@ -67,6 +67,8 @@ export class PartitionState {
   /** The last load has failed. */
   loadFault: (PartitionFault & { readonly attempts: number }) | undefined;
   highWatermark = -1;
+  /** The offset behind the last record that this consumer may read, by the last response; -1 before it. */
+  readableEndOffset = -1;
   /** The follower from which the leader lets this consumer read, until this time on the monotonic clock. */
   nearest: { readonly nodeId: number; readonly untilMs: number } | undefined;
   /** The position to commit until the new one is known. */

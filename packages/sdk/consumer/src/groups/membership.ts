@@ -196,6 +196,7 @@ export class Membership {
       rack: '',
       rebalanceTimeoutMs: maxPollIntervalMs,
       topicPattern: pattern,
+      assignor: this.#settings.assignor,
       partitions: topicsOf(partitions),
     };
   }

@@ -1,5 +1,5 @@
 /** The side of a consumer that a transactional producer uses. */
-import { InvalidStateError, type TransactionalReader } from '@ottla/client-core';
+import { InvalidStateError, integerArgument, type TransactionalReader } from '@ottla/client-core';
 import type { ConsumerParts } from '../consumer-parts.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 
@@ -15,7 +15,7 @@ export function transactionalReader(
       'the consumer commits offsets outside of the transaction; create it with enableAutoCommit: false',
     );
   return {
-    positions: () => {
+    positions: (chosen) => {
       if (assignment.isParallel)
         throw new InvalidStateError(
           'the transaction would contain the offsets of other running handlers; run with concurrency 1',
@@ -26,11 +26,18 @@ export function transactionalReader(
           'an abort has rewound the consumer, which returns the same records again; drop those that you hold and poll again, or seek behind them',
         );
       group.membership.expire();
-      if (assignment.hasLostRecords) throw group.commits.lossError();
-      const entries = assignment.owners.flatMap((owner) => {
-        const position = owner.delivered;
-        return position === undefined ? [] : [{ owner, position }];
+      if (chosen === undefined && assignment.hasLostRecords) throw group.commits.lossError();
+      const named = chosen?.map(({ topic, partition, offset }) => {
+        const owner = assignment.find({ topic, partition });
+        if (owner === undefined) throw group.commits.lossError();
+        return { owner, position: { topic, partition, offset: integerArgument('offset', offset, 0) } };
       });
+      const entries =
+        named ??
+        assignment.owners.flatMap((owner) => {
+          const position = owner.delivered;
+          return position === undefined ? [] : [{ owner, position }];
+        });
       return {
         offsets: entries.map(({ owner, position }) => ({ ...position, topicId: owner.terms?.topicId })),
         member: () => {

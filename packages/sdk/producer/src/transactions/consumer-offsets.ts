@@ -1,5 +1,10 @@
 /** The consumers of a transactional producer. Their offsets go into a transaction, and they are rewound if it does not commit. */
-import { type TransactionalPositions, type TransactionalReader, transactionalReaderOf } from '@ottla/client-core';
+import {
+  type ChosenOffset,
+  type TransactionalPositions,
+  type TransactionalReader,
+  transactionalReaderOf,
+} from '@ottla/client-core';
 import type { CommitOffsetsRequest } from '@ottla/rpc';
 import { TransactionFailedError } from './errors.ts';
 
@@ -11,7 +16,7 @@ export class ConsumerOffsets {
   #rewound: WeakSet<object> | undefined;
 
   /** The positions for the open transaction. Throws a client error if the transaction must not commit. */
-  add(consumer: object): TransactionalPositions {
+  add(consumer: object, chosen?: readonly ChosenOffset[]): TransactionalPositions {
     const reader = transactionalReaderOf(consumer);
     this.#readers.set(consumer, reader);
     // The positions may be behind the records of the aborted transaction. A commit would skip them forever (FAULT-113).
@@ -19,7 +24,7 @@ export class ConsumerOffsets {
       throw new TransactionFailedError(
         'an earlier transaction was aborted before the first sendOffsets, so the consumer must be rewound now',
       );
-    const positions = reader.positions();
+    const positions = reader.positions(chosen);
     this.#added.push({ consumer, reader, positions });
     return positions;
   }

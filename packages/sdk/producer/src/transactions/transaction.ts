@@ -1,3 +1,4 @@
+import type { ChosenOffset } from '@ottla/client-core';
 import type { ProducerRecord, RecordMetadata, SentRange } from '../record.ts';
 
 /**
@@ -11,9 +12,10 @@ export interface Transaction<Key = string | Uint8Array, Value = string | Uint8Ar
   sendMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentRange[]>;
   /**
    * Adds the offsets behind all records that the application has received from a `Consumer` with a `groupId` and `enableAutoCommit:
-   * false`. From now on, each transaction of this producer that does not commit rewinds the consumer to its committed offsets.
+   * false`. From now on, each transaction of this producer that does not commit rewinds the consumer to its committed offsets. An
+   * application that holds records back passes `offsets`: that of the next record for each partition, which must be assigned.
    */
-  sendOffsets(consumer: object): Promise<void>;
+  sendOffsets(consumer: object, offsets?: readonly ChosenOffset[]): Promise<void>;
   /** Rejects with a `TransactionFailedError` (it has aborted then), a `ProducerFencedError` or a `CommitUnknownError`. */
   commit(): Promise<void>;
   /** Discards the transaction. If the coordinator cannot be reached, it rejects, and the next transaction repeats the abort first. */

@@ -2,11 +2,13 @@
 import type { ProducerId } from '@ottla/base';
 import {
   asClientError,
+  type ChosenOffset,
   ClosedError,
   type Connection,
   InvalidStateError,
   type MetadataView,
   type OttlaClientError,
+  placesArgument,
 } from '@ottla/client-core';
 import type { TransactRequest } from '@ottla/rpc';
 import type { ProducerSettings } from '../options.ts';
@@ -157,14 +159,14 @@ export class Transactions<Key, Value> {
     return {
       send: (record) => ifOpen(() => producer.send(record)),
       sendMany: (records) => ifOpen(() => producer.sendMany(records)),
-      sendOffsets: (consumer) => ifOpen(() => this.track(this.#sendOffsets(begun, consumer))),
+      sendOffsets: (consumer, offsets) => ifOpen(() => this.track(this.#sendOffsets(begun, consumer, offsets))),
       commit: () => this.#commit(begun),
       abort: () => this.#abort(begun),
     };
   }
 
-  async #sendOffsets(begun: Begun, consumer: object): Promise<void> {
-    const positions = this.#consumers.add(consumer);
+  async #sendOffsets(begun: Begun, consumer: object, offsets?: readonly ChosenOffset[]): Promise<void> {
+    const positions = this.#consumers.add(consumer, offsets && placesArgument('offsets', offsets));
     if (positions.offsets.length === 0) return;
     this.writing();
     const { transactionalId } = this.#parts;

@@ -8,7 +8,15 @@ import { sessionWindows, slidingWindows } from '../operators/moving-windows.ts';
 import { processed } from '../operators/processing.ts';
 import { type JoinKind, joinGlobal, joinStreams, joinTable } from '../operators/stream-joins.ts';
 import { joinByForeignKey, joinTables } from '../operators/table-joins.ts';
-import { type Adder, aggregated, type Changes, latest, mappedRows, reaggregated, regrouped } from '../operators/tables.ts';
+import {
+  type Adder,
+  aggregated,
+  type Changes,
+  latest,
+  mappedRows,
+  reaggregated,
+  regrouped,
+} from '../operators/tables.ts';
 import { type Aggregation, fixedWindows, type Windowing, windowed } from '../operators/windows.ts';
 import {
   functionOf,
@@ -144,7 +152,8 @@ function groupedTableOf(flow: Flow): Untyped<GroupedTable<unknown, unknown>> {
     storedTableOf(reaggregated(flow, kind, storingOf(kind, store, []), { add, subtract }));
   return {
     count: (store: unknown) => table('count', store, counter, (_key, _value, count) => (count as number) - 1),
-    reduce: (add: unknown, subtract: unknown, store: unknown) => table('reduce', store, reducer(add), reducer(subtract)),
+    reduce: (add: unknown, subtract: unknown, store: unknown) =>
+      table('reduce', store, reducer(add), reducer(subtract)),
     aggregate: (initial: unknown, add: unknown, subtract: unknown, store: unknown) =>
       table('aggregate', store, adder(initial, add), adder(initial, subtract)),
   };
@@ -168,8 +177,14 @@ function joinStream(flow: Flow, other: unknown, given: { kind: JoinKind; join: u
   const right = flowOf(other, 'stream', flow);
   const names = ['name', 'withinMs', 'beforeMs', 'afterMs', ...latenessNames];
   const options = optionsOf('a join of streams', given.options, names);
-  const bound = (name: string): number => optionalNumber(options, name, 0) ?? checkedNumber('withinMs', options['withinMs'], 0);
-  const joining = { kind, join, name: checkedName('a join of streams', options['name']), ...latenessOf(options, streamOf) };
+  const bound = (name: string): number =>
+    optionalNumber(options, name, 0) ?? checkedNumber('withinMs', options['withinMs'], 0);
+  const joining = {
+    kind,
+    join,
+    name: checkedName('a join of streams', options['name']),
+    ...latenessOf(options, streamOf),
+  };
   return joinStreams(flow, right, joining, { beforeMs: bound('beforeMs'), afterMs: bound('afterMs') });
 }
 
@@ -196,6 +211,9 @@ function reducer(given: unknown): Adder {
 }
 
 function adder(givenInitial: unknown, givenAdd: unknown): Adder {
-  const [initial, add] = [functionOf('the initial value of aggregate', givenInitial), functionOf('aggregate', givenAdd)];
+  const [initial, add] = [
+    functionOf('the initial value of aggregate', givenInitial),
+    functionOf('aggregate', givenAdd),
+  ];
   return (key, value, current) => add(key, value, current === undefined ? initial() : current);
 }

@@ -12,22 +12,37 @@ const newKeys: Partial<Flow> = { key: anyKey, isPartitioned: false };
 type Step = (apply: UserFunction, forward: Receiver) => Receiver;
 
 const steps = {
-  filter: [{}, (passes, forward) => (key, value, time) => {
-    if (resultOf(passes(key, value))) forward(key, value, time);
-  }],
-  peek: [{}, (action, forward) => (key, value, time) => {
-    resultOf(action(key, value));
-    forward(key, value, time);
-  }],
+  filter: [
+    {},
+    (passes, forward) => (key, value, time) => {
+      if (resultOf(passes(key, value))) forward(key, value, time);
+    },
+  ],
+  peek: [
+    {},
+    (action, forward) => (key, value, time) => {
+      resultOf(action(key, value));
+      forward(key, value, time);
+    },
+  ],
   selectKey: [newKeys, (select, forward) => (key, value, time) => forward(resultOf(select(key, value)), value, time)],
   mapValues: [newValues, (map, forward) => (key, value, time) => forward(key, resultOf(map(value, key)), time)],
-  map: [{ ...newKeys, ...newValues }, (map, forward) => (key, value, time) => forwardPair(forward, map(key, value), time)],
-  flatMapValues: [newValues, (map, forward) => (key, value, time) => {
-    for (const one of listOf(map(value, key))) forward(key, resultOf(one), time);
-  }],
-  flatMap: [{ ...newKeys, ...newValues }, (map, forward) => (key, value, time) => {
-    for (const pair of listOf(map(key, value))) forwardPair(forward, pair, time);
-  }],
+  map: [
+    { ...newKeys, ...newValues },
+    (map, forward) => (key, value, time) => forwardPair(forward, map(key, value), time),
+  ],
+  flatMapValues: [
+    newValues,
+    (map, forward) => (key, value, time) => {
+      for (const one of listOf(map(value, key))) forward(key, resultOf(one), time);
+    },
+  ],
+  flatMap: [
+    { ...newKeys, ...newValues },
+    (map, forward) => (key, value, time) => {
+      for (const pair of listOf(map(key, value))) forwardPair(forward, pair, time);
+    },
+  ],
 } satisfies Record<string, readonly [Partial<Flow>, Step]> as Record<StepName, readonly [Partial<Flow>, Step]>;
 
 export type StepName = 'filter' | 'peek' | 'selectKey' | 'mapValues' | 'map' | 'flatMapValues' | 'flatMap';
@@ -61,7 +76,8 @@ export function branch(flow: Flow, given: object): [string, Flow][] {
   tests.push({ name: 'rest', passes: () => true });
   const { node } = through(flow, 'branch', (task) => {
     const receivers = node.sides.map((side) => task.receiverOf(side));
-    return (key, value, time) => receivers[tests.findIndex(({ passes }) => resultOf(passes(key, value)))]?.(key, value, time);
+    return (key, value, time) =>
+      receivers[tests.findIndex(({ passes }) => resultOf(passes(key, value)))]?.(key, value, time);
   });
   return tests.map(({ name }) => [name, sideOf(flow, node, name)]);
 }

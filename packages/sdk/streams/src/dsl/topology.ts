@@ -77,7 +77,8 @@ export class Topology {
     const { name, key, value } = topicOf(topic);
     const graph = this.#graph;
     const extract = options['timestamp'];
-    const timestamp: Source['timestamp'] = extract === undefined ? undefined : functionOf('the option timestamp', extract);
+    const timestamp: Source['timestamp'] =
+      extract === undefined ? undefined : functionOf('the option timestamp', extract);
     const known = graph.sources.find((source) => !source.topic.isInternal && source.topic.name === name);
     if (known && (known.key.serde !== key.serde || known.value.serde !== value.serde || known.timestamp !== timestamp))
       throw invalidTopology(`topic ${name} is read twice with different serdes or timestamps; use one stream for both`);

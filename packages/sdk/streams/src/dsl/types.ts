@@ -54,7 +54,9 @@ export interface Stream<Key, Value> {
   /** The records of both streams. */
   merge(other: Stream<Key, Value>): Stream<Key, Value>;
   /** Moves the records to the partitions of their keys, through an internal topic. Operators that need this do it themselves. */
-  repartition(options: { readonly name: string; readonly partitions?: number } & GroupOptions<Some<Key>>): Stream<Key, Value>;
+  repartition(
+    options: { readonly name: string; readonly partitions?: number } & GroupOptions<Some<Key>>,
+  ): Stream<Key, Value>;
   /** Groups by key. Records without one are dropped. */
   groupByKey(): GroupedStream<Some<Key>, Value>;
   /** Groups by a new key. */

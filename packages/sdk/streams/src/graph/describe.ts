@@ -14,7 +14,8 @@ export function describeGraph(graph: Graph): string {
     lines.push(`  ${id}${open}"${text}"${close}`);
     return id;
   };
-  const topic = ({ name, isInternal }: TopicRef): string => shape(isInternal ? `${name}-repartition` : name, '[/', '/]');
+  const topic = ({ name, isInternal }: TopicRef): string =>
+    shape(isInternal ? `${name}-repartition` : name, '[/', '/]');
   const idOf = (node: Node): string => `n${graph.nodes.indexOf(node)}`;
   const edges: string[] = [];
   for (const { index, nodes } of stages) {
@@ -28,7 +29,6 @@ export function describeGraph(graph: Graph): string {
     for (const { name } of node.stores) edges.push(`${idOf(node)} -.- ${shape(name, '[(', ')]')}`);
     if (node.sink !== undefined) edges.push(`${idOf(node)} --> ${topic(node.sink)}`);
   }
-  for (const { name } of globals)
-    edges.push(`${topic({ name, isInternal: false })} --> ${shape(name, '[(', ')]')}`);
+  for (const { name } of globals) edges.push(`${topic({ name, isInternal: false })} --> ${shape(name, '[(', ')]')}`);
   return [...lines, ...edges.map((edge) => `  ${edge}`), ''].join('\n');
 }

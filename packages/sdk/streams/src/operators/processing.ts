@@ -25,7 +25,9 @@ export function processed(flow: Flow, processor: Processor<unknown, unknown, unk
   const create: Node['create'] = (task, forward) => {
     const clock = timers && task.store(timers);
     const allRows = specs.map((spec) => ({ spec, rows: new Rows(task, spec, spec.ttlMs) }));
-    const stores = new Map(allRows.map(({ spec, rows }) => [spec.name, userStore(spec, rows, () => context.timestamp)]));
+    const stores = new Map(
+      allRows.map(({ spec, rows }) => [spec.name, userStore(spec, rows, () => context.timestamp)]),
+    );
     const timerStore = () => (processor.timer && clock) ?? fail(`processor ${name} has no function timer`);
     const context: ProcessorContext<unknown, unknown, unknown> & { timestamp: number } = {
       partition: task.partition,
@@ -35,7 +37,8 @@ export function processed(flow: Flow, processor: Processor<unknown, unknown, unk
       },
       store: (definition) =>
         (stores.get(definition.name) ?? fail(`add ${definition.name} to the stores of processor ${name}`)) as never,
-      forward: (key, value, timestamp = context.timestamp) => forward(key ?? null, resultOf(value), eventTime(timestamp)),
+      forward: (key, value, timestamp = context.timestamp) =>
+        forward(key ?? null, resultOf(value), eventTime(timestamp)),
       setTimer: (key, atMs) => timerStore().schedule(eventTime(atMs), flow.key.pack(key)),
       cancelTimer: (key, atMs) => timerStore().cancel(eventTime(atMs), flow.key.pack(key)),
     };
@@ -69,7 +72,10 @@ export function processed(flow: Flow, processor: Processor<unknown, unknown, unk
 
 /** The first id of a range, and the one behind its last. */
 export function idsOf(key: Codec, { from, to }: KeyRange<unknown>): [string, string] {
-  return [from === undefined ? '' : entryId(key.pack(from)), to === undefined ? entriesEnd : `${entryId(key.pack(to))}\0`];
+  return [
+    from === undefined ? '' : entryId(key.pack(from)),
+    to === undefined ? entriesEnd : `${entryId(key.pack(to))}\0`,
+  ];
 }
 
 function userStore(spec: StoreSpec, rows: Rows, timestamp: () => number): KeyValueStore<unknown, unknown> {

@@ -72,7 +72,11 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
         const oldestMs = store.timeMs - spanMs - graceMs;
         const id = timeline.idOf(tag + packedKey, timestamp) + store.nextSuffix();
         if (timestamp >= oldestMs) store.put(id, value, timestamp);
-        const partners = timeline.between(other + packedKey, Math.max(timestamp - backMs, oldestMs), timestamp + aheadMs);
+        const partners = timeline.between(
+          other + packedKey,
+          Math.max(timestamp - backMs, oldestMs),
+          timestamp + aheadMs,
+        );
         for (const partner of partners) {
           if (partnerIsOuter) store.cancel(partner.timestamp + backMs + graceMs + 1, partner.id);
           forward(recordKey, resultOf(pair(value, partner.value, recordKey)), Math.max(timestamp, partner.timestamp));
@@ -86,10 +90,14 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
     node.stores.push(spec);
     return { node, input, lateRecords };
   });
-  const joined = graph.add('joined', nodes.map(({ node }) => node));
+  const joined = graph.add(
+    'joined',
+    nodes.map(({ node }) => node),
+  );
   if (joining.late !== undefined) {
     const lateNodes: Node[] = [];
-    for (const { node, input, lateRecords } of nodes) lateRecords.connect(input, node, (side) => lateNodes.push(side.node));
+    for (const { node, input, lateRecords } of nodes)
+      lateRecords.connect(input, node, (side) => lateNodes.push(side.node));
     joining.late({ graph, node: graph.add('merge', lateNodes), key, value: undefined, isPartitioned: true });
   }
   return { graph, node: joined, key, value: undefined, isPartitioned: true };
@@ -183,7 +191,9 @@ function joinTableHistory(stream: Flow, table: Changes, joining: Joining): Flow 
     const versions = (prefix: string, timeMs: number) => store.list(prefix, prefix + timeId(timeMs + 1));
     const meet = lookUp(task, forward, joining, (recordKey, _value, timestamp) => {
       if (recordKey === null) return undefined;
-      return (versions(entryId(sizedId(key.pack(recordKey))), timestamp).at(-1)?.value as unknown[] | undefined)?.[0] ?? null;
+      return (
+        (versions(entryId(sizedId(key.pack(recordKey))), timestamp).at(-1)?.value as unknown[] | undefined)?.[0] ?? null
+      );
     });
     const handle: Parameters<Store['takeDue']>[0] = (item, { value, timestamp: dueMs }) => {
       const timeMs = dueMs - graceMs - 1;

@@ -53,7 +53,9 @@ export function joinTables(left: Changes, right: Changes, kind: JoinKind, join: 
       return (key) => {
         const [one, other] = [readLeft(key), readRight(key)];
         const value = rowOf(one?.value ?? null, other?.value ?? null, key);
-        return value === null ? undefined : { value, timestamp: Math.max(one?.timestamp ?? -1, other?.timestamp ?? -1) };
+        return value === null
+          ? undefined
+          : { value, timestamp: Math.max(one?.timestamp ?? -1, other?.timestamp ?? -1) };
       };
     },
   };
@@ -79,7 +81,9 @@ type Response = readonly [packedForeignKey: string | null, row: unknown];
  */
 export function joinByForeignKey(left: Changes, right: Changes, joining: ForeignJoining): Changes {
   if ([...left.origins, ...right.origins].some(({ windows }) => windows !== undefined))
-    throw invalidTopology('a join by a foreign key cannot use a table of windows; call toStream and toTable on it first');
+    throw invalidTopology(
+      'a join by a foreign key cannot use a table of windows; call toStream and toTable on it first',
+    );
   const { kind, join, storing } = joining;
   const { graph } = left;
   const requests: TopicRef = { name: `${storing.name}-subscriptions`, isInternal: true };
@@ -119,7 +123,11 @@ export function joinByForeignKey(left: Changes, right: Changes, joining: Foreign
 }
 
 /** The side of the right table. */
-function respond(left: Changes, right: Changes, { requests, responses }: Record<'requests' | 'responses', TopicRef>): void {
+function respond(
+  left: Changes,
+  right: Changes,
+  { requests, responses }: Record<'requests' | 'responses', TopicRef>,
+): void {
   const { graph } = right;
   const spec = graph.addStore({ name: requests.name, shape: 'subscriptions', key: right.key, value: anyValue });
   const prefixOf = (packedForeignKey: string): string => entryId(sizedId(packedForeignKey));

@@ -82,7 +82,12 @@ interface Writing {
 }
 
 /** A table whose operator writes its rows to a store. */
-export function storedTable(flow: Flow, kind: string, storing: Storing, create: (writing: Writing) => Receiver): Changes {
+export function storedTable(
+  flow: Flow,
+  kind: string,
+  storing: Storing,
+  create: (writing: Writing) => Receiver,
+): Changes {
   const { name, ttlMs, value = anyValue } = storing;
   const shape = `${kind}${ttlMs === undefined ? '' : ' with expiry'}`;
   const spec = flow.graph.addStore({ name, shape, key: flow.key, value });
@@ -144,7 +149,11 @@ export function aggregated(flow: Flow, kind: string, storing: Storing, add: Adde
 }
 
 /** A flow of `[new value, old value]` by group. A row that stays in its group is one record, so no total lacks it (S8). */
-export function regrouped(table: Changes, select: (key: unknown, value: unknown) => unknown, key: Codec = anyKey): Flow {
+export function regrouped(
+  table: Changes,
+  select: (key: unknown, value: unknown) => unknown,
+  key: Codec = anyKey,
+): Flow {
   table.needOld();
   const pairOf = (rowKey: unknown, value: unknown): readonly [unknown, unknown] | undefined => {
     if (value === null || value === undefined) return undefined;
@@ -164,14 +173,19 @@ export function regrouped(table: Changes, select: (key: unknown, value: unknown)
 }
 
 /** Aggregates the records of `regrouped`. */
-export function reaggregated(flow: Flow, kind: string, storing: Storing, steps: { add: Adder; subtract: Adder }): Changes {
+export function reaggregated(
+  flow: Flow,
+  kind: string,
+  storing: Storing,
+  steps: { add: Adder; subtract: Adder },
+): Changes {
   const input = repartition(flow, { name: storing.name });
   return storedTable(input, `${kind} of a table`, storing, ({ rows, forward, sendsOld }) => (key, pair, timestamp) => {
     const [added, removed] = pair as readonly [unknown, unknown];
     const id = rows.idOf(key);
     const row = rows.store.get(id);
     const time = Math.max(timestamp, row?.timestamp ?? -1);
-    let result = row?.value ?? null;
+    let result: unknown = row?.value ?? null;
     const old = sendsOld ? rows.store.copy(result) : null;
     if (removed !== null && result !== null) result = resultOf(steps.subtract(key, removed, result));
     if (added !== null) result = resultOf(steps.add(key, added, result ?? undefined));

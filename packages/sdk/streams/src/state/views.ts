@@ -83,7 +83,8 @@ function windowsOf(
       continue;
     }
     const prefix = timeId(start) + sizedId(packedKey);
-    for (const [id, stored] of rowsOf(shelf, prefix, `${prefix}\xff`)) found.push({ ...windowOf(id, kind, sizeMs), stored });
+    for (const [id, stored] of rowsOf(shelf, prefix, `${prefix}\xff`))
+      found.push({ ...windowOf(id, kind, sizeMs), stored });
   }
 }
 

@@ -1,4 +1,5 @@
 /** Runs the calls of `mapAsync` of all tasks of an instance. Results continue in the order of their records, so event time keeps its order. */
+import type { Timers } from '@ottla/base';
 import type { Node } from '../graph/graph.ts';
 import type { CallOutcome, Task, WaitingCall } from './task.ts';
 
@@ -29,11 +30,15 @@ export class CallRunner {
     return tasks.some(({ calls }) => calls.length > 0);
   }
 
-  /** Resolves when a call has ended since the last `step`. */
-  ended(): Promise<void> {
+  /** Resolves when a call has ended since the last `step`, or after the timeout. */
+  ended(timers?: Timers, timeoutMs = 0): Promise<void> {
     if (this.#hasEnded) return Promise.resolve();
     return new Promise((resolve) => {
-      this.#wake = resolve;
+      const timer = timers?.after(timeoutMs, resolve);
+      this.#wake = () => {
+        timer?.cancel();
+        resolve();
+      };
     });
   }
 

@@ -17,7 +17,10 @@ export function globalChange(
     const key = spec.key.decode(record.key, record.headers);
     if (key === null) return undefined;
     const value = spec.global?.value.decode(record.value, record.headers) ?? null;
-    return [entryId(spec.key.pack(key)), value === null ? undefined : timeId(record.timestamp) + spec.value.pack(value)];
+    return [
+      entryId(spec.key.pack(key)),
+      value === null ? undefined : timeId(record.timestamp) + spec.value.pack(value),
+    ];
   } catch (cause) {
     const message = `the record at offset ${record.offset} of ${record.topic}-${record.partition} cannot be read: ${messageOf(cause)}`;
     const error = new StreamsError('recordFailed', message, { cause });

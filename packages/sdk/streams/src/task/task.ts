@@ -74,6 +74,7 @@ export class Task implements TaskContext, Journal {
   readonly #ticks: { readonly intervalMs: number; readonly tick: (wallMs: number) => void; dueMs?: number }[] = [];
   #record: InputRecord | undefined;
   #callsMax = 1;
+  #hasResults = false;
 
   /** `hasPartition`: whether a topic has the partition of this task. */
   constructor(setup: TaskSetup, stage: Stage, partition: number, hasPartition: (topic: string) => boolean) {
@@ -91,6 +92,17 @@ export class Task implements TaskContext, Journal {
 
   get headers(): readonly Header[] {
     return this.#record?.headers ?? noHeaders;
+  }
+
+  /** Whether records were written or stores were changed since the last commit. */
+  get hasChanges(): boolean {
+    return this.#hasResults || this.changed > 0;
+  }
+
+  committed(): void {
+    this.#hasResults = false;
+    this.changed = 0;
+    this.outputBytes = 0;
   }
 
   /**
@@ -117,6 +129,7 @@ export class Task implements TaskContext, Journal {
     }
     this.#record = undefined;
     this.counts.processed += count;
+    this.#hasResults ||= count > 0;
     return count;
   }
 
@@ -144,6 +157,8 @@ export class Task implements TaskContext, Journal {
   /** No record has come for this time, and none is on its way. */
   idle(quietMs: number): void {
     for (const { timeoutMs, close } of this.idleHooks) if (quietMs >= timeoutMs) this.#alone(close);
+    // The time of a store may have advanced.
+    this.#hasResults = true;
   }
 
   store(spec: StoreSpec): Store {
@@ -226,6 +241,7 @@ export class Task implements TaskContext, Journal {
       this.#fail(thrown, mark);
     }
     if (this.undo !== undefined) this.undo.length = 0;
+    this.#hasResults ||= this.outputs.length > 0;
   }
 
   #mark(): Mark {

@@ -1,5 +1,5 @@
 /** The assignors: how the partitions of the subscribed topics are spread over the members. */
-import type { TopicId } from '@ottla/base';
+import { spreadPartitionNumbers, type TopicId } from '@ottla/base';
 import { balanceRoundsMax } from '../../limits.ts';
 import type { Partitions } from './partitions.ts';
 
@@ -24,7 +24,29 @@ type Lists = Map<string, Map<TopicId, Set<number>>>;
 export const assignors: ReadonlyMap<string, Assignor> = new Map([
   ['uniform', uniform],
   ['range', range],
+  ['copartitioned', copartitioned],
 ]);
+
+/**
+ * The partitions with one number have the same member in all topics, and stay there if possible. While subscriptions differ, a partition
+ * whose member does not subscribe to its topic goes to another one.
+ */
+function copartitioned(subscribers: readonly Subscriber[], partitionCounts: ReadonlyMap<TopicId, number>): Lists {
+  const lists = emptyLists(subscribers);
+  const members = subscribers.map(({ id, before }) => ({
+    id,
+    numbers: [...new Set([...before.values()].flatMap((partitions) => [...partitions]))],
+  }));
+  const count = [...partitionCounts.values()].reduce((most, one) => Math.max(most, one), 0);
+  const owners = spreadPartitionNumbers(members, count);
+  for (const [topicId, partitions] of partitionCounts) {
+    const ids = subscribers.flatMap(({ id, topics }) => (topics.has(topicId) ? [id] : [])).sort();
+    const readers = new Set(ids);
+    for (const [partition, owner] of owners.slice(0, partitions).entries())
+      give(lists, readers.has(owner) ? owner : (ids[partition % ids.length] ?? ''), topicId, partition);
+  }
+  return lists;
+}
 
 /**
  * Each topic is cut into ranges, so the same partitions of two topics with equal subscribers have the same member. The first members

@@ -280,7 +280,7 @@ function heartbeatOf(request: JoinRequest, memberEpoch: number, assignment: numb
     // A member may leave without a right on its topics.
     subscribedTopicNames: memberEpoch < 0 ? null : topics,
     subscribedTopicRegex: memberEpoch === 0 && topicPattern === '' ? null : topicPattern,
-    serverAssignor: null,
+    serverAssignor: request.assignor ?? null,
     topicPartitions: isCurrent
       ? request.partitions.map(({ topicId, partitions }) => ({
           topicId: topicId as HeartbeatTopic['topicId'],

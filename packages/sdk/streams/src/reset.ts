@@ -1,0 +1,53 @@
+/** Makes an application start from the beginning. */
+import { Admin } from '@ottla/admin';
+import { counted } from '@ottla/base';
+import { type ClientOptions, InvalidOptionError, OttlaClientError, textArgument } from '@ottla/client-core';
+import { StreamsError } from './errors.ts';
+import { manifestTopicOf, readManifest } from './runtime/manifest.ts';
+
+export interface ApplicationReset {
+  readonly applicationId: string;
+  /** The internal topics that are deleted. */
+  readonly topics: readonly string[];
+  /** The input topics that are read from their beginning again. */
+  readonly inputs: readonly string[];
+}
+
+/**
+ * Deletes the internal topics and the committed offsets of an application whose instances have stopped. Input and output topics stay.
+ * Instances discard their state directories at the next start. With `preview`, nothing is changed.
+ */
+export async function resetApplication(
+  applicationId: string,
+  { preview = false, ...client }: ClientOptions & { readonly preview?: boolean } = {},
+): Promise<ApplicationReset> {
+  const manifestTopic = manifestTopicOf(textArgument('applicationId', applicationId));
+  const admin = new Admin(client);
+  try {
+    const existing = new Set((await admin.listTopics()).map(({ name }) => name));
+    if (!existing.has(manifestTopic))
+      throw new InvalidOptionError(
+        `there is no stream application ${applicationId}: topic ${manifestTopic} does not exist`,
+      );
+    const topics = Object.keys(await readManifest(client, applicationId)).filter((name) => existing.has(name));
+    const [group] = await admin.describeGroups([applicationId], { lag: false }).catch((error: unknown) => {
+      if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return [];
+      throw error;
+    });
+    if (!preview && group !== undefined && group.members.length > 0)
+      throw new StreamsError(
+        'stateInUse',
+        `application ${applicationId} has ${counted(group.members.length, 'running instance')}; stop all of them first`,
+      );
+    const inputs = [...new Set(group?.offsets.map(({ topic }) => topic))].filter((topic) => !topics.includes(topic));
+    if (!preview) {
+      // The manifest goes last. After a reset that has failed halfway, it makes the application refuse to start.
+      if (topics.length > 0) await admin.deleteTopics(topics);
+      if (group !== undefined) await admin.deleteGroups([applicationId]);
+      await admin.deleteTopics([manifestTopic]);
+    }
+    return { applicationId, topics: [...topics, manifestTopic], inputs };
+  } finally {
+    await admin.close();
+  }
+}

@@ -1,0 +1,82 @@
+/** The work of a member beside its loop: idle timeouts, standbys, progress reports, and the deletion of processed internal records. */
+import { messageOf, type Timer } from '@ottla/base';
+import { pollMsMax, purgeIntervalMs, restoreReportMs, standbyCheckMs } from '../limits.ts';
+import type { AssignedTask } from './assigned-task.ts';
+import type { LocalState } from './local-state.ts';
+import type { Member } from './member.ts';
+import type { InstanceParts } from './parts.ts';
+import type { Progress } from './progress.ts';
+
+/** Repeats a chore with a pause, until the returned function is called. A failure only delays it. */
+export function repeat(
+  { platform, isClosing }: InstanceParts,
+  pauseMs: number,
+  chore: () => Promise<void>,
+): () => void {
+  let timer: Timer | undefined;
+  let isStopped = false;
+  const next = (): void => {
+    if (isStopped) return;
+    timer = platform.timers.after(pauseMs, () => {
+      const report = (thrown: unknown): void => {
+        if (!isStopped && !isClosing()) platform.logger.warn('streams.chore.failed', { reason: messageOf(thrown) });
+      };
+      void chore().catch(report).then(next);
+    });
+  };
+  next();
+  return () => {
+    isStopped = true;
+    timer?.cancel();
+  };
+}
+
+/** Returns a function that stops them. */
+export function startChores(parts: InstanceParts, member: Member, state: LocalState, progress: Progress): () => void {
+  const stops = [
+    repeat(parts, pollMsMax, () => closeIdle(parts, member, progress)),
+    repeat(parts, standbyCheckMs, async () => {
+      if (!state.needsArranging) return;
+      const [group] = await parts.admin.describeGroups([parts.plan.applicationId], { lag: false });
+      if (group?.state === 'Stable') await state.arrange(group, member.id, member.layout);
+    }),
+    repeat(parts, restoreReportMs, async () => {
+      for (const { stage, partition, restore, task } of member.assigned)
+        if (task === undefined)
+          parts.platform.logger.info('streams.task.restoring', {
+            stage: stage.index,
+            partition,
+            remaining: restore.remaining() ?? -1,
+          });
+    }),
+    repeat(parts, purgeIntervalMs, async () => {
+      const internal = parts.plan.inputs('internal');
+      const processed = member.assigned
+        .flatMap((assigned) => assigned.committedPositions())
+        .filter(({ topic, offset }) => offset > 0 && internal.includes(topic))
+        .map(({ topic, partition, offset }) => ({ topic, partition, beforeOffset: offset }));
+      if (processed.length > 0) await Promise.all(parts.admin.deleteRecordsEach(processed));
+    }),
+  ];
+  return () => {
+    for (const stop of stops) stop();
+  };
+}
+
+/**
+ * A task is idle only if no record is on its way to it (S4). So the application must first commit all that its inputs have, on all
+ * instances and through all repartition topics, and the task must have got none of it.
+ */
+async function closeIdle({ platform }: InstanceParts, member: Member, progress: Progress): Promise<void> {
+  const startMs = platform.clock.monotonicMs();
+  const isDue = ({ task, lastRecordMs, idleMs }: AssignedTask): boolean =>
+    task?.idleHooks.some(({ timeoutMs }) => idleMs < timeoutMs && timeoutMs <= startMs - lastRecordMs) === true;
+  if (!member.assigned.some(isDue)) return;
+  await progress.drained(member.layout);
+  member.request(() => {
+    for (const assigned of member.assigned.filter(isDue)) {
+      assigned.idleMs = startMs - assigned.lastRecordMs;
+      assigned.task?.idle(assigned.idleMs);
+    }
+  });
+}

@@ -1,0 +1,123 @@
+/** A started instance: its storage and clients, and one membership after another. */
+import { Admin } from '@ottla/admin';
+import { messageOf, randomUuid } from '@ottla/base';
+import { type ClientPlatform, wait } from '@ottla/client-core';
+import type { Plan } from '../graph/plan.ts';
+import { purgeIntervalMs, recordReserveBytes, rejoinPauseMs } from '../limits.ts';
+import { openDiskStorage } from '../main.ts';
+import type { StreamsSettings } from '../options.ts';
+import { memoryStorage } from '../state/storage.ts';
+import type { TaskSetup } from '../task/task.ts';
+import { repeat, startChores } from './chores.ts';
+import { GlobalTables } from './global-tables.ts';
+import { LocalState } from './local-state.ts';
+import { Member } from './member.ts';
+import { type InstanceParts, isPassing, persistently, type StreamsCounts } from './parts.ts';
+import { Progress } from './progress.ts';
+import { loadToEncode } from './schemas.ts';
+import { type Layout, prepareTopics } from './topics.ts';
+
+export interface InstanceInput {
+  readonly plan: Plan;
+  readonly settings: StreamsSettings;
+  readonly platform: ClientPlatform;
+  readonly counts: StreamsCounts;
+}
+
+export class Instance {
+  readonly parts: InstanceParts;
+  readonly state: LocalState;
+  readonly globals: GlobalTables;
+  readonly progress: Progress;
+  member: Member | undefined;
+  /** Set when the topics are checked and the global tables are loaded. */
+  layout: Layout | undefined;
+  #isClosing = false;
+  #failure: { readonly error: unknown } | undefined;
+  #stopped: () => void = () => undefined;
+  readonly #stopping = new Promise<undefined>((resolve) => {
+    this.#stopped = () => resolve(undefined);
+  });
+
+  static async open(input: InstanceInput): Promise<Instance> {
+    const { stateDirectory, applicationId } = input.settings;
+    const id = randomUuid(input.platform.randomness);
+    const storage =
+      stateDirectory === undefined ? memoryStorage(id) : await openDiskStorage(stateDirectory, applicationId, id);
+    return new Instance(input, storage);
+  }
+
+  private constructor(input: InstanceInput, storage: InstanceParts['storage']) {
+    const { plan, settings, platform, counts } = input;
+    const setup: TaskSetup = {
+      ...{ plan, counts, onError: settings.onError, recordBytesMax: settings.maxRequestSize - recordReserveBytes },
+      shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
+      skipped: ({ message }) => platform.logger.warn('streams.record.skipped', { reason: message }),
+    };
+    this.parts = { ...input, storage, setup, admin: new Admin(settings.client), isClosing: () => this.#isClosing };
+    const failed = (error: unknown): void => {
+      this.#failure ??= { error };
+      this.stop();
+    };
+    this.state = new LocalState(this.parts, failed);
+    this.globals = new GlobalTables(this.parts, failed);
+    this.progress = new Progress(this.parts);
+  }
+
+  /** Ends after `stop`, or with an error. It releases everything in both cases. */
+  async run(): Promise<void> {
+    const { plan, admin, storage } = this.parts;
+    const stopRefresh = repeat(this.parts, purgeIntervalMs, async () => {
+      if (plan.globals.length > 0 && this.layout !== undefined) await this.globals.refresh();
+    });
+    try {
+      await this.#serve();
+    } finally {
+      this.stop();
+      stopRefresh();
+      await Promise.all([this.state.close(), this.globals.close(), this.progress.close(), admin.close()]);
+      await storage.close();
+    }
+    if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  stop(): void {
+    this.#isClosing = true;
+    this.member?.request(() => undefined);
+    this.#stopped();
+  }
+
+  async #serve(): Promise<void> {
+    const { plan, platform, counts } = this.parts;
+    for (let isFirst = true; ; isFirst = false) {
+      const layout = await Promise.race([this.#prepare(isFirst), this.#stopping]);
+      if (layout === undefined || this.parts.isClosing()) return;
+      this.layout = layout;
+      if (plan.stages.length === 0) return this.#stopping;
+      const member = new Member(this.parts, this.state, layout);
+      const stopChores = startChores(this.parts, member, this.state, this.progress);
+      this.member = member;
+      try {
+        await member.run();
+        return;
+      } catch (thrown) {
+        if (!isPassing(thrown)) throw thrown;
+        platform.logger.warn('streams.work.discarded', { reason: messageOf(thrown) });
+      } finally {
+        stopChores();
+        this.member = undefined;
+      }
+      if (this.parts.isClosing()) return;
+      counts.rejoins += 1;
+      await wait(platform.timers, rejoinPauseMs);
+    }
+  }
+
+  async #prepare(isFirst: boolean): Promise<Layout> {
+    const { admin, plan, settings } = this.parts;
+    const layout = await persistently(this.parts, () => prepareTopics(admin, plan, settings, isFirst));
+    await loadToEncode(this.parts);
+    await this.globals.load(layout);
+    return layout;
+  }
+}

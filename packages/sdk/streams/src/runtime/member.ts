@@ -1,0 +1,258 @@
+/**
+ * One membership of an instance in its group: the loop that polls, runs tasks and commits. Only this loop uses the tasks; rebalances wait
+ * for it. After any failure the membership ends with all uncommitted work, and the instance makes a new one.
+ */
+import { RequestFailedError } from '@ottla/client-core';
+import { Consumer, partitionKey, type TopicPartition, WakeupError } from '@ottla/consumer';
+import {
+  markerPollMs,
+  pollMsMax,
+  pollRecordsMax,
+  sliceMsMax,
+  uncommittedEntriesMax,
+  unsentBytesMax,
+} from '../limits.ts';
+import { CallRunner } from '../task/call-runner.ts';
+import type { Task } from '../task/task.ts';
+import { AssignedTask } from './assigned-task.ts';
+import type { RawRecord } from './follower.ts';
+import type { LocalState } from './local-state.ts';
+import type { InstanceParts } from './parts.ts';
+import { decodingLoader } from './schemas.ts';
+import type { Layout } from './topics.ts';
+import { Writer } from './writer.ts';
+
+export class Member {
+  readonly layout: Layout;
+  readonly consumer: Consumer;
+  /** Restoring and running. */
+  assigned: readonly AssignedTask[] = [];
+  /** Resolves when the shelves have the last commit that has begun. */
+  committing: Promise<unknown> = Promise.resolve();
+  readonly #parts: InstanceParts;
+  readonly #state: LocalState;
+  readonly #writer: Writer;
+  readonly #calls = new CallRunner();
+  readonly #owned = new Set<string>();
+  readonly #load: ReturnType<typeof decodingLoader>;
+  /** Work for the loop, between two rounds. */
+  readonly #requests: (() => Promise<void> | void)[] = [];
+  readonly #ended: Promise<void>;
+  #end: () => void = () => undefined;
+  #hasEnded = false;
+  #tasks: Task[] = [];
+  /** On the monotonic clock; undefined while there is nothing to commit. */
+  #commitAtMs: number | undefined;
+
+  constructor(parts: InstanceParts, state: LocalState, layout: Layout) {
+    const { plan, settings } = parts;
+    const { client, applicationId, address, groupInstanceId, sessionTimeoutMs } = settings;
+    this.#parts = parts;
+    this.#state = state;
+    this.layout = layout;
+    this.consumer = new Consumer({
+      ...{ ...client, sessionTimeoutMs, groupId: applicationId, assignor: 'copartitioned', enableAutoCommit: false },
+      ...{ isolationLevel: 'read_committed', autoOffsetReset: 'earliest' },
+      ...{ maxPollRecords: pollRecordsMax, fetchMaxWaitMs: pollMsMax },
+      ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
+      // The description of the group shows client ids, so the other instances find the address there.
+      ...(address === undefined ? {} : { clientId: `${client.clientId ?? ''}${addressMark}${encodeURI(address)}` }),
+    });
+    this.#writer = new Writer(parts, this.consumer);
+    this.#load = decodingLoader(
+      parts,
+      plan.graph.sources.map((source) => ({ ...source, topic: plan.topicOf(source.topic) })),
+    );
+    this.#ended = new Promise((resolve) => {
+      this.#end = resolve;
+    });
+  }
+
+  /** Empty until the member has joined, and after its end. */
+  get id(): string {
+    return this.#hasEnded ? '' : this.consumer.groupMetadata().memberId;
+  }
+
+  /** Ends after a last commit when the instance closes. */
+  async run(): Promise<void> {
+    const { plan, platform, isClosing, settings } = this.#parts;
+    try {
+      await this.#writer.open();
+      this.consumer.subscribe(plan.inputs('all'), {
+        assigned: (places) => this.#take(places),
+        revoked: (places) => this.#whenIdle(() => this.#release(places)),
+        lost: () => this.#whenIdle(() => Promise.reject(lossError())),
+      });
+      for (let waitMs = 0; !isClosing(); ) {
+        for (const request of this.#requests.splice(0)) await request();
+        await this.#poll(waitMs);
+        waitMs = await this.#round();
+        // Polls of buffered records resolve at once, and would keep the network and timers waiting.
+        await new Promise<void>((resolve) => platform.timers.soon(resolve));
+      }
+      await this.#commit();
+    } finally {
+      for (const { restore } of this.assigned) restore.release();
+      this.assigned = [];
+      this.#hasEnded = true;
+      this.#end();
+      await this.#writer.close(settings.transactionTimeoutMs);
+      await this.consumer.close();
+    }
+  }
+
+  /** Lets the loop do some work next. Its error ends the membership. */
+  request(work: () => Promise<void> | void): void {
+    this.#requests.push(work);
+    this.consumer.wakeup();
+  }
+
+  #whenIdle(work: () => Promise<void>): Promise<void> {
+    return Promise.race([this.#ended, new Promise<void>((resolve) => this.request(() => work().then(resolve)))]);
+  }
+
+  /** A task begins to restore when all its partitions are there. */
+  #take(places: readonly TopicPartition[]): void {
+    if (this.#hasEnded) return;
+    this.consumer.pause(places);
+    for (const place of places) this.#owned.add(partitionKey(place));
+    this.request(() => {
+      const { plan } = this.#parts;
+      const partitionsOf = (topic: string): number => this.layout.topics.get(topic)?.partitions ?? 0;
+      for (const { topic, partition } of places) {
+        if (partition >= partitionsOf(topic))
+          throw new RequestFailedError(`partitions were added to topic ${topic}`, { retriable: true });
+        const stage = plan.stages.find(({ sources }) => sources.some((source) => plan.topicOf(source.topic) === topic));
+        if (stage === undefined || this.assigned.some((one) => one.stage === stage && one.partition === partition))
+          continue;
+        const own = stage.sources
+          .map((source) => ({ topic: plan.topicOf(source.topic), partition }))
+          .filter((place) => partition < partitionsOf(place.topic));
+        if (!own.every((place) => this.#owned.has(partitionKey(place)))) continue;
+        this.#prepare(new AssignedTask(this.consumer, stage, own, this.#state.restore(stage, partition, this.layout)));
+      }
+    });
+  }
+
+  #prepare(assigned: AssignedTask): void {
+    this.assigned = [...this.assigned, assigned];
+    const ifAssigned = (work: () => void): void =>
+      this.request(() => {
+        if (this.assigned.includes(assigned) && !this.#parts.isClosing()) work();
+      });
+    assigned.prepare().then(
+      () =>
+        ifAssigned(() => {
+          this.#checkOwned();
+          assigned.start(this.#parts);
+          this.#tasks = this.assigned.flatMap(({ task }) => task ?? []);
+        }),
+      (thrown: unknown) =>
+        ifAssigned(() => {
+          this.#checkOwned();
+          throw thrown;
+        }),
+    );
+  }
+
+  async #release(places: readonly TopicPartition[]): Promise<void> {
+    await this.#commit();
+    this.#checkOwned();
+    const keys = new Set(places.map(partitionKey));
+    for (const key of keys) this.#owned.delete(key);
+    const ending = this.assigned.filter((assigned) => assigned.places.some((place) => keys.has(partitionKey(place))));
+    for (const assigned of ending) {
+      assigned.rewind();
+      assigned.restore.release();
+    }
+    this.assigned = this.assigned.filter((assigned) => !ending.includes(assigned));
+    this.#tasks = this.assigned.flatMap(({ task }) => task ?? []);
+  }
+
+  /** The consumer drops lost partitions before it calls the listener. */
+  #checkOwned(): void {
+    if (this.consumer.assignment().filter((place) => this.#owned.has(partitionKey(place))).length < this.#owned.size)
+      throw lossError();
+  }
+
+  async #poll(waitMs: number): Promise<void> {
+    const records = await this.consumer.poll(waitMs).catch((thrown: unknown): RawRecord[] => {
+      if (thrown instanceof WakeupError) return [];
+      throw thrown;
+    });
+    const loading = this.#load(records);
+    if (loading !== undefined) await loading;
+    this.#checkOwned();
+    const nowMs = this.#parts.platform.clock.monotonicMs();
+    for (let from = 0, to = 0; from < records.length; from = to) {
+      const { topic, partition } = records[from] as RawRecord;
+      while (records[to]?.partition === partition && records[to]?.topic === topic) to += 1;
+      for (const assigned of this.assigned) {
+        const input = assigned.partition === partition && assigned.task?.inputs.find((one) => one.topic === topic);
+        if (!input) continue;
+        input.add(records.slice(from, to));
+        assigned.lastRecordMs = nowMs;
+        assigned.idleMs = 0;
+      }
+    }
+    for (const assigned of this.assigned) assigned.polled();
+  }
+
+  /** Returns how long the next poll may wait. */
+  async #round(): Promise<number> {
+    const { platform, settings, plan } = this.#parts;
+    const { clock } = platform;
+    const tasks = this.#tasks;
+    let processed = 0;
+    for (const task of tasks) {
+      const endMs = clock.monotonicMs() + sliceMsMax;
+      let count = 0;
+      processed += task.run(() => {
+        count += 1;
+        return count % 8 === 0 && (clock.monotonicMs() > endMs || isFull([task]));
+      });
+      task.tick(clock.wallMs());
+    }
+    for (const assigned of this.assigned) assigned.regulate();
+    const hasCalls = this.#calls.step(tasks);
+    // Calls may take longer than a transaction may. So with them, the transaction begins at the commit.
+    if (!plan.graph.hasAsyncCalls) await this.#writer.send(tasks);
+    const nowMs = clock.monotonicMs();
+    if (this.#hasWork()) this.#commitAtMs ??= nowMs + settings.commitIntervalMs;
+    if (nowMs >= (this.#commitAtMs ?? Infinity) || isFull(tasks)) await this.#commit();
+    else if (hasCalls && processed === 0) await this.#calls.ended(platform.timers, markerPollMs);
+    if (processed > 0 || hasCalls) return 0;
+    const waitMs = this.assigned.some(({ hasWaitingRecords }) => hasWaitingRecords) ? markerPollMs : pollMsMax;
+    return Math.max(0, Math.min(waitMs, (this.#commitAtMs ?? Infinity) - clock.monotonicMs()));
+  }
+
+  #hasWork(): boolean {
+    return this.assigned.some(({ hasProgress, task }) => hasProgress || task?.hasChanges === true);
+  }
+
+  async #commit(): Promise<void> {
+    this.#commitAtMs = undefined;
+    await this.#calls.drain(this.#tasks);
+    if (!this.#hasWork()) return;
+    const running = this.assigned.filter(({ task }) => task !== undefined);
+    const committing = this.#writer.commit(running, this.#state, this.layout);
+    this.committing = committing.catch(() => undefined);
+    await committing;
+  }
+}
+
+/** Separates the address from the rest of a client id. */
+export const addressMark = '@address=';
+
+function isFull(tasks: readonly Task[]): boolean {
+  let [entries, bytes] = [0, 0];
+  for (const task of tasks) {
+    entries += task.changed + task.outputs.length;
+    bytes += task.outputBytes;
+  }
+  return entries >= uncommittedEntriesMax || bytes >= unsentBytesMax;
+}
+
+function lossError(): RequestFailedError {
+  return new RequestFailedError('the group has given the partitions of this instance to others', { retriable: true });
+}

@@ -1,0 +1,63 @@
+/** What the parts of a running instance share. */
+import type { Admin } from '@ottla/admin';
+import { type ClientPlatform, OttlaClientError, wait } from '@ottla/client-core';
+import type { Plan } from '../graph/plan.ts';
+import { rejoinPauseMs } from '../limits.ts';
+import type { StreamsSettings } from '../options.ts';
+import type { Storage } from '../state/storage.ts';
+import type { Counts, TaskSetup } from '../task/task.ts';
+
+/** Totals since the start of an instance. Records of aborted transactions count again when they are repeated. */
+export interface StreamsCounts extends Counts {
+  /** Records written to output, repartition and dead-letter topics. */
+  written: number;
+  /** Records read from changelogs and the topics of global tables. */
+  restored: number;
+  commits: number;
+  /** How often the instance has dropped its uncommitted work and joined again. */
+  rejoins: number;
+}
+
+export interface InstanceParts {
+  readonly plan: Plan;
+  readonly settings: StreamsSettings;
+  readonly platform: ClientPlatform;
+  readonly admin: Admin;
+  readonly storage: Storage;
+  readonly setup: TaskSetup;
+  readonly counts: StreamsCounts;
+  readonly isClosing: () => boolean;
+}
+
+const passingCodes: readonly string[] = ['timedOut', 'connectionFailed', 'commitUnknown', 'bufferFull'];
+const passingKafkaErrors: readonly (string | undefined)[] = [
+  'UNKNOWN_MEMBER_ID',
+  'STALE_MEMBER_EPOCH',
+  'FENCED_MEMBER_EPOCH',
+  'ILLEGAL_GENERATION',
+  'UNRELEASED_INSTANCE_ID',
+  'REQUEST_TIMED_OUT',
+];
+
+/** Whether a failure comes from the state of the cluster, so that another attempt can succeed. */
+export function isPassing(error: unknown): boolean {
+  if (!(error instanceof OttlaClientError)) return false;
+  const { retriable, code, kafkaError, cause } = error as OttlaClientError;
+  return retriable || passingCodes.includes(code) || passingKafkaErrors.includes(kafkaError) || isPassing(cause);
+}
+
+/** Repeats work after passing failures, until the instance closes. */
+export async function persistently<Result>(
+  { platform, isClosing }: Pick<InstanceParts, 'platform' | 'isClosing'>,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  for (;;) {
+    try {
+      return await work();
+    } catch (thrown) {
+      if (!isPassing(thrown) || isClosing()) throw thrown;
+      platform.logger.warn('streams.request.repeated', { reason: (thrown as Error).message });
+      await wait(platform.timers, rejoinPauseMs);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+/** Creates and checks the internal topics of an application. */
+import type { Admin, NewTopic, TopicListing } from '@ottla/admin';
+import { OttlaClientError, RequestFailedError } from '@ottla/client-core';
+import { StreamsError } from '../errors.ts';
+import type { Plan } from '../graph/plan.ts';
+import { deletionsKeptMs } from '../limits.ts';
+import type { StreamsSettings } from '../options.ts';
+import { manifestOf, manifestTopicOf, nextManifest, readManifest, writeManifest } from './manifest.ts';
+
+/** The topics of an application, as they were when it joined its group. */
+export interface Layout {
+  readonly taskCounts: readonly number[];
+  readonly topics: ReadonlyMap<string, TopicListing>;
+}
+
+/** Compaction and deletion work on closed segments, so these are small. */
+const segments = { 'segment.bytes': String(64 * 2 ** 20), 'segment.ms': '3600000' };
+const compacted = { ...segments, 'cleanup.policy': 'compact', 'delete.retention.ms': String(deletionsKeptMs) };
+/** Records keep their event time, and are deleted when they are processed. */
+const repartitioning = {
+  ...segments,
+  'cleanup.policy': 'delete',
+  'retention.ms': '-1',
+  'retention.bytes': '-1',
+  'message.timestamp.type': 'CreateTime',
+  'message.timestamp.before.max.ms': '9223372036854775807',
+  'message.timestamp.after.max.ms': '9223372036854775807',
+};
+
+/** `isFirst`: the topology is compared with the stored one. Later, a newer version of the program may have replaced that. */
+export async function prepareTopics(
+  admin: Admin,
+  plan: Plan,
+  settings: StreamsSettings,
+  isFirst: boolean,
+): Promise<Layout> {
+  const { applicationId, client } = settings;
+  let topics = await listTopics(admin);
+  const absent = [...plan.inputs('external'), ...plan.globals.map(({ name }) => name)].filter(
+    (name) => !topics.has(name),
+  );
+  if (absent.length > 0)
+    throw incompatible(`the input topic ${absent.join(', ')} does not exist; create it with "ottla topic create"`);
+  const taskCounts = plan.taskCounts((name) => topics.get(name)?.partitions ?? 0);
+  if (plan.stages.length === 0) return { taskCounts, topics };
+  const stored = topics.has(manifestTopicOf(applicationId)) ? await readManifest(client, applicationId) : {};
+  const manifest = isFirst ? nextManifest(stored, manifestOf(plan), settings.retired) : stored;
+  const wanted = internalTopics(plan, taskCounts, settings);
+  // Another instance may have created topics and stored its manifest since the first list.
+  topics = await listTopics(admin);
+  for (const topic of wanted.filter(({ name }) => !topics.has(name))) {
+    if (topic.name in stored || !isFirst)
+      throw incompatible(`the internal topic ${topic.name} was deleted; run "ottla streams reset ${applicationId}"`);
+    await admin.createTopics([topic]).catch((error: unknown) => {
+      if (!(error instanceof OttlaClientError) || error.kafkaError !== 'TOPIC_ALREADY_EXISTS') throw error;
+    });
+  }
+  topics = await listTopics(admin);
+  if (wanted.some(({ name }) => !topics.has(name)))
+    throw new RequestFailedError('a node does not know the internal topics yet', { retriable: true });
+  await checkTopics(admin, wanted, applicationId);
+  if (JSON.stringify(manifest) !== JSON.stringify(stored)) await writeManifest(client, applicationId, manifest);
+  return { taskCounts, topics };
+}
+
+async function listTopics(admin: Admin): Promise<Map<string, TopicListing>> {
+  return new Map((await admin.listTopics()).map((topic) => [topic.name, topic]));
+}
+
+function internalTopics(plan: Plan, taskCounts: readonly number[], settings: StreamsSettings): NewTopic[] {
+  const { replicationFactor, maxRequestSize } = settings;
+  const size = maxRequestSize > 2 ** 20 ? { 'max.message.bytes': String(maxRequestSize + 1_024) } : {};
+  const topic = (name: string, partitions: number | undefined, configs: object): NewTopic => ({
+    ...{ name, partitions: partitions ?? 1, configs: { ...configs, ...size } },
+    ...(replicationFactor === undefined ? {} : { replicationFactor }),
+  });
+  return [
+    topic(manifestTopicOf(plan.applicationId), 1, compacted),
+    ...plan.inputs('internal').map((name) => topic(name, plan.internalPartitions(name, taskCounts), repartitioning)),
+    ...plan.stages.flatMap(({ index, stores }) =>
+      stores.map((spec) => topic(plan.changelogOf(spec), taskCounts[index], compacted)),
+    ),
+  ];
+}
+
+async function checkTopics(admin: Admin, wanted: readonly NewTopic[], applicationId: string): Promise<void> {
+  const names = wanted.map(({ name }) => name);
+  for (const { name, partitions, configs } of await admin.describeTopics(names, { sizes: false })) {
+    const topic = wanted[names.indexOf(name)];
+    if (partitions.length !== topic?.partitions)
+      throw incompatible(
+        `the internal topic ${name} has ${partitions.length} partitions, and the inputs now need ${topic?.partitions ?? 0}, so keys would not find their state; run "ottla streams reset ${applicationId}"`,
+      );
+    const policy = topic.configs?.['cleanup.policy'] ?? '';
+    if ((configs.get('cleanup.policy') ?? 'delete') !== policy)
+      throw incompatible(`the internal topic ${name} would lose records; set its cleanup.policy to ${policy}`);
+  }
+}
+
+function incompatible(message: string): StreamsError {
+  return new StreamsError('incompatibleTopology', message);
+}

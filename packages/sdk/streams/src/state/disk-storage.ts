@@ -1,0 +1,166 @@
+/**
+ * Shelves in one lmdb database. A key is the number of its shelf and the id; number 0 has the checkpoints. lmdb refuses long keys, so a long
+ * id is cut and gets a hash, and its value begins with the whole id.
+ */
+import { bytesOf, timeAt, timeChars, timeId } from '../encoding/ids.ts';
+import { diskKeyBytesMax, pageEntriesMax } from '../limits.ts';
+import type { Change, Checkpoint, Row, Shelf, Storage } from './storage.ts';
+
+/** The used part of lmdb. */
+interface Database {
+  /** The buffer is valid until the next call. */
+  getBinaryFast(key: Buffer): Buffer | undefined;
+  getRange(options: { start: Buffer; end: Buffer }): Iterable<{ readonly key: Buffer; readonly value: Buffer }>;
+  putSync(key: Buffer, value: Buffer): unknown;
+  removeSync(key: Buffer): unknown;
+  transactionSync(work: () => void): unknown;
+  close(): Promise<void>;
+}
+
+interface DiskParts {
+  readonly instanceId: string;
+  readonly hash: (id: string) => string;
+  readonly closed: () => Promise<void>;
+}
+
+interface ShelfHead {
+  readonly number: number;
+  readonly checkpoint?: Checkpoint | undefined;
+}
+
+const numberChars = 4;
+
+export class DiskStorage implements Storage {
+  readonly instanceId: string;
+  readonly isDurable = true;
+  readonly #database: Database;
+  readonly #parts: DiskParts;
+  readonly #shelves = new Map<string, Shelf>();
+
+  constructor(database: Database, parts: DiskParts) {
+    this.#database = database;
+    this.#parts = parts;
+    const known = this.#read('instance') as string | undefined;
+    this.instanceId = known ?? parts.instanceId;
+    if (known === undefined) this.transaction(() => this.#write('instance', this.instanceId));
+  }
+
+  shelf(name: string): Shelf {
+    const shelf = this.#shelves.get(name) ?? this.#open(`shelf ${name}`);
+    this.#shelves.set(name, shelf);
+    return shelf;
+  }
+
+  transaction(work: () => void): void {
+    this.#database.transactionSync(() => void work());
+  }
+
+  async close(): Promise<void> {
+    await this.#database.close();
+    await this.#parts.closed();
+  }
+
+  #open(name: string): Shelf {
+    let head = this.#read(name) as ShelfHead | undefined;
+    if (head === undefined) {
+      const number = ((this.#read('shelves') as number | undefined) ?? 0) + 1;
+      head = { number };
+      this.transaction(() => {
+        this.#write('shelves', number);
+        this.#write(name, { number });
+      });
+    }
+    const { number } = head;
+    return new DiskShelf(this.#database, head, this.#parts.hash, (checkpoint) =>
+      this.#write(name, { number, checkpoint }),
+    );
+  }
+
+  #read(name: string): unknown {
+    const value = this.#database.getBinaryFast(bytesOf(prefixOf(0) + name));
+    return value && JSON.parse(value.toString('utf8', 0, value.length));
+  }
+
+  #write(name: string, value: unknown): void {
+    this.#database.putSync(bytesOf(prefixOf(0) + name), Buffer.from(JSON.stringify(value)));
+  }
+}
+
+class DiskShelf implements Shelf {
+  checkpoint: Checkpoint | undefined;
+  readonly #database: Database;
+  readonly #prefix: string;
+  readonly #end: Buffer;
+  readonly #hash: DiskParts['hash'];
+  readonly #save: (checkpoint: Checkpoint | undefined) => void;
+
+  constructor(database: Database, head: ShelfHead, hash: DiskParts['hash'], save: (checkpoint?: Checkpoint) => void) {
+    this.checkpoint = head.checkpoint;
+    this.#database = database;
+    this.#prefix = prefixOf(head.number);
+    this.#end = bytesOf(prefixOf(head.number + 1));
+    this.#hash = hash;
+    this.#save = save;
+  }
+
+  get(id: string): string | undefined {
+    const value = this.#database.getBinaryFast(this.#keyOf(id));
+    return value?.toString('latin1', id.length < diskKeyBytesMax ? 0 : timeChars + id.length, value.length);
+  }
+
+  range(from: string, to: string, limit: number): Row[] {
+    const start = bytesOf(this.#prefix + from.slice(0, diskKeyBytesMax));
+    const rows: Row[] = [];
+    // Long ids with the same beginning are in the order of their hashes, so all of them are read and sorted.
+    let hasLongIds = false;
+    let previous: string | undefined;
+    for (const { key, value } of this.#database.getRange({ start, end: this.#end })) {
+      const beginning = key.toString('latin1', numberChars, Math.min(key.length, numberChars + diskKeyBytesMax));
+      if (beginning >= to || (rows.length >= limit && beginning !== previous)) break;
+      previous = beginning;
+      const stored = value.toString('latin1', 0, value.length);
+      if (beginning.length < diskKeyBytesMax) {
+        rows.push([beginning, stored]);
+        continue;
+      }
+      hasLongIds = true;
+      const end = timeChars + timeAt(stored, 0);
+      const id = stored.slice(timeChars, end);
+      if (id >= from && id < to) rows.push([id, stored.slice(end)]);
+    }
+    return hasLongIds ? rows.sort(([one], [other]) => (one < other ? -1 : 1)).slice(0, limit) : rows;
+  }
+
+  write(changes: readonly Change[], checkpoint: Checkpoint | undefined): void {
+    for (const [id, stored] of changes) {
+      const key = this.#keyOf(id);
+      if (stored === undefined) this.#database.removeSync(key);
+      else this.#database.putSync(key, bytesOf(id.length < diskKeyBytesMax ? stored : timeId(id.length) + id + stored));
+    }
+    this.checkpoint = checkpoint;
+    this.#save(checkpoint);
+  }
+
+  /** In several transactions. The first one removes the checkpoint, so the next start continues after a crash. */
+  clear(): void {
+    for (let isEmpty = false; !isEmpty; ) {
+      const rows = this.range('', '\u0100', 64 * pageEntriesMax);
+      isEmpty = rows.length === 0;
+      if (isEmpty && this.checkpoint === undefined) return;
+      this.#database.transactionSync(() =>
+        this.write(
+          rows.map(([id]) => [id, undefined]),
+          undefined,
+        ),
+      );
+    }
+  }
+
+  #keyOf(id: string): Buffer {
+    return bytesOf(this.#prefix + (id.length < diskKeyBytesMax ? id : id.slice(0, diskKeyBytesMax) + this.#hash(id)));
+  }
+}
+
+function prefixOf(number: number): string {
+  return timeId(number).slice(-numberChars);
+}

@@ -1,0 +1,246 @@
+/** One instance of a stream application. */
+import {
+  ClosedError,
+  InvalidOptionError,
+  integerArgument,
+  partitionOfKey,
+  platformOf,
+  wait,
+  warnOfUnknownOptions,
+} from '@ottla/client-core';
+import { type PartitionPosition, partitionKey } from '@ottla/consumer';
+import type { Queryable } from './dsl/processor.ts';
+import { graphOf, type Topology } from './dsl/topology.ts';
+import type { WindowedTable } from './dsl/types.ts';
+import { bytesOf } from './encoding/ids.ts';
+import { StreamsError } from './errors.ts';
+import type { StoreSpec } from './graph/graph.ts';
+import { Plan } from './graph/plan.ts';
+import { progressCheckMs } from './limits.ts';
+import { resolveStreamsOptions, type StreamsOptions, streamsOptionNames } from './options.ts';
+import { Instance, type InstanceInput } from './runtime/instance.ts';
+import { addressMark } from './runtime/member.ts';
+import type { StreamsCounts } from './runtime/parts.ts';
+import type { Shelf } from './state/storage.ts';
+import { specOf, type View, viewOf, type WindowView } from './state/views.ts';
+
+/** A task of this instance. */
+export interface TaskStatus {
+  /** As in `describe`. */
+  readonly stage: number;
+  readonly partition: number;
+  readonly state: 'restoring' | 'running';
+  /** The offsets that are left: of its changelogs while it restores, else of its inputs. Undefined if that is not known yet. */
+  readonly lag: number | undefined;
+}
+
+export interface StreamsMetrics extends Readonly<StreamsCounts> {
+  readonly tasks: readonly TaskStatus[];
+  /** The changelog partitions of which this instance keeps a standby copy. */
+  readonly standbys: readonly { readonly topic: string; readonly partition: number }[];
+}
+
+/** The instance that has a key. */
+export interface KeyLocation {
+  readonly partition: number;
+  readonly isLocal: boolean;
+  /** Its option `address`. Undefined without one, and while the partition moves. */
+  readonly address: string | undefined;
+}
+
+/**
+ * ```ts
+ * const streams = new Streams(topology, { applicationId: 'clicks', bootstrapServers: '127.0.0.1:9093' });
+ * process.once('SIGTERM', () => void streams.close());
+ * await streams.run();
+ * ```
+ *
+ * Instances with the same `applicationId` share the partitions. new → running → closed.
+ */
+export class Streams {
+  readonly #input: InstanceInput;
+  #instance: Instance | undefined;
+  #running: Promise<void> | undefined;
+  #isClosed = false;
+  /** Whether the program has the promise of `run`. */
+  #isObserved = false;
+
+  /** Throws an `InvalidOptionError` or a `StreamsError`. */
+  constructor(topology: Topology, options: StreamsOptions) {
+    const graph = graphOf(topology);
+    const settings = resolveStreamsOptions(options);
+    const platform = platformOf(options);
+    warnOfUnknownOptions(platform.logger, options, streamsOptionNames);
+    const counts = { processed: 0, late: 0, dropped: 0, failed: 0, written: 0, restored: 0, commits: 0, rejoins: 0 };
+    this.#input = { plan: new Plan(graph, settings.applicationId), settings, platform, counts };
+  }
+
+  /**
+   * Processes records until `close`. Failures of nodes and of other instances only delay it. It rejects if a record fails and `onError` is
+   * `stop`, or if the topology does not fit the cluster. Further calls return the same promise.
+   */
+  run(): Promise<void> {
+    this.#isObserved = true;
+    this.#running ??= this.#run();
+    return this.#running;
+  }
+
+  /**
+   * Calls `run`, and resolves when the tasks of this instance are restored, so that views can be read. A later failure is an unhandled
+   * rejection, unless you await `run` too.
+   */
+  async start(): Promise<void> {
+    const running = (this.#running ??= this.#run());
+    await Promise.race([running, this.#whenRunning()]);
+    if (this.#isClosed) {
+      await running;
+      throw new ClosedError('the application was closed before it had started');
+    }
+    void running.catch((thrown: unknown) => {
+      if (!this.#isObserved) throw thrown;
+    });
+  }
+
+  /** Reads the committed state of a table or store. */
+  view<Key, Value>(table: WindowedTable<Key, Value>): WindowView<Key, Value>;
+  view<Key = string, Value = unknown>(store: string | Queryable<Key, Value>): View<Key, Value>;
+  view(store: string | { readonly name: string }): unknown {
+    return viewOf(specOf(this.#input.plan.graph, store), (spec, packedKey) => this.#shelvesOf(spec, packedKey));
+  }
+
+  /** Finds the instance whose views have a key. */
+  async locate(store: string | { readonly name: string }, key: unknown): Promise<KeyLocation> {
+    const { plan, settings } = this.#input;
+    const spec = specOf(plan.graph, store);
+    const instance = this.#started();
+    const partition = spec.global === undefined ? this.#partitionOf(spec, spec.key.pack(key)) : 0;
+    const isOwn = instance.member?.assigned.some(
+      (one) => one.partition === partition && one.stage.stores.includes(spec),
+    );
+    if (isOwn === true || spec.global !== undefined) return { partition, isLocal: true, address: settings.address };
+    const [group] = await instance.parts.admin.describeGroups([plan.applicationId], { lag: false });
+    const owner = group?.members.find(({ partitions }) => partitions.some((place) => place.partition === partition));
+    const address = owner?.clientId.split(addressMark)[1];
+    return { partition, isLocal: false, address: address === undefined ? undefined : decodeURI(address) };
+  }
+
+  /**
+   * Resolves when the results of a record are committed, also behind repartition topics, and the views of this instance contain them. Pass
+   * the result of `producer.send`. Without it: for all records that the inputs of streams and tables have now.
+   */
+  async waitFor(written?: PartitionPosition, { signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    const { plan } = this.#input;
+    const instance = this.#started();
+    const layout = instance.layout ?? { taskCounts: [], topics: new Map() };
+    const work = async (): Promise<void> => {
+      if (written === undefined) await instance.progress.drained(layout, signal);
+      else {
+        const { topic, partition } = written;
+        const offset = integerArgument('offset', written.offset, 0) + 1;
+        const isInput = plan.inputs('external').includes(topic);
+        if (!isInput && !plan.globals.some(({ name }) => name === topic))
+          throw new InvalidOptionError(`the application does not read topic ${topic}`);
+        await instance.globals.reached({ topic, partition }, offset);
+        if (isInput) await instance.progress.passed([{ topic, partition, offset }], layout, signal);
+      }
+      await instance.member?.committing;
+      this.#started();
+    };
+    await abortable(work(), signal);
+  }
+
+  /** Counters since the start, and the tasks with their progress. */
+  metrics(): StreamsMetrics {
+    const member = this.#instance?.member;
+    const tasks = (member?.assigned ?? []).map((assigned): TaskStatus => {
+      const { stage, partition, task, restore } = assigned;
+      const state = task === undefined ? 'restoring' : 'running';
+      return { stage: stage.index, partition, state, lag: task === undefined ? restore.remaining() : assigned.lag };
+    });
+    const standbys = this.#instance?.state.standbys.map(({ topic, partition }) => ({ topic, partition })) ?? [];
+    return { ...this.#input.counts, tasks, standbys };
+  }
+
+  /** Commits, leaves the group and disconnects. Do not await it in a function of the topology. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#instance?.stop();
+    // `run` reports a failure.
+    await this.#running?.catch(() => undefined);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #run(): Promise<void> {
+    try {
+      this.#assertOpen();
+      const instance = await Instance.open(this.#input);
+      this.#instance = instance;
+      if (this.#isClosed) instance.stop();
+      await instance.run();
+    } finally {
+      this.#isClosed = true;
+    }
+  }
+
+  /** The group is stable, and each partition of this member has a running task. */
+  async #whenRunning(): Promise<void> {
+    const { plan, platform } = this.#input;
+    for (; !this.#isClosed; await wait(platform.timers, progressCheckMs)) {
+      const instance = this.#instance;
+      if (instance?.layout !== undefined && plan.stages.length === 0) return;
+      const member = instance?.member;
+      if (instance === undefined || member === undefined || member.assigned.some(({ task }) => task === undefined))
+        continue;
+      const [group] = await instance.parts.admin.describeGroups([plan.applicationId], { lag: false }).catch(() => []);
+      const own = group?.state === 'Stable' && group.members.find(({ memberId }) => memberId === member.id);
+      const running = new Set(member.assigned.flatMap(({ task, places }) => (task ? places.map(partitionKey) : [])));
+      if (own && own.partitions.every((place) => running.has(partitionKey(place)))) return;
+    }
+  }
+
+  #shelvesOf(spec: StoreSpec, packedKey: string | undefined): Shelf[] {
+    const { member, parts } = this.#started();
+    if (spec.global !== undefined) return [parts.setup.shelfOf(spec, 0)];
+    const own = member?.assigned.filter(({ stage }) => stage.stores.includes(spec));
+    const wanted = packedKey === undefined ? undefined : this.#partitionOf(spec, packedKey);
+    const needed = own?.filter(({ partition }) => wanted === undefined || partition === wanted);
+    if (needed === undefined || needed.some(({ task }) => task === undefined))
+      throw new StreamsError('notHere', `this instance is restoring store ${spec.name}; try again`);
+    if (wanted !== undefined && needed.length === 0)
+      throw new StreamsError(
+        'notHere',
+        `this instance does not run partition ${wanted} of store ${spec.name}; see locate`,
+      );
+    // A producer with its own partitioner may have put the key into another partition.
+    const others = own?.filter((assigned) => assigned.task !== undefined && !needed.includes(assigned)) ?? [];
+    return [...needed, ...others].map(({ partition }) => parts.setup.shelfOf(spec, partition));
+  }
+
+  #partitionOf(spec: StoreSpec, packedKey: string): number {
+    const stage = this.#input.plan.stages.findIndex(({ stores }) => stores.includes(spec));
+    return partitionOfKey(bytesOf(packedKey), this.#instance?.layout?.taskCounts[stage] ?? 1);
+  }
+
+  #started(): Instance {
+    this.#assertOpen();
+    if (this.#instance?.layout !== undefined) return this.#instance;
+    throw new StreamsError('notHere', 'the application has not started; await start first');
+  }
+
+  #assertOpen(): void {
+    if (this.#isClosed) throw new ClosedError('the application is closed; make a new one');
+  }
+}
+
+function abortable(work: Promise<void>, signal: AbortSignal | undefined): Promise<void> {
+  if (signal === undefined) return work;
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason as Error);
+    if (signal.aborted) abort();
+    signal.addEventListener('abort', abort);
+    void work.then(resolve, reject).then(() => signal.removeEventListener('abort', abort));
+  });
+}

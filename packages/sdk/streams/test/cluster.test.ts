@@ -1,0 +1,259 @@
+/** Applications on one node with a virtual clock. The suite `stream-crashes` kills real processes. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Admin } from '@ottla/admin';
+import { type ClientOptions, wait } from '@ottla/client-core';
+import { Consumer } from '@ottla/consumer';
+import { type Cluster, startCluster } from '@ottla/node';
+import { Producer } from '@ottla/producer';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { liveMap, resetApplication, Streams, type StreamsOptions, serdes, Topology } from '../src/index.ts';
+
+let cluster: Cluster;
+let client: ClientOptions;
+let admin: Admin;
+let producer: Producer;
+const settle = <Result>(promise: Promise<Result>): Promise<Result> => cluster.clock.settle(promise);
+const pause = (delayMs: number): Promise<void> => settle(wait(cluster.clientPlatform.timers, delayMs));
+
+beforeAll(async () => {
+  cluster = await startCluster({ brokers: 1, clock: 'virtual' });
+  client = { bootstrapServers: cluster.grpcBootstrap, platform: cluster.clientPlatform };
+  admin = new Admin(client);
+  producer = new Producer(client);
+});
+
+afterAll(async () => {
+  await settle(Promise.all([admin.close(), producer.close()]));
+  await cluster.stop();
+});
+
+async function create(partitions: number, ...names: string[]): Promise<void> {
+  await settle(admin.createTopics(names.map((name) => ({ name, partitions }))));
+}
+
+function send(topic: string, words: string): Promise<unknown> {
+  return settle(producer.sendMany(words.split(' ').map((value) => ({ topic, value }))));
+}
+
+function instance(topology: Topology, applicationId: string, options: Partial<StreamsOptions> = {}): Streams {
+  const streams = new Streams(topology, { ...client, applicationId, ...options });
+  onTestFinished(() => settle(streams.close()));
+  return streams;
+}
+
+async function started(...parameters: Parameters<typeof instance>): Promise<Streams> {
+  const streams = instance(...parameters);
+  await settle(streams.start());
+  await settle(streams.waitFor());
+  return streams;
+}
+
+function counting(name: string, isFiltered = false, store = 'counts'): Topology {
+  const topology = new Topology();
+  const words = isFiltered ? topology.stream(name).filter(() => true) : topology.stream(name);
+  words
+    .groupBy((_key, word) => word)
+    .count(store)
+    .toStream()
+    .to(`${name}-out`);
+  return topology;
+}
+
+async function readAll(topic: string): Promise<string[]> {
+  const texts = { keyDeserializer: serdes.string, valueDeserializer: serdes.string };
+  const consumer = new Consumer({ ...client, ...texts, isolationLevel: 'read_committed', autoOffsetReset: 'earliest' });
+  consumer.assign(await settle(consumer.partitionsFor(topic)));
+  const all: string[] = [];
+  for (let records; (records = await settle(consumer.poll(600))).length > 0; )
+    all.push(...records.map(({ key, value }) => `${String(key)}=${String(value)}`));
+  await settle(consumer.close());
+  return all;
+}
+
+const countsOf = (...all: Streams[]): object =>
+  Object.fromEntries(all.flatMap((one) => [...one.view('counts').range()]));
+
+test.each(['exactlyOnce', 'atLeastOnce'] as const)(
+  'with %s, state is restored from empty and short changelogs (S10), also after a filter is inserted (S12)',
+  async (guarantee) => {
+    await create(2, guarantee);
+    const first = await started(counting(guarantee), guarantee, { guarantee });
+    await settle(first.waitFor(await settle(producer.send({ topic: guarantee, value: 'a' }))));
+    expect(first.view('counts').get('a')).toBe(1);
+    await settle(first.close());
+
+    await send(guarantee, 'a b');
+    const second = await started(counting(guarantee, true), guarantee, { guarantee });
+
+    expect(countsOf(second)).toEqual({ a: 2, b: 1 });
+    expect((await readAll(`${guarantee}-out`)).sort()).toEqual(['a=1', 'a=2', 'b=1']);
+    expect(second.metrics()).toMatchObject({ restored: 1, processed: 4, rejoins: 0 });
+  },
+);
+
+test('an incompatible change is refused with the reason (S12), and a reset starts again', async () => {
+  await create(1, 'change');
+  await send('change', 'a a');
+  const first = await started(counting('change'), 'change');
+  await expect(settle(resetApplication('change', client))).rejects.toThrow(/1 running instance/);
+  await settle(first.close());
+  const windows = new Topology();
+  windows
+    .stream('change')
+    .groupBy((_key, word) => word)
+    .windowedBy({ sizeMs: 5 })
+    .count('counts');
+
+  await expect(started(windows, 'change')).rejects.toThrow(/counts was "count .* is now "count in fixed windows/);
+  await expect(started(counting('change', false, 'renamed'), 'change')).rejects.toThrow(/counts, .* is missing/);
+  await settle(admin.createPartitions('change', 2));
+  await expect(started(counting('change'), 'change')).rejects.toThrow(/has 1 partitions, and the inputs now need 2/);
+  await expect(started(counting('absent'), 'other')).rejects.toThrow(/input topic absent does not exist/);
+  const reset = await settle(resetApplication('change', client));
+
+  expect(reset).toMatchObject({ inputs: ['change'], topics: { length: 3 } });
+  expect(countsOf(await started(counting('change'), 'change'))).toEqual({ a: 2 });
+});
+
+test('instances share the keys, find each other, and a standby takes over without a restore', async () => {
+  await create(4, 'share');
+  await send('share', 'a b c d e f g h a');
+  const one = await started(counting('share'), 'share', { address: 'http://one', standbys: 1 });
+  const two = await started(counting('share'), 'share', { address: 'http://two', standbys: 1 });
+  await pause(3_000);
+  const [key = ''] = Object.keys(countsOf(two));
+
+  expect(await settle(one.locate('counts', key))).toMatchObject({ isLocal: false, address: 'http://two' });
+  expect(() => one.view('counts').get(key)).toThrow(expect.objectContaining({ code: 'notHere' }));
+  expect(two.metrics()).toMatchObject({ tasks: { length: 4 }, standbys: { length: 2 }, restored: 8 });
+  await settle(one.close());
+  await send('share', 'a h');
+  await settle(two.waitFor());
+
+  expect(countsOf(two)).toEqual({ a: 3, b: 1, c: 1, d: 1, e: 1, f: 1, g: 1, h: 2 });
+  expect(two.metrics().restored).toBe(8);
+});
+
+test('counts stay exact while members come and go during restores (S11)', async () => {
+  await create(3, 'churn');
+  const all = [await started(counting('churn'), 'churn')];
+
+  for (const delayMs of [0, 1, 5, 20, 60, 120, 250]) {
+    await send('churn', 'a b c d e');
+    all.push(instance(counting('churn'), 'churn'));
+    void all.at(-1)?.run();
+    await pause(delayMs);
+    if (all.length > 2) await settle(all.splice(delayMs % 2, 1)[0]!.close());
+  }
+  await settle(Promise.all(all.map((one) => one.start())));
+  for (const one of all) await settle(one.waitFor());
+
+  expect(countsOf(...all)).toEqual({ a: 7, b: 7, c: 7, d: 7, e: 7 });
+  expect(new Set(await readAll('churn-out')).size).toBe(35);
+});
+
+test('work that was not committed leaves nothing on disk (S1), and a restart replays only the tail (S2)', async () => {
+  const stateDirectory = mkdtempSync(join(tmpdir(), 'ottla-streams-'));
+  onTestFinished(() => rmSync(stateDirectory, { recursive: true }));
+  await create(1, 'disk');
+  const topology = (poison: string): Topology => {
+    const result = new Topology();
+    const counts = result
+      .stream('disk')
+      .groupBy((_key, word) => word)
+      .count('counts');
+    counts.toStream().peek((key) => void (key === poison && JSON.parse('?')));
+    return result;
+  };
+  // The virtual clock would run ahead while the directory is opened.
+  const onDisk = async (poison: string): Promise<Streams> => {
+    const streams = instance(topology(poison), 'disk', { stateDirectory });
+    streams.run().catch(() => undefined);
+    await expect.poll(async () => (await cluster.clock.advance(50), streams.metrics().tasks.length)).toBe(2);
+    return streams;
+  };
+  await send('disk', Array.from({ length: 500 }, (_, index) => `k${index}`).join(' '));
+  const first = await onDisk('bad');
+  await settle(first.waitFor());
+
+  await send('disk', 'k1 k2 bad');
+  await pause(1_000);
+  await expect(first.run()).rejects.toMatchObject({ code: 'recordFailed' });
+  await settle((await started(topology(''), 'disk')).close());
+  const second = await onDisk('');
+  await settle(second.start());
+
+  expect(second.metrics().restored).toBe(3);
+  expect(countsOf(second)).toMatchObject({ k0: 1, k1: 2, k2: 2, bad: 1 });
+  const closing = second.close();
+  await pause(1_000);
+  await closing;
+});
+
+test('inputs are merged by time, and a backlog behind slow calls is no idleness (S4)', async () => {
+  await create(1, 'early', 'later');
+  const records = (topic: string, first: number) =>
+    Array.from({ length: 6 }, (_, index) => ({ topic, key: 'k', value: 'x', timestamp: first + 2 * index }));
+  await settle(producer.sendMany([...records('later', 1), ...records('early', 0)]));
+  const topology = new Topology();
+  topology
+    .stream('later')
+    .merge(topology.stream('early'))
+    .mapAsync(() => wait(cluster.clientPlatform.timers, 400), { concurrency: 1 })
+    .groupBy(() => 'all')
+    .windowedBy({ sizeMs: 5, emit: 'final', idleTimeoutMs: 200 })
+    .count('counts')
+    .toStream()
+    .selectKey(({ start }) => String(start))
+    .to('idle-out');
+
+  const streams = await started(topology, 'idle');
+  await pause(1_500);
+
+  expect(await readAll('idle-out')).toEqual(['0=5', '5=5', '10=2']);
+  expect(streams.metrics().late).toBe(0);
+});
+
+test('a live map follows its topic', async () => {
+  await create(2, 'prices');
+  await settle(
+    producer.sendMany([
+      { topic: 'prices', key: 'a', value: '1' },
+      { topic: 'prices', key: 'b', value: '2' },
+    ]),
+  );
+
+  const prices = await settle(liveMap('prices', client));
+  const first = [...prices];
+  await settle(prices.waitFor(await settle(producer.send({ topic: 'prices', key: 'a', value: null }))));
+
+  expect(first).toEqual([
+    ['a', '1'],
+    ['b', '2'],
+  ]);
+  expect([prices.has('a'), prices.get('b')]).toEqual([false, '2']);
+  await settle(prices.close());
+});
+
+test('serdes load their schemas before they are used, and a failed record reaches the dead letters', async () => {
+  await create(1, 'typed', 'typed-out');
+  const loaded = new Set<string>();
+  const load = (what: string) =>
+    loaded.has(what) ? undefined : wait(cluster.clientPlatform.timers, 5).then(() => void loaded.add(what));
+  const value = {
+    loadToSerialize: () => load('writer'),
+    loadToDeserialize: () => load('reader'),
+    serialize: (number: number) => serdes.json.serialize(loaded.has('writer') && number, ''),
+    deserialize: (bytes: Uint8Array | null) => Number(loaded.has('reader') && serdes.json.deserialize(bytes, '')),
+  };
+  const topology = new Topology();
+  topology.stream({ name: 'typed', key: serdes.string, value }).to('typed-out');
+  await send('typed', '7 oops 8');
+
+  await started(topology, 'typed', { onError: { deadLetterTopic: 'typed-dead' } });
+
+  expect(await readAll('typed-out')).toEqual(['null=7', 'null=8']);
+  expect(await readAll('typed-dead')).toEqual(['null=oops']);
+});

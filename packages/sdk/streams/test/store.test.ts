@@ -1,0 +1,83 @@
+/** A store on each kind of shelf, against a map. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, onTestFinished, test } from 'vitest';
+import { anyValue } from '../src/encoding/codec.ts';
+import { entriesEnd } from '../src/encoding/ids.ts';
+import { openDiskStorage } from '../src/main.ts';
+import { memoryStorage } from '../src/state/storage.ts';
+import { Store } from '../src/state/store.ts';
+
+function newDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'ottla-store-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+test.each(['memory', 'disk'])(
+  'a store in %s has the entries of a sorted map, also with very long keys',
+  async (kind) => {
+    const storage = kind === 'disk' ? await openDiskStorage(newDirectory(), 'app', 'one') : memoryStorage('one');
+    const [shelf, other] = [storage.shelf('a'), storage.shelf('b')];
+    storage.transaction(() => other.write([['', 'other']], undefined));
+    const store = new Store(shelf, anyValue, { undo: undefined, recordBytesMax: 10_000, changed: 0 });
+    const model = new Map<string, number>();
+    const idOf = (number: number): string =>
+      number === 0
+        ? ''
+        : (number % 9 === 0 ? '5'.repeat(1_897 + (number % 5)) : '') + String(number) + '\0\xe4'.slice(0, number % 3);
+    let state = 1;
+    const below = (bound: number): number => (state = (state * 48_271) % 2_147_483_647) % bound;
+
+    for (let step = 0; step < 4_000; step += 1) {
+      const [action, id, to] = [below(100), idOf(below(900)), idOf(below(900))];
+      if (action < 65) {
+        store[action % 2 === 0 ? 'put' : 'keep'](id, step, step);
+        model.set(id, step);
+      } else if (action < 85) {
+        store.delete(id);
+        model.delete(id);
+      } else if (action < 96) expect(store.get(id)?.value).toBe(model.get(id));
+      else if (action < 99) {
+        const expected = [...model.keys()].filter((one) => one >= id && one < to).sort();
+        expect([...store.scan(id, to)].map(({ value }) => value)).toEqual(expected.map((one) => model.get(one)));
+      } else {
+        storage.transaction(() => shelf.write(store.takeChanges(), undefined));
+        store.trim(20_000);
+      }
+    }
+
+    expect(store.list('', entriesEnd)).toHaveLength(model.size);
+    shelf.clear();
+    expect([shelf.range('', entriesEnd, 1), other.get('')]).toEqual([[], 'other']);
+    await storage.close();
+  },
+);
+
+test('a state directory keeps rows, checkpoints and its identity, and serves one instance at a time', async () => {
+  const directory = newDirectory();
+  const checkpoint = { topicId: 'id', offsets: { 0: 7 }, wallMs: 1 };
+  const first = await openDiskStorage(directory, 'app', 'one');
+  const shelf = first.shelf('a');
+  first.transaction(() => shelf.write([['k', 'v']], checkpoint));
+
+  await expect(openDiskStorage(directory, 'app', 'two')).rejects.toMatchObject({ code: 'stateInUse' });
+  await first.close();
+  const second = await openDiskStorage(directory, 'app', 'two');
+
+  expect([second.instanceId, second.shelf('a').get('k'), second.shelf('a').checkpoint]).toEqual([
+    'one',
+    'v',
+    checkpoint,
+  ]);
+  await second.close();
+});
+
+test('each value comes back from its packed form', () => {
+  const value = fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true, stringUnit: 'binary' });
+  const withoutZero = value.filter((one) => !fc.stringify(one).includes('-0'));
+
+  fc.assert(fc.property(withoutZero, (one) => void expect(anyValue.unpack(anyValue.pack(one))).toEqual(one)));
+});

@@ -1,0 +1,136 @@
+/**
+ * Each operator, window and join of `ottla/streams` beside the `TopologyTestDriver` of Kafka Streams, on generated records with disorder,
+ * nulls and late ones. The results of each record are compared: keys, values and timestamps. Our side restarts after each record.
+ *
+ * The intended differences are in packages/sdk/streams/DIFFERENCES.md. The comments here say where the suite allows for them.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { TestDriver, Topology } from '@ottla/streams';
+import { compileJava, lightJava } from '../lib/java.ts';
+import { findKafkaStreams } from '../lib/kafka-distribution.ts';
+import { root, runToEnd } from '../lib/processes.ts';
+import { orFail } from '../lib/requirements.ts';
+import { operatorCases } from '../streams/operator-cases.ts';
+
+interface Input {
+  readonly topic: string;
+  readonly key: string | null;
+  readonly value: string | null;
+  readonly timestamp: number;
+}
+
+/** Each run begins with empty state. */
+const inputsPerRun = 100;
+
+/** The problems that were found with this many records for each case. */
+export async function runStreamOperators(inputs: number): Promise<string[]> {
+  const jars = orFail(await findKafkaStreams((line) => console.log(line)));
+  const classPath =
+    'missing' in jars ? jars : orFail(await compileJava(`${root}test-e2e/streams/Operators.java`, jars.found));
+  if ('missing' in classPath) {
+    console.log(`SKIPPED ${classPath.missing}`);
+    return [];
+  }
+  const firstSeed = Number(process.env['OTTLA_E2E_SEED'] ?? 1);
+  const runs = [...operatorCases.keys()].flatMap((name) =>
+    Array.from({ length: Math.ceil(inputs / inputsPerRun) }, (_, index) => ({
+      name,
+      records: generate(name, firstSeed + index),
+    })),
+  );
+  const lines = await runKafka(
+    classPath.found,
+    runs.flatMap(({ name, records }) => [`case ${name}`, ...records.map(lineOf)]),
+  );
+  const problems = new Map<string, string>();
+  let results = 0;
+  for (const { name, records } of runs) {
+    const theirs = comparable(
+      name,
+      lines.splice(0, records.length).map((line) => (line === '' ? [] : line.split(';'))),
+    );
+    const ours = comparable(name, runOurs(name, records));
+    results += theirs.flat().length;
+    const at = ours.findIndex((own, index) => own.join() !== theirs[index]?.join());
+    if (theirs.flat().length === 0) problems.set(name, `${name} has no result to compare`);
+    if (at < 0 || problems.has(name)) continue;
+    const before = records
+      .slice(Math.max(0, at - 11), at + 1)
+      .map(lineOf)
+      .join('; ');
+    problems.set(
+      name,
+      `${name}, after ${before}:\n    Kafka: ${theirs[at]?.join('; ') ?? ''}\n    Ottla: ${ours[at]?.join('; ') ?? ''}`,
+    );
+  }
+  console.log(`  ${operatorCases.size} cases with ${inputs} records each, ${results} results`);
+  return [...problems.values()];
+}
+
+function generate(name: string, seed: number): Input[] {
+  let state = Math.imul(seed, 0x9e37_79b1) ^ name.length;
+  const below = (bound: number): number => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) | 0;
+    return Math.floor(((state >>> 0) / 2 ** 32) * bound);
+  };
+  // Kafka's stores expire a record one millisecond before its window closes. Even times and an odd grace avoid that millisecond.
+  const unitMs = /stream|session/.test(name) ? 2 : 1;
+  // Kafka moves sliding windows that would begin before 1970.
+  let nowMs = name.includes('sliding') ? 100 : 0;
+  return Array.from({ length: inputsPerRun }, () => {
+    nowMs += below(12) === 0 ? below(30) : below(4);
+    const delayMs = [below(8), below(8), below(35)][below(7)] ?? 0;
+    return {
+      topic: /join|merge/i.test(name) && below(2) === 0 ? 'b' : 'a',
+      key: below(12) === 0 ? null : `k${below(3)}`,
+      value: below(8) === 0 ? null : String(below(100)),
+      timestamp: Math.max(0, nowMs - delayMs) * unitMs,
+    };
+  });
+}
+
+function lineOf({ topic, key, value, timestamp }: Input): string {
+  return `${topic} ${key ?? '-'} ${value ?? '-'} ${timestamp}`;
+}
+
+async function runKafka(classPath: string, lines: readonly string[]): Promise<string[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-operators-'));
+  try {
+    writeFileSync(join(folder, 'input'), lines.join('\n'));
+    const command = [...lightJava, '-cp', classPath, 'Operators', join(folder, 'input'), join(folder, 'state')];
+    const { code, stdout, stderr } = await runToEnd(command, { timeoutMs: 1_800_000 });
+    if (code !== 0) throw new Error(`Kafka's test driver ended with ${code}: ${stderr.slice(-3_000)}`);
+    return stdout.split('\n');
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function runOurs(name: string, records: readonly Input[]): string[][] {
+  const topology = new Topology();
+  const results = operatorCases.get(name)!(topology);
+  results.mapValues((value) => (typeof value === 'number' ? String(value) : value)).to('out');
+  const driver = new TestDriver(topology);
+  return records.map(({ topic, ...record }) => {
+    driver.restart();
+    driver.write(topic, record);
+    return driver.read('out').map(({ key, value, timestamp }) => `${String(key)} ${String(value)} ${timestamp}`);
+  });
+}
+
+function comparable(name: string, results: readonly string[][]): string[][] {
+  // Windows that close at the same record come in another order.
+  if (/final|(left|outer)Join-stream/.test(name)) return results.map((own) => own.toSorted());
+  if (!name.endsWith('foreign')) return [...results];
+  // Kafka also emits updates that change nothing, and deletes a row before it moves. The tables are compared after each record.
+  const rows = new Map<string, string>();
+  return results.map((own) => {
+    for (const [key = '', value = ''] of own.map((result) => result.split(' '))) rows.set(key, value);
+    return [...rows]
+      .filter(([, value]) => value !== 'null')
+      .map(String)
+      .sort();
+  });
+}
