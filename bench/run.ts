@@ -25,6 +25,7 @@ import { serializersScenario } from './scenarios/serializers.ts';
 import { sessionsScenario } from './scenarios/sessions.ts';
 import { soakScenario } from './scenarios/soak.ts';
 import { startScenario } from './scenarios/start.ts';
+import { streamKeysScenario, streamsScenario } from './scenarios/streams.ts';
 import { timestampsScenario } from './scenarios/timestamps.ts';
 import { commitScenario } from './versus/commit-scenario.ts';
 import { etcdScenario } from './versus/etcd/etcd-scenario.ts';
@@ -48,6 +49,8 @@ const scenarios: readonly Scenario[] = [
   commitsScenario,
   groupsScenario,
   aclsScenario,
+  streamsScenario,
+  streamKeysScenario,
   soakScenario,
 ];
 

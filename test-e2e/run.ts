@@ -43,6 +43,8 @@ import { runSecure } from './suites/secure.ts';
 import { runStalls } from './suites/stalls.ts';
 import { runStart } from './suites/start.ts';
 import { runStops } from './suites/stops.ts';
+import { runStreamCrashes } from './suites/stream-crashes.ts';
+import { runStreamOperators } from './suites/stream-operators.ts';
 import { runTransactions } from './suites/transactions.ts';
 import { runUpgrade } from './suites/upgrade.ts';
 
@@ -99,6 +101,8 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'kafka-streams': runKafkaStreams,
   'kafka-connect': runKafkaConnect,
   flink: runFlink,
+  'stream-operators': () => runStreamOperators(Number(process.env['OTTLA_E2E_STREAM_INPUTS'] ?? 200)),
+  'stream-crashes': () => runStreamCrashes(Number(process.env['OTTLA_E2E_STREAM_ROUNDS'] ?? 2)),
   runbook: () => runRunbook(process.env['OTTLA_E2E_PROCEDURE'] ?? ''),
   roles: runRoles,
   moves: runMoves,

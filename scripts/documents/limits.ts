@@ -72,6 +72,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'SDKs and tests': {
     'sdk/producer': 'idempotentInFlightMax closeTimeoutMsDefault',
+    'sdk/streams': 'eventTimeMsMax windowKeyBytesMax windowsPerRecordMax uncommittedEntriesMax deletionsKeptMs',
     'sdk/consumer': 'fetchBytesMax leaveTimeoutMsMax',
     'programs/node': 'clusterNodesMax clusterBrokersMax virtualSettleMsMax',
   },

@@ -26,6 +26,22 @@ const entries = [
       'RegistryOptions',
     ],
   ],
+  [
+    'ottla/streams',
+    'sdk/streams',
+    [
+      'Topology',
+      'Stream',
+      'GroupedStream',
+      'Table',
+      'Processor',
+      'ProcessorContext',
+      'LatenessOptions',
+      'Streams',
+      'StreamsOptions',
+      'TestDriver',
+    ],
+  ],
   ['ottla', 'programs/node', ['StartNodeOptions', 'Node', 'StartClusterOptions', 'Cluster']],
 ] as const;
 

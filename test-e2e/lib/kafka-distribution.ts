@@ -30,9 +30,14 @@ export function findKafka(progress: (line: string) => void): Promise<Found<strin
 
 /** The class path of Kafka Streams with its test programs, or the reason why it is not available. */
 export function findKafkaStreams(progress: (line: string) => void): Promise<Found<string>> {
-  const artifacts = [ofKafka('kafka-streams'), `${ofKafka('kafka-streams')}:test`, `${ofKafka('kafka-clients')}:test`];
+  const artifacts = [
+    ofKafka('kafka-streams'),
+    `${ofKafka('kafka-streams')}:test`,
+    `${ofKafka('kafka-clients')}:test`,
+    ofKafka('kafka-streams-test-utils'),
+  ];
   const folder = join(kafkaFolder, 'streams');
-  return findJars({ name: 'Kafka Streams', folder, marker: 'complete', artifacts }, progress);
+  return findJars({ name: 'Kafka Streams', folder, marker: 'complete-with-driver', artifacts }, progress);
 }
 
 /** The class path of Kafka Connect with its file connectors and a logger, or the reason why it is not available. */

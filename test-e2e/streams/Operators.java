@@ -80,7 +80,7 @@ public class Operators {
     if (name.startsWith("table-")) return tables(builder, name.substring(6)).toStream();
     KStream<String, String> a = builder.stream("a");
     if (name.startsWith("window-"))
-      return windows(a.groupByKey(), name.split("-"))
+      return windows(a.groupByKey(Grouped.with(Serdes.String(), Serdes.String())), name.split("-"))
           .toStream((key, value) -> key.key() + "@" + key.window().start() + "/" + key.window().end());
     JoinWindows within = JoinWindows.ofTimeDifferenceAndGrace(ms(10), ms(7));
     switch (name) {

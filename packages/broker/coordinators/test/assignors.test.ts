@@ -1,14 +1,18 @@
-/** Which partitions the assignor `range` gives to the members of a group with server-side assignment. */
+/** Which partitions the assignors `range` and `copartitioned` give to the members of a group with server-side assignment. */
 import { expect, test } from 'vitest';
 import { beat, joinConsumer } from './consumer-rig.ts';
 import { createTopic, Rig } from './rig.ts';
 
 /** `t0 t1 u0`: the target assignment of each member, after all have joined. */
-function assigned(rig: Rig, members: Readonly<Record<string, readonly string[]>>): Record<string, string> {
+function assigned(
+  rig: Rig,
+  members: Readonly<Record<string, readonly string[]>>,
+  serverAssignor = 'range',
+): Record<string, string> {
   for (const [id, subscribedTopicNames] of Object.entries(members))
-    joinConsumer(rig, id, { subscribedTopicNames, serverAssignor: 'range' });
+    joinConsumer(rig, id, { subscribedTopicNames, serverAssignor });
   const described = rig.ask('describeConsumers', { groupId: 'g' });
-  expect(described).toMatchObject({ errorCode: 0, assignorName: 'range' });
+  expect(described).toMatchObject({ errorCode: 0, assignorName: serverAssignor });
   return Object.fromEntries(
     (described?.members ?? []).map(({ memberId, targetAssignment }) => [
       memberId,
@@ -54,4 +58,19 @@ test('when a member leaves, the ranges of the others cover all partitions', () =
   beat(rig, 'b', 3);
 
   expect(assigned(rig, {})).toEqual({ b: 't0 t1', c: 't2 t3' });
+});
+
+test('copartitioned keeps equal numbers together, and moves only the partitions that it must', () => {
+  const rig = new Rig();
+  createTopic(rig, 't', 6);
+  createTopic(rig, 'u', 4);
+  const both = ['t', 'u'];
+
+  const two = assigned(rig, { b: both, c: both }, 'copartitioned');
+  const three = assigned(rig, { a: both }, 'copartitioned');
+  const changing = assigned(rig, { d: ['t'] }, 'copartitioned');
+
+  expect(two).toEqual({ b: 't0 t1 t2 u0 u1 u2', c: 't3 t4 t5 u3' });
+  expect(three).toEqual({ a: 't2 t5 u2', b: 't0 t1 u0 u1', c: 't3 t4 u3' });
+  expect(changing).toEqual({ a: 't2 t5 u2', b: 't0 t1 u0 u1', c: 't3 u3', d: 't4' });
 });

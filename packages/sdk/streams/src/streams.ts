@@ -144,6 +144,10 @@ export class Streams {
         if (isInput) await instance.progress.passed([{ topic, partition, offset }], layout, signal);
       }
       await instance.member?.committing;
+      while (!this.#isClosed && !instance.isRestored) {
+        signal?.throwIfAborted();
+        await wait(this.#input.platform.timers, progressCheckMs);
+      }
       this.#started();
     };
     await abortable(work(), signal);
@@ -161,7 +165,7 @@ export class Streams {
     return { ...this.#input.counts, tasks, standbys };
   }
 
-  /** Commits, leaves the group and disconnects. Do not await it in a function of the topology. */
+  /** Commits, within `transactionTimeoutMs`, leaves the group and disconnects. Do not await it in a function of the topology. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#instance?.stop();

@@ -216,6 +216,29 @@ test('inputs are merged by time, and a backlog behind slow calls is no idleness 
   expect(streams.metrics().late).toBe(0);
 });
 
+test('after a failed commit, the instance continues from its committed state (S1)', async () => {
+  await create(1, 'abort');
+  let hasFailed = false;
+  const topology = new Topology();
+  topology
+    .stream('abort')
+    .groupBy((_key, word) => word)
+    .count('counts')
+    .toStream()
+    .peek((_key, count) => {
+      if (count === 2 && !hasFailed) cluster.failNext('Produce', 'INVALID_TXN_STATE');
+      hasFailed ||= count === 2;
+    });
+  await send('abort', 'a');
+  const streams = await started(topology, 'abort');
+
+  await send('abort', 'a');
+  await settle(streams.waitFor());
+
+  expect(countsOf(streams)).toEqual({ a: 2 });
+  expect(streams.metrics().rejoins).toBe(1);
+});
+
 test('a live map follows its topic', async () => {
   await create(2, 'prices');
   await settle(

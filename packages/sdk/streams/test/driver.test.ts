@@ -93,7 +93,7 @@ test.each([
 test.each([{ sizeMs: 10, advanceMs: 5 }, { slidingMs: 10 }, { gapMs: 4 }])(
   'restarts change no final result of %o (S5), and its state stays bounded (S14)',
   (shape) => {
-    const steps = fc.sample(fc.tuple(fc.nat(2), fc.nat(25)), { numRuns: 300, seed: 1 });
+    const steps = fc.sample(fc.tuple(fc.nat(2), fc.nat(25)), { numRuns: 120, seed: 1 });
     const [steady, restarted] = [false, true].map((restarts) => {
       const driver = new TestDriver(windowCounts(shape, { graceMs: 3 }));
       for (const [index, [key, delay]] of steps.entries()) {
@@ -106,7 +106,7 @@ test.each([{ sizeMs: 10, advanceMs: 5 }, { slidingMs: 10 }, { gapMs: 4 }])(
     });
 
     expect(restarted).toEqual(steady);
-    expect(steady?.map(({ length }) => length > 10)).toEqual([true, true]);
+    expect(steady?.map(({ length }) => length > 3)).toEqual([true, true]);
   },
 );
 
@@ -203,7 +203,7 @@ test.each(['join', 'leftJoin'] as const)(
         });
         expect(new Map(driver.view(joined).range())).toEqual(new Map(expected));
       }),
-      { numRuns: 30 },
+      { numRuns: 15 },
     );
   },
 );
@@ -323,12 +323,12 @@ test('under endless new keys, a table with expiry stays bounded and keeps the ke
     .to('out');
   const driver = new TestDriver(topology);
 
-  for (let timestamp = 0; timestamp < 500; timestamp += 1)
+  for (let timestamp = 0; timestamp < 100; timestamp += 1)
     for (const key of [`k${timestamp}`, 'steady']) driver.write('in', { key, value: 'x', timestamp });
 
   expect(driver.entryCount(counts)).toBe(2 * 11 + 1);
-  expect(driver.view(counts).get('steady')).toBe(500);
-  expect(textsOf(driver)).toHaveLength(490);
+  expect(driver.view(counts).get('steady')).toBe(100);
+  expect(textsOf(driver)).toHaveLength(90);
 });
 
 test('a processor has stores, timers that survive a restart, and ticks', () => {

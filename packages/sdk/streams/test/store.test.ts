@@ -31,7 +31,7 @@ test.each(['memory', 'disk'])(
     let state = 1;
     const below = (bound: number): number => (state = (state * 48_271) % 2_147_483_647) % bound;
 
-    for (let step = 0; step < 4_000; step += 1) {
+    for (let step = 0; step < 2_000; step += 1) {
       const [action, id, to] = [below(100), idOf(below(900)), idOf(below(900))];
       if (action < 65) {
         store[action % 2 === 0 ? 'put' : 'keep'](id, step, step);

@@ -195,10 +195,10 @@ function joinTableHistory(stream: Flow, table: Changes, joining: Joining): Flow 
         (versions(entryId(sizedId(key.pack(recordKey))), timestamp).at(-1)?.value as unknown[] | undefined)?.[0] ?? null
       );
     });
-    const handle: Parameters<Store['takeDue']>[0] = (item, { value, timestamp: dueMs }) => {
-      const timeMs = dueMs - graceMs - 1;
+    const handle: Parameters<Store['takeDue']>[0] = (item, due) => {
+      const timeMs = due.timestamp - graceMs - 1;
       if (item.startsWith('r')) {
-        task.emitDue(meet, key.unpack(item.slice(1 + timeChars)), value, timeMs);
+        task.emitDue(meet, key.unpack(item.slice(1 + timeChars)), due.value, timeMs);
         return;
       }
       const outdated = versions(item.slice(1), timeMs);

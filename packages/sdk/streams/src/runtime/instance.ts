@@ -1,7 +1,7 @@
 /** A started instance: its storage and clients, and one membership after another. */
 import { Admin } from '@ottla/admin';
-import { messageOf, randomUuid } from '@ottla/base';
-import { type ClientPlatform, wait } from '@ottla/client-core';
+import { messageOf, randomUuid, type Timer } from '@ottla/base';
+import { type ClientPlatform, OttlaClientError, wait } from '@ottla/client-core';
 import type { Plan } from '../graph/plan.ts';
 import { purgeIntervalMs, recordReserveBytes, rejoinPauseMs } from '../limits.ts';
 import { openDiskStorage } from '../main.ts';
@@ -33,6 +33,7 @@ export class Instance {
   /** Set when the topics are checked and the global tables are loaded. */
   layout: Layout | undefined;
   #isClosing = false;
+  #stopMember: (() => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
   #stopped: () => void = () => undefined;
   readonly #stopping = new Promise<undefined>((resolve) => {
@@ -64,6 +65,11 @@ export class Instance {
     this.progress = new Progress(this.parts);
   }
 
+  /** Whether all tasks that the instance has now are running. */
+  get isRestored(): boolean {
+    return this.member?.assigned.every(({ task }) => task !== undefined) ?? this.parts.plan.stages.length === 0;
+  }
+
   /** Ends after `stop`, or with an error. It releases everything in both cases. */
   async run(): Promise<void> {
     const { plan, admin, storage } = this.parts;
@@ -83,7 +89,7 @@ export class Instance {
 
   stop(): void {
     this.#isClosing = true;
-    this.member?.request(() => undefined);
+    this.#stopMember?.();
     this.#stopped();
   }
 
@@ -97,14 +103,21 @@ export class Instance {
       const member = new Member(this.parts, this.state, layout);
       const stopChores = startChores(this.parts, member, this.state, this.progress);
       this.member = member;
+      let limit: Timer | undefined;
+      this.#stopMember = () => {
+        member.request(() => undefined);
+        limit ??= platform.timers.after(this.parts.settings.transactionTimeoutMs, () => member.abandon());
+      };
       try {
         await member.run();
         return;
       } catch (thrown) {
-        if (!isPassing(thrown)) throw thrown;
+        if (!isPassing(thrown) && (limit === undefined || !(thrown instanceof OttlaClientError))) throw thrown;
         platform.logger.warn('streams.work.discarded', { reason: messageOf(thrown) });
       } finally {
         stopChores();
+        limit?.cancel();
+        this.#stopMember = undefined;
         this.member = undefined;
       }
       if (this.parts.isClosing()) return;

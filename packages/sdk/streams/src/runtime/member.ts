@@ -101,6 +101,12 @@ export class Member {
     }
   }
 
+  /** Makes a commit that waits for the cluster fail. */
+  abandon(): void {
+    void this.#writer.close(0);
+    void this.consumer.close();
+  }
+
   /** Lets the loop do some work next. Its error ends the membership. */
   request(work: () => Promise<void> | void): void {
     this.#requests.push(work);

@@ -1,0 +1,230 @@
+/** `ottla/streams` beside Kafka Streams on one node, exactly once and with state on disk: a word count and five queries after Nexmark. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { isDeepStrictEqual } from 'node:util';
+import { Consumer, serdes } from '@ottla/consumer';
+import { Producer, type ProducerRecord } from '@ottla/producer';
+import { compiled } from '../../test-e2e/lib/compiled.ts';
+import { compileJava } from '../../test-e2e/lib/java.ts';
+import { findKafkaStreams } from '../../test-e2e/lib/kafka-distribution.ts';
+import { root } from '../../test-e2e/lib/processes.ts';
+import { endWithUs, makeFolder, removeFolder } from '../lib/cleanup.ts';
+import { type BenchNode, withNode } from '../lib/nodes.ts';
+import { sleep } from '../lib/pace.ts';
+import { cpuSecondsOf, forgetPeak, peakBytesOf } from '../lib/process-stat.ts';
+import { spreadOf } from '../lib/statistics.ts';
+import type { Measure } from '../report/result.ts';
+import type { Scenario } from './scenario.ts';
+
+const partitions = 4;
+const runMsMax = 900_000;
+const inputsOf = {
+  words: ['lines'],
+  q1: ['bids'],
+  q3: ['auctions', 'persons'],
+  q5: ['bids'],
+  q7: ['bids'],
+  q8: ['auctions', 'persons'],
+};
+
+interface Run {
+  readonly eventsPerCpuSecond: number;
+  readonly peakMiB: number;
+}
+
+export const streamsScenario: Scenario = {
+  name: 'streams',
+  about: 'stream processing beside Kafka Streams: events for each CPU second, and memory',
+  run: async ({ options, progress }) => {
+    const jars = await findKafkaStreams(progress);
+    const classPath =
+      'missing' in jars ? jars : await compileJava(`${root}bench/versus/streams/Queries.java`, jars.found);
+    if ('missing' in classPath) return { measures: [], tables: [], figures: [], skipped: [classPath.missing] };
+    const events = options.quick ? 2_000 : Number(process.env['OTTLA_BENCH_STREAM_EVENTS'] ?? 150_000);
+    const measure = async (node: BenchNode): Promise<Measure[]> => {
+      await writeEvents(node, events);
+      const java = ['java', '-cp', classPath.found, 'Queries', `127.0.0.1:${node.process.ports.kafka}`];
+      const sides = [];
+      for (const [side, command] of Object.entries({ ottla: ourCommand(node), kafka: java }))
+        sides.push(
+          await withEngine(command, async (engine) => {
+            const runs: Run[] = [];
+            // The first pass warms the process.
+            for (const pass of options.quick ? ['measured'] : ['warm', 'measured'])
+              for (const [index, [query, inputs]] of Object.entries(inputsOf).entries()) {
+                progress(`${side}, ${query}, ${pass}`);
+                runs[index] = await runQuery(node, engine, `${query} ${side}-${query}-${pass}`, inputs);
+              }
+            return runs;
+          }),
+        );
+      for (const query of Object.keys(inputsOf)) {
+        const [ours, theirs] = await Promise.all(
+          ['ottla', 'kafka'].map((side) => lastValues(node, `${side}-${query}-measured-out`)),
+        );
+        if (ours?.size === 0 || !isDeepStrictEqual(ours, theirs)) throw new Error(`the results of ${query} differ`);
+      }
+      return measuresOf(sides[0]!, sides[1]!);
+    };
+    const measures = await withNode(measure, ['--set', 'group.initial.rebalance.delay.ms=0']);
+    return { measures, tables: [], figures: [], skipped: [] };
+  },
+};
+
+export const streamKeysScenario: Scenario = {
+  name: 'stream-keys',
+  about: 'a count of ten million keys with a heap of 256 MiB',
+  run: ({ options }) =>
+    withNode(async (node) => {
+      const keys = options.quick ? 20_000 : Number(process.env['OTTLA_BENCH_STREAM_KEYS'] ?? 10_000_000);
+      await write(node, 'keys', keys, (index) => ({ key: `user-${String(index).padStart(9, '0')}`, value: 'x' }));
+      const command = ourCommand(node, '--max-old-space-size=256');
+      const run = await withEngine(command, (engine) => runQuery(node, engine, 'keys keys', ['keys']));
+      if ((await node.recordsIn('keys-counts-changelog', partitions)) < keys) throw new Error('counts are missing');
+      const measures = [
+        { name: `${keys} keys`, unit: 'events/CPU s', value: spreadOf([run.eventsPerCpuSecond]) },
+        { name: 'peak memory, with mapped pages of the store', unit: 'MiB', value: spreadOf([run.peakMiB]) },
+      ];
+      return { measures, tables: [], figures: [], skipped: [] };
+    }),
+};
+
+function measuresOf(ours: readonly Run[], theirs: readonly Run[]): Measure[] {
+  const ratios = ours.map((run, index) => run.eventsPerCpuSecond / theirs[index]!.eventsPerCpuSecond);
+  const mean = ratios.reduce((product, ratio) => product * ratio) ** (1 / ratios.length);
+  const [ourPeak = 0, theirPeak = 0] = [ours, theirs].map((runs) => Math.max(...runs.map(({ peakMiB }) => peakMiB)));
+  return [
+    ...Object.keys(inputsOf).flatMap((query, index) => [
+      { name: `${query}: Ottla`, unit: 'events/CPU s', value: spreadOf([ours[index]!.eventsPerCpuSecond]) },
+      { name: `${query}: Kafka Streams`, unit: 'events/CPU s', value: spreadOf([theirs[index]!.eventsPerCpuSecond]) },
+      { name: `${query}: ratio`, unit: 'times', value: spreadOf([ratios[index]!]), wanted: '>= 0.7' },
+    ]),
+    { name: 'geometric mean of the ratios', unit: 'times', value: spreadOf([mean]), wanted: '>= 1.2' },
+    { name: 'peak memory: Ottla', unit: 'MiB', value: spreadOf([ourPeak]) },
+    { name: 'peak memory: Kafka Streams', unit: 'MiB', value: spreadOf([theirPeak]) },
+    { name: 'peak memory: ratio', unit: 'times', value: spreadOf([ourPeak / theirPeak]), wanted: '<= 0.5' },
+  ];
+}
+
+function serversOf(node: BenchNode): string {
+  return `127.0.0.1:${node.process.ports.grpc}`;
+}
+
+function ourCommand(node: BenchNode, ...flags: string[]): string[] {
+  return [
+    process.execPath,
+    ...flags,
+    compiled(new URL('../versus/streams/queries.ts', import.meta.url)),
+    serversOf(node),
+  ];
+}
+
+async function withEngine<Result>(
+  [program = '', ...parameters]: readonly string[],
+  use: (engine: ChildProcess) => Promise<Result>,
+): Promise<Result> {
+  const folder = makeFolder('streams');
+  const engine = spawn(program, [...parameters, folder], { stdio: ['pipe', 'ignore', 'inherit'] });
+  endWithUs(engine);
+  const closed = once(engine, 'close');
+  try {
+    const result = await use(engine);
+    engine.stdin.end('stop\n');
+    await closed;
+    return result;
+  } finally {
+    engine.kill('SIGKILL');
+    removeFolder(folder);
+  }
+}
+
+/** From the start of the application until it has committed its inputs and repartition topics. */
+async function runQuery(node: BenchNode, engine: ChildProcess, line: string, inputs: readonly string[]): Promise<Run> {
+  const application = line.split(' ')[1] ?? '';
+  const pid = engine.pid ?? 0;
+  await node.admin.createTopics([{ name: `${application}-out`, partitions }]);
+  forgetPeak(pid);
+  const before = cpuSecondsOf(pid);
+  engine.stdin?.write(`${line}\n`);
+  for (const endMs = Date.now() + runMsMax; !(await isDone(node, application, inputs)); await sleep(100))
+    if ((engine.exitCode ?? engine.signalCode) !== null || Date.now() > endMs)
+      throw new Error(`${line} did not finish`);
+  const [seconds, peakMiB] = [cpuSecondsOf(pid) - before, peakBytesOf(pid) / 2 ** 20];
+  const counts = await Promise.all(inputs.map((topic) => node.recordsIn(topic, partitions)));
+  return { eventsPerCpuSecond: counts.reduce((sum, count) => sum + count) / seconds, peakMiB };
+}
+
+async function isDone({ admin }: BenchNode, application: string, inputs: readonly string[]): Promise<boolean> {
+  const [group] = await admin.describeGroups([application], { lag: false }).catch(() => []);
+  const isInternal = (name: string): boolean =>
+    name.startsWith(`${application}-`) && /-(repartition|topic)$/.test(name);
+  const topics = (await admin.listTopics()).filter(({ name }) => inputs.includes(name) || isInternal(name));
+  const places = topics.flatMap(({ name, partitions: length }) =>
+    Array.from({ length }, (_, partition) => ({ topic: name, partition })),
+  );
+  return (await admin.listOffsets(places, 'latest')).every(({ topic, partition, offset }) => {
+    const committed = group?.offsets.find((one) => one.topic === topic && one.partition === partition)?.offset ?? 0;
+    // The last offset of an internal topic is a marker.
+    return committed >= offset - (isInternal(topic) ? 1 : 0);
+  });
+}
+
+/** One event a millisecond. Bids go to recent auctions, and auctions come from recent persons. */
+async function writeEvents(node: BenchNode, events: number): Promise<void> {
+  let state = 1;
+  const below = (bound: number): number => (state = (state * 48_271) % 2_147_483_647) % bound;
+  const startMs = Date.now() - events;
+  const event = (key: number, atMs: number, fields: object) => ({
+    ...{ key: String(key), timestamp: startMs + atMs },
+    value: JSON.stringify({ ...fields, extra: 'x'.repeat(40) }),
+  });
+  await write(node, 'lines', events / 4, () => ({
+    value: Array.from({ length: 8 }, () => `word${below(1 + below(10_000))}`).join(' '),
+  }));
+  await write(node, 'persons', events / 4, (id) =>
+    event(id, id * 4, { id, name: `person-${id}`, state: ['OR', 'ID', 'CA', 'WA', 'AZ', 'WY'][below(6)] }),
+  );
+  await write(node, 'auctions', (events * 3) / 4, (id) =>
+    event(id, Math.floor((id * 4) / 3), {
+      id,
+      seller: Math.max(0, Math.floor(id / 3) - below(5_000)),
+      category: 10 + below(5),
+    }),
+  );
+  await write(node, 'bids', events, (id) => {
+    const auction = Math.floor(id / 15) + below(100);
+    return event(auction, id, { id, auction, bidder: below(10_000), price: below(1_000_000) });
+  });
+}
+
+async function write(
+  node: BenchNode,
+  topic: string,
+  count: number,
+  recordOf: (index: number) => Omit<ProducerRecord<string, string>, 'topic'>,
+): Promise<void> {
+  await node.admin.createTopics([{ name: topic, partitions }]);
+  await using producer = new Producer({ bootstrapServers: serversOf(node) });
+  for (let first = 0; first < count; first += 10_000)
+    await producer.sendMany(
+      Array.from({ length: Math.min(10_000, count - first) }, (_, index) => ({ topic, ...recordOf(first + index) })),
+    );
+}
+
+/** Kafka's cache leaves out updates, so only the last value of each key is compared. */
+async function lastValues(node: BenchNode, topic: string): Promise<Map<string | null, string>> {
+  await using consumer = new Consumer({
+    ...{ bootstrapServers: serversOf(node), isolationLevel: 'read_committed', autoOffsetReset: 'earliest' },
+    ...{ keyDeserializer: serdes.string, valueDeserializer: serdes.string },
+  });
+  const places = await consumer.partitionsFor(topic);
+  const ends = await node.admin.listOffsets(places, 'latest');
+  const values = new Map<string | null, string>();
+  consumer.assign(places);
+  while (ends.some((end) => (consumer.positionNow(end) ?? -1) < end.offset))
+    for (const { key, value } of await consumer.poll(50)) {
+      if (value === null) values.delete(key);
+      else values.set(key, value);
+    }
+  return values;
+}

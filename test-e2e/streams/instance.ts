@@ -1,0 +1,47 @@
+/** One instance of the suite `stream-crashes`. Arguments: servers, round, and a state directory or nothing. */
+import { Streams, Topology } from '@ottla/streams';
+
+const [bootstrapServers = '', round = '', stateDirectory = ''] = process.argv.slice(2);
+const topology = new Topology();
+const events = topology.stream(`events${round}`).dropNulls();
+// A value is a word. The keys of the events have nothing to do with it, so each record goes through a repartition topic.
+const words = events.groupBy((_key, word) => word);
+words.count('counts').toStream().to(`counts${round}`);
+words
+  .windowedBy({ sizeMs: 1_000, graceMs: 3_600_000 })
+  .count('seconds')
+  .toStream()
+  .selectKey(({ key, start }) => `${key}@${start}`)
+  .to(`seconds${round}`);
+
+const lastWords = events.toTable('last');
+lastWords
+  .groupBy((_key, word) => [word, 1])
+  .count('holders')
+  .toStream()
+  .to(`holders${round}`);
+lastWords
+  .join(topology.table(`names${round}`), (word, name) => `${word}:${name}`, {
+    name: 'named',
+    foreignKey: (word) => word,
+  })
+  .toStream()
+  .to(`named${round}`);
+
+const streams = new Streams(topology, {
+  ...{ applicationId: `crashes${round}`, bootstrapServers, standbys: 1, replicationFactor: 3 },
+  ...{ sessionTimeoutMs: 4_000, transactionTimeoutMs: 5_000, commitIntervalMs: 200 },
+  ...(stateDirectory === '' ? {} : { stateDirectory }),
+});
+process.once('SIGTERM', () => void streams.close());
+// The suite asks whether all input is processed.
+process.on(
+  'message',
+  () =>
+    void streams
+      .start()
+      .then(() => streams.waitFor())
+      .then(() => process.send?.('done')),
+);
+await streams.run();
+process.disconnect();
