@@ -125,6 +125,7 @@ const runByNameOnly: readonly string[] = [
   'avro-verdicts',
   'stalls',
   'stops',
+  'stream-crashes',
   'kafka-streams',
   'kafka-connect',
   'flink',

@@ -211,7 +211,7 @@ async function write(
     );
 }
 
-/** Kafka's cache leaves out updates, so only the last value of each key is compared. */
+/** Both sides leave out updates, so only the last value of each key is compared. */
 async function lastValues(node: BenchNode, topic: string): Promise<Map<string | null, string>> {
   await using consumer = new Consumer({
     ...{ bootstrapServers: serversOf(node), isolationLevel: 'read_committed', autoOffsetReset: 'earliest' },

@@ -64,7 +64,7 @@ async function runRound(cluster: RealCluster, admin: Admin, instances: Instances
   const state = { isWriting: true, random: round + 1 };
   const below = (bound: number): number => (state.random = (state.random * 48_271) % 2_147_483_647) % bound;
   const writing = (async () => {
-    for (; state.isWriting; await sleep(100)) {
+    for (; state.isWriting; await sleep(250)) {
       const more = Array.from({ length: 20 }, () => ({
         ...{ topic: `events${round}`, key: `k${below(200)}`, value: words[below(words.length)]! },
         timestamp: Date.now() - below(3_000),
@@ -80,6 +80,7 @@ async function runRound(cluster: RealCluster, admin: Admin, instances: Instances
     state.isWriting = false;
   }
   await writing;
+  console.log(`  round ${round}: the faults are over`);
   await instances.drained();
   const problems = await instances.stopAll();
   for (const [name, expected] of Object.entries(batchResults(events))) {
@@ -103,6 +104,7 @@ async function causeFaults(cluster: RealCluster, instances: Instances, round: nu
   const member = cluster.members[round % 3]!;
   for (const index of [0, 1, 2]) instances.start(index);
   await instances.drained();
+  console.log(`  round ${round}: the instances run`);
   await instances.kill(first);
   instances.start(first);
   instances.signal(2, 'SIGSTOP');

@@ -15,7 +15,7 @@ const queries: Record<string, (topology: Topology) => { to(topic: string): void 
       .flatMapValues((line) => line!.split(' '))
       .groupBy((_key, word) => word)
       .count('counts')
-      .toStream(),
+      .toStream({ coalesce: true }),
   q1: (topology) =>
     topology
       .stream(bids)
@@ -29,17 +29,17 @@ const queries: Record<string, (topology: Topology) => { to(topic: string): void 
         (_auction, { name, state }) => `${name} ${state}`,
         { name: 'sellers', foreignKey: ({ seller }) => String(seller) },
       )
-      .toStream(),
+      .toStream({ coalesce: true }),
   q5: (topology) =>
     topology
       .stream(bids)
       .groupByKey()
       .windowedBy({ sizeMs: 10_000, advanceMs: 2_000 })
       .count('bids')
-      .toStream()
+      .toStream({ coalesce: true })
       .groupBy(({ start }) => String(start))
       .reduce((one, other) => Math.max(one, other), 'hottest')
-      .toStream(),
+      .toStream({ coalesce: true }),
   q7: (topology) =>
     topology
       .stream(bids)
@@ -47,7 +47,7 @@ const queries: Record<string, (topology: Topology) => { to(topic: string): void 
       .groupBy(() => 'all')
       .windowedBy({ sizeMs: 10_000, graceMs })
       .reduce((one, other) => Math.max(one, other), 'highest')
-      .toStream()
+      .toStream({ coalesce: true })
       .selectKey(({ start }) => String(start)),
   q8: (topology) =>
     topology

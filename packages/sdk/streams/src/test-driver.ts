@@ -161,7 +161,10 @@ export class TestDriver {
       isBusy = false;
       this.#calls.step(this.#tasks);
       for (const task of this.#tasks) {
-        isBusy = task.run(() => false) > 0 || task.outputs.length > 0 || isBusy;
+        const calls = task.calls.length;
+        const processed = task.run(() => false);
+        task.flush();
+        isBusy ||= processed > 0 || task.outputs.length > 0 || task.calls.length > calls;
         for (const [spec, store] of task.stores) {
           this.#setup.shelfOf(spec, task.partition).write(store.takeChanges(), undefined);
           store.trim(0);

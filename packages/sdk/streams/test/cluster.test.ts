@@ -239,6 +239,24 @@ test('after a failed commit, the instance continues from its committed state (S1
   expect(streams.metrics().rejoins).toBe(1);
 });
 
+test('a stream that coalesces has the last change of each key in a commit', async () => {
+  await create(1, 'hot');
+  await send('hot', 'a b a a');
+  const topology = new Topology();
+  const counts = topology
+    .stream('hot')
+    .groupBy((_key, word) => word)
+    .count('counts');
+  counts
+    .toStream({ coalesce: true })
+    .mapAsync(async (count) => count)
+    .to('hot-out');
+
+  await started(topology, 'hot');
+
+  expect((await readAll('hot-out')).sort()).toEqual(['a=3', 'b=1']);
+});
+
 test('a live map follows its topic', async () => {
   await create(2, 'prices');
   await settle(

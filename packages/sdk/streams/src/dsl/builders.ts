@@ -3,6 +3,7 @@ import { shown } from '@ottla/client-core';
 import { anyKey } from '../encoding/codec.ts';
 import { invalidTopology } from '../errors.ts';
 import { checkedName, checkedNumber, type Flow } from '../graph/graph.ts';
+import { coalescing } from '../operators/coalescing.ts';
 import { repartition, through } from '../operators/flows.ts';
 import { sessionWindows, slidingWindows } from '../operators/moving-windows.ts';
 import { processed } from '../operators/processing.ts';
@@ -105,10 +106,11 @@ function tableOf(table: Changes): Untyped<Table<unknown, unknown>> {
     join: joinOf('inner'),
     leftJoin: joinOf('left'),
     outerJoin: joinOf('outer'),
-    toStream: () => {
+    toStream: (options: unknown) => {
+      const coalesces = optionsOf('toStream', options, ['coalesce'])['coalesce'] === true;
       // The partition of a window is that of its inner key.
       const keys = table.origins[0]?.windows === undefined ? {} : { key: anyKey, isPartitioned: false };
-      return streamOf(through(table, 'toStream', (_task, forward) => forward, keys));
+      return streamOf(through(table, 'toStream', coalesces ? coalescing(table) : (_task, forward) => forward, keys));
     },
   };
   flows.set(result, table);

@@ -177,8 +177,8 @@ export interface Table<Key, Value> {
     other: Table<Key, Row>,
     join: (value: Value | null, row: Row | null, key: Key) => Result,
   ): Table<Key, Some<Result>>;
-  /** A record for each change. A deleted row has the value null. */
-  toStream(): Stream<Key, Value | null>;
+  /** A record for each change. A deleted row has the value null. With `coalesce`, only for the last change of each key in a commit. */
+  toStream(options?: { readonly coalesce?: boolean }): Stream<Key, Value | null>;
 }
 
 /** A table with a store of its own, which queries can read. */

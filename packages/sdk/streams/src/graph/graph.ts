@@ -68,6 +68,8 @@ export interface TaskContext {
   /** Those of the current input record. */
   readonly headers: readonly Header[];
   readonly counts: { late: number; dropped: number };
+  /** The steps that take back the current record, if failed records are skipped. */
+  readonly undo: (() => void)[] | undefined;
   store(spec: StoreSpec): Store;
   globalShelf(spec: StoreSpec): Shelf;
   receiverOf(node: Node): Receiver;
@@ -84,6 +86,8 @@ export interface TaskContext {
   emitDue(receiver: Receiver, key: unknown, value: unknown, timestamp: number, old?: unknown): void;
   onIdle(timeoutMs: number, close: () => void): void;
   onTick(intervalMs: number, tick: (wallMs: number) => void): void;
+  /** `flush` passes on what the operator has held back. */
+  onCommit(flush: () => void): void;
   defer(call: AsyncCall): void;
 }
 

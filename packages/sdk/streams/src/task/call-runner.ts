@@ -42,8 +42,12 @@ export class CallRunner {
     });
   }
 
+  /** Resolves when the tasks have no calls, and hold nothing back. */
   async drain(tasks: readonly Task[]): Promise<void> {
-    while (this.step(tasks)) await this.ended();
+    do {
+      while (this.step(tasks)) await this.ended();
+      for (const task of tasks) task.flush();
+    } while (tasks.some(({ calls }) => calls.length > 0));
   }
 
   #start(call: WaitingCall): void {

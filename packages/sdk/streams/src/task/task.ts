@@ -4,7 +4,7 @@
  *
  * 1. Add records to `inputs`, and call `run`, `tick` and `idle`.
  * 2. Start the `calls` of `mapAsync`, and `resume` each in their order.
- * 3. To commit, write `outputs`, the changes of `stores` and the positions of `inputs` together. Then write the changes to the shelves.
+ * 3. To commit, `flush` until no call is left. Write `outputs`, the changes of `stores` and the positions of `inputs` together. Then write the changes to the shelves.
  */
 import { messageOf } from '@ottla/base';
 import { type Codec, type Header, plainOutput } from '../encoding/codec.ts';
@@ -72,6 +72,7 @@ export class Task implements TaskContext, Journal {
   readonly #setup: TaskSetup;
   readonly #receivers = new Map<Node, Receiver>();
   readonly #ticks: { readonly intervalMs: number; readonly tick: (wallMs: number) => void; dueMs?: number }[] = [];
+  readonly #flushes: (() => void)[] = [];
   #record: InputRecord | undefined;
   #callsMax = 1;
   #hasResults = false;
@@ -154,6 +155,11 @@ export class Task implements TaskContext, Journal {
     }
   }
 
+  /** Makes operators pass on what they have held back. That may cause calls. */
+  flush(): void {
+    for (const flush of this.#flushes) this.#alone(flush);
+  }
+
   /** No record has come for this time, and none is on its way. */
   idle(quietMs: number): void {
     for (const { timeoutMs, close } of this.idleHooks) if (quietMs >= timeoutMs) this.#alone(close);
@@ -216,6 +222,10 @@ export class Task implements TaskContext, Journal {
 
   onTick(intervalMs: number, tick: (wallMs: number) => void): void {
     this.#ticks.unshift({ intervalMs, tick });
+  }
+
+  onCommit(flush: () => void): void {
+    this.#flushes.unshift(flush);
   }
 
   defer(call: AsyncCall): void {
