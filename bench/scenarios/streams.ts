@@ -146,9 +146,11 @@ async function runQuery(node: BenchNode, engine: ChildProcess, line: string, inp
   forgetPeak(pid);
   const before = cpuSecondsOf(pid);
   engine.stdin?.write(`${line}\n`);
-  for (const endMs = Date.now() + runMsMax; !(await isDone(node, application, inputs)); await sleep(100))
+  for (const endMs = Date.now() + runMsMax; !(await isDone(node, application, inputs)); ) {
+    await sleep(100);
     if ((engine.exitCode ?? engine.signalCode) !== null || Date.now() > endMs)
       throw new Error(`${line} did not finish`);
+  }
   const [seconds, peakMiB] = [cpuSecondsOf(pid) - before, peakBytesOf(pid) / 2 ** 20];
   const counts = await Promise.all(inputs.map((topic) => node.recordsIn(topic, partitions)));
   return { eventsPerCpuSecond: counts.reduce((sum, count) => sum + count) / seconds, peakMiB };

@@ -72,9 +72,11 @@ function declarationOf(home: string, name: string): Declaration {
 }
 
 function rowsOf({ members }: Declaration): string[][] {
-  return [...members].flatMap((member) => {
+  return [...members].flatMap((member, index) => {
     if (member.name === undefined || !ts.isIdentifier(member.name)) return [];
     const comment = ts.getJSDocCommentsAndTags(member).at(-1)?.getText() ?? '';
+    // Overloads have the row of the first one.
+    if (members[index - 1]?.name?.getText() === member.name.text && comment === '') return [];
     return [[`\`${member.name.text}${signatureOf(member)}\``, sentencesOf(comment)]];
   });
 }

@@ -14,6 +14,7 @@ words
   .selectKey(({ key, start }) => `${key}@${start}`)
   .to(`seconds${round}`);
 
+const names = topology.table(`names${round}`);
 const lastWords = events.toTable('last');
 lastWords
   .groupBy((_key, word) => [word, 1])
@@ -21,7 +22,7 @@ lastWords
   .toStream()
   .to(`holders${round}`);
 lastWords
-  .join(topology.table(`names${round}`), (word, name) => `${word}:${name}`, {
+  .join(names, (word, name) => `${word}:${name}`, {
     name: 'named',
     foreignKey: (word) => word,
   })

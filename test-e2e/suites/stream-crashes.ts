@@ -64,7 +64,8 @@ async function runRound(cluster: RealCluster, admin: Admin, instances: Instances
   const state = { isWriting: true, random: round + 1 };
   const below = (bound: number): number => (state.random = (state.random * 48_271) % 2_147_483_647) % bound;
   const writing = (async () => {
-    for (; state.isWriting; await sleep(250)) {
+    while (state.isWriting) {
+      await sleep(250);
       const more = Array.from({ length: 20 }, () => ({
         ...{ topic: `events${round}`, key: `k${below(200)}`, value: words[below(words.length)]! },
         timestamp: Date.now() - below(3_000),

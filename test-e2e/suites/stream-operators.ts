@@ -49,9 +49,10 @@ export async function runStreamOperators(inputs: number): Promise<string[]> {
   for (const { name, records } of runs) {
     const theirs = comparable(
       name,
+      records,
       lines.splice(0, records.length).map((line) => (line === '' ? [] : line.split(';'))),
     );
-    const ours = comparable(name, runOurs(name, records));
+    const ours = comparable(name, records, runOurs(name, records));
     results += theirs.flat().length;
     const at = ours.findIndex((own, index) => own.join() !== theirs[index]?.join());
     if (theirs.flat().length === 0) problems.set(name, `${name} has no result to compare`);
@@ -79,7 +80,7 @@ function generate(name: string, seed: number): Input[] {
   const unitMs = /stream|session/.test(name) ? 2 : 1;
   // Kafka moves sliding windows that would begin before 1970.
   let nowMs = name.includes('sliding') ? 100 : 0;
-  return Array.from({ length: inputsPerRun }, () => {
+  const records = Array.from({ length: inputsPerRun }, () => {
     nowMs += below(12) === 0 ? below(30) : below(4);
     const delayMs = [below(8), below(8), below(35)][below(7)] ?? 0;
     return {
@@ -87,8 +88,19 @@ function generate(name: string, seed: number): Input[] {
       key: below(12) === 0 ? null : `k${below(3)}`,
       value: below(8) === 0 ? null : String(below(100)),
       timestamp: Math.max(0, nowMs - delayMs) * unitMs,
+      isBeyondGrace: delayMs > 3,
     };
   });
+  if (!hasMisses(name)) return records;
+  // Kafka reports a miss at once if the window has ended, also within the grace. So such records get keys without partners.
+  return [
+    ...records.map((one) => (one.isBeyondGrace && one.key !== null ? { ...one, key: `only-${one.topic}` } : one)),
+    { topic: 'a', key: 'end', value: '1', timestamp: 1_000_000 },
+  ];
+}
+
+function hasMisses(name: string): boolean {
+  return /(left|outer)Join-stream/.test(name);
 }
 
 function lineOf({ topic, key, value, timestamp }: Input): string {
@@ -120,9 +132,25 @@ function runOurs(name: string, records: readonly Input[]): string[][] {
   });
 }
 
-function comparable(name: string, results: readonly string[][]): string[][] {
+function comparable(name: string, records: readonly Input[], results: readonly string[][]): string[][] {
   // Windows that close at the same record come in another order.
-  if (/final|(left|outer)Join-stream/.test(name)) return results.map((own) => own.toSorted());
+  if (name.endsWith('final')) return results.map((own) => own.toSorted());
+  // Kafka emits the first result of some sliding windows twice.
+  if (name.includes('sliding')) return results.map((own) => [...new Set(own)]);
+  if (hasMisses(name)) {
+    // Kafka delays some misses, so they are compared at the end of the run.
+    const isMiss = (result: string): boolean => /null\+|\+null/.test(result);
+    return [...results.map((own) => own.filter((result) => !isMiss(result))), results.flat().filter(isMiss).sort()];
+  }
+  if (name.startsWith('join-stream')) {
+    // A late record meets the partners that have not expired. Kafka expires each side by its own time.
+    let timeMs = 0;
+    return records.map(({ timestamp, topic }, index) => {
+      timeMs = Math.max(timeMs, timestamp);
+      const aheadMs = name.endsWith('after') && topic === 'b' ? 2 : 10;
+      return timestamp + aheadMs + 7 < timeMs ? [] : (results[index] ?? []);
+    });
+  }
   if (!name.endsWith('foreign')) return [...results];
   // Kafka also emits updates that change nothing, and deletes a row before it moves. The tables are compared after each record.
   const rows = new Map<string, string>();

@@ -192,7 +192,8 @@ export class Streams {
   /** The group is stable, and each partition of this member has a running task. */
   async #whenRunning(): Promise<void> {
     const { plan, platform } = this.#input;
-    for (; !this.#isClosed; await wait(platform.timers, progressCheckMs)) {
+    while (!this.#isClosed) {
+      await wait(platform.timers, progressCheckMs);
       const instance = this.#instance;
       if (instance?.layout !== undefined && plan.stages.length === 0) return;
       const member = instance?.member;

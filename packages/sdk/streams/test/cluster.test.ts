@@ -133,7 +133,7 @@ test('instances share the keys, find each other, and a standby takes over withou
   await settle(two.waitFor());
 
   expect(countsOf(two)).toEqual({ a: 3, b: 1, c: 1, d: 1, e: 1, f: 1, g: 1, h: 2 });
-  expect(two.metrics().restored).toBe(8);
+  expect(two.metrics()).toMatchObject({ restored: 8, rejoins: 0 });
 });
 
 test('counts stay exact while members come and go during restores (S11)', async () => {
@@ -164,7 +164,9 @@ test('work that was not committed leaves nothing on disk (S1), and a restart rep
       .stream('disk')
       .groupBy((_key, word) => word)
       .count('counts');
-    counts.toStream().peek((key) => void (key === poison && JSON.parse('?')));
+    counts.toStream().peek((key) => {
+      if (key === poison) throw new Error('poison');
+    });
     return result;
   };
   // The virtual clock would run ahead while the directory is opened.

@@ -183,12 +183,12 @@ test.each(['join', 'leftJoin'] as const)(
     fc.assert(
       fc.property(fc.array(change, { minLength: 20, maxLength: 40 }), (changes) => {
         const topology = new Topology();
-        const joined = topology
-          .table('orders')
-          [kind](topology.table('customers'), (order, row) => `${order}+${String(row)}`, {
-            name: 'joined',
-            foreignKey: (order) => (order === 'none' ? null : order),
-          });
+        const orders = topology.table('orders');
+        const join = orders[kind] as typeof orders.leftJoin;
+        const joined = join(topology.table('customers'), (order, row) => `${order}+${String(row)}`, {
+          name: 'joined',
+          foreignKey: (order) => (order === 'none' ? null : order),
+        });
         const driver = new TestDriver(topology, { partitions: 3 });
         const rows = { orders: new Map<string, string | null>(), customers: new Map<string, string | null>() };
 

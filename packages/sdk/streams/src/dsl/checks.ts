@@ -33,7 +33,7 @@ export function optionalNumber(options: Options, name: string, least: number): n
 
 export function optionalCodec(serde: unknown, topic: string, part: 'key' | 'value'): Codec | undefined {
   if (serde === undefined) return undefined;
-  if (typeof (serde as Partial<Serde<unknown>> | null)?.serialize === 'function')
+  if (typeof (Object(serde) as Options)['serialize'] === 'function')
     return codecOf(serde as Serde<unknown>, topic, part);
   throw invalidTopology(`the ${part} serde of ${topic} is ${shown(serde)}; it must be a serde such as serdes.string`);
 }

@@ -20,6 +20,13 @@ export interface SourceOptions<Key, Value> {
   readonly timestamp?: (value: Value, record: { readonly key: Key; readonly timestamp: number }) => number | Date;
 }
 
+export interface TableOptions<Key, Value> extends SourceOptions<Key, Value> {
+  /** Of its store. Default: the name of the topic. */
+  readonly name?: string;
+  /** As in `ExpiringStoreOptions`. */
+  readonly ttlMs?: number;
+}
+
 export interface StoreOptions<Value> {
   /** Names the state and its internal topics. The state remains as long as the name does. */
   readonly name: string;

@@ -7,7 +7,7 @@ import { checkedName, type Flow, Graph, type Source } from '../graph/graph.ts';
 import { latest } from '../operators/tables.ts';
 import { storedTableOf, streamOf } from './builders.ts';
 import { functionOf, type Options, optionalCodec, optionalNumber, optionsOf, storingOf, topicOf } from './checks.ts';
-import type { ExpiringStoreOptions, GroupOptions, InputTopic, SourceOptions } from './options.ts';
+import type { ExpiringStoreOptions, GroupOptions, InputTopic, SourceOptions, TableOptions } from './options.ts';
 import type { StoreDefinition } from './processor.ts';
 import type { GlobalTable, StoredTable, Stream } from './types.ts';
 
@@ -31,22 +31,23 @@ export class Topology {
   }
 
   /** The records of a topic. A name alone means text keys and values. */
-  stream<Key = Text, Value = Text>(
-    topic: string | InputTopic<Key, Value>,
-    options?: SourceOptions<Key, Value>,
-  ): Stream<Key, Value> {
-    return streamOf(this.#source(topic, optionsOf('stream', options, ['timestamp']))) as Stream<Key, Value>;
+  stream(topic: string, options?: SourceOptions<Text, Text>): Stream<Text, Text>;
+  stream<Key, Value>(topic: InputTopic<Key, Value>, options?: SourceOptions<Key, Value>): Stream<Key, Value>;
+  stream(topic: unknown, options?: unknown): unknown {
+    return streamOf(this.#source(topic, optionsOf('stream', options, ['timestamp'])));
   }
 
   /** The last value of each key of a topic. The default `name` of its store is that of the topic. */
-  table<Key = Text, Value = Text>(
-    topic: string | InputTopic<Key, Value>,
-    options?: SourceOptions<Key, Value> & { readonly name?: string; readonly ttlMs?: number },
-  ): StoredTable<NonNullable<Key>, NonNullable<Value>> {
+  table(topic: string, options?: TableOptions<Text, Text>): StoredTable<string, string>;
+  table<Key, Value>(
+    topic: InputTopic<Key, Value>,
+    options?: TableOptions<Key, Value>,
+  ): StoredTable<NonNullable<Key>, NonNullable<Value>>;
+  table(topic: unknown, options?: unknown): unknown {
     const given = optionsOf('table', options, ['timestamp', 'name', 'ttlMs']);
     const name = checkedName('a table', given['name'] ?? topicOf(topic).name);
     const storing = { name, value: undefined, ttlMs: optionalNumber(given, 'ttlMs', 1) };
-    return storedTableOf(latest(this.#source(topic, given), storing)) as never;
+    return storedTableOf(latest(this.#source(topic, given), storing));
   }
 
   /** A table that each instance reads completely before it processes records. A stream can join it by any key. */

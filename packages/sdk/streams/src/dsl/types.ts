@@ -83,23 +83,23 @@ export interface Stream<Key, Value> {
   /** Like `join`. A record without a partner is joined with null: with a stream, when its window closes. */
   leftJoin<Other, Result>(
     other: Stream<Key, Other> | Stream<Key | null, Other> | Stream<Some<Key>, Other>,
-    join: (value: Some<Value>, other: Other | null, key: Key) => Result,
+    join: (value: Some<Value>, other: NoInfer<Other> | null, key: Key) => Result,
     options: StreamJoinOptions<Stream<Key, Value | Other>>,
   ): Stream<Key, Result>;
   leftJoin<Row, Result>(
     table: Table<Some<Key>, Row>,
-    join: (value: Some<Value>, row: Row | null, key: Key) => Result,
+    join: (value: Some<Value>, row: NoInfer<Row> | null, key: Key) => Result,
     options?: TableJoinOptions<Stream<Key, Value>>,
   ): Stream<Key, Result>;
   leftJoin<RowKey, Row, Result>(
     table: GlobalTable<RowKey, Row>,
-    join: (value: Some<Value>, row: Row | null, key: Key) => Result,
+    join: (value: Some<Value>, row: NoInfer<Row> | null, key: Key) => Result,
     options?: GlobalJoinOptions<Key, Some<Value>, RowKey>,
   ): Stream<Key, Result>;
   /** Like `leftJoin`, for the records of both streams. */
   outerJoin<Other, Result>(
     other: Stream<Key, Other> | Stream<Key | null, Other> | Stream<Some<Key>, Other>,
-    join: (value: Value | null, other: Other | null, key: Key) => Result,
+    join: (value: Value | null, other: NoInfer<Other> | null, key: Key) => Result,
     options: StreamJoinOptions<Stream<Key, Value | Other>>,
   ): Stream<Key, Result>;
   /** Runs your code with stores and timers. */
@@ -165,17 +165,17 @@ export interface Table<Key, Value> {
   /** Like `join`. A row without a partner is joined with null. */
   leftJoin<Row, Result>(
     other: Table<Key, Row>,
-    join: (value: Value, row: Row | null, key: Key) => Result,
+    join: (value: Value, row: NoInfer<Row> | null, key: Key) => Result,
   ): Table<Key, Some<Result>>;
   leftJoin<RowKey, Row, Result>(
     other: Table<RowKey, Row>,
-    join: (value: Value, row: Row | null, key: Key) => Result,
+    join: (value: Value, row: NoInfer<Row> | null, key: Key) => Result,
     options: ForeignKeyOptions<Key, Value, RowKey, Result>,
   ): StoredTable<Key, Some<Result>>;
   /** Like `leftJoin` by key, for the rows of both tables. */
   outerJoin<Row, Result>(
     other: Table<Key, Row>,
-    join: (value: Value | null, row: Row | null, key: Key) => Result,
+    join: (value: Value | null, row: NoInfer<Row> | null, key: Key) => Result,
   ): Table<Key, Some<Result>>;
   /** A record for each change. A deleted row has the value null. With `coalesce`, only for the last change of each key in a commit. */
   toStream(options?: { readonly coalesce?: boolean }): Stream<Key, Value | null>;

@@ -2,7 +2,7 @@
  * One membership of an instance in its group: the loop that polls, runs tasks and commits. Only this loop uses the tasks; rebalances wait
  * for it. After any failure the membership ends with all uncommitted work, and the instance makes a new one.
  */
-import { RequestFailedError } from '@ottla/client-core';
+import { InvalidStateError, RequestFailedError } from '@ottla/client-core';
 import { Consumer, partitionKey, type TopicPartition, WakeupError } from '@ottla/consumer';
 import {
   markerPollMs,
@@ -33,7 +33,7 @@ export class Member {
   readonly #state: LocalState;
   readonly #writer: Writer;
   readonly #calls = new CallRunner();
-  readonly #owned = new Set<string>();
+  readonly #owned = new Map<string, TopicPartition>();
   readonly #load: ReturnType<typeof decodingLoader>;
   /** Work for the loop, between two rounds. */
   readonly #requests: (() => Promise<void> | void)[] = [];
@@ -121,7 +121,7 @@ export class Member {
   #take(places: readonly TopicPartition[]): void {
     if (this.#hasEnded) return;
     this.consumer.pause(places);
-    for (const place of places) this.#owned.add(partitionKey(place));
+    for (const place of places) this.#owned.set(partitionKey(place), place);
     this.request(() => {
       const { plan } = this.#parts;
       const partitionsOf = (topic: string): number => this.layout.topics.get(topic)?.partitions ?? 0;
@@ -177,8 +177,12 @@ export class Member {
 
   /** The consumer drops lost partitions before it calls the listener. */
   #checkOwned(): void {
-    if (this.consumer.assignment().filter((place) => this.#owned.has(partitionKey(place))).length < this.#owned.size)
-      throw lossError();
+    try {
+      // Unlike `assignment`, this call knows the partitions that are being revoked.
+      for (const place of this.#owned.values()) this.consumer.positionNow(place);
+    } catch (thrown) {
+      throw thrown instanceof InvalidStateError ? lossError() : thrown;
+    }
   }
 
   async #poll(waitMs: number): Promise<void> {

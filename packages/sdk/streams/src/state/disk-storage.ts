@@ -52,7 +52,7 @@ export class DiskStorage implements Storage {
   }
 
   transaction(work: () => void): void {
-    this.#database.transactionSync(() => void work());
+    this.#database.transactionSync(work);
   }
 
   async close(): Promise<void> {
