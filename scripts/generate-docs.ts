@@ -9,7 +9,14 @@ import { allErrors, formatSetting, type MetricDeclaration, type SettingDeclarati
 import { brokerSettingDeclarations, servedApis } from '@ottla/broker';
 import { findApi } from '@ottla/kafka-protocol';
 import { brokerConfigsOfNodes, topicConfigsByName } from '@ottla/metadata-core';
-import { assembleNode, environmentNameOf, flagOf, nodeSettings, resolveNodeSettings } from '@ottla/node';
+import {
+  assembleNode,
+  environmentNameOf,
+  flagOf,
+  nodeSettings,
+  resolveNodeSettings,
+  tlsSettingDeclarations,
+} from '@ottla/node';
 import {
   createMemoryFileSystem,
   createMemoryKeyValueStores,
@@ -58,18 +65,21 @@ function settingsDocument(): string {
     boundOf(setting),
     setting.documentation,
   ]);
-  const broker = [...brokerSettingDeclarations, ...brokerConfigsOfNodes].map((setting) => [
+  const rowOf = (setting: SettingDeclaration): string[] => [
     `\`${setting.name}\``,
     `\`${environmentNameOf(setting.name)}\``,
     defaultOf(setting),
     boundOf(setting),
     setting.documentation,
-  ]);
+  ];
+  const broker = [...brokerSettingDeclarations, ...brokerConfigsOfNodes].map(rowOf);
   return page(
     'Settings of a node',
     '[Configure](../operations/configure.md) says how to set them, and when to change them.',
     '## Node',
     table(['setting', 'flag', 'environment', 'default', 'bound', 'meaning'], node),
+    '## TLS',
+    table(['setting', 'environment', 'default', 'bound', 'meaning'], tlsSettingDeclarations.map(rowOf)),
     '## Broker',
     table(['setting', 'environment', 'default', 'bound', 'meaning'], broker),
   );

@@ -19,6 +19,7 @@ export { environmentWarnings } from './settings/environment-warnings.ts';
 export * from './settings/node-settings.ts';
 export * from './settings/resolve.ts';
 export * from './settings/sources.ts';
+export { tlsSettingDeclarations } from './settings/tls-settings.ts';
 export * from './settings/typed-configs.ts';
 export * from './snapshot/recover-node.ts';
 export * from './snapshot/restore-snapshot.ts';
