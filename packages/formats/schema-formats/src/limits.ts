@@ -32,3 +32,6 @@ export const patternLengthMax = 1_000;
 
 /** The characters of a path or reason in a message. A longer one loses its middle. */
 export const sentenceLengthMax = 500;
+
+/** The branches of an Avro union that a comparison tries one by one. In a larger union, it tries those with a matching name. */
+export const branchesTriedMax = 16;

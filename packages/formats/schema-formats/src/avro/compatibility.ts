@@ -1,6 +1,6 @@
 /** Whether an Avro reader can read a writer's data, with the verdicts of Apache Avro's Java checker. */
 import { Budget, PairMap } from '../budget.ts';
-import { incompatibilitiesMax } from '../limits.ts';
+import { branchesTriedMax, incompatibilitiesMax } from '../limits.ts';
 import { type Incompatibility, type Reading, rolesOf } from '../schema.ts';
 import { excerpt } from '../schema-error.ts';
 import {
@@ -89,10 +89,12 @@ class Comparison {
     const branches = this.#branchesOf(reader);
     const keys = 'name' in writer ? [`name ${simpleName(writer.name)}`, `alias ${writer.name}`] : ['unnamed'];
     let closest: Problems | undefined;
-    for (const branch of keys.flatMap((key) => branches.get(key) ?? [])) {
+    const candidates = new Set(keys.flatMap((key) => branches.get(key) ?? []));
+    // Java also tries the branches with other names, and can meet an ambiguous alias in one of them.
+    for (const branch of reader.branches.length <= branchesTriedMax ? reader.branches : candidates) {
       const problems = this.#compare(branch, writer, path);
       if (problems.length === 0) return [];
-      if (branch.kind === writer.kind) closest ??= problems;
+      if (branch.kind === writer.kind && candidates.has(branch)) closest ??= problems;
     }
     const reason = `The union in ${this.#reader} has no branch for the type ${branchName(writer)} of ${this.#writer}.`;
     const remedy = this.#readerIsNew
