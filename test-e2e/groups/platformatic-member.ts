@@ -3,6 +3,7 @@
  * (clients/python/member.py), and no assignments.
  */
 import { parseArgs } from 'node:util';
+import type { Position } from '../clients/group-reader.ts';
 import { joinPlatformatic } from '../clients/platformatic-client.ts';
 
 const { values } = parseArgs({
@@ -14,10 +15,20 @@ const { values } = parseArgs({
   },
 });
 const { bootstrap, topic, group: groupId } = values;
+const processed = new Map<number, Position>();
 const member = await joinPlatformatic('consumer')(
   { bootstrap, groupId, topics: [topic] },
   {
-    process: ({ partition, offset }) => console.log('record', partition, offset),
+    process: ({ partition, offset }) => {
+      console.log('record', partition, offset);
+      processed.set(partition, { topic, partition, offset: offset + 1 });
+    },
+    // This process does not know how far the others are, so it offers each position only once.
+    positions: () => {
+      const positions = [...processed.values()];
+      processed.clear();
+      return positions;
+    },
     failed: (error) => {
       console.error(error);
       process.exit(1);
