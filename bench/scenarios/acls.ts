@@ -23,7 +23,7 @@ const topic = 'measured-topic-with-a-long-name';
 /** Each request is authorized, so small requests show the cost best. */
 const cases = [
   { label: 'records of 1 KiB', recordBytes: 1024, records: 400_000, kcatSettings: [] },
-  { label: 'requests of 10 records', recordBytes: 100, records: 300_000, kcatSettings: ['batch.num.messages=10'] },
+  { label: 'requests of 10 records', recordBytes: 100, records: 100_000, kcatSettings: ['batch.num.messages=10'] },
 ] as const;
 /** The cluster itself has no ACL, so that the client can create them. */
 const enforcing = ['super.users=User:admin', 'allow.everyone.if.no.acl.found=true'].flatMap((one) => ['--set', one]);
