@@ -79,7 +79,7 @@ export class CoordinationService {
     if (result.kind !== 'committed') return { ok: false, outcome: result.outcome };
     for (const session of foreign) this.#admission.audit.changed(caller, 'session.close', { session });
     if (!isEnforced || !('results' in result.reply)) return { ok: true, reply: result.reply };
-    return { ok: true, reply: { ...result.reply, results: this.#readable(caller, result.reply as TransactReply) } };
+    return { ok: true, reply: { ...result.reply, results: this.#readable(caller, result.reply) } };
   }
 
   async keepAlive(caller: Caller, session: SessionId): Promise<ProtocolOutcome> {

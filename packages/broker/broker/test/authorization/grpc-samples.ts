@@ -22,7 +22,7 @@ function sample<Request, Response>(
 ): GrpcSample {
   const request = { ...method.request.decode(new Uint8Array(0)), ...fields };
   const name = variant === undefined ? nameOf(method) : `${nameOf(method)}: ${variant}`;
-  return { name, method: method as RpcMethod<unknown, unknown>, request };
+  return { name, method, request };
 }
 
 const place = { topic: 't', partition: 0 };

@@ -94,7 +94,10 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
     this.#epoch = memberEpoch > 0 ? Math.max(memberEpoch, previous ?? 0) : 0;
     this.#watch(sessionTimeoutMs);
     // After a change of the ACLs the heartbeat is repeated. Its refusal ends the stream.
-    this.#caller.openCall?.keepWhile('group', () => void this.refresh());
+    this.#caller.openCall?.keepWhile('group', () => {
+      this.refresh();
+      return undefined;
+    });
   }
 
   refresh(): void {
