@@ -17,7 +17,8 @@ import type { Measure } from '../report/result.ts';
 import type { Scenario } from './scenario.ts';
 
 const partitions = 4;
-const runMsMax = 900_000;
+const queryMsMax = 120_000;
+const keysMsMax = 900_000;
 const inputsOf = {
   words: ['lines'],
   q1: ['bids'],
@@ -143,6 +144,7 @@ async function runQuery(node: BenchNode, engine: ChildProcess, line: string, inp
   const application = line.split(' ')[1] ?? '';
   const pid = engine.pid ?? 0;
   await node.admin.createTopics([{ name: `${application}-out`, partitions }]);
+  const runMsMax = inputs.includes('keys') ? keysMsMax : queryMsMax;
   forgetPeak(pid);
   const before = cpuSecondsOf(pid);
   engine.stdin?.write(`${line}\n`);
