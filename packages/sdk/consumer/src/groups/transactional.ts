@@ -45,7 +45,7 @@ export function transactionalReader(
           return group.metadata;
         },
         committed: () => {
-          for (const { owner, position } of entries) owner.committed(position.offset, true);
+          for (const { owner, position } of entries) owner.transacted(position.offset);
         },
       };
     },

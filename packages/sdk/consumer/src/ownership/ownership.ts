@@ -29,7 +29,7 @@ export interface Span {
 export interface Work {
   readonly owner: Ownership;
   readonly span: Span;
-  /** The application has set the position behind these records, so a failure does not return to them. */
+  /** The application has set the position behind these records, or committed them in a transaction, so a failure does not return to them. */
   isPassed: boolean;
 }
 
@@ -311,6 +311,12 @@ export class Ownership {
     if (isChosen) this.#chosenOffset = offset;
     if (offset >= this.#startedEndOffset) this.#hasUncommittedRecords = false;
     if (offset === this.state.position?.offset) this.#awaitsCommit = false;
+  }
+
+  /** A transaction has committed this offset. The running records before it are not read again, also if the application gives them up. */
+  transacted(offset: number): void {
+    this.committed(offset, true);
+    for (const work of this.#running) if (work.span.endOffset <= offset) work.isPassed = true;
   }
 
   /** The coordinator will not accept the start. Records are returned without that commit. */

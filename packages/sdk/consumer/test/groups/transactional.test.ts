@@ -103,6 +103,37 @@ test('a partition whose records were committed in a transaction moves without an
   await time.settle(consumer.close());
 });
 
+test.each([
+  [true, 'b'],
+  [false, 'a'],
+])('after a loop was left, and a transaction has committed its record (%s), %s follows', async (commits, next) => {
+  const { time, consumer, reader } = await member([['a', 'b']]);
+  const first = async (): Promise<unknown> => {
+    for await (const { value } of consumer) return value;
+    return undefined;
+  };
+  await time.settle(first());
+
+  const positions = reader.positions();
+  if (commits) positions.committed();
+
+  expect([positions.offsets[0]?.offset, await time.settle(first())]).toEqual([1, next]);
+  await time.settle(consumer.close());
+});
+
+test('a handler that fails after its transaction has committed does not get its record again', async () => {
+  const { time, consumer, reader } = await member([['a', 'b']]);
+  const eachRecord = (): void => {
+    reader.positions().committed();
+    throw new Error('after the commit');
+  };
+
+  expect(await time.settle(consumer.run({ eachRecord }).catch(String))).toContain('after the commit');
+
+  expect(await time.settle(consumer.poll(1000))).toMatchObject([{ value: 'b' }]);
+  await time.settle(consumer.close());
+});
+
 test('a consumer that commits by itself, or runs several handlers, is refused', async () => {
   const { coordinator, time, consumer, reader } = await member([['a']]);
   void consumer.run({ concurrency: 2, eachRecord: () => undefined });
