@@ -18,7 +18,7 @@ export function transactionalReader(
     positions: (chosen) => {
       if (assignment.isParallel)
         throw new InvalidStateError(
-          'the transaction would contain the offsets of other running handlers; run with concurrency 1',
+          "the offsets would not match the records of this transaction; run with concurrency 1 and orderBy 'partition'",
         );
       // The offsets would not cover these records, so their results would be committed twice.
       if (assignment.holdsRewoundRecords)

@@ -6,7 +6,7 @@ import { type PartitionPosition, partitionKey, type TopicPartition } from '../re
 import { type GroupTerms, Ownership } from './ownership.ts';
 
 export class Assignment {
-  /** `run` has several handlers at the same time. */
+  /** `run` has several handlers at the same time, or several lanes in a partition. */
   isParallel = false;
   readonly #ports: ReaderPorts;
   readonly #byKey = new Map<string, Ownership>();

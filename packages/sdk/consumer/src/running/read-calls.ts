@@ -75,7 +75,7 @@ export async function runHandlers<Key, Value>(
     },
     settings,
   );
-  assignment.isParallel = settings.concurrency > 1;
+  assignment.isParallel = settings.concurrency > 1 || settings.byKey;
   try {
     await source.use(() => runner.run());
   } finally {

@@ -142,3 +142,11 @@ test('a consumer that commits by itself, or runs several handlers, is refused', 
   expect(() => transactionalReaderOf(coordinator.consumer())).toThrow('enableAutoCommit: false');
   await time.settle(consumer.close());
 });
+
+test('a run in the order of keys is refused, because a record can overtake the offset of its partition', async () => {
+  const { time, consumer, reader } = await member([['a']]);
+  void consumer.run({ orderBy: 'key', eachRecord: () => undefined });
+
+  expect(() => reader.positions()).toThrow("orderBy 'partition'");
+  await time.settle(consumer.close());
+});
