@@ -36,7 +36,7 @@ const avroWithScale = (scale: number): string =>
 const json = '{"title":"Order","type":"object","properties":{"least":{"type":"integer"},"most":{"type":"integer"}}}';
 const proto = `syntax = "proto3"; package shop; import "google/protobuf/timestamp.proto";
 message Order { sint64 least = 1; uint64 most = 2; map<string, int32> tags = 3; google.protobuf.Timestamp at = 4; }
-message Refund { map<string, string> reasons = 1; message Line { int32 count = 1; } }`;
+message Refund { message Note {} message Line { int32 count = 1; } map<string, string> reasons = 1; }`;
 
 const extremes = { least: -(2n ** 63n), most: 2n ** 63n - 1n, note: 'é😀' };
 const times = { at: new Date('2026-01-31T12:00:00.005Z'), day: '2026-01-31' };

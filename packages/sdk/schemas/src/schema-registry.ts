@@ -148,7 +148,10 @@ export class SchemaRegistry {
       found.set(name, { name, text: referenced.schema });
       pending.push(...(referenced.references ?? []));
     }
-    return parseSchema({ type, text: schema, references: [...found.values()] });
+    const source = { type, text: schema, references: [...found.values()] };
+    const parsed = await parseSchema(source);
+    // Message indexes count in our stored form. The text of another registry can have `map<>` before a nested message.
+    return type === 'PROTOBUF' && parsed.text !== schema ? parseSchema({ ...source, text: parsed.text }) : parsed;
   }
 }
 

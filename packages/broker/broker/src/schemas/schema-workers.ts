@@ -20,7 +20,7 @@ export interface IdentifyJob {
 }
 
 export interface IdentifiedSchema extends SchemaContent {
-  /** Whether the given text was a binary form, which has lost the spelling of the original. */
+  /** Whether the given text was a binary form, which has lost the spelling of the original, but has its message indexes. */
   readonly wasSerialized: boolean;
 }
 

@@ -91,7 +91,7 @@ class Printer {
     return this.#normal === undefined ? type.text : (type.resolved ?? type.text);
   }
 
-  #types({ messages, enums }: Scope): string[] {
+  #types({ messages, enums }: Pick<Scope, 'messages' | 'enums'>): string[] {
     return [
       ...messages
         .filter(({ options }) => this.#normal === undefined || !isSet(options, 'map_entry'))
@@ -113,9 +113,12 @@ class Printer {
     const extensions = message.extensions.flatMap(({ ranges, options }) =>
       (this.#normal === undefined ? [ranges] : ranges.map((range) => [range])).map((ranges) => ({ ranges, options })),
     );
+    // In message indexes, Java does not count the entry that `map<>` implies, and others do. They agree if the entries come last.
+    const early = plain.some((line) => line.startsWith('map<')) ? message.messages : [];
     return block(head, [
       this.#reserved(message.reserved, fieldNumberMax),
       this.#statements(message.options),
+      this.#types({ messages: early, enums: [] }),
       plain,
       oneofs,
       groups,
@@ -123,7 +126,7 @@ class Printer {
         ({ ranges, options }) => `extensions ${this.#ranges(ranges, fieldNumberMax)}${this.#list(options)};\n`,
       ),
       this.#extends(message.extends),
-      this.#types(message),
+      this.#types({ messages: message.messages.slice(early.length), enums: message.enums }),
     ]);
   }
 

@@ -8,6 +8,7 @@ import { refuse } from '../schema-error.ts';
 import { labelOf, protobufProblems, typeOf } from './compatibility.ts';
 import { link } from './link.ts';
 import { printProto } from './print.ts';
+import { isSet, type Scope } from './syntax.ts';
 import type { ProtobufSchema } from './types.ts';
 
 export function parseProtobuf(
@@ -24,6 +25,7 @@ export function parseProtobuf(
     type: 'PROTOBUF',
     file,
     registry,
+    countsMapEntries: countsMapEntries(tree),
     name: (file.messages[0] ?? file.enums[0])?.typeName,
     text,
     normalized: () => withinLength(printProto(tree, linked)),
@@ -32,6 +34,14 @@ export function parseProtobuf(
     problemsReading: (writer, reading) => protobufProblems(file, writer.file, reading),
     outline: () => outlineOf(file),
   };
+}
+
+function countsMapEntries({ messages }: Scope): boolean {
+  const areEntries = messages.map(({ options }) => isSet(options, 'map_entry'));
+  return (
+    (areEntries.includes(true) && areEntries.indexOf(true) < areEntries.lastIndexOf(false)) ||
+    messages.some(countsMapEntries)
+  );
 }
 
 function outlineOf(file: DescFile): Map<string, string> {

@@ -8,4 +8,6 @@ export interface ProtobufSchema extends SchemaBase<ProtobufSchema> {
   readonly file: DescFile;
   /** The file and all that it imports. */
   readonly registry: FileRegistry;
+  /** Whether a declared map entry precedes a nested message, whose index is then another one than in the form with `map<>`. */
+  readonly countsMapEntries: boolean;
 }

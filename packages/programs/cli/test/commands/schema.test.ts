@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Node, startNode } from '@ottla/node';
 import { Producer } from '@ottla/producer';
-import { avro, defineTopic, SchemaRegistry } from '@ottla/schemas';
+import { loadCodecs, parseSchema } from '@ottla/schema-formats';
+import { avro, defineTopic, fromRegistry, protobuf, SchemaRegistry } from '@ottla/schemas';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 import { ottla } from '../typed.ts';
@@ -133,6 +134,28 @@ test('a nested message keeps its type when the stored text has another order (R1
   await run('produce', 'nested', ...flags);
 
   expect((await decoded('nested')).out).toBe('{"b":1}\n');
+});
+
+test('the index of a nested message beside a map is that of Java, and a descriptor keeps its own (R13)', async () => {
+  const schema =
+    'syntax = "proto3"; message O { map<int32, int32> m = 1; message A { int32 a = 1; } message B { int32 b = 1; } }';
+  const registry = new SchemaRegistry(url);
+  const [writer, reader] = [protobuf(schema, { registry, message: 'O.B' }), fromRegistry({ registry })];
+  const read = async (id: number, index: number): Promise<unknown> => {
+    const bytes = Buffer.of(0, 0, 0, 0, id, 4, 0, 2 * index, 8, 7);
+    await reader.loadToDeserialize(bytes, 'maps');
+    return reader.deserialize(bytes, 'maps');
+  };
+  await writer.loadToSerialize('maps');
+  const { id } = await registry.version('maps-value');
+  // Python sends the descriptor, in which the entry of the map has the index 0.
+  const descriptor = (await parseSchema({ type: 'PROTOBUF', text: schema })).formatted('serialized');
+  const python = await registry.register('maps-value', { type: 'PROTOBUF', schema: descriptor });
+  const foreign = await loadCodecs(await registry.parse({ type: 'PROTOBUF', schema }));
+
+  expect([...writer.serialize({ b: 7 }, 'maps')!]).toEqual([0, 0, 0, 0, id, 4, 0, 2, 8, 7]);
+  expect([await read(id, 1), await read(python.id, 1)]).toEqual([{ b: 7 }, { a: 7 }]);
+  expect(foreign.codec('O.B').indexes).toEqual([0, 1]);
 });
 
 test('the client reaches a secured registry with TLS and a login', async () => {

@@ -64,7 +64,7 @@ async function identify(job: Input<'identify'>): Result<'identify'> {
     fingerprint: fingerprintOf(text),
     normalFingerprint: fingerprintOf(normalized),
     guid: guidOf(isImport ? schema.text : text, job),
-    wasSerialized: schema.type === 'PROTOBUF' && /^[\w+/=\s-]+$/.test(schema.text),
+    wasSerialized: parsed.type === 'PROTOBUF' && !parsed.countsMapEntries && /^[\w+/=\s-]+$/.test(schema.text),
   };
 }
 
