@@ -70,6 +70,15 @@ test('a value that would lose data is refused with its path', async () => {
   expect(encode({ dai: '2026-02-03' })).toThrow(/dai: Item has no such field/);
 });
 
+test('a time in JSON is neither moved nor rounded', async () => {
+  const codec = await codecOf({ type: 'long', logicalType: 'timestamp-millis' });
+  const read = (text: string) => (): unknown => codec.decode(codec.encodeJson(`"${text}"`));
+
+  expect(read('2026-03-01T00:30:00.005000+01:00')()).toEqual(new Date('2026-02-28T23:30:00.005Z'));
+  expect(read('2026-02-31T00:00:00Z')).toThrow(/expected a time/);
+  expect(read('2026-01-31T00:00:00.0005Z')).toThrow(/in whole milliseconds/);
+});
+
 test('JSON may name the branch of a union, as the tools of Avro do', async () => {
   const codec = await codecOf(record('R', { a: ['null', 'string'], b: ['null', record('B', { n: 'long' })] }));
 

@@ -32,12 +32,17 @@ export function valueOfJson(type: AvroType, json: Json): unknown {
     return Number(json instanceof JsonNumber ? json.text : json);
   if (typeof json !== 'string') return plainOf(json, BigInt);
   if (type.kind === 'long' && /^-?\d{1,19}$/.test(json)) return BigInt(json);
-  if (kind === 'Date')
-    return /T.*(Z|[+-]\d\d:\d\d)$/.test(json.slice(0, 40))
-      ? new Date(json)
-      : mismatch(json, 'a time such as "2026-01-31T12:00:00Z"');
+  if (kind === 'Date') return timeOf(json);
   if (kind === 'bytes') return /^[\w+/-]*={0,2}$/.test(json) ? Buffer.from(json, 'base64') : mismatch(json, 'base64');
   return json;
+}
+
+/** `Date` would move the 31st of February to March, and drop the digits below a millisecond. */
+function timeOf(text: string): Date {
+  const [, day] = /^([\d+-]{10,13})T[\d:]{5,8}(?:\.\d{1,3}0{0,9})?(?:Z|[+-]\d\d:\d\d)$/.exec(text) ?? [];
+  const midnight = new Date(`${day ?? ''}T00:00:00Z`);
+  if (day !== undefined && midnight.getUTCDate() === Number(day.slice(-2))) return new Date(text);
+  return mismatch(text, 'a time such as "2026-01-31T12:00:00Z", in whole milliseconds');
 }
 
 function unionValue(type: AvroUnion, json: Json): unknown {
