@@ -49,6 +49,13 @@ async function readPage(reader: Consumer, { c, param, input }: Call<Reading>): P
   const deadlineMs = clock.monotonicMs() + httpRecordsMsMax;
   const places = await placesOf(reader, param('topic'), input);
   const { next, ends } = await begin(reader, places, { ...input, fallback: 'earliest' });
+  // Such a cursor would skip the records up to it.
+  const [beyond] = [...next].find(([partition, offset]) => offset > (ends.get(partition) ?? 0)) ?? [];
+  if (beyond !== undefined && input.cursor !== undefined)
+    throw new HttpError(
+      409,
+      `the cursor is beyond the end of partition ${beyond}; if the topic was created again, begin without it`,
+    );
   const isBeforeEnd = (partition: number, offset = 0): boolean => offset < (ends.get(partition) ?? 0);
   const unread = (): TopicPartition[] => places.filter(({ partition }) => isBeforeEnd(partition, next.get(partition)));
   const records: object[] = [];

@@ -223,6 +223,7 @@ describe('records over HTTP', () => {
     ['GET', '/topics/exact/records?time=1700000000', undefined, /400.*not seconds/],
     ['GET', '/topics/exact/records?time=2030-02-30', undefined, /400.*time must be/],
     ['GET', '/topics/exact/records?cursor=x', undefined, /400.*cursor/],
+    ['GET', '/topics/exact/records?cursor=0:4', undefined, /409.*beyond the end of partition 0/],
     ['GET', '/topics/exact/records?ofset=1', undefined, /400.*unknown name "ofset"/],
     ['POST', '/topics', { name: 'exact' }, /409 TOPIC_ALREADY_EXISTS/],
     ['PUT', '/topics', undefined, /405.*GET, POST/],
