@@ -204,6 +204,17 @@ describe('records over HTTP', () => {
     expect([status, body['results']]).toMatchObject([413, [{ offset: 0 }, { code: 'MESSAGE_TOO_LARGE' }]]);
   });
 
+  it('says which record of an array is invalid', async () => {
+    await ok('POST', '/topics', { name: 'strict', configs: { 'value.schema.validation': 'id' } });
+
+    const { body } = await send('POST', '/api/v1/topics/strict/records', { body: [{ value: null }, { value: 'x' }] });
+
+    expect(body['results']).toEqual([
+      { code: 'INVALID_RECORD', error: expect.stringContaining('Not stored, because a record of the same batch') },
+      { code: 'INVALID_RECORD', error: expect.stringMatching(/strict-0: Record 1 of the batch .* no schema id/) },
+    ]);
+  });
+
   it.each([
     ['POST', '/topics/exact/records', '', /400.*not JSON: it is empty/],
     ['POST', '/topics/exact/records', { vaule: 1, value: 1 }, /400.*unknown name "vaule"; its names are: key/],

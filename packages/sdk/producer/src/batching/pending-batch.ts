@@ -22,6 +22,9 @@ export interface BatchWaiter {
   cut(index: number): BatchWaiter;
 }
 
+/** The errors of single records, each with its index in the encoded batch. */
+export type RecordErrors = readonly (readonly [index: number, error: OttlaClientError])[];
+
 /** The offset of the record with this index; -1 if unknown. */
 export function offsetOf({ baseOffset, firstIndex }: BatchResult, index: number): number {
   return baseOffset < 0 ? -1 : baseOffset + index - firstIndex;
@@ -90,7 +93,11 @@ export class PendingBatch {
     for (const waiter of this.waiters) waiter.stored({ ...result, firstIndex });
   }
 
-  failed(error: OttlaClientError): void {
-    for (const waiter of this.waiters) waiter.failed(error);
+  /** The records without an error in `own` get `error`. */
+  failed(error: OttlaClientError, own: RecordErrors = []): void {
+    for (const waiter of this.waiters) {
+      const first = waiter.index - this.firstIndex;
+      waiter.failed(own.find(([index]) => index >= first && index < first + waiter.count)?.[1] ?? error);
+    }
   }
 }

@@ -18,7 +18,7 @@ import { setBatchProducer } from '@ottla/record-batch';
 import type { ProducePartitionResult, ProduceResponse } from '@ottla/rpc';
 import type { Accumulator } from '../batching/accumulator.ts';
 import type { PartitionQueue } from '../batching/partition-queue.ts';
-import type { PendingBatch } from '../batching/pending-batch.ts';
+import type { PendingBatch, RecordErrors } from '../batching/pending-batch.ts';
 import type { ProducerSettings } from '../options.ts';
 import { planAnswer } from './answer-plan.ts';
 import { failureError, lostAnswer, place } from './batch-failure.ts';
@@ -325,9 +325,17 @@ export class Sender {
         this.#putBack(queue, batch);
         if (plan.refreshMetadata) this.refresh();
         return;
-      case 'fail':
+      case 'fail': {
         if (batch.producer !== undefined) this.#loseEpoch();
-        this.#fail(queue, batch, failureError(failure, reason, { ...place(batch), outcome: plan.outcome }));
+        const errorOf = (text: string): OttlaClientError =>
+          failureError(failure, text, { ...place(batch), outcome: plan.outcome });
+        const own = (result?.recordErrors ?? []).map(
+          ({ batchIndex, message }) =>
+            [batchIndex, errorOf(`Record ${batchIndex} of the batch is invalid. ${message}`)] as const,
+        );
+        const cause = own.length === 0 ? '' : 'Not stored, because a record of the same batch is invalid. ';
+        this.#fail(queue, batch, errorOf(cause + reason), own);
+      }
     }
   }
 
@@ -364,10 +372,10 @@ export class Sender {
       for (const batch of [...queue.waiting]) this.#fail(queue, batch, error);
   }
 
-  #fail(queue: PartitionQueue, batch: PendingBatch, error: OttlaClientError): void {
+  #fail(queue: PartitionQueue, batch: PendingBatch, error: OttlaClientError, own?: RecordErrors): void {
     if (this.#settings.transactionalId !== undefined) this.#identity.revoke(error);
     this.#accumulator.release(queue, batch);
-    batch.failed(error);
+    batch.failed(error, own);
     this.#events.progressed();
   }
 }
