@@ -1,6 +1,6 @@
 /** The SDKs that work for the callers of the routes. Each is opened by the first request that needs it. */
 import { Admin } from '@ottla/admin';
-import { silentLogger, type Timer } from '@ottla/base';
+import { type Clock, silentLogger, type Timer } from '@ottla/base';
 import type { Caller } from '@ottla/broker';
 import type { ClientOptions } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
@@ -21,14 +21,19 @@ import {
 export class CallerClients {
   readonly #options: ClientOptions;
   readonly #readers: Set<Consumer>;
+  readonly #clock: Clock;
+  /** The last request of each topic in `alone`. */
+  readonly #turns = new Map<string, Promise<unknown>>();
   #admin: Admin | undefined;
   #producer: Producer | undefined;
+  #producerOfTurns: Producer | undefined;
 
   /** `readers` has the open consumers of all callers. */
   constructor(node: NodeAccess, caller: Caller, readers: Set<Consumer>) {
     const platform = { ...node.platform, logger: silentLogger, rpc: node.networkOf(caller) };
     this.#options = { clientId: 'ottla-http', platform };
     this.#readers = readers;
+    this.#clock = platform.clock;
   }
 
   get admin(): Admin {
@@ -37,7 +42,29 @@ export class CallerClients {
   }
 
   get producer(): Producer {
-    this.#producer ??= new Producer({
+    this.#producer ??= this.#newProducer();
+    return this.#producer;
+  }
+
+  /** Gives `write` a producer whose batches for this topic have no records of other requests. These wait for their turn. */
+  async alone<Result>(topic: string, write: (producer: Producer) => Promise<Result>): Promise<Result> {
+    const producer = (this.#producerOfTurns ??= this.#newProducer());
+    const deadlineMs = this.#clock.monotonicMs() + httpRecordsMsMax / 2;
+    const turn = async (): Promise<Result> => {
+      if (this.#clock.monotonicMs() <= deadlineMs) return write(producer);
+      throw new HttpError(503, `nothing was stored, because earlier requests for ${topic} took too long; try again`);
+    };
+    const result = (this.#turns.get(topic) ?? Promise.resolve()).then(turn, turn);
+    this.#turns.set(topic, result);
+    try {
+      return await result;
+    } finally {
+      if (this.#turns.get(topic) === result) this.#turns.delete(topic);
+    }
+  }
+
+  #newProducer(): Producer {
+    return new Producer({
       ...this.#options,
       allowAutoTopicCreation: true,
       maxRequestSize: httpBodyBytesMax,
@@ -45,7 +72,6 @@ export class CallerClients {
       requestTimeoutMs: httpRecordsMsMax / 2,
       deliveryTimeoutMs: httpRecordsMsMax,
     });
-    return this.#producer;
   }
 
   /** A consumer for one request. End it with `closeReader`. */
@@ -69,7 +95,7 @@ export class CallerClients {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#admin?.close(), this.#producer?.close(0)]);
+    await Promise.all([this.#admin?.close(), this.#producer?.close(0), this.#producerOfTurns?.close(0)]);
   }
 }
 

@@ -3,6 +3,7 @@ import type { HttpBindings } from '@hono/node-server';
 import type { RpcNetwork } from '@ottla/base';
 import type { BrokerServices, Caller } from '@ottla/broker';
 import type { ClientPlatform } from '@ottla/client-core';
+import type { TopicConfig } from '@ottla/metadata-core';
 import type { CallerClients } from './caller-clients.ts';
 
 /** The node behind the routes. */
@@ -18,6 +19,8 @@ export interface NodeAccess {
   identify(request: HttpBindings['incoming']): Promise<Caller>;
   /** A network for the SDKs whose calls reach the nodes as this caller. */
   networkOf(caller: Caller): RpcNetwork;
+  /** The configs that apply to a topic, as far as this node knows. */
+  topicConfig(topic: string): TopicConfig;
   /** The text of a config as the node stores it: `7d` is `604800000`. */
   storedConfig(type: 'topic' | 'broker' | 'group', name: string, text: string): string;
 }

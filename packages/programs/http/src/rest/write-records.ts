@@ -1,5 +1,5 @@
 /** Writes records. */
-import type { ProducerRecord } from '@ottla/producer';
+import type { Producer, ProducerRecord } from '@ottla/producer';
 import { HttpError, refusalOf } from '../http-error.ts';
 import { httpRecordsMax } from '../limits.ts';
 import { partsOf } from './json-text.ts';
@@ -48,20 +48,33 @@ export const writeRecords: Operation<GivenRecord | GivenRecord[]> = {
   answer: { anyOf: [place, list(place)] },
   run: async ({ c, param, input, text: json }) => {
     const topic = param('topic');
-    const { producer } = c.var.clients;
-    if (!Array.isArray(input)) return producer.send(recordOf(topic, input, json, ''));
-    const texts = [...partsOf(json).values()];
-    const records = input.map((given, index) => recordOf(topic, given, texts[index] ?? '', `${index}/`));
-    const settled = await Promise.allSettled(records.map((record) => producer.send(record)));
-    const results = settled.map((one) => (one.status === 'fulfilled' ? one.value : failureOf(one.reason)));
-    const failures = results.filter((result) => result instanceof HttpError);
-    const [first] = failures;
-    if (first === undefined) return results;
-    const shown = results.map((one) => (one instanceof HttpError ? { error: one.message, code: one.code } : one));
-    const message = `${failures.length} of ${results.length} records failed, first number ${results.indexOf(first)}: ${first.message}`;
-    throw new HttpError(first.status, message, { code: first.code, more: { results: shown } });
+    const { clients, node } = c.var;
+    const texts = Array.isArray(input) ? [...partsOf(json).values()] : [];
+    const records = Array.isArray(input)
+      ? input.map((given, index) => recordOf(topic, given, texts[index] ?? '', `${index}/`))
+      : recordOf(topic, input, json, '');
+    const write = (producer: Producer): Promise<unknown> =>
+      Array.isArray(records) ? writeAll(producer, records) : producer.send(records);
+    // An invalid record fails its whole batch, and must not fail other requests.
+    const { keySchemaValidation, valueSchemaValidation, cleanupPolicy } = node.topicConfig(topic);
+    const mayBeInvalid =
+      keySchemaValidation !== 'off' ||
+      valueSchemaValidation !== 'off' ||
+      (cleanupPolicy.includes('compact') && [records].flat().some(({ key }) => key === null));
+    return mayBeInvalid ? clients.alone(topic, write) : write(clients.producer);
   },
 };
+
+async function writeAll(producer: Producer, records: readonly ProducerRecord<Buffer, Buffer>[]): Promise<unknown> {
+  const settled = await Promise.allSettled(records.map((record) => producer.send(record)));
+  const results = settled.map((one) => (one.status === 'fulfilled' ? one.value : failureOf(one.reason)));
+  const failures = results.filter((result) => result instanceof HttpError);
+  const [first] = failures;
+  if (first === undefined) return results;
+  const shown = results.map((one) => (one instanceof HttpError ? { error: one.message, code: one.code } : one));
+  const message = `${failures.length} of ${results.length} records failed, first number ${results.indexOf(first)}: ${first.message}`;
+  throw new HttpError(first.status, message, { code: first.code, more: { results: shown } });
+}
 
 function failureOf(error: unknown): HttpError {
   const refusal = refusalOf(error);

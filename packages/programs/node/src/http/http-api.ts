@@ -1,8 +1,9 @@
 /** Connects the routes of `@ottla/http` to a node. They are loaded by the first request, so a node without any pays nothing for them. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { type ConnectionSecurity, ottlaVersion, type Platform, settingValue } from '@ottla/base';
-import type { Caller } from '@ottla/broker';
+import { type BrokerId, type ConnectionSecurity, ottlaVersion, type Platform, settingValue } from '@ottla/base';
+import { type Caller, nodeDefaults } from '@ottla/broker';
 import type { HttpRoutes, NodeAccess } from '@ottla/http';
+import { resolveTopicConfig } from '@ottla/metadata-core';
 import type { AssembledNode } from '../node/assemble.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { isLoopback, requiresLogin } from '../settings/security.ts';
@@ -53,6 +54,7 @@ export class HttpApi {
       (one) => one.advertised.host ?? one.host,
     );
     const hostNames = [settings.host, ...advertised, ...settingValue(settings.resolved, httpSettings.httpAllowedHosts)];
+    const defaults = nodeDefaults(settings.resolved, identity.nodeId as BrokerId);
     return {
       services: broker.services,
       version: ottlaVersion,
@@ -62,6 +64,7 @@ export class HttpApi {
       requiresLogin: requiresLogin(settings, settings.security.http),
       identify: (request) => this.#identify(request as IncomingMessage, http),
       networkOf: (caller) => calls.networkOf(caller),
+      topicConfig: (topic) => resolveTopicConfig(metadata.image(), topic, defaults),
       storedConfig: typedConfig,
     };
   }

@@ -216,6 +216,21 @@ describe('records over HTTP', () => {
   });
 
   it.each([
+    ['validated', { 'value.schema.validation': 'id' }],
+    ['compacted', { 'cleanup.policy': 'compact' }],
+  ])('does not fail a request for the invalid record of another one, if the topic is %s', async (name, configs) => {
+    await ok('POST', '/topics', { name, configs });
+    // After this write, the node knows the topic.
+    await ok('POST', `/topics/${name}/records`, { key: 'k', value: null });
+    const bodies = Array.from({ length: 12 }, (_, n) => (n % 3 === 1 ? { value: 'x' } : { key: 'k', value: null }));
+
+    const answers = await Promise.all(bodies.map((body) => send('POST', `/api/v1/topics/${name}/records`, { body })));
+
+    expect(answers.map(({ status }) => status)).toEqual(bodies.map(({ value }) => (value === null ? 200 : 400)));
+    expect(await read(name)).toHaveLength(9);
+  });
+
+  it.each([
     ['POST', '/topics/exact/records', '', /400.*not JSON: it is empty/],
     ['POST', '/topics/exact/records', { vaule: 1, value: 1 }, /400.*unknown name "vaule"; its names are: key/],
     ['POST', '/topics/exact/records', [{ value: 1 }, {}], /400.*1 in the body must have required property 'value'/],
