@@ -196,6 +196,7 @@ class AssembledBroker implements Broker {
     await this.#closePartitions();
     this.services.groups.close();
     this.#transactions.close();
+    this.admission.audit.close();
   }
 
   /** Closes a few partitions in each turn, so that other work is not blocked. */

@@ -2,7 +2,7 @@
  * The audit log: logins, refusals and administrative changes, as events `audit.*` of the node's log. Each kind has its
  * own limit, so a flood of refusals cannot displace a change.
  */
-import { type LogFields, type Platform, printable } from '@ottla/base';
+import { type LogFields, type Platform, printable, type Timer } from '@ottla/base';
 import type { Caller, Operation, Principal, Resource } from '../admission/principal.ts';
 import { auditEventsPerSecondMax, auditRepeatMs, auditTextCharsMax } from '../limits.ts';
 import type { Client } from './login-types.ts';
@@ -19,6 +19,7 @@ export class AuditLog {
   readonly #repeats = new RecentMap<{ readonly loggedMs: number; count: number }>();
   /** The events of each kind in its current second, including the dropped ones. */
   readonly #counts = new Map<Kind, number>();
+  readonly #seconds = new Map<Kind, Timer>();
 
   constructor(platform: Pick<Platform, 'clock' | 'timers' | 'logger'>, isSecured: boolean) {
     this.#platform = platform;
@@ -48,6 +49,11 @@ export class AuditLog {
       this.#write('changed', shown({ action, ...fields, ...who(caller), clientId: caller.clientId }));
   }
 
+  /** Reports the events that were dropped in the current second, and leaves no timer. */
+  close(): void {
+    for (const kind of this.#counts.keys()) this.#endSecond(kind);
+  }
+
   /** The next event that is logged has the number of repeats that were left out before it. */
   #merged(kind: Kind, facts: AuditFields): void {
     const fields = shown(facts);
@@ -64,13 +70,18 @@ export class AuditLog {
   #hasRoom(kind: Kind): boolean {
     const count = (this.#counts.get(kind) ?? 0) + 1;
     this.#counts.set(kind, count);
-    if (count === 1) this.#platform.timers.after(1000, () => this.#endSecond(kind));
+    if (count === 1)
+      this.#seconds.set(
+        kind,
+        this.#platform.timers.after(1000, () => this.#endSecond(kind)),
+      );
     return count <= auditEventsPerSecondMax[kind];
   }
 
   #endSecond(kind: Kind): void {
     const count = (this.#counts.get(kind) ?? 0) - auditEventsPerSecondMax[kind];
     this.#counts.delete(kind);
+    this.#seconds.get(kind)?.cancel();
     if (count > 0) this.#write('dropped', { kind, count });
   }
 
