@@ -79,7 +79,8 @@ function choose(options: BenchOptions): readonly Scenario[] {
   const known = offered.map(nameOf);
   const unknown = options.names.filter((name) => !known.includes(name));
   if (unknown.length > 0) throw new Error(`there is no ${unknown.join(', ')} here: one of ${known.join(', ')}`);
-  return offered.filter((scenario) => options.names.length === 0 || options.names.includes(nameOf(scenario)));
+  if (options.names.length === 0) return offered.filter((scenario) => scenario !== streamsScenario);
+  return offered.filter((scenario) => options.names.includes(nameOf(scenario)));
 }
 
 function offeredWith({ versus, versusCommit, nodes }: BenchOptions): readonly Scenario[] {
