@@ -36,7 +36,16 @@ export async function findConfluentPython(): Promise<Found<string>> {
 export async function findFranzGo(): Promise<Found<string>> {
   if (!hasProgram('go')) return orFail({ missing: 'Go is not installed' });
   const program = `${root}.cache/e2e-go/registry`;
-  const built = await runToEnd(['go', 'build', '-C', `${root}test-e2e/schemas/go`, '-buildvcs=false', '-o', program, '.']);
+  const built = await runToEnd([
+    'go',
+    'build',
+    '-C',
+    `${root}test-e2e/schemas/go`,
+    '-buildvcs=false',
+    '-o',
+    program,
+    '.',
+  ]);
   return orFail(built.code === 0 ? { found: program } : { missing: `go build failed: ${built.stderr.trim()}` });
 }
 

@@ -114,8 +114,3 @@ export function printJson(value: Json, keys: 'as written' | 'sorted' = 'as writt
   const members = keys === 'sorted' ? [...value].sort(([a], [b]) => byText(a, b)) : [...value];
   return `{${members.map(([key, member]) => `${JSON.stringify(key)}:${printJson(member, keys)}`).join(',')}}`;
 }
-
-/** The value as `JSON.parse` gives it. */
-export function plainJson(value: Json): unknown {
-  return JSON.parse(printJson(value));
-}

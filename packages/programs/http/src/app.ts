@@ -3,10 +3,11 @@ import { getRequestListener } from '@hono/node-server';
 import { isError, messageOf } from '@ottla/base';
 import { type Context, Hono } from 'hono';
 import { ClientPool } from './caller-clients.ts';
-import type { HttpEnv, NodeAccess } from './context.ts';
+import type { HttpEnv } from './context.ts';
 import { Bodies, hasBody } from './guards/bodies.ts';
 import { checkContentType, checkHost, checkOrigin, guardHeaders } from './guards/origin.ts';
 import { HttpError, refusalOf } from './http-error.ts';
+import type { NodeAccess } from './node-access.ts';
 import { registryRoutes } from './registry/routes.ts';
 import { restPrefix, restRoutes } from './rest/routes.ts';
 

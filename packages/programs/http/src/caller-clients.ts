@@ -5,7 +5,6 @@ import type { Caller } from '@ottla/broker';
 import type { ClientOptions } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
-import type { NodeAccess } from './context.ts';
 import { HttpError } from './http-error.ts';
 import {
   callerIdleMs,
@@ -16,6 +15,7 @@ import {
   idleCallersMax,
   readerPrefetchBytes,
 } from './limits.ts';
+import type { NodeAccess } from './node-access.ts';
 
 /** The clients of one caller. */
 export class CallerClients {

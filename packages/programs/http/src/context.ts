@@ -1,29 +1,8 @@
-/** What the routes get from their node, and what they know about a request. */
+/** What the routes know about a request. */
 import type { HttpBindings } from '@hono/node-server';
-import type { RpcNetwork } from '@ottla/base';
-import type { BrokerServices, Caller } from '@ottla/broker';
-import type { ClientPlatform } from '@ottla/client-core';
-import type { TopicConfig } from '@ottla/metadata-core';
+import type { Caller } from '@ottla/broker';
 import type { CallerClients } from './caller-clients.ts';
-
-/** The node behind the routes. */
-export interface NodeAccess {
-  readonly services: BrokerServices;
-  readonly version: string;
-  readonly platform: Omit<ClientPlatform, 'rpc'>;
-  /** The names by which the node may be reached, beside its addresses. `*` allows all. */
-  readonly hostNames: readonly string[];
-  readonly isOnLoopback: boolean;
-  readonly requiresLogin: boolean;
-  /** Who sends this request. Throws an `HttpError` if it must log in, or if its login has failed. */
-  identify(request: HttpBindings['incoming']): Promise<Caller>;
-  /** A network for the SDKs whose calls reach the nodes as this caller. */
-  networkOf(caller: Caller): RpcNetwork;
-  /** The configs that apply to a topic, as far as this node knows. */
-  topicConfig(topic: string): TopicConfig;
-  /** The text of a config as the node stores it: `7d` is `604800000`. */
-  storedConfig(type: 'topic' | 'broker' | 'group', name: string, text: string): string;
-}
+import type { NodeAccess } from './node-access.ts';
 
 /** The type parameter of `Hono`. */
 export interface HttpEnv {

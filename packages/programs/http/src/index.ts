@@ -1,3 +1,3 @@
 export { createHttpRoutes, type HttpRoutes } from './app.ts';
-export type { NodeAccess } from './context.ts';
 export { HttpError } from './http-error.ts';
+export type { NodeAccess } from './node-access.ts';

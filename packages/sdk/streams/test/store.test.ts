@@ -79,5 +79,9 @@ test('each value comes back from its packed form', () => {
   const value = fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true, stringUnit: 'binary' });
   const withoutZero = value.filter((one) => !fc.stringify(one).includes('-0'));
 
-  fc.assert(fc.property(withoutZero, (one) => expect(anyValue.unpack(anyValue.pack(one))).toEqual(one)));
+  fc.assert(
+    fc.property(withoutZero, (one) => {
+      expect(anyValue.unpack(anyValue.pack(one))).toEqual(one);
+    }),
+  );
 });

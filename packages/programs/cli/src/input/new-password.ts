@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { type Readable, Writable } from 'node:stream';
 import { passwordOfFile } from '@ottla/base';
 import { passwordFileBytesMax } from '../limits.ts';
+import { progressOutput } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { inputError } from './input-file.ts';
 
@@ -41,9 +42,9 @@ async function askTwice(user: string): Promise<string> {
   });
   const lines = terminal[Symbol.asyncIterator]();
   const ask = async (question: string): Promise<string> => {
-    process.stderr.write(question);
+    progressOutput().write(question);
     const line = await lines.next();
-    process.stderr.write('\n');
+    progressOutput().write('\n');
     if (line.done === true || line.value === '') throw new UsageError('no password was typed; nothing was changed');
     return line.value;
   };

@@ -1,6 +1,7 @@
 /** Keeps web pages of other origins out. A browser sends their requests with its user's access to the network and logins. */
-import type { NodeAccess } from '../context.ts';
+
 import { HttpError } from '../http-error.ts';
+import type { NodeAccess } from '../node-access.ts';
 
 type HeaderOf = (name: string) => string | undefined;
 

@@ -1,5 +1,5 @@
 /** The OpenAPI document of the REST API. */
-import type { NodeAccess } from '../context.ts';
+import type { NodeAccess } from '../node-access.ts';
 import { type Operation, type Shape, text } from './operation.ts';
 
 const failure: Shape = {

@@ -52,7 +52,8 @@ export async function begin(
   // The end is looked up first, so that no record is skipped that is written between the two answers.
   const lasts = await lookUp('latest');
   const firsts = await lookUp(at);
-  const [next, ends]: [Offsets, Offsets] = [new Map(), new Map()];
+  const next: Offsets = new Map();
+  const ends: Offsets = new Map();
   reader.assign(places);
   for (const [index, place] of places.entries()) {
     const end = lasts[index] ?? 0;

@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type BrokerId, type ConnectionSecurity, ottlaVersion, type Platform, settingValue } from '@ottla/base';
 import { type Caller, nodeDefaults } from '@ottla/broker';
-import type { HttpRoutes, NodeAccess } from '@ottla/http';
+import type { HttpRoutes, NodeAccess, HttpError as Refusal } from '@ottla/http';
 import { resolveTopicConfig } from '@ottla/metadata-core';
 import type { AssembledNode } from '../node/assemble.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
@@ -11,7 +11,10 @@ import { typedConfig } from '../settings/typed-configs.ts';
 import { CallsOnBehalf } from './calls-on-behalf.ts';
 import { httpSettings } from './http-settings.ts';
 
-type HttpModule = typeof import('@ottla/http');
+/** What is needed of the loaded package, beside its routes. */
+interface HttpModule {
+  readonly HttpError: typeof Refusal;
+}
 
 /** Why the node does not serve the routes, or undefined if it does. */
 export function httpApiOffBecause(settings: NodeSettings): string | undefined {
@@ -62,7 +65,7 @@ export class HttpApi {
       hostNames: hostNames.map((name) => name.toLowerCase()),
       isOnLoopback: isLoopback(settings.host),
       requiresLogin: requiresLogin(settings, settings.security.http),
-      identify: (request) => this.#identify(request as IncomingMessage, http),
+      identify: (request) => this.#identify(request, http),
       networkOf: (caller) => calls.networkOf(caller),
       topicConfig: (topic) => resolveTopicConfig(metadata.image(), topic, defaults),
       storedConfig: typedConfig,

@@ -12,8 +12,18 @@ describe('the listeners for clients', () => {
     const { listeners } = settingsOf({ host: 'h', 'advertised.host': 'me', 'advertised.port': '7', 'grpc.port': '5' });
 
     expect(listeners).toEqual({
-      kafka: [{ name: undefined, host: 'h', port: 9092, advertised: { host: 'me', port: 7 } }],
-      grpc: [{ name: undefined, host: 'h', port: 5, advertised: { host: 'me', port: undefined } }],
+      kafka: [
+        { name: undefined, host: 'h', port: 9092, securityProtocol: 'PLAINTEXT', advertised: { host: 'me', port: 7 } },
+      ],
+      grpc: [
+        {
+          name: undefined,
+          host: 'h',
+          port: 5,
+          securityProtocol: 'PLAINTEXT',
+          advertised: { host: 'me', port: undefined },
+        },
+      ],
     });
   });
 
@@ -33,12 +43,14 @@ describe('the listeners for clients', () => {
         name: { name: 'INTERNAL', isInterBroker: true },
         host: '10.0.0.1',
         port: 9092,
+        securityProtocol: 'PLAINTEXT',
         advertised: { host: 'pod-1', port: undefined },
       },
       {
         name: { name: 'EXTERNAL', isInterBroker: false },
         host: '::',
         port: 9192,
+        securityProtocol: 'PLAINTEXT',
         advertised: { host: 'broker.example', port: 31_092 },
       },
     ]);

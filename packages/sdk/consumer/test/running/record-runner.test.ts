@@ -159,14 +159,16 @@ test('a key that has no lane ends the run, and no record of any partition is ski
   );
   coordinator.nodes.keyOf = (value) => value;
   const { time } = coordinator;
-  // JSON has no form for a bigint.
-  const consumer = coordinator.consumer({ keyDeserializer: { deserialize: () => ({ id: 1n }) } as never });
+  // JSON has no form for a key that contains itself.
+  const key: { self?: unknown } = {};
+  key.self = key;
+  const consumer = coordinator.consumer({ keyDeserializer: { deserialize: () => key } as never });
   consumer.subscribe(['t']);
   await time.advance(1000);
 
   const running = consumer.run({ orderBy: 'key', eachRecord: () => undefined });
 
-  await expect(time.settle(running)).rejects.toThrow('BigInt');
+  await expect(time.settle(running)).rejects.toThrow('circular');
   const positions = [0, 1].map((partition) => consumer.positionNow({ topic: 't', partition }));
   await time.settle(consumer.close());
   expect(positions).toEqual([0, 0]);
