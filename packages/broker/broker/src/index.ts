@@ -8,7 +8,7 @@ export { createBroker } from './broker.ts';
 export * from './broker-options.ts';
 export * from './cluster/listener-endpoints.ts';
 export * from './cluster/topic-settings.ts';
-export { withCaller } from './listeners/grpc/authenticated.ts';
+export { authenticated, withCaller } from './listeners/grpc/authenticated.ts';
 export { behindListener, type GrpcListenerOptions, grpcListener } from './listeners/grpc/grpc-listener.ts';
 export { servedApis } from './listeners/kafka/handlers/table.ts';
 export * from './login/login-settings.ts';

@@ -123,3 +123,6 @@ export const lastStatusMs = 100;
 export const packBytesMax: number = 256 * 1024;
 /** Small items that are combined into one message. Above: the message is sent immediately, and the next one begins. */
 export const packItemsMax = 500;
+
+/** Bytes of the request of a health call, which needs no login. Above: the call fails with `resourceExhausted`. */
+export const healthRequestBytesMax = 1_024;

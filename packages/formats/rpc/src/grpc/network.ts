@@ -25,7 +25,7 @@ export function createGrpcNetwork(options: GrpcNetworkOptions): RpcNetwork {
   const hostNames = options.lookup === undefined ? systemHostNames : new HostNames(options.lookup);
   return {
     listen: (server, registrations) => {
-      const standard = server.healthAndReflection ? standardServices(registrations) : undefined;
+      const standard = server.healthAndReflection ? standardServices(registrations, server) : undefined;
       const all = [...registrations, ...(standard?.registrations ?? [])];
       return listenGrpc(options, server, all, () => standard?.closing());
     },

@@ -21,6 +21,7 @@ import {
 } from '../limits.ts';
 import type { MessageParts } from '../stream/message-parts.ts';
 import { addressText, binarySuffix } from './channel.ts';
+import { limitHealthRequests } from './health-requests.ts';
 import { http2ServersOf, OpenSessions } from './open-sessions.ts';
 import { type MessageBufferRefs, poolRequests } from './pooled-requests.ts';
 import { acceptResponseParts } from './response-parts.ts';
@@ -43,7 +44,8 @@ export async function listenGrpc(
   closing: () => void,
 ): Promise<RpcListener> {
   const bufferRefs: MessageBufferRefs = new WeakMap();
-  const interceptors = [acceptResponseParts, ...poolingInterceptors(ports.buffers, registrations, bufferRefs)];
+  const pooling = poolingInterceptors(ports.buffers, registrations, bufferRefs);
+  const interceptors = [acceptResponseParts, limitHealthRequests, ...pooling];
   const server = new Server({ ...settings(options), interceptors });
   const open = new Set<GrpcServerStream>();
   const { clock, timers } = ports;

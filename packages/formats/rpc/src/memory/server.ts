@@ -37,7 +37,7 @@ export class MemoryServer implements RpcListener {
     this.streamsPerConnectionMax = options.streamsPerConnectionMax;
     this.#connectionsMax = options.connectionsMax;
     this.#timers = timers;
-    const standard = options.healthAndReflection ? standardServices(registrations) : undefined;
+    const standard = options.healthAndReflection ? standardServices(registrations, options) : undefined;
     for (const registration of [...registrations, ...(standard?.registrations ?? [])])
       this.#registrations.set(registration.method.path, registration);
     this.#closing = () => {

@@ -1,5 +1,5 @@
 /** The standard services of every server: health and reflection. */
-import type { RpcRegistration } from '@ottla/base';
+import type { RpcRegistration, RpcServerOptions } from '@ottla/base';
 import { healthService } from '../generated/health.ts';
 import { Health } from './health.ts';
 import { reflection, serviceOf } from './reflection.ts';
@@ -10,11 +10,14 @@ export interface StandardServices {
   closing(): void;
 }
 
-export function standardServices(own: readonly RpcRegistration[]): StandardServices {
+export function standardServices(
+  own: readonly RpcRegistration[],
+  { guardReflection = (methods) => methods }: Pick<RpcServerOptions, 'guardReflection'>,
+): StandardServices {
   const services = [...new Set([...own.map(({ method }) => method.path), healthService.check.path].map(serviceOf))];
   const health = new Health(services);
   return {
-    registrations: [...health.registrations(), ...reflection(services)],
+    registrations: [...health.registrations(), ...guardReflection(reflection(services))],
     closing: () => health.close(),
   };
 }

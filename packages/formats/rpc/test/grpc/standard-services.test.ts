@@ -1,4 +1,7 @@
 /** Health and reflection as gRPC tools use them, on both networks. */
+import { once } from 'node:events';
+import { connect, type IncomingHttpHeaders } from 'node:http2';
+import { gzipSync } from 'node:zlib';
 import { type RpcNetwork, type RpcStreamHandler, serve } from '@ottla/base';
 import protobuf from 'protobufjs';
 import { describe, expect, it } from 'vitest';
@@ -115,6 +118,33 @@ describe.each(networks)('over %s', (_name, create) => {
     channel.close();
     await listener.close(0);
   });
+});
+
+const requestOf = (chars: number): Uint8Array => healthService.check.request.encode({ service: 'x'.repeat(chars) });
+
+function framed(message: Uint8Array, isCompressed = false): Buffer {
+  const header = Buffer.from([Number(isCompressed), 0, 0, 0, 0]);
+  header.writeUInt32BE(message.length, 1);
+  return Buffer.concat([header, message]);
+}
+
+it.each([
+  ['a large request', healthService.check, framed(requestOf(10_000))],
+  ['a request that is large after decompression', healthService.check, framed(gzipSync(requestOf(100_000)), true)],
+  ['repeated requests', healthService.watch, Buffer.concat([0, 0].map((chars) => framed(requestOf(chars))))],
+])('FAULT-138 health, which needs no login, refuses %s', async (_, { path }, bytes) => {
+  const { listener, channel } = await start(createGrpcNetwork({ clock, timers }));
+  const session = connect(`http://127.0.0.1:${listener.address.port}`).on('error', () => undefined);
+  const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', 'grpc-encoding': 'gzip' };
+  const call = session.request(headers).on('error', () => undefined);
+
+  call.end(bytes);
+  const [response] = (await once(call, 'response')) as [IncomingHttpHeaders];
+
+  expect(response['grpc-status']).toBe('8');
+  session.destroy();
+  channel.close();
+  await listener.close(0);
 });
 
 function nameOf(file: Uint8Array): string {

@@ -113,6 +113,8 @@ export interface RpcServerOptions {
   readonly connectionsMax: number;
   /** Whether the server also offers the standard health service and server reflection. */
   readonly healthAndReflection: boolean;
+  /** Puts the methods of reflection behind a login. Health stays open, because probes have none. */
+  readonly guardReflection?: ((methods: readonly RpcRegistration[]) => readonly RpcRegistration[]) | undefined;
   readonly tls?: TlsServer | undefined;
 }
 

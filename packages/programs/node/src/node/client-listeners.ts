@@ -1,6 +1,7 @@
 /** Opens the listeners for clients, and describes them for the registration of the broker. */
-import type { NetworkAddress, Platform, RpcListener } from '@ottla/base';
+import { type NetworkAddress, type Platform, type RpcListener, type RpcRegistration, usesSasl } from '@ottla/base';
 import {
+  authenticated,
   type Broker,
   behindListener,
   brokerSettings,
@@ -90,8 +91,15 @@ async function openGrpcListeners(
   broker.watchConnections('grpc', () => servers.reduce((sum, { connections }) => sum + connections, 0));
   const open = async (listener: ClientListener): Promise<OpenListener> => {
     const { host, port, name, securityProtocol } = listener;
+    const behindLogin = (methods: readonly RpcRegistration[]): readonly RpcRegistration[] =>
+      behindListener(
+        methods.map((method) => authenticated(method, admission, platform.timers)),
+        name,
+        securityProtocol,
+      );
+    const guardReflection = usesSasl(securityProtocol) ? behindLogin : undefined;
     const server = await platform.rpc.listen(
-      { host, port, ...options, tls: tls?.server('grpc', securityProtocol) },
+      { host, port, ...options, guardReflection, tls: tls?.server('grpc', securityProtocol) },
       behindListener(registrations, name, securityProtocol),
     );
     servers.push(server);

@@ -7,6 +7,8 @@ import { createTlsClient, materialOf, nodeClock, nodeTimers } from '@ottla/platf
 import {
   createGrpcNetwork,
   foundingService,
+  HealthCheckResponseServingStatus,
+  healthService,
   introductionService,
   learnersService,
   metadataPeersService,
@@ -31,12 +33,12 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-/** To the peer port of node 1, with the certificate in this file. */
-function channelWith(file: string | undefined, isPlain = false): RpcChannel {
+/** By default to the peer port of node 1, with the certificate in this file. */
+function channelWith(file: string | undefined, isPlain = false, port = cluster.nodes[0]!.ports.peer): RpcChannel {
   const certificate = file === undefined ? undefined : { name: file, bytes: readFileSync(join(directory, file)) };
   const material = materialOf({ certificate, authorities: { name: 'ca', bytes: Buffer.from(ca) } });
   const tls = isPlain ? undefined : createTlsClient({ load: () => material, trustOption: 'ca' });
-  const place = { host: '127.0.0.1', port: cluster.nodes[0]!.ports.peer, messageBytesMax: 65_536 };
+  const place = { host: '127.0.0.1', port, messageBytesMax: 65_536 };
   channels.push(createGrpcNetwork({ clock: nodeClock, timers: nodeTimers }).channel({ ...place, tls }));
   return channels.at(-1)!;
 }
@@ -52,6 +54,22 @@ test('the option security requires TLS and a login, and has those of admin', asy
 
   expect(await admin.listTopics()).toHaveLength(1);
   await expect(stranger.listTopics()).rejects.toThrow(/log ?in/);
+});
+
+const asBytes = { encode: (bytes: Uint8Array) => bytes, decode: (bytes: Uint8Array) => bytes };
+const methodAt = (path: string) => ({ path, kind: 'bidirectional', request: asBytes, response: asBytes }) as const;
+
+test('FAULT-153 reflection needs a login, and health does not', async () => {
+  const channel = channelWith(undefined, false, cluster.nodes[0]!.ports.grpc);
+  const reflect = methodAt('/grpc.reflection.v1.ServerReflection/ServerReflectionInfo');
+  const listServices = Uint8Array.of(0x3a, 0);
+  const metadata = new Map([['authorization', `Basic ${btoa(`admin:${cluster.security!.password}`)}`]]);
+
+  await expect(channel.unary(reflect, listServices)).rejects.toThrow(/requires a login/);
+  expect(Buffer.from(await channel.unary(reflect, listServices, { metadata })).toString()).toContain('ottla.v1.Log');
+  expect(await channel.unary(healthService.check, { service: '' })).toEqual({
+    status: HealthCheckResponseServingStatus.serving,
+  });
 });
 
 test("the peer port opens for no client's certificate, and not without one", async () => {
