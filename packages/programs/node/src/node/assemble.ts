@@ -139,7 +139,9 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     listen: { host: settings.host, port: settings.peerPort },
     registrations: [
       ...made.registrations,
-      ...(isClosed ? [] : [replicationServer.registration, peerCallServer.registration, behalf.registration]),
+      ...(isClosed ? [] : [replicationServer.registration, peerCallServer.registration]),
+      // These calls name their own user, so they would pass the ACLs of a node without logins too.
+      ...(hasOthers ? [behalf.registration] : []),
     ],
   });
   undo.add(() => peer.close());

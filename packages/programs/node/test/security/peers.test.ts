@@ -83,6 +83,19 @@ test("the peer port opens for no client's certificate, and not without one", asy
   await log.has(/"peer".*\(CN=alice\) is not that of a node/);
 });
 
+test('the peer port of a single node takes no calls on behalf of a user', async () => {
+  await using single = await startNode({ memory: true, settings: { 'super.users': 'User:admin' } });
+  const channel = channelWith(undefined, true, single.ports.peer);
+  const metadata = new Map([
+    ['ottla-method', '/ottla.v1.Users/ListUsers'],
+    ['ottla-caller', 'kind=user&name=admin&host=127.0.0.1'],
+  ]);
+
+  const call = channel.unary(methodAt('/ottla.peer.v1.OnBehalf/Call'), new Uint8Array(), { metadata });
+
+  await expect(call).rejects.toMatchObject({ code: 'unimplemented' });
+});
+
 const hello = { clusterId, from: 2, to: 1, fromEpoch: 1, address: '' };
 const vote = { from: 2, to: 1, term: 99, content: { kind: 'voteReply', value: true } };
 
