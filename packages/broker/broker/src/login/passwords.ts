@@ -2,6 +2,7 @@
 import type { HashAlgorithm, Hashing, Platform } from '@ottla/base';
 import {
   credentialKey,
+  firstUser,
   hasUser,
   type MetadataAccess,
   type ScramCredential,
@@ -60,13 +61,16 @@ export class Passwords {
 
   /**
    * The stored credential, or one that no password matches. Its salt is the same on all nodes and in each attempt, so a
-   * client cannot tell whether the user exists.
+   * client cannot tell whether the user exists. It comes from the key of a user, because a client could compute a salt
+   * that came from a public value.
    */
   storedOrDecoy(user: string, mechanism: ScramMechanism): ScramCredential {
     const { hashing, metadata } = this.#parts;
     const name = Buffer.from(credentialKey({ user, mechanism }));
-    const salt = hashing.hmac('sha256', Buffer.from(metadata.image().cluster.clusterId), name);
     const none = new Uint8Array(0);
+    const [anyOne] = metadata.image().credentials.values();
+    const secret = (this.stored(firstUser, ScramMechanism.sha256) ?? anyOne)?.serverKey ?? none;
+    const salt = hashing.hmac('sha256', secret, name);
     const decoy = { user, mechanism, salt, iterations: passwordIterations, storedKey: none, serverKey: none };
     return this.stored(user, mechanism) ?? decoy;
   }

@@ -2,6 +2,7 @@
 import { pbkdf2Sync } from 'node:crypto';
 import { ErrorCode } from '@ottla/base';
 import { ApiKey, type DescribeUserScramCredentialsResponse } from '@ottla/kafka-protocol';
+import { ScramMechanism } from '@ottla/metadata-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loginMsMax, requestsBeforeLoginMax, ungrantedFrameBytesMax } from '../../src/limits.ts';
 import { handlersByKey } from '../../src/listeners/kafka/handlers/table.ts';
@@ -64,6 +65,19 @@ test('FAULT-146 the first response of SCRAM does not show whether the user exist
   expect(firsts[0]).toEqual(firsts[1]);
   expect(firsts[0]).not.toEqual(firsts[2]);
   expect(new Set(firsts.map(([salt, iterations]) => `${salt?.length} ${iterations}`)).size).toBe(1);
+});
+
+test('FAULT-146 the salt of an unknown user does not follow from the cluster id', async () => {
+  const other = await startTestNode();
+  await createUser(other, 'alice', 'another password');
+  const [own, others] = [node, other].map(({ broker, metadata }) => ({
+    clusterId: metadata.image().cluster.clusterId,
+    salt: broker.admission.authenticator.passwords.storedOrDecoy('nobody', ScramMechanism.sha256).salt,
+  }));
+  await other.stop();
+
+  expect(own?.clusterId).toBe(others?.clusterId);
+  expect(own?.salt).not.toEqual(others?.salt);
 });
 
 test('FAULT-146 SCRAM refuses another nonce, a changed header, channel binding and a replay', async () => {
