@@ -66,7 +66,14 @@ class Acceptor {
     this.#serve = (socket) => {
       for (const listener of listeners) Reflect.apply(listener, server, [socket]);
     };
-    server.removeAllListeners('connection').on('connection', (socket) => this.#accept(socket));
+    server.removeAllListeners('connection').on('connection', (socket) => {
+      this.#accept(socket);
+      // A full server refuses new connections, so silent ones would keep nodes and clients out.
+      server.getConnections((_, count) => {
+        const isFull = count >= (server.maxConnections || Infinity);
+        if (isFull && this.#pending.size > 1) this.#dropOldest('the port has its maximum of connections');
+      });
+    });
   }
 
   close(): void {
@@ -74,11 +81,8 @@ class Acceptor {
   }
 
   #accept(socket: Socket): void {
-    const [oldest] = this.#pending.keys();
-    if (oldest !== undefined && this.#pending.size >= tlsHandshakesMax) {
-      this.#warn(remoteOf(oldest), `more than ${tlsHandshakesMax} handshakes are unfinished, and this was the oldest`);
-      this.#drop(oldest);
-    }
+    if (this.#pending.size >= tlsHandshakesMax)
+      this.#dropOldest(`more than ${tlsHandshakesMax} handshakes are unfinished`);
     const late = (): void => {
       if (socket.bytesRead > 0) this.#warn(remoteOf(socket), `the handshake took more than ${tlsHandshakeMsMax} ms`);
       this.#drop(socket);
@@ -116,7 +120,7 @@ class Acceptor {
         this.#drop(socket);
         return;
       }
-      setTimeout(() => socket.destroy(), plainRefusalMsMax).unref();
+      this.#pending.set(socket, setTimeout(() => this.#drop(socket), plainRefusalMsMax).unref());
     }
     this.#serve(socket);
   }
@@ -170,6 +174,13 @@ class Acceptor {
     const raw = rawOf(socket);
     if (!this.#dropped.has(raw)) this.#warn(remoteOf(raw), serverFault({ error, refusal, servername: asked, own }));
     socket.destroy();
+  }
+
+  #dropOldest(cause: string): void {
+    const [oldest] = this.#pending.keys();
+    if (oldest === undefined) return;
+    this.#warn(remoteOf(oldest), `${cause}, and this was the oldest one without TLS`);
+    this.#drop(oldest);
   }
 
   #drop(socket: Socket): void {

@@ -1,19 +1,40 @@
 /** A connection with TLS keeps the promises of the byte network. */
+import { once } from 'node:events';
+import { type AddressInfo, connect as connectPlain, createServer } from 'node:net';
 import { connect } from 'node:tls';
 import { silentLogger } from '@ottla/base';
 import { createTlsServer, type LoadedTls, materialOf, nodeByteNetwork } from '@ottla/platform-node';
 import { expect, onTestFinished, test } from 'vitest';
 import { Authority } from './tls-rig.ts';
 
-test('a paused connection gets nothing, and then all bytes in their order before the end', async () => {
-  const authority = await Authority.create();
-  const current = materialOf({
-    certificate: { name: 'node', bytes: Buffer.from(await authority.node(1)) },
-  }) as LoadedTls;
-  const tls = createTlsServer({
-    ...{ files: { current }, port: 'kafka', protocol: 'SSL', clientAuth: 'none', allowsPlaintext: false },
-    ...{ identify: (principal) => ({ principal }), logger: silentLogger },
+const authority = await Authority.create();
+const current = materialOf({ certificate: { name: 'node', bytes: Buffer.from(await authority.node(1)) } }) as LoadedTls;
+const tls = createTlsServer({
+  ...{ files: { current }, port: 'kafka', protocol: 'SSL', clientAuth: 'none', allowsPlaintext: false },
+  ...{ identify: (principal) => ({ principal }), logger: silentLogger },
+});
+
+test('FAULT-145 silent connections do not keep others from a port', async () => {
+  const server = createServer((socket) => socket.end('served'));
+  server.maxConnections = 3;
+  const dropHandshakes = tls.guard(server);
+  onTestFinished(() => {
+    dropHandshakes();
+    server.close();
   });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+  for (let count = 0; count < server.maxConnections; count += 1) {
+    connectPlain(address).on('error', () => undefined);
+    await once(server, 'connection');
+  }
+
+  const socket = connect({ ...address, ca: authority.pem });
+
+  expect((await socket.toArray()).join('')).toBe('served');
+});
+
+test('a paused connection gets nothing, and then all bytes in their order before the end', async () => {
   const sent = Buffer.from(Uint32Array.from({ length: 250_000 }, (_, index) => index).buffer);
   const received: Uint8Array[] = [];
   let [isPaused, whilePaused] = [false, 0];
