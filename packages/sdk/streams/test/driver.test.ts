@@ -184,7 +184,7 @@ test.each(['join', 'leftJoin'] as const)(
       fc.property(fc.array(change, { minLength: 20, maxLength: 40 }), (changes) => {
         const topology = new Topology();
         const orders = topology.table('orders');
-        const join = orders[kind];
+        const join: typeof orders.leftJoin = orders[kind];
         const joined = join(topology.table('customers'), (order, row) => `${order}+${String(row)}`, {
           name: 'joined',
           foreignKey: (order) => (order === 'none' ? null : order),
