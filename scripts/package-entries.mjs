@@ -12,4 +12,5 @@ export const entryPoints = {
   coordination: { module: 'sdk/coordination/dist/index.js', name: 'ottla/coordination' },
   schemas: { module: 'sdk/schemas/dist/index.js', name: 'ottla/schemas' },
   streams: { module: 'sdk/streams/dist/index.js', name: 'ottla/streams' },
+  connect: { module: 'sdk/connect/dist/index.js', name: 'ottla/connect' },
 };

@@ -1,0 +1,2 @@
+/** The runtime and the REST API of Connect. */
+export {};

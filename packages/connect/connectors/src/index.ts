@@ -1,0 +1,2 @@
+/** Connectors for files, MongoDB, S3 and HTTP. */
+export {};

@@ -1,0 +1,2 @@
+/** Converters, transforms and predicates of Connect. */
+export {};

@@ -1,0 +1,2 @@
+/** Connectors for PostgreSQL, MySQL and MariaDB. */
+export {};

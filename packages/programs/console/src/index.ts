@@ -1,0 +1,2 @@
+/** The web console, which runs in the browser. */
+export {};

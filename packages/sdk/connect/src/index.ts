@@ -1,0 +1,2 @@
+/** The API for authors of connectors and transforms. */
+export {};
