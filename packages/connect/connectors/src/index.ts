@@ -1,2 +1,4 @@
 /** Connectors for files, MongoDB, S3 and HTTP. */
-export {};
+import type { Plugin } from '@ottla/connect';
+
+export const connectorPlugins: readonly Plugin[] = [];

@@ -1,2 +1,4 @@
 /** Converters, transforms and predicates of Connect. */
-export {};
+import type { Plugin } from '@ottla/connect';
+
+export const converterPlugins: readonly Plugin[] = [];

@@ -1,2 +1,4 @@
 /** Connectors for PostgreSQL, MySQL and MariaDB. */
-export {};
+import type { Plugin } from '@ottla/connect';
+
+export const sqlPlugins: readonly Plugin[] = [];

@@ -1,2 +1,13 @@
 /** The API for authors of connectors and transforms. */
-export {};
+export * from './decimal.ts';
+export * from './errors.ts';
+export { sinkBatchRecordsDefault } from './limits.ts';
+export * from './main.ts';
+export * from './parse-config.ts';
+export * from './plugin.ts';
+export * from './record.ts';
+export * from './schema.ts';
+export * from './settings.ts';
+export * from './testing/contract.ts';
+export * from './testing/sink-harness.ts';
+export * from './testing/source-harness.ts';

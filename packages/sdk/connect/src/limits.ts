@@ -1,0 +1,10 @@
+/** The limits of the connector API. */
+
+/** The longest delay of one timer in Node. Longer delays end after this time. */
+export const timerMsMax = 2_147_483_647;
+
+/** The records in one `put`, unless the sink asks for another number. More records make more calls. */
+export const sinkBatchRecordsDefault = 2_000;
+
+/** The time that a harness waits for a condition. It then throws. */
+export const harnessWaitMsMax = 60_000;

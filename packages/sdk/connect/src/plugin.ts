@@ -1,0 +1,223 @@
+/** The five kinds of plug-ins. A module exports one of them, or a list, as its default or as `plugins`. */
+import type { Clock, Logger, Timers } from '@ottla/base';
+import type {
+  ConnectRecord,
+  JsonObject,
+  PartitionOffset,
+  SinkRecord,
+  SourcePosition,
+  TopicPartition,
+} from './record.ts';
+import type { Schema } from './schema.ts';
+import type { ConfigOf, Configurable, RawConfig, Settings } from './settings.ts';
+
+type Awaitable<Value> = Value | Promise<Value>;
+
+export interface PluginBase<Declared extends Settings> extends Configurable<Declared> {
+  /** The name in `connector.class`, `value.converter` or `transforms.NAME.type`, for example `postgres-source`. */
+  readonly name: string;
+  /** One or two sentences for the reference and the console. */
+  readonly doc: string;
+  readonly version?: string;
+  /** Java classes that this plug-in replaces. Their names without the package work too. */
+  readonly classNames?: readonly string[];
+  /** Defaults that apply if the plug-in is chosen by that class name, for example `{ 'a.Cast$Key': { part: 'key' } }`. */
+  readonly presets?: Readonly<Record<string, RawConfig>>;
+}
+
+export interface PluginContext {
+  /** The name of the connector. */
+  readonly connector: string;
+  /** Aborts when the task must stop. Calls that wait must then return or throw. */
+  readonly signal: AbortSignal;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  /** Resolves after the delay, or at once when `signal` aborts. */
+  sleep(delayMs: number): Promise<void>;
+  /** The absolute path without symbolic links. Throws a `ConnectConfigError` outside the allowed directories. */
+  resolvePath(path: string): string;
+}
+
+export interface TaskContext extends PluginContext {
+  /** From 0 to `taskCount - 1`. */
+  readonly task: number;
+  readonly taskCount: number;
+}
+
+/** One result of `ottla connect check`. */
+export interface Finding {
+  readonly level: 'ok' | 'warning' | 'error';
+  /** What was found and, unless it is fine, what to change. */
+  readonly message: string;
+}
+
+export interface ConnectorBase<Declared extends Settings> extends PluginBase<Declared> {
+  /** The number of tasks, from 1 to `tasksMax`. Default: 1 for a source, `tasksMax` for a sink. */
+  taskCount?(config: ConfigOf<Declared>, tasksMax: number): number;
+  /** Tests the connection and the settings of the other system, and changes nothing. A thrown error is a finding. */
+  check?(config: ConfigOf<Declared>, context: PluginContext): Promise<readonly Finding[]>;
+}
+
+export interface SourceConnector<Declared extends Settings = Settings> extends ConnectorBase<Declared> {
+  readonly kind: 'source';
+  /** If it throws, it must have released what it opened. */
+  start(config: ConfigOf<Declared>, context: SourceContext): Awaitable<SourceTask>;
+  /** Called before a user changes or deletes positions of the stopped connector. Throws to refuse. */
+  alterOffsets?(
+    config: ConfigOf<Declared>,
+    changes: readonly SourcePosition[],
+    context: PluginContext,
+  ): Awaitable<void>;
+}
+
+export interface SourceContext extends TaskContext {
+  /** The committed positions of all tasks of the connector when this task started. */
+  readonly positions: readonly SourcePosition[];
+  /** The offset of a partition in `positions`. */
+  position(partition: JsonObject): JsonObject | undefined;
+  /**
+   * Reports input that cannot become a record, with its text or bytes as the value. With `errors.tolerance: all` it is
+   * skipped, and goes to the dead-letter topic with the next batch. Otherwise this throws.
+   */
+  reject(record: ConnectRecord, error: unknown): void;
+}
+
+export interface SourceTask {
+  /**
+   * The next batch; it may wait until there is one. The worker calls it again only when it has room, and never twice at
+   * once. An empty batch makes the worker pause briefly.
+   */
+  poll(): Promise<SourceBatch>;
+  /** Releases everything. It is called once, after `signal` aborted; a `poll` may still be waiting. */
+  stop?(): Awaitable<void>;
+}
+
+/** Records and positions of a batch are committed together or not at all. Aim at 1,000 records and at most a few MiB. */
+export interface SourceBatch {
+  readonly records: readonly ConnectRecord[];
+  /** The positions behind these records. A batch without records may have them too. */
+  readonly positions?: readonly SourcePosition[] | undefined;
+  /** Called after the commit, in the order of the batches, possibly during a `poll`. A crash may omit it. */
+  readonly committed?: (() => Awaitable<void>) | undefined;
+  /** The source has no more data, ever. `ottla connect run` ends when all its tasks have said so. */
+  readonly done?: boolean | undefined;
+}
+
+export interface SinkConnector<Declared extends Settings = Settings> extends ConnectorBase<Declared> {
+  readonly kind: 'sink';
+  /** If it throws, it must have released what it opened. */
+  start(config: ConfigOf<Declared>, context: SinkContext): Awaitable<SinkTask>;
+  /** Called before a user changes or deletes (null) offsets of the stopped connector. For sinks that store offsets. */
+  alterOffsets?(
+    config: ConfigOf<Declared>,
+    changes: readonly (TopicPartition & { readonly offset: number | null })[],
+    context: PluginContext,
+  ): Awaitable<void>;
+}
+
+export interface SinkContext extends TaskContext {
+  /**
+   * Reports a record that the other system refuses. With `errors.tolerance: all` it resolves when the record is in the
+   * dead-letter topic, if there is one. Otherwise it rejects, and the task must let that error pass.
+   */
+  reject(record: SinkRecord, error: unknown): Promise<void>;
+}
+
+/** The worker never makes two of these calls at once, except `stop`. All offsets are those of the next record to read. */
+export interface SinkTask {
+  /** The most records in one `put`. Default: 2,000. */
+  readonly batchRecordsMax?: number;
+  /** Partitions were assigned. A sink that stores offsets returns them; other partitions start at the group's offsets. */
+  open?(partitions: readonly TopicPartition[]): Awaitable<readonly PartitionOffset[] | void>;
+  /** Writes or buffers records, which are in order within each partition. No more are read than fit into a few batches. */
+  put(records: readonly SinkRecord[]): Awaitable<void>;
+  /**
+   * Called about once a second, also without new records, with the offsets behind all records so far. Returns the offsets
+   * that may be committed; nothing means all. With `closing`, partitions are about to be revoked or the task stops.
+   * Without this method, records count as stored when `put` resolves.
+   */
+  flush?(offsets: readonly PartitionOffset[], closing: boolean): Awaitable<readonly PartitionOffset[] | void>;
+  /** Partitions were revoked or lost. Drop their buffered records; the next owner reads them again. */
+  close?(partitions: readonly TopicPartition[]): Awaitable<void>;
+  /** Releases everything and writes nothing. It is called once, after `signal` aborted. */
+  stop?(): Awaitable<void>;
+}
+
+export interface ConverterPlugin<Declared extends Settings = Settings> extends PluginBase<Declared> {
+  readonly kind: 'converter';
+  create(config: ConfigOf<Declared>, context: ConverterContext): Awaitable<Converter>;
+}
+
+export interface ConverterContext extends PluginContext {
+  readonly isKey: boolean;
+  /** The worker's own registry, for a converter without `schema.registry.url`: options of `new SchemaRegistry`. */
+  readonly registry?: { readonly url: string } | undefined;
+}
+
+export interface SchemaAndValue {
+  readonly schema?: Schema | undefined;
+  readonly value: unknown;
+}
+
+/**
+ * Return a promise only if a schema must be fetched or registered, and cache it: the worker waits only then. An error
+ * concerns the one record, unless it is a `RetriableError` or a `ConnectConfigError`.
+ */
+export interface Converter {
+  /** `value` is null for a missing key and for a tombstone. A string result is sent as UTF-8. */
+  encode(topic: string, schema: Schema | undefined, value: unknown): Awaitable<Uint8Array | string | null>;
+  decode(
+    topic: string,
+    bytes: Uint8Array | null,
+    headers: readonly { readonly name: string; readonly value: Uint8Array | null }[],
+  ): Awaitable<SchemaAndValue>;
+}
+
+/** Returns the record, a changed copy (`{ ...record, topic }`), or null to drop it. An error concerns the one record. */
+export type Transform = (record: ConnectRecord) => ConnectRecord | null;
+
+export interface TransformPlugin<Declared extends Settings = Settings> extends PluginBase<Declared> {
+  readonly kind: 'transform';
+  create(config: ConfigOf<Declared>, context: PluginContext): Awaitable<Transform>;
+}
+
+export type Predicate = (record: ConnectRecord) => boolean;
+
+export interface PredicatePlugin<Declared extends Settings = Settings> extends PluginBase<Declared> {
+  readonly kind: 'predicate';
+  create(config: ConfigOf<Declared>, context: PluginContext): Awaitable<Predicate>;
+}
+
+export type Plugin = SourceConnector | SinkConnector | ConverterPlugin | TransformPlugin | PredicatePlugin;
+
+/** These functions infer the type of `config` from the settings. Their results fit into one list of plug-ins. */
+export function defineSource<const Declared extends Settings>(
+  plugin: Omit<SourceConnector<Declared>, 'kind'>,
+): SourceConnector {
+  return { ...plugin, kind: 'source' } as SourceConnector;
+}
+
+export function defineSink<const Declared extends Settings>(
+  plugin: Omit<SinkConnector<Declared>, 'kind'>,
+): SinkConnector {
+  return { ...plugin, kind: 'sink' } as SinkConnector;
+}
+
+export function defineConverter<const Declared extends Settings>(
+  plugin: Omit<ConverterPlugin<Declared>, 'kind'>,
+): ConverterPlugin {
+  return { ...plugin, kind: 'converter' } as ConverterPlugin;
+}
+
+export function defineTransform<const Declared extends Settings>(
+  plugin: Omit<TransformPlugin<Declared>, 'kind'>,
+): TransformPlugin {
+  return { ...plugin, kind: 'transform' } as TransformPlugin;
+}
+
+export function definePredicate<const Declared extends Settings>(
+  plugin: Omit<PredicatePlugin<Declared>, 'kind'>,
+): PredicatePlugin {
+  return { ...plugin, kind: 'predicate' } as PredicatePlugin;
+}

@@ -1,0 +1,59 @@
+/** Records between connectors, transforms and converters. Nobody changes a record or its values; a transform copies. */
+import type { Schema } from './schema.ts';
+
+export interface Header {
+  readonly name: string;
+  /** Without `header.converter`, a sink gets a string if the bytes are UTF-8, else the bytes, or null. */
+  readonly value: unknown;
+  readonly schema?: Schema | undefined;
+}
+
+export interface ConnectRecord {
+  readonly topic: string;
+  /** In a source, undefined lets the key choose the partition. */
+  readonly partition?: number | undefined;
+  /** Null or undefined: no key. */
+  readonly key?: unknown;
+  readonly keySchema?: Schema | undefined;
+  /** Null: a tombstone. */
+  readonly value: unknown;
+  readonly valueSchema?: Schema | undefined;
+  /** Milliseconds since 1970. */
+  readonly timestamp?: number | undefined;
+  readonly headers?: readonly Header[] | undefined;
+}
+
+export interface TopicPartition {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+export interface PartitionOffset extends TopicPartition {
+  readonly offset: number;
+}
+
+export interface SinkRecord extends ConnectRecord {
+  /** The place of the record in the log. Transforms may change `topic` and `partition`, but not this. */
+  readonly origin: PartitionOffset;
+}
+
+export type Json = string | number | boolean | null | readonly Json[] | JsonObject;
+export interface JsonObject {
+  readonly [name: string]: Json;
+}
+
+/** How far a source has read one of its inputs, for example `{ partition: { file: 'a.csv' }, offset: { byte: 120 } }`. */
+export interface SourcePosition {
+  readonly partition: JsonObject;
+  /** Null deletes the position. Write integers above 2^53 as strings. */
+  readonly offset: JsonObject | null;
+}
+
+/** A text that is equal for equal source partitions, whatever the order of their fields. */
+export function sourcePartitionKey(partition: JsonObject): string {
+  return JSON.stringify(partition, (_name, value: unknown) =>
+    typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
+      : value,
+  );
+}
