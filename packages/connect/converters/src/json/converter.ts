@@ -1,0 +1,169 @@
+/** JSON, plain or in the envelope `{"schema":…,"payload":…}`. */
+import { messageOf } from '@ottla/base';
+import {
+  type Converter,
+  type ConverterPlugin,
+  DataError,
+  defineConverter,
+  type Schema,
+  type SchemaAndValue,
+} from '@ottla/connect';
+import { bufferOf, bySchema, isStruct, remember } from '../data.ts';
+import { parseData, parseMarked, textOf, unmarked } from './parse.ts';
+import { type Read, readerOf } from './read.ts';
+import { schemaOfJson, schemaText } from './schema.ts';
+import { type JsonOptions, writeData, writerOf } from './write.ts';
+
+const className = 'org.apache.kafka.connect.json.JsonConverter';
+const opening = Buffer.from('{"schema":{');
+const separator = Buffer.from('},"payload":');
+const closingBrace = 0x7d;
+
+export const jsonConverter: ConverterPlugin = defineConverter({
+  name: 'json',
+  doc: "JSON, with the bytes of Kafka's JsonConverter. A record with a schema has it in an envelope.",
+  classNames: [className],
+  presets: { [className]: { 'schemas.enable': 'true' } },
+  settings: {
+    'schemas.enable': {
+      type: 'boolean',
+      doc: "True: each record has an envelope, as is the default under Kafka's class name. False: none has. Unset: records with a schema get one, and both forms are read.",
+    },
+    'schema.content': { type: 'string', doc: 'A schema as in the envelope, for reading records that have none.' },
+    'decimal.format': {
+      type: 'enum',
+      allowed: ['base64', 'numeric'],
+      default: 'base64',
+      doc: 'How decimals are written. Both forms are read.',
+    },
+    'replace.null.with.default': {
+      type: 'boolean',
+      default: false,
+      doc: 'Whether the default of an optional field replaces its null.',
+    },
+  },
+  ignored: ['schemas.cache.size', 'converter.type'],
+  validate: (config) => {
+    try {
+      if (config['schema.content']) readingOf(parseMarked(config['schema.content']), lenient);
+      return [];
+    } catch (thrown) {
+      return [{ setting: 'schema.content', message: `schema.content is invalid: ${messageOf(thrown)}.` }];
+    }
+  },
+  create: (config) => {
+    const options = {
+      isNumeric: config['decimal.format'] === 'numeric',
+      replacesNull: config['replace.null.with.default'],
+    };
+    const [hasEnvelope, content] = [config['schemas.enable'], config['schema.content']];
+    const decode = decoderOf(options, hasEnvelope, content ? readingOf(parseMarked(content), options) : undefined);
+    return {
+      encode: encoderOf(options, hasEnvelope),
+      decode: (topic, bytes) => (bytes === null ? { value: null } : decode(topic, bufferOf(bytes))),
+    };
+  },
+});
+
+const lenient: JsonOptions = { isNumeric: false, replacesNull: false };
+
+/** Null stays a tombstone, also if it has a schema (C9). */
+function encoderOf(options: JsonOptions, hasEnvelope: boolean | undefined): Converter['encode'] {
+  const prepare = bySchema((schema: Schema) => ({
+    write: writerOf(schema, options),
+    prefix: hasEnvelope === false ? undefined : Buffer.from(`{"schema":${schemaText(schema, options)},"payload":`),
+  }));
+  return (_topic, schema, value) => {
+    if (value === null || value === undefined) return null;
+    if (schema === undefined)
+      return hasEnvelope === true ? `{"schema":null,"payload":${writeData(value)}}` : writeData(value);
+    const { write, prefix } = prepare(schema);
+    const payload = write(value);
+    if (prefix === undefined) return payload;
+    const bytes = Buffer.allocUnsafe(prefix.length + Buffer.byteLength(payload) + 1);
+    bytes.set(prefix);
+    bytes.write(payload, prefix.length);
+    bytes[bytes.length - 1] = closingBrace;
+    return bytes;
+  };
+}
+
+interface Reading {
+  readonly schema: Schema;
+  readonly read: Read;
+}
+
+function readingOf(json: unknown, options: JsonOptions): Reading {
+  const schema = schemaOfJson(json, options);
+  return { schema, read: readerOf(schema, options) };
+}
+
+const applied = ({ schema, read }: Reading, json: unknown): SchemaAndValue => ({
+  schema,
+  value: json === null ? null : read(json),
+});
+
+function decoderOf(
+  options: JsonOptions,
+  hasEnvelope: boolean | undefined,
+  given: Reading | undefined,
+): (topic: string, bytes: Buffer) => SchemaAndValue {
+  if (hasEnvelope === false)
+    return (_topic, bytes) => ({ value: bytes.length === 0 ? null : parseData(textOf(bytes)) });
+  if (given !== undefined) return (_topic, bytes) => applied(given, parseMarked(textOf(bytes)));
+  const envelopes = new Envelopes(options);
+  return (topic, bytes) => {
+    const usual = envelopes.openUsual(topic, bytes);
+    if (usual !== undefined) return usual;
+    const json = parseMarked(textOf(bytes));
+    if (isStruct(json) && 'schema' in json && 'payload' in json && Object.keys(json).length === 2) {
+      const { schema, payload } = json;
+      if (schema === null) return { value: unmarked(payload) };
+      if (hasEnvelope === true || (isStruct(schema) && 'type' in schema))
+        return applied(envelopes.readingOf(JSON.stringify(schema)), payload);
+    }
+    if (hasEnvelope === undefined) return { value: unmarked(json) };
+    throw new DataError(
+      'the JSON is no envelope with exactly the fields schema and payload; for plain JSON, set schemas.enable to false',
+    );
+  };
+}
+
+/** The schema is most of a record, so it is recognized by its bytes and not parsed again. */
+class Envelopes {
+  readonly #options: JsonOptions;
+  readonly #byText = new Map<string, Reading>();
+  readonly #lastByTopic = new Map<string, { readonly prefix: Buffer; readonly reading: Reading }>();
+
+  constructor(options: JsonOptions) {
+    this.#options = options;
+  }
+
+  readingOf(text: string): Reading {
+    return this.#byText.get(text) ?? remember(this.#byText, text, readingOf(parseMarked(text), this.#options));
+  }
+
+  /** Undefined unless the envelope has the layout that converters write. */
+  openUsual(topic: string, bytes: Buffer): SchemaAndValue | undefined {
+    if (bytes[bytes.length - 1] !== closingBrace) return undefined;
+    let last = this.#lastByTopic.get(topic);
+    let payload: unknown;
+    try {
+      if (last === undefined || !startsWith(bytes, last.prefix)) {
+        const at = startsWith(bytes, opening) ? bytes.indexOf(separator) : -1;
+        if (at < 0) return undefined;
+        const reading = this.readingOf(textOf(bytes, opening.length - 1, at + 1));
+        const prefix = Buffer.from(new Uint8Array(bytes.subarray(0, at + separator.length)).buffer);
+        last = remember(this.#lastByTopic, topic, { prefix, reading });
+      }
+      payload = parseMarked(textOf(bytes, last.prefix.length, bytes.length - 1));
+    } catch {
+      // The parts are not JSON on their own. The caller parses the whole, and reports what is wrong with that.
+      return undefined;
+    }
+    return applied(last.reading, payload);
+  }
+}
+
+const startsWith = (bytes: Buffer, prefix: Buffer): boolean =>
+  bytes.length >= prefix.length && prefix.compare(bytes, 0, prefix.length) === 0;

@@ -1,0 +1,86 @@
+/**
+ * Parses JSON without rounding. `JSON.parse` keeps 15 digits, so longer numbers are first replaced by objects that hold their text. That
+ * is several times faster than a parser in JavaScript.
+ */
+import { isUtf8 } from 'node:buffer';
+import { messageOf } from '@ottla/base';
+import { DataError, setField } from '@ottla/connect';
+import { narrowed } from '../data.ts';
+
+/** The name in such an object. Its first character is invalid outside of a string. */
+const mark = '\x7fottla.digits';
+const number = String.raw`-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?`;
+const longNumbers = new RegExp(String.raw`([:,[]\s?)(?=-?[\d.]{16})(${number})`, 'g');
+const hasLongNumber = /[\d.]{16}/;
+const quotesAndNumbers = new RegExp(String.raw`\\.|"|${number}`, 'g');
+
+/** Long numbers in the result must be read with `digitsOf`. */
+export function parseMarked(text: string): unknown {
+  const marked = text.replace(longNumbers, `$1{"${mark}":"$2"}`);
+  if (!/^\s*[-\d]|\s\s-?[\d.]{16}/.test(text)) {
+    try {
+      return JSON.parse(marked);
+    } catch {
+      // The replacement was inside of a string, or the text is invalid.
+    }
+  }
+  return parseMarking(text, (digits) => digits.length >= 16);
+}
+
+/** Like `parseMarked`, for all numbers that pass the test. */
+export function parseMarking(text: string, isMarked: (digits: string) => boolean): unknown {
+  let isInString = false;
+  const marked = text.replace(quotesAndNumbers, (token) => {
+    if (token === '"') isInString = !isInString;
+    else if (!isInString && !token.startsWith('\\') && isMarked(token)) return `{"${mark}":"${token}"}`;
+    return token;
+  });
+  try {
+    return JSON.parse(marked);
+  } catch {
+    // The original text is invalid too, and gives the right position.
+    return parsePlain(text);
+  }
+}
+
+/** The text of a marked number. */
+export const digitsOf = (value: unknown): string | undefined =>
+  typeof value === 'object' && value !== null ? (value as Record<string, string | undefined>)[mark] : undefined;
+
+/** Data without a schema: integers beyond 2^53 are bigints. */
+export function parseData(text: string): unknown {
+  return hasLongNumber.test(text) ? unmarked(parseMarked(text)) : parsePlain(text);
+}
+
+/** Replaces marked numbers in place. */
+export function unmarked(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  const digits = digitsOf(value);
+  if (digits !== undefined) return /^-?\d+$/.test(digits) ? narrowed(BigInt(digits)) : Number(digits);
+  for (const [name, member] of Object.entries(value))
+    if (typeof member === 'object') setField(value as Record<string, unknown>, name, unmarked(member));
+  return value;
+}
+
+/** Refuses bytes that are not UTF-8, and drops a byte order mark. */
+export function textOf(bytes: Buffer, start = 0, end: number = bytes.length): string {
+  const text = bytes.toString('utf8', start, end);
+  if (text.includes('\ufffd') && !isUtf8(bytes.subarray(start, end))) throw notJson(bytes, 'it is not UTF-8');
+  return start === 0 && text.charCodeAt(0) === 0xfeff ? text.slice(1) : text;
+}
+
+function parsePlain(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (thrown) {
+    throw notJson(Buffer.from(text.slice(0, 1)), /at position \d+|end of JSON input/.exec(messageOf(thrown))?.[0]);
+  }
+}
+
+function notJson([first]: Uint8Array, detail: string | undefined): DataError {
+  const advice =
+    first === 0 ? 'avro, protobuf or json-schema, because it seems to have a schema id' : 'string or bytes';
+  return new DataError(
+    `the data is not JSON${detail === undefined ? '' : ` (${detail})`}; use the converter ${advice}`,
+  );
+}

@@ -1,0 +1,124 @@
+/** Writes values as Kafka's `JsonConverter` does, byte for byte. A schema is compiled once into nested functions. */
+import { decimalToBytes, type Field, getField, type MapSchema, type Schema, type Struct } from '@ottla/connect';
+import { bufferOf, checkedInteger, inField, isBytes, isStruct, mismatch, scaleOf } from '../data.ts';
+import { decimalText, doubleText, floatText, plainDecimal } from '../numbers.ts';
+
+export interface JsonOptions {
+  /** Decimals are numbers, not Base64. */
+  readonly isNumeric: boolean;
+  /** A default also replaces the null of an optional field. */
+  readonly replacesNull: boolean;
+}
+
+type Write = (value: unknown) => string;
+
+export function writerOf(schema: Schema, options: JsonOptions): Write {
+  const write = presentWriterOf(schema, options);
+  const fallback = fallbackOf(schema, options);
+  const absent = fallback !== undefined ? write(fallback) : schema.optional === true ? 'null' : undefined;
+  return (value) =>
+    value === null || value === undefined ? (absent ?? mismatch(value, `a required ${schema.type}`)) : write(value);
+}
+
+/** The default, if it stands for null. A required field cannot be null, so there it always does. */
+export const fallbackOf = (schema: Schema, { replacesNull }: JsonOptions): unknown =>
+  replacesNull || schema.optional !== true ? (schema.default ?? undefined) : undefined;
+
+function presentWriterOf(schema: Schema, options: JsonOptions): Write {
+  const { type } = schema;
+  switch (type) {
+    case 'string':
+      return (value) => (typeof value === 'string' ? quoted(value) : mismatch(value, 'a string'));
+    case 'boolean':
+      return (value) => (value === true ? 'true' : value === false ? 'false' : mismatch(value, 'a boolean'));
+    case 'float32':
+    case 'float64': {
+      const textOf = type === 'float32' ? floatText : doubleText;
+      return (value) => (typeof value === 'number' ? finiteOrQuoted(textOf(value)) : mismatch(value, 'a number'));
+    }
+    case 'bytes': {
+      const scale = scaleOf(schema);
+      if (scale === undefined) return base64;
+      const checked = (value: unknown): string => (typeof value === 'string' ? value : mismatch(value, 'decimal text'));
+      if (options.isNumeric) return (value) => decimalText(plainDecimal(checked(value), scale));
+      return (value) => base64(decimalToBytes(checked(value), scale));
+    }
+    case 'array': {
+      const write = writerOf(schema.items, options);
+      return (value) => (Array.isArray(value) ? `[${value.map(write).join(',')}]` : mismatch(value, 'an array'));
+    }
+    case 'map':
+      return mapWriterOf(schema, options);
+    case 'struct':
+      return structWriterOf(schema.fields, options);
+    default:
+      return (value) => `${checkedInteger(value, type)}`;
+  }
+}
+
+function mapWriterOf({ keys, values }: MapSchema, options: JsonOptions): Write {
+  const [writeKey, writeValue] = [writerOf(keys, options), writerOf(values, options)];
+  return (value) => {
+    const entries: [unknown, unknown][] = value instanceof Map ? [...value] : mismatch(value, 'a Map');
+    if (keys.type !== 'string')
+      return `[${entries.map(([key, member]) => `[${writeKey(key)},${writeValue(member)}]`).join(',')}]`;
+    return `{${entries.map(([key, member]) => `${writeKey(key ?? 'null')}:${writeValue(member)}`).join(',')}}`;
+  };
+}
+
+function structWriterOf(fields: readonly Field[], options: JsonOptions): Write {
+  const members = fields.map(({ name, schema }, index) => ({
+    name,
+    label: `${index === 0 ? '{' : ','}${quoted(name)}:`,
+    write: writerOf(schema, options),
+    isInherited: name in Object.prototype,
+  }));
+  return (value) => {
+    if (!isStruct(value)) mismatch(value, 'a struct');
+    let text = '';
+    for (const { name, label, write, isInherited } of members) {
+      try {
+        text += label + write(isInherited ? getField(value, name) : value[name]);
+      } catch (thrown) {
+        throw inField(name, thrown);
+      }
+    }
+    return text === '' ? '{}' : `${text}}`;
+  };
+}
+
+/** Writes data without a schema. */
+export function writeData(value: unknown): string {
+  if (typeof value === 'string') return quoted(value);
+  if (typeof value === 'number') return Number.isSafeInteger(value) ? `${value}` : finiteOrQuoted(doubleText(value));
+  if (typeof value === 'boolean' || typeof value === 'bigint') return `${value}`;
+  if (value === null || value === undefined) return 'null';
+  if (typeof value !== 'object') mismatch(value, 'data that JSON can hold');
+  if (Array.isArray(value)) return `[${value.map(writeData).join(',')}]`;
+  if (isBytes(value)) return base64(value);
+  if (value instanceof Date) return writeData(value.toJSON());
+  const entries: [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value as Struct);
+  if (entries.some(([key]) => typeof key !== 'string')) return writeData(entries);
+  return `{${entries.map(([key, member]) => `${writeData(key)}:${writeData(member)}`).join(',')}}`;
+}
+
+const special = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
+const allSpecial = new RegExp(special, 'g');
+const rare = /[^\t\n\r -\ud7ff\ue000-\uffff]/;
+
+/** Unlike `JSON.stringify`, Jackson escapes surrogates, and writes hexadecimal digits as capitals. */
+export function quoted(text: string): string {
+  if (!special.test(text)) return `"${text}"`;
+  return rare.test(text) ? `"${text.replace(allSpecial, escaped)}"` : JSON.stringify(text);
+}
+
+function escaped(character: string): string {
+  const usual = JSON.stringify(character).slice(1, -1);
+  return usual.length === 2 ? usual : `\\u${usual.slice(2).toUpperCase()}`;
+}
+
+const base64: Write = (value) =>
+  isBytes(value) ? `"${bufferOf(value).toString('base64')}"` : mismatch(value, 'bytes');
+
+/** `NaN` and `Infinity` are strings. */
+const finiteOrQuoted = (text: string): string => (text.charCodeAt(text.length - 1) > 57 ? `"${text}"` : text);
