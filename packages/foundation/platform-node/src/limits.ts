@@ -44,6 +44,8 @@ export const keepAliveDelayMs = 60_000;
 
 /** Entries that an iteration fetches from a key-value store at once. */
 export const entriesPerFetch = 256;
+/** Bytes after which it fetches no more of them. Each fetch is a round trip to another thread. */
+export const bytesPerFetch: number = 1024 * 1024;
 
 /**
  * Bytes of log lines that wait to be written. Further lines are dropped and counted (`ottla_log_lines_dropped_total`).

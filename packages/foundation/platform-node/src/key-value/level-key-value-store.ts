@@ -1,7 +1,7 @@
 /** One open LevelDB store. */
 import { type KeyRange, type KeyValueOperation, type KeyValueStore, KeyValueStoreError, messageOf } from '@ottla/base';
 import type { Level } from 'level';
-import { entriesPerFetch } from '../limits.ts';
+import { bytesPerFetch, entriesPerFetch } from '../limits.ts';
 import { storeErrorCode } from './store-errors.ts';
 
 type Entry = readonly [key: Uint8Array, value: Uint8Array];
@@ -35,12 +35,14 @@ export class LevelKeyValueStore implements KeyValueStore {
 
   /** The iterator, and with it the snapshot, is created here and not at the first `next`. */
   entries(range: KeyRange = {}): AsyncIterable<Entry> {
-    const iterator = this.store.iterator({
+    const options = {
+      highWaterMarkBytes: bytesPerFetch,
       ...(range.from === undefined ? {} : { gte: range.from }),
       ...(range.to === undefined ? {} : { lt: range.to }),
       reverse: range.reverse === true,
       limit: range.limit ?? -1,
-    });
+    };
+    const iterator = this.store.iterator(options);
     const fetch = (): Promise<Entry[]> => this.run('read from', () => iterator.nextv(entriesPerFetch));
     return walk(fetch, () => iterator.close());
   }

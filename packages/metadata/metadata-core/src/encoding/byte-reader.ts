@@ -3,9 +3,7 @@
  * range.
  */
 import { RecordFormatError } from './record-format-error.ts';
-
-/** The longest string that is read in one call, in bytes. */
-const shortTextBytesMax = 256;
+import { decode, shortTextMax } from './utf8.ts';
 
 export class ByteReader {
   readonly #bytes: Uint8Array;
@@ -50,18 +48,22 @@ export class ByteReader {
   }
 
   /**
-   * The remaining bytes as a string if they are short and only ASCII, as most ids and names are. Otherwise returns
-   * undefined and reads nothing.
+   * The remaining bytes as a string, if they are short and only ASCII, or long and valid UTF-8. Otherwise returns undefined
+   * and reads nothing.
    */
-  shortAscii(): string | undefined {
-    if (this.remaining > shortTextBytesMax) return undefined;
+  commonText(): string | undefined {
+    const text = this.remaining > shortTextMax ? decode(this.#bytes.subarray(this.#at, this.#end)) : this.#ascii();
+    if (text !== undefined) this.#at = this.#end;
+    return text;
+  }
+
+  #ascii(): string | undefined {
     const codes: number[] = [];
     for (let at = this.#at; at < this.#end; at += 1) {
       const code = this.#bytes[at] ?? 0;
       if (code >= 0x80) return undefined;
       codes.push(code);
     }
-    this.#at = this.#end;
     return String.fromCharCode.apply(undefined, codes);
   }
 

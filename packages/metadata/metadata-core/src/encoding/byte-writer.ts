@@ -1,5 +1,6 @@
 /** Writes the primitives of the record format into a buffer that grows. */
 import { assert } from '@ottla/base';
+import { encodeInto, isAscii, shortTextMax } from './utf8.ts';
 
 export class ByteWriter {
   #bytes = new Uint8Array(256);
@@ -46,11 +47,13 @@ export class ByteWriter {
     this.#reserve(text.length);
     const bytes = this.#bytes;
     const start = this.#length;
-    for (let index = 0; index < text.length; index += 1) {
-      const code = text.charCodeAt(index);
-      if (code >= 0x80) return false;
-      bytes[start + index] = code;
-    }
+    if (text.length > shortTextMax && isAscii(text)) encodeInto(text, bytes.subarray(start));
+    else
+      for (let index = 0; index < text.length; index += 1) {
+        const code = text.charCodeAt(index);
+        if (code >= 0x80) return false;
+        bytes[start + index] = code;
+      }
     this.#length = start + text.length;
     return true;
   }

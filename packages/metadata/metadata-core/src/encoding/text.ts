@@ -5,6 +5,7 @@
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { RecordFormatError } from './record-format-error.ts';
+import { isAscii, shortTextMax } from './utf8.ts';
 
 /** Writes all of `text`. */
 export function writeText(writer: ByteWriter, text: string): void {
@@ -29,6 +30,7 @@ export function textBytes(text: string): number {
 
 /** The number of ASCII characters at the start of the string. */
 function asciiLength(text: string): number {
+  if (text.length > shortTextMax && isAscii(text)) return text.length;
   let length = 0;
   while (length < text.length && text.charCodeAt(length) < 0x80) length += 1;
   return length;
@@ -53,8 +55,8 @@ function writePoint(writer: ByteWriter, point: number): void {
 
 /** Reads the remaining bytes as a string. */
 export function readText(reader: ByteReader): string {
-  const short = reader.shortAscii();
-  if (short !== undefined) return short;
+  const common = reader.commonText();
+  if (common !== undefined) return common;
   const points: number[] = [];
   while (reader.remaining > 0) points.push(readPoint(reader));
   let text = '';
