@@ -120,7 +120,6 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
 /** Run only by name: `clients` includes the first one, and the others take long or need an idle machine. */
 const runByNameOnly: readonly string[] = [
   'node-clients',
-  'avro-verdicts',
   'stalls',
   'stops',
   'stream-crashes',

@@ -22,9 +22,10 @@ export const serializersScenario: Scenario = {
     const measures: Measure[] = [];
     const records = options.quick ? 2_000 : 30_000;
     try {
-      // Their fastest setting: the others derive the schema from each record.
+      // With other settings, they derive the schema or look up the subject for each record.
       for (const pair of await serdePairs(peer.found, `http://127.0.0.1:${node.ports.http}`, {
         useLatestVersion: true,
+        subjectNameStrategyType: 'TOPIC',
       }))
         for (const [direction, [ours, theirs]] of Object.entries(await worksOf(pair))) {
           const name = `${pair.type}, ${direction}`;

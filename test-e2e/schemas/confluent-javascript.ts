@@ -88,7 +88,11 @@ export async function serdePairs(folder: string, url: string, config: object): P
       validate: true,
       registry: createMutableRegistry(message),
     });
-    const deserializer = new confluent[`${name}Deserializer`](client, 'VALUE', { validate: true });
+    const deserializer = new confluent[`${name}Deserializer`](client, 'VALUE', {
+      ...config,
+      useLatestVersion: false,
+      validate: true,
+    });
     pairs.push({
       type,
       topic,
