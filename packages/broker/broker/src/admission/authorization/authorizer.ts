@@ -40,7 +40,7 @@ export class Authorizer {
   readonly #acls = new AclIndex();
   readonly #listeners = new Set<() => void>();
   #image: MetadataImage = emptyImage;
-  /** The last allowed question. The partitions of a request mostly belong to one topic. */
+  /** The last allowed question. The partitions of a request, and the requests of a connection, mostly name one topic. */
   #allowed: { readonly requester: Requester; readonly operation: Operation; readonly resource: Resource } | undefined;
 
   constructor(options: AuthorizerOptions) {
@@ -68,7 +68,8 @@ export class Authorizer {
     if (!this.isEnforced) return true;
     const last = this.#allowed;
     const isSameResource = last?.resource.name === resource.name && last.resource.kind === resource.kind;
-    if (isSameResource && last.requester === requester && last.operation === operation) return true;
+    const isSameRequester = last?.requester.principal === requester.principal && last.requester.host === requester.host;
+    if (isSameResource && isSameRequester && last.operation === operation) return true;
     if (!this.allows(this.groundOf(requester, operation, resource))) return false;
     this.#allowed = { requester, operation, resource };
     return true;
