@@ -46,6 +46,8 @@ const wiring = [
   'packages/foundation/platform-node/**/*.ts',
   'packages/programs/node/src/**/*.ts',
   'packages/programs/cli/src/**/*.ts',
+  // A worker's own server, and the files that its operator names.
+  'packages/connect/connect-worker/src/{rest/server,rest/access,rest/connectors,config/text-file}.ts',
   // The gRPC library uses the real network.
   'packages/formats/rpc/src/grpc/connecting-sockets.ts',
   'packages/programs/simulator/src/main.ts',

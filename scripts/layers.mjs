@@ -91,7 +91,18 @@ export const layers = [
   {
     path: 'programs/cli',
     pure: false,
-    imports: ['base', 'node', 'producer', 'consumer', 'admin', 'coordination', 'schema-formats', 'schemas', 'streams'],
+    imports: [
+      'base',
+      'node',
+      'producer',
+      'consumer',
+      'admin',
+      'coordination',
+      'schema-formats',
+      'schemas',
+      'streams',
+      'connect-worker',
+    ],
   },
   {
     path: 'programs/simulator',

@@ -1,2 +1,12 @@
 /** The runtime and the REST API of Connect. */
-export {};
+export { createPinoLogger as createConnectLogger } from '@ottla/platform-node';
+export { common as commonSettings } from './config/common-settings.ts';
+export { readConnectorFile } from './config/config-file.ts';
+export { PluginTable, pluginKinds } from './config/plugins.ts';
+export { readTextFile } from './config/text-file.ts';
+export * from './limits.ts';
+export { connectMetrics } from './metrics.ts';
+export type { ConnectorInfo, ConnectorStatus } from './rest/connectors.ts';
+export type { ConnectOptions } from './runtime.ts';
+export * from './standalone.ts';
+export * from './worker.ts';

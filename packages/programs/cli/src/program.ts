@@ -17,6 +17,7 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
   ['transaction', async () => (await import('./commands/transaction.ts')).addTransactionCommands],
   ['schema', async () => (await import('./commands/schema.ts')).addSchemaCommands],
   ['streams', async () => (await import('./commands/streams.ts')).addStreamsCommands],
+  ['connect', async () => (await import('./commands/connect.ts')).addConnectCommands],
   ['config', async () => (await import('./commands/config.ts')).addConfigCommands],
   ['acl', async () => (await import('./commands/acl.ts')).addAclCommands],
   ['quota', async () => (await import('./commands/quota.ts')).addQuotaCommands],

@@ -6,7 +6,7 @@ export function reportError(error: unknown, isJson: boolean): void {
   const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : 'failed';
   const message = plainMessage(error);
   // Wrong settings have one line each. In other messages, a newline is part of a name.
-  const [first = '', ...more] = code === 'invalidSettings' ? message.split('\n') : [message];
+  const [first = '', ...more] = ['invalidSettings', 'CONNECT_CONFIG'].includes(code) ? message.split('\n') : [message];
   if (isJson) process.stderr.write(`${jsonText({ error: { code, message } })}\n`);
   else notice(first, ...more);
 }

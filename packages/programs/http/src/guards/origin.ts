@@ -9,7 +9,10 @@ type HeaderOf = (name: string) => string | undefined;
  * A page can point its own name at the node, and is then of the same origin. So a node without logins answers only to names that a
  * stranger cannot register. With logins, such a page has no credentials.
  */
-export function checkHost(header: HeaderOf, node: NodeAccess): void {
+export function checkHost(
+  header: HeaderOf,
+  node: Pick<NodeAccess, 'requiresLogin' | 'hostNames' | 'isOnLoopback'>,
+): void {
   if (node.requiresLogin || node.hostNames.includes('*')) return;
   const name = (header('host') ?? '').toLowerCase().replace(/\.?(:\d+)?$/, '');
   const isAddress = /^(\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/.test(name);

@@ -1,0 +1,30 @@
+/** Reads small text files, as editors save them. */
+import { isUtf8 } from 'node:buffer';
+import { readFileSync, statSync } from 'node:fs';
+import { fileSystemError, wideEncodingOf } from '@ottla/base';
+import { ConnectConfigError } from '@ottla/connect';
+import { connectorConfigBytesMax } from '../limits.ts';
+
+export function readTextFile(path: string): string {
+  return textOfFile(readSmallFile(path), path);
+}
+
+export function readSmallFile(path: string): Buffer {
+  try {
+    const status = statSync(path);
+    if (status.size <= connectorConfigBytesMax && !status.isCharacterDevice()) return readFileSync(path);
+  } catch (cause) {
+    throw new ConnectConfigError(fileSystemError('read', path, cause).message, { cause });
+  }
+  throw new ConnectConfigError(`${path} is no file of at most ${connectorConfigBytesMax} bytes. Is it the right one?`);
+}
+
+/** UTF-8 or UTF-16, without the byte-order mark. Java also saves `.properties` in ISO 8859-1. */
+export function textOfFile(bytes: Buffer, path: string): string {
+  const wide = wideEncodingOf(bytes);
+  if (wide === 'UTF-16')
+    return new TextDecoder(bytes[0] === 0xfe || bytes[0] === 0 ? 'utf-16be' : 'utf-16le').decode(bytes);
+  if (wide === undefined && isUtf8(bytes)) return new TextDecoder().decode(bytes);
+  if (wide === undefined && path.endsWith('.properties')) return bytes.toString('latin1');
+  throw new ConnectConfigError(`${path} is ${wide ?? 'not UTF-8'} text. Save it as UTF-8.`);
+}

@@ -1,0 +1,42 @@
+/** The limits of Connect, each with its effect. */
+
+/** Characters of a connector's name. Above: the config is refused. */
+export const connectorNameCharsMax = 200;
+/** Bytes of a connector's config or file. Above: it is refused. */
+export const connectorConfigBytesMax: number = 128 * 1024;
+/** Tasks of one connector. Above: the config is refused. */
+export const connectorTasksMax = 100;
+/** Bytes of converted records that wait for a source's next transaction. Above: the source is not polled. */
+export const sourceQueueBytesMax: number = 4 * 1024 * 1024;
+/** Bytes that each record and batch adds to that count, so that empty ones are bounded too. */
+export const queuedItemBytes = 128;
+/** Bytes of a dead letter. Above: the task fails. */
+export const deadLetterBytesMax: number = 32 * 1024 * 1024;
+/** Bytes that a sink task fetches ahead. Above: it stops fetching. */
+export const sinkPrefetchBytes: number = 8 * 1024 * 1024;
+/** Milliseconds from one transaction of a source to the next, unless its queue is full. */
+export const transactionGapMs = 25;
+/** Milliseconds between two polls of a source that has nothing new. */
+export const idlePauseMs = 20;
+/** Milliseconds for a task to finish its work when it is stopped. Then it is aborted, and its next start repeats that work. */
+export const taskStopMsMax = 10_000;
+/** Milliseconds of the first pause after a failure. Each further pause is twice as long. */
+export const backoffMsMin = 250;
+/** Milliseconds that a task must run until its pauses begin at the shortest again. */
+export const healthyAfterMs = 60_000;
+/** Milliseconds in which a sink must accept a batch. Then its partitions go to other tasks. */
+export const sinkCallMsMax = 900_000;
+/** Milliseconds for the `check` of a connector, or a change of its offsets. Then that fails. */
+export const checkMsMax = 30_000;
+/** Milliseconds for reading a source's positions, which waits for open transactions. Then the task fails. */
+export const positionsReadMsMax = 90_000;
+/** Characters of a failure's cause in a status or a header. The rest is cut off. */
+export const traceCharsMax = 4_000;
+/** Characters of the shortest secret that is removed from messages. Shorter ones would match ordinary words. */
+export const scrubbedCharsMin = 4;
+/** Topics that are listed for one connector. Further ones are left out. */
+export const activeTopicsMax = 500;
+/** Logins whose connections a worker keeps. Above: the least recent idle one is closed. */
+export const restCallersMax = 32;
+/** Milliseconds for which a worker remembers whether the cluster needs logins, and keeps an idle caller's connection. */
+export const restCallerMs = 30_000;

@@ -1,0 +1,184 @@
+/** The operations of the REST API on connectors. Any worker performs them on the shared keys, so none forwards a request. */
+import { randomUUID } from 'node:crypto';
+import { ottlaVersion } from '@ottla/base';
+import { type ConfigProblem, createPluginContext, type RawConfig, type SourcePosition } from '@ottla/connect';
+import { HttpError } from '@ottla/http';
+import type { Claim, Entry, Store, StoredConnector, TargetState } from '../cluster/store.ts';
+import { masked, unmasked } from '../config/masking.ts';
+import { type Pipeline, pipelineOf, planPipeline } from '../config/pipeline.ts';
+import { backoffMsMin, connectorNameCharsMax, taskStopMsMax } from '../limits.ts';
+import type { Runtime } from '../runtime.ts';
+import { alterOffsets, readOffsets } from '../tasks/operations.ts';
+
+export interface StateOf {
+  readonly state: string;
+  readonly worker_id: string | null;
+  readonly version: string;
+  readonly trace?: string | undefined;
+}
+
+export interface ConnectorStatus {
+  readonly name: string;
+  readonly connector: StateOf;
+  readonly tasks: readonly (StateOf & { readonly id: number })[];
+  readonly type: string;
+}
+
+export interface ConnectorInfo {
+  readonly name: string;
+  readonly config: RawConfig;
+  readonly tasks: readonly { readonly connector: string; readonly task: number }[];
+  readonly type: string;
+}
+
+export class Connectors {
+  readonly store: Store;
+  readonly #runtime: Runtime;
+  readonly #worker: string;
+
+  constructor(runtime: Runtime, store: Store, worker: string) {
+    this.#runtime = runtime;
+    this.store = store;
+    this.#worker = worker;
+  }
+
+  async find(name: string): Promise<StoredConnector | undefined> {
+    const isPossible = name !== '' && name.length <= connectorNameCharsMax && !/[\p{Cc}\p{Cs}]/u.test(name);
+    return isPossible ? (await this.store.get('configs', name))?.value : undefined;
+  }
+
+  async get(name: string): Promise<StoredConnector> {
+    return existing(name, await this.find(name));
+  }
+
+  info(name: string, stored: StoredConnector): ConnectorInfo {
+    const tasks = taskIdsOf(stored).map((task) => ({ connector: name, task }));
+    return { name, config: masked(stored.config, this.#runtime.plugins), tasks, type: stored.kind };
+  }
+
+  status(name: string, stored: StoredConnector, claims: readonly Entry<Claim>[]): ConnectorStatus {
+    const found = this.#runtime.plugins.find(stored.config['connector.class'] ?? '', [stored.kind]);
+    const version = found?.plugin.version ?? ottlaVersion;
+    const tasks = taskIdsOf(stored).map((id) => {
+      const claim = claims.find((one) => one.name === name && one.task === id)?.value;
+      const current = claim?.generation === stored.generation ? claim : undefined;
+      return {
+        id,
+        state: current?.state ?? 'UNASSIGNED',
+        worker_id: claim?.worker ?? null,
+        version,
+        trace: current?.trace,
+      };
+    });
+    const connector = { state: stored.state, worker_id: tasks[0]?.worker_id ?? this.#worker, version };
+    return { name, connector, tasks, type: stored.kind };
+  }
+
+  /** Puts the stored secrets in place of masks, and validates. */
+  plan(
+    given: RawConfig,
+    stored: StoredConnector | undefined,
+  ): { raw: RawConfig; pipeline: Pipeline | undefined; problems: ConfigProblem[] } {
+    const { raw, problems: masks } = unmasked(given, stored?.config ?? {}, this.#runtime.plugins);
+    const { pipeline, problems } = planPipeline(raw, this.#runtime);
+    return { raw, pipeline: masks.length > 0 ? undefined : pipeline, problems: [...masks, ...problems] };
+  }
+
+  /** `configOf` gets the stored connector, and may refuse. An equal config restarts nothing. */
+  async put(
+    name: string,
+    configOf: (stored: StoredConnector | undefined) => RawConfig,
+    state: TargetState = 'RUNNING',
+  ): Promise<{ readonly isNew: boolean; readonly info: ConnectorInfo }> {
+    const change = (stored: StoredConnector | undefined): StoredConnector => {
+      const given = configOf(stored);
+      if ((given['name'] ?? name) !== name)
+        throw new HttpError(
+          400,
+          `Connector name configuration (${given['name'] ?? ''}) doesn't match connector name in the URL (${name})`,
+        );
+      const { raw, pipeline, problems } = this.plan({ ...given, name }, stored);
+      if (pipeline === undefined) {
+        const lines = problems.map(({ message }) => message).join('\n');
+        throw new HttpError(
+          400,
+          `Connector configuration is invalid and contains the following ${problems.length} error(s):\n${lines}`,
+        );
+      }
+      if (stored !== undefined && isSame(stored.config, raw)) return stored;
+      const { taskCount, plugin } = pipeline;
+      return {
+        config: raw,
+        kind: plugin.kind,
+        state: stored?.state ?? state,
+        taskCount,
+        generation: randomUUID(),
+        restarts: [],
+      };
+    };
+    const before = await this.find(name);
+    // An invalid name must be refused before it becomes the path of a key.
+    if (before === undefined) change(undefined);
+    return { isNew: before === undefined, info: this.info(name, await this.store.update('configs', name, change)) };
+  }
+
+  async change(name: string, change: (stored: StoredConnector) => StoredConnector): Promise<StoredConnector> {
+    await this.get(name);
+    return this.store.update('configs', name, (stored) => change(existing(name, stored)));
+  }
+
+  async restart(name: string, tasks: readonly number[]): Promise<void> {
+    await this.change(name, (stored) => ({
+      ...stored,
+      restarts: Array.from(
+        { length: stored.taskCount },
+        (_, task) => (stored.restarts[task] ?? 0) + (tasks.includes(task) ? 1 : 0),
+      ),
+    }));
+  }
+
+  /** The positions stay, so a connector of the same name continues. */
+  async delete(name: string): Promise<void> {
+    await this.get(name);
+    const paths = [this.store.pathOf('configs', name), this.store.pathOf('topics', name)];
+    await this.store.coordination.transaction({ operations: paths.map((path) => ({ kind: 'delete', path })) });
+  }
+
+  async offsets(name: string): Promise<unknown> {
+    const pipeline = pipelineOf((await this.get(name)).config, this.#runtime);
+    return readOffsets(this.#runtime, pipeline);
+  }
+
+  async alterOffsets(name: string, changes?: readonly SourcePosition[]): Promise<void> {
+    const context = createPluginContext();
+    const deadlineMs = context.clock.monotonicMs() + 2 * taskStopMsMax;
+    for (;;) {
+      const stored = await this.get(name);
+      if (stored.state !== 'STOPPED')
+        throw new HttpError(
+          400,
+          `Connectors must be in the STOPPED state before their offsets can be modified. Stop ${name} first.`,
+        );
+      if ((await this.store.list('tasks', name)).length === 0)
+        return alterOffsets(this.#runtime, pipelineOf(stored.config, this.#runtime), changes);
+      if (context.clock.monotonicMs() > deadlineMs)
+        throw new HttpError(409, `the tasks of ${name} have not stopped yet; try again`);
+      await context.sleep(backoffMsMin);
+    }
+  }
+}
+
+function existing(name: string, stored: StoredConnector | undefined): StoredConnector {
+  if (stored !== undefined) return stored;
+  throw new HttpError(404, `Connector ${name} not found`);
+}
+
+function taskIdsOf({ state, taskCount }: StoredConnector): number[] {
+  return Array.from({ length: state === 'STOPPED' ? 0 : taskCount }, (_, task) => task);
+}
+
+function isSame(one: RawConfig, other: RawConfig): boolean {
+  return (
+    Object.keys(one).length === Object.keys(other).length && Object.keys(one).every((key) => one[key] === other[key])
+  );
+}

@@ -1,0 +1,90 @@
+/** Runs and checks the connectors of files, in this process alone. Their positions are those that workers of the group use. */
+import { OttlaClientError } from '@ottla/client-core';
+import { ConnectConfigError, type Finding, type RawConfig } from '@ottla/connect';
+import { type Pipeline, pipelineOf, planPipeline } from './config/pipeline.ts';
+import { type ConnectOptions, createRuntime, type Runtime } from './runtime.ts';
+import { alterOffsets, checkPipeline } from './tasks/operations.ts';
+import { Supervisor } from './tasks/supervisor.ts';
+import { codeOf, traceOf, unlessAborted } from './tasks/task-run.ts';
+
+export interface RunOptions extends ConnectOptions {
+  /** Stops the connectors in good order. */
+  readonly signal: AbortSignal;
+  /** Deletes the offsets first. */
+  readonly resetOffsets?: boolean | undefined;
+  moved?(records: number, bytes: number, skipped: number): void;
+}
+
+/** Resolves when all sources are done, or after `signal`. Rejects at a failure that a restart cannot mend. */
+export async function runConnectors(configs: readonly RawConfig[], options: RunOptions): Promise<void> {
+  const runtime = createRuntime(options);
+  const supervisors: Supervisor[] = [];
+  try {
+    const pipelines = configs.map((config) => pipelineOf(config, runtime));
+    const twice = pipelines.find(({ name }, index) => pipelines.findIndex((other) => other.name === name) < index);
+    if (twice !== undefined) throw new ConnectConfigError(`Two connectors are named ${twice.name}. Rename one.`);
+    await unlessAborted(prepare(runtime, pipelines, options), options.signal);
+    if (options.signal.aborted) return;
+    const moved = (records: number, bytes: number, skipped: number): void => options.moved?.(records, bytes, skipped);
+    for (const [index, config] of configs.entries())
+      for (let task = 0; task < (pipelines[index]?.taskCount ?? 0); task += 1)
+        supervisors.push(new Supervisor(runtime, { config, task, moved, isFatal }));
+    const ends = supervisors.map(async ({ ended, connector }) => {
+      const cause = await ended;
+      if (cause !== undefined) throw new ConnectConfigError(`${connector} has failed: ${cause}`);
+    });
+    await unlessAborted(Promise.all(ends), options.signal);
+  } finally {
+    await Promise.all(supervisors.map((supervisor) => supervisor.stop()));
+    await runtime.admin.close();
+  }
+}
+
+/** The findings about a config, the cluster and the other system. */
+export async function checkConnector(config: RawConfig, options: ConnectOptions): Promise<Finding[]> {
+  const runtime = createRuntime(options);
+  try {
+    const { pipeline, problems } = planPipeline(config, runtime);
+    if (pipeline === undefined) return problems.map(({ message }) => ({ level: 'error', message }));
+    const findings = await Promise.all([checkPipeline(runtime, pipeline), checkCluster(runtime, pipeline)]);
+    return [{ level: 'ok', message: 'The settings are valid.' }, ...findings.flat()];
+  } finally {
+    await runtime.admin.close();
+  }
+}
+
+/** A wrong address or password of the first start is more likely a mistake than an outage, so it is not retried. */
+async function prepare(runtime: Runtime, pipelines: readonly Pipeline[], options: RunOptions): Promise<void> {
+  await runtime.admin.describeCluster();
+  for (const pipeline of pipelines) {
+    const findings = await checkPipeline(runtime, pipeline);
+    for (const { level, message } of findings)
+      if (level === 'warning')
+        runtime.logger.warn('connect.check.warning', { connector: pipeline.name, reason: message });
+    const errors = findings.filter(({ level }) => level === 'error').map(({ message }) => message);
+    if (errors.length > 0) throw new ConnectConfigError(`${pipeline.name} cannot start: ${errors.join('\n')}`);
+    if (options.resetOffsets === true && !options.signal.aborted) await alterOffsets(runtime, pipeline);
+  }
+}
+
+/** A fenced task would fence its successor if it started again. */
+function isFatal(error: unknown): boolean {
+  const isRefused = error instanceof OttlaClientError && /AUTH\w+_FAILED$|TOO_LARGE$/.test(error.kafkaError ?? '');
+  return isRefused || ['CONNECT_CONFIG', 'CONNECT_DATA', 'producerFenced'].includes(codeOf(error));
+}
+
+async function checkCluster({ admin }: Runtime, pipeline: Pipeline): Promise<Finding[]> {
+  try {
+    const existing = new Set((await admin.listTopics()).map(({ name }) => name));
+    const missing = pipeline.common.topics.filter((topic) => !existing.has(topic));
+    const warnings = missing.map((topic) =>
+      pipeline.scrubber.text(`The topic ${topic} does not exist yet. The sink will wait for it.`),
+    );
+    return [
+      { level: 'ok', message: 'The cluster responds.' },
+      ...warnings.map((message) => ({ level: 'warning', message }) as const),
+    ];
+  } catch (error) {
+    return [{ level: 'error', message: `The cluster cannot be used: ${traceOf(error, pipeline)}` }];
+  }
+}

@@ -1,0 +1,129 @@
+/** What is done for a connector outside its tasks: the check, and reading and changing its offsets. */
+import { OttlaClientError } from '@ottla/client-core';
+import {
+  ConnectConfigError,
+  createPluginContext,
+  type Finding,
+  type PluginContext,
+  type SourcePosition,
+} from '@ottla/connect';
+import type { Pipeline } from '../config/pipeline.ts';
+import { checkMsMax } from '../limits.ts';
+import type { Runtime } from '../runtime.ts';
+import { Positions } from './positions.ts';
+import { traceOf, unlessAborted } from './task-run.ts';
+import { consumerGroupOf } from './topics.ts';
+
+/** Tests the other system. It changes nothing. */
+export async function checkPipeline(runtime: Runtime, pipeline: Pipeline): Promise<Finding[]> {
+  const { plugin, config, scrubber } = pipeline;
+  try {
+    const findings = await withContext(
+      runtime,
+      pipeline,
+      async (context) => (await plugin.check?.(config, context)) ?? [],
+    );
+    return findings.map(({ level, message }) => ({ level, message: scrubber.text(message) }));
+  } catch (error) {
+    return [{ level: 'error', message: traceOf(error, pipeline) }];
+  }
+}
+
+/** In the form of Kafka Connect's REST API. */
+export async function readOffsets(runtime: Runtime, pipeline: Pipeline): Promise<SourcePosition[]> {
+  if (pipeline.plugin.kind === 'source') return new Positions(runtime, pipeline.name).read();
+  const groups = await runtime.admin
+    .describeGroups([consumerGroupOf(runtime.group, pipeline)], { lag: false })
+    .catch(unlessMissing);
+  return (groups?.[0]?.offsets ?? [])
+    .filter(({ offset }) => offset >= 0)
+    .map(({ topic, partition, offset }) => ({
+      partition: { kafka_partition: partition, kafka_topic: topic },
+      offset: { kafka_offset: offset },
+    }));
+}
+
+/** Changes offsets of a connector that does not run; without `changes`, deletes all. A refusal is a `ConnectConfigError`. */
+export async function alterOffsets(
+  runtime: Runtime,
+  pipeline: Pipeline,
+  changes?: readonly SourcePosition[],
+): Promise<void> {
+  const { plugin, config } = pipeline;
+  const positions = new Positions(runtime, pipeline.name);
+  const ask = (call: (context: PluginContext) => unknown): Promise<unknown> =>
+    withContext(runtime, pipeline, async (context) => call(context)).catch((error: unknown) => {
+      throw new ConnectConfigError(traceOf(error, pipeline));
+    });
+  if (plugin.kind === 'source') {
+    await positions.createTopic();
+    await positions.fence(pipeline.taskCount);
+  }
+  const all = changes ?? (await readOffsets(runtime, pipeline)).map(({ partition }) => ({ partition, offset: null }));
+  if (plugin.kind === 'source') {
+    await ask((context) => plugin.alterOffsets?.(config, all, context));
+    const producer = positions.producerOf(0);
+    await producer
+      .transaction((open) => open.sendMany(all.map((one) => positions.recordOf(one))))
+      .finally(() => producer.close());
+    return;
+  }
+  const offsets = all.map(sinkOffsetOf);
+  const group = consumerGroupOf(runtime.group, pipeline);
+  const [described] = (await runtime.admin.describeGroups([group], { lag: false }).catch(unlessMissing)) ?? [];
+  if ((described?.members.length ?? 0) > 0)
+    throw new ConnectConfigError(`The group ${group} still has members. Stop them, or wait for their session timeout.`);
+  await ask((context) => plugin.alterOffsets?.(config, offsets, context));
+  const kept = offsets.flatMap(({ offset, ...place }) => (offset === null ? [] : [{ ...place, offset }]));
+  const deleted = offsets.filter(({ offset }) => offset === null);
+  if (kept.length > 0) await runtime.admin.setGroupOffsets(group, kept);
+  if (deleted.length > 0) await runtime.admin.deleteGroupOffsets(group, deleted).catch(unlessMissing);
+}
+
+function sinkOffsetOf({ partition, offset }: SourcePosition): {
+  topic: string;
+  partition: number;
+  offset: number | null;
+} {
+  const whole = (value: unknown): number => {
+    if ((typeof value === 'number' || typeof value === 'string') && /^\d{1,15}$/.test(String(value)))
+      return Number(value);
+    throw new ConnectConfigError(
+      'The offsets of a sink need kafka_partition and kafka_offset, as whole numbers from 0 on.',
+    );
+  };
+  const topic = partition['kafka_topic'];
+  if (typeof topic !== 'string')
+    throw new ConnectConfigError('The offsets of a sink need kafka_topic in each partition.');
+  return { topic, partition: whole(partition['kafka_partition']), offset: offset && whole(offset['kafka_offset']) };
+}
+
+async function withContext<Result>(
+  { logger, directories }: Runtime,
+  { name: connector, scrubber }: Pipeline,
+  call: (context: PluginContext) => Promise<Result>,
+): Promise<Result> {
+  const abort = new AbortController();
+  const context = createPluginContext({
+    connector,
+    directories,
+    signal: abort.signal,
+    logger: scrubber.logger(logger),
+  });
+  void context.sleep(checkMsMax).then(() => abort.abort());
+  try {
+    const answer = await unlessAborted(
+      call(context).then((result) => ({ result })),
+      abort.signal,
+    );
+    if (answer === undefined) throw new Error(`The other system did not respond within ${checkMsMax / 1000} s.`);
+    return answer.result;
+  } finally {
+    abort.abort();
+  }
+}
+
+function unlessMissing(error: unknown): undefined {
+  if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return undefined;
+  throw error;
+}

@@ -1,0 +1,100 @@
+/** The positions of a source: a compacted topic of its own, so that no other connector's transaction delays reading them. */
+import { OttlaClientError } from '@ottla/client-core';
+import { createPluginContext, type JsonObject, type SourcePosition, sourcePartitionKey } from '@ottla/connect';
+import { Consumer } from '@ottla/consumer';
+import { Producer, type ProducerOptions } from '@ottla/producer';
+import { positionsReadMsMax } from '../limits.ts';
+import type { Runtime } from '../runtime.ts';
+import type { Bytes, Encoded } from './stages.ts';
+import { ensureTopic, positionsTopicOf } from './topics.ts';
+
+export class Positions {
+  readonly #runtime: Runtime;
+  readonly #connector: string;
+  readonly #topic: string;
+  #isCreated = false;
+
+  constructor(runtime: Runtime, connector: string) {
+    this.#runtime = runtime;
+    this.#connector = connector;
+    this.#topic = positionsTopicOf(runtime.group, connector);
+  }
+
+  /** Small segments keep the part that is not compacted, and so the start of a task, short. */
+  async createTopic(): Promise<void> {
+    const settings = { partitions: '1', 'cleanup.policy': 'compact', 'segment.bytes': String(4 * 1024 * 1024) };
+    await ensureTopic(this.#runtime.admin, this.#topic, settings);
+    this.#isCreated = true;
+  }
+
+  /** Its `initTransactions` fences the previous producer of the task. */
+  producerOf(task: number, options: ProducerOptions<Bytes, Bytes> = {}): Producer<Bytes, Bytes> {
+    const { client, group } = this.#runtime;
+    const transactionalId = `${group}-${this.#connector}-${task}`;
+    return new Producer({ ...client, ...options, transactionalId, allowAutoTopicCreation: false });
+  }
+
+  /** Ends the transactions of the first `taskCount` tasks. Their producers cannot commit afterwards. */
+  async fence(taskCount: number): Promise<void> {
+    for (let task = 0; task < taskCount; task += 1) {
+      const producer = this.producerOf(task);
+      await producer.initTransactions().finally(() => producer.close(0));
+    }
+  }
+
+  /** Key and value are those of Kafka Connect. */
+  recordOf({ partition, offset }: SourcePosition): Encoded {
+    const key = Buffer.from(`[${JSON.stringify(this.#connector)},${sourcePartitionKey(partition)}]`);
+    return {
+      topic: this.#topic,
+      partition: 0,
+      key,
+      value: offset === null ? null : Buffer.from(JSON.stringify(offset)),
+    };
+  }
+
+  /** The committed positions. It waits for transactions that are open at the call, so it misses no earlier commit. */
+  async read(signal?: AbortSignal): Promise<SourcePosition[]> {
+    const place = { topic: this.#topic, partition: 0 };
+    const endOffset = await this.#endOffset();
+    const { clock } = createPluginContext();
+    const deadlineMs = clock.monotonicMs() + positionsReadMsMax;
+    const options = { isolationLevel: 'read_committed', autoOffsetReset: 'earliest', maxPollRecords: 10_000 } as const;
+    const consumer = new Consumer({ ...this.#runtime.client, ...options });
+    const latest = new Map<string, string>();
+    const decoder = new TextDecoder();
+    try {
+      if (endOffset > 0) consumer.assign([place]);
+      while (endOffset > 0 && (consumer.positionNow(place) ?? 0) < endOffset) {
+        signal?.throwIfAborted();
+        if (clock.monotonicMs() > deadlineMs)
+          throw new Error(`The topic ${this.#topic} was not read to its end in time.`);
+        for (const { key, value } of await consumer.poll(50)) {
+          if (key === null) continue;
+          if (value === null) latest.delete(decoder.decode(key));
+          else latest.set(decoder.decode(key), decoder.decode(value));
+        }
+      }
+    } finally {
+      await consumer.close();
+    }
+    return [...latest].flatMap(([key, value]) => {
+      const [connector, partition] = JSON.parse(key) as [string, JsonObject];
+      return connector === this.#connector ? [{ partition, offset: JSON.parse(value) as JsonObject }] : [];
+    });
+  }
+
+  async #endOffset(): Promise<number> {
+    const { admin } = this.#runtime;
+    try {
+      await admin.describeTopics([this.#topic], { sizes: false });
+    } catch (error) {
+      // Only a task, which has created the topic, must not take a missing one for an empty one.
+      const isMissing = error instanceof OttlaClientError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION';
+      if (isMissing && !this.#isCreated) return 0;
+      if (!isMissing) throw error;
+    }
+    const [end] = await admin.listOffsets([{ topic: this.#topic, partition: 0 }], 'latest');
+    return end?.offset ?? 0;
+  }
+}

@@ -1,0 +1,262 @@
+/** Runs a sink task as a member of the connector's consumer group. Batches, flushes and rebalances take turns. */
+import { messageOf } from '@ottla/base';
+import { OttlaClientError } from '@ottla/client-core';
+import {
+  ConnectConfigError,
+  isRetriable,
+  type PartitionOffset,
+  type SinkConnector,
+  type SinkRecord,
+  type SinkTask,
+  sinkBatchRecordsDefault,
+  type TopicPartition,
+} from '@ottla/connect';
+import { Consumer, partitionKey } from '@ottla/consumer';
+import { Producer } from '@ottla/producer';
+import { deadLetterBytesMax, sinkCallMsMax, sinkPrefetchBytes } from '../limits.ts';
+import { BadRecords } from './bad-records.ts';
+import { type Bytes, type Encoded, Origin, type Stage, Stages, type StoredRecord } from './stages.ts';
+import type { TaskRun } from './task-run.ts';
+import { consumerGroupOf, ensureDeadLetterTopic } from './topics.ts';
+
+export async function runSink(run: TaskRun, connector: SinkConnector): Promise<boolean> {
+  const { runtime, pipeline } = run.spec;
+  const { common } = pipeline;
+  const stages = await Stages.create(run);
+  const bad = new BadRecords(run);
+  let producer: Producer<Bytes, Bytes> | undefined;
+  if (bad.topic !== undefined) {
+    await ensureDeadLetterTopic(runtime.admin, bad.topic, pipeline);
+    const compressionType = common['producer.override.compression.type'];
+    producer = new Producer({ ...runtime.client, compressionType, maxRequestSize: deadLetterBytesMax });
+    run.defer(() => producer?.close(0));
+  }
+  const letters = new DeadLetters(bad, producer);
+  const sink = await connector.start(pipeline.config, {
+    ...run.context,
+    reject: async (record, error) => {
+      const { topic, partition, offset } = record.origin;
+      const stored = Origin.storedOf(record.origin) ?? { ...record, topic, partition, offset, headers: [] };
+      letters.add(stored, 'TASK_PUT', error);
+      await letters.send();
+    },
+  });
+  let consumer: Consumer | undefined = undefined;
+  // The partitions go to another task only after this one has stopped writing.
+  run.defer(async () => {
+    try {
+      await sink.stop?.();
+    } finally {
+      await consumer?.close();
+    }
+  });
+  consumer = new Consumer({
+    ...runtime.client,
+    groupId: consumerGroupOf(runtime.group, pipeline),
+    enableAutoCommit: false,
+    autoOffsetReset: common['consumer.override.auto.offset.reset'],
+    isolationLevel: common['consumer.override.isolation.level'],
+    maxPollRecords: common['consumer.override.max.poll.records'] ?? sink.batchRecordsMax ?? sinkBatchRecordsDefault,
+    prefetchBytes: sinkPrefetchBytes,
+    fetchMaxBytes: sinkPrefetchBytes,
+    maxPartitionFetchBytes: sinkPrefetchBytes / 4,
+    sessionTimeoutMs: runtime.sessionTimeoutMs,
+    maxPollIntervalMs: sinkCallMsMax,
+  });
+  run.started();
+  await new SinkFlow({ run, stages, letters, sink, consumer }).run();
+  return false;
+}
+
+type Rejected = Pick<StoredRecord, 'topic' | 'partition' | 'offset' | 'headers'> &
+  Pick<SinkRecord, 'key' | 'value' | 'timestamp'>;
+
+class DeadLetters {
+  readonly #bad: BadRecords;
+  readonly #producer: Producer<Bytes, Bytes> | undefined;
+  readonly #waiting: Encoded[] = [];
+  #sent: Promise<unknown> = Promise.resolve();
+
+  constructor(bad: BadRecords, producer: Producer<Bytes, Bytes> | undefined) {
+    this.#bad = bad;
+    this.#producer = producer;
+  }
+
+  get topic(): string | undefined {
+    return this.#bad.topic;
+  }
+
+  add(stored: Rejected, stage: Stage, error: unknown): void {
+    const headers = stored.headers.map(({ key, value }) => [key, value] as const);
+    const letter = this.#bad.skip({ ...stored, headers }, stage, error);
+    if (letter !== undefined) this.#waiting.push(letter);
+  }
+
+  /** Resolves when all letters so far are stored. After a failure it always rejects, so that no offset passes a lost letter. */
+  async send(): Promise<void> {
+    if (this.#waiting.length > 0)
+      this.#sent = Promise.all([this.#sent, this.#producer?.sendMany(this.#waiting.splice(0))]).then(() => undefined);
+    await this.#sent;
+  }
+}
+
+interface FlowParts {
+  readonly run: TaskRun;
+  readonly stages: Stages;
+  readonly letters: DeadLetters;
+  readonly sink: SinkTask;
+  readonly consumer: Consumer;
+}
+
+interface Owned extends TopicPartition {
+  /** Behind the records that the sink has been given. */
+  offset: number | undefined;
+  committed: number | undefined;
+}
+
+class SinkFlow {
+  readonly #parts: FlowParts;
+  readonly #owned = new Map<string, Owned>();
+  /** The last call of the sink. After a failure it stays rejected, so that no further call is made. */
+  #turn: Promise<void> = Promise.resolve();
+  #isOver = false;
+
+  constructor(parts: FlowParts) {
+    this.#parts = parts;
+  }
+
+  async run(): Promise<void> {
+    const { run, consumer } = this.#parts;
+    const { pipeline, stopping } = run.spec;
+    const { topics, 'topics.regex': regex = '', 'offset.flush.interval.ms': intervalMs } = pipeline.common;
+    const { clock, signal } = run.context;
+    // The loop below reports a failure of these calls.
+    const listen = (call: () => Promise<void>): Promise<void> => this.#inTurn(call).catch(() => undefined);
+    consumer.subscribe(regex === '' ? topics : new RegExp(regex), {
+      assigned: (partitions) => listen(() => this.#open(partitions)),
+      revoked: (partitions) => listen(() => this.#flush(true).then(() => this.#close(partitions))),
+      lost: (partitions) => listen(() => this.#close(partitions)),
+    });
+    let dueMs = clock.monotonicMs() + intervalMs;
+    while (!stopping.aborted && !signal.aborted) {
+      const records = await consumer.poll(Math.min(intervalMs, 200));
+      const reached = consumer
+        .assignment()
+        .map((place) => [this.#owned.get(partitionKey(place)), consumer.positionNow(place)] as const);
+      await this.#inTurn(async () => {
+        await this.#put(records);
+        for (const [owned, offset] of reached) if (owned !== undefined) owned.offset = offset ?? owned.offset;
+        if (clock.monotonicMs() < dueMs) return;
+        await this.#flush(false);
+        dueMs = clock.monotonicMs() + intervalMs;
+      });
+    }
+    await this.#inTurn(async () => {
+      await this.#flush(true);
+      await this.#close([...this.#owned.values()].map(({ topic, partition }) => ({ topic, partition })));
+      this.#isOver = true;
+    });
+  }
+
+  #inTurn(call: () => Promise<void>): Promise<void> {
+    this.#turn = this.#turn.then(() => (this.#isOver || this.#parts.run.context.signal.aborted ? undefined : call()));
+    return this.#turn;
+  }
+
+  async #open(partitions: readonly TopicPartition[]): Promise<void> {
+    const { run, sink, consumer, letters } = this.#parts;
+    if (partitions.some(({ topic }) => topic === letters.topic))
+      throw new ConnectConfigError('topics.regex matches the dead-letter topic. Change one of them.');
+    const stored = (await run.retrying(() => sink.open?.(partitions))) ?? [];
+    const assigned = new Set(consumer.assignment().map(partitionKey));
+    for (const one of stored) if (assigned.has(partitionKey(one))) consumer.seek(one, one.offset);
+    for (const { topic, partition } of partitions) {
+      this.#owned.set(partitionKey({ topic, partition }), {
+        topic,
+        partition,
+        offset: undefined,
+        committed: undefined,
+      });
+      run.spec.events.usesTopic(run.spec.pipeline.scrubber.text(topic));
+    }
+  }
+
+  async #close(partitions: readonly TopicPartition[]): Promise<void> {
+    for (const place of partitions) this.#owned.delete(partitionKey(place));
+    if (partitions.length > 0) await this.#parts.sink.close?.(partitions);
+  }
+
+  async #put(polled: readonly StoredRecord[]): Promise<void> {
+    const { run, stages, letters, sink } = this.#parts;
+    const records: SinkRecord[] = [];
+    let bytes = 0;
+    let failure: { readonly error: unknown; readonly stored: StoredRecord } | undefined;
+    for (const stored of polled) {
+      try {
+        let record: SinkRecord | null;
+        try {
+          const result = stages.decode(stored);
+          record = result instanceof Promise ? await result : result;
+        } catch (error) {
+          if (!isRetriable(error)) throw error;
+          record = await run.retrying(() => stages.decode(stored));
+        }
+        if (record === null) continue;
+        records.push(record);
+        bytes += (stored.key?.length ?? 0) + (stored.value?.length ?? 0);
+      } catch (error) {
+        failure = this.#skip(stored, error);
+        if (failure !== undefined) break;
+      }
+    }
+    await letters.send();
+    if (records.length > 0) await run.retrying(() => sink.put(records));
+    run.spec.events.moved(records.length, bytes);
+    if (failure !== undefined) await this.#stopAt(polled.slice(0, polled.indexOf(failure.stored)), failure.error);
+  }
+
+  #skip(stored: StoredRecord, cause: unknown): { readonly error: unknown; readonly stored: StoredRecord } | undefined {
+    try {
+      this.#parts.letters.add(stored, this.#parts.stages.stage, cause);
+      return undefined;
+    } catch (error) {
+      return { error, stored };
+    }
+  }
+
+  /** Commits the records before a bad one, so that each restart does not write them again. */
+  async #stopAt(done: readonly StoredRecord[], error: unknown): Promise<never> {
+    for (const record of done) {
+      const owned = this.#owned.get(partitionKey(record));
+      if (owned !== undefined) owned.offset = record.offset + 1;
+    }
+    await this.#flush(true);
+    throw error;
+  }
+
+  async #flush(closing: boolean): Promise<void> {
+    const { run, sink, consumer, letters } = this.#parts;
+    const offsets = [...this.#owned.values()].flatMap(({ topic, partition, offset }) =>
+      offset === undefined ? [] : [{ topic, partition, offset }],
+    );
+    const allowed: readonly PartitionOffset[] = (await run.retrying(() => sink.flush?.(offsets, closing))) ?? offsets;
+    await letters.send();
+    const changed = allowed.filter(
+      (one) => (this.#owned.get(partitionKey(one)) ?? { committed: one.offset }).committed !== one.offset,
+    );
+    if (changed.length === 0 || run.context.signal.aborted) return;
+    try {
+      await consumer.commit(changed);
+    } catch (error) {
+      if (!(error instanceof OttlaClientError) || error.kafkaError?.endsWith('AUTHORIZATION_FAILED') === true)
+        throw error;
+      // The next flush commits again, or the next owner repeats the records.
+      run.context.logger.warn('connect.commit.failed', { reason: messageOf(error) });
+      return;
+    }
+    for (const one of changed) {
+      const owned = this.#owned.get(partitionKey(one));
+      if (owned !== undefined) owned.committed = one.offset;
+    }
+  }
+}

@@ -1,0 +1,231 @@
+/**
+ * Runs a source task. A reader polls and converts batches into a bounded queue. A writer commits all queued batches with their
+ * positions in one transaction, so transactions grow with the load.
+ */
+import {
+  type ConnectRecord,
+  DataError,
+  isRetriable,
+  type SourceBatch,
+  type SourceConnector,
+  type SourcePosition,
+  type SourceTask,
+  sourcePartitionKey,
+} from '@ottla/connect';
+import type { Producer } from '@ottla/producer';
+import { isTopicName } from '../config/pipeline.ts';
+import { deadLetterBytesMax, idlePauseMs, queuedItemBytes, sourceQueueBytesMax, transactionGapMs } from '../limits.ts';
+import { BadRecords, sizeOf } from './bad-records.ts';
+import { Positions } from './positions.ts';
+import { type Bytes, type Encoded, type Stage, Stages } from './stages.ts';
+import { type TaskRun, unlessAborted } from './task-run.ts';
+import { ensureDeadLetterTopic, ensureTopic } from './topics.ts';
+
+/** The batches for the next transaction. */
+class Queue {
+  readonly records: Encoded[] = [];
+  readonly positions = new Map<string, SourcePosition>();
+  readonly acknowledgements: (() => unknown)[] = [];
+  letters = 0;
+  payloadBytes = 0;
+
+  get bytes(): number {
+    return (
+      this.payloadBytes + queuedItemBytes * (this.records.length + this.positions.size + this.acknowledgements.length)
+    );
+  }
+}
+
+/** Resolves with true if the source has no more data. */
+export async function runSource(run: TaskRun, connector: SourceConnector): Promise<boolean> {
+  const { runtime, pipeline, task } = run.spec;
+  const positions = new Positions(runtime, pipeline.name);
+  const stages = await Stages.create(run);
+  const bad = new BadRecords(run);
+  await positions.createTopic();
+  if (bad.topic !== undefined) await ensureDeadLetterTopic(runtime.admin, bad.topic, pipeline);
+  const compressionType = pipeline.common['producer.override.compression.type'];
+  const producer = positions.producerOf(task, { compressionType, maxRequestSize: deadLetterBytesMax });
+  run.defer(() => producer.close(1_000));
+  // After the fence no predecessor can commit, so the positions that are read next are final.
+  await producer.initTransactions();
+  const known = await positions.read(run.context.signal);
+  const flow = new SourceFlow({ run, stages, bad, positions, producer }, known);
+  const offsets = new Map(known.map(({ partition, offset }) => [sourcePartitionKey(partition), offset]));
+  run.context.signal.throwIfAborted();
+  const source = await connector.start(pipeline.config, {
+    ...run.context,
+    positions: known,
+    position: (partition) => offsets.get(sourcePartitionKey(partition)) ?? undefined,
+    reject: (record, error) => flow.skip(record, 'TASK_POLL', error),
+  });
+  run.defer(() => source.stop?.());
+  run.started();
+  return flow.run(source);
+}
+
+interface FlowParts {
+  readonly run: TaskRun;
+  readonly stages: Stages;
+  readonly bad: BadRecords;
+  readonly positions: Positions;
+  readonly producer: Producer<Bytes, Bytes>;
+}
+
+class SourceFlow {
+  readonly #parts: FlowParts;
+  /** The last queued offset of each partition, as JSON. An idle source that repeats it causes no transaction. */
+  readonly #offsets: Map<string, string>;
+  readonly #topics = new Set<string>();
+  #queue = new Queue();
+  /** The dead letters of the batch that is being polled or converted. */
+  #letters: Encoded[] = [];
+  #isReading = true;
+  #waiting: (() => void)[] = [];
+
+  constructor(parts: FlowParts, known: readonly SourcePosition[]) {
+    this.#parts = parts;
+    this.#offsets = new Map(
+      known.map(({ partition, offset }) => [sourcePartitionKey(partition), JSON.stringify(offset)]),
+    );
+  }
+
+  /** If the reader fails, the batches before the failure are still committed. */
+  async run(source: SourceTask): Promise<boolean> {
+    const reading = unlessAborted(this.#read(source), this.#parts.run.spec.stopping);
+    const end = (): void => {
+      this.#isReading = false;
+      this.#changed();
+    };
+    reading.then(end, end);
+    await this.#write().finally(end);
+    return (await reading) === true;
+  }
+
+  skip(record: ConnectRecord, stage: Stage, error: unknown): void {
+    const { topic, key, value } = record;
+    const headers = record.headers?.map((header) => [header.name, header.value] as const);
+    const letter = this.#parts.bad.skip({ topic, key, value, headers }, stage, error);
+    if (letter !== undefined) this.#letters.push(letter);
+  }
+
+  async #read(source: SourceTask): Promise<boolean> {
+    const { run } = this.#parts;
+    const isReading = (): boolean => this.#isReading;
+    while (isReading()) {
+      if (this.#queue.bytes >= sourceQueueBytesMax) {
+        await this.#change();
+        continue;
+      }
+      const batch = await run.retrying(() => source.poll());
+      const records = isReading() ? await this.#convert(batch.records) : [];
+      if (!isReading()) break;
+      const isNew = this.#enqueue(batch, records);
+      if (batch.done === true) return true;
+      // The writer's responses need a turn of the event loop, also if the source never waits.
+      await (isNew ? new Promise<void>((resolve) => run.context.timers.soon(resolve)) : run.context.sleep(idlePauseMs));
+    }
+    return false;
+  }
+
+  async #convert(records: readonly ConnectRecord[]): Promise<Encoded[]> {
+    const { run, stages } = this.#parts;
+    const converted: Encoded[] = [];
+    for (const record of records) {
+      let encoded: Encoded | null;
+      try {
+        try {
+          const result = stages.encode(record);
+          encoded = result instanceof Promise ? await result : result;
+        } catch (error) {
+          if (!isRetriable(error)) throw error;
+          encoded = await run.retrying(() => stages.encode(record));
+        }
+        if (encoded === null) continue;
+        this.#check(encoded);
+      } catch (error) {
+        this.skip(record, stages.stage, error);
+        continue;
+      }
+      if (!this.#topics.has(encoded.topic)) await this.#addTopic(encoded.topic);
+      converted.push(encoded);
+    }
+    return converted;
+  }
+
+  /** The producer would fail the whole transaction for such a record. */
+  #check(record: Encoded): void {
+    const bytesMax = this.#parts.run.spec.pipeline.common['producer.override.max.request.size'];
+    this.#parts.stages.stage = 'KAFKA_PRODUCE';
+    if (sizeOf(record) > bytesMax)
+      throw new DataError(
+        `It has ${sizeOf(record)} bytes, more than producer.override.max.request.size (${bytesMax}).`,
+      );
+    if (!this.#topics.has(record.topic) && !isTopicName(record.topic))
+      throw new DataError('The name of a topic has 1 to 249 letters, digits, dots, dashes or underscores.');
+    if (record.timestamp !== undefined && !(Number.isSafeInteger(record.timestamp) && record.timestamp >= 0))
+      throw new DataError('Its timestamp is no number of milliseconds since 1970.');
+  }
+
+  async #addTopic(topic: string): Promise<void> {
+    const { runtime, pipeline, events } = this.#parts.run.spec;
+    const { 'topic.creation.default': settings, 'producer.override.max.request.size': bytesMax } = pipeline.common;
+    const size = bytesMax > 1_048_576 ? { 'max.message.bytes': String(bytesMax + 1_024) } : {};
+    await ensureTopic(runtime.admin, topic, { ...size, ...settings });
+    this.#topics.add(topic);
+    events.usesTopic(pipeline.scrubber.text(topic));
+  }
+
+  /** Adds a whole batch in one step. Returns whether it had records or new positions. */
+  #enqueue({ records: polled, positions = [], committed }: SourceBatch, records: readonly Encoded[]): boolean {
+    const queue = this.#queue;
+    let isNew = polled.length > 0;
+    for (const record of this.#letters.length === 0 ? records : [...records, ...this.#letters]) {
+      queue.records.push(record);
+      queue.payloadBytes += (record.key?.length ?? 0) + (record.value?.length ?? 0);
+    }
+    queue.letters += this.#letters.splice(0).length;
+    for (const { partition, offset } of positions) {
+      const [key, text] = [sourcePartitionKey(partition), JSON.stringify(offset)];
+      if (text === (this.#offsets.get(key) ?? 'null')) continue;
+      isNew = true;
+      if (offset === null) this.#offsets.delete(key);
+      else this.#offsets.set(key, text);
+      // A copy, because the source may change its object while it reads on.
+      queue.positions.set(key, JSON.parse(`{"partition":${key},"offset":${text}}`) as SourcePosition);
+    }
+    if (committed !== undefined) queue.acknowledgements.push(committed);
+    this.#changed();
+    return isNew;
+  }
+
+  async #write(): Promise<void> {
+    const { run, positions, producer } = this.#parts;
+    const { clock, signal } = run.context;
+    while ((this.#isReading || this.#queue.bytes > 0) && !signal.aborted) {
+      const queue = this.#queue;
+      if (queue.bytes === 0) {
+        await this.#change();
+        continue;
+      }
+      const startMs = clock.monotonicMs();
+      const count = queue.records.length - queue.letters;
+      this.#queue = new Queue();
+      this.#changed();
+      for (const position of queue.positions.values()) queue.records.push(positions.recordOf(position));
+      if (queue.records.length > 0) await producer.transaction((open) => open.sendMany(queue.records.splice(0)));
+      run.spec.events.moved(count, queue.payloadBytes);
+      for (const acknowledge of queue.acknowledgements) if (!run.context.signal.aborted) await acknowledge();
+      const gapMs = startMs + transactionGapMs - clock.monotonicMs();
+      if (gapMs > 0 && this.#isReading && this.#queue.bytes < sourceQueueBytesMax / 4) await run.context.sleep(gapMs);
+    }
+  }
+
+  #change(): Promise<void> {
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  #changed(): void {
+    for (const resolve of this.#waiting.splice(0)) resolve();
+  }
+}

@@ -1,0 +1,111 @@
+/** Keeps one task running: after a failure it shows the cause, waits, and starts the task again. */
+import { createPluginContext, type RawConfig } from '@ottla/connect';
+import { type Pipeline, pipelineOf } from '../config/pipeline.ts';
+import { healthyAfterMs } from '../limits.ts';
+import type { Runtime } from '../runtime.ts';
+import { runSink } from './sink-run.ts';
+import { runSource } from './source-run.ts';
+import { backoffMs, type TaskEvents, TaskRun, traceOf, unlessAborted } from './task-run.ts';
+
+export interface TaskStatus {
+  readonly state: 'UNASSIGNED' | 'RUNNING' | 'PAUSED' | 'FAILED';
+  readonly trace?: string | undefined;
+}
+
+export interface SupervisorOptions {
+  readonly config: RawConfig;
+  readonly task: number;
+  /** Precedes each start. */
+  prepare?(signal: AbortSignal): Promise<void>;
+  changed?(): void;
+  moved?(records: number, bytes: number, skipped: number): void;
+  usesTopic?(topic: string): void;
+  /** Whether this failure ends the supervision. */
+  isFatal?(error: unknown): boolean;
+}
+
+export class Supervisor {
+  readonly connector: string;
+  status: TaskStatus = { state: 'UNASSIGNED' };
+  /** Resolves when the task is done, has been stopped or has failed for good. In the last case, with the cause. */
+  readonly ended: Promise<string | undefined>;
+  readonly #runtime: Runtime;
+  readonly #options: SupervisorOptions;
+  readonly #stopping = new AbortController();
+
+  constructor(runtime: Runtime, options: SupervisorOptions) {
+    this.connector = options.config['name'] ?? '';
+    this.#runtime = runtime;
+    this.#options = options;
+    runtime.metrics.tasks.add(this);
+    this.ended = this.#supervise();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.ended;
+    this.#runtime.metrics.tasks.delete(this);
+  }
+
+  async #supervise(): Promise<string | undefined> {
+    const { connector } = this;
+    const { config, task } = this.#options;
+    const stopping = this.#stopping.signal;
+    const context = createPluginContext({ signal: stopping });
+    const isStopping = (): boolean => stopping.aborted;
+    for (let failures = 0; !isStopping(); failures += 1) {
+      const startMs = context.clock.monotonicMs();
+      let pipeline: Pipeline | undefined;
+      try {
+        await unlessAborted(this.#options.prepare?.(stopping) ?? Promise.resolve(), stopping);
+        if (isStopping()) break;
+        pipeline = pipelineOf(config, this.#runtime);
+        const { plugin } = pipeline;
+        const run = new TaskRun({ runtime: this.#runtime, pipeline, task, stopping, events: this.#events() });
+        await run.perform(() => (plugin.kind === 'source' ? runSource(run, plugin) : runSink(run, plugin)));
+        break;
+      } catch (error) {
+        const trace = traceOf(error, pipeline);
+        if (this.#options.isFatal?.(error) === true) return trace;
+        if (context.clock.monotonicMs() - startMs > healthyAfterMs) failures = 0;
+        const restartMs = backoffMs(failures + 1, pipeline?.common['errors.retry.delay.max.ms'] ?? 30_000);
+        this.#runtime.logger.warn('connect.task.failed', {
+          connector,
+          task,
+          reason: trace,
+          ...(isStopping() ? {} : { restartMs }),
+        });
+        this.#runtime.metrics.failures.add(1, { connector });
+        this.#set({ state: 'FAILED', trace });
+        await context.sleep(restartMs);
+      }
+    }
+    return undefined;
+  }
+
+  #events(): TaskEvents {
+    const { metrics } = this.#runtime;
+    const labels = { connector: this.connector };
+    const counts = { records: metrics.records.with(labels), bytes: metrics.bytes.with(labels) };
+    return {
+      running: (trace) => this.#set({ state: 'RUNNING', trace }),
+      moved: (records, bytes) => {
+        counts.records.add(records);
+        counts.bytes.add(bytes);
+        this.#options.moved?.(records, bytes, 0);
+      },
+      skipped: () => {
+        metrics.skipped.add(1, labels);
+        this.#options.moved?.(0, 0, 1);
+      },
+      usesTopic: (topic) => this.#options.usesTopic?.(topic),
+    };
+  }
+
+  #set(status: TaskStatus): void {
+    if (status.state === 'RUNNING' && this.status.state !== 'RUNNING')
+      this.#runtime.logger.info('connect.task.started', { connector: this.connector, task: this.#options.task });
+    this.status = status;
+    this.#options.changed?.();
+  }
+}

@@ -1,0 +1,142 @@
+/** One attempt of a task, from its start to its stop or failure: what sources and sinks have in common. */
+import { isError, messageOf } from '@ottla/base';
+import { createPluginContext, isRetriable, type TaskContext } from '@ottla/connect';
+import type { Pipeline } from '../config/pipeline.ts';
+import { backoffMsMin, taskStopMsMax, traceCharsMax } from '../limits.ts';
+import type { Runtime } from '../runtime.ts';
+
+export interface TaskEvents {
+  /** The task works. With a `trace`, it repeats a call that has failed. */
+  running(trace?: string): void;
+  moved(records: number, bytes: number): void;
+  skipped(): void;
+  usesTopic(topic: string): void;
+}
+
+export interface TaskSpec {
+  readonly runtime: Runtime;
+  readonly pipeline: Pipeline;
+  readonly task: number;
+  /** Asks the task to finish its work and end. */
+  readonly stopping: AbortSignal;
+  readonly events: TaskEvents;
+}
+
+export class TaskRun {
+  readonly spec: TaskSpec;
+  /** Its signal aborts when the run ends, or if it does not end in time. */
+  readonly context: TaskContext;
+  readonly #abort = new AbortController();
+  readonly #cleanUps: (() => unknown)[] = [];
+  #isStarted = false;
+
+  constructor(spec: TaskSpec) {
+    const { runtime, pipeline, task, stopping } = spec;
+    const { name: connector, taskCount } = pipeline;
+    const logger = pipeline.scrubber.logger(runtime.logger.child({ connector, task }));
+    const { signal } = this.#abort;
+    this.spec = spec;
+    this.context = {
+      ...createPluginContext({ connector, signal, logger, directories: runtime.directories }),
+      task,
+      taskCount,
+    };
+    const stop = (): void => {
+      const timer = this.context.timers.after(this.#isStarted ? taskStopMsMax : 0, () => this.#abort.abort());
+      signal.addEventListener('abort', () => timer.cancel());
+    };
+    if (stopping.aborted) this.#abort.abort();
+    else stopping.addEventListener('abort', stop, { signal });
+  }
+
+  /** Runs `work` until it ends or is abandoned, and then releases everything, the newest first. */
+  async perform<Result>(work: (run: TaskRun) => Promise<Result>): Promise<Result | undefined> {
+    try {
+      return await unlessAborted(work(this), this.context.signal);
+    } finally {
+      this.#abort.abort();
+      for (const cleanUp of this.#cleanUps.splice(0).reverse()) await this.#release(cleanUp);
+    }
+  }
+
+  /** Registers a clean-up. If the run has been abandoned meanwhile, it cleans up at once and throws. */
+  defer(cleanUp: () => unknown): void {
+    if (this.context.signal.aborted) void this.#release(cleanUp);
+    else this.#cleanUps.push(cleanUp);
+    this.context.signal.throwIfAborted();
+  }
+
+  started(): void {
+    this.#isStarted = true;
+    this.spec.events.running();
+  }
+
+  /** Repeats a call while it throws a `RetriableError`, up to `errors.retry.timeout`. */
+  async retrying<Result>(call: () => Result | Promise<Result>): Promise<Result> {
+    const { pipeline, stopping, events } = this.spec;
+    const { clock, logger, signal } = this.context;
+    const timeoutMs = pipeline.common['errors.retry.timeout'];
+    let firstMs: number | undefined;
+    for (let failures = 0; ; failures += 1) {
+      try {
+        const result = await call();
+        if (failures > 0) events.running();
+        return result;
+      } catch (error) {
+        firstMs ??= clock.monotonicMs();
+        const isOver = timeoutMs >= 0 && clock.monotonicMs() - firstMs >= timeoutMs;
+        if (!isRetriable(error) || isOver || signal.aborted) throw error;
+        const delayMs = Math.max(
+          error.retryAfterMs ?? 0,
+          backoffMs(failures, pipeline.common['errors.retry.delay.max.ms']),
+        );
+        logger.warn('connect.call.retried', { reason: error.message, delayMs });
+        events.running(traceOf(error, pipeline));
+        await unlessAborted(this.context.sleep(delayMs), stopping);
+        if (stopping.aborted) throw error;
+        signal.throwIfAborted();
+      }
+    }
+  }
+
+  async #release(cleanUp: () => unknown): Promise<void> {
+    try {
+      await unlessAborted(Promise.resolve(cleanUp()), AbortSignal.timeout(taskStopMsMax));
+    } catch (error) {
+      this.context.logger.warn('connect.task.cleanup.failed', { reason: messageOf(error) });
+    }
+  }
+}
+
+export function backoffMs(failures: number, delayMsMax: number): number {
+  return Math.min(delayMsMax, backoffMsMin * 2 ** Math.min(failures, 20));
+}
+
+/** Resolves with undefined when the signal aborts. A later rejection of `work` is ignored. */
+export function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result | undefined> {
+  return new Promise((resolve, reject) => {
+    const abandon = (): void => resolve(undefined);
+    if (signal.aborted) abandon();
+    signal.addEventListener('abort', abandon, { once: true });
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abandon));
+  });
+}
+
+/** The message of an error and of its causes, without secrets. */
+export function traceOf(thrown: unknown, pipeline: Pick<Pipeline, 'scrubber'> | undefined): string {
+  let trace = '';
+  let error = thrown;
+  for (let depth = 0; depth < 5 && error !== undefined; depth += 1) {
+    // A connection to a host with several addresses fails with an error without a message.
+    const message =
+      isError(error) && 'errors' in error && error.message === '' ? String(error.errors) : messageOf(error);
+    if (!trace.includes(message)) trace += trace === '' ? message : ` Cause: ${message}`;
+    error = isError(error) ? error.cause : undefined;
+  }
+  return (pipeline?.scrubber.text(trace) ?? trace).slice(0, traceCharsMax);
+}
+
+/** The literal code of an error, such as `CONNECT_DATA` or `producerFenced`. */
+export function codeOf(thrown: unknown): string {
+  return isError(thrown) && 'code' in thrown ? String(thrown.code) : '';
+}

@@ -1,0 +1,45 @@
+/** Creates the topics that tasks write, and names those that belong to a connector. */
+import type { Admin } from '@ottla/admin';
+import { murmur2 } from '@ottla/base';
+import { OttlaClientError } from '@ottla/client-core';
+import { ConnectConfigError, type RawConfig } from '@ottla/connect';
+import type { Pipeline } from '../config/pipeline.ts';
+import { deadLetterBytesMax } from '../limits.ts';
+
+/** `settings` has `partitions`, `replication.factor` and topic configs. An existing topic stays as it is. */
+export async function ensureTopic(admin: Admin, name: string, settings: RawConfig): Promise<void> {
+  const { partitions = '-1', 'replication.factor': replicas = '-1', ...configs } = settings;
+  const counts = {
+    ...(partitions === '-1' ? {} : { partitions: Number(partitions) }),
+    ...(replicas === '-1' ? {} : { replicationFactor: Number(replicas) }),
+  };
+  try {
+    await admin.createTopics([{ name, configs, ...counts }]);
+  } catch (error) {
+    const refusal = error instanceof OttlaClientError ? (error.kafkaError ?? '') : '';
+    // A user who may not create topics may still write to existing ones.
+    if (/ALREADY_EXISTS$|AUTHORIZATION_FAILED$/.test(refusal)) return;
+    throw refusal.startsWith('INVALID_')
+      ? new ConnectConfigError(`The topic ${name} cannot be created.`, { cause: error })
+      : error;
+  }
+}
+
+/** A dead letter is larger than its record, which may have failed because of its size. */
+export async function ensureDeadLetterTopic(admin: Admin, name: string, { common }: Pipeline): Promise<void> {
+  await ensureTopic(admin, name, {
+    'replication.factor': String(common['errors.deadletterqueue.topic.replication.factor']),
+    'max.message.bytes': String(deadLetterBytesMax),
+  });
+}
+
+/** The compacted topic with the positions of a source. */
+export function positionsTopicOf(group: string, connector: string): string {
+  const plain = connector.replace(/[^a-zA-Z\d-]/g, '-').slice(0, 150);
+  const hash = plain === connector ? '' : `.${(murmur2(Buffer.from(connector)) >>> 0).toString(16)}`;
+  return `${group}-offsets.${plain}${hash}`;
+}
+
+export function consumerGroupOf(group: string, { name, common }: Pipeline): string {
+  return (common['consumer.override.group.id'] ?? '') || `${group}-${name}`;
+}

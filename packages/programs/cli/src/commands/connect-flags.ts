@@ -1,0 +1,134 @@
+/** The flags of the commands that run connectors: what a config may reach, and which plug-ins exist. */
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { messageOf } from '@ottla/base';
+import type { ConnectOptions } from '@ottla/connect-worker';
+import { type Command, Option } from 'commander';
+import { homePath } from '../input/home-path.ts';
+import { word } from '../input/typed-values.ts';
+import { UsageError } from '../usage-error.ts';
+import { clientCommand, clientOptionsOf, repeated } from './client-options.ts';
+import { type RegistryFlags, withRegistryFlag } from './registry-flags.ts';
+
+export interface ConnectFlags extends RegistryFlags {
+  readonly group: string;
+  readonly plugin: readonly string[];
+  readonly allowDir: readonly string[];
+  readonly secretsDir: readonly string[];
+  readonly allowEnv: readonly string[];
+  readonly default: readonly string[];
+  readonly logLevel: 'debug' | 'info' | 'warn' | 'error';
+}
+
+type Plugins = NonNullable<ConnectOptions['plugins']>;
+
+export function withConnectFlags(command: Command): Command {
+  const ownDirectories = command.name() === 'worker' ? '' : ', beside the current one and that of the file';
+  const variables = command.name() === 'worker' ? 'CONNECT_*' : 'all but OTTLA_*';
+  return withRegistryFlag(clientCommand(command))
+    .addOption(
+      new Option('--group <name>', 'workers of one group share connectors and positions')
+        .default('connect')
+        .env('OTTLA_CONNECT_GROUP'),
+    )
+    .option('--plugin <module>', 'an npm package or a file with connectors or transforms; repeatable', repeated, [])
+    .option('--allow-dir <directory>', `where connectors may read and write${ownDirectories}; repeatable`, repeated, [])
+    .option('--secrets-dir <directory>', `where \${file:PATH} may read${ownDirectories}; repeatable`, repeated, [])
+    .option(
+      '--allow-env <name>',
+      `a variable, or PREFIX*, that \${env:NAME} may read; repeatable (default: ${variables})`,
+      repeated,
+      [],
+    )
+    .option(
+      '--default <key=value>',
+      'a setting for connectors that lack it, such as value.converter=avro; repeatable',
+      repeated,
+      [],
+    )
+    .addOption(
+      new Option('--log-level <level>', 'debug, info, warn or error')
+        .default('info')
+        .argParser(word(['debug', 'info', 'warn', 'error'])),
+    );
+}
+
+/** With `files`, the configs are the user's own, so they may reach more than those that a worker gets from the network. */
+export async function connectOptionsOf(flags: ConnectFlags, files?: readonly string[]): Promise<ConnectOptions> {
+  const { createConnectLogger } = await import('@ottla/connect-worker');
+  const own = files === undefined ? [] : [...new Set([process.cwd(), ...files.map((file) => dirname(resolve(file)))])];
+  const directories = (flag: string, given: readonly string[]): string[] =>
+    given.map((text) => {
+      const path = resolve(homePath(flag, text));
+      if (!existsSync(path)) throw new UsageError(`${flag}: ${path} does not exist`);
+      return path;
+    });
+  const patterns =
+    flags.allowEnv.length > 0
+      ? flags.allowEnv.flatMap((text) => text.split(','))
+      : [files === undefined ? 'CONNECT_*' : '*'];
+  // The login of this process is available only by its exact name.
+  const isAllowed = (name: string): boolean =>
+    patterns.some(
+      (one) => one === name || (one.endsWith('*') && name.startsWith(one.slice(0, -1)) && !name.startsWith('OTTLA_')),
+    );
+  const defaults = flags.default.map((text): [string, string] => {
+    const [, key, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+    if (key === undefined || value === undefined) throw new UsageError('--default must be key=value');
+    return [key.trim(), value];
+  });
+  return {
+    client: clientOptionsOf(flags),
+    group: flags.group,
+    plugins: (await Promise.all(flags.plugin.map(loadPlugins))).flat(),
+    directories: [...own, ...directories('--allow-dir', flags.allowDir)],
+    secretDirectories: [...own, ...directories('--secrets-dir', flags.secretsDir)],
+    variables: Object.fromEntries(Object.entries(process.env).filter(([name]) => isAllowed(name))),
+    defaults: Object.fromEntries(defaults),
+    registryUrl: flags.registryUrl ?? registryBeside(flags.bootstrapServer),
+    logger: createConnectLogger({ level: flags.logLevel, pretty: flags.json !== true, destination: 'stderr' }),
+  };
+}
+
+export async function readConnectors(files: readonly string[]): Promise<Readonly<Record<string, string>>[]> {
+  const { readConnectorFile } = await import('@ottla/connect-worker');
+  return (await Promise.all(files.map((file) => readConnectorFile(homePath('the file', file))))).flat();
+}
+
+/** Beside another gRPC port, 9095 may belong to another cluster. */
+function registryBeside(servers: string): string | undefined {
+  const hosts = servers.split(',').map((server) => server.trim().replace(/:9093$/, ''));
+  return hosts.some((host) => /:\d+$/.test(host)) ? undefined : hosts.map((host) => `${host}:9095`).join();
+}
+
+async function loadPlugins(name: string): Promise<Plugins> {
+  const module = (await import(locationOf(name)).catch((cause: unknown) => {
+    throw new UsageError(`--plugin ${name} cannot be loaded: ${messageOf(cause)}`);
+  })) as { readonly plugins?: unknown; readonly default?: { readonly plugins?: unknown } };
+  const plugins = [module.plugins ?? module.default?.plugins ?? module.default].flat() as (
+    | Partial<Plugins[number]>
+    | undefined
+  )[];
+  if (
+    plugins.every(
+      (one) => typeof one?.kind === 'string' && typeof one.name === 'string' && typeof one.settings === 'object',
+    )
+  )
+    return plugins as Plugins;
+  throw new UsageError(
+    `--plugin ${name} must export the result of defineSource, defineSink or the like as its default, or a list as "plugins"`,
+  );
+}
+
+/** A file, a package of the current directory, or else a package beside Ottla. */
+function locationOf(name: string): string {
+  const isPath = /^[.~]/.test(name) || (/\.[cm]?[jt]s$/.test(name) && existsSync(name));
+  const wanted = isPath ? resolve(homePath('--plugin', name)) : name;
+  try {
+    return pathToFileURL(createRequire(resolve('index.js')).resolve(wanted)).href;
+  } catch {
+    return wanted;
+  }
+}

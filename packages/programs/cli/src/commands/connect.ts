@@ -1,0 +1,160 @@
+/** `ottla connect run`, `check` and `worker`. Connect is loaded only when one of them runs. */
+import { readFile } from 'node:fs/promises';
+import type { ConnectOptions } from '@ottla/connect-worker';
+import { type Command, Option } from 'commander';
+import { pathOption } from '../input/home-path.ts';
+import { explainNamedFile } from '../input/input-file.ts';
+import { duration, wholeNumber } from '../input/typed-values.ts';
+import { notice, printJson, printLines, progressOutput } from '../output/print.ts';
+import { startProgress } from '../output/progress.ts';
+import { UsageError } from '../usage-error.ts';
+import { counted, repeated, say } from './client-options.ts';
+import { type ConnectFlags, connectOptionsOf, readConnectors, withConnectFlags } from './connect-flags.ts';
+import { addConnectRestCommands } from './connect-rest.ts';
+
+interface WorkerFlags extends ConnectFlags {
+  readonly host: string;
+  readonly port: number;
+  readonly allowHost: readonly string[];
+  readonly allowAnonymous?: boolean;
+  readonly httpsCertFile?: string;
+  readonly httpsKeyFile?: string;
+  readonly sessionTimeout?: number;
+}
+
+/** Milliseconds between two lines of progress, if the output is no terminal. */
+const progressLineMs = 10_000;
+
+/** Adds the commands. */
+export function addConnectCommands(program: Command): void {
+  const connect = program
+    .command('connect')
+    .description('move data between topics and databases, files or object stores');
+  withConnectFlags(connect.command('run <file...>'))
+    .description('run the connectors of YAML, JSON or .properties files until Ctrl-C')
+    .option('--reset-offsets', 'forget how far they have come, and begin again')
+    .action(run);
+  withConnectFlags(connect.command('check <file...>'))
+    .description('test the settings, the connection and the server of connectors, and change nothing')
+    .action(check);
+  const option = (flags: string, description: string): Option => {
+    const made = new Option(flags, description);
+    return made.required ? made.env(`OTTLA_CONNECT_${made.name().toUpperCase().replaceAll('-', '_')}`) : made;
+  };
+  withConnectFlags(connect.command('worker'))
+    .description('share connectors with the other workers of the group, and serve the REST API of Kafka Connect')
+    .addOption(option('--host <address>', 'where the REST API listens').default('127.0.0.1'))
+    .addOption(option('--port <number>', 'its port').default(8083).argParser(wholeNumber(0)))
+    .addOption(option('--https-cert-file <file>', 'its certificate, in PEM').argParser(pathOption('--https-cert-file')))
+    .addOption(
+      option('--https-key-file <file>', 'its key, if that is a file of its own').argParser(
+        pathOption('--https-key-file'),
+      ),
+    )
+    .option(
+      '--allow-host <name>',
+      'a further name of the worker, if the cluster has no logins; repeatable',
+      repeated,
+      [],
+    )
+    .option('--allow-anonymous', 'serve the API beyond loopback although the cluster has no logins')
+    .addOption(
+      option('--session-timeout <duration>', 'the tasks of a silent worker then go to others (default: 10s)').argParser(
+        duration(1_000, 1),
+      ),
+    )
+    .action(work);
+  addConnectRestCommands(connect);
+}
+
+async function run(files: readonly string[], flags: ConnectFlags & { readonly resetOffsets?: boolean }): Promise<void> {
+  const configs = await readConnectors(files);
+  const { runConnectors } = await import('@ottla/connect-worker');
+  const options = await connectOptionsOf(flags, files);
+  const label = configs.map((config) => config['name']).join(', ');
+  const output = progressOutput();
+  const progress = startProgress(label, output, () => performance.now());
+  const total = { records: 0, bytes: 0, skipped: 0 };
+  let shown = 0;
+  const timer = setInterval(() => {
+    if (!output.isTerminal && total.records > shown) progress.finish();
+    shown = total.records;
+  }, progressLineMs).unref();
+  const moved = (records: number, bytes: number, skipped: number): void => {
+    total.records += records;
+    total.bytes += bytes;
+    total.skipped += skipped;
+    progress.add(records, bytes);
+  };
+  try {
+    await untilSignal((signal) =>
+      runConnectors(configs, { ...options, signal, moved, resetOffsets: flags.resetOffsets }),
+    );
+    if (total.records === 0) progress.finish();
+  } finally {
+    clearInterval(timer);
+    if (total.records > 0) progress.finish();
+    if (total.skipped > 0) notice(`skipped ${counted(total.skipped, 'bad record')}`);
+  }
+  if (flags.json === true) printJson(total);
+}
+
+async function check(files: readonly string[], flags: ConnectFlags): Promise<void> {
+  const configs = await readConnectors(files);
+  const { checkConnector } = await import('@ottla/connect-worker');
+  const options: ConnectOptions = await connectOptionsOf(flags, files);
+  const results = [];
+  for (const config of configs)
+    results.push({ name: config['name'] ?? '', findings: await checkConnector(config, options) });
+  if (flags.json === true) printJson(results);
+  else
+    for (const { name, findings } of results)
+      printLines(name, ...findings.flatMap(({ level, message }) => `  ${level.padEnd(8)}${message}`.split('\n')));
+  if (results.some(({ findings }) => findings.some(({ level }) => level === 'error'))) process.exitCode = 1;
+  exitSoon();
+}
+
+async function work(flags: WorkerFlags): Promise<void> {
+  const { host, port, allowHost: allowedHosts, allowAnonymous, httpsCertFile, httpsKeyFile = httpsCertFile } = flags;
+  if (port > 65_535) throw new UsageError(`--port is ${port}; it must be at most 65535`);
+  if (httpsCertFile === undefined && httpsKeyFile !== undefined)
+    throw new UsageError('--https-key-file needs --https-cert-file');
+  const read = (path = ''): Promise<Buffer> => readFile(path).catch(explainNamedFile('read', path));
+  const https =
+    httpsCertFile === undefined ? undefined : { cert: await read(httpsCertFile), key: await read(httpsKeyFile) };
+  const { startWorker } = await import('@ottla/connect-worker');
+  const options = { ...(await connectOptionsOf(flags)), host, port, https, allowedHosts, allowAnonymous };
+  await untilSignal(async (signal) => {
+    const worker = await startWorker({ ...options, signal, sessionTimeoutMs: flags.sessionTimeout }).catch(
+      (error: unknown) => {
+        if (!signal.aborted) throw error;
+      },
+    );
+    if (worker === undefined) return;
+    say(flags, `the worker has joined the group ${flags.group}; its REST API is at ${worker.url}`, { url: worker.url });
+    if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    await worker.close();
+  });
+}
+
+/** The first signal stops in good order, and the second at once. */
+async function untilSignal(task: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  const stopping = new AbortController();
+  const stop = (): void => {
+    if (stopping.signal.aborted) process.exit(130);
+    stopping.abort();
+  };
+  const signals = ['SIGINT', 'SIGTERM'] as const;
+  for (const signal of signals) process.on(signal, stop);
+  try {
+    await task(stopping.signal);
+  } finally {
+    for (const signal of signals) process.off(signal, stop);
+    exitSoon();
+  }
+}
+
+/** A connection that a driver has left open would keep the process running. */
+function exitSoon(): void {
+  setTimeout(() => process.exit(), 1_000).unref();
+}
