@@ -53,6 +53,7 @@ const wiring = [
   'packages/programs/simulator/src/main.ts',
   'packages/foundation/platform-virtual/src/turn.ts',
   'packages/foundation/testing/src/seeds/seed-source.ts',
+  'packages/connect/connectors/src/{files/disk,s3/formats}.ts',
   'packages/*/*/src/main.ts',
 ];
 

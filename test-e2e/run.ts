@@ -15,6 +15,7 @@ import { runBigLog } from './suites/big-log.ts';
 import { runChaos } from './suites/chaos.ts';
 import { matrixFlags, runFullMatrix, runNodeMatrix } from './suites/clients.ts';
 import { runCluster } from './suites/cluster.ts';
+import { runConnectS3 } from './suites/connect-s3.ts';
 import { runFaults } from './suites/faults.ts';
 import { runFlink } from './suites/flink.ts';
 import { runFrozen } from './suites/frozen.ts';
@@ -100,6 +101,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'postgres-offsets': () => onNode(runPostgresOffsets),
   'kafka-streams': runKafkaStreams,
   'kafka-connect': runKafkaConnect,
+  'connect-s3': () => runConnectS3(process.env['OTTLA_E2E_S3_CASE'] ?? ''),
   flink: runFlink,
   'stream-operators': () => runStreamOperators(Number(process.env['OTTLA_E2E_STREAM_INPUTS'] ?? 200)),
   'stream-crashes': () => runStreamCrashes(Number(process.env['OTTLA_E2E_STREAM_ROUNDS'] ?? 2)),

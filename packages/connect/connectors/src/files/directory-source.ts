@@ -1,0 +1,165 @@
+/**
+ * Reads the files of a directory, one after another. The last position of a file says that it is finished. The file is
+ * moved after that position is committed, and the position is deleted after the file is gone.
+ */
+import { basename, dirname, join } from 'node:path';
+import { messageOf } from '@ottla/base';
+import {
+  type ConfigOf,
+  ConnectConfigError,
+  type JsonObject,
+  type SourceBatch,
+  type SourceContext,
+  type SourcePosition,
+  type SourceTask,
+} from '@ottla/connect';
+import { type FileState, moveFile, namesIn, type OpenFile, openFile, removeFile, stateOf } from './disk.ts';
+import { FileReader } from './file-reader.ts';
+import type { directorySettings } from './settings.ts';
+
+type Config = ConfigOf<typeof directorySettings>;
+
+/** Hidden files, the lock files of Office, and unfinished downloads. */
+const temporaryNames = /^(\.|~\$)|(~|\.(tmp|part|partial|filepart|crdownload|swp))$/i;
+
+export class DirectorySourceTask implements SourceTask {
+  readonly #config: Config;
+  readonly #context: SourceContext;
+  readonly #pattern: RegExp | undefined;
+  readonly #policy: 'NONE' | 'MOVE' | 'DELETE';
+  /** The latest offset of each path. That of a finished file has its `size` and `modified`, and perhaps `failed`. */
+  readonly #offsets = new Map<string, JsonObject>();
+  /** Finished files whose last batch is not committed yet. */
+  readonly #uncommitted = new Set<string>();
+  readonly #refusedLinks = new Set<string>();
+  /** The paths that this pass over the directory has not looked at, last first. */
+  #waiting: string[] = [];
+  #current: { readonly path: string; readonly file: OpenFile; reader?: FileReader } | undefined;
+
+  constructor(config: Config, context: SourceContext) {
+    this.#config = config;
+    this.#context = context;
+    const pattern = config['input.file.pattern'] ?? '';
+    this.#pattern = pattern === '' ? undefined : new RegExp(`^(?:${pattern})$`);
+    this.#policy = config['cleanup.policy'] ?? (config['finished.path'] === undefined ? 'NONE' : 'MOVE');
+    for (const { partition, offset } of context.positions) {
+      const path = partition['filename'];
+      if (typeof path === 'string' && offset !== null && dirname(path) === config['input.path'])
+        this.#offsets.set(path, offset);
+    }
+  }
+
+  async poll(): Promise<SourceBatch> {
+    if (this.#current === undefined && this.#waiting.length === 0) {
+      const positions = await this.#list();
+      if (positions.length > 0) return { records: [], positions };
+    }
+    this.#current ??= await this.#openNext();
+    if (this.#current === undefined) {
+      await this.#context.sleep(this.#config['empty.poll.wait.ms']);
+      return { records: [] };
+    }
+    if (this.#context.signal.aborted) return this.stop().then(() => ({ records: [] }));
+    const current = this.#current;
+    const { path, file } = current;
+    current.reader ??= new FileReader({ file, path, offset: this.#offsets.get(path) }, this.#config, this.#context);
+    const { reader } = current;
+    const state = await file.state();
+    try {
+      const before = reader.offset;
+      const isComplete = this.#isOldEnough(state);
+      const records = await reader.read(isComplete ? 'complete' : 'growing');
+      if (isComplete && (reader.offset === before || reader.offset.position >= state.size))
+        return { records, ...(await this.#finish(path, { ...reader.offset, failed: false }, state)) };
+      if (!isComplete) await this.stop();
+      return { records, positions: [this.#advance(path, { ...reader.offset, modified: null })] };
+    } catch (error) {
+      // A disk that fails is no error of the file.
+      if (this.#config['halt.on.error'] || (error as { code?: unknown }).code !== 'CONNECT_DATA') throw error;
+      this.#context.logger.error('file.skipped', { file: path, reason: messageOf(error) });
+      return { records: [], ...(await this.#finish(path, { ...reader.offset, failed: true }, state)) };
+    }
+  }
+
+  async stop(): Promise<void> {
+    const current = this.#current;
+    this.#current = undefined;
+    await current?.file.close();
+  }
+
+  /** Begins a pass, and returns the deletions of the positions of files that are gone. */
+  async #list(): Promise<SourcePosition[]> {
+    const directory = this.#config['input.path'];
+    const paths = new Set((await namesIn(directory, this.#context)).map((name) => join(directory, name)));
+    const matches = (name: string): boolean => this.#pattern?.test(name) ?? !temporaryNames.test(name);
+    this.#waiting = [...paths].filter((path) => matches(basename(path))).reverse();
+    for (const path of this.#refusedLinks) if (!paths.has(path)) this.#refusedLinks.delete(path);
+    const gone = [...this.#offsets.keys()].filter((path) => !paths.has(path) && !this.#uncommitted.has(path));
+    for (const path of gone) this.#offsets.delete(path);
+    return gone.map((filename) => ({ partition: { filename }, offset: null }));
+  }
+
+  async #openNext(): Promise<{ path: string; file: OpenFile } | undefined> {
+    for (let path = this.#waiting.pop(); path !== undefined; path = this.#waiting.pop()) {
+      const state = this.#uncommitted.has(path) ? undefined : await this.#stateOf(path);
+      if (state === undefined || !state.isFile()) continue;
+      const offset = this.#offsets.get(path);
+      if (offset !== undefined && isFinished(offset, state)) await this.#cleanUp(path, offset);
+      else if (this.#isOldEnough(state)) {
+        // A file of the same name and size may have arrived after the finished one was moved.
+        const isNew = this.#policy !== 'NONE' && typeof offset?.['modified'] === 'number' && offset['failed'] !== true;
+        if (isNew && state.size === offset['size']) this.#offsets.delete(path);
+        return { path, file: await openFile(path, 'read', this.#context) };
+      }
+    }
+    return undefined;
+  }
+
+  async #stateOf(path: string): Promise<FileState | undefined> {
+    try {
+      return await stateOf(path, this.#context);
+    } catch (error) {
+      if (!(error instanceof ConnectConfigError)) throw error;
+      if (!this.#refusedLinks.has(path)) this.#context.logger.warn('file.skipped', { reason: error.message });
+      this.#refusedLinks.add(path);
+      return undefined;
+    }
+  }
+
+  /** A time in the future comes from the clock of another machine, and says nothing. */
+  #isOldEnough({ mtimeMs }: FileState): boolean {
+    return Math.abs(this.#context.clock.wallMs() - mtimeMs) >= this.#config['file.minimum.age.ms'];
+  }
+
+  #advance(filename: string, offset: JsonObject): SourcePosition {
+    this.#offsets.set(filename, offset);
+    return { partition: { filename }, offset };
+  }
+
+  async #finish(path: string, end: JsonObject, state: FileState): Promise<Omit<SourceBatch, 'records'>> {
+    await this.stop();
+    const offset = { ...end, size: state.size, modified: state.mtimeMs };
+    this.#uncommitted.add(path);
+    const committed = async (): Promise<void> => {
+      const now = await this.#stateOf(path);
+      // A file that has changed meanwhile has unread data.
+      if (now !== undefined && isFinished(offset, now)) await this.#cleanUp(path, offset);
+      this.#uncommitted.delete(path);
+    };
+    return { positions: [this.#advance(path, offset)], committed };
+  }
+
+  async #cleanUp(path: string, offset: JsonObject): Promise<void> {
+    const failed = offset['failed'] === true;
+    const directory = this.#config[failed ? 'error.path' : 'finished.path'];
+    if (directory !== undefined && (failed || this.#policy === 'MOVE')) await moveFile(path, directory, this.#context);
+    else if (!failed && this.#policy === 'DELETE') await removeFile(path, this.#context);
+    else return;
+    // The next file of this name is a new one, even if it is an exact copy.
+    this.#offsets.set(path, { position: 0 });
+  }
+}
+
+function isFinished(offset: JsonObject, { size, mtimeMs }: FileState): boolean {
+  return offset['size'] === size && offset['modified'] === mtimeMs;
+}

@@ -1,0 +1,130 @@
+/** The settings of the connectors for files. */
+import type { ConfigOf, ConfigProblem } from '@ottla/connect';
+
+const formatSettings = {
+  format: {
+    type: 'enum',
+    allowed: ['auto', 'lines', 'json', 'csv'],
+    default: 'auto',
+    doc: '`json` is one JSON value per line. `auto` means CSV for `.csv` and `.tsv`, JSON for `.json`, `.jsonl` and `.ndjson`, and else lines.',
+  },
+  'csv.separator.char': {
+    type: 'string',
+    doc: 'The character between cells, its ASCII code, or `tab`. By default, a source detects it, and a sink writes commas (tabs in `.tsv`).',
+  },
+} as const;
+
+const parseSettings = {
+  topic: { type: 'string', required: true, doc: 'The topic that gets the records.' },
+  'file.charset': {
+    type: 'string',
+    default: 'utf-8',
+    aliases: ['csv.file.charset'],
+    doc: 'The encoding of files without a byte-order mark, for example `windows-1252`. UTF-16 is detected.',
+  },
+  'csv.first.row.as.header': {
+    type: 'boolean',
+    default: true,
+    doc: 'Whether a header names the fields. Otherwise they are `column1`, `column2` and so on. All values are text.',
+  },
+  'csv.skip.lines': {
+    type: 'int',
+    min: 0,
+    doc: 'The lines above the header. By default, empty rows and titles of one cell are skipped.',
+  },
+  'batch.size': { type: 'int', default: 2000, min: 1, doc: 'The most records in one batch.' },
+  'empty.poll.wait.ms': { type: 'duration', default: 250, min: 1, doc: 'The pause when there is nothing to read.' },
+} as const;
+
+const oneFileSettings = {
+  file: { type: 'path', required: true, doc: 'The file to read.' },
+  follow: { type: 'boolean', default: true, doc: 'Whether to wait for more data at the end of the file.' },
+} as const;
+
+const watchSettings = {
+  'input.path': { type: 'path', required: true, doc: 'The directory to watch, without its subdirectories.' },
+  'input.file.pattern': {
+    type: 'string',
+    doc: 'A regular expression for whole file names. By default, all files match except hidden and temporary ones.',
+  },
+  'file.minimum.age.ms': {
+    type: 'duration',
+    default: 2000,
+    min: 0,
+    doc: 'The time without a change after which a file counts as complete. A slower writer must rename its finished file into the directory.',
+  },
+  'cleanup.policy': {
+    type: 'enum',
+    allowed: ['NONE', 'MOVE', 'DELETE'],
+    doc: 'The fate of a file whose records are committed. Default: `MOVE` with `finished.path`, else `NONE`.',
+  },
+  'finished.path': { type: 'path', doc: 'The directory for finished files. A name that is taken gets a number.' },
+  'halt.on.error': {
+    type: 'boolean',
+    default: true,
+    doc: 'Whether a file with an error fails the task. Otherwise the rest of that file is skipped.',
+  },
+  'error.path': { type: 'path', doc: 'The directory for files that were skipped because of an error.' },
+} as const;
+
+const writeSettings = {
+  file: { type: 'path', required: true, doc: 'The file to append to. It is created with its directories.' },
+  'csv.columns': {
+    type: 'list',
+    doc: 'The fields to write. By default they are those of the header or of the first records, and a record with another field is rejected.',
+  },
+  'csv.protect.text': {
+    type: 'boolean',
+    default: true,
+    doc: 'Whether to put an apostrophe before text that a spreadsheet would run as a formula or change as a number, such as `=1+1` or `007`.',
+  },
+  'csv.byte.order.mark': {
+    type: 'boolean',
+    default: true,
+    doc: 'Whether a new file begins with the mark by which Excel recognises UTF-8.',
+  },
+} as const;
+
+const readSettings: typeof parseSettings & typeof formatSettings = { ...parseSettings, ...formatSettings };
+export const fileSettings: typeof oneFileSettings & typeof readSettings = { ...oneFileSettings, ...readSettings };
+export const directorySettings: typeof watchSettings & typeof readSettings = { ...watchSettings, ...readSettings };
+export const sinkSettings: typeof writeSettings & typeof formatSettings = { ...writeSettings, ...formatSettings };
+
+type FormatConfig = ConfigOf<typeof formatSettings>;
+export type ReadConfig = ConfigOf<typeof readSettings>;
+export type Format = 'lines' | 'json' | 'csv';
+
+export function formatOf({ format }: FormatConfig, path: string): Format {
+  if (format !== 'auto') return format;
+  if (/\.[ct]sv$/i.test(path)) return 'csv';
+  return /\.(jsonl?|ndjson)$/i.test(path) ? 'json' : 'lines';
+}
+
+export function separatorOf({ 'csv.separator.char': text = '' }: FormatConfig): string | undefined {
+  if (/^(tab|\\t)$/i.test(text)) return '\t';
+  if (/^\d+$/.test(text)) return String.fromCharCode(Number(text));
+  return text === '' ? undefined : text;
+}
+
+export function separatorProblems(config: FormatConfig): ConfigProblem[] {
+  const separator = separatorOf(config) ?? ',';
+  if (separator.length === 1 && separator < '\u0080' && !'"\r\n'.includes(separator)) return [];
+  const message = 'csv.separator.char must be one ASCII character other than a quote or a line break, or "tab".';
+  return [{ setting: 'csv.separator.char', message }];
+}
+
+export function readProblems(config: ReadConfig): ConfigProblem[] {
+  if (/^(utf-|windows-|iso-8859-|koi8-|macintosh)/.test(encodingOf(config))) return separatorProblems(config);
+  const message =
+    'file.charset must be UTF-8, UTF-16 or an encoding with one byte per character, such as windows-1252.';
+  return [{ setting: 'file.charset', message }, ...separatorProblems(config)];
+}
+
+/** The standard name of the configured encoding; empty if it is unknown. */
+export function encodingOf(config: ReadConfig): string {
+  try {
+    return new TextDecoder(config['file.charset']).encoding;
+  } catch {
+    return '';
+  }
+}

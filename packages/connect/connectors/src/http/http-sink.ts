@@ -1,0 +1,160 @@
+/** Sends batches one after another. The worker does the waiting: it repeats a `put` that threw a `RetriableError`. */
+import {
+  ConnectConfigError,
+  DataError,
+  RetriableError,
+  type SinkContext,
+  type SinkRecord,
+  type SinkTask,
+} from '@ottla/connect';
+import { httpSinkBackoffMsMax, httpSinkBodyBytesMax } from '../limits.ts';
+import { bytesOf, jsonOf } from '../value-text.ts';
+import { type Outcome, send } from './request.ts';
+import type { Config } from './settings.ts';
+
+interface Batch {
+  readonly url: string;
+  readonly isDelete: boolean;
+  readonly items: { readonly record: SinkRecord; readonly bytes: Buffer }[];
+  /** The failed attempts, and those of them that count for `max.retries`. */
+  failures: number;
+  counted: number;
+}
+
+/** These statuses concern every request, so they must not turn the whole topic into dead letters. */
+const adviceByStatus: Readonly<Record<number, string>> = {
+  401: 'Check the login.',
+  403: 'Check the login and its rights.',
+  404: 'Check http.api.url.',
+  405: 'Check request.method.',
+  407: 'Check the login of the proxy.',
+  415: 'Check request.body.format and the header Content-Type.',
+};
+
+export class HttpSinkTask implements SinkTask {
+  readonly batchRecordsMax: number;
+  readonly #config: Config;
+  readonly #context: SinkContext;
+  readonly #isJson: boolean;
+  /** A repeated `put` must not reject these records again. */
+  readonly #rejected = new WeakSet<SinkRecord>();
+  /** The batches of the current `put` that are not settled. */
+  #queue: Batch[] = [];
+  #current: readonly SinkRecord[] = [];
+
+  constructor(config: Config, context: SinkContext) {
+    this.#config = config;
+    this.#context = context;
+    this.#isJson = config['request.body.format'] === 'json';
+    this.batchRecordsMax = Math.max(config['batch.max.size'], 100);
+  }
+
+  async put(records: readonly SinkRecord[]): Promise<void> {
+    const isRepeat = records.length === this.#current.length && records.every((one, at) => one === this.#current[at]);
+    if (!isRepeat || this.#queue.length === 0) this.#queue = await this.#batchesOf(records);
+    this.#current = records;
+    for (let batch = this.#queue[0]; batch !== undefined; batch = this.#queue[0]) {
+      const parts = await this.#send(batch);
+      this.#queue.splice(0, 1, ...parts);
+    }
+  }
+
+  /** Returns the halves of a refused batch, and nothing for a settled one. */
+  async #send(batch: Batch): Promise<Batch[]> {
+    const { url, isDelete, items } = batch;
+    const request = isDelete
+      ? { method: 'DELETE', url }
+      : { method: this.#config['request.method'], url, body: this.#bodyOf(batch) };
+    const outcome = await send(request, this.#config, this.#context);
+    const { status, text } = outcome;
+    if (status !== undefined && ((status >= 200 && status < 300) || (isDelete && status === 404))) return [];
+    if (status === undefined || this.#isRetriable(status)) {
+      this.#throwIfAttemptsRemain(batch, outcome);
+      for (const { record } of items) await this.#reject(record, `${text}, also after max.retries repeats.`);
+      return [];
+    }
+    const concernsKey = status === 404 && this.#config['http.api.url'].includes('${key}');
+    const advice = status < 400 ? 'Set http.api.url to the target of the redirect.' : adviceByStatus[status];
+    if (advice !== undefined && !concernsKey) throw new ConnectConfigError(`${text}. ${advice}`);
+    if (items.length > 1) {
+      const half = Math.ceil(items.length / 2);
+      return [items.slice(0, half), items.slice(half)].map((part) => ({ ...batch, items: part }));
+    }
+    for (const { record } of items) await this.#reject(record, `${text}.`);
+    return [];
+  }
+
+  #throwIfAttemptsRemain(batch: Batch, { status, text, retryAfterMs = 0 }: Outcome): void {
+    const { 'retry.backoff.ms': firstMs, 'max.retries': retriesMax = Infinity } = this.#config;
+    const backoffMs = Math.max(firstMs, Math.min(firstMs * 2 ** batch.failures, httpSinkBackoffMsMax));
+    batch.failures += 1;
+    if (status !== 429) batch.counted += 1;
+    if (batch.counted <= retriesMax)
+      throw new RetriableError(`${text}.`, { retryAfterMs: Math.max(backoffMs, retryAfterMs) });
+  }
+
+  #isRetriable(status: number): boolean {
+    const contains = (range: string): boolean => {
+      const [first = '', last = first] = range.split('-');
+      return status >= Number(first) && (last === '' || status <= Number(last));
+    };
+    return status === 429 || this.#config['retry.on.status.codes'].some(contains);
+  }
+
+  async #batchesOf(records: readonly SinkRecord[]): Promise<Batch[]> {
+    const { 'batch.max.size': size, 'batch.json.as.array': asArray } = this.#config;
+    const itemsMax = this.#isJson && !asArray ? 1 : size;
+    const batches: Batch[] = [];
+    let bodyBytes = 0;
+    for (const record of records) {
+      const isDelete = record.value === null || record.value === undefined;
+      const url = isDelete && !(await this.#deletes(record)) ? undefined : await this.#urlOf(record);
+      if (url === undefined) continue;
+      const item = { record, bytes: bytesOf(this.#isJson ? jsonOf(record.value) : record.value) };
+      const last = batches.at(-1);
+      bodyBytes += item.bytes.length + 1;
+      const fits = last?.url === url && last.items.length < itemsMax && bodyBytes <= httpSinkBodyBytesMax;
+      if (fits && !isDelete && !last.isDelete) last.items.push(item);
+      else {
+        batches.push({ url, isDelete, items: [item], failures: 0, counted: 0 });
+        bodyBytes = item.bytes.length + 1;
+      }
+    }
+    return batches;
+  }
+
+  async #deletes(tombstone: SinkRecord): Promise<boolean> {
+    const behavior = this.#config['behavior.on.null.values'];
+    if (behavior === 'log') this.#context.logger.info('http.tombstone.skipped', { ...tombstone.origin });
+    if (behavior === 'fail') await this.#reject(tombstone, 'The value is null. Set behavior.on.null.values.');
+    return behavior === 'delete';
+  }
+
+  /** Rejects a record whose key would lead to another path. */
+  async #urlOf(record: SinkRecord): Promise<string | undefined> {
+    const template = this.#config['http.api.url'];
+    const key = template.includes('${key}') ? bytesOf(record.key ?? '').toString() : 'unused';
+    if (!/^\.{0,2}$/.test(key))
+      return template.replace(/\$\{(topic|key)\}/g, (_, name) =>
+        encodeURIComponent(name === 'key' ? key : record.topic),
+      );
+    await this.#reject(record, 'The key is missing or only dots, so it cannot be a part of http.api.url.');
+    return undefined;
+  }
+
+  #bodyOf({ items }: Batch): Buffer {
+    const { 'batch.prefix': prefix, 'batch.suffix': suffix, 'batch.separator': between } = this.#config;
+    const [open, close] = this.#isJson && this.#config['batch.json.as.array'] ? ['[', ']'] : ['', ''];
+    const separator = Buffer.from(this.#isJson ? ',' : between);
+    const parts = items.flatMap(({ bytes }) => [separator, bytes]).slice(1);
+    return Buffer.concat([Buffer.from(prefix + open), ...parts, Buffer.from(close + suffix)]);
+  }
+
+  async #reject(record: SinkRecord, reason: string): Promise<void> {
+    if (this.#rejected.has(record)) return;
+    const behavior = this.#config['behavior.on.error'];
+    if (behavior === 'fail') await this.#context.reject(record, new DataError(reason));
+    if (behavior === 'log') this.#context.logger.warn('http.record.skipped', { ...record.origin, reason });
+    this.#rejected.add(record);
+  }
+}

@@ -1,0 +1,87 @@
+/** One HTTP request, bounded in time and in the size of its response. It follows no redirect. */
+import { isError, messageOf, printable } from '@ottla/base';
+import type { Finding, PluginContext } from '@ottla/connect';
+import { httpSinkResponseBytesMax, retryAfterMsMax } from '../limits.ts';
+import { type Config, headerLinesOf } from './settings.ts';
+
+export interface Outcome {
+  /** Undefined if there was no response. */
+  readonly status: number | undefined;
+  /** A sentence without its full stop. It has only the origin of the URL, because the rest may be a secret. */
+  readonly text: string;
+  readonly retryAfterMs?: number | undefined;
+}
+
+interface Request {
+  readonly method: string;
+  readonly url: string;
+  readonly body?: Buffer | undefined;
+}
+
+export async function send({ method, url, body }: Request, config: Config, context: PluginContext): Promise<Outcome> {
+  const { origin } = new URL(url);
+  const timeoutMs = config['http.request.timeout.ms'];
+  const abort = new AbortController();
+  const stop = (): void => abort.abort();
+  const timer = context.timers.after(timeoutMs, stop);
+  context.signal.addEventListener('abort', stop);
+  try {
+    context.signal.throwIfAborted();
+    const options = { method, headers: headersOf(config), body: body ?? null, signal: abort.signal };
+    const response = await fetch(url, { ...options, redirect: 'manual' });
+    const excerpt = await excerptOf(response);
+    const text = `${origin} responded with status ${response.status}${excerpt === '' ? '' : ` (${excerpt})`}`;
+    return { status: response.status, text, retryAfterMs: retryAfterOf(response.headers, context.clock.wallMs()) };
+  } catch (error) {
+    context.signal.throwIfAborted();
+    if (abort.signal.aborted) return { status: undefined, text: `${origin} did not respond within ${timeoutMs} ms` };
+    const cause = isError(error) ? (error.cause ?? error) : error;
+    return { status: undefined, text: `${origin} is not reachable (${messageOf(cause) || 'no connection'})` };
+  } finally {
+    timer.cancel();
+    context.signal.removeEventListener('abort', stop);
+  }
+}
+
+/** Any response counts, because only a real record could test the rest. */
+export async function checkServer(config: Config, context: PluginContext): Promise<Finding[]> {
+  const url = new URL(config['http.api.url']).origin;
+  const { status, text } = await send({ method: 'HEAD', url }, config, context);
+  if (status === undefined) return [{ level: 'error', message: `${text}. Check http.api.url.` }];
+  return [{ level: 'ok', message: `${url} is reachable. The path and the login are tested by the first record.` }];
+}
+
+function headersOf(config: Config): Headers {
+  const type = config['request.body.format'] === 'json' ? 'application/json' : 'text/plain; charset=utf-8';
+  const headers = new Headers({ 'content-type': type });
+  const { 'connection.user': user = '', 'connection.password': password = '', 'bearer.token': token } = config;
+  const login = config['auth.type'] ?? (token !== undefined ? 'BEARER' : user !== '' ? 'BASIC' : 'NONE');
+  if (login === 'BASIC') headers.set('authorization', `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`);
+  if (login === 'BEARER') headers.set('authorization', `Bearer ${token?.trim() ?? ''}`);
+  for (const line of headerLinesOf(config))
+    headers.set(line.slice(0, line.indexOf(':')).trim(), line.slice(line.indexOf(':') + 1));
+  return headers;
+}
+
+/** Reads the body so that the connection can be used again. A response to a failed login may quote the secret. */
+async function excerptOf({ body, status }: Response): Promise<string> {
+  let [text, length] = ['', 0];
+  try {
+    for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
+      if (length === 0) text = Buffer.from(chunk).toString('utf8', 0, 200);
+      length += chunk.length;
+      if (length > httpSinkResponseBytesMax) break;
+    }
+  } catch {
+    // The status decides, also if the body breaks off.
+  }
+  return status === 401 || status === 403 ? '' : printable(text.trim());
+}
+
+/** Seconds or a date. A date is compared with the server's own clock, if the response has it. */
+function retryAfterOf(headers: Headers, nowMs: number): number | undefined {
+  const text = headers.get('retry-after') ?? '';
+  const serverMs = Date.parse(headers.get('date') ?? '') || nowMs;
+  const delayMs = /^\d+(\.\d+)?$/.test(text) ? Number(text) * 1000 : Date.parse(text) - serverMs;
+  return Number.isNaN(delayMs) ? undefined : Math.min(Math.max(delayMs, 0), retryAfterMsMax);
+}

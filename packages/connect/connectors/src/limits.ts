@@ -1,0 +1,28 @@
+/** The limits of the connectors for files, S3 and HTTP. */
+
+/** The longest line or CSV row that a file source reads. A longer one is an error of the file. */
+export const fileRecordBytesMax: number = 8 * 1024 * 1024;
+
+/** The bytes of one read from a file. A longer record makes larger reads. */
+export const fileReadBytes: number = 256 * 1024;
+
+/** The rows at the start of a CSV file that decide its separator and its header. */
+export const csvSampleRowsMax = 20;
+
+/** The objects that one task of the S3 sink uploads at once. Other partitions wait. */
+export const s3UploadsMax = 8;
+
+/** The time without progress in a request to S3. The request is then repeated. */
+export const s3SilenceMsMax = 60_000;
+
+/** The body of one request of the HTTP sink. A batch ends before it; a larger record is sent alone. */
+export const httpSinkBodyBytesMax: number = 1024 * 1024;
+
+/** The bytes of a response that the HTTP sink reads. It then closes the connection. */
+export const httpSinkResponseBytesMax: number = 64 * 1024;
+
+/** The longest pause that a `Retry-After` header can cause. Longer ones are cut to this. */
+export const retryAfterMsMax = 3_600_000;
+
+/** The longest pause of the HTTP sink between attempts without `Retry-After`. The pause stops doubling here. */
+export const httpSinkBackoffMsMax = 30_000;

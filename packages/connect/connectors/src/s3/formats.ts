@@ -1,0 +1,26 @@
+/** Chooses the format of objects, and writes JSON lines. */
+import { promisify } from 'node:util';
+import { gzip, gzipSync } from 'node:zlib';
+import { jsonOf } from '../value-text.ts';
+import type { Format } from './format.ts';
+import { type Config, shortName } from './settings.ts';
+
+export async function formatOf(config: Config): Promise<Format> {
+  if (shortName(config['format.class']) === 'parquet')
+    return (await import('./parquet.ts')).parquetFormat(config['parquet.codec'], gzipSync);
+  const isCompressed = config['s3.compression.type'] === 'gzip';
+  return {
+    extension: isCompressed ? '.json.gz' : '.json',
+    contentType: isCompressed ? 'application/gzip' : 'application/x-ndjson',
+    shapeOf: () => '',
+    rowOf: ({ value }) => {
+      const row = jsonOf(value);
+      // Measuring also joins the pieces of the string, which would take several times the memory.
+      return { row, bytes: Buffer.byteLength(row) };
+    },
+    encode: async (rows) => {
+      const bytes = Buffer.from([...rows, ''].join('\n'));
+      return isCompressed ? promisify(gzip)(bytes) : bytes;
+    },
+  };
+}

@@ -1,0 +1,114 @@
+/** The settings of the S3 sink. */
+import type { ConfigOf, ConfigProblem } from '@ottla/connect';
+
+export const settings = {
+  's3.bucket.name': { type: 'string', required: true, doc: 'The bucket, which must exist.' },
+  's3.region': { type: 'string', default: 'us-east-1', doc: 'The region of the bucket.' },
+  'store.url': { type: 'string', doc: 'The URL of a store other than AWS. It requires the two keys.' },
+  'aws.access.key.id': { type: 'string', doc: "The access key. Default: the worker's role or variables of AWS." },
+  'aws.secret.access.key': { type: 'password', doc: 'The secret of the access key.' },
+  's3.path.style.access.enabled': {
+    type: 'boolean',
+    doc: 'Whether the bucket is in the path of URLs, and not in the host. Default: true with `store.url`.',
+  },
+  's3.ssea.name': { type: 'enum', allowed: ['AES256', 'aws:kms'], doc: 'The encryption by the store.' },
+  's3.sse.kms.key.id': { type: 'string', doc: 'The key for `aws:kms`.' },
+  's3.acl.canned': {
+    type: 'enum',
+    allowed: ['private', 'public-read', 'authenticated-read', 'bucket-owner-read', 'bucket-owner-full-control'],
+    doc: 'The ACL of new objects.',
+  },
+  'topics.dir': {
+    type: 'string',
+    default: 'topics',
+    doc: 'The prefix of all objects. Each connector needs its own: offsets that are stored under it are not written again.',
+  },
+  'format.class': {
+    type: 'string',
+    default: 'json',
+    aliases: ['format'],
+    doc: "`json`, `parquet`, or Confluent's `JsonFormat` or `ParquetFormat`. Parquet needs values with a schema; another schema begins another object.",
+  },
+  's3.compression.type': { type: 'enum', allowed: ['none', 'gzip'], default: 'none', doc: 'The compression of JSON.' },
+  'parquet.codec': {
+    type: 'enum',
+    allowed: ['snappy', 'gzip', 'none', 'uncompressed'],
+    default: 'snappy',
+    doc: 'The compression of Parquet.',
+  },
+  'partitioner.class': {
+    type: 'string',
+    default: 'default',
+    aliases: ['partitioner'],
+    doc: "The directories below a topic. `default` is `partition=0`. `daily`, `hourly` and `TimeBased` use the record's timestamp. Confluent's class names work too.",
+  },
+  'path.format': {
+    type: 'string',
+    doc: "The directories for `TimeBased`, for example `'day'=YYYY-MM-dd/'hour'=HH`. `mm` is the minute.",
+  },
+  'partition.duration.ms': {
+    type: 'duration',
+    min: -1,
+    doc: 'For `TimeBased`, the step to which times are rounded down.',
+  },
+  timezone: { type: 'string', default: 'UTC', doc: 'The time zone of the directories.' },
+  'flush.size': { type: 'int', default: 100000, min: 1, doc: 'The most records in one object.' },
+  'rotate.schedule.interval.ms': {
+    type: 'duration',
+    default: 60000,
+    min: -1,
+    doc: 'The longest time that a record waits for its object, also in a quiet partition. -1: no limit.',
+  },
+  'rotate.interval.ms': {
+    type: 'duration',
+    min: -1,
+    doc: 'The largest span of timestamps in one object. Default: no limit.',
+  },
+  'buffer.bytes': {
+    type: 'size',
+    default: 67108864,
+    min: 65536,
+    max: 268435456,
+    doc: 'The memory for waiting records of all partitions of a task. If it is full, the largest objects are written early.',
+  },
+  'behavior.on.null.values': {
+    type: 'enum',
+    allowed: ['ignore', 'fail'],
+    default: 'ignore',
+    doc: 'Whether a tombstone is skipped or rejected.',
+  },
+} as const;
+
+export type Config = ConfigOf<typeof settings>;
+
+/** `parquet` for `io.confluent.connect.s3.format.parquet.ParquetFormat`. */
+export function shortName(className: string): string {
+  return className.replace(/^.*\.|(Format|Partitioner)$/g, '').toLowerCase();
+}
+
+export function problemsOf(config: Config): ConfigProblem[] {
+  const problems: ConfigProblem[] = [];
+  const refuse = (setting: keyof Config, rest: string) => problems.push({ setting, message: `${setting} ${rest}` });
+  if (/[/:\s]/.test(config['s3.bucket.name']))
+    refuse('s3.bucket.name', 'must be only the name, without s3:// or a path. Put a prefix into topics.dir.');
+  if (!['json', 'parquet'].includes(shortName(config['format.class'])))
+    refuse('format.class', 'must be json or parquet.');
+  const partitioner = shortName(config['partitioner.class']);
+  if (!['default', 'daily', 'hourly', 'timebased'].includes(partitioner))
+    refuse('partitioner.class', 'must be default, daily, hourly or TimeBased.');
+  if (partitioner === 'timebased' && !/^('[^']*'|YYYY|yyyy|MM|dd|HH|mm|[^A-Za-z'])+$/.test(config['path.format'] ?? ''))
+    refuse('path.format', "must consist of YYYY, MM, dd, HH, mm, signs and 'quoted text'.");
+  try {
+    if (partitioner !== 'default') new Intl.DateTimeFormat('en-US', { timeZone: config.timezone });
+  } catch {
+    refuse('timezone', 'must be a name like UTC or Europe/Berlin.');
+  }
+  const { 'store.url': url = '', 'aws.access.key.id': id = '', 'aws.secret.access.key': secret = '' } = config;
+  if ((id === '') !== (secret === '')) refuse('aws.access.key.id', 'and aws.secret.access.key must be set together.');
+  if (url === '') return problems;
+  if (!URL.canParse(url) || !/^https?:\/\//i.test(url)) refuse('store.url', 'must begin with http:// or https://.');
+  // The worker's own role must not sign requests to a host that a config chooses.
+  else if (id === '' && !/(^|\.)s3[.-]([a-z\d-]+\.)*amazonaws\.com$/.test(new URL(url).hostname))
+    refuse('aws.access.key.id', 'and aws.secret.access.key are required with store.url.');
+  return problems;
+}

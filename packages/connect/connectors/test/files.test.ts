@@ -1,0 +1,336 @@
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import {
+  type ConnectRecord,
+  decimalSchema,
+  logicalNames,
+  type RawConfig,
+  SinkHarness,
+  SourceHarness,
+  sinkContract,
+  sourceContract,
+} from '@ottla/connect';
+import { parse } from 'csv-parse/sync';
+import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { directorySource, fileSink, fileSource } from '../src/files/connectors.ts';
+
+const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'ottla-files-')));
+let allowed = '';
+let outside = '';
+beforeEach(() => {
+  allowed = fs.mkdtempSync(join(root, 'allowed-'));
+  outside = fs.mkdtempSync(join(root, 'outside-'));
+  fs.mkdirSync(at('in'));
+});
+afterAll(() => fs.rmSync(root, { recursive: true, force: true }));
+
+const at = (name: string): string => join(allowed, name);
+const textOf = (name: string): string => fs.readFileSync(at(name), 'utf8');
+const valuesOf = (harness: SourceHarness): unknown[] => harness.records.map(({ value }) => value);
+const reading = { topic: 'rows', 'empty.poll.wait.ms': '1', 'batch.size': '7' };
+const watching = { ...reading, 'input.path': 'in', 'file.minimum.age.ms': '0' };
+
+async function started(config: RawConfig, tolerant = false): Promise<SourceHarness> {
+  const connector = 'file' in config ? fileSource : directorySource;
+  const harness = new SourceHarness(connector, config, { directories: [allowed], tolerant });
+  onTestFinished(() => harness.stop());
+  await harness.start();
+  return harness;
+}
+
+async function readAll(name: string, content: string | Buffer, config: RawConfig = {}, tolerant = false) {
+  fs.writeFileSync(at(name), content);
+  const harness = await started({ ...reading, file: name, follow: 'false', ...config }, tolerant);
+  while ((await harness.poll()).done !== true);
+  await harness.commit();
+  return harness;
+}
+
+async function write(name: string, records: readonly Omit<ConnectRecord, 'topic'>[], config: RawConfig = {}) {
+  const harness = new SinkHarness(fileSink, { file: name, ...config }, { directories: [allowed], tolerant: true });
+  await harness.start();
+  harness.append(records.map((record) => ({ topic: 'rows', ...record })));
+  await harness.deliver();
+  await harness.stop();
+  return harness;
+}
+
+describe.each([
+  { name: 'a.txt', header: '', line: (id: number) => `${id}\n`, valueOf: String },
+  { name: 'a.jsonl', header: '', line: (id: number) => `{"id":${id}}\n`, valueOf: (id: number) => ({ id }) },
+  {
+    name: 'a.csv',
+    header: 'id,note\r\n',
+    line: (id: number) => `${id},"ä\r\nb"\r\n`,
+    valueOf: (id: number) => ({ id }),
+  },
+])('the contract with $name', ({ name, header, line, valueOf }) => {
+  const idIn = (value: unknown): number => Number((value as { id?: unknown }).id ?? value);
+  const common = () => ({ directories: [allowed], idOf: ({ value }: ConnectRecord) => idIn(value) });
+  const cases = [
+    ...sourceContract(fileSource, () => {
+      fs.writeFileSync(at(name), header);
+      const append = (ids: readonly number[]) => fs.appendFileSync(at(name), ids.map(line).join(''));
+      return { ...common(), config: { ...reading, file: name }, write: append };
+    }),
+    ...sourceContract(directorySource, () => ({
+      ...common(),
+      config: { ...watching, ...(header === '' ? {} : { 'finished.path': 'done' }) },
+      write: (ids) => fs.writeFileSync(at(`in/${ids[0]}${name}`), header + ids.map(line).join('')),
+    })),
+    ...sinkContract(fileSink, () => ({
+      ...common(),
+      config: { file: `out/${name}` },
+      atLeastOnce: true,
+      recordOf: (id) => ({ topic: 'rows', value: valueOf(id) }),
+      stored: () => (textOf(`out/${name}`).match(/\d+/g) ?? []).map(Number),
+    })),
+  ];
+  for (const { name, run } of cases) test(name, run);
+});
+
+describe('CSV as spreadsheets save it', () => {
+  const plain = 'name,price\nZoë,"1,5"\n"a ""b""\nc",€2\n';
+  const rows = [
+    { name: 'Zoë', price: '1,5' },
+    { name: 'a "b"\nc', price: '€2' },
+  ];
+  const semicolons = 'name;price\r\nZoë;1,5\r\n"a ""b""\nc";€2';
+
+  test.each<[string, string | Buffer, RawConfig?]>([
+    ['a byte-order mark', `\ufeff${plain}`],
+    ['semicolons and no last line break', semicolons],
+    ['CR', semicolons.replaceAll('\r\n', '\r')],
+    ['a line that names the separator', `sep=;\r\n${semicolons}`],
+    ['a title, empty rows and empty columns', `Prices;;\n;;\n\n${semicolons.replaceAll('\r', ';\n;;\r')};\n;;\n`],
+    ['skipped lines', `Made,today\n${plain}`, { 'csv.skip.lines': '1', 'csv.separator.char': '44' }],
+    ['UTF-16 with tabs', Buffer.from(`\ufeff${semicolons.replaceAll(';', '\t')}`, 'utf16le')],
+    ['big-endian UTF-16', Buffer.from(`\ufeff${plain}`, 'utf16le').swap16()],
+    ['Windows-1252', Buffer.from(plain.replace('€', '\x80'), 'latin1'), { 'csv.file.charset': 'windows-1252' }],
+  ])('is read with %s', async (_name, content, config) => {
+    expect(valuesOf(await readAll('a.csv', content, { 'batch.size': '1', ...config }))).toEqual(rows);
+  });
+
+  test('odd column names become distinct fields, and missing cells are null', async () => {
+    const harness = await readAll('a.csv', '__proto__,,a,a\n1,5" disk,3\n');
+
+    expect(JSON.stringify(valuesOf(harness))).toBe('[{"__proto__":"1","column2":"5\\" disk","a":"3","a_4":null}]');
+  });
+
+  test.each<[string | Buffer, string]>([
+    [Buffer.from(plain, 'latin1'), 'not UTF-8 text. Set file.charset'],
+    ['PK\x03\x04', 'workbook'],
+    ['a,b\n"1\n1",2\n1,2,3\n', 'line 4 of'],
+    ['a,b\n1,"2\n3,4\n', 'a quote is not closed'],
+    ['a,b\n"1"x,2\n', 'text follows a closing quote'],
+    ['price\n1,5\n2,5\n', 'unclear whether line 2 is the header'],
+  ])('an unreadable file has a message with the cause (%#)', async (content, message) => {
+    await expect(readAll('a.csv', content)).rejects.toThrow(message);
+  });
+});
+
+describe('the file source', () => {
+  test('keeps large integers, and rejects only the bad line', async () => {
+    const content = '{"id":9007199254740993,"s":"\\"12345678901234567890"}\n\n{oops\n[0.12345678901234567]';
+
+    const harness = await readAll('a.jsonl', content, {}, true);
+
+    expect(valuesOf(harness)).toEqual([{ id: 9007199254740993n, s: '"12345678901234567890' }, [0.12345678901234567]]);
+    expect(harness.rejected.map(({ record }) => record.value)).toEqual(['{oops']);
+  });
+
+  test('reads a long line, and refuses one beyond the limit', async () => {
+    expect(valuesOf(await readAll('a.txt', `${'x'.repeat(300_000)}\n\nb`))).toEqual(['x'.repeat(300_000), '', 'b']);
+    await expect(readAll('b.csv', `a,b\n1,"${'x'.repeat(9_000_000)}`)).rejects.toThrow('longer than');
+  });
+
+  test('waits for the file and for the end of a line, and follows a rotation and a truncation', async () => {
+    const harness = await started({ ...reading, file: 'a.log' });
+    await harness.poll();
+    fs.writeFileSync(at('a.log'), 'one\ntw');
+    await harness.readUntil(1);
+    fs.appendFileSync(at('a.log'), 'o\n');
+    fs.renameSync(at('a.log'), at('a.log.1'));
+    fs.writeFileSync(at('a.log'), 'three is longer\n');
+    await harness.readUntil(3);
+    fs.writeFileSync(at('a.log'), 'four\n');
+    await harness.readUntil(4);
+
+    expect(valuesOf(harness)).toEqual(['one', 'two', 'three is longer', 'four']);
+  });
+
+  test('reads the last row of a quiet file without its line break, and reports if that row grows', async () => {
+    fs.writeFileSync(at('a.csv'), 'a,b\n1,2');
+    fs.utimesSync(at('a.csv'), 1, 1);
+    const harness = await started({ ...reading, file: 'a.csv' }, true);
+    await harness.readUntil(1);
+    fs.appendFileSync(at('a.csv'), '0\n3,4\n');
+    await harness.readUntil(2);
+
+    expect(valuesOf(harness)).toEqual([
+      { a: '1', b: '2' },
+      { a: '3', b: '4' },
+    ]);
+    expect(String(harness.rejected[0]?.error)).toMatch(/line 2 of .* was continued/);
+  });
+
+  test('C14: resumes at a row after a crash at any byte of a cell with several lines', async () => {
+    const bytes = Buffer.from('ä\r\n3,""y""\n');
+    fs.writeFileSync(at('a.csv'), '\ufeffid,note,end\r\n1,x,x\r\n2,"');
+    const harness = await started({ ...reading, file: 'a.csv' });
+    for (const part of [...[...bytes].map((byte) => Uint8Array.of(byte)), '",x\r\n4,z,x\r\n']) {
+      fs.appendFileSync(at('a.csv'), part);
+      await harness.poll();
+      await harness.commit();
+      await harness.stop();
+      await harness.start();
+    }
+
+    expect(valuesOf(harness).map((row) => Object.values(row as object))).toEqual([
+      ['1', 'x', 'x'],
+      ['2', 'ä\r\n3,"y"\n', 'x'],
+      ['4', 'z', 'x'],
+    ]);
+  });
+});
+
+describe('the directory source', () => {
+  const moving = { ...watching, 'finished.path': 'done' };
+  const isEmpty = (): boolean => fs.readdirSync(at('in')).length === 0;
+
+  test('C14: moves a file only after its commit, and does not read it again after a crash', async () => {
+    fs.writeFileSync(at('in/a.csv'), 'id,note\n1,"a\nb"\n2,"c\nd"\n');
+    const harness = await started({ ...moving, 'batch.size': '1' });
+    await harness.readUntil(1);
+    await harness.poll();
+    await harness.poll();
+    expect(isEmpty()).toBe(false);
+
+    await harness.stop();
+    await harness.start();
+    await harness.poll();
+    await harness.commit({ acknowledge: false });
+    await harness.stop();
+    await harness.start();
+    await harness.readUntil(() => isEmpty() && harness.positions.length === 0);
+
+    expect(valuesOf(harness)).toEqual([
+      { id: '1', note: 'a\nb' },
+      { id: '2', note: 'c\nd' },
+    ]);
+    expect(fs.readdirSync(at('done'))).toEqual(['a.csv']);
+  });
+
+  test('reads a second file of the same name and content, and keeps both', async () => {
+    const harness = await started(moving);
+    for (let round = 0; round < 2; round += 1) {
+      fs.writeFileSync(at('in/a.txt'), 'one');
+      await harness.readUntil(isEmpty);
+    }
+
+    expect(valuesOf(harness)).toEqual(['one', 'one']);
+    expect(fs.readdirSync(at('done')).sort()).toEqual(['a.1.txt', 'a.txt']);
+  });
+
+  test('does not delete a file that grew before the commit', async () => {
+    fs.writeFileSync(at('in/a.txt'), 'one\n');
+    const harness = await started({ ...watching, 'cleanup.policy': 'delete' });
+    await harness.poll();
+    fs.appendFileSync(at('in/a.txt'), 'two\n');
+    await harness.readUntil(isEmpty);
+
+    expect(valuesOf(harness)).toEqual(['one', 'two']);
+  });
+
+  test('leaves young and temporary files, and sets a broken one aside', async () => {
+    const names = ['a.csv', 'b.txt', 'c.txt', '.d.txt', 'e.part'];
+    for (const name of names) fs.writeFileSync(at(`in/${name}`), name === 'a.csv' ? 'PK\x03\x04' : name);
+    for (const name of names) if (name !== 'b.txt') fs.utimesSync(at(`in/${name}`), 1, 1);
+    const config = { 'file.minimum.age.ms': '1h', 'halt.on.error': 'false', 'error.path': 'bad' };
+    const harness = await started({ ...moving, ...config });
+    await harness.readUntil(1);
+    await harness.poll();
+    await harness.commit();
+
+    expect(valuesOf(harness)).toEqual(['c.txt']);
+    expect(fs.readdirSync(at('bad'))).toEqual(['a.csv']);
+  });
+});
+
+describe('the file sink', () => {
+  test('writes CSV in which text stays text, and numbers stay numbers', async () => {
+    const texts = ['=1+1', '+49 30', '-x', '@a', '\t=1', ' =1', '007', '1e5', '1234567890123456'];
+    const fields = [
+      { name: '=text', schema: { type: 'string' } },
+      { name: 'price', schema: decimalSchema(2) },
+      { name: 'day', schema: { type: 'int32', name: logicalNames.date } },
+      { name: 'count', schema: { type: 'int64' } },
+    ] as const;
+    const recordOf = (text: string) => ({
+      value: { '=text': text, price: '-1.50', day: 1, count: -5n },
+      valueSchema: { type: 'struct', fields } as const,
+    });
+
+    await write('a.csv', texts.map(recordOf));
+    await write('a.csv', [recordOf('a;"b"\nc')]);
+
+    expect(parse(textOf('a.csv'), { bom: true })).toEqual([
+      ["'=text", 'price', 'day', 'count'],
+      ...[...texts.map((text) => `'${text}`), 'a;"b"\nc'].map((text) => [text, '-1.50', '1970-01-02', '-5']),
+    ]);
+  });
+
+  test('keeps the columns of an existing file, and rejects a record that would lose a field', async () => {
+    fs.writeFileSync(at('a.csv'), 'b,a\r\n1,');
+
+    const harness = await write('a.csv', [{ value: { a: 1, b: [2] } }, { value: { c: 3 } }, { value: null }]);
+
+    expect(textOf('a.csv')).toBe('b,a\r\n1,\n[2],1\r\n');
+    expect(String(harness.rejected.map(({ error }) => error))).toContain('has no column "c"');
+  });
+
+  test('writes exact JSON lines', async () => {
+    await write('a.jsonl', [{ value: { id: 2n ** 63n - 1n, raw: Uint8Array.of(1), map: new Map([[1, 'a\n']]) } }]);
+
+    expect(textOf('a.jsonl')).toBe('{"id":9223372036854775807,"raw":"AQ==","map":[[1,"a\\n"]]}\n');
+  });
+});
+
+describe('the allowed directories', () => {
+  const refusal = 'outside the allowed directories';
+  beforeEach(() => {
+    fs.writeFileSync(join(outside, 'secret.txt'), 'secret\n');
+    fs.symlinkSync(outside, at('link'));
+    fs.symlinkSync(join(outside, 'new.txt'), at('dangling.txt'));
+  });
+
+  test('no setting names a path outside them', async () => {
+    for (const file of [join(outside, 'secret.txt'), '../a.txt', 'link/secret.txt', 'link/b/c.txt', 'dangling.txt']) {
+      await expect(started({ ...reading, file })).rejects.toThrow(refusal);
+      await expect(write(file, [{ value: 'x' }])).rejects.toThrow(refusal);
+    }
+    for (const setting of ['input.path', 'finished.path', 'error.path'])
+      await expect(started({ ...watching, [setting]: 'link' })).rejects.toThrow(refusal);
+
+    expect(fs.readdirSync(outside)).toEqual(['secret.txt']);
+  });
+
+  test('a link that appears later is not followed', async () => {
+    const follower = await started({ ...reading, file: 'late.txt' });
+    const watcher = await started({ ...watching, 'finished.path': 'done' });
+    const sink = new SinkHarness(fileSink, { file: 'out.txt' }, { directories: [allowed] });
+    await sink.start();
+    fs.rmSync(at('out.txt'));
+    for (const name of ['late.txt', 'out.txt', 'in/a.txt']) fs.symlinkSync(join(outside, 'secret.txt'), at(name));
+    fs.symlinkSync(outside, at('done'));
+    fs.writeFileSync(at('in/b.txt'), 'public\n');
+    sink.append([{ topic: 'rows', value: 'x' }]);
+
+    await expect(follower.poll()).rejects.toThrow(refusal);
+    await expect(sink.deliver()).rejects.toThrow(refusal);
+    await expect(watcher.readUntil(1)).rejects.toThrow(refusal);
+    expect(valuesOf(watcher)).toEqual(['public']);
+    expect(fs.readdirSync(outside)).toEqual(['secret.txt']);
+  });
+});

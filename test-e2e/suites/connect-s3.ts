@@ -1,0 +1,25 @@
+/** The S3 sink against SeaweedFS: its contract, its objects, and Parquet as pyarrow reads it. */
+import { objectCases } from '../connect-s3/objects.ts';
+import { checkParquet, findPyarrow } from '../connect-s3/parquet.ts';
+import { findSeaweedFs, SeaweedFs } from '../lib/seaweedfs.ts';
+
+/** `only` selects the cases whose names contain it. */
+export async function runConnectS3(only: string): Promise<string[]> {
+  const [weed, python] = await Promise.all([findSeaweedFs(), findPyarrow()]);
+  for (const one of [weed, python]) if ('missing' in one) console.log(`SKIPPED ${one.missing}`);
+  if ('missing' in weed) return [];
+  const store = await SeaweedFs.started(weed.found);
+  const problems: string[] = [];
+  try {
+    const cases = objectCases(store);
+    if ('found' in python) cases.push({ name: 'pyarrow reads Parquet', run: () => checkParquet(store, python.found) });
+    for (const { name, run } of cases.filter((one) => one.name.includes(only))) {
+      const started = performance.now();
+      await run().catch((error: unknown) => problems.push(`${name}: ${String(error).slice(0, 3000)}`));
+      console.log(`${name}: ${((performance.now() - started) / 1000).toFixed(1)} s`);
+    }
+  } finally {
+    await store.close();
+  }
+  return problems;
+}
