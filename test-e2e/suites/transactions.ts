@@ -8,10 +8,10 @@ import { messageOf } from '@ottla/base';
 import { Producer } from '@ottla/producer';
 import { RealCluster } from '../cluster/real-cluster.ts';
 import { loadDataset, type PackageRecord, seededRandom } from '../lib/dataset.ts';
-import { sleep, waitUntil } from '../lib/processes.ts';
+import { sleep } from '../lib/processes.ts';
 import { compareCopy } from '../transactions/compare-copy.ts';
 import { Copier, type CopierProgram, copierPrograms } from '../transactions/copier.ts';
-import { type Arena, copyFaults, hangMsMax, nextCommit } from '../transactions/copy-faults.ts';
+import { type Arena, copyFaults, nextCommit } from '../transactions/copy-faults.ts';
 
 const recordCount = Number(process.env['OTTLA_E2E_TRANSACTION_RECORDS'] ?? 50_000);
 const rounds = Number(process.env['OTTLA_E2E_TRANSACTION_ROUNDS'] ?? 1);
@@ -21,8 +21,8 @@ const output = `${topic}-copy`;
 const partitions = 3;
 /** Each node still has coordinators of both kinds. The default of 50 makes each restart expensive. */
 const fewCoordinators = { OTTLA_OFFSETS_TOPIC_NUM_PARTITIONS: '6', OTTLA_TRANSACTION_STATE_LOG_NUM_PARTITIONS: '6' };
-/** The input arrives in chunks, so that the copiers work during each fault. */
-const chunks = { beforeFault: 5, duringFault: 60, pauseMs: 250 };
+/** The input arrives in chunks, so that the copiers work during each fault. The chunks before a fault fill more than one transaction. */
+const chunks = { beforeFault: 8, duringFault: 60, pauseMs: 250 };
 const chunkCount = copyFaults.length * (chunks.beforeFault + chunks.duringFault);
 
 /** The problems of all rounds. */
@@ -64,9 +64,11 @@ async function runRound(
   );
   try {
     await copyUnderFaults({ cluster, admin, copiers, random: seededRandom(seed) }, producer, records);
-    await untilCopied(admin, names, records.length);
+    await Promise.all(copiers.map((copier) => untilCopied(admin, copier, records.length)));
   } catch (error) {
-    const outputs = copiers.map(({ program, ends, errors }) => `${program.name}: ${ends.at(-1) ?? ''}${errors}`);
+    const outputs = copiers.map(({ program, ends, stuck, errors }) =>
+      [`${program.name}:`, ...ends.slice(-1), ...stuck, errors].join('\n'),
+    );
     return [[messageOf(error), ...outputs, ...(await stateOf(admin, names))].join('\n')];
   } finally {
     await Promise.all([...copiers, producer, admin].map((client) => client.close()));
@@ -104,17 +106,16 @@ async function copyUnderFaults(arena: Arena, producer: Producer, records: readon
 }
 
 /** The time limit is for each step forward, because a busy machine has a long backlog. */
-async function untilCopied(admin: Admin, groups: readonly string[], count: number): Promise<void> {
+async function untilCopied(admin: Admin, copier: Copier, count: number): Promise<void> {
   let copied = 0;
   const hasAdvanced = async (): Promise<boolean> => {
     await sleep(500);
-    const described = await admin.describeGroups(groups, { lag: false }).catch(() => []);
+    const [described] = await admin.describeGroups([copier.program.name], { lag: false }).catch(() => []);
     const before = copied;
-    const sum = described.flatMap(({ offsets }) => offsets).reduce((total, { offset }) => total + offset, 0);
-    copied = Math.max(before, sum);
+    copied = Math.max(before, described?.offsets.reduce((total, { offset }) => total + offset, 0) ?? 0);
     return copied > before;
   };
-  while (copied < count * groups.length) await waitUntil('the groups commit more of the input', hangMsMax, hasAdvanced);
+  while (copied < count) await copier.untilProgress('commits more of the input', hasAdvanced);
 }
 
 /** The view of the coordinators, which tells whether a copier waits for its group, for a transaction or for input. */
@@ -128,8 +129,15 @@ async function stateOf(admin: Admin, groups: readonly string[]): Promise<string[
 }
 
 /** Kafka's clients give up after some faults, and are started again. The SDK must continue. */
-function reportEnds({ program: { name }, ends }: Copier): string[] {
-  if (name === 'ottla-sdk') return ends.map((errors) => `${name} ended by itself: ${errors}`);
-  for (const errors of ends) console.log(`  ${name} ended by itself: ${errors.trim().split('\n').at(-1) ?? ''}`);
+function reportEnds({ program: { name, isOurs }, ends, stuck }: Copier): string[] {
+  if (isOurs) return ends.map((errors) => `${name} ended by itself: ${errors}`);
+  console.log(`  ${name}: restarts after an end ${ends.length}, by the watchdog ${stuck.length}`);
+  for (const errors of ends) console.log(`    ended: ${reasonIn(errors)}`);
+  for (const errors of stuck) console.log(`    stuck:\n${errors.replaceAll(/^/gm, '      ')}`);
   return [];
+}
+
+/** The last line that names an error, without librdkafka's debug log. */
+function reasonIn(errors: string): string {
+  return errors.split('\n').findLast((line) => /^(?!%\d|\s).*(Error|Exception)/.test(line)) ?? errors;
 }

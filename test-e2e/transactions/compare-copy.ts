@@ -3,7 +3,7 @@ import { Consumer, serdes } from '@ottla/consumer';
 import type { PackageRecord } from '../lib/dataset.ts';
 import { runToEnd, waitUntil } from '../lib/processes.ts';
 import { findKcat } from '../lib/requirements.ts';
-import { hangMsMax } from './copy-faults.ts';
+import { hangMsMax } from './copier.ts';
 
 export interface Output {
   readonly kafka: string;

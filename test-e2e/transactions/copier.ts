@@ -1,11 +1,11 @@
-/** The copiers of all clients, and one of them as a service that is started again when it ends. */
+/** The copiers of all clients, and one of them as a service that is started again when it ends or is stuck. */
 import { GroupMember } from '../groups/group-member.ts';
 import { type Joining, scriptMember } from '../groups/member-programs.ts';
 import { isChosen } from '../lib/chosen.ts';
 import { compiled } from '../lib/compiled.ts';
 import { compileJava, lightJava } from '../lib/java.ts';
 import { findKafka } from '../lib/kafka-distribution.ts';
-import { root } from '../lib/processes.ts';
+import { root, waitUntil } from '../lib/processes.ts';
 import { type Found, findPython, orFail } from '../lib/requirements.ts';
 
 export interface CopierProgram {
@@ -15,8 +15,14 @@ export interface CopierProgram {
   readonly listener: 'kafka' | 'grpc';
   /** Whether its group refuses the offsets of a former member (KIP-447). Otherwise all its instances need the same transactional id. */
   readonly isFencedByGroup: boolean;
+  /** Whether its client library is Ottla's, which must neither end nor be stuck. */
+  readonly isOurs: boolean;
 }
 
+/** Then the run ends, because something hangs. */
+export const hangMsMax = 180_000;
+/** Three times the longest timeout that a copier gives to a call. */
+const stuckMs = 60_000;
 const sessionMs = 6_000;
 /** Shorter than the suspension of a node, so that transactions time out. */
 const transactionTimeoutMs = 10_000;
@@ -33,9 +39,10 @@ export async function copierPrograms(): Promise<CopierProgram[]> {
   const programs: CopierProgram[] = [];
   for (const [name, find] of Object.entries(scripts).filter(([client]) => isChosen(client))) {
     const script = orFail(await find());
-    const listener = name === 'ottla-sdk' ? 'grpc' : 'kafka';
+    const isOurs = name === 'ottla-sdk';
+    const listener = isOurs ? 'grpc' : 'kafka';
     if ('missing' in script) console.log(`SKIPPED ${name}: ${script.missing}`);
-    else programs.push({ name, script: script.found, listener, isFencedByGroup: name !== 'kafkajs' });
+    else programs.push({ name, script: script.found, listener, isFencedByGroup: name !== 'kafkajs', isOurs });
   }
   return programs;
 }
@@ -58,6 +65,8 @@ export class Copier {
   commits = 0;
   /** The last output of each instance that has ended by itself, unless it was replaced. */
   readonly ends: string[] = [];
+  /** The last output of each instance that the watchdog has killed. */
+  readonly stuck: string[] = [];
   readonly #joining: Joining;
   readonly #random: (bound: number) => number;
   readonly #watch = setInterval(() => this.#restartIfEnded(), 500);
@@ -82,6 +91,22 @@ export class Copier {
 
   get errors(): string {
     return this.#current.errors;
+  }
+
+  /**
+   * Waits for a step of a copier that has input, as its watchdog. A copier of another client library is started again once if the step is
+   * overdue. That does not extend the time limit, so a cluster that makes no progress fails the wait.
+   */
+  async untilProgress(sentence: string, hasProgressed: () => Promise<boolean> | boolean): Promise<void> {
+    let restartAt = this.program.isOurs ? Number.POSITIVE_INFINITY : performance.now() + stuckMs;
+    await waitUntil(`${this.program.name} ${sentence}`, hangMsMax, async () => {
+      if (await hasProgressed()) return true;
+      if (performance.now() < restartAt) return false;
+      restartAt = Number.POSITIVE_INFINITY;
+      this.stuck.push(this.errors);
+      await this.killAndStart();
+      return false;
+    });
   }
 
   async killAndStart(): Promise<void> {

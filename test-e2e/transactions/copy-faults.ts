@@ -5,7 +5,7 @@ import { killed, type NodeFault, suspended } from '../cluster/node-faults.ts';
 import type { Member, RealCluster } from '../cluster/real-cluster.ts';
 import { allSayInSync } from '../cluster/under-replicated.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
-import type { Copier } from './copier.ts';
+import { type Copier, hangMsMax } from './copier.ts';
 
 export interface Arena {
   readonly cluster: RealCluster;
@@ -17,8 +17,6 @@ export interface Arena {
 /** Resolves with a sentence about what has happened. */
 export type CopyFault = (arena: Arena) => Promise<string>;
 
-/** Then the run ends, because something hangs. */
-export const hangMsMax = 180_000;
 /** For how long a replaced copier runs beside its successor. */
 const zombieMs = 3_000;
 
@@ -39,7 +37,7 @@ export const copyFaults: readonly CopyFault[] = [
 /** Resolves when the copier has reported a commit after this call. */
 export function nextCommit(copier: Copier): Promise<void> {
   const before = copier.commits;
-  return waitUntil(`${copier.program.name} commits`, hangMsMax, () => copier.commits > before);
+  return copier.untilProgress('commits', () => copier.commits > before);
 }
 
 /** The node is also a broker, with replicas of all partitions. */

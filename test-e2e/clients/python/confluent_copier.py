@@ -12,16 +12,17 @@ from member import print_record
 
 RECORDS_MAX = 500
 CALL_SECONDS_MAX = 20
-SILENT_SECONDS_MAX = 90
+# Then the stack is printed, before the watchdog of the suite ends the process.
+SILENT_SECONDS_MAX = 45
 parser = argparse.ArgumentParser()
 for flag in ['bootstrap', 'topic', 'group', 'session-ms', 'id', 'seed', 'timeout-ms']:
     parser.add_argument(f'--{flag}', required=True)
 flags = parser.parse_args()
 random.seed(int(flags.seed))
-common = {'bootstrap.servers': flags.bootstrap, 'log_level': 0, 'reconnect.backoff.max.ms': 1000}
-producer = Producer({**common, 'transactional.id': flags.id, 'transaction.timeout.ms': int(flags.timeout_ms)})
+common = {'bootstrap.servers': flags.bootstrap, 'reconnect.backoff.max.ms': 1000}
+producer = Producer({**common, 'debug': 'broker', 'transactional.id': flags.id, 'transaction.timeout.ms': int(flags.timeout_ms)})
 consumer = Consumer({
-    **common, 'group.id': flags.group, 'auto.offset.reset': 'earliest', 'enable.auto.commit': False,
+    **common, 'log_level': 0, 'group.id': flags.group, 'auto.offset.reset': 'earliest', 'enable.auto.commit': False,
     'isolation.level': 'read_committed', 'session.timeout.ms': int(flags.session_ms), 'heartbeat.interval.ms': 500,
     'partition.assignment.strategy': 'range', 'fetch.wait.max.ms': 200,
 })
@@ -38,8 +39,8 @@ def assigned(*_):
 
 def repeated(call, *parameters):
     """
-    Ends the process at a timeout. `send_offsets_to_transaction` can hang for good if the group coordinator was missing in a metadata
-    response, as a suspended node is: https://github.com/confluentinc/librdkafka/issues/5511
+    Ends the process at a timeout. `send_offsets_to_transaction` ignores its timeout, and hangs for good, if a metadata response has omitted
+    the group coordinator: https://github.com/confluentinc/librdkafka/issues/5511. The watchdog of the suite then ends the process.
     """
     while True:
         try:
