@@ -21,7 +21,8 @@ export interface TransactionalReader {
   /**
    * The positions behind all records that the application has received. Throws an error with UNKNOWN_MEMBER_ID if a partition has moved
    * away with received records that are not committed: the next member processes them again, so the transaction must abort. Also throws
-   * while the application holds records from before `rewind`. With `chosen`: these positions, if their partitions are assigned.
+   * while the application holds records from before `rewind`. With `chosen`: these positions, if their partitions are assigned. Then
+   * a partition may have moved away after the listener `revoked`.
    */
   positions(chosen?: readonly ChosenOffset[]): TransactionalPositions;
   /** After an abort: discards received and buffered records. All partitions continue at their committed offsets. */

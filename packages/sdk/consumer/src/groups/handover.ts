@@ -90,14 +90,16 @@ export class Handover {
     const { assignment, conditions, changed } = this.#parts;
     for (const owner of owners) owner.release();
     changed();
+    let isNoticed = false;
     try {
       await conditions.until(() => owners.every(({ isDrained }) => isDrained));
       await this.#commit(owners, isMember);
       const known = owners.filter(({ terms, isAnnounced }) => terms !== undefined && isAnnounced);
       const { revoked, lost = revoked } = this.#subscription.listener;
       if (known.length > 0) await (known.some(({ isOwned }) => isOwned) ? revoked : lost)?.(known.map(identity));
+      isNoticed = revoked !== undefined && !owners.some(({ isAbandoned }) => isAbandoned);
     } finally {
-      assignment.end(owners);
+      assignment.end(owners, isNoticed);
       changed();
     }
   }

@@ -26,7 +26,9 @@ export function transactionalReader(
           'an abort has rewound the consumer, which returns the same records again; drop those that you hold and poll again, or seek behind them',
         );
       group.membership.expire();
-      if (chosen === undefined && assignment.hasLostRecords) throw group.commits.lossError();
+      // A lost partition may be assigned again by now. Its records would be committed twice: with these offsets, and when they return.
+      if (chosen === undefined ? assignment.hasLostRecords : assignment.hasLostWithoutNotice)
+        throw group.commits.lossError();
       const named = chosen?.map(({ topic, partition, offset }) => {
         const owner = assignment.find({ topic, partition });
         if (owner === undefined) throw group.commits.lossError();

@@ -15,6 +15,7 @@ export class Assignment {
   #former: readonly Ownership[] = [];
   #isWanted: (topic: string) => boolean = () => true;
   #hasLostRecords = false;
+  #hasLostWithoutNotice = false;
 
   constructor(ports: ReaderPorts) {
     this.#ports = ports;
@@ -34,6 +35,11 @@ export class Assignment {
   /** Whether an ownership has ended since the last `restore`, although records that the application has received were not committed. */
   get hasLostRecords(): boolean {
     return this.#hasLostRecords;
+  }
+
+  /** Like `hasLostRecords`, and the application had no chance to commit or drop these records first. */
+  get hasLostWithoutNotice(): boolean {
+    return this.#hasLostWithoutNotice;
   }
 
   get holdsRewoundRecords(): boolean {
@@ -59,12 +65,14 @@ export class Assignment {
     return { added: [...wanted.values()].map((place) => this.open(place)), released };
   }
 
-  end(owners: readonly Ownership[]): void {
+  /** `isNoticed`: the listener `revoked` has run while the partitions were still owned. */
+  end(owners: readonly Ownership[], isNoticed = false): void {
     const ending = owners.filter(({ isOwned }) => isOwned);
     for (const owner of ending) {
       owner.end();
       this.#byKey.delete(partitionKey(owner));
       this.#hasLostRecords ||= owner.hasUncommittedRecords;
+      this.#hasLostWithoutNotice ||= owner.hasUncommittedRecords && owner.terms !== undefined && !isNoticed;
     }
     this.#owners = undefined;
     this.#former = [...this.#former, ...ending].filter(({ isBusy }) => isBusy);
@@ -79,6 +87,7 @@ export class Assignment {
   /** All partitions return to their committed offsets. Returns the ownerships that wait for them. */
   restore(): Ownership[] {
     this.#hasLostRecords = false;
+    this.#hasLostWithoutNotice = false;
     const reading = this.owners.filter(({ phase }) => phase === 'reading');
     for (const owner of [...this.owners, ...this.#former]) owner.restore();
     return reading;

@@ -91,6 +91,38 @@ test('a transaction must abort if a partition has moved away with received recor
   await time.settle(consumer.close());
 });
 
+test('chosen offsets are refused if their partition was lost and assigned again meanwhile', async () => {
+  const { coordinator, time, consumer, reader } = await member([['a']]);
+  consumer.subscribe(['t'], { revoked: () => undefined });
+  await time.settle(consumer.poll(1000));
+
+  coordinator.fence();
+  await time.advance(5000);
+
+  expect(consumer.assignment()).toEqual([place]);
+  expect(() => reader.positions([{ ...place, offset: 1 }])).toThrow('has lost its partitions');
+  reader.rewind();
+  await time.settle(consumer.poll(1000));
+  expect(reader.positions([{ ...place, offset: 1 }]).offsets).toMatchObject([{ offset: 1 }]);
+  await time.settle(consumer.close());
+});
+
+test.each([
+  ['accepted after its listener', { revoked: () => undefined }, 'accepted'],
+  ['refused without a listener', {}, 'has lost its partitions'],
+])('if a partition with held records is revoked, chosen offsets are %s', async (_, listener, result) => {
+  const { coordinator, time, consumer, reader } = await member([['a'], []]);
+  consumer.subscribe(['t'], listener);
+  await time.settle(consumer.poll(1000));
+
+  coordinator.assign(1);
+  await time.settle(consumer.poll(1000));
+
+  const sent = Promise.resolve().then(() => reader.positions([{ ...place, partition: 1, offset: 0 }]));
+  expect(await sent.then(() => 'accepted', String)).toContain(result);
+  await time.settle(consumer.close());
+});
+
 test('a partition whose records were committed in a transaction moves without an abort', async () => {
   const { coordinator, time, consumer, reader } = await member([['a'], []]);
   await time.settle(consumer.poll(1000));
