@@ -47,11 +47,16 @@ export class Courier {
 
   /** Repeats a call until it has a final response, or for a number of attempts. Undefined unless it has succeeded. */
   async insist<Answer extends Reply>(route: Route, call: Call<Answer>): Promise<Answer | undefined> {
+    const answer = await this.finalResponse(route, call);
+    return answer?.errorCode === ErrorCode.NONE ? answer : undefined;
+  }
+
+  /** Like `insist`, and also returns a refusal. */
+  async finalResponse<Answer extends Reply>(route: Route, call: Call<Answer>): Promise<Answer | undefined> {
     const actor = this.#actor;
     for (let attempt = 1; attempt <= transactionAttemptsMax && !actor.isOver(); attempt += 1) {
       const answer = await this.#disturbed(route, call);
-      if (answer?.errorCode === ErrorCode.NONE) return answer;
-      if (answer !== undefined && !passing.has(answer.errorCode)) break;
+      if (answer !== undefined && !passing.has(answer.errorCode)) return answer;
       await actor.pause(actor.random.between(1, 40 * attempt));
     }
     return undefined;

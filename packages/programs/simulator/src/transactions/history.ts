@@ -12,6 +12,8 @@ export interface TransactionOperation {
   commitAskedAt?: number;
   /** The moment at which the commit was acknowledged. */
   committedAt?: number;
+  /** The coordinator has answered the commit with INVALID_TXN_STATE, which clients report as an abort. */
+  isRefused?: boolean;
 }
 
 /** The records of one response to a `read_committed` reader. */

@@ -2,7 +2,7 @@
  * A transactional producer on the Kafka listener. Each transaction writes to several partitions, and often commits an offset for the
  * group that has the name of the transactional id. Some abort, and some stay open beyond their timeout.
  */
-import { CodecId, type ProducerId } from '@ottla/base';
+import { CodecId, ErrorCode, type ProducerId } from '@ottla/base';
 import { RecordBatchBuilder } from '@ottla/record-batch';
 import type { PartitionKey } from '../history/operations.ts';
 import { transactionTimeoutMs } from '../limits.ts';
@@ -150,7 +150,12 @@ export class TransactionalProducer extends BaseActor {
     const { history } = this.context;
     if (commits) transaction.commitAskedAt = history.moment();
     this.note(`${commits ? 'commits' : 'aborts'} t${transaction.number}`);
-    const reply = await this.#courier.insist(this.#coordinator, endCall(this.#session, commits));
+    const response = await this.#courier.finalResponse(this.#coordinator, endCall(this.#session, commits));
+    const reply = response?.errorCode === ErrorCode.NONE ? response : undefined;
+    if (commits && response?.errorCode === ErrorCode.INVALID_TXN_STATE) {
+      transaction.isRefused = true;
+      history.tally.add('refused commit');
+    }
     history.tally.add(`${commits ? 'commit' : 'abort'}${reply === undefined ? ' without success' : ''}`);
     this.#needsInit = reply === undefined;
     if (reply === undefined) return;

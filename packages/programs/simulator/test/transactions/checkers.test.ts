@@ -34,6 +34,11 @@ const cases: readonly (readonly [string, (run: ReturnType<typeof correctRun>) =>
     ({ history }) => history.reads.push({ reader: 'r', key: 'ledger/1', records: [b], endedAt: 1 }),
     ['aborted-read'],
   ],
+  [
+    'a read of a refused commit',
+    ({ history }) => history.transactions.map((transaction) => Object.assign(transaction, { isRefused: true })),
+    ['aborted-read'],
+  ],
   ['a missing record', ({ records }) => records.delete('ledger/1'), ['torn-transaction', 'lost-transaction']],
   ['a doubled record', ({ records }) => records.set('ledger/1', [b, { ...b, offset: 1 }]), ['torn-transaction']],
   [
