@@ -18,6 +18,7 @@ import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 /**
  * The Java client as a load. It stays warm, and answers each line `MODE BOOTSTRAP TOPIC MILLISECONDS` with a line of JSON. The modes
  * `idempotent` and `transactional` write partition 0 for that time; `read_committed` and `read_uncommitted` read all of it.
+ * `aborting` is `transactional` with an aborted record after each commit, so that both readers get almost the same bytes.
  */
 public class TransactionLoad {
   private static final byte[] value = new byte[1024];
@@ -29,11 +30,12 @@ public class TransactionLoad {
     for (String line; (line = input.readLine()) != null; ) {
       var words = line.split(" ");
       if (words[0].startsWith("read_")) consume(words[0], words[1], words[2]);
-      else produce(words[0].equals("transactional"), words[1], words[2], Long.parseLong(words[3]) * 1_000_000);
+      else produce(words[0], words[1], words[2], Long.parseLong(words[3]) * 1_000_000);
     }
   }
 
-  private static void produce(boolean isTransactional, String bootstrap, String topic, long nanos) throws Exception {
+  private static void produce(String mode, String bootstrap, String topic, long nanos) throws Exception {
+    boolean isTransactional = !mode.equals("idempotent");
     var settings = new HashMap<String, Object>(Map.of("bootstrap.servers", bootstrap, "batch.size", 512 * 1024));
     if (isTransactional) settings.put("transactional.id", "bench");
     var failure = new AtomicReference<Exception>();
@@ -51,6 +53,11 @@ public class TransactionLoad {
         for (long end = System.nanoTime() + commitEveryNanos; System.nanoTime() < end; records++)
           producer.send(new ProducerRecord<>(topic, 0, null, value), acknowledged);
         if (isTransactional) commitsMs.add(commit(producer));
+        if (mode.equals("aborting")) {
+          producer.beginTransaction();
+          producer.send(new ProducerRecord<>(topic, 0, null, value)).get();
+          producer.abortTransaction();
+        }
       }
       producer.flush();
       if (failure.get() != null) throw failure.get();

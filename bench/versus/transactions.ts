@@ -29,7 +29,7 @@ interface Reported {
 
 type Run = Reported & { readonly cpuSeconds: number };
 type Round = Readonly<Record<Mode, Run>>;
-type Load = (mode: Mode, to: Candidate, topic: string) => Promise<Run>;
+type Load = (mode: Mode | 'aborting', to: Candidate, topic: string) => Promise<Run>;
 
 /** The class path of the load. */
 export async function findTransactionLoad(): Promise<Found<string>> {
@@ -50,9 +50,14 @@ export async function measureTransactions(match: Match, classPath: string, secon
     if (line.done === true) throw new Error(`the Java client has ended: ${printed().slice(-2_000)}`);
     return { ...(JSON.parse(line.value) as Reported), cpuSeconds: sumOf(pids, cpuSecondsOf) - cpuBefore };
   };
-  const round = (to: Candidate) => (): Promise<Round> => {
-    match.progress(to.name);
-    return runRound(load, to);
+  const round = (to: Candidate): (() => Promise<Round>) => {
+    let isCommittedFirst = false;
+    return () => {
+      match.progress(to.name);
+      // The second reader finds the caches warm.
+      isCommittedFirst = !isCommittedFirst;
+      return runRound(load, to, isCommittedFirst);
+    };
   };
   try {
     await inTurn(0, round(match.kafka), round(match.ottla));
@@ -63,7 +68,7 @@ export async function measureTransactions(match: Match, classPath: string, secon
 }
 
 /** Throws if a count is wrong. */
-async function runRound(load: Load, to: Candidate): Promise<Round> {
+async function runRound(load: Load, to: Candidate, isCommittedFirst: boolean): Promise<Round> {
   await makeTopic(to, 'plain', {});
   const idempotent = await load('idempotent', to, 'plain');
   const [plain] = await withAdmin(`127.0.0.1:${to.port}`, (admin) => admin.fetchTopicOffsets('plain'));
@@ -72,14 +77,19 @@ async function runRound(load: Load, to: Candidate): Promise<Round> {
   await dropTopic(to, 'plain');
   await makeTopic(to, 'marked', {});
   const transactional = await load('transactional', to, 'marked');
-  const read = async (mode: Mode): Promise<Run> => {
-    const run = await load(mode, to, 'marked');
-    if (run.records === transactional.records) return run;
-    throw new Error(`${mode} of ${to.name} has read ${run.records} of ${transactional.records} records`);
-  };
-  const reads = { read_uncommitted: await read('read_uncommitted'), read_committed: await read('read_committed') };
   await dropTopic(to, 'marked');
-  return { idempotent, transactional, ...reads };
+  await makeTopic(to, 'mixed', {});
+  const { records, commitsMs } = await load('aborting', to, 'mixed');
+  const read = async (mode: Mode, expected: number): Promise<Run> => {
+    const run = await load(mode, to, 'mixed');
+    if (run.records === expected) return run;
+    throw new Error(`${mode} of ${to.name} has read ${run.records} of ${expected} records`);
+  };
+  const early = isCommittedFirst ? await read('read_committed', records) : undefined;
+  const uncommitted = await read('read_uncommitted', records + commitsMs.length);
+  const committed = early ?? (await read('read_committed', records));
+  await dropTopic(to, 'mixed');
+  return { idempotent, transactional, read_uncommitted: uncommitted, read_committed: committed };
 }
 
 function report({ first: kafka, second: ottla }: Pairs<Round>): ScenarioResult {
@@ -108,7 +118,8 @@ function report({ first: kafka, second: ottla }: Pairs<Round>): ScenarioResult {
     ],
     tables: [
       {
-        title: 'The Java client, records of 1 KiB, one partition, alternating runs',
+        title:
+          'The Java client, records of 1 KiB, one partition, alternating runs; readers pass an aborted record after each commit',
         columns: ['run', 'Kafka MB/s', 'Ottla MB/s', 'Kafka CPU s/GB', 'Ottla CPU s/GB'],
         rows: modes.map((mode) => [
           mode,
