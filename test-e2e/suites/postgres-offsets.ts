@@ -18,6 +18,26 @@ const paymentsPerStep = 900;
 /** Then the run ends, because something hangs. */
 const hangMsMax = 120_000;
 
+/** A batch waits at its 50th row while the ledger has more rows than `hold` names. `batches` has the end of each batch of each instance. */
+const probes = `
+  create table hold (above bigint);
+  create function hold() returns trigger language plpgsql as $$ begin
+    if set_config('probe.rows', concat(current_setting('probe.rows', true), '.'), true) = repeat('.', 50) then
+      while (select count(*) from ledger) > (select above from hold) loop perform pg_sleep(0.05); end loop;
+    end if;
+    return new;
+  end $$;
+  create trigger hold before insert on ledger for each row execute function hold();
+  create table batches (instance text, part int, next bigint);
+  create function note() returns trigger language plpgsql as $$ begin
+    insert into batches values (current_setting('application_name'), new.part, new.next);
+    return new;
+  end $$;
+  create trigger note after update on offsets for each row execute function note();`;
+const heldBatches = "pg_stat_activity where wait_event = 'PgSleep'";
+const sharedBatches = `(select from batches where instance in ('first', 'second')
+  group by part, next having count(distinct instance) = 2) as shared`;
+
 /** The problems that were found. */
 export async function runPostgresOffsets({ grpc }: { readonly grpc: string }): Promise<string[]> {
   const programs = findPostgres();
@@ -31,6 +51,7 @@ export async function runPostgresOffsets({ grpc }: { readonly grpc: string }): P
     await admin.createTopics([{ name: topic, partitions: partitions.length }]);
     const guide = readFileSync(`${root}docs/guides/delivery-guarantees.md`, 'utf8');
     await postgres.query(/```sql\n(.*?)```/s.exec(guide)?.[1] ?? '');
+    await postgres.query(probes);
     return await runSteps(postgres, ledger);
   } finally {
     await Promise.all([admin.close(), ledger.close()]);
@@ -42,17 +63,24 @@ export async function runPostgresOffsets({ grpc }: { readonly grpc: string }): P
 async function runSteps(postgres: Postgres, ledger: Ledger): Promise<string[]> {
   for (const fault of ['instance', 'database', 'instance']) {
     await ledger.pay();
-    const before = await ledger.count();
+    // So the instance commits a batch first.
+    await postgres.query('insert into hold select count(*) + 50 from ledger');
     const instance = ledger.start(`before-${ledger.paid}`);
-    await ledger.until('the instance books payments', async () => (await ledger.count()) > before);
+    await ledger.until('the instance is in the middle of a batch', async () => (await ledger.count(heldBatches)) > 0);
     if (fault === 'database') await postgres.crash().then(() => postgres.start());
     await end(instance, 'SIGKILL');
+    await postgres.query('delete from hold');
+    await ledger.until('the batch has ended', async () => (await ledger.count(heldBatches)) === 0);
     console.log(`  the ${fault} crashed at ${await ledger.count()} of ${ledger.paid} payments`);
   }
   const rivals = [ledger.start('first'), ledger.start('second')];
-  for (let step = 0; step < 3; step += 1) await ledger.pay().then(() => ledger.untilComplete());
-  await Promise.all(rivals.map((rival) => end(rival, 'SIGTERM')));
+  await ledger.until('both rivals have processed the same batches', async () => {
+    await ledger.pay().then(() => ledger.untilComplete());
+    return (await ledger.count(sharedBatches)) >= 2 * partitions.length;
+  });
+  const lived = await Promise.all(rivals.map((rival) => end(rival, 'SIGTERM')));
   const problems = await ledger.problems('after crashes and two owners');
+  if (lived.includes(false)) problems.push('a rival has ended by itself');
 
   // Both groups have committed offsets that are ahead of the database now.
   await postgres.query('truncate ledger, offsets');
@@ -61,8 +89,11 @@ async function runSteps(postgres: Postgres, ledger: Ledger): Promise<string[]> {
   return [...problems, ...(await ledger.problems('after the loss of its rows'))];
 }
 
-async function end(instance: ChildProcess, signal: NodeJS.Signals): Promise<void> {
-  if (instance.kill(signal)) await once(instance, 'exit');
+/** Resolves with whether it was running. */
+async function end(instance: ChildProcess, signal: NodeJS.Signals): Promise<boolean> {
+  if (!instance.kill(signal)) return false;
+  await once(instance, 'exit');
+  return true;
 }
 
 /** The input, the instances of the sample, and their table. */
@@ -91,14 +122,16 @@ class Ledger {
     const file = `${root}.cache/compiled/postgres-offsets-${group}.mjs`;
     mkdirSync(`${root}.cache/compiled`, { recursive: true });
     writeFileSync(file, transformSync(here, { loader: 'ts', target: 'node20' }).code);
-    const instance = spawn(process.execPath, [file], { env: { ...process.env, ...this.#postgres.env } });
+    const instance = spawn(process.execPath, [file], {
+      env: { ...process.env, ...this.#postgres.env, PGAPPNAME: group },
+    });
     endWithUs(instance);
     this.#instances.set(instance, gatherOutput(instance));
     return instance;
   }
 
-  async count(): Promise<number> {
-    const [row] = await this.#postgres.query<{ count: string }>('select count(*) from ledger');
+  async count(rows = 'ledger'): Promise<number> {
+    const [row] = await this.#postgres.query<{ count: string }>(`select count(*) from ${rows}`);
     return Number(row?.count);
   }
 
