@@ -1,6 +1,6 @@
 /**
  * Compares the APIs of transactions. Each history is a random sequence of the calls of one transactional id, in both
- * protocols, with its present identity or an earlier one. Producer ids differ, so error codes, epochs and states are
+ * protocols, with its present identity or an earlier one. The calls of Kafka's brokers are among them. Producer ids differ, so error codes, epochs and states are
  * compared.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -23,7 +23,9 @@ export const transactionKeys: ReadonlySet<number> = new Set([
   ApiKey.ListTransactions,
 ]);
 
-const stepsMax = 14;
+const stepsMax = 20;
+/** Markers that may fence the coordinator come last, because no transaction could end after them. */
+const lastMarkers = 4;
 const waitMsMax = 30_000;
 /** Errors of a broker that is not ready yet. */
 const passing: ReadonlySet<unknown> = new Set([
@@ -110,6 +112,52 @@ const addPartition: Call = async ({ peer, name }, { producerId, producerEpoch })
   return [response.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]?.partitionErrorCode];
 };
 
+/** The form in which Kafka's brokers ask. Partition 1 does not exist. */
+const addAsBroker =
+  (version: number, verifyOnly: boolean, partitions: readonly number[] = [0]): Call =>
+  async ({ peer, name }, identity) => {
+    const topics = [{ name, partitions }];
+    const transactions = [identity, { ...identity, transactionalId: `${name}-unknown` }].map((one, index) => {
+      return { ...one, verifyOnly: verifyOnly || index > 0, topics };
+    });
+    const response = await peer.need<protocol.AddPartitionsToTxnResponse>(ApiKey.AddPartitionsToTxn, version, {
+      transactions,
+    });
+    const codes = response.resultsByTransaction.flatMap(({ transactionalId, topicResults }) =>
+      topicResults.flatMap(({ resultsByPartition }) =>
+        resultsByPartition.map((one) => [transactionalId, one.partitionIndex, one.partitionErrorCode]),
+      ),
+    );
+    codes.sort();
+    return [codes[0]?.[2], response.errorCode, codes];
+  };
+
+interface Marker {
+  readonly transactionResult: boolean;
+  /** Undefined: version 1 of the request, which lacks the field. */
+  readonly transactionVersion: number | undefined;
+  /** Added to the epoch of the producer. */
+  readonly epochStep: number;
+  readonly coordinatorEpoch: number;
+}
+
+/** To the partition, to the offsets of the group, and to a partition that does not exist. */
+const writeMarker =
+  ({ epochStep, ...marker }: Marker): Call =>
+  async ({ peer, name }, { producerId, producerEpoch }) => {
+    const topics = [
+      { name, partitionIndexes: [0, 1] },
+      { name: '__consumer_offsets', partitionIndexes: [0] },
+    ];
+    const markers = [{ ...marker, producerId, producerEpoch: producerEpoch + epochStep, topics }];
+    const version = marker.transactionVersion === undefined ? 1 : 2;
+    const response = await peer.need<protocol.WriteTxnMarkersResponse>(ApiKey.WriteTxnMarkers, version, { markers });
+    const codes = response.markers.flatMap((written) =>
+      written.topics.flatMap((topic) => topic.partitions.map((one) => [topic.name, one.partitionIndex, one.errorCode])),
+    );
+    return [ErrorCode.NONE, codes.sort()];
+  };
+
 const addOffsets: Call = async ({ peer, name }, identity) => [
   (await peer.need<protocol.AddOffsetsToTxnResponse>(ApiKey.AddOffsetsToTxn, 3, { ...identity, groupId: name }))
     .errorCode,
@@ -148,6 +196,16 @@ const newCalls = Object.entries({
   produce,
   'produce again': produce,
   commitOffset,
+  'add, version 5': addAsBroker(5, false),
+  'verify, version 4': addAsBroker(4, true),
+  'verify, version 5': addAsBroker(5, true),
+  'add an unknown partition, version 4': addAsBroker(4, false, [0, 1]),
+  'abort by an operator': writeMarker({
+    transactionResult: false,
+    transactionVersion: undefined,
+    epochStep: 0,
+    coordinatorEpoch: 0,
+  }),
 });
 const oldCalls = [...newCalls, ...Object.entries({ addPartition, 'addPartition again': addPartition, addOffsets })];
 
@@ -176,8 +234,11 @@ export async function compareTransactions(
   try {
     for (const side of sides) await prepare(side);
     const calls = isNew ? newCalls : oldCalls;
-    while (done.length < stepsMax) {
-      const [title, call] = calls[randomness.uint32() % calls.length] ?? ['init', init];
+    while (done.length < stepsMax + lastMarkers) {
+      const [title, call] =
+        done.length < stepsMax
+          ? (calls[randomness.uint32() % calls.length] ?? ['init', init])
+          : randomMarker(randomness.uint32());
       const age = randomness.uint32() % 5 === 0 ? 1 : 0;
       done.push(age === 0 ? title : `late ${title}`);
       const [kafka, ottla] = await Promise.all(
@@ -190,6 +251,16 @@ export async function compareTransactions(
   } finally {
     for (const { peer } of sides) peer.close();
   }
+}
+
+function randomMarker(bits: number): readonly [string, Call] {
+  const marker = {
+    transactionResult: (bits & 1) === 1,
+    transactionVersion: [undefined, 1, 2, 2][(bits >>> 1) & 3],
+    epochStep: (bits >>> 3) & 1,
+    coordinatorEpoch: (bits >>> 4) & 1,
+  };
+  return [`marker ${JSON.stringify(marker)}`, writeMarker(marker)];
 }
 
 async function prepare(side: Side): Promise<void> {
