@@ -128,7 +128,6 @@ const runByNameOnly: readonly string[] = [
   'kafka-streams',
   'kafka-connect',
   'flink',
-  'transactions',
 ];
 
 // The suites end their processes and containers at the event `exit`, which a signal alone does not cause.

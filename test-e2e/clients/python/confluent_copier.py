@@ -20,7 +20,7 @@ for flag in ['bootstrap', 'topic', 'group', 'session-ms', 'id', 'seed', 'timeout
 flags = parser.parse_args()
 random.seed(int(flags.seed))
 common = {'bootstrap.servers': flags.bootstrap, 'reconnect.backoff.max.ms': 1000}
-producer = Producer({**common, 'debug': 'broker', 'transactional.id': flags.id, 'transaction.timeout.ms': int(flags.timeout_ms)})
+producer = Producer({**common, 'debug': 'eos', 'transactional.id': flags.id, 'transaction.timeout.ms': int(flags.timeout_ms)})
 consumer = Consumer({
     **common, 'log_level': 0, 'group.id': flags.group, 'auto.offset.reset': 'earliest', 'enable.auto.commit': False,
     'isolation.level': 'read_committed', 'session.timeout.ms': int(flags.session_ms), 'heartbeat.interval.ms': 500,
@@ -28,6 +28,12 @@ consumer = Consumer({
 })
 records = []
 membership = None
+
+
+def end(*failure):
+    """Without the shutdown of librdkafka, whose debug log would bury the error."""
+    sys.__excepthook__(*failure)
+    os._exit(1)
 
 
 def assigned(*_):
@@ -40,7 +46,7 @@ def assigned(*_):
 def repeated(call, *parameters):
     """
     Ends the process at a timeout. `send_offsets_to_transaction` ignores its timeout, and hangs for good, if a metadata response has omitted
-    the group coordinator: https://github.com/confluentinc/librdkafka/issues/5511. The watchdog of the suite then ends the process.
+    the group coordinator: https://github.com/confluentinc/librdkafka/issues/5511. It does so with Kafka too. The watchdog ends it.
     """
     while True:
         try:
@@ -82,6 +88,7 @@ def rewind():
         consumer.seek(TopicPartition(flags.topic, partition, offset))
 
 
+sys.excepthook = end
 faulthandler.dump_traceback_later(SILENT_SECONDS_MAX)
 repeated(producer.init_transactions)
 consumer.subscribe([flags.topic], on_assign=assigned, on_revoke=lambda *_: records.clear())
