@@ -41,6 +41,7 @@ const searches = [
   'packages/metadata/raft-simulation/test/**/*.test.ts',
   'packages/metadata/raft-node/test/*/swarm.test.ts',
   'packages/broker/coordinators/test/consumer-model.test.ts',
+  'packages/programs/node/test/http/every-route.test.ts',
   'packages/broker/log/test/{model,compaction-model,follower-model}.test.ts',
 ];
 

@@ -1,5 +1,6 @@
 /** The page with the right that each request needs. */
 import { grpcRules, kafkaRules, type RequestRules } from '@ottla/broker';
+import { httpRules } from '@ottla/http';
 import { page, table } from './markdown.ts';
 
 export function rightsDocument(): string {
@@ -9,8 +10,11 @@ export function rightsDocument(): string {
     '## Kafka',
     tableOf(kafkaRules),
     '## gRPC',
-    'The SDKs, the `ottla` command and the REST API use these calls.',
+    'The SDKs and the `ottla` command use these calls.',
     tableOf(grpcRules),
+    '## HTTP',
+    'Probes and `/metrics` need no login.',
+    tableOf(httpRules),
   );
 }
 

@@ -14,6 +14,8 @@ import { restPrefix, restRoutes } from './rest/routes.ts';
 /** The routes, for a server of `node:http`. */
 export interface HttpRoutes {
   readonly answer: ReturnType<typeof getRequestListener>;
+  /** Each route as `GET /subjects/:subject`. It needs a row in `httpRules`. */
+  readonly names: readonly string[];
   /** Ends the requests that read records, and closes the clients. */
   close(): Promise<void>;
 }
@@ -48,7 +50,11 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
     node.platform.logger.error('http.request.failed', { detail: isError(error) ? error.stack : messageOf(error) });
     return refuse(c, new HttpError(500, 'the request failed on the node, which has logged why'));
   });
-  return { answer: getRequestListener(app.fetch, { overrideGlobalObjects: false }), close: () => pool.close() };
+  return {
+    answer: getRequestListener(app.fetch, { overrideGlobalObjects: false }),
+    names: app.routes.filter(({ method }) => method !== 'ALL').map(({ method, path }) => `${method} ${path}`),
+    close: () => pool.close(),
+  };
 }
 
 const noSuchPath = `there is no such path; the paths are /livez, /readyz, /readyz/clients, /readyz/replicas, /metrics, those of the Schema Registry such as /subjects, and those in ${restPrefix}/openapi.json`;

@@ -1,0 +1,82 @@
+/**
+ * The rights that each route needs. The services check them. This table states them, for the reference page and for a test
+ * that sends every route with and without them. A route without a row fails that test.
+ */
+import type { RequestRules } from '@ottla/broker';
+
+type Rule = RequestRules[string] & {
+  /** The route needs no login. */
+  readonly isPublic?: true;
+};
+type Right = Rule['rights'][number];
+
+const needs = (...rights: readonly Right[]): Rule => ({ rights, isListing: false });
+const lists = (right: Right): Rule => ({ rights: [right], isListing: true });
+
+const open = needs();
+const readsById = { ...lists('read subject'), note: 'On any subject that has the schema.' };
+
+/** By method and path. A text behind a colon and a space selects a variant that has other rights. */
+export const httpRules: Readonly<Record<string, Rule>> = {
+  'GET /api/v1/openapi.json': open,
+  'GET /api/v1/cluster': open,
+  'GET /api/v1/cluster/quorum': needs('describe cluster'),
+  'GET /api/v1/cluster/configs': needs('describeConfigs cluster'),
+  'PATCH /api/v1/cluster/configs': needs('alterConfigs cluster'),
+  'GET /api/v1/nodes/:node/configs': needs('describeConfigs cluster'),
+  'PATCH /api/v1/nodes/:node/configs': needs('alterConfigs cluster'),
+  'GET /api/v1/topics': lists('describe topic'),
+  'POST /api/v1/topics': needs('create topic'),
+  'GET /api/v1/topics/:topic': needs('describe topic'),
+  'PATCH /api/v1/topics/:topic': needs('alter topic'),
+  'DELETE /api/v1/topics/:topic': needs('delete topic'),
+  'GET /api/v1/topics/:topic/configs': needs('describeConfigs topic'),
+  'PATCH /api/v1/topics/:topic/configs': needs('alterConfigs topic'),
+  'GET /api/v1/topics/:topic/records': needs('read topic'),
+  'POST /api/v1/topics/:topic/records': needs('write topic'),
+  'GET /api/v1/topics/:topic/events': needs('read topic'),
+  'GET /api/v1/groups': lists('describe group'),
+  'GET /api/v1/groups/:group': { ...needs('describe group'), note: 'Offsets need describe on their topic.' },
+  'DELETE /api/v1/groups/:group': needs('delete group'),
+  'POST /api/v1/groups/:group/reset': needs('read group', 'read topic'),
+  'GET /api/v1/groups/:group/configs': needs('describeConfigs group'),
+  'PATCH /api/v1/groups/:group/configs': needs('alterConfigs group'),
+
+  'GET /': open,
+  'GET /contexts': open,
+  'GET /v1/metadata/version': open,
+  'GET /subjects': lists('describe subject'),
+  'POST /subjects/:subject': needs('read subject'),
+  'DELETE /subjects/:subject': needs('delete subject'),
+  'GET /subjects/:subject/metadata': needs('read subject'),
+  'GET /subjects/:subject/versions': needs('describe subject'),
+  'POST /subjects/:subject/versions': needs('write subject'),
+  'GET /subjects/:subject/versions/:version': needs('read subject'),
+  'DELETE /subjects/:subject/versions/:version': needs('delete subject'),
+  'GET /subjects/:subject/versions/:version/schema': needs('read subject'),
+  'GET /subjects/:subject/versions/:version/referencedby': needs('read subject'),
+  'POST /compatibility/subjects/:subject/versions': needs('read subject'),
+  'POST /compatibility/subjects/:subject/versions/:version': needs('read subject'),
+  'GET /schemas': lists('read subject'),
+  'GET /schemas/types': open,
+  'GET /schemas/ids/:id': readsById,
+  'GET /schemas/ids/:id/schema': readsById,
+  'GET /schemas/ids/:id/subjects': readsById,
+  'GET /schemas/ids/:id/versions': readsById,
+  'GET /schemas/guids/:guid': readsById,
+  'GET /schemas/guids/:guid/ids': readsById,
+  ...settingsRules('config'),
+  ...settingsRules('mode'),
+};
+
+function settingsRules(name: 'config' | 'mode'): Readonly<Record<string, Rule>> {
+  return Object.fromEntries(
+    ['GET', 'PUT', 'DELETE'].flatMap((method) => {
+      const operation = method === 'GET' ? 'describeConfigs' : 'alterConfigs';
+      return [
+        [`${method} /${name}/:subject?`, needs(`${operation} subject`)],
+        [`${method} /${name}/:subject?: without a subject`, needs(`${operation} cluster`)],
+      ];
+    }),
+  );
+}

@@ -1,0 +1,42 @@
+/** The requests for the rows of `httpRules`. They name the resources that `furnish` creates. */
+
+export interface RouteSample {
+  readonly body?: unknown;
+  /** With its question mark. */
+  readonly query?: string;
+}
+
+export const schema = { schema: '{"type":"record","name":"Secret","fields":[]}' };
+
+/** The values of the parameters in paths. The test adds `guid`. */
+export const parameters: Readonly<Record<string, string>> = {
+  topic: 't',
+  group: 'g',
+  node: '1',
+  subject: 's',
+  version: '1',
+  id: '1',
+};
+
+const retention = { body: { 'log.retention.bytes': 1_000_000 } };
+
+/** By the name of the route. A route without a body or a query needs no entry. */
+export const samples: Readonly<Record<string, RouteSample>> = {
+  'PATCH /api/v1/cluster/configs': retention,
+  'PATCH /api/v1/nodes/:node/configs': retention,
+  'POST /api/v1/topics': { body: { name: 'new' } },
+  'PATCH /api/v1/topics/:topic': { body: { partitions: 2 } },
+  'PATCH /api/v1/topics/:topic/configs': { body: { 'retention.ms': '1d' } },
+  'POST /api/v1/topics/:topic/records': { body: { value: 'new', partition: 0 } },
+  'GET /api/v1/topics/:topic/events': { query: '?offset=earliest' },
+  'POST /api/v1/groups/:group/reset': { body: { offsets: [{ topic: 't', partition: 0, offset: 0 }] } },
+  'PATCH /api/v1/groups/:group/configs': { body: { 'consumer.session.timeout.ms': 50_000 } },
+  'POST /subjects/:subject': { body: schema },
+  'POST /subjects/:subject/versions': {
+    body: { schema: schema.schema.replace('[]', '[{"name":"a","type":"int","default":0}]') },
+  },
+  'POST /compatibility/subjects/:subject/versions': { body: schema },
+  'POST /compatibility/subjects/:subject/versions/:version': { body: schema },
+  'PUT /config/:subject?': { body: { compatibility: 'NONE' } },
+  'PUT /mode/:subject?': { body: { mode: 'READWRITE' } },
+};
