@@ -123,7 +123,10 @@ export const grpcRules: RequestRules = {
   'Messages/PublishOne': needs('write topic'),
   'Messages/PublishBatch': needs('write topic'),
   'Messages/Subscribe': needs('read topic'),
-  'Cluster/GetMetadata': readsTopics,
+  'Cluster/GetMetadata': {
+    ...readsTopics,
+    note: `${readsTopics.note} For the topic of their coordinators, describe on any group or transactional id is enough.`,
+  },
   'Cluster/DescribeCluster': open,
   'Admin/CreateTopics': createsTopics,
   'Admin/DeleteTopics': deletesTopics,

@@ -1,9 +1,12 @@
 /** The calls of the `Cluster` service: the nodes, and the leaders of partitions. */
 import type { DescribeClusterResponse, GetMetadataRequest, GetMetadataResponse, Node, TopicMetadata } from '@ottla/rpc';
-import type { Caller } from '../../admission/principal.ts';
+import { nodeCaller } from '../../admission/authorization/authorizer.ts';
+import { type Caller, clusterResource } from '../../admission/principal.ts';
 import type { NodeDescription } from '../../services/cluster-service.ts';
+import { offsetsTopicName } from '../../services/groups-service.ts';
 import { topicNamed } from '../../services/request-types.ts';
 import type { TopicDescription } from '../../services/topics-types.ts';
+import { transactionTopicName } from '../../transactions/transaction-coordinators.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { itemError } from './proto-values.ts';
 
@@ -16,12 +19,28 @@ export async function getMetadata(
   const outcomes =
     request.allowAutoCreate && requested !== 'all' ? await parts.services.topics.ensure(caller, requested) : undefined;
   const { clusterId, controllerId, nodes } = nodesFor(parts, caller);
-  const topics = parts.services.topics.describe(caller, requested).map((topic) => {
+  const described =
+    requested === 'all'
+      ? parts.services.topics.describe(caller, requested)
+      : requested.flatMap((topic) =>
+          parts.services.topics.describe(mayFindCoordinators(parts, caller, topic.name) ? nodeCaller : caller, [topic]),
+        );
+  const topics = described.map((topic) => {
     const creation = topic.name === undefined ? undefined : outcomes?.get(topic.name);
     const why = creation === undefined || creation.code === 0 ? topic.outcome : creation;
     return { ...metadataOf(topic, why), created: creation?.isNew === true ? true : undefined };
   });
   return { clusterId, controllerId, nodes, topics };
+}
+
+/** The admin client finds coordinators as the leaders of these topics. Their records need the usual rights. */
+function mayFindCoordinators({ admission }: GrpcListenerParts, caller: Caller, topic: string | undefined): boolean {
+  if (topic === transactionTopicName) return admission.authorizer.permitsAny(caller, 'describe', 'transactionalId');
+  if (topic !== offsetsTopicName) return false;
+  return (
+    admission.authorizer.permitsAny(caller, 'describe', 'group') ||
+    admission.permits(caller, 'describe', clusterResource)
+  );
 }
 
 export async function describeCluster(parts: GrpcListenerParts, caller: Caller): Promise<DescribeClusterResponse> {
