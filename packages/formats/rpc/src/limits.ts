@@ -126,3 +126,12 @@ export const packItemsMax = 500;
 
 /** Bytes of the request of a health call, which needs no login. Above: the call fails with `resourceExhausted`. */
 export const healthRequestBytesMax = 1_024;
+
+/** Milliseconds in which a call must log in on a new connection to a gRPC port with logins. Then the connection is closed. */
+export const grpcLoginMsMax = 25_000;
+
+/** Such connections of one address and their calls together, each with at most 64 KiB. Above: its oldest one is closed. */
+export const openBeforeLoginPerHostMax = 1_024;
+
+/** The same for all addresses. Above, or when the port is full: the oldest one of the address with the most is closed. */
+export const openBeforeLoginMax = 2_048;

@@ -9,6 +9,8 @@ export interface Principal {
   readonly name: string;
   /** How the user has logged in. Basic counts as PLAIN, and Bearer as OAUTHBEARER. */
   readonly mechanism?: SaslMechanism | 'certificate' | undefined;
+  /** Of a user with a password. A later user of the same name has another one. */
+  readonly userId?: string | undefined;
   /** When the user's token expires, in milliseconds since the epoch. */
   readonly expiresAtMs?: number | undefined;
 }

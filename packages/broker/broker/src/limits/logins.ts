@@ -10,6 +10,8 @@ export const credentialCharsMax: number = 16 * 1024;
 export const pendingLoginsPerHostMax = 256;
 /** The same for all addresses. */
 export const pendingLoginsMax = 4096;
+/** The same for one address while half of those are pending, so that a few addresses cannot take all. */
+export const pendingLoginsPerHostBusyMax = 2;
 /** The longest delay of a failed login in milliseconds, unless the setting is higher. It doubles with each failure. */
 export const loginDelayMsMax = 1000;
 /** Failed logins of a user from one address, after which its attempts are checked one in each delay. */

@@ -105,14 +105,18 @@ export class Authenticator {
   }
 
   /** Why the login of this principal has ended; undefined if it is valid. An expiry has no Kafka code: a new token helps. */
-  endOf({ name, mechanism, expiresAtMs }: Principal): RpcError | undefined {
+  endOf({ name, mechanism, expiresAtMs, userId }: Principal): RpcError | undefined {
     if (expiresAtMs !== undefined && this.#parts.clock.wallMs() >= expiresAtMs)
       return new RpcError('unauthenticated', 'The token has expired; log in with a new one.');
     const scram = scramByName.get(mechanism);
     const isDeleted =
       scram === undefined ? mechanism === 'PLAIN' && !this.passwords.exists(name) : !this.passwords.stored(name, scram);
+    // A node that lags can get the deletion and a new user of that name in one step.
+    const isReplaced = userId !== undefined && userId !== this.passwords.idOf(name);
     const kafkaCode = ErrorCode.SASL_AUTHENTICATION_FAILED;
-    return isDeleted ? new RpcError('unauthenticated', 'The user was deleted.', { kafkaCode }) : undefined;
+    return isDeleted || isReplaced
+      ? new RpcError('unauthenticated', 'The user was deleted.', { kafkaCode })
+      : undefined;
   }
 
   /** `accepted` gets the credential that has matched. */
@@ -124,10 +128,10 @@ export class Authenticator {
   ): Promise<LoginResult> {
     return this.attempt({ client, mechanism: 'PLAIN', user }, async () => {
       await this.passwords.catchUp();
-      const credential = await this.passwords.check(user, password);
-      if (credential === undefined) return wrongPassword;
+      const credential = await this.passwords.check(user, password, client.host);
+      if (credential === undefined || !this.passwords.isCurrent(credential)) return wrongPassword;
       accepted?.(credential);
-      return { principal: { kind: 'user', name: user, mechanism: 'PLAIN' } };
+      return { principal: this.passwords.principalOf(user, 'PLAIN') };
     });
   }
 
@@ -216,7 +220,7 @@ export class Authenticator {
     const known = this.#verified.get(key);
     if (known === undefined || this.#parts.clock.monotonicMs() >= known.untilMs) return undefined;
     const { credential, principal } = known;
-    const isValid = credential === undefined ? !this.endOf(principal) : this.passwords.isCurrent(credential);
+    const isValid = !this.endOf(principal) && (credential === undefined || this.passwords.isCurrent(credential));
     return isValid ? known : undefined;
   }
 

@@ -11,6 +11,7 @@ import {
   loginFailureMemoryMs,
   loginWaitMsMax,
   pendingLoginsMax,
+  pendingLoginsPerHostBusyMax,
   pendingLoginsPerHostMax,
 } from '../limits.ts';
 import type { LoginResult } from './login-types.ts';
@@ -53,8 +54,8 @@ export class LoginThrottle {
 
   /** Runs `check` in its turn. `user` is undefined for credentials that cannot be guessed. */
   async attempt(host: string, user: string | undefined, check: () => Promise<LoginResult>): Promise<LoginResult> {
-    if (this.#pending >= pendingLoginsMax || (this.#pendingByHost.get(host) ?? 0) >= pendingLoginsPerHostMax)
-      return busy;
+    const perHostMax = this.#pending < pendingLoginsMax / 2 ? pendingLoginsPerHostMax : pendingLoginsPerHostBusyMax;
+    if (this.#pending >= pendingLoginsMax || (this.#pendingByHost.get(host) ?? 0) >= perHostMax) return busy;
     const waitMs = user === undefined ? 0 : this.#takeTurn(host, user);
     if (waitMs > loginWaitMsMax) return tooManyFailures;
     this.#count(host, 1);

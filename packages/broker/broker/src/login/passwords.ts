@@ -7,8 +7,11 @@ import {
   type MetadataAccess,
   type ScramCredential,
   ScramMechanism,
+  userIdOf,
 } from '@ottla/metadata-core';
+import type { Principal, SaslMechanism } from '../admission/principal.ts';
 import { newestUsersMsMax, passwordIterations } from '../limits.ts';
+import { HashQueue } from './hash-queue.ts';
 
 export const scramMechanisms: readonly ScramMechanism[] = [ScramMechanism.sha256, ScramMechanism.sha512];
 
@@ -21,8 +24,7 @@ interface PasswordsParts extends Pick<Platform, 'timers' | 'randomness'> {
 
 export class Passwords {
   readonly #parts: PasswordsParts;
-  /** The end of the queue of hashes. Only one runs at a time, because the logs need the same threads for their files. */
-  #hashed: Promise<unknown> = Promise.resolve();
+  readonly #hashes = new HashQueue();
   #catchingUp: Promise<unknown> = Promise.resolve();
   #nextCatchUp: Promise<unknown> | undefined;
 
@@ -36,6 +38,15 @@ export class Passwords {
 
   exists(user: string): boolean {
     return hasUser(this.#parts.metadata.image(), user);
+  }
+
+  /** The user who has just proved the current password. */
+  principalOf(user: string, mechanism: SaslMechanism): Principal {
+    return { kind: 'user', name: user, mechanism, userId: this.idOf(user) };
+  }
+
+  idOf(user: string): string | undefined {
+    return userIdOf(this.#parts.metadata.image(), user);
   }
 
   /**
@@ -76,10 +87,10 @@ export class Passwords {
   }
 
   /** The credential that the password matches. A failure takes the same hashes whether or not the user exists. */
-  async check(user: string, password: string): Promise<ScramCredential | undefined> {
+  async check(user: string, password: string, host: string): Promise<ScramCredential | undefined> {
     for (const mechanism of scramMechanisms) {
       const credential = this.storedOrDecoy(user, mechanism);
-      const { storedKey } = this.keysOf(mechanism, await this.#salted(password, credential));
+      const { storedKey } = this.keysOf(mechanism, await this.#salted(password, credential, host));
       if (this.isCurrent({ user, mechanism, storedKey })) return credential;
     }
     return undefined;
@@ -98,7 +109,7 @@ export class Passwords {
         const salt = new Uint8Array(saltBytes);
         this.#parts.randomness.fill(salt);
         const settings = { user, mechanism, salt, iterations: passwordIterations };
-        return { ...settings, ...this.keysOf(mechanism, await this.#salted(password, settings)) };
+        return { ...settings, ...this.keysOf(mechanism, await this.#salted(password, settings, '')) };
       }),
     );
   }
@@ -112,14 +123,15 @@ export class Passwords {
     };
   }
 
-  #salted(password: string, of: Pick<ScramCredential, 'mechanism' | 'salt' | 'iterations'>): Promise<Uint8Array> {
+  #salted(
+    password: string,
+    of: Pick<ScramCredential, 'mechanism' | 'salt' | 'iterations'>,
+    host: string,
+  ): Promise<Uint8Array> {
     const { hashing } = this.#parts;
-    const salted = this.#hashed.then(() =>
+    return this.#hashes.run(host, () =>
       hashing.derive(algorithmOf(of.mechanism), Buffer.from(password), of.salt, of.iterations),
     );
-    // The caller gets the error; the queue goes on.
-    this.#hashed = salted.catch(() => undefined);
-    return salted;
   }
 }
 

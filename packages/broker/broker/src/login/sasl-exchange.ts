@@ -92,7 +92,7 @@ export class SaslExchange {
       const signature = hashing.hmac(algorithm, storedKey, signed);
       const clientKey = Buffer.from(proof, 'base64').map((byte, index) => byte ^ (signature[index] ?? 0));
       const isRight = passwords.isCurrent({ user, mechanism, storedKey: hashing.hash(algorithm, clientKey) });
-      return isRight ? { principal: { kind: 'user', name: user, mechanism: this.#mechanism } } : wrongPassword;
+      return isRight ? { principal: passwords.principalOf(user, this.#mechanism) } : wrongPassword;
     });
     return {
       reply: result.refusal === undefined ? `v=${base64(hashing.hmac(algorithm, serverKey, signed))}` : '',

@@ -2,7 +2,7 @@ import { type BufferRef, ErrorCode, releaseAll } from '@ottla/base';
 import type { Caller } from '../admission/principal.ts';
 import { fetchWaitMsMax, partitionsReadPerTurnMax } from '../limits.ts';
 import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
-import { findPartition } from '../partitions/lookup.ts';
+import { findPartition, findPermitted } from '../partitions/lookup.ts';
 import { DelayedFetch } from '../waiting/delayed-fetch.ts';
 import type { Purgatory } from '../waiting/purgatory.ts';
 import { FetchMemory } from './fetch-memory.ts';
@@ -172,10 +172,28 @@ class Fetch {
   #finish(): void {
     this.#reading = false;
     const { minBytes, partitions } = this.#request;
-    if (!this.#last && this.#bytes < minBytes && partitions.length > 0) this.#wait(minBytes - this.#bytes);
+    if (this.#slow && this.#hasLostRight()) this.#readAgain();
+    else if (!this.#last && this.#bytes < minBytes && partitions.length > 0) this.#wait(minBytes - this.#bytes);
     else if (this.#memory.holdAll(this.#bytes)) this.#complete();
     else if (this.#last) this.#withhold();
     else this.#wait(minBytes);
+  }
+
+  /** Whether the right to batches was withdrawn while the read waited. */
+  #hasLostRight(): boolean {
+    const [context, { caller }] = [this.#context, this.#call];
+    if (!context.admission.authorizer.isEnforced) return false;
+    return this.#request.partitions.some(
+      (item, slot) =>
+        (this.#results[slot]?.bytes ?? 0) > 0 &&
+        findPermitted(context, caller, 'read', item).error === ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+    );
+  }
+
+  #readAgain(): void {
+    this.#memory.giveBack();
+    this.#drop();
+    this.#read(true);
   }
 
   #complete(): void {

@@ -3,7 +3,7 @@ import { ErrorCode, type RpcChannel, type RpcRegistration } from '@ottla/base';
 import { clusterService, coordinationService, createMemoryRpc, logService, usersService } from '@ottla/rpc';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Authentication, anonymous, type ClientRequest, withCaller } from '../../src/index.ts';
-import { auditEventsPerSecondMax, auditRepeatMs, pendingLoginsPerHostMax } from '../../src/limits.ts';
+import { auditEventsPerSecondMax, auditRepeatMs, pendingLoginsMax, pendingLoginsPerHostMax } from '../../src/limits.ts';
 import { type GrpcRig, openStream, startGrpcRig } from '../support/grpc-rig.ts';
 import { allMechanisms, createUser, verifyToken } from '../support/logins.ts';
 import { type TestNode, testCaller } from '../support/test-node.ts';
@@ -131,6 +131,27 @@ test('FAULT-154 streams end when their token expires or their user is deleted, a
   expect([delayed.outcomes, delayed.answers]).toEqual([['unauthenticated'], []]);
 });
 
+test('FAULT-154 a login survives a new password, and not a new user of its name that arrives with the deletion', async () => {
+  const { authenticator } = node.broker.admission;
+  await createUser(node, 'erin', 'first');
+  const call = openStream(channelWith(basic('erin', 'first')), logService.fetch);
+  const { caller } = await node.settle(authenticate(basic('erin', 'first')));
+  await node.settle(node.broker.services.users.setPassword(testCaller, 'erin', 'second', 'existing'));
+  await node.time.advance(10);
+  expect(call.outcomes).toEqual([]);
+  const made = await node.settle(authenticator.passwords.make('erin', 'third'));
+
+  const steps = (['delete', 'set'] as const).map((kind) =>
+    node.metadata.submit({ kind: 'alterCredentials', changes: made.map((one) => ({ ...one, kind })) }),
+  );
+  await node.settle(Promise.all(steps));
+  await node.time.advance(10);
+
+  expect(call.outcomes).toEqual(['unauthenticated']);
+  expect(authenticator.endOf(caller!.principal)?.message).toBe('The user was deleted.');
+  expect((await node.settle(authenticate(basic('erin', 'third')))).caller?.principal.name).toBe('erin');
+});
+
 test('when a token expires, a coordination stream ends without an error, so later requests are known to have no effect', async () => {
   const { stream, answers, outcomes } = openStream(channelWith(bearer(1000)), coordinationService.call);
   const open = (correlationId: number): void => {
@@ -188,6 +209,28 @@ test('an address has a limited number of logins pending', async () => {
   const results = await node.settle(Promise.all(logins));
 
   expect(results.filter(({ refusal }) => refusal?.isRetriable)).toHaveLength(5);
+});
+
+test('a few addresses cannot take all pending logins', async () => {
+  const flood = Array.from({ length: pendingLoginsMax }, (_, at) =>
+    authenticate(`Bearer ${at}`, { host: `10.0.1.${Math.floor(at / pendingLoginsPerHostMax)}` }),
+  );
+
+  const { caller } = await node.settle(authenticate(bearer(60_000), { host: '10.0.0.5' }));
+
+  expect(caller?.principal.name).toBe('service');
+  await node.settle(Promise.all(flood));
+});
+
+test('a password does not wait for all hashes of another address', async () => {
+  const before = node.hashes;
+  const flood = Array.from({ length: 8 }, (_, at) => authenticate(basic(`user-${at}`, 'wrong'), { host: '10.0.0.6' }));
+  const own = authenticate(basic('alice', 'with:colon'), { host: '10.0.0.7' });
+
+  const hashes = await node.settle(own.then(({ caller }) => caller && node.hashes - before));
+
+  expect(hashes).toBeLessThan(flood.length);
+  await node.settle(Promise.all(flood));
 });
 
 test('the audit log merges repeats, counts what exceeds its limit, and keeps changes during a flood', async () => {

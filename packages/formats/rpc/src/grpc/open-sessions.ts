@@ -7,11 +7,12 @@
  * collector finds their destroyed session earlier, an assertion fails and the process aborts. A client could cause that
  * by sending such headers and resetting the connection.
  */
-import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session } from 'node:http2';
+import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Server } from '@grpc/grpc-js';
 import type { Timers } from '@ottla/base';
 import { serverConnectionWindowBytes, serverStreamWindowBytes } from '../limits.ts';
 import { dropLongDeadline } from './long-deadline.ts';
+import type { PendingSessions } from './pending-sessions.ts';
 
 export class OpenSessions {
   /** Each session with its native part. */
@@ -31,8 +32,8 @@ export class OpenSessions {
     return this.#open;
   }
 
-  /** Call this when the server listens. */
-  watchAll(server: Server, connectionsMax: number): void {
+  /** Call this when the server listens. With `pending`, a session gets its windows at its login. */
+  watchAll(server: Server, connectionsMax: number, pending?: PendingSessions): void {
     for (const http2Server of http2ServersOf(server)) {
       http2Server.maxConnections = connectionsMax;
       this.#servers += 1;
@@ -40,13 +41,15 @@ export class OpenSessions {
         this.#servers -= 1;
         this.#checkClosed();
       });
-      http2Server.prependListener('stream', (_, headers: IncomingHttpHeaders) => {
+      http2Server.prependListener('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
         dropLongDeadline(headers);
+        pending?.addCall(stream, headers);
       });
-      http2Server.updateSettings({ initialWindowSize: serverStreamWindowBytes });
+      if (pending === undefined) http2Server.updateSettings({ initialWindowSize: serverStreamWindowBytes });
       http2Server.on('session', (session: ServerHttp2Session) => {
-        session.setLocalWindowSize(serverConnectionWindowBytes);
         this.add(session);
+        if (pending === undefined) session.setLocalWindowSize(serverConnectionWindowBytes);
+        else pending.add(session, this.#open >= connectionsMax);
       });
     }
   }

@@ -23,6 +23,7 @@ import type { MessageParts } from '../stream/message-parts.ts';
 import { addressText, binarySuffix } from './channel.ts';
 import { limitHealthRequests } from './health-requests.ts';
 import { http2ServersOf, OpenSessions } from './open-sessions.ts';
+import { PendingSessions } from './pending-sessions.ts';
 import { type MessageBufferRefs, poolRequests } from './pooled-requests.ts';
 import { acceptResponseParts } from './response-parts.ts';
 import { reportForeignClients, SecuredSessions } from './secured-sessions.ts';
@@ -51,10 +52,11 @@ export async function listenGrpc(
   const { clock, timers } = ports;
   const stream = { bufferRefs, responseBytesMax: options.messageBytesMax, next: timers.next.bind(timers) };
   const secured = options.tls && new SecuredSessions(options.tls);
-  for (const registration of registrations) register(server, registration, { clock, open, stream, secured });
+  const pending = options.requiresLogin === true ? new PendingSessions(timers) : undefined;
+  for (const registration of registrations) register(server, registration, { clock, open, stream, secured, pending });
   const port = await bind(server, options);
   const sessions = new OpenSessions(ports.timers);
-  sessions.watchAll(server, options.connectionsMax);
+  sessions.watchAll(server, options.connectionsMax, pending);
   for (const http2Server of http2ServersOf(server)) {
     if (secured !== undefined) secured.guard(http2Server);
     else if (ports.logger !== undefined) reportForeignClients(http2Server, ports.logger, clock);
@@ -93,11 +95,13 @@ function register(
     open,
     stream: setting,
     secured,
+    pending,
   }: {
     readonly clock: Clock;
     readonly open: Set<GrpcServerStream>;
     readonly stream: Omit<GrpcStreamSetting, 'released'>;
     readonly secured: SecuredSessions | undefined;
+    readonly pending: PendingSessions | undefined;
   },
 ): void {
   const { method } = registration;
@@ -108,7 +112,7 @@ function register(
     const released = (): boolean => open.delete(stream);
     const stream: GrpcServerStream = new GrpcServerStream(call, method.response, { ...setting, released });
     open.add(stream);
-    const info = infoOf(call, clock);
+    const info = infoOf(call, clock, pending);
     const security = secured?.securityOf(info.metadata);
     if (secured === undefined) stream.start(registration, info);
     else if (security !== undefined) stream.start(registration, { ...info, security });
@@ -117,14 +121,15 @@ function register(
   server.register(method.path, take, whole, identity, 'bidi');
 }
 
-function infoOf(call: GrpcServerCall, clock: Clock): RpcCallInfo {
+function infoOf(call: GrpcServerCall, clock: Clock, pending: PendingSessions | undefined): RpcCallInfo {
   const deadline = call.getDeadline();
   const at = typeof deadline === 'number' ? deadline : deadline.getTime();
   const metadata = new Map<string, string>();
   for (const [key, value] of Object.entries(call.metadata.getMap()))
     if (typeof value === 'string') metadata.set(key, value);
     else if (key.endsWith(binarySuffix)) metadata.set(key.slice(0, -binarySuffix.length), value.toString());
-  return { peer: call.getPeer(), metadata, deadlineMs: Number.isFinite(at) ? at - clock.wallMs() : undefined };
+  const deadlineMs = Number.isFinite(at) ? at - clock.wallMs() : undefined;
+  return { peer: call.getPeer(), metadata, deadlineMs, loggedIn: pending?.loggedInOf(metadata) };
 }
 
 function bind(server: Server, options: RpcServerOptions): Promise<number> {

@@ -87,6 +87,8 @@ export interface RpcCallInfo {
   readonly listener?: NamedListener | undefined;
   /** The security of the connection. The services for clients refuse a call without it. */
   readonly security?: ConnectionSecurity | undefined;
+  /** Call it when the client of this call is known. It ends the limits of `requiresLogin` for the connection. */
+  readonly loggedIn?: (() => void) | undefined;
 }
 
 /** Serves a call: receives the server's side of the stream, and returns the callbacks for incoming messages. */
@@ -115,6 +117,8 @@ export interface RpcServerOptions {
   readonly healthAndReflection: boolean;
   /** Puts the methods of reflection behind a login. Health stays open, because probes have none. */
   readonly guardReflection?: ((methods: readonly RpcRegistration[]) => readonly RpcRegistration[]) | undefined;
+  /** Gives a connection little time and memory, until a call on it has reported `loggedIn`. */
+  readonly requiresLogin?: boolean;
   readonly tls?: TlsServer | undefined;
 }
 

@@ -16,6 +16,8 @@ export interface ScramCredential {
   readonly iterations: number;
   readonly storedKey: Uint8Array;
   readonly serverKey: Uint8Array;
+  /** Random, and the same from the creation of the user to its deletion. Absent in records of earlier versions. */
+  readonly userId?: string;
 }
 
 /** The key of a credential in the image. Only credentials with the same user and mechanism have the same key. */

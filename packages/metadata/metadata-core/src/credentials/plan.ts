@@ -11,15 +11,19 @@ import {
   scramSaltBytesMax,
   scramSaltBytesMin,
 } from '../limits.ts';
-import type { Plan } from '../plan-context.ts';
+import type { Plan, PlanContext } from '../plan-context.ts';
 import type { AlterCredentials, AlterCredentialsReply, CredentialChange } from './commands.ts';
 import { credentialKey, ScramMechanism, scramKeyBytes } from './credential.ts';
 import type { CredentialDeleted, CredentialSet } from './records.ts';
-import { hasUser, needsFirstUser, unknownUser } from './users.ts';
+import { hasUser, needsFirstUser, unknownUser, userIdOf } from './users.ts';
 
 type Change = CredentialChange & { readonly mechanism: ScramMechanism };
 
-export function planAlterCredentials(image: MetadataImage, command: AlterCredentials): Plan<AlterCredentialsReply> {
+export function planAlterCredentials(
+  image: MetadataImage,
+  command: AlterCredentials,
+  context: PlanContext,
+): Plan<AlterCredentialsReply> {
   const records: (CredentialSet | CredentialDeleted)[] = [];
   const level = levelProblem(image, 'credentials');
   let count = image.credentials.size;
@@ -33,7 +37,8 @@ export function planAlterCredentials(image: MetadataImage, command: AlterCredent
       limitProblem(count + added, isTooLong);
     if (problem !== undefined) return { user, outcome: problem };
     count += added;
-    records.push(...changes.map((change) => recordOf(change as Change)));
+    const userId = userIdOf(image, user) ?? context.randomTopicId();
+    records.push(...changes.map((change) => recordOf(change as Change, userId)));
     return { user, outcome: success };
   });
   return { records, reply: { users } };
@@ -112,11 +117,11 @@ function valueProblem(change: Extract<CredentialChange, { kind: 'set' }>): strin
   return undefined;
 }
 
-function recordOf(change: Change): CredentialSet | CredentialDeleted {
+function recordOf(change: Change, userId: string): CredentialSet | CredentialDeleted {
   const { user, mechanism } = change;
   if (change.kind === 'delete') return { kind: 'credentialDeleted', user, mechanism };
   const { salt, iterations, storedKey, serverKey } = change;
-  return { kind: 'credentialSet', credential: { user, mechanism, salt, iterations, storedKey, serverKey } };
+  return { kind: 'credentialSet', credential: { user, mechanism, salt, iterations, storedKey, serverKey, userId } };
 }
 
 function unacceptable(sentence: string): ProtocolOutcome {

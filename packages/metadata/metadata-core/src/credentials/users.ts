@@ -7,6 +7,13 @@ export function hasUser(image: MetadataImage, user: string): boolean {
   return Object.values(ScramMechanism).some((mechanism) => image.credentials.has(credentialKey({ user, mechanism })));
 }
 
+/** Undefined if there is no such user. */
+export function userIdOf(image: MetadataImage, user: string): string | undefined {
+  const of = (mechanism: ScramMechanism): string | undefined =>
+    image.credentials.get(credentialKey({ user, mechanism }))?.userId;
+  return of(ScramMechanism.sha256) ?? of(ScramMechanism.sha512);
+}
+
 /** Whether the cluster has never had the user `admin`. */
 export function needsFirstUser(image: MetadataImage): boolean {
   return image.cluster.wasFirstUserDeleted !== true && !hasUser(image, firstUser);

@@ -19,6 +19,7 @@ export const securityFormats: RecordFormats<'aclSet' | 'credentialSet' | 'creden
     write({ credential }, fields) {
       fields.text(1, credential.user).number(2, credential.mechanism).bytes(3, credential.salt);
       fields.number(4, credential.iterations).bytes(5, credential.storedKey).bytes(6, credential.serverKey);
+      fields.text(7, credential.userId ?? '');
     },
     read: (fields) => ({
       kind: 'credentialSet',
@@ -29,6 +30,7 @@ export const securityFormats: RecordFormats<'aclSet' | 'credentialSet' | 'creden
         iterations: fields.number(4),
         storedKey: fields.bytes(5),
         serverKey: fields.bytes(6),
+        ...(fields.text(7) === '' ? {} : { userId: fields.text(7) }),
       },
     }),
   },

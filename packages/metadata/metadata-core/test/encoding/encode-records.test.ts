@@ -217,7 +217,10 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
       present: false,
     },
   ],
-  credentialSet: [{ kind: 'credentialSet', credential }],
+  credentialSet: [
+    { kind: 'credentialSet', credential },
+    { kind: 'credentialSet', credential: { ...credential, userId: 'id' } },
+  ],
   credentialDeleted: [{ kind: 'credentialDeleted', user: 'alice', mechanism: ScramMechanism.sha512 }],
   requestDone: [
     { kind: 'requestDone', requestId: 'r', reply: Uint8Array.of(1), group: 9, atMs: 2 ** 41, keptFrom: 2 },

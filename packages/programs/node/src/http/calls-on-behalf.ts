@@ -100,19 +100,34 @@ function decoding<Message>(
   };
 }
 
-/** With the mechanism and the expiry, so that each node ends the calls of a deleted user and of an expired token. */
+/** With the mechanism, the id and the expiry, so that each node ends the calls of a deleted user and of an expired token. */
 function callerText({ principal, host }: Caller): string {
-  const { kind, name, mechanism = '', expiresAtMs } = principal;
-  return new URLSearchParams({ kind, name, mechanism, expiresAtMs: String(expiresAtMs ?? ''), host }).toString();
+  const { kind, name, mechanism = '', userId = '', expiresAtMs } = principal;
+  return new URLSearchParams({
+    kind,
+    name,
+    mechanism,
+    userId,
+    expiresAtMs: String(expiresAtMs ?? ''),
+    host,
+  }).toString();
 }
 
 function callerFrom(text: string | undefined): Caller | undefined {
-  const { kind, name, mechanism = '', expiresAtMs = '', host } = Object.fromEntries(new URLSearchParams(text));
+  const {
+    kind,
+    name,
+    mechanism = '',
+    userId = '',
+    expiresAtMs = '',
+    host,
+  } = Object.fromEntries(new URLSearchParams(text));
   if ((kind !== 'user' && kind !== 'anonymous') || name === undefined || host === undefined) return undefined;
   const principal: Principal = {
     kind,
     name,
     mechanism: mechanism === '' ? undefined : (mechanism as Principal['mechanism']),
+    userId: userId === '' ? undefined : userId,
     expiresAtMs: expiresAtMs === '' ? undefined : Number(expiresAtMs),
   };
   return { principal, host, clientId: undefined, listener: 'http' };

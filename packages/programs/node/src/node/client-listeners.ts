@@ -97,9 +97,9 @@ async function openGrpcListeners(
         name,
         securityProtocol,
       );
-    const guardReflection = usesSasl(securityProtocol) ? behindLogin : undefined;
+    const login = usesSasl(securityProtocol) ? { guardReflection: behindLogin, requiresLogin: true } : {};
     const server = await platform.rpc.listen(
-      { host, port, ...options, guardReflection, tls: tls?.server('grpc', securityProtocol) },
+      { host, port, ...options, ...login, tls: tls?.server('grpc', securityProtocol) },
       behindListener(registrations, name, securityProtocol),
     );
     servers.push(server);

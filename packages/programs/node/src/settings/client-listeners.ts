@@ -40,8 +40,10 @@ export function clientListeners(
       { listeners: settingValue(resolved, setting), advertised: settingValue(resolved, advertised) },
       problems,
     );
-  const map = settingValue(resolved, listenerSettings.securityProtocolMap);
+  const givenMap = settingValue(resolved, listenerSettings.securityProtocolMap);
   const general = protocolNamed(settingValue(resolved, tlsSettings.protocol));
+  // PLAINTEXT is the usual name of a listener, and must not keep it open by mistake. An earlier entry takes precedence.
+  const map = general === undefined ? givenMap : [...givenMap, `PLAINTEXT:${general}`];
   const kafka = withProtocols(
     read(kafkaSetting, advertisedListeners, unnamed.kafka),
     map,
@@ -56,7 +58,7 @@ export function clientListeners(
     problems.push(
       `${listenerSettings.interBrokerListenerName.name} is ${wanted}, but the listeners are ${[...new Set(names)].join(', ')}.`,
     );
-  problems.push(...mapProblems(map));
+  problems.push(...mapProblems(givenMap));
   return { listeners, problems };
 }
 

@@ -33,7 +33,7 @@ interface TlsSettingDeclarations {
 export const tlsSettings: TlsSettingDeclarations = {
   protocol: text(
     'security.protocol',
-    'PLAINTEXT, SSL (TLS), SASL_PLAINTEXT (login) or SASL_SSL (both), for each listener that gets none from its name or from `listener.security.protocol.map`. Empty: PLAINTEXT for Kafka listeners, and that of the inter-broker Kafka listener for gRPC listeners.',
+    'PLAINTEXT, SSL (TLS), SASL_PLAINTEXT (login) or SASL_SSL (both), for each listener that gets none from `listener.security.protocol.map`, or from a name other than PLAINTEXT. Empty: PLAINTEXT for Kafka listeners, and that of the inter-broker Kafka listener for gRPC listeners.',
   ),
   httpProtocol: text(
     'http.security.protocol',

@@ -18,7 +18,15 @@ test.each<[Record<string, string>, string]>([
     { listeners: 'IN://:1,OUT://:2', 'listener.security.protocol.map': 'OUT:SSL' },
     'PLAINTEXT,SSL PLAINTEXT PLAINTEXT PLAINTEXT',
   ],
-  [{ listeners: 'PLAINTEXT://:1,OUT://:2', 'security.protocol': 'SSL' }, 'PLAINTEXT,SSL SSL SSL SSL'],
+  [{ listeners: 'PLAINTEXT://:1,OUT://:2', 'security.protocol': 'SSL' }, 'SSL,SSL SSL SSL SSL'],
+  [
+    {
+      listeners: 'PLAINTEXT://:1,OUT://:2',
+      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT',
+      'security.protocol': 'SSL',
+    },
+    'PLAINTEXT,SSL SSL SSL SSL',
+  ],
   [{ 'security.protocol': 'SSL', 'http.security.protocol': 'SASL_SSL' }, 'SSL SSL SASL_SSL SSL'],
   [{ 'security.inter.broker.protocol': 'SASL_SSL' }, 'PLAINTEXT PLAINTEXT PLAINTEXT SSL'],
 ])('with %j the Kafka, gRPC, HTTP and peer ports have %s', (texts, expected) => {

@@ -121,6 +121,7 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
       this.#abort(ended);
       return;
     }
+    this.#call.loggedIn?.();
     // A unary call that has begun its work may complete, so that its client knows the result.
     const isUnary = this.#registration.method.kind === 'unary';
     const openCall = isUnary ? undefined : openCalls.open(caller.principal, (error) => this.#lose(error));

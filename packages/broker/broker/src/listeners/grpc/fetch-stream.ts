@@ -39,6 +39,7 @@ class FetchServer implements RequestServer<FetchRequest> {
   }
 
   begin(request: FetchRequest): void {
+    this.#call.uses(request.partitions);
     this.#call.gate.entered(0);
     this.#call.gate.throttle(costOfRequest(this.#parts, this.#call.caller));
     const timing = this.#parts.metrics.begin(this.#meter, 0);

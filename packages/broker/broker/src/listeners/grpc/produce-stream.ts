@@ -28,6 +28,7 @@ export function produceStream(parts: GrpcListenerParts): RpcServerHandler<Produc
 function produce(call: ProduceCall, meter: ApiMeter, request: ProduceRequest, bufferRef: BufferRef | undefined): void {
   const { parts, caller, gate } = call;
   const bytes = request.partitions.reduce((sum, partition) => sum + partition.batches.length, 0);
+  call.uses(request.partitions);
   gate.entered(bytes);
   gate.throttle(costOfProduced(parts, caller, bytes));
   const timing = parts.metrics.begin(meter, bytes);

@@ -87,6 +87,7 @@ class PublishServer implements RequestServer<PublishRequest> {
   #publish({ request, timing }: Requested, made: MadeTopics = new Map()): void {
     const call = this.#call;
     const { records, acks } = request;
+    call.uses(records);
     call.wait<() => readonly PublishResult[]>(
       (finished) => this.#publisher.publish({ caller: call.caller, records, acks, made }, finished),
       (results) => {

@@ -2,15 +2,23 @@
  * The common part of the streams that carry records (produce, publish, fetch): quotas, back-pressure, the requests that
  * wait, and the end of the stream. Each stream supplies only what it does with a request.
  *
- *   open ── client ends, or server stops ──▶ ending ── all requests answered ──▶ over        either ── failure ──▶ over
+ *   open ── client ends, rights end, or server stops ──▶ ending ── all requests answered ──▶ over        either ── failure ──▶ over
  */
-import type { BufferRef, RpcCallInfo, RpcStream, RpcStreamHandler } from '@ottla/base';
+import {
+  type BufferRef,
+  type ProtocolOutcome,
+  type RpcCallInfo,
+  RpcError,
+  type RpcStream,
+  type RpcStreamHandler,
+} from '@ottla/base';
 import type { Caller } from '../../admission/principal.ts';
 import type { Cancel } from '../../services/request-types.ts';
 import { giveUpCall, resumeCall } from './guarded.ts';
 import { callerOf, type GrpcListenerParts } from './listener-parts.ts';
 import { costOfWork } from './quota-costs.ts';
 import { ReadingGate } from './reading-gate.ts';
+import { StreamRights, type TopicItem } from './stream-rights.ts';
 import { WaitingRequests } from './waiting-requests.ts';
 
 /** What one kind of stream does. */
@@ -38,6 +46,10 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
   readonly gate: ReadingGate;
   readonly #server: RequestServer<Request>;
   readonly #waiting = new WaitingRequests();
+  /** Undefined if the node enforces no ACLs. */
+  readonly #rights: StreamRights | undefined;
+  readonly #unsubscribe: (() => void) | undefined;
+  #refusal: ProtocolOutcome | undefined;
   #isEnding = false;
   #isOver = false;
 
@@ -52,6 +64,18 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
     this.caller = callerOf(parts, info);
     this.gate = new ReadingGate(stream, parts, { appends });
     this.#server = serve(this);
+    const { authorizer } = parts.admission;
+    if (!authorizer.isEnforced) return;
+    this.#rights = new StreamRights(parts, this.caller, appends ? 'write' : 'read');
+    this.#unsubscribe = authorizer.onChange(() => {
+      this.#refusal ??= this.#rights?.lost();
+      if (this.#refusal !== undefined) this.ended();
+    });
+  }
+
+  /** A request names these topics. */
+  uses(items: readonly TopicItem[]): void {
+    this.#rights?.add(items);
   }
 
   /** Whether the stream has ended or failed, so that nothing may be written to it. */
@@ -107,6 +131,7 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
 
   failed(): void {
     this.#isOver = true;
+    this.#unsubscribe?.();
     this.#waiting.cancelAll();
     this.#server.emptied?.();
     this.gate.close();
@@ -117,6 +142,9 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
     this.#isOver = true;
     this.#server.emptied?.();
     this.gate.close();
-    this.stream.end();
+    this.#unsubscribe?.();
+    if (this.#refusal === undefined) this.stream.end();
+    // Clients repeat requests after this status. One that is on its way may be for a further topic, which is allowed.
+    else this.stream.abort(new RpcError('aborted', this.#refusal.message));
   }
 }

@@ -1,0 +1,29 @@
+/**
+ * Runs one hash at a time, because the logs need the same threads for their files. The addresses take turns, so a hash waits for at
+ * most one of each other address.
+ */
+export class HashQueue {
+  /** In the order of the next turns. */
+  readonly #waiting = new Map<string, (() => Promise<void>)[]>();
+  #isRunning = false;
+
+  run<Result>(host: string, hash: () => Promise<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      const ofHost = this.#waiting.get(host) ?? [];
+      ofHost.push(() => Promise.resolve().then(hash).then(resolve, reject));
+      this.#waiting.set(host, ofHost);
+      if (!this.#isRunning) void this.#work();
+    });
+  }
+
+  async #work(): Promise<void> {
+    this.#isRunning = true;
+    // The iteration also visits the entries that are added during it.
+    for (const [host, ofHost] of this.#waiting) {
+      await ofHost.shift()?.();
+      this.#waiting.delete(host);
+      if (ofHost.length > 0) this.#waiting.set(host, ofHost);
+    }
+    this.#isRunning = false;
+  }
+}

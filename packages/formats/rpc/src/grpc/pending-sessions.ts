@@ -1,0 +1,128 @@
+/**
+ * The connections of a port with logins on which no call has logged in yet. They get little time and memory: HTTP/2's default
+ * window of 64 KiB for each call, and a share of the limits for their address. The library shows no session to a handler, so
+ * each call gets the number of its session as a header. A header of that name from the client is overwritten.
+ */
+import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import type { RpcMetadata, Timer, Timers } from '@ottla/base';
+import {
+  grpcLoginMsMax,
+  openBeforeLoginMax,
+  openBeforeLoginPerHostMax,
+  serverConnectionWindowBytes,
+  serverStreamWindowBytes,
+} from '../limits.ts';
+
+const sessionKey = 'ottla-pending-session';
+
+interface Pending {
+  readonly number: string;
+  readonly session: ServerHttp2Session;
+  readonly host: Host;
+  readonly deadline: Timer;
+  /** The connection and its calls. */
+  open: number;
+}
+
+interface Host {
+  readonly address: string;
+  /** The oldest first. */
+  readonly sessions: Set<Pending>;
+  open: number;
+}
+
+export class PendingSessions {
+  readonly #timers: Timers;
+  readonly #byNumber = new Map<string, Pending>();
+  readonly #bySession = new WeakMap<object, Pending>();
+  readonly #hosts = new Map<string, Host>();
+  #open = 0;
+  #count = 0;
+
+  constructor(timers: Timers) {
+    this.#timers = timers;
+  }
+
+  /** `isFull`: the port refuses the next connection. */
+  add(session: ServerHttp2Session, isFull: boolean): void {
+    if (isFull) this.#dropOldest(this.#busiest());
+    const address = session.socket.remoteAddress ?? '';
+    const host = this.#hosts.get(address) ?? { address, sessions: new Set(), open: 0 };
+    this.#count += 1;
+    const deadline = this.#timers.after(grpcLoginMsMax, () => this.#drop(pending));
+    const pending: Pending = { number: String(this.#count), session, host, deadline, open: 0 };
+    this.#hosts.set(address, host);
+    host.sessions.add(pending);
+    this.#byNumber.set(pending.number, pending);
+    this.#bySession.set(session, pending);
+    session.once('close', () => this.#forget(pending));
+    this.#change(pending, 1);
+    this.#shrink(host);
+  }
+
+  /** Call this before the library reads the headers. */
+  addCall(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
+    const pending = stream.session && this.#bySession.get(stream.session);
+    headers[sessionKey] = pending?.number ?? '';
+    if (pending === undefined) return;
+    stream.once('close', () => this.#change(pending, -1));
+    this.#change(pending, 1);
+    // The library needs the session of a call that it begins.
+    if (this.#isExceeded(pending.host)) this.#timers.next(() => this.#shrink(pending.host));
+  }
+
+  /** The function that ends the limits for the connection of a call; undefined if it has none. */
+  loggedInOf(metadata: RpcMetadata): (() => void) | undefined {
+    const pending = this.#byNumber.get(metadata.get(sessionKey) ?? '');
+    if (pending === undefined) return undefined;
+    return () => {
+      if (!this.#forget(pending) || pending.session.destroyed) return;
+      pending.session.settings({ initialWindowSize: serverStreamWindowBytes });
+      pending.session.setLocalWindowSize(serverConnectionWindowBytes);
+    };
+  }
+
+  #change(pending: Pending, change: number): void {
+    if (!this.#byNumber.has(pending.number)) return;
+    pending.open += change;
+    pending.host.open += change;
+    this.#open += change;
+  }
+
+  #isExceeded(host: Host): boolean {
+    return host.open > openBeforeLoginPerHostMax || this.#open > openBeforeLoginMax;
+  }
+
+  /** The address with the most loses its oldest connection, so that strangers cannot keep a new client out. */
+  #shrink(host: Host): void {
+    while (this.#isExceeded(host)) this.#dropOldest(host.open > openBeforeLoginPerHostMax ? host : this.#busiest());
+  }
+
+  #busiest(): Host | undefined {
+    let busiest: Host | undefined;
+    for (const host of this.#hosts.values()) if (host.open > (busiest?.open ?? 0)) busiest = host;
+    return busiest;
+  }
+
+  #dropOldest(host: Host | undefined): void {
+    const [oldest] = host?.sessions ?? [];
+    if (oldest !== undefined) this.#drop(oldest);
+  }
+
+  #drop(pending: Pending): void {
+    this.#forget(pending);
+    pending.session.destroy();
+  }
+
+  /** Returns whether the connection was pending. */
+  #forget(pending: Pending): boolean {
+    const { number, session, host, deadline } = pending;
+    this.#change(pending, -pending.open);
+    if (!this.#byNumber.delete(number)) return false;
+    deadline.cancel();
+    this.#bySession.delete(session);
+    host.sessions.delete(pending);
+    if (host.sessions.size === 0) this.#hosts.delete(host.address);
+    return true;
+  }
+}
