@@ -3,6 +3,8 @@
 #
 # The first start creates the CA and the password of admin. Clients on this machine get them with:
 #   docker compose -p ottla cp ottla-1:/etc/ottla ./security
+#   ottla topic list --profile security --bootstrap-server localhost:19093
+# The key of the CA stays in the volume `authority`, which only the service `security` mounts.
 x-node: &node
   depends_on:
     security: { condition: service_completed_successfully }
@@ -18,10 +20,15 @@ services:
     network_mode: none
     read_only: true
     cap_drop: [ALL]
-    entrypoint: [sh, -c, 'test -e node.yaml || ottla security init . --node 1-3 --host "ottla-{node.id}"']
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        test -e node.yaml || ottla security init . --node 1-3 --host "ottla-{node.id}"
+        cp -p *.pem *.yaml admin.password client.properties /etc/ottla
     healthcheck: { disable: true }
-    # A new volume at this path belongs to the user of the image.
-    volumes: ['security:/var/lib/ottla']
+    # New volumes at these paths belong to the user of the image.
+    volumes: ['authority:/var/lib/ottla', 'security:/etc/ottla']
 
   ottla-1: *node
   ottla-2: *node
@@ -35,4 +42,5 @@ services:
       - security:/etc/ottla:ro
 
 volumes:
+  authority:
   security:

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startNodeProcess } from './lib/node-process.ts';
-import { type Found, findProcessFiles, findSpace } from './lib/requirements.ts';
+import { type Found, findProcessFiles, findProgram, findSpace } from './lib/requirements.ts';
 import { summaryOf, type Verdict } from './lib/verdict.ts';
 import { aclToolFlags, runAclTool } from './suites/acl-tool.ts';
 import { runAvroVerdicts } from './suites/avro-verdicts.ts';
@@ -18,6 +18,7 @@ import { runCluster } from './suites/cluster.ts';
 import { runConnectS3 } from './suites/connect-s3.ts';
 import { runFaults } from './suites/faults.ts';
 import { runFlink } from './suites/flink.ts';
+import { runForeignPages } from './suites/foreign-pages.ts';
 import { runFrozen } from './suites/frozen.ts';
 import { runGroupTool } from './suites/group-tool.ts';
 import { groupFlags, runGroups } from './suites/groups.ts';
@@ -41,11 +42,13 @@ import { runRoles } from './suites/roles.ts';
 import { runRunbook } from './suites/runbook.ts';
 import { runSchemas } from './suites/schemas.ts';
 import { runSecure } from './suites/secure.ts';
+import { runSecureCompose } from './suites/secure-compose.ts';
 import { runStalls } from './suites/stalls.ts';
 import { runStart } from './suites/start.ts';
 import { runStops } from './suites/stops.ts';
 import { runStreamCrashes } from './suites/stream-crashes.ts';
 import { runStreamOperators } from './suites/stream-operators.ts';
+import { runTlsScan } from './suites/tls-scan.ts';
 import { runTransactions } from './suites/transactions.ts';
 import { runUpgrade } from './suites/upgrade.ts';
 
@@ -112,6 +115,9 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   stalls: runStalls,
   upgrade: runUpgrade,
   secure: runSecure,
+  'secure-compose': runSecureCompose,
+  'foreign-pages': async () => ifFound(await findProgram('chromium', 'chromium'), runForeignPages),
+  'tls-scan': async () => ifFound(await findProgram('testssl', 'testssl.sh'), runTlsScan),
   kubernetes: runKubernetes,
   frozen: runFrozen,
   histories: runHistories,
@@ -128,6 +134,7 @@ const runByNameOnly: readonly string[] = [
   'kafka-streams',
   'kafka-connect',
   'flink',
+  'tls-scan',
 ];
 
 // The suites end their processes and containers at the event `exit`, which a signal alone does not cause.

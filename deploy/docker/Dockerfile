@@ -27,6 +27,7 @@ COPY --from=build /ottla /opt/ottla
 RUN ln -s /opt/ottla/packages/programs/cli/bin/ottla.js /usr/local/bin/ottla
 # The user has a number, so that Kubernetes can check that it is not root.
 COPY --from=build --chown=1000:1000 /data /var/lib/ottla
+COPY --from=build --chown=1000:1000 /data /etc/ottla
 USER 1000:1000
 ENV NODE_ENV=production \
     OTTLA_HOST=0.0.0.0 \

@@ -3,13 +3,13 @@ import { allSettings, environmentSource, resolveNodeSettings } from '@ottla/node
 import { waitUntil } from '../lib/processes.ts';
 import type { ControlPlane } from './control-plane.ts';
 import type { ObjectMeta, Pod } from './objects.ts';
-import { apply, type Overlay, overlayWith, remove } from './overlays.ts';
+import { apply, type OpenOverlay, overlayWith, remove } from './overlays.ts';
 import { environmentOf, namespace, namespacePath } from './pod-files.ts';
 
 const podsMsMax = 300_000;
 
 /** The pods of the overlays, with their node ids and roles. */
-const expected: Readonly<Record<Overlay, readonly string[]>> = {
+const expected: Readonly<Record<OpenOverlay, readonly string[]>> = {
   single: ['ottla-0 10 metadata,broker'],
   small: ['ottla-0 10 metadata,broker', 'ottla-1 11 metadata,broker', 'ottla-2 12 metadata,broker'],
   production: [
@@ -23,7 +23,7 @@ const expected: Readonly<Record<Overlay, readonly string[]>> = {
 };
 
 /** Applies an overlay four times: as a trial, for real, without a change, and with a new image. Returns the problems. */
-export async function acceptanceProblems(plane: ControlPlane, folder: string, overlay: Overlay): Promise<string[]> {
+export async function acceptanceProblems(plane: ControlPlane, folder: string, overlay: OpenOverlay): Promise<string[]> {
   const path = overlayWith(folder, overlay, { name: 'ottla', tag: '1' });
   const trial = await apply(plane, path, '--dry-run=server');
   const created = await apply(plane, path);

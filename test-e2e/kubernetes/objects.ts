@@ -58,6 +58,7 @@ interface KeyToPath {
 
 export interface VolumeSource {
   readonly configMap?: { readonly name: string; readonly items?: readonly KeyToPath[] };
+  readonly secret?: { readonly secretName: string };
   readonly serviceAccountToken?: { readonly path: string };
 }
 

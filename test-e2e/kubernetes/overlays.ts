@@ -5,10 +5,11 @@ import { root } from '../lib/processes.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { namespace } from './pod-files.ts';
 
-/** The names of the overlays. */
+/** The overlays that need no other object. */
 export const overlays = ['single', 'small', 'production'] as const;
 
-export type Overlay = (typeof overlays)[number];
+export type OpenOverlay = (typeof overlays)[number];
+export type Overlay = OpenOverlay | 'secure';
 
 /** An image with its tag. */
 export interface Image {

@@ -53,9 +53,9 @@ async function secretData(
 export async function filesOf(
   api: KubernetesApi,
   pod: Pod,
-  { configMap, serviceAccountToken }: VolumeSource,
+  { configMap, secret, serviceAccountToken }: VolumeSource,
 ): Promise<Record<string, string>> {
-  const files: Record<string, string> = {};
+  const files = secret === undefined ? {} : await secretData(api, { name: secret.secretName });
   if (configMap !== undefined) {
     const { data = {} } = await api.get<ConfigMap>(`${namespacePath}/configmaps/${configMap.name}`);
     const items = configMap.items ?? Object.keys(data).map((key) => ({ key, path: key }));

@@ -43,22 +43,27 @@ export function findSpace(gibibytes: number): Found<string> {
 }
 
 /** kcat in the path, installed with apt if possible. */
-export async function findKcat(): Promise<Found<string>> {
-  return orFail(await prepareKcat());
+export function findKcat(): Promise<Found<string>> {
+  return findProgram('kcat', 'kcat');
 }
 
-async function prepareKcat(): Promise<Found<string>> {
-  if (hasProgram('kcat')) return { found: 'kcat' };
+/** A program in the path, installed from its Debian package if possible. */
+export async function findProgram(name: string, debianPackage: string): Promise<Found<string>> {
+  return orFail(await prepareProgram(name, debianPackage));
+}
+
+async function prepareProgram(name: string, debianPackage: string): Promise<Found<string>> {
+  if (hasProgram(name)) return { found: name };
   if (!hasProgram('apt-get') || process.getuid?.() !== 0)
-    return { missing: 'kcat is not installed (Debian package kcat), and only root may install it' };
+    return { missing: `${name} is not installed (Debian package ${debianPackage}), and only root may install it` };
   await runToEnd(['apt-get', 'update', '-qq'], { timeoutMs: installTimeoutMs });
-  const installed = await runToEnd(['apt-get', 'install', '-y', '-qq', 'kcat'], {
+  const installed = await runToEnd(['apt-get', 'install', '-y', '-qq', debianPackage], {
     timeoutMs: installTimeoutMs,
     env: { DEBIAN_FRONTEND: 'noninteractive' },
   });
-  return hasProgram('kcat')
-    ? { found: 'kcat' }
-    : { missing: `kcat could not be installed: ${lastLine(installed.stderr)}` };
+  return hasProgram(name)
+    ? { found: name }
+    : { missing: `${name} could not be installed: ${lastLine(installed.stderr)}` };
 }
 
 /** The program with kafka-go and sarama. Go downloads their modules and compiles what has changed. */

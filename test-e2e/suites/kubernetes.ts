@@ -13,6 +13,7 @@ import { overlays } from '../kubernetes/overlays.ts';
 import { namespace } from '../kubernetes/pod-files.ts';
 import { runProduction } from '../kubernetes/production.ts';
 import { findControlPlane } from '../kubernetes/programs.ts';
+import { runSecureOverlay } from '../kubernetes/secure.ts';
 import { serviceMonitorDefinition } from '../kubernetes/service-monitor.ts';
 import { runSmall } from '../kubernetes/small.ts';
 import type { Found } from '../lib/requirements.ts';
@@ -62,7 +63,11 @@ async function runningProblems(plane: ControlPlane, folder: string): Promise<rea
   const cluster = await KubernetesCluster.started(plane, folder, hasImage);
   console.log(`  the pods run as ${cluster.runtime.title}${hasImage ? '' : `, because ${image.missing}`}`);
   try {
-    const problems = [...(await runSmall(cluster, images)), ...(await runProduction(cluster, images[0]))];
+    const problems = [
+      ...(await runSmall(cluster, images)),
+      ...(await runSecureOverlay(cluster, images[0], folder)),
+      ...(await runProduction(cluster, images[0])),
+    ];
     return [...problems, ...cluster.kubelet.problems];
   } finally {
     await cluster.close();

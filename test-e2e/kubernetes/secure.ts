@@ -1,0 +1,38 @@
+/** The overlay `secure` with running pods, by the steps of docs/operations/deploy.md. */
+import { join } from 'node:path';
+import { program } from '../lib/node-process.ts';
+import { type Finished, runToEnd } from '../lib/processes.ts';
+import { securedProblems } from '../security/secured-deployment.ts';
+import type { KubernetesCluster } from './kubernetes-cluster.ts';
+import type { Image } from './overlays.ts';
+import { namespace } from './pod-files.ts';
+
+/** Returns the problems. */
+export async function runSecureOverlay(
+  cluster: KubernetesCluster,
+  image: Image,
+  folder: string,
+): Promise<readonly string[]> {
+  const directory = join(folder, 'security');
+  const machines = cluster.machines.map(({ address }) => address);
+  const hosts = ['ottla.ottla', 'ottla', '*.ottla-nodes.ottla.svc', ...machines].join();
+  const ottla = (...parameters: readonly string[]): Promise<Finished> =>
+    runToEnd([process.execPath, program, ...parameters]);
+  const { code, stderr } = await ottla('security', 'init', directory, '--node', '10-12', '--host', hosts);
+  if (code !== 0) return [`secure: ottla security init ended with ${code}: ${stderr}`];
+  const secret = ['secret', 'generic', 'ottla-security', '--from-file', directory];
+  await cluster.plane.mustKubectl('--namespace', namespace, 'create', ...secret);
+  const files = await cluster.plane.mustKubectl('--namespace', namespace, 'describe', 'secret', 'ottla-security');
+  if (files.includes('ca.key')) return ['secure: the Secret has the key of the CA'];
+  return cluster.with('secure', image, async () => {
+    const problems = await securedProblems({
+      directory,
+      inside: (...parameters) =>
+        cluster.kubelet.exec('ottla-0', 'ottla', ...parameters, '--bootstrap-server', 'ottla.ottla:9093'),
+      outside: (...parameters) => ottla(...parameters, '--bootstrap-server', `${machines[0]}:31180`),
+      metrics: { address: cluster.runtime.addressOf('ottla-0.ottla-nodes.ottla.svc') ?? '', serverName: 'localhost' },
+    });
+    console.log('  secure: clients inside and outside have logged in');
+    return problems.map((problem) => `secure: ${problem}`);
+  });
+}
