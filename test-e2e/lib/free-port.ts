@@ -1,27 +1,16 @@
 /** A free port, for a server whose port must be known before its start. */
-import { randomInt } from 'node:crypto';
-import net from 'node:net';
+import { createNodeRandomness } from '@ottla/platform-node';
+import { freePorts } from '../../packages/programs/node/src/cluster/free-ports.ts';
+import { clusterPortsPerBlock } from '../../packages/programs/node/src/limits.ts';
 
-/**
- * Linux gives the ports from 32,768 on to outgoing connections, which could take the port of a server while it restarts. Kubernetes uses
- * those from 30,000 on.
- */
-const lowest = 15_000;
-const highest = 30_000;
-/** The server of a port may start much later, so no port is returned twice. */
-const returned = new Set<number>();
+/** Kubernetes uses the ports from here on. */
+const firstNodePort = 30_000;
+const reserved: number[] = [];
 
+/** No other suite gets this port, not even while its server is killed. */
 export async function freePort(): Promise<number> {
-  const port = randomInt(lowest, highest);
-  if (returned.has(port)) return freePort();
-  returned.add(port);
-  return (await isFree(port)) ? port : freePort();
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = net.createServer();
-    server.once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
+  const port = reserved.shift();
+  if (port !== undefined) return port < firstNodePort ? port : freePort();
+  reserved.push(...(await freePorts('127.0.0.1', clusterPortsPerBlock - 1, createNodeRandomness())));
+  return freePort();
 }

@@ -1,20 +1,11 @@
 /** Nodes are replaced by a new one with a single command, as docs/operations/runbook.md describes it. */
-import { createServer } from 'node:net';
 import { Admin } from '@ottla/admin';
 import { type Cluster, startCluster, startNode } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { expect, test } from 'vitest';
+import { freePort } from '../../../../test-e2e/lib/free-port.ts';
 import { leaveThrottle } from './interrupted-move.ts';
 import { ottla } from './typed.ts';
-
-/** A port that was free a moment ago. The new node waits on it until the members know its address. */
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
-  const address = server.address();
-  await new Promise((resolve) => void server.close(resolve));
-  return typeof address === 'object' ? (address?.port ?? 0) : 0;
-}
 
 /** Starts another node, which waits until it is added. */
 async function startNew(nodeId: number, cluster: Cluster) {

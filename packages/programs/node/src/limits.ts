@@ -38,8 +38,8 @@ export const clusterPortsFirst = 20_000;
  * random.
  */
 export const clusterPortsEnd = 32_000;
-/** Ports that are tried for each listener of `startCluster`. Above: the start fails. */
-export const clusterPortTriesMax = 200;
+/** The ports that a cluster reserves at once: one that marks the block, and those of three nodes. */
+export const clusterPortsPerBlock = 13;
 /** Attempts of `startCluster` to start, if other processes take its ports first. Above: the start fails. */
 export const clusterStartTriesMax = 5;
 /** Metadata nodes of `startCluster`. Above: refused, because more nodes only make each write slower. */

@@ -45,13 +45,13 @@ async function startReal(
   const randomness = createNodeRandomness();
   const clusterId = (await clusterIdIn(options.dataDir)) ?? randomId(randomness);
   const host = options.host ?? '127.0.0.1';
-  return await withFreePorts({ host, count: size.nodes * listenersPerNode, randomness }, (ports) => {
+  return await withFreePorts({ host, count: size.nodes * listenersPerNode, randomness }, (ports, releasePorts) => {
     const places = idsOf(size).map((id) => ({
       name: nameOf(id),
       host,
       ports: portsOf(ports.slice((id - 1) * listenersPerNode)),
     }));
-    return startOn(createRealMachines, options, { size, clusterId, places, defaults });
+    return startOn(createRealMachines, options, { size, clusterId, places, defaults, releasePorts });
   });
 }
 
@@ -81,6 +81,7 @@ interface ClusterPlan {
   readonly places: readonly MachinePlace[];
   /** Settings that those of the options override. */
   readonly defaults?: readonly SettingSource[];
+  readonly releasePorts?: () => Promise<void>;
 }
 
 async function startOn(
@@ -88,7 +89,7 @@ async function startOn(
   options: StartClusterOptions,
   plan: ClusterPlan,
 ): Promise<Cluster> {
-  const { clusterId, places } = plan;
+  const { clusterId, places, releasePorts } = plan;
   const { logger = silentLogger, dataDir } = options;
   const settings = places.map((_, index) =>
     resolveNodeSettings([sourceOf(options, plan, index), ...(plan.defaults ?? [])]),
@@ -99,7 +100,7 @@ async function startOn(
     const own = settings[index];
     return own === undefined ? [] : [{ machine, settings: own }];
   });
-  return await startMembers({ clusterId, machines, members, errors });
+  return await startMembers({ clusterId, machines, members, errors, releasePorts });
 }
 
 function idsOf({ nodes }: ClusterSize): readonly number[] {

@@ -62,6 +62,8 @@ export interface ClusterParts {
   readonly machines: Machines;
   readonly members: readonly Member[];
   readonly errors: PlannedErrors;
+  /** Called after the stop. */
+  readonly releasePorts: (() => Promise<void>) | undefined;
 }
 
 /** Starts all nodes. If one fails, all are stopped. */
@@ -150,7 +152,7 @@ class RunningCluster implements Cluster {
   }
 
   stop(): Promise<void> {
-    this.#stopping ??= this.#stop();
+    this.#stopping ??= this.#stop().finally(this.#parts.releasePorts);
     return this.#stopping;
   }
 

@@ -1,11 +1,16 @@
 /** The ports of clusters that start at once, in one process or in several. */
+import { execFile } from 'node:child_process';
 import { createServer, type Server } from 'node:net';
+import { promisify } from 'node:util';
 import { createNodeRandomness } from '@ottla/platform-node';
 import { expect, it } from 'vitest';
 import { withFreePorts } from '../../src/cluster/free-ports.ts';
-import { startNode } from '../../src/index.ts';
+import { startCluster, startNode } from '../../src/index.ts';
+import { clusterPortsFirst, clusterPortsPerBlock } from '../../src/limits.ts';
 
 const wanted = (count: number) => ({ host: '127.0.0.1', count, randomness: createNodeRandomness() });
+const reserve = (count: number) =>
+  withFreePorts(wanted(count), (ports, release) => Promise.resolve({ ports, release }));
 
 function listenOn(port: number | undefined): Promise<Server> {
   return new Promise((resolve) => {
@@ -15,10 +20,26 @@ function listenOn(port: number | undefined): Promise<Server> {
 }
 
 it('the clusters of one process never get the same ports', async () => {
-  const rounds = Array.from({ length: 50 }, () => withFreePorts(wanted(40), (ports) => Promise.resolve(ports)));
-  const ports = (await Promise.all(rounds)).flat();
+  const rounds = await Promise.all(Array.from({ length: 50 }, () => reserve(40)));
+  await Promise.all(rounds.map(({ release }) => release()));
 
-  expect(new Set(ports).size).toBe(2_000);
+  expect(new Set(rounds.flatMap(({ ports }) => ports)).size).toBe(2_000);
+});
+
+it('another process does not get the ports of a killed node, even if it looks for ports at the same place', async () => {
+  const cluster = await startCluster({ brokers: 1 });
+  const own = Object.values(cluster.nodes[0]?.ports ?? {}).map(Number);
+  await cluster.kill(0);
+  const block = Math.floor((Math.min(...own) - clusterPortsFirst) / clusterPortsPerBlock);
+  const module = new URL('../../dist/cluster/free-ports.js', import.meta.url).href;
+  const program = `const { freePorts } = await import('${module}');
+    console.log(JSON.stringify(await freePorts('127.0.0.1', 20, { uint32: () => ${block} })));`;
+  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program]);
+  await cluster.stop();
+  const others = JSON.parse(stdout) as number[];
+
+  expect(others).toHaveLength(20);
+  expect(others.filter((port) => own.includes(port))).toEqual([]);
 });
 
 it('a node whose port was taken by another process meanwhile starts on other ports', async () => {
