@@ -35,14 +35,20 @@ const loadingPatches = [
   'examples/grpc/client.test.ts',
 ];
 
-/** Runs of many simulation seeds, and searches for planted bugs, which `npm run verify` runs instead of `npm test`. */
+/** Long searches, which `npm run verify` runs instead of `npm test`: over seeds, planted bugs, models, crash points and leaks. */
 const searches = [
   'packages/programs/simulator/test/**/simulation.test.ts',
   'packages/metadata/raft-simulation/test/**/*.test.ts',
   'packages/metadata/raft-node/test/*/swarm.test.ts',
   'packages/broker/coordinators/test/consumer-model.test.ts',
   'packages/programs/node/test/http/every-route.test.ts',
-  'packages/broker/log/test/{model,compaction-model,follower-model}.test.ts',
+  'packages/broker/coordinators/test/{groups.property,mixed.property,transactions/sequences}.test.ts',
+  'packages/broker/log/test/{model,*-model,crash,compaction-crash}.test.ts',
+  'packages/metadata/metadata-core/test/{properties,partitions/replicated-model,elections/elections-model}.test.ts',
+  'packages/sdk/consumer/test/{model,groups/rebalance}.property.test.ts',
+  'packages/programs/simulator/test/checkers/linearizability/property.test.ts',
+  'packages/programs/node/test/cluster/replicated-histories.test.ts',
+  'packages/programs/cli/test/{embedding,embedded-clusters}.test.ts',
 ];
 
 const frozen = ['scripts/frozen-prototype.mjs', 'scripts/fixed-seeds.mjs'];

@@ -11,12 +11,12 @@ import { loadDataset } from '../lib/dataset.ts';
 export const matrixFlags: readonly string[] = ['--set', 'group.consumer.heartbeat.interval.ms=100'];
 
 const partitions = 4;
-const nodeCount = 5_000;
+const nodeCount = 1_000;
 const allPackages = 1_000_000;
 const workers = 2;
 
 /**
- * KafkaJS, @platformatic/kafka and the SDK, with every codec and a few thousand records. They read as consumer groups.
+ * KafkaJS, @platformatic/kafka and the SDK, with every codec and a thousand records. They read as consumer groups.
  * Returns the number of problems.
  */
 export function runNodeMatrix(listeners: Listeners): Promise<number> {

@@ -25,6 +25,7 @@ test('the frames do not depend on the chunks of the stream, and each needs its m
         const reader = new FrameReader(1 << 20, new BufferPool({ poison: true }));
         const frames: Uint8Array[] = [];
         let cut = 0;
+        let mostUngranted = 0;
         for (let at = 0; at < bytes.length; ) {
           const length = cuts[cut++ % cuts.length]!;
           const chunk = Buffer.from(bytes.subarray(at, at + length));
@@ -39,11 +40,12 @@ test('the frames do not depend on the chunks of the stream, and each needs its m
           reader.keepRest();
           chunk.fill(0xff);
           // The four bytes of the size were received too, but are stored as a number.
-          if (!reader.granted) expect(reader.filledBytes - 4).toBeLessThanOrEqual(ungrantedFrameBytesMax);
+          if (!reader.granted) mostUngranted = Math.max(mostUngranted, reader.filledBytes - 4);
         }
 
+        expect(mostUngranted).toBeLessThanOrEqual(ungrantedFrameBytesMax);
         expect(frames.map((frame) => frame.length)).toEqual(sizes);
-        frames.forEach((frame, index) => expect(frame.every((byte) => byte === index + 1)).toBe(true));
+        frames.forEach((frame, index) => expect(Buffer.alloc(frame.length, index + 1).equals(frame)).toBe(true));
         expect(reader.inFrame).toBe(false);
       },
     ),
