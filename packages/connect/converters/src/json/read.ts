@@ -76,8 +76,10 @@ function mapReaderOf({ keys, values }: MapSchema, options: JsonOptions): Read {
     Array.isArray(entry) && entry.length === 2
       ? [readKey(entry[0]), readValue(entry[1])]
       : mismatch(entry, 'a pair of key and value');
+  const pairOf = (entry: unknown): unknown => (isStruct(entry) ? [entry['key'], entry['value']] : entry);
   if (keys.type !== 'string')
-    return (json) => new Map(Array.isArray(json) ? json.map(readEntry) : mismatch(json, 'an array of pairs'));
+    return (json) =>
+      new Map(Array.isArray(json) ? json.map(pairOf).map(readEntry) : mismatch(json, 'an array of pairs'));
   return (json) => new Map(isStruct(json) ? Object.entries(json).map(readEntry) : mismatch(json, 'an object'));
 }
 

@@ -8,6 +8,8 @@ export interface JsonOptions {
   readonly isNumeric: boolean;
   /** A default also replaces the null of an optional field. */
   readonly replacesNull: boolean;
+  /** The entries of a map without string keys are objects with `key` and `value`, not pairs. */
+  readonly namesEntries?: boolean;
 }
 
 type Write = (value: unknown) => string;
@@ -58,10 +60,11 @@ function presentWriterOf(schema: Schema, options: JsonOptions): Write {
 
 function mapWriterOf({ keys, values }: MapSchema, options: JsonOptions): Write {
   const [writeKey, writeValue] = [writerOf(keys, options), writerOf(values, options)];
+  const [open, between, close] = options.namesEntries === true ? ['{"key":', ',"value":', '}'] : ['[', ',', ']'];
   return (value) => {
     const entries: [unknown, unknown][] = value instanceof Map ? [...value] : mismatch(value, 'a Map');
     if (keys.type !== 'string')
-      return `[${entries.map(([key, member]) => `[${writeKey(key)},${writeValue(member)}]`).join(',')}]`;
+      return `[${entries.map(([key, member]) => open + writeKey(key) + between + writeValue(member) + close).join(',')}]`;
     return `{${entries.map(([key, member]) => `${writeKey(key ?? 'null')}:${writeValue(member)}`).join(',')}}`;
   };
 }

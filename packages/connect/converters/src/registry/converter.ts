@@ -1,0 +1,157 @@
+/** Writes one format with a registry, and reads all three. Only the first record of a schema waits for the registry. */
+import { messageOf } from '@ottla/base';
+import {
+  ConnectConfigError,
+  type Converter,
+  type ConverterContext,
+  DataError,
+  RetriableError,
+  type Schema,
+  type SchemaAndValue,
+} from '@ottla/connect';
+import { loadCodecs, type MessageCodec, readFrame, schemaHeaderNames } from '@ottla/schema-formats';
+import * as schemas from '@ottla/schemas';
+import { bufferOf, bySchema, remember } from '../data.ts';
+import { parseData, parseMarked, textOf } from '../json/parse.ts';
+import { writeData } from '../json/write.ts';
+import { fromAvro, toAvro } from './avro.ts';
+import { fromJsonSchema, type JsonSchemaOptions, toJsonSchema } from './json-schema.ts';
+import { type Convert, type Incoming, type Outgoing, same, Unmappable } from './mapping.ts';
+import { fromProtobuf, toProtobuf } from './protobuf.ts';
+
+export interface RegistrySettings {
+  readonly url: string | undefined;
+  /** `user:password`. */
+  readonly login: string | undefined;
+  readonly autoRegister: boolean;
+  readonly usesLatest: boolean;
+  readonly normalize: boolean;
+  readonly subjectStrategy: 'topic' | 'record' | 'topic-record';
+}
+
+type Format = { readonly type: 'AVRO' | 'PROTOBUF' } | ({ readonly type: 'JSON' } & JsonSchemaOptions);
+
+type Decode = (bytes: Uint8Array, header: Uint8Array | undefined) => SchemaAndValue;
+
+/** The key of the cache for records without a schema. */
+const noSchema: Schema = { type: 'struct', fields: [] };
+
+export function registryConverter(format: Format, settings: RegistrySettings, context: ConverterContext): Converter {
+  const registry = registryOf(settings, context);
+  const part = context.isKey ? 'key' : 'value';
+  const writingOf = bySchema((schema: Schema) => writing(format, schema, settings, registry));
+  const decoders = new Map<number | string, Decode>();
+  return {
+    encode: (topic, schema, value) => {
+      if (value === null || value === undefined) return null;
+      const { serde, convert } = writingOf(schema ?? noSchema);
+      const encode = (): Uint8Array | null =>
+        asData(() => serde.serializeWith(convert(value), topic, { part, headers: [] }));
+      return serde.loadToSerialize(topic, part)?.then(encode, refused) ?? encode();
+    },
+    decode: (_topic, bytes, headers) => {
+      if (bytes === null) return { value: null };
+      const header = headers.findLast(({ name }) => name === schemaHeaderNames[part])?.value ?? undefined;
+      const frame = asData(() => readFrame(bytes, header));
+      const id = frame.id ?? frame.guid ?? '';
+      const use = (decode: Decode): SchemaAndValue => asData(() => decode(bytes, header));
+      const known = decoders.get(id);
+      return known ? use(known) : decoderOf(registry, id).then((made) => use(remember(decoders, id, made)), refused);
+    },
+  };
+}
+
+/** The login of the worker goes only to the worker's own registry. */
+function registryOf({ url, login }: RegistrySettings, context: ConverterContext): schemas.SchemaRegistry {
+  const [, username, password = ''] = /^([^:]*):(.*)$/s.exec(login ?? '') ?? [];
+  const options = url ? { url } : context.registry;
+  if (options === undefined) throw new ConnectConfigError('The converter needs the setting schema.registry.url.');
+  if (login !== undefined && username === undefined)
+    throw new ConnectConfigError('basic.auth.user.info must have the form user:password.');
+  try {
+    const sasl = username === undefined ? {} : ({ sasl: { mechanism: 'PLAIN', username, password } } as const);
+    return new schemas.SchemaRegistry({ ...options, ...sasl });
+  } catch (cause) {
+    throw new ConnectConfigError(`schema.registry.url: ${messageOf(cause)}`, { cause });
+  }
+}
+
+function writing(
+  format: Format,
+  schema: Schema,
+  { usesLatest, autoRegister, normalize, subjectStrategy }: RegistrySettings,
+  registry: schemas.SchemaRegistry,
+): { readonly serde: schemas.SchemaSerde<unknown>; readonly convert: Convert } {
+  const { text, convert } = outgoing(format, schema, usesLatest);
+  const options = { registry, subjectStrategy, jsonText: format.type === 'JSON' };
+  if (usesLatest) return { serde: schemas.fromRegistry(options), convert };
+  const serdeOf = { AVRO: schemas.avro, PROTOBUF: schemas.protobuf, JSON: schemas.jsonSchema }[format.type];
+  return { serde: serdeOf(text, { ...options, autoRegister, normalize }), convert };
+}
+
+function outgoing(format: Format, schema: Schema, usesLatest: boolean): Outgoing {
+  if (format.type === 'JSON')
+    return schema === noSchema ? { text: '{}', convert: writeData } : toJsonSchema(schema, format);
+  if (schema !== noSchema) return format.type === 'AVRO' ? toAvro(schema) : toProtobuf(schema);
+  if (usesLatest) return { text: '', convert: same };
+  throw new DataError('the record has no schema; register one and set use.latest.version, or use the converter json');
+}
+
+async function decoderOf(registry: schemas.SchemaRegistry, id: number | string): Promise<Decode> {
+  const parsed = await registry.parse(await registry.schema(id));
+  if (parsed.type === 'JSON') {
+    const incoming = ifMappable(() => fromJsonSchema(parseMarked(parsed.text)));
+    return (bytes, header) => {
+      const text = textOf(bufferOf(bytes), header ? 0 : readFrame(bytes).start);
+      return incoming ? converted(incoming, parseMarked(text)) : { value: parseData(text) };
+    };
+  }
+  const codecs = await loadCodecs(parsed);
+  const readingOf = bySchema(({ name }: MessageCodec) => ({
+    incoming: ifMappable(() => (parsed.type === 'AVRO' ? fromAvro(parsed) : fromProtobuf(parsed, name))),
+  }));
+  return (bytes, header) => {
+    const { codec, start } = codecs.open(bytes, header);
+    const { incoming } = readingOf(codec);
+    return incoming
+      ? converted(incoming, codec.decode(bytes, start))
+      : { value: parseData(codec.decodeJson(bytes, start)) };
+  };
+}
+
+const converted = ({ schema, convert }: Incoming, value: unknown): SchemaAndValue => ({
+  schema,
+  value: value === null ? null : convert(value),
+});
+
+function ifMappable(map: () => Incoming): Incoming | undefined {
+  try {
+    return map();
+  } catch (thrown) {
+    if (thrown instanceof Unmappable) return undefined;
+    throw thrown;
+  }
+}
+
+function asData<Result>(work: () => Result): Result {
+  try {
+    return work();
+  } catch (cause) {
+    throw cause instanceof schemas.CodecError ? new DataError(cause.message, { cause }) : cause;
+  }
+}
+
+/** Confluent's codes for an unknown schema, an incompatible one and an invalid one. */
+const codesOfRecords: readonly unknown[] = [40403, 409, 40901, 42201];
+
+/** An outage or a wrong login must not send good records to the dead-letter topic. */
+function refused(cause: unknown): never {
+  const message = `schema registry: ${messageOf(cause)}`;
+  if (cause instanceof schemas.ConnectionFailedError || (cause instanceof schemas.OttlaClientError && cause.retriable))
+    throw new RetriableError(message, { cause });
+  const isOfRecord =
+    cause instanceof schemas.RegistryError
+      ? codesOfRecords.includes(cause.errorCode)
+      : !(cause instanceof schemas.OttlaClientError) || cause.cause instanceof schemas.SchemaError;
+  throw isOfRecord ? new DataError(message, { cause }) : new ConnectConfigError(message, { cause });
+}

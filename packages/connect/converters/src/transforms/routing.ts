@@ -1,0 +1,119 @@
+/** Kafka's transforms that choose the topic or drop a record, and its predicates. */
+import { messageOf } from '@ottla/base';
+import {
+  ConnectConfigError,
+  DataError,
+  definePredicate,
+  defineTransform,
+  type PredicatePlugin,
+  type TransformPlugin,
+} from '@ottla/connect';
+import type { RE2JS } from 're2js';
+import { remember } from '../data.ts';
+import { formatterOf, patternProblems } from './date-format.ts';
+import { kafkaPackage } from './part.ts';
+
+export const regexRouter: TransformPlugin = defineTransform({
+  name: 'regex-router',
+  classNames: [`${kafkaPackage}.RegexRouter`],
+  doc: 'Renames the topic if all of its name matches a pattern.',
+  settings: {
+    regex: { type: 'string', required: true, doc: 'A regular expression, without lookaround and backreferences.' },
+    replacement: { type: 'string', required: true, doc: 'The new name. `$1` is the first group.' },
+  },
+  create: async ({ regex, replacement }) => {
+    const pattern = await compiled('regex', regex);
+    const references = /\\(.)|\$(\d)|\$\{(\w+)\}/g;
+    for (const [text, , number, name] of replacement.matchAll(references))
+      if (Number(number ?? 0) > pattern.groupCount() || (name !== undefined && !(name in pattern.namedGroups())))
+        throw new ConnectConfigError(`replacement has ${text}, but regex has no such group.`);
+    const topicOf = byTopic((topic) => {
+      const matcher = pattern.matcher(topic);
+      if (!matcher.matches() || !matcher.reset().find()) return topic;
+      const middle = replacement.replace(
+        references,
+        (_text, literal?: string, number?: string, name?: string) =>
+          literal ?? matcher.group(name ?? Number(number)) ?? '',
+      );
+      return topic.slice(0, matcher.start()) + middle + topic.slice(matcher.end());
+    });
+    return (record) => ({ ...record, topic: topicOf(record.topic) });
+  },
+});
+
+export const timestampRouter: TransformPlugin = defineTransform({
+  name: 'timestamp-router',
+  classNames: [`${kafkaPackage}.TimestampRouter`],
+  doc: 'Adds the time of the record, in UTC, to the name of its topic.',
+  settings: {
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: these are Kafka's placeholders
+    'topic.format': { type: 'string', default: '${topic}-${timestamp}', doc: 'The new name, with these placeholders.' },
+    'timestamp.format': { type: 'string', default: 'yyyyMMdd', doc: "A pattern as for Java's SimpleDateFormat." },
+  },
+  validate: (config) => patternProblems('timestamp.format', config['timestamp.format']),
+  create: ({ 'topic.format': template, 'timestamp.format': pattern }) => {
+    const print = formatterOf(pattern);
+    return (record) => {
+      const { topic, timestamp } = record;
+      if (timestamp === undefined) throw new DataError('the record has no timestamp');
+      const filled = (_text: string, name: string): string => (name === 'topic' ? topic : print(timestamp));
+      return { ...record, topic: template.replace(/\$\{(topic|timestamp)\}/g, filled) };
+    };
+  },
+});
+
+export const filter: TransformPlugin = defineTransform({
+  name: 'filter',
+  classNames: [`${kafkaPackage}.Filter`],
+  doc: 'Drops the records that pass its `predicate`, or all if it has none.',
+  settings: {},
+  create: () => () => null,
+});
+
+export const predicates: readonly PredicatePlugin[] = [
+  definePredicate({
+    name: 'topic-name-matches',
+    classNames: [`${kafkaPackage}.predicates.TopicNameMatches`],
+    doc: 'True if the whole name of the topic matches a pattern.',
+    settings: {
+      pattern: { type: 'string', required: true, doc: 'A regular expression, without lookaround and backreferences.' },
+    },
+    create: async (config) => {
+      const pattern = await compiled('pattern', config.pattern);
+      const matches = byTopic((topic) => pattern.matcher(topic).matches());
+      return ({ topic }) => matches(topic);
+    },
+  }),
+  definePredicate({
+    name: 'has-header-key',
+    classNames: [`${kafkaPackage}.predicates.HasHeaderKey`],
+    doc: 'True if the record has a header of this name.',
+    settings: { name: { type: 'string', required: true, doc: 'The name of the header.' } },
+    create: (config) => (record) => record.headers?.some(({ name }) => name === config.name) === true,
+  }),
+  definePredicate({
+    name: 'record-is-tombstone',
+    classNames: [`${kafkaPackage}.predicates.RecordIsTombstone`],
+    doc: 'True if the value is null.',
+    settings: {},
+    create: () => (record) => (record.value ?? null) === null,
+  }),
+];
+
+/** RE2 takes linear time, so a pattern cannot stop the other tasks of a worker. */
+async function compiled(setting: string, source: string): Promise<RE2JS> {
+  const { RE2JS: engine } = await import('re2js');
+  try {
+    return engine.compile(source);
+  } catch (cause) {
+    throw new ConnectConfigError(
+      `${setting} is invalid: ${messageOf(cause)}. Lookaround and backreferences are not supported; a predicate with negate excludes topics.`,
+      { cause },
+    );
+  }
+}
+
+function byTopic<Result>(compute: (topic: string) => Result): (topic: string) => Result {
+  const results = new Map<string, Result>();
+  return (topic) => results.get(topic) ?? remember(results, topic, compute(topic));
+}
