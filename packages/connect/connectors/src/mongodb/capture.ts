@@ -1,0 +1,111 @@
+/** The collections that a source reads, and the change stream of them. */
+import { messageOf } from '@ottla/base';
+import { ConnectConfigError } from '@ottla/connect';
+import type { ChangeStream, ChangeStreamOptions, Document, MongoClient } from 'mongodb';
+import { RE2JS } from 're2js';
+import { type Change, changeProjection, type Namespace, operations, rawFields } from './events.ts';
+import { changeWaitMs } from './limits.ts';
+import type { SourceConfig } from './settings.ts';
+
+const lists = [
+  { setting: 'database.include.list', ofDatabase: true, includes: true },
+  { setting: 'database.exclude.list', ofDatabase: true, includes: false },
+  { setting: 'collection.include.list', ofDatabase: false, includes: true },
+  { setting: 'collection.exclude.list', ofDatabase: false, includes: false },
+] as const;
+
+const ownDatabases: readonly string[] = ['admin', 'config', 'local'];
+
+/** Events after which a copy may differ, although no document has changed. */
+export const structuralChanges: readonly string[] = ['drop', 'rename'];
+
+export const nameOf = ({ db, coll }: Namespace): string => `${db}.${coll}`;
+
+export class Capture {
+  readonly #config: SourceConfig;
+  readonly #filters: readonly ((typeof lists)[number] & { readonly regex: string; readonly pattern: RE2JS })[];
+  /** Empty if the scope is wider. */
+  readonly #target: Namespace;
+
+  /** Throws a `ConnectConfigError` for an invalid pattern. */
+  constructor(config: SourceConfig) {
+    const [db = '', ...rest] = (config['capture.target'] ?? '').split('.');
+    this.#config = config;
+    this.#target = { db, coll: rest.join('.') };
+    this.#filters = lists
+      .filter(({ setting }) => config[setting].length > 0)
+      .map((list) => {
+        const regex = `(?i)^(?:${config[list.setting].join('|')})$`;
+        try {
+          return { ...list, regex, pattern: RE2JS.compile(regex) };
+        } catch (cause) {
+          throw new ConnectConfigError(`${list.setting} is invalid: ${messageOf(cause)}`, { cause });
+        }
+      });
+  }
+
+  /** Ordered by name. Views and time series have no change stream, and are left out. */
+  async collections(client: MongoClient): Promise<(Namespace & { readonly hasImages: boolean })[]> {
+    const listing = { nameOnly: true, authorizedDatabases: true };
+    const databases =
+      this.#target.db === ''
+        ? (await client.db().admin().listDatabases(listing)).databases
+        : [{ name: this.#target.db }];
+    const found = [];
+    for (const { name: db } of databases.filter(
+      ({ name }) => !ownDatabases.includes(name) && this.#passes(name, true),
+    )) {
+      for await (const { name: coll, options } of client
+        .db(db)
+        .listCollections({ type: 'collection' }, { nameOnly: false })) {
+        const images = options?.['changeStreamPreAndPostImages'] as { readonly enabled?: boolean } | undefined;
+        if (
+          !coll.startsWith('system.') &&
+          [coll, ''].includes(this.#target.coll) &&
+          this.#passes(`${db}.${coll}`, false)
+        )
+          found.push({ db, coll, hasImages: images?.enabled === true });
+      }
+    }
+    return found.sort((one, other) => (nameOf(one) < nameOf(other) ? -1 : 1));
+  }
+
+  /** The server filters, so changes of other collections cost no transfer, and still advance the token (C7). */
+  watch(client: MongoClient, start: ChangeStreamOptions): ChangeStream<Document, Change> {
+    const config = this.#config;
+    const { db, coll } = this.#target;
+    const wanted = Object.entries(operations).filter(([, op]) => !config['skipped.operations'].includes(op));
+    const conditions = this.#filters.map(({ regex, ofDatabase, includes }) => ({
+      $eq: [
+        {
+          $regexMatch: {
+            input: ofDatabase ? '$ns.db' : { $concat: ['$ns.db', '.', '$ns.coll'] },
+            regex: { $literal: regex },
+          },
+        },
+        includes,
+      ],
+    }));
+    const match = {
+      operationType: { $in: [...wanted.map(([type]) => type), ...structuralChanges] },
+      $expr: { $and: conditions },
+    };
+    const pipeline = [{ $match: { $or: [match, { operationType: 'invalidate' }] } }, changeProjection];
+    const full = config['capture.mode.full.update.type'] === 'lookup' ? 'updateLookup' : 'required';
+    const options = {
+      ...{ ...start, batchSize: config['max.batch.size'], maxAwaitTimeMS: changeWaitMs, fieldsAsRaw: rawFields },
+      ...(config['capture.mode'].includes('update_full') && { fullDocument: full }),
+      ...(config['capture.mode'].includes('pre_image') && { fullDocumentBeforeChange: 'whenAvailable' }),
+    };
+    if (db === '') return client.watch<Document, Change>(pipeline, options);
+    return coll === ''
+      ? client.db(db).watch<Document, Change>(pipeline, options)
+      : client.db(db).collection(coll).watch<Document, Change>(pipeline, options);
+  }
+
+  #passes(name: string, isDatabase: boolean): boolean {
+    return this.#filters.every(
+      ({ pattern, ofDatabase, includes }) => ofDatabase !== isDatabase || pattern.matcher(name).matches() === includes,
+    );
+  }
+}

@@ -1,0 +1,236 @@
+/**
+ * The task of the source. The change stream begins before the snapshot, which reads chunks in the order of `_id`. A chunk is never older
+ * than the changes before it, and all later changes follow it, so the last event of each document is its current state.
+ */
+import {
+  ConnectConfigError,
+  type ConnectRecord,
+  type JsonObject,
+  type SourceBatch,
+  type SourceContext,
+  type SourceTask,
+} from '@ottla/connect';
+import type { ChangeStream, ClientSession, Document, Timestamp } from 'mongodb';
+import { BsonText } from './bson-text.ts';
+import { bsonOfText } from './bson-values.ts';
+import { Capture, nameOf, structuralChanges } from './capture.ts';
+import { type Connection, codeOf, connectSource, explained, operationTimeOf } from './client.ts';
+import { type Change, Events, type Namespace } from './events.ts';
+import { batchBytesMax, snapshotStreamPauseMs } from './limits.ts';
+import { type SourceConfig, sourceSettings } from './settings.ts';
+
+/** The stored position. The stream continues behind `resume_token`, or else behind the time `sec` and `ord`. */
+type Offset = {
+  readonly resume_token: string | null;
+  readonly sec: number;
+  readonly ord: number;
+  /** The collection at which the snapshot continues; null after its end. */
+  readonly snapshot_collection: string | null;
+  /** The last `_id` that was read there, as Extended JSON. */
+  readonly snapshot_id: string | null;
+};
+
+/** `ChangeStreamHistoryLost` and `ChangeStreamFatalError`. */
+const lostHistoryCodes: readonly unknown[] = [286, 280];
+
+export async function startSource(config: SourceConfig, context: SourceContext): Promise<SourceTask> {
+  const capture = new Capture(config);
+  const partition = { server_id: config['topic.prefix'] };
+  const stored = context.position(partition);
+  const connection = await connectSource(config, context);
+  try {
+    const time = await operationTimeOf(connection);
+    const offset = stored === undefined ? firstOffset(time, config) : offsetOf(stored);
+    return new MongoSource({ config, context, connection, capture, partition }, offset, time);
+  } catch (thrown) {
+    await connection.close();
+    throw explained(thrown);
+  }
+}
+
+function firstOffset({ t, i }: Timestamp, config: SourceConfig): Offset {
+  const hasSnapshot = config['snapshot.mode'] !== 'no_data' && config['snapshot.mode'] !== 'never';
+  return { resume_token: null, sec: t, ord: i, snapshot_collection: hasSnapshot ? '' : null, snapshot_id: null };
+}
+
+function offsetOf(stored: JsonObject): Offset {
+  const text = (name: string): string | null => (typeof stored[name] === 'string' ? stored[name] : null);
+  const { sec = 0, ord = 0 } = stored;
+  if (
+    typeof sec !== 'number' ||
+    typeof ord !== 'number' ||
+    !/^(?:[\da-f]{2})+$/i.test(text('resume_token') ?? (sec > 0 ? '00' : ''))
+  )
+    throw new ConnectConfigError(
+      'The stored offset needs a hexadecimal resume_token, or the numbers sec and ord. Correct or delete it.',
+    );
+  return {
+    resume_token: text('resume_token'),
+    sec,
+    ord,
+    snapshot_collection: text('snapshot_collection'),
+    snapshot_id: text('snapshot_id'),
+  };
+}
+
+interface Parts {
+  readonly config: SourceConfig;
+  readonly context: SourceContext;
+  readonly connection: Connection;
+  readonly capture: Capture;
+  readonly partition: JsonObject;
+}
+
+class MongoSource implements SourceTask {
+  readonly #parts: Parts;
+  readonly #text: BsonText;
+  readonly #events: Events;
+  /** Makes each chunk wait until a majority has all writes up to the last change that was read. */
+  readonly #session: ClientSession;
+  #offset: Offset;
+  #stream: ChangeStream<Document, Change> | undefined;
+  /** The collections that the snapshot has not finished. */
+  #remaining: Namespace[] | undefined;
+  /** On the monotonic clock. */
+  #streamDueMs: number;
+  #positionDueMs = 0;
+
+  constructor(parts: Parts, offset: Offset, time: Timestamp) {
+    this.#parts = parts;
+    this.#offset = offset;
+    this.#text = new BsonText(parts.connection.driver);
+    this.#events = new Events(parts.config, this.#text);
+    this.#session = parts.connection.client.startSession({ causalConsistency: true });
+    this.#session.advanceOperationTime(time);
+    // After a restart, the position may be about to leave the oplog.
+    this.#streamDueMs =
+      offset.snapshot_collection === '' ? parts.context.clock.monotonicMs() + snapshotStreamPauseMs : 0;
+  }
+
+  async poll(): Promise<SourceBatch> {
+    const { config, context, partition } = this.#parts;
+    const isSnapshotOnly = config['snapshot.mode'] === 'initial_only';
+    const nowMs = context.clock.monotonicMs();
+    const isInSnapshot = this.#offset.snapshot_collection !== null;
+    if (isSnapshotOnly && !isInSnapshot) return { records: [], done: true };
+    const reading =
+      isInSnapshot && (isSnapshotOnly || nowMs < this.#streamDueMs) ? this.#readChunk() : this.#readChanges();
+    const records = await reading.catch((thrown: unknown) => this.#recover(thrown));
+    if (records.length === 0 && !isInSnapshot && nowMs < this.#positionDueMs) return { records };
+    this.#positionDueMs = nowMs + (config['heartbeat.interval.ms'] || sourceSettings['heartbeat.interval.ms'].default);
+    return { records, positions: [{ partition, offset: this.#offset }] };
+  }
+
+  stop(): Promise<void> {
+    return this.#parts.connection.close();
+  }
+
+  async #readChunk(): Promise<ConnectRecord[]> {
+    const { capture, connection, context } = this.#parts;
+    const { snapshot_collection: current, snapshot_id: id } = this.#offset;
+    this.#remaining ??= (await capture.collections(connection.client)).filter((one) => nameOf(one) >= (current ?? ''));
+    const [ns] = this.#remaining;
+    if (ns === undefined) {
+      if (current === '')
+        context.logger.warn('mongodb.snapshot.empty', { reason: 'no collection matches the settings yet' });
+      this.#offset = { ...this.#offset, snapshot_collection: null, snapshot_id: null };
+      return [];
+    }
+    const { documents, isLast } = await this.#find(ns, nameOf(ns) === current ? id : null);
+    if (isLast) this.#remaining.shift();
+    const [[next], last] = [this.#remaining, documents.at(-1)];
+    const snapshot_id = isLast || last === undefined ? null : this.#text.id(last, 'strict');
+    this.#offset = { ...this.#offset, snapshot_collection: next === undefined ? null : nameOf(next), snapshot_id };
+    return this.#events.ofDocuments(ns, documents, context.clock.wallMs());
+  }
+
+  /** It uses `min` and not `$gt`, which finds only ids of the same type. */
+  async #find({ db, coll }: Namespace, afterId: string | null): Promise<{ documents: Uint8Array[]; isLast: boolean }> {
+    const { connection, config } = this.#parts;
+    const limit = config['max.batch.size'] + (afterId === null ? 0 : 1);
+    const cursor = connection.client
+      .db(db)
+      .collection(coll)
+      .find<Uint8Array>(
+        {},
+        {
+          ...{ sort: { _id: 1 }, hint: { _id: 1 }, limit, batchSize: limit, raw: true },
+          ...{ session: this.#session, readConcern: { level: 'majority' } },
+          ...(afterId === null ? {} : { min: { _id: bsonOfText(connection.driver, afterId) } }),
+        },
+      );
+    const documents: Uint8Array[] = [];
+    let [count, bytes] = [0, 0];
+    try {
+      while (bytes < batchBytesMax && (await cursor.hasNext())) {
+        for (const document of cursor.readBufferedDocuments()) {
+          count += 1;
+          if (count === 1 && this.#text.id(document, 'strict') === afterId) continue;
+          documents.push(document);
+          bytes += document.length;
+        }
+      }
+    } finally {
+      await cursor.close();
+    }
+    return { documents, isLast: bytes < batchBytesMax && count < limit };
+  }
+
+  /** Takes one response of the server. */
+  async #readChanges(): Promise<ConnectRecord[]> {
+    const { capture, connection, context } = this.#parts;
+    const { resume_token: token, sec, ord } = this.#offset;
+    const startAtOperationTime = new connection.driver.Timestamp({ t: sec, i: ord + 1 });
+    this.#stream ??= capture.watch(
+      connection.client,
+      token === null ? { startAtOperationTime } : { startAfter: { _data: token } },
+    );
+    const stream = this.#stream;
+    const records: ConnectRecord[] = [];
+    let last: Change | undefined;
+    do {
+      const change = await stream.tryNext();
+      if (change === null) break;
+      last = change;
+      if (structuralChanges.includes(change.operationType))
+        context.logger.warn('mongodb.change.skipped', {
+          operation: change.operationType,
+          collection: nameOf(change.ns),
+        });
+      records.push(...this.#events.ofChange(change, context.clock.wallMs()));
+    } while (stream.bufferedCount() > 0);
+    // The server ends the stream if its database or collection is dropped.
+    const isEnded = last?.operationType === 'invalidate';
+    const resumeToken = (isEnded ? last?._id : stream.resumeToken) as Change['_id'] | null | undefined;
+    const { t, i } = last?.clusterTime ?? { t: sec, i: ord };
+    this.#offset = { ...this.#offset, resume_token: resumeToken?._data ?? token, sec: t, ord: i };
+    if (last !== undefined) this.#session.advanceOperationTime(last.clusterTime);
+    if (records.length < this.#parts.config['max.batch.size'])
+      this.#streamDueMs = context.clock.monotonicMs() + snapshotStreamPauseMs;
+    if (isEnded) await this.#closeStream();
+    return records;
+  }
+
+  async #recover(cause: unknown): Promise<ConnectRecord[]> {
+    const { config, connection, context } = this.#parts;
+    if (!lostHistoryCodes.includes(codeOf(cause))) throw explained(cause);
+    const reason = "MongoDB's oplog does not have the changes behind the stored position any more.";
+    if (config['snapshot.mode'] !== 'when_needed')
+      throw new ConnectConfigError(
+        `${reason} For a new snapshot, delete the offsets of the connector, or set snapshot.mode to when_needed. Deletions in the gap are missed. A larger oplog prevents this.`,
+        { cause },
+      );
+    context.logger.warn('mongodb.snapshot.repeated', { reason });
+    await this.#closeStream();
+    const time = await operationTimeOf(connection);
+    this.#session.advanceOperationTime(time);
+    this.#offset = firstOffset(time, config);
+    this.#remaining = undefined;
+    return [];
+  }
+
+  async #closeStream(): Promise<void> {
+    await this.#stream?.close();
+    this.#stream = undefined;
+  }
+}
