@@ -16,6 +16,7 @@ import { runChaos } from './suites/chaos.ts';
 import { matrixFlags, runFullMatrix, runNodeMatrix } from './suites/clients.ts';
 import { runCluster } from './suites/cluster.ts';
 import { runConnectS3 } from './suites/connect-s3.ts';
+import { runConverters } from './suites/converters.ts';
 import { runFaults } from './suites/faults.ts';
 import { runFlink } from './suites/flink.ts';
 import { runForeignPages } from './suites/foreign-pages.ts';
@@ -33,6 +34,7 @@ import { runKubernetes } from './suites/kubernetes.ts';
 import { runLimits } from './suites/limits.ts';
 import { runLogins } from './suites/logins.ts';
 import { runMirrorMaker } from './suites/mirror-maker.ts';
+import { runMongodb } from './suites/mongodb.ts';
 import { runMoves } from './suites/moves.ts';
 import { runPostgresOffsets } from './suites/postgres-offsets.ts';
 import { runPythonGrpc } from './suites/python-grpc.ts';
@@ -96,6 +98,8 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
     }),
   'acl-tool': () => onNode(runAclTool, aclToolFlags),
   'avro-verdicts': runAvroVerdicts,
+  converters: runConverters,
+  mongodb: runMongodb,
   limits: () => ifFound(findProcessFiles(), runLimits),
   kill: runKill,
   cluster: runCluster,

@@ -59,6 +59,14 @@ export function findFlink(progress: (line: string) => void): Promise<Found<strin
   return findJars({ name: 'Apache Flink', folder, marker: 'complete', artifacts }, progress);
 }
 
+/** The class path of Kafka's converters and transforms with Debezium for MongoDB, or the reason why it is not available. */
+export function findConnectPlugins(progress: (line: string) => void): Promise<Found<string>> {
+  const kafka = ['connect-api', 'connect-json', 'connect-transforms', 'kafka-clients'].map(ofKafka);
+  const artifacts = [...kafka, 'io.debezium:debezium-connector-mongodb:3.6.1.Final', 'org.slf4j:slf4j-nop:1.7.36'];
+  const folder = join(kafkaFolder, 'connect-plugins');
+  return findJars({ name: 'Connect plug-ins', folder, marker: 'complete', artifacts }, progress);
+}
+
 /** The class path of Apache Avro, or the reason why it is not available. */
 export function findAvro(progress: (line: string) => void): Promise<Found<string>> {
   const folder = join(root, '.cache', 'apache-avro', avroVersion);

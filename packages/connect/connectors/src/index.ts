@@ -5,4 +5,12 @@ import { httpSink } from './http/connector.ts';
 import { mongodbSink, mongodbSource } from './mongodb/connectors.ts';
 import { s3Sink } from './s3/connector.ts';
 
-export const connectorPlugins: readonly Plugin[] = [fileSource, directorySource, fileSink, s3Sink, httpSink, mongodbSource, mongodbSink];
+export const connectorPlugins: readonly Plugin[] = [
+  fileSource,
+  directorySource,
+  fileSink,
+  s3Sink,
+  httpSink,
+  mongodbSource,
+  mongodbSink,
+];
