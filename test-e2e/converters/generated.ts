@@ -16,7 +16,7 @@ const samples = {
   int8: [0, -128, 127],
   int16: [1, -32_768, 32_767],
   int32: [0, -(2 ** 31), 2 ** 31 - 1],
-  int64: [0, -5, Number.MAX_SAFE_INTEGER, 2n ** 53n + 1n, 2n ** 63n - 1n, -(2n ** 63n)],
+  int64: [0, -5, 8_999_999_999_999_999, Number.MAX_SAFE_INTEGER, 2n ** 53n + 1n, 2n ** 63n - 1n, -(2n ** 63n)],
   float32: [0, 1, 0.1, -1.5e-5, 3.4028235e38, 1.4e-45, 9_999_999, 1e7].map(Math.fround),
   float64: [0, 1, 0.1 + 0.2, 1e-3, 1e-4, 1e7, -1.5e300, 5e-324, 123_456_789.125, Number.MAX_VALUE],
   boolean: [true, false],
@@ -30,7 +30,19 @@ const logical: readonly (readonly [Schema, readonly unknown[]])[] = [
   [{ type: 'int64', name: 'io.debezium.time.MicroTimestamp', version: 1 }, [1_767_139_200_123_456]],
   [{ type: 'string', name: 'io.debezium.data.Enum', version: 1, parameters: { allowed: 'a,"b"' } }, ['a']],
   ...[0, 2, 12].map((scale) => {
-    const amounts = ['00', '01', 'ff', '0080', '7fffffffffffffffffffffff', 'fe0c'];
+    const amounts = [
+      '00',
+      '01',
+      'ff',
+      '0080',
+      '80',
+      'ff7f',
+      '5af3107a3fff',
+      'a50cef85c001',
+      '5af3107a4000',
+      '7fffffffffffffffffffffff',
+      'fe0c',
+    ];
     return [decimalSchema(scale), amounts.map((hex) => decimalFromBytes(Buffer.from(hex, 'hex'), scale))] as const;
   }),
 ];

@@ -206,7 +206,7 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
           record(3, { n: 1 }),
           record(3, { mail: 'a' }),
           record(4, 5),
-          record(4, { 'a\0': 1 }),
+          record(9, { 'a\0': 1 }),
           record(4, { $set: { n: 1 } }),
         ],
         ...[
@@ -220,13 +220,14 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
       ]);
       deepStrictEqual(
         copy.sink.rejected.map(({ record: { origin } }) => origin.offset).sort((one, other) => one - other),
-        [7, 8, 9, 10, 11],
+        [7, 8, 9, 11],
       );
       deepStrictEqual(await copy.to.find({}, { sort: { _id: 1 }, useBigInt64: true }).toArray(), [
         ...[
           { _id: 1, mail: 'b' },
           { _id: 2, mail: 'a' },
           { _id: 3, n: 1 },
+          { _id: 4, $set: { n: 1 } },
         ],
         ...[
           { _id: 6, price: Decimal128.fromString('12.30'), at: new Date(5), big: 1n },

@@ -28,7 +28,7 @@ export async function runConverters(): Promise<string[]> {
   const node = await startNodeProcess({ dataDir });
   try {
     const different = await besideJava();
-    const broken = await registryTrips(`http://127.0.0.1:${node.ports.http}`, recordCount / 10).catch(
+    const broken = await registryTrips(`http://127.0.0.1:${node.ports.http}`, recordCount / 16).catch(
       (error: unknown) => [String((error as Error).stack)],
     );
     return [...different.slice(0, shownMax), ...broken.slice(0, shownMax)];

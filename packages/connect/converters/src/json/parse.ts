@@ -10,16 +10,18 @@ import { narrowed } from '../data.ts';
 /** The name in such an object. Its first character is invalid outside of a string. */
 const mark = '\x7fottla.digits';
 const number = String.raw`-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?`;
-const longNumbers = new RegExp(String.raw`([:,[]\s?)(?=-?[\d.]{16})(${number})`, 'g');
+/** Integers of 16 digits are exact up to 9 × 10^15, so times in microseconds need no mark. */
+const long = String.raw`-?(?:9[\d.]{15}|[\d.]{16}[\d.eE])`;
+const longNumbers = new RegExp(String.raw`([:,[]\s?)(?=${long})(${number})`, 'g');
 const hasLongNumber = /[\d.]{16}/;
 const quotesAndNumbers = new RegExp(String.raw`\\.|"|${number}`, 'g');
 
 /** Long numbers in the result must be read with `digitsOf`. */
 export function parseMarked(text: string): unknown {
-  const marked = text.replace(longNumbers, `$1{"${mark}":"$2"}`);
-  if (!/^\s*[-\d]|\s\s-?[\d.]{16}/.test(text)) {
+  if (!hasLongNumber.test(text)) return parsePlain(text);
+  if (!/^\s*[-\d]/.test(text) && !/\s\s-?[\d.]{16}/.test(text)) {
     try {
-      return JSON.parse(marked);
+      return JSON.parse(text.replace(longNumbers, `$1{"${mark}":"$2"}`));
     } catch {
       // The replacement was inside of a string, or the text is invalid.
     }
@@ -57,8 +59,11 @@ export function unmarked(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   const digits = digitsOf(value);
   if (digits !== undefined) return /^-?\d+$/.test(digits) ? narrowed(BigInt(digits)) : Number(digits);
-  for (const [name, member] of Object.entries(value))
-    if (typeof member === 'object') setField(value as Record<string, unknown>, name, unmarked(member));
+  const members = value as Record<string, unknown>;
+  for (const name of Object.keys(members)) {
+    const member = unmarked(members[name]);
+    if (member !== members[name]) setField(members, name, member);
+  }
   return value;
 }
 

@@ -43,7 +43,7 @@ function presentWriterOf(schema: Schema, options: JsonOptions): Write {
       if (scale === undefined) return base64;
       const checked = (value: unknown): string => (typeof value === 'string' ? value : mismatch(value, 'decimal text'));
       if (options.isNumeric) return (value) => decimalText(plainDecimal(checked(value), scale));
-      return (value) => base64(decimalToBytes(checked(value), scale));
+      return (value) => shortDecimal(checked(value), scale) ?? base64(decimalToBytes(checked(value), scale));
     }
     case 'array': {
       const write = writerOf(schema.items, options);
@@ -58,6 +58,20 @@ function presentWriterOf(schema: Schema, options: JsonOptions): Write {
   }
 }
 
+const scratch = Buffer.alloc(6);
+
+/** Base64 without a bigint, for an amount with exactly its scale that fits into six bytes. */
+function shortDecimal(text: string, scale: number): string | undefined {
+  const point = text.length - scale - 1;
+  const digits =
+    scale === 0 ? text : scale > 0 && text[point] === '.' ? text.slice(0, point) + text.slice(point + 1) : '';
+  if (!/^-?\d{1,14}$/.test(digits)) return undefined;
+  const unscaled = Number(digits);
+  let length = 1;
+  for (let bound = 128; unscaled >= bound || unscaled < -bound; bound *= 256) length += 1;
+  return `"${scratch.toString('base64', 0, scratch.writeIntBE(unscaled, 0, length))}"`;
+}
+
 function mapWriterOf({ keys, values }: MapSchema, options: JsonOptions): Write {
   const [writeKey, writeValue] = [writerOf(keys, options), writerOf(values, options)];
   const [open, between, close] = options.namesEntries === true ? ['{"key":', ',"value":', '}'] : ['[', ',', ']'];
@@ -69,19 +83,30 @@ function mapWriterOf({ keys, values }: MapSchema, options: JsonOptions): Write {
   };
 }
 
+/** Many fields of a change event repeat, so each keeps the text of its last value, unless that is an object. */
 function structWriterOf(fields: readonly Field[], options: JsonOptions): Write {
   const members = fields.map(({ name, schema }, index) => ({
     name,
     label: `${index === 0 ? '{' : ','}${quoted(name)}:`,
     write: writerOf(schema, options),
     isInherited: name in Object.prototype,
+    last: {} as unknown,
+    lastText: '',
   }));
   return (value) => {
     if (!isStruct(value)) mismatch(value, 'a struct');
     let text = '';
-    for (const { name, label, write, isInherited } of members) {
+    for (const member of members) {
+      const { name } = member;
+      const field = member.isInherited ? getField(value, name) : value[name];
       try {
-        text += label + write(isInherited ? getField(value, name) : value[name]);
+        if (typeof field === 'object' && field !== null) text += member.label + member.write(field);
+        else if (Object.is(field, member.last)) text += member.lastText;
+        else {
+          member.lastText = member.label + member.write(field);
+          member.last = field;
+          text += member.lastText;
+        }
       } catch (thrown) {
         throw inField(name, thrown);
       }
