@@ -70,6 +70,9 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'broker/broker': 'quotaClientIdCharsMax throttleMsMax groupLagPartitionsMax',
     'foundation/platform-node': 'metricSeriesMax logWaitingBytesMax',
   },
+  'Connectors for files, S3 and HTTP': {
+    'connect/connectors': 'fileRecordBytesMax s3SilenceMsMax httpSinkBodyBytesMax retryAfterMsMax',
+  },
   'SDKs and tests': {
     'sdk/producer': 'idempotentInFlightMax closeTimeoutMsDefault',
     'sdk/streams': 'eventTimeMsMax windowKeyBytesMax windowsPerRecordMax uncommittedEntriesMax deletionsKeptMs',

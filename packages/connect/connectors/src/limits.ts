@@ -12,6 +12,9 @@ export const csvSampleRowsMax = 20;
 /** The objects that one task of the S3 sink uploads at once. Other partitions wait. */
 export const s3UploadsMax = 8;
 
+/** The keys in one listing. If a partition has more objects, the S3 sink searches backwards from its offset. */
+export const s3ListKeysMax = 100;
+
 /** The time without progress in a request to S3. The request is then repeated. */
 export const s3SilenceMsMax = 60_000;
 

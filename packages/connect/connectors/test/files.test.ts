@@ -101,6 +101,7 @@ describe('CSV as spreadsheets save it', () => {
   test.each<[string, string | Buffer, RawConfig?]>([
     ['a byte-order mark', `\ufeff${plain}`],
     ['semicolons and no last line break', semicolons],
+    ['a space after each separator', semicolons.replaceAll(';', '; ')],
     ['CR', semicolons.replaceAll('\r\n', '\r')],
     ['a line that names the separator', `sep=;\r\n${semicolons}`],
     ['a title, empty rows and empty columns', `Prices;;\n;;\n\n${semicolons.replaceAll('\r', ';\n;;\r')};\n;;\n`],

@@ -92,6 +92,19 @@ test('C15: only the refused record of a batch becomes a dead letter', async () =
   await expect((await sinkWith(numbers(3), {}, false)).deliver()).rejects.toThrow('status 400');
 });
 
+test('without tolerance, the records before a refused one are committed, so that no restart repeats them', async () => {
+  usual = (response, body) => status(body.includes('3') ? 400 : 200)(response, body);
+  const harness = await sinkWith(numbers(1, 2, 3, 4), {}, false);
+
+  await harness.deliver();
+  harness.append([{ topic: 'orders', partition: 1, value: 5 }]);
+  await harness.deliver();
+  await harness.flush();
+
+  await expect(harness.flush()).rejects.toThrow('status 400');
+  expect(harness.offsets.map(({ offset }) => offset)).toEqual([2, 0]);
+});
+
 test('max.retries ends the repeats, and a 429 does not count', async () => {
   script = [status(429), status(500), status(500)];
   const harness = await sinkWith(numbers(1, 2), { 'max.retries': '1', 'batch.max.size': '1' });

@@ -6,6 +6,8 @@ import { cellsOf, type Piece, piecesOf } from './text.ts';
 export interface CsvLayout {
   readonly separator: string;
   readonly columns: readonly string[];
+  /** The header has a space after each separator, so such a space is no part of a cell. */
+  readonly spaced?: boolean;
   /** The bytes and lines before the first row of data. */
   readonly bytes: number;
   readonly lines: number;
@@ -56,7 +58,8 @@ export function detectLayout(sample: Buffer, options: LayoutOptions): CsvLayout 
   const names = isTable ? header.cells : (cellsOf(header.piece.text ?? '', separator) ?? []);
   checkHeader(header, header !== top, options.encoding);
   const bytes = header.bytes + header.piece.length;
-  return { separator, columns: uniqueNames(names), bytes, lines: header.lines + header.piece.lines };
+  const spaced = names.length > 1 && names.slice(1).every((name) => name.startsWith(' '));
+  return { separator, columns: uniqueNames(names), spaced, bytes, lines: header.lines + header.piece.lines };
 }
 
 export function invalidText(encoding: string): string {

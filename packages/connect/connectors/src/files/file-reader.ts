@@ -24,7 +24,7 @@ export type FileOffset = {
   readonly fingerprint?: number;
   /** The last record had no line break. */
   readonly unterminated?: boolean;
-  readonly csv?: { readonly separator: string; readonly columns: readonly string[] };
+  readonly csv?: { readonly separator: string; readonly columns: readonly string[]; readonly spaced?: boolean };
 };
 
 /**
@@ -127,7 +127,7 @@ export class FileReader {
     if (text.trim() === '') return undefined;
     if (csv === undefined) return { topic, value: jsonLineOf(text) };
     if (piece.end === 'quote') throw new Error('a quote is not closed. Close it.');
-    const cells = cellsOf(text, csv.separator);
+    const cells = cellsOf(text, csv.separator, csv.spaced);
     if (cells === undefined) throw new Error('text follows a closing quote. Double the quotes inside a cell.');
     const width = cells.findLastIndex((cell) => cell.trim() !== '') + 1;
     if (width === 0) return undefined;
@@ -154,11 +154,11 @@ export class FileReader {
     const layout = this.#explained(() => detectLayout(sample, options));
     if (layout === undefined && isFull) throw this.#error(`its first ${fileReadBytes} bytes have no complete row.`);
     if (layout === undefined) return undefined;
-    const { separator, columns, bytes, lines } = layout;
+    const { bytes, lines, ...csv } = layout;
     // A growing file may have only its title so far.
     if (ending !== 'complete' && bytes === sample.length) return undefined;
-    this.#context.logger.info('file.header.found', { file: this.#path, line: lines, separator });
-    return { position: Math.max(from.position, markBytes + bytes), line: lines, csv: { separator, columns } };
+    this.#context.logger.info('file.header.found', { file: this.#path, line: lines, separator: csv.separator });
+    return { position: Math.max(from.position, markBytes + bytes), line: lines, csv };
   }
 
   async #restartIfReplaced(): Promise<void> {

@@ -9,6 +9,7 @@ import {
   type SinkTask,
 } from '@ottla/connect';
 import { stringify } from 'csv-stringify/sync';
+import { failAfterCommit } from '../fail-after-commit.ts';
 import { fileReadBytes } from '../limits.ts';
 import { bytesOf, jsonOf } from '../value-text.ts';
 import { cellOf, protectText } from './csv-cells.ts';
@@ -24,7 +25,7 @@ export async function startFileSink(config: Config, context: SinkContext): Promi
   await (await openFile(config.file, 'append', context)).close();
   const format = formatOf(config, config.file);
   const lineOf = (value: unknown): Buffer => bytesOf(format === 'json' ? jsonOf(value) : value);
-  return {
+  return failAfterCommit({
     put: async (records) => {
       const file = await openFile(config.file, 'append', context);
       try {
@@ -40,7 +41,7 @@ export async function startFileSink(config: Config, context: SinkContext): Promi
         await file.close();
       }
     },
-  };
+  });
 }
 
 /** The rows, behind a header if the file is empty. A tombstone has no row. */

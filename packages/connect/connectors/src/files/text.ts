@@ -60,15 +60,15 @@ export function* piecesOf(bytes: Buffer, encoding: string, separator?: string): 
 }
 
 /** The cells of one row. Undefined if text follows the closing quote of a cell. A quote inside a plain cell is text. */
-export function cellsOf(row: string, separator: string): string[] | undefined {
-  if (!row.includes('"')) return row.split(separator);
+export function cellsOf(row: string, separator: string, spaced = false): string[] | undefined {
+  if (!spaced && !row.includes('"')) return row.split(separator);
   const cells: string[] = [];
   for (let start = 0; start <= row.length; ) {
     const opening = openingQuote(row, start, separator);
     const closing = opening < 0 ? start - 1 : closingQuote(row, opening);
     const found = row.indexOf(separator, closing + 1);
     const stop = found < 0 ? row.length : found;
-    if (opening < 0) cells.push(row.slice(start, stop));
+    if (opening < 0) cells.push(row.slice(spaced && start > 0 && row[start] === ' ' ? start + 1 : start, stop));
     else if (closing === row.length || row.slice(closing + 1, stop).trim() !== '') return undefined;
     else cells.push(row.slice(opening + 1, closing).replaceAll('""', '"'));
     start = stop + 1;

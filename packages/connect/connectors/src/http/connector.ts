@@ -1,5 +1,6 @@
 /** The declaration of the HTTP sink. */
 import { defineSink, type SinkConnector } from '@ottla/connect';
+import { failAfterCommit } from '../fail-after-commit.ts';
 import { problemsOf, settings } from './settings.ts';
 
 const className = 'io.confluent.connect.http.HttpSinkConnector';
@@ -20,5 +21,5 @@ export const httpSink: SinkConnector = defineSink({
   },
   validate: problemsOf,
   check: async (config, context) => (await import('./request.ts')).checkServer(config, context),
-  start: async (config, context) => new (await import('./http-sink.ts')).HttpSinkTask(config, context),
+  start: async (config, context) => failAfterCommit(new (await import('./http-sink.ts')).HttpSink(config, context)),
 });

@@ -1,12 +1,6 @@
 /** Sends batches one after another. The worker does the waiting: it repeats a `put` that threw a `RetriableError`. */
-import {
-  ConnectConfigError,
-  DataError,
-  RetriableError,
-  type SinkContext,
-  type SinkRecord,
-  type SinkTask,
-} from '@ottla/connect';
+import { ConnectConfigError, DataError, RetriableError, type SinkContext, type SinkRecord } from '@ottla/connect';
+import type { DirectSink } from '../fail-after-commit.ts';
 import { httpSinkBackoffMsMax, httpSinkBodyBytesMax } from '../limits.ts';
 import { bytesOf, jsonOf } from '../value-text.ts';
 import { type Outcome, send } from './request.ts';
@@ -31,7 +25,7 @@ const adviceByStatus: Readonly<Record<number, string>> = {
   415: 'Check request.body.format and the header Content-Type.',
 };
 
-export class HttpSinkTask implements SinkTask {
+export class HttpSink implements DirectSink {
   readonly batchRecordsMax: number;
   readonly #config: Config;
   readonly #context: SinkContext;
@@ -51,12 +45,17 @@ export class HttpSinkTask implements SinkTask {
 
   async put(records: readonly SinkRecord[]): Promise<void> {
     const isRepeat = records.length === this.#current.length && records.every((one, at) => one === this.#current[at]);
-    if (!isRepeat || this.#queue.length === 0) this.#queue = await this.#batchesOf(records);
+    if (!isRepeat) this.#queue = [];
+    if (this.#queue.length === 0) this.#queue = await this.#batchesOf(records);
     this.#current = records;
     for (let batch = this.#queue[0]; batch !== undefined; batch = this.#queue[0]) {
       const parts = await this.#send(batch);
       this.#queue.splice(0, 1, ...parts);
     }
+  }
+
+  unwritten(): SinkRecord[] | undefined {
+    return this.#queue.length === 0 ? undefined : this.#queue.flatMap(({ items }) => items.map(({ record }) => record));
   }
 
   /** Returns the halves of a refused batch, and nothing for a settled one. */

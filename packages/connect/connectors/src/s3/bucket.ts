@@ -2,7 +2,7 @@
 import { HeadObjectCommand, ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { isError, messageOf } from '@ottla/base';
 import { ConnectConfigError, RetriableError } from '@ottla/connect';
-import { s3SilenceMsMax } from '../limits.ts';
+import { s3ListKeysMax, s3SilenceMsMax } from '../limits.ts';
 import type { Config } from './settings.ts';
 
 export type Metadata = Readonly<Record<string, string | undefined>>;
@@ -67,7 +67,12 @@ export class Bucket {
 
   /** One page of keys, in ascending order. */
   async list(prefix: string, after?: string): Promise<{ readonly keys: string[]; readonly hasMore: boolean }> {
-    const command = new ListObjectsV2Command({ Bucket: this.#name, Prefix: prefix, StartAfter: after });
+    const command = new ListObjectsV2Command({
+      Bucket: this.#name,
+      Prefix: prefix,
+      StartAfter: after,
+      MaxKeys: s3ListKeysMax,
+    });
     try {
       const { Contents = [], IsTruncated } = await this.#request((options) => this.#client.send(command, options));
       return { keys: Contents.flatMap(({ Key }) => Key ?? []), hasMore: IsTruncated === true };

@@ -112,7 +112,7 @@ export class PartitionWriter {
     // Keys can be listed only forwards, and sort like their offsets only if they have the same number of digits.
     const digits = padded(offset).length;
     const lowest = digits > 10 ? 10 ** (digits - 1) : 0;
-    for (let span = 512; ; span *= 16) {
+    for (let span = 64; ; span *= 8) {
       const from = Math.max(offset - span, lowest);
       let found: ReturnType<typeof neighbours> = { before: undefined, after: undefined };
       for (let after = prefix + padded(from), hasMore = true; hasMore && found.after === undefined; ) {
