@@ -5,6 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { shortSessionFlags } from './lib/connect-worker.ts';
 import { startNodeProcess } from './lib/node-process.ts';
 import { type Found, findProcessFiles, findProgram, findSpace } from './lib/requirements.ts';
 import { summaryOf, type Verdict } from './lib/verdict.ts';
@@ -15,6 +16,7 @@ import { runBigLog } from './suites/big-log.ts';
 import { runChaos } from './suites/chaos.ts';
 import { matrixFlags, runFullMatrix, runNodeMatrix } from './suites/clients.ts';
 import { runCluster } from './suites/cluster.ts';
+import { runConnectFiles } from './suites/connect-files.ts';
 import { runConnectS3 } from './suites/connect-s3.ts';
 import { runConverters } from './suites/converters.ts';
 import { runFaults } from './suites/faults.ts';
@@ -108,7 +110,17 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'postgres-offsets': () => onNode(runPostgresOffsets),
   'kafka-streams': runKafkaStreams,
   'kafka-connect': runKafkaConnect,
-  'connect-s3': () => runConnectS3(process.env['OTTLA_E2E_S3_CASE'] ?? ''),
+  'connect-s3': () =>
+    onNode(
+      ({ grpc }) =>
+        runConnectS3(
+          grpc,
+          process.env['OTTLA_E2E_S3_CASE'] ?? '',
+          Number(process.env['OTTLA_E2E_S3_PARTITIONS'] ?? 30),
+        ),
+      shortSessionFlags,
+    ),
+  'connect-files': () => onNode(runConnectFiles, shortSessionFlags),
   flink: runFlink,
   'stream-operators': () => runStreamOperators(Number(process.env['OTTLA_E2E_STREAM_INPUTS'] ?? 200)),
   'stream-crashes': () => runStreamCrashes(Number(process.env['OTTLA_E2E_STREAM_ROUNDS'] ?? 2)),

@@ -52,20 +52,14 @@ export function objectCases(store: SeaweedFs): ContractCase[] {
       deepStrictEqual(await idsIn(store, 'race'), range(100));
     },
     'a start inside an object, behind more than one page of objects, repeats nothing': async () => {
-      await run(await sink('middle', 10, { 'flush.size': '4' }));
-      // These names sort before the objects of the sink.
-      for (const ten of range(101))
-        await Promise.all(range(10).map((one) => store.write(`middle/orders/partition=0/orders+0+-${ten}${one}-`, '')));
+      await run(await sink('middle', 202, { 'flush.size': '2' }));
+      await run(await sink('middle', 400));
       const again = new SinkHarness(s3Sink, { ...store.config, 'topics.dir': 'middle' });
       // Tombstones are skipped, as if compaction had removed these offsets.
-      again.append(range(12).map((id) => ({ topic: 'orders', value: id < 5 ? null : { id } })));
+      again.append(range(410).map((id) => ({ topic: 'orders', value: id < 399 ? null : { id } })));
       await again.start();
       await run(again);
-      const keys = await store.keys('middle/orders/partition=0/orders+0+0');
-      deepStrictEqual(
-        keys.map((key) => key.slice(-15)),
-        ['0000000000.json', '0000000004.json', '0000000008.json', '0000000010.json'],
-      );
+      deepStrictEqual(await idsIn(store, 'middle'), range(410));
     },
     'a topic that was created again is not mistaken for stored records': async () => {
       await run(await sink('again', 3));

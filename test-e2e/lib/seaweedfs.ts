@@ -13,7 +13,7 @@ import {
 } from '@aws-sdk/client-s3';
 import { freePort } from './free-port.ts';
 import { endWithUs, gatherOutput } from './node-process.ts';
-import { hasProgram, root, runToEnd, waitUntil } from './processes.ts';
+import { hasProgram, root, runToEnd, sleep, waitUntil } from './processes.ts';
 import { type Found, orFail } from './requirements.ts';
 
 const version = '4.18';
@@ -96,12 +96,16 @@ export class SeaweedFs {
     flags.push('-filer.localSocket=filer.sock', '-s3.localSocket=s3.sock', `-s3.port.grpc=${await freePort()}`);
     for (const part of ['master', 'volume', 'filer'])
       flags.push(`-${part}.port=${await freePort()}`, `-${part}.port.grpc=${await freePort()}`);
-    const server = spawn(program, ['server', ...flags], { cwd: this.#folder });
+    const server = spawn(program, ['server', ...flags], {
+      cwd: this.#folder,
+      env: { ...process.env, WEED_MASTER_VOLUME_GROWTH_COPY_1: '1' },
+    });
     this.#server = server;
     endWithUs(server);
     const printed = gatherOutput(server);
     await waitUntil('SeaweedFS takes objects', startMsMax, async () => {
       if (server.exitCode !== null) throw new Error(`SeaweedFS has ended: ${printed().slice(-2000)}`);
+      await sleep(200);
       // The write below fails until the bucket exists.
       await this.#client.send(new CreateBucketCommand({ Bucket: bucket })).catch(() => undefined);
       return this.write('ready', 'yes').then(

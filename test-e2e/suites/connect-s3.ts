@@ -1,10 +1,11 @@
-/** The S3 sink against SeaweedFS: its contract, its objects, and Parquet as pyarrow reads it. */
+/** The S3 sink against SeaweedFS: its contract, its objects, Parquet as pyarrow reads it, and killed workers. */
+import { checkKills } from '../connect-s3/kills.ts';
 import { objectCases } from '../connect-s3/objects.ts';
 import { checkParquet, findPyarrow } from '../connect-s3/parquet.ts';
 import { findSeaweedFs, SeaweedFs } from '../lib/seaweedfs.ts';
 
 /** `only` selects the cases whose names contain it. */
-export async function runConnectS3(only: string): Promise<string[]> {
+export async function runConnectS3(grpc: string, only: string, partitions: number): Promise<string[]> {
   const [weed, python] = await Promise.all([findSeaweedFs(), findPyarrow()]);
   for (const one of [weed, python]) if ('missing' in one) console.log(`SKIPPED ${one.missing}`);
   if ('missing' in weed) return [];
@@ -13,6 +14,10 @@ export async function runConnectS3(only: string): Promise<string[]> {
   try {
     const cases = objectCases(store);
     if ('found' in python) cases.push({ name: 'pyarrow reads Parquet', run: () => checkParquet(store, python.found) });
+    cases.push({
+      name: `C10: ${partitions} partitions and killed workers`,
+      run: () => checkKills(store, grpc, partitions),
+    });
     for (const { name, run } of cases.filter((one) => one.name.includes(only))) {
       const started = performance.now();
       await run().catch((error: unknown) => problems.push(`${name}: ${String(error).slice(0, 3000)}`));
