@@ -10,6 +10,7 @@ import { resultText } from './report/text.ts';
 import { aclsScenario } from './scenarios/acls.ts';
 import { commitsScenario } from './scenarios/commits.ts';
 import { compactionScenario } from './scenarios/compaction.ts';
+import { connectScenario } from './scenarios/connect.ts';
 import { consumeScenario } from './scenarios/consume.ts';
 import { groupsScenario } from './scenarios/groups.ts';
 import { latencyScenario } from './scenarios/latency.ts';
@@ -51,6 +52,7 @@ const scenarios: readonly Scenario[] = [
   aclsScenario,
   streamsScenario,
   streamKeysScenario,
+  connectScenario,
   soakScenario,
 ];
 
@@ -79,7 +81,8 @@ function choose(options: BenchOptions): readonly Scenario[] {
   const known = offered.map(nameOf);
   const unknown = options.names.filter((name) => !known.includes(name));
   if (unknown.length > 0) throw new Error(`there is no ${unknown.join(', ')} here: one of ${known.join(', ')}`);
-  if (options.names.length === 0) return offered.filter((scenario) => scenario !== streamsScenario);
+  if (options.names.length === 0)
+    return offered.filter((scenario) => scenario !== streamsScenario && scenario !== connectScenario);
   return offered.filter((scenario) => options.names.includes(nameOf(scenario)));
 }
 

@@ -11,6 +11,7 @@ import { type Found, findProcessFiles, findProgram, findSpace } from './lib/requ
 import { summaryOf, type Verdict } from './lib/verdict.ts';
 import { aclToolFlags, runAclTool } from './suites/acl-tool.ts';
 import { runAvroVerdicts } from './suites/avro-verdicts.ts';
+import { runBesideDebezium } from './suites/beside-debezium.ts';
 import { runBesideKafka } from './suites/beside-kafka.ts';
 import { runBigLog } from './suites/big-log.ts';
 import { runChaos } from './suites/chaos.ts';
@@ -47,6 +48,8 @@ import { runRunbook } from './suites/runbook.ts';
 import { runSchemas } from './suites/schemas.ts';
 import { runSecure } from './suites/secure.ts';
 import { runSecureCompose } from './suites/secure-compose.ts';
+import { runSqlConnectors } from './suites/sql-connectors.ts';
+import { runSqlCrashes } from './suites/sql-crashes.ts';
 import { runStalls } from './suites/stalls.ts';
 import { runStart } from './suites/start.ts';
 import { runStops } from './suites/stops.ts';
@@ -108,6 +111,9 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   replication: runReplication,
   transactions: runTransactions,
   'postgres-offsets': () => onNode(runPostgresOffsets),
+  'sql-connectors': runSqlConnectors,
+  'sql-crashes': () => runSqlCrashes(),
+  'beside-debezium': runBesideDebezium,
   'kafka-streams': runKafkaStreams,
   'kafka-connect': runKafkaConnect,
   'connect-s3': () =>

@@ -10,6 +10,7 @@ const kafkaFolder = join(root, '.cache', 'apache-kafka', kafkaVersion);
 const flinkVersion = '2.2.0';
 const flinkConnectorVersion = '5.0.0-2.2';
 const avroVersion = '1.12.2';
+const debeziumVersion = '3.7.1.Final';
 const logger = 'org.slf4j:slf4j-simple:1.7.36';
 const fetchTimeoutMs = 900_000;
 
@@ -45,6 +46,16 @@ export function findKafkaConnect(progress: (line: string) => void): Promise<Foun
   const artifacts = [...['connect-runtime', 'connect-file'].map(ofKafka), logger];
   const folder = join(kafkaFolder, 'connect');
   return findJars({ name: 'Kafka Connect', folder, marker: 'complete', artifacts }, progress);
+}
+
+/** The class path of Kafka Connect with Debezium for PostgreSQL and MariaDB, or the reason why it is not available. */
+export function findDebezium(progress: (line: string) => void): Promise<Found<string>> {
+  // Maven prefers these versions of Kafka's jars to those that Debezium names.
+  const kafka = ['connect-runtime', 'connect-api', 'connect-json', 'connect-transforms', 'kafka-clients'].map(ofKafka);
+  const connectors = ['postgres', 'mariadb'].map((name) => `io.debezium:debezium-connector-${name}:${debeziumVersion}`);
+  const folder = join(kafkaFolder, `debezium-${debeziumVersion}`);
+  const artifacts = [...kafka, logger, ...connectors];
+  return findJars({ name: 'Debezium', folder, marker: 'complete', artifacts }, progress);
 }
 
 /** The class path of Flink with its Kafka connector and a logger, or the reason why it is not available. */

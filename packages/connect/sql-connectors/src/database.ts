@@ -1,0 +1,123 @@
+/** What the core needs of a database. `postgres/` and `mysql/` each implement it. */
+import type { Schema } from '@ottla/connect';
+import type { Inbox } from './source/inbox.ts';
+
+/** A value as the driver has it. PostgreSQL has only text. */
+export type Raw = string | number | Uint8Array | null;
+
+export interface Address {
+  readonly system: 'postgres' | 'mysql';
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  readonly password: string;
+  /** May be empty for MySQL. */
+  readonly database: string;
+  readonly tls: 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full';
+  /** Files in PEM format. */
+  readonly caFile?: string | undefined;
+  readonly certificateFile?: string | undefined;
+  readonly keyFile?: string | undefined;
+}
+
+/** Debezium's choices for the types that have several forms. */
+export interface TypeModes {
+  readonly decimal: 'precise' | 'double' | 'string';
+  readonly time: 'adaptive' | 'adaptive_time_microseconds' | 'connect';
+  readonly interval?: 'numeric' | 'string';
+  readonly unsignedBigint?: 'long' | 'precise';
+}
+
+export interface ColumnType {
+  readonly schema: Schema;
+  /** Throws if the schema cannot express the value. Null stands for MySQL's zero dates. */
+  readonly decode: (raw: Exclude<Raw, null>) => unknown;
+}
+
+export interface Column {
+  readonly name: string;
+  /** Undefined if sources leave the column out. */
+  readonly type: ColumnType | undefined;
+  /** The server's own name of the type. */
+  readonly sqlType: string;
+  readonly isOptional: boolean;
+  readonly isGenerated: boolean;
+}
+
+export interface TableName {
+  /** In MySQL, the database. */
+  readonly schema: string;
+  readonly name: string;
+  /** PostgreSQL's OID, which tells a table from a dropped one with the same name. */
+  readonly id?: number | undefined;
+}
+
+export interface Table extends TableName {
+  readonly columns: readonly Column[];
+  /** The columns that identify a row; none if the table has no such key. */
+  readonly key: readonly string[];
+}
+
+export interface CatalogTable extends Table {
+  /** The columns of each unique index. */
+  readonly uniqueKeys: readonly (readonly string[])[];
+  /** The table as it follows `FROM`, without the rows of tables that inherit from it. */
+  readonly from: string;
+}
+
+export interface Statement {
+  readonly text: string;
+  readonly values: readonly Raw[];
+}
+
+/** One connection. Names enter statements only through `quote`, and values only as parameters. */
+export interface Database {
+  readonly address: Address;
+  /** For example `PostgreSQL 15.4`. */
+  readonly product: string;
+  /** The schema of tables whose name has none. */
+  readonly defaultSchema: string;
+  quote(name: string): string;
+  /** The placeholder of a statement's parameter. The first has the index 0. */
+  parameter(index: number): string;
+  query(text: string, values?: readonly Raw[]): Promise<Raw[][]>;
+  /** Streams the rows of a query. The connection is busy until the inbox is drained. */
+  scan(statement: Statement, rowsMax: number): Inbox<Raw[]>;
+  /** The tables of users. */
+  tables(withViews: boolean): Promise<TableName[]>;
+  describe(name: TableName): Promise<CatalogTable | undefined>;
+  /** Whether `after` agrees with `ORDER BY` for this column. */
+  isOrdered(column: Column): boolean;
+  /** The condition that a row sorts behind these values. */
+  after(columns: readonly Column[], values: readonly Raw[]): Statement;
+  /** The expression for the server's time, that many milliseconds ago. */
+  ago(milliseconds: number): string;
+  /** Does not wait for a running statement. */
+  close(): Promise<void>;
+}
+
+/** The name for people and for the patterns of settings. */
+export function fullName({ schema, name }: TableName): string {
+  return `${schema}.${name}`;
+}
+
+export function quoteTable(database: Pick<Database, 'quote'>, { schema, name }: TableName): string {
+  return `${database.quote(schema)}.${database.quote(name)}`;
+}
+
+/** The columns with these names, in their order. Unknown names are left out. */
+export function columnsNamed(table: Table, names: readonly string[]): Column[] {
+  return names.flatMap((name) => table.columns.find((column) => column.name === name) ?? []);
+}
+
+/** The approximate size of a row. */
+export function bytesOf(row: readonly (Raw | undefined)[]): number {
+  let bytes = 0;
+  for (const value of row) bytes += typeof value === 'string' || value instanceof Uint8Array ? value.length + 8 : 8;
+  return bytes;
+}
+
+/** The `code` of a driver's error, such as `23505` or `ER_DUP_ENTRY`. */
+export function codeOf(error: unknown): string {
+  return typeof error === 'object' && error !== null && 'code' in error ? String(error.code) : '';
+}

@@ -1,0 +1,30 @@
+/** The bounds of the SQL connectors. */
+
+/** A source stops reading its connection when the waiting rows have about this size. */
+export const batchBytesMax: number = 2 * 1024 * 1024;
+/** A `poll` without new rows returns after this time. */
+export const quietMsMax = 500;
+/** Then a connection attempt fails. */
+export const connectMsMax = 15_000;
+/** An idle connection is probed by TCP after this time, so that a vanished server fails the task. */
+export const keepAliveMs = 10_000;
+/** PostgreSQL gets a status this often, also under back-pressure, because it closes a silent replication connection. */
+export const statusIntervalMs = 5_000;
+/** The task fails if PostgreSQL has answered none of this many statuses. */
+export const unansweredStatusesMax = 36;
+/** A start waits this long for the server to release the slot of an earlier task. Then it fails. */
+export const slotWaitMsMax = 5_000;
+/** A snapshot of MySQL waits this long for its read lock, during which writers wait too. Then the task fails. */
+export const lockWaitSecondsMax = 10;
+/** The server ends a sink's transaction that is idle for this long, so that a frozen worker cannot block its successor. */
+export const idleTransactionSecondsMax = 60;
+/** A cache of table shapes or plans is emptied at this size. */
+export const cachedShapesMax = 2_000;
+/** After a `COPY` met an existing key, this many writes to that table use `INSERT … ON CONFLICT` at once. */
+export const writesWithoutCopy = 20;
+/** A statement for MySQL has at most this many rows, parameters and about this many bytes. Larger writes are split. */
+export const statementRowsMax = 512;
+export const statementParametersMax = 60_000;
+export const statementBytesMax: number = 2 * 1024 * 1024;
+/** A connection to MySQL closes its oldest prepared statement above this number. */
+export const preparedStatementsMax = 200;

@@ -1,0 +1,150 @@
+/** Writes rows to MySQL or MariaDB with prepared statements of many rows. */
+import type { Schema } from '@ottla/connect';
+import { bytesOf, type Column, type Raw } from '../database.ts';
+import { statementBytesMax, statementParametersMax, statementRowsMax } from '../limits.ts';
+import { type Encode, encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
+import type { Action, Target, Writer } from '../sink/writer.ts';
+import { formatTimestamp, parseTimestamp } from '../values/times.ts';
+import { exactParameter, type MySql } from './database.ts';
+import { baseOf } from './types.ts';
+
+const types: Record<Kind, string> = {
+  ...{
+    int8: 'tinyint',
+    int16: 'smallint',
+    int32: 'int',
+    int64: 'bigint',
+    float32: 'float',
+    float64: 'double',
+    number: 'double',
+  },
+  ...{
+    decimal: 'decimal(65,30)',
+    boolean: 'boolean',
+    string: 'longtext character set utf8mb4',
+    bytes: 'longblob',
+    bits: 'longblob',
+  },
+  ...{
+    date: 'date',
+    time: 'time(6)',
+    timestamp: 'datetime(6)',
+    zonedTime: 'varchar(32)',
+    zonedTimestamp: 'datetime(6)',
+  },
+  ...{ interval: 'varchar(80)', json: 'json', array: 'json', uuid: 'char(36)' },
+};
+/** Truncated data, a missing value, a wrong text, and a violated CHECK in MySQL. Other data errors have their own SQLSTATE. */
+const dataErrors = [1265, 1364, 1366, 3819];
+
+export class MySqlWriter implements Writer {
+  readonly database: MySql;
+  readonly begin: readonly string[] = ['set transaction isolation level read committed', 'begin'];
+  readonly keepExisting = 'on duplicate key update connector = connector';
+
+  constructor(database: MySql) {
+    this.database = database;
+  }
+
+  offsetsDefinition(table: string): string {
+    return `create table ${table} (connector varbinary(1024), topic varbinary(255), topic_partition int, next_offset bigint not null, primary key (connector, topic, topic_partition)) engine InnoDB`;
+  }
+
+  async problemOf(schema: string): Promise<string | undefined> {
+    const query = 'select @@read_only, (select count(*) from information_schema.schemata where schema_name = ?)';
+    const [[isReadOnly, count] = []] = await this.database.query(query, [schema]);
+    if (['1', 'ON'].includes(String(isReadOnly))) return 'The database is read-only. Connect to the primary server.';
+    return Number(count) === 0 ? `The database ${schema} is missing, or the user has no privileges in it.` : undefined;
+  }
+
+  typeOf(schema: Schema, isKey: boolean): string {
+    const kind = kindOf(schema);
+    const [scale = -1, precision = 65, length = 65] = ['scale', 'connect.decimal.precision', 'length'].map((name) => {
+      const text = schema.parameters?.[name] ?? '';
+      return /^\d{1,3}$/.test(text) ? Number(text) : undefined;
+    });
+    if (kind === 'decimal' && scale >= 0 && scale <= 30)
+      return `decimal(${Math.max(scale, Math.min(precision, 65))},${scale})`;
+    if (kind === 'bits' && length <= 64) return `bit(${length})`;
+    // Keys that differ in case or in spaces at their end must stay different rows.
+    if (isKey && kind === 'string')
+      return `varchar(255) collate ${this.database.isMariaDb ? 'utf8mb4_nopad_bin' : 'utf8mb4_0900_bin'}`;
+    if (isKey && (kind === 'bytes' || kind === 'number')) return kind === 'bytes' ? 'varbinary(255)' : types.int64;
+    return types[kind];
+  }
+
+  isSameName(field: string, column: string): boolean {
+    return field.toLowerCase() === column.toLowerCase();
+  }
+
+  encoderOf(schema: Schema, { sqlType }: Column): Encode {
+    const [kind, base] = [kindOf(schema), baseOf(sqlType)];
+    if (kind === 'boolean' && !/(char|text|json)$/.test(base)) return (value) => (value === true ? 1 : 0);
+    if (kind === 'bits' && base === 'bit') return (value) => Buffer.from(value as Uint8Array).reverse();
+    if (base === 'bit' && schema.type.startsWith('int')) return Number;
+    if (kind === 'zonedTimestamp' && /^(datetime|timestamp)$/.test(base)) return (value) => inUtc(value as string);
+    // The shortest text of the largest float is above it as a double.
+    if (kind === 'float32' && base === 'float') return (value) => String(Math.fround(value as number));
+    if (base === 'year') return Number;
+    const encode = encoderOf(schema, '');
+    // The driver takes other bytes than a Buffer for an object.
+    return kind === 'bytes' || kind === 'bits' ? (value) => Buffer.from(value as Uint8Array) : encode;
+  }
+
+  /** Each statement has a power of two of rows, so that few statements are prepared. */
+  async write(action: Action, target: Target, rows: readonly (readonly Raw[])[]): Promise<void> {
+    const { columns, keyLength } = target;
+    if (action === 'update' && columns.length === keyLength) return;
+    const rowsMax = action === 'update' ? 1 : Math.min(statementRowsMax, statementParametersMax / columns.length);
+    for (let start = 0; start < rows.length; ) {
+      let [count, bytes] = [1, bytesOf(rows[start] ?? [])];
+      while (count + 1 <= rowsMax && start + count < rows.length) {
+        bytes += bytesOf(rows[start + count] ?? []);
+        if (bytes > statementBytesMax) break;
+        count++;
+      }
+      count = 2 ** Math.floor(Math.log2(count));
+      const values: Raw[] = [];
+      for (const row of rows.slice(start, start + count)) values.push(...row);
+      if (action === 'update') values.push(...values.splice(0, keyLength));
+      await this.database.query(this.#statementOf(action, target, count), values);
+      start += count;
+    }
+  }
+
+  isDataError(error: unknown): boolean {
+    const { errno = 0, sqlState = '' } = error as { errno?: number; sqlState?: string };
+    return /^(22|23|45)/.test(sqlState) || dataErrors.includes(errno);
+  }
+
+  #statementOf(action: Action, { table, columns, keyLength }: Target, count: number): string {
+    const names = columns.map(({ name }) => this.database.quote(name));
+    const matches = columns
+      .slice(0, keyLength)
+      .map((column, index) => `${names[index] ?? ''} = ${exactParameter(column)}`)
+      .join(' and ');
+    const repeated = (text: string, separator: string): string =>
+      Array<string>(count).fill(`(${text})`).join(separator);
+    if (action === 'delete') return `delete from ${table} where ${repeated(matches, ' or ')}`;
+    if (action === 'update')
+      return `update ${table} set ${names
+        .slice(keyLength)
+        .map((name) => `${name} = ?`)
+        .join()} where ${matches}`;
+    const insert = `insert into ${table} (${names.join()}) values ${repeated(names.map(() => '?').join(), ',')}`;
+    // The key is set too, because any unique index may have found the row.
+    return action === 'insert'
+      ? insert
+      : `${insert} on duplicate key update ${names.map((name) => `${name} = values(${name})`).join()}`;
+  }
+}
+
+/** The server refuses other text, and so names the row. */
+function inUtc(iso: string): string {
+  const [, date, time, sign, hours = 0, minutes = 0] =
+    /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:[\d.]+)(?:Z|([+-])(\d\d):(\d\d))$/.exec(iso) ?? [];
+  if (date === undefined || time === undefined) return iso;
+  if (sign === undefined) return `${date} ${time}`;
+  const offset = BigInt((Number(hours) * 60 + Number(minutes)) * (sign === '-' ? -60e6 : 60e6));
+  return formatTimestamp(parseTimestamp(`${date} ${time}`, 'micros') - offset, 'micros', '');
+}

@@ -1,0 +1,224 @@
+/** The plug-ins, and how they treat the keys of the Java connectors that they replace. */
+import { messageOf } from '@ottla/base';
+import { type ConfigProblem, defineSink, defineSource, type Plugin } from '@ottla/connect';
+import { addressOfUrl } from './address.ts';
+import {
+  type ChangeConfig,
+  changeSettings,
+  pollingSettings,
+  serverSettings,
+  sinkSettings,
+  tlsFileSettings,
+  typeSettings,
+  type UrlConfig,
+  urlSettings,
+} from './settings.ts';
+
+const tasks = () => import('./tasks.ts');
+const debeziumPostgres = 'io.debezium.connector.postgresql.PostgresConnector';
+const debeziumSink = 'io.debezium.connector.jdbc.JdbcSinkConnector';
+const confluentSink = 'io.confluent.connect.jdbc.JdbcSinkConnector';
+const confluentSource = 'io.confluent.connect.jdbc.JdbcSourceConnector';
+
+const debezium = {
+  ignored: [
+    'max.queue.*',
+    'poll.interval.ms',
+    'snapshot.fetch.size',
+    'snapshot.max.threads',
+    'status.update.interval.ms',
+  ],
+  fixed: {
+    'binary.handling.mode': ['bytes'],
+    'provide.transaction.metadata': ['false'],
+    'schema.name.adjustment.mode': ['none'],
+    'field.name.adjustment.mode': ['none'],
+  },
+  unsupported: {
+    'signal.*': 'A table that is added to table.include.list is copied without a signal.',
+    'database.server.name': 'Use topic.prefix.',
+    'message.key.columns': 'Use the transform value-to-key.',
+    'heartbeat.action.query': 'The position also moves while the captured tables are quiet.',
+  },
+};
+
+const postgresSource = defineSource({
+  name: 'postgres-source',
+  doc: "Copies tables of PostgreSQL, then publishes their changes from logical replication, in Debezium's format.",
+  classNames: [debeziumPostgres],
+  presets: { [debeziumPostgres]: { 'slot.name': 'debezium', 'publication.name': 'dbz_publication' } },
+  settings: {
+    ...serverSettings,
+    'database.port': { type: 'int', default: 5432, min: 1, max: 65_535, doc: 'The port of the database.' },
+    'database.dbname': { type: 'string', required: true, doc: 'The name of the database.' },
+    ...changeSettings,
+    'slot.name': {
+      type: 'string',
+      doc: "The replication slot. Default: `ottla_` and the connector's name. Drop it when you delete the connector.",
+    },
+    'publication.name': { type: 'string', doc: "The publication. Default: `ottla_` and the connector's name." },
+    'publication.autocreate.mode': {
+      type: 'enum',
+      default: 'filtered',
+      allowed: ['filtered', 'all_tables', 'disabled'],
+      doc: '`filtered` adds the captured tables to the publication at each start. `all_tables` also covers later tables, and needs a superuser.',
+    },
+    ...typeSettings,
+    ...tlsFileSettings,
+  },
+  ...debezium,
+  fixed: {
+    ...debezium.fixed,
+    'plugin.name': ['pgoutput'],
+    'slot.drop.on.stop': ['false'],
+    'publish.via.partition.root': ['true'],
+  },
+  validate: (config) => [
+    ...prefixProblems(config),
+    ...problemIf(
+      !/^[a-z\d_]{1,63}$/.test(config['slot.name'] ?? 'a'),
+      'slot.name',
+      'may have up to 63 lower-case letters, digits and _.',
+    ),
+  ],
+  check: async (config, context) => (await tasks()).checkPostgres(config, context),
+  start: async (config, context) => (await tasks()).startPostgres(config, context),
+});
+
+const mysqlSource = defineSource({
+  name: 'mysql-source',
+  doc: "Copies tables of MySQL or MariaDB, then publishes their changes from the binary log, in Debezium's format.",
+  classNames: ['io.debezium.connector.mysql.MySqlConnector', 'io.debezium.connector.mariadb.MariaDbConnector'],
+  settings: {
+    ...serverSettings,
+    'database.port': { type: 'int', default: 3306, min: 1, max: 65_535, doc: 'The port of the database.' },
+    'database.server.id': {
+      type: 'long',
+      min: 1,
+      max: 2 ** 32 - 1,
+      doc: "A number that no other replica of the server has. Default: one made from the connector's name.",
+    },
+    ...changeSettings,
+    ...typeSettings,
+    ...tlsFileSettings,
+  },
+  ...debezium,
+  // The log itself has the columns of each change.
+  ignored: [...debezium.ignored, 'schema.history.internal*', 'database.allowPublicKeyRetrieval'],
+  fixed: { ...debezium.fixed, 'include.schema.changes': ['false'], 'snapshot.locking.mode': ['minimal'] },
+  validate: (config) => prefixProblems(config),
+  check: async (config, context) => (await tasks()).checkMySql(config, context),
+  start: async (config, context) => (await tasks()).startMySql(config, context),
+});
+
+const sqlSource = defineSource({
+  name: 'sql-source',
+  doc: 'Polls tables or views of PostgreSQL, MySQL or MariaDB for new rows, by a growing column or a timestamp.',
+  classNames: [confluentSource],
+  presets: { [confluentSource]: { 'time.precision.mode': 'connect' } },
+  settings: { ...urlSettings, ...pollingSettings, ...typeSettings, ...tlsFileSettings },
+  ignored: [
+    'connection.attempts',
+    'connection.backoff.ms',
+    'table.poll.interval.ms',
+    'validate.non.null',
+    'table.types',
+    'dialect.name',
+  ],
+  fixed: { 'db.timezone': ['UTC'], 'numeric.mapping': ['none'], 'quote.sql.identifiers': ['always'] },
+  unsupported: { 'query*': 'Create a view with that query, and name it in table.include.list.' },
+  validate: (config) => [
+    ...urlProblems(config),
+    ...problemIf(
+      config.mode.startsWith('timestamp') && config['timestamp.column.name'] === '',
+      'timestamp.column.name',
+      `is required in mode ${config.mode}.`,
+    ),
+  ],
+  check: async (config, context) => (await tasks()).checkPolled(config, context),
+  start: async (config, context) => (await tasks()).startPolling(config, context),
+});
+
+const sqlSink = defineSink({
+  name: 'sql-sink',
+  doc: "Writes records or Debezium's change events to tables of PostgreSQL, MySQL or MariaDB, each once.",
+  classNames: [confluentSink, debeziumSink],
+  presets: {
+    [confluentSink]: {
+      'insert.mode': 'insert',
+      'pk.mode': 'none',
+      'delete.enabled': 'false',
+      'auto.create': 'false',
+      'auto.evolve': 'false',
+    },
+    [debeziumSink]: {
+      'insert.mode': 'insert',
+      'primary.key.mode': 'none',
+      'delete.enabled': 'false',
+      'schema.evolution': 'none',
+    },
+  },
+  settings: { ...urlSettings, ...sinkSettings, ...tlsFileSettings },
+  ignored: [
+    'connection.attempts',
+    'connection.backoff.ms',
+    'connection.pool.*',
+    'max.retries',
+    'retry.backoff.ms',
+    'dialect.name',
+  ],
+  fixed: {
+    'db.timezone': ['UTC'],
+    'use.time.zone': ['UTC'],
+    'database.time_zone': ['UTC'],
+    'quote.sql.identifiers': ['always'],
+    'quote.identifiers': ['true'],
+    'truncate.enabled': ['false'],
+  },
+  validate: (config) => [
+    ...urlProblems(config),
+    ...problemIf(
+      config['primary.key.mode'] === 'record_value' && config['primary.key.fields'].length === 0,
+      'primary.key.fields',
+      'is required if primary.key.mode is record_value.',
+    ),
+    ...problemIf(
+      config['primary.key.mode'] === 'none' && config['insert.mode'] === 'update',
+      'insert.mode',
+      'cannot be update if primary.key.mode is none.',
+    ),
+    ...problemIf(
+      !/^[^.]+(\.[^.]+)?$/.test(
+        config['table.name.format'].replace(/\$\{(topic|source\.\w+)\}/g, '_').replace('${', '..'),
+      ),
+      'table.name.format',
+      'must be TABLE or SCHEMA.TABLE, and may contain ${topic} or ${source.FIELD}.',
+    ),
+  ],
+  check: async (config, context) => (await tasks()).checkTarget(config, context),
+  start: async (config, context) => (await tasks()).startSink(config, context),
+  alterOffsets: async (config, changes, context) => (await tasks()).alterSinkOffsets(config, changes, context),
+});
+
+export const sqlPlugins: readonly Plugin[] = [postgresSource, mysqlSource, sqlSource, sqlSink];
+
+function prefixProblems(config: ChangeConfig): ConfigProblem[] {
+  return problemIf(
+    !/^[\w.-]+$/.test(config['topic.prefix']),
+    'topic.prefix',
+    'may have only letters, digits, dots, - and _.',
+  );
+}
+
+function urlProblems(config: UrlConfig): ConfigProblem[] {
+  try {
+    addressOfUrl(config['connection.url']);
+    return [];
+  } catch (error) {
+    return [{ setting: 'connection.url', message: messageOf(error) }];
+  }
+}
+
+function problemIf(isWrong: boolean, setting: string, rest: string): ConfigProblem[] {
+  return isWrong ? [{ setting, message: `${setting} ${rest}` }] : [];
+}

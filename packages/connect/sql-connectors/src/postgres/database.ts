@@ -1,0 +1,173 @@
+/** A connection to PostgreSQL, and its catalog. */
+import { ConnectConfigError, type PluginContext } from '@ottla/connect';
+import pg from 'pg';
+import {
+  type Address,
+  bytesOf,
+  type CatalogTable,
+  type Column,
+  type ColumnType,
+  type Database,
+  quoteTable,
+  type Raw,
+  type Statement,
+  type TableName,
+  type TypeModes,
+} from '../database.ts';
+import { connectMsMax, keepAliveMs } from '../limits.ts';
+import { connect } from '../main.ts';
+import { Inbox } from '../source/inbox.ts';
+import { named, textType } from '../values/column-types.ts';
+import { arrayType, builtInType, sessionSettings } from './types.ts';
+
+/** The server would cut a longer name without an error. */
+const nameBytesMax = 63;
+const asText = { getTypeParser: () => (text: string) => text } as pg.CustomTypesConfig;
+
+const tablesQuery = `select n.nspname, c.relname from pg_class c join pg_namespace n on n.oid = c.relnamespace
+  where c.relkind::text = any($1) and c.relpersistence <> 't' and not c.relispartition
+  and n.nspname not in ('pg_catalog', 'information_schema') order by 1, 2`;
+const tableQuery = `select c.oid, c.relkind from pg_class c join pg_namespace n on n.oid = c.relnamespace
+  where n.nspname = $1 and c.relname = $2`;
+const columnsQuery = `select attname, atttypid, atttypmod, attnotnull, attgenerated <> '', attndims from pg_attribute
+  where attrelid = $1 and attnum > 0 and not attisdropped order by attnum`;
+const indexesQuery = `select indisreplident or indisprimary, (
+    select json_agg(attname order by place) from unnest(indkey::int2[]) with ordinality as part(number, place)
+    join pg_attribute on attrelid = indrelid and attnum = number where place <= indnkeyatts)
+  from pg_index where indrelid = $1 and indisunique and indisvalid and indpred is null and indexprs is null
+  order by indisreplident desc, indisprimary desc`;
+const typeQuery = `select typname, typtype, typbasetype, typtypmod, format_type(oid, -1),
+  case when typcategory = 'A' and typdelim = ',' and typname like '\\_%' then typelem end,
+  (select string_agg(enumlabel, ',' order by enumsortorder) from pg_enum where enumtypid = t.oid)
+  from pg_type t where oid = $1`;
+
+export class Postgres implements Database {
+  readonly address: Address;
+  readonly client: pg.Client;
+  product = '';
+  defaultSchema = '';
+  readonly #context: PluginContext;
+  readonly #modes: TypeModes;
+  readonly #types = new Map<number, Raw[]>();
+  #failure: Error | undefined;
+
+  private constructor(client: pg.Client, address: Address, modes: TypeModes, context: PluginContext) {
+    this.client = client;
+    this.address = address;
+    this.#modes = modes;
+    this.#context = context;
+    client.on('error', (error) => {
+      this.#failure ??= error;
+    });
+    context.signal.addEventListener('abort', this.#abort);
+  }
+
+  /** The connection closes when the signal of the context aborts. */
+  static open(address: Address, modes: TypeModes, context: PluginContext, isReplication = false): Promise<Postgres> {
+    return connect(address, async (tls) => {
+      context.signal.throwIfAborted();
+      const { host, port, user, database } = address;
+      const client = new pg.Client({
+        ...{ host, port, user, database, application_name: 'ottla-connect', types: asText },
+        // Given an empty text, the driver would send the worker's own PGPASSWORD or ~/.pgpass to this host.
+        password: () => address.password,
+        ssl: tls === undefined ? false : { ...tls, ...(!tls.checksName && { checkServerIdentity: () => undefined }) },
+        ...{ connectionTimeoutMillis: connectMsMax, keepAlive: true, keepAliveInitialDelayMillis: keepAliveMs },
+        ...(isReplication && { replication: 'database' }),
+      });
+      const opened = new Postgres(client, address, modes, context);
+      try {
+        await client.connect();
+        await client.query(sessionSettings);
+        const [[version, schema] = []] = await opened.query("select current_setting('server_version'), current_schema");
+        opened.product = `PostgreSQL ${String(version).split(' ')[0] ?? ''}`;
+        opened.defaultSchema = String(schema ?? 'public');
+        return opened;
+      } catch (error) {
+        await opened.close();
+        throw error;
+      }
+    });
+  }
+
+  quote(name: string): string {
+    if (name === '' || name.includes('\0') || Buffer.byteLength(name) > nameBytesMax)
+      throw new ConnectConfigError(`${JSON.stringify(name)} is no name for PostgreSQL, which allows 1 to 63 bytes.`);
+    return `"${name.replaceAll('"', '""')}"`;
+  }
+
+  parameter(index: number): string {
+    return `$${index + 1}`;
+  }
+
+  async query(text: string, values: readonly (Raw | readonly Raw[])[] = []): Promise<Raw[][]> {
+    if (this.#failure !== undefined) throw this.#failure;
+    return (await this.client.query<Raw[]>({ text, values: [...values], rowMode: 'array' })).rows;
+  }
+
+  scan({ text, values }: Statement, rowsMax: number): Inbox<Raw[]> {
+    const inbox = new Inbox<Raw[]>(this.client.connection.stream, this.#context.timers, rowsMax);
+    const query = new pg.Query<Raw[]>({ text, values: [...values], rowMode: 'array', types: asText } as pg.QueryConfig);
+    query.on('row', (row) => inbox.push(row, 1, bytesOf(row)));
+    query.on('error', (error) => inbox.fail(error));
+    query.on('end', () => inbox.end());
+    this.client.query(query);
+    return inbox;
+  }
+
+  async tables(withViews: boolean): Promise<TableName[]> {
+    const rows = await this.query(tablesQuery, [withViews ? ['r', 'p', 'v', 'm', 'f'] : ['r', 'p']]);
+    return rows.map(([schema, name]) => ({ schema: String(schema), name: String(name) }));
+  }
+
+  async describe({ schema, name }: TableName): Promise<CatalogTable | undefined> {
+    const [[id, kind] = []] = await this.query(tableQuery, [schema, name]);
+    if (id === undefined) return undefined;
+    const columns: Column[] = [];
+    for (const [column, oid, modifier, required, generated, dimensions] of await this.query(columnsQuery, [id])) {
+      const { type, sqlType } = await this.typeOf(Number(oid), Number(modifier));
+      const flags = { isOptional: required === 'f', isGenerated: generated === 't' };
+      columns.push({ name: String(column), type: Number(dimensions) > 1 ? textType() : type, sqlType, ...flags });
+    }
+    const indexes = await this.query(indexesQuery, [id]);
+    const uniqueKeys = indexes.map(([, names]) => JSON.parse(String(names)) as string[]);
+    const key = indexes[0]?.[0] === 't' ? (uniqueKeys[0] ?? []) : [];
+    const from = `${kind === 'r' ? 'only ' : ''}${quoteTable(this, { schema, name })}`;
+    return { schema, name, columns, key, uniqueKeys, from };
+  }
+
+  /** A domain counts as its base type. A type that was dropped meanwhile counts as text. */
+  async typeOf(oid: number, modifier: number): Promise<{ type: ColumnType; sqlType: string }> {
+    const row = this.#types.get(oid) ?? (await this.query(typeQuery, [oid]))[0] ?? [];
+    this.#types.set(oid, row);
+    const [name, kind, base, baseModifier, written = 'text', item = null, labels] = row;
+    if (kind === 'd') return this.typeOf(Number(base), Number(baseModifier));
+    const sqlType = String(written);
+    if (kind === 'e') return { type: textType(named('string', 'data.Enum', { allowed: String(labels) })), sqlType };
+    if (item !== null) return { type: arrayType((await this.typeOf(Number(item), modifier)).type), sqlType };
+    return { type: builtInType(kind === 'b' ? String(name) : 'text', modifier, this.#modes), sqlType };
+  }
+
+  isOrdered(): boolean {
+    return true;
+  }
+
+  after(columns: readonly Column[], values: readonly Raw[]): Statement {
+    const names = columns.map(({ name }) => this.quote(name));
+    return { text: `(${names.join()}) > (${names.map((_, index) => this.parameter(index)).join()})`, values };
+  }
+
+  ago(milliseconds: number): string {
+    return `now() - interval '${milliseconds} milliseconds'`;
+  }
+
+  async close(): Promise<void> {
+    this.#context.signal.removeEventListener('abort', this.#abort);
+    const ended = this.client.end();
+    // A server that does not answer must not delay the stop.
+    this.client.connection.stream.destroy();
+    await ended;
+  }
+
+  readonly #abort = (): void => void this.close();
+}

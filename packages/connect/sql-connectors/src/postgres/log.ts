@@ -1,0 +1,236 @@
+/** PostgreSQL's changes, from a logical replication slot. A position has the LSN of its transaction's commit record. */
+import { ConnectConfigError, type Field, type JsonObject, type PluginContext, type Struct } from '@ottla/connect';
+import { type Column, fullName, quoteTable, type Table, type TableName } from '../database.ts';
+import { slotWaitMsMax } from '../limits.ts';
+import type { Change, ChangeLog, LogPosition } from '../source/change-log.ts';
+import { commonSource, field } from '../source/events.ts';
+import type { Filter } from '../source/filter.ts';
+import type { Postgres } from './database.ts';
+import { formatLsn, parseLsn, type Relation, type RowMessage } from './pgoutput.ts';
+import { checkServer, findSlot, type Names, publish, type Slot } from './publication.ts';
+import { Replication } from './replication.ts';
+import { readUnchangedValues } from './unchanged-values.ts';
+
+export interface LogOptions extends Names {
+  readonly server: string;
+  readonly rowsMax: number;
+  readonly filter: Filter;
+  /** Without it, no slot is left on the server. */
+  readonly follows: boolean;
+  readonly openReplication: () => Promise<Postgres>;
+}
+
+interface Captured {
+  readonly table: Table;
+  readonly isIdentity: readonly boolean[];
+}
+
+const startOver = "Changes are missing. Delete the connector's offsets to copy the tables again.";
+
+export class PostgresLog implements ChangeLog {
+  readonly database: Postgres;
+  readonly connector = 'postgresql';
+  readonly sourceFields: readonly Field[] = [
+    ...[field('schema', 'string', false), field('table', 'string', false)],
+    ...[field('txId', 'int64'), field('lsn', 'int64'), field('xmin', 'int64')],
+  ];
+  position: LogPosition = { at: 0n, changes: 0 };
+  readonly #options: LogOptions;
+  readonly #context: PluginContext;
+  /** Undefined for a table that is not captured. */
+  readonly #relations = new Map<number, Captured | undefined>();
+  /** The connection that created the slot. Its snapshot is valid until its next command. */
+  #exported: { readonly connection: Postgres; readonly snapshot: string; readonly lsn: bigint } | undefined;
+  #replication: Replication | undefined;
+  #transaction: { readonly at: bigint; readonly source: Struct; changes: number } | undefined;
+
+  constructor(database: Postgres, options: LogOptions, context: PluginContext) {
+    this.database = database;
+    this.#options = options;
+    this.#context = context;
+  }
+
+  async prepare(offset: JsonObject | undefined): Promise<TableName[]> {
+    const { database } = this;
+    const { slot: name, filter, follows } = this.#options;
+    await database.query('set statement_timeout = 0');
+    await database.query('set idle_in_transaction_session_timeout = 0');
+    if (!follows) return (await database.tables(false)).filter((table) => filter.hasTable(table));
+    const findings = await checkServer(database, this.#options, filter);
+    const errors = findings.filter(({ level }) => level === 'error').map(({ message }) => message);
+    if (errors.length > 0) throw new ConnectConfigError(errors.join('\n'));
+    for (const { level, message } of findings) if (level === 'warning') this.#context.logger.warn(message);
+    const slot = await this.#freeSlot();
+    if (offset !== undefined) {
+      this.position = { at: parseLsn(offset['lsn'] as string), changes: Number(offset['changes'] ?? 0) };
+      if (slot === undefined) throw new ConnectConfigError(`The replication slot ${name} is gone. ${startOver}`);
+      if (parseLsn(slot.confirmedLsn) > this.position.at)
+        throw new ConnectConfigError(
+          `The slot ${name} is ahead of the connector; another reader has used it. ${startOver}`,
+        );
+    }
+    // The slot cannot decode changes that are older than the publication.
+    const tables = await publish(database, this.#options, filter);
+    if (offset === undefined)
+      this.position = { at: slot ? parseLsn(slot.confirmedLsn) : await this.#createSlot(name, ''), changes: 0 };
+    return tables;
+  }
+
+  async beginSnapshot(): Promise<bigint> {
+    const { database } = this;
+    let lsn = 0n;
+    if (this.#options.follows) {
+      const [[pid] = []] = await database.query('select pg_backend_pid()');
+      lsn = this.#exported?.lsn ?? (await this.#createSlot(`ottla_snapshot_${Number(pid)}`, 'TEMPORARY'));
+    }
+    await database.query('begin isolation level repeatable read read only');
+    if (this.#exported !== undefined)
+      await database.query(`set transaction snapshot ${database.client.escapeLiteral(this.#exported.snapshot)}`);
+    await this.#closeExporter();
+    return lsn;
+  }
+
+  /** A table that `ALTER TABLE` has rewritten looks empty to an older snapshot. */
+  async enterTable(table: TableName): Promise<void> {
+    const quoted = quoteTable(this.database, table);
+    await this.database.query(`lock table ${quoted} in access share mode`);
+    const query = `select 1 from pg_class where relfilenode <> pg_relation_filenode(oid)
+      and (oid = $1::regclass or oid in (select relid from pg_partition_tree($1::regclass)))`;
+    if ((await this.database.query(query, [quoted])).length > 0)
+      throw new Error(`${fullName(table)} was rewritten during the snapshot. The task continues with a new snapshot.`);
+  }
+
+  snapshotSource({ schema, name }: TableName): Struct {
+    const common = this.#commonSource(BigInt(this.#context.clock.wallMs()) * 1_000n, true);
+    return { ...common, schema, table: name, txId: null, lsn: this.position.at, xmin: null };
+  }
+
+  async read(): Promise<Change[]> {
+    this.#replication ??= await this.#startReplication();
+    const changes: Change[] = [];
+    for (const message of await this.#replication.inbox.take()) {
+      switch (message.kind) {
+        case 'row':
+          this.#addRow(message, changes);
+          break;
+        case 'begin': {
+          const common = this.#commonSource(message.timeMicros, false);
+          const source = { ...common, schema: '', table: '', txId: message.xid, lsn: 0n, xmin: null };
+          this.#transaction = { at: message.commitLsn, source, changes: 0 };
+          break;
+        }
+        case 'commit':
+          this.#transaction = undefined;
+          this.position = { at: message.endLsn, changes: 0 };
+          break;
+        case 'keepAlive':
+          // All transactions before it were sent. This moves the slot while only other tables change.
+          if (this.#transaction === undefined && message.lsn > this.position.at)
+            this.position = { at: message.lsn, changes: 0 };
+          break;
+        case 'relation':
+          this.#relations.set(message.relation.id, await this.#capture(message.relation));
+          break;
+        case 'truncate':
+          for (const { table } of message.relations.flatMap((id) => this.#relations.get(id) ?? []))
+            this.#context.logger.warn('TRUNCATE is not published', { table: fullName(table) });
+      }
+    }
+    return readUnchangedValues(this.database, changes);
+  }
+
+  offsetOf({ at, changes }: LogPosition): JsonObject {
+    return { lsn: formatLsn(at), changes };
+  }
+
+  /** The slot keeps a transaction whose commit record begins at the confirmed LSN. */
+  confirm({ at }: LogPosition): void {
+    this.#replication?.confirm(at);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#replication?.close(), this.#closeExporter(), this.database.close()]);
+  }
+
+  /** Changes share LSNs, as the rows of a `COPY` do. So they are counted, and a restart skips that many. */
+  #addRow({ op, relation, before, after, isKeyOnly, lsn }: RowMessage, changes: Change[]): void {
+    const transaction = this.#transaction;
+    if (transaction === undefined) throw new Error('PostgreSQL has sent a change outside a transaction.');
+    const { at } = transaction;
+    if (++transaction.changes <= this.position.changes && at === this.position.at) return;
+    this.position = { at, changes: transaction.changes };
+    const captured = this.#relations.get(relation);
+    if (captured === undefined) return;
+    const { table, isIdentity } = captured;
+    const old = isKeyOnly ? before?.map((value, index) => (isIdentity[index] ? value : undefined)) : before;
+    const now =
+      old && after?.includes(undefined)
+        ? after.map((value, index) => (value === undefined ? old[index] : value))
+        : after;
+    const source = { ...transaction.source, schema: table.schema, table: table.name, lsn };
+    changes.push({ op, table, before: old, after: now, at, source });
+  }
+
+  /** The message has the columns as they were at the change. The catalog adds what the message lacks. */
+  async #capture(relation: Relation): Promise<Captured | undefined> {
+    if (!this.#options.filter.hasTable(relation)) return undefined;
+    const current = await this.database.describe(relation);
+    const columns: Column[] = [];
+    for (const { name, type: oid, modifier, isIdentity } of relation.columns) {
+      const { type, sqlType } = await this.database.typeOf(oid, modifier);
+      const known = current?.columns.find((column) => column.name === name);
+      const isText = known?.sqlType === sqlType && known.type?.schema.type === 'string' && type.schema.type === 'array';
+      const isOptional = known?.isOptional ?? (!isIdentity || relation.identity === 'f');
+      columns.push({ name, type: isText ? known.type : type, sqlType, isOptional, isGenerated: false });
+    }
+    const identity = relation.columns.filter(({ isIdentity }) => isIdentity).map(({ name }) => name);
+    const declared = current?.key ?? [];
+    const key = 'di'.includes(relation.identity)
+      ? identity.sort((one, other) => declared.indexOf(one) - declared.indexOf(other))
+      : declared;
+    const table = { schema: relation.schema, name: relation.name, id: relation.id, columns, key };
+    return { table, isIdentity: relation.columns.map(({ isIdentity }) => isIdentity) };
+  }
+
+  async #freeSlot(): Promise<Slot | undefined> {
+    const { clock, signal } = this.#context;
+    for (const endMs = clock.monotonicMs() + slotWaitMsMax; ; await this.#context.sleep(50)) {
+      const slot = await findSlot(this.database, this.#options.slot);
+      if (slot?.isActive !== true) return slot;
+      if (clock.monotonicMs() > endMs || signal.aborted)
+        throw new Error(
+          `The slot ${this.#options.slot} is in use, by an earlier task or by a connector with the same slot.name.`,
+        );
+    }
+  }
+
+  async #createSlot(name: string, kind: 'TEMPORARY' | ''): Promise<bigint> {
+    this.#context.logger.info('creating a replication slot, which waits for open transactions', { slot: name });
+    const connection = await this.#options.openReplication();
+    try {
+      const command = `CREATE_REPLICATION_SLOT ${connection.quote(name)} ${kind} LOGICAL pgoutput EXPORT_SNAPSHOT`;
+      const [[, lsn, snapshot] = []] = await connection.query(command);
+      this.#exported = { connection, snapshot: String(snapshot), lsn: parseLsn(String(lsn)) };
+      return this.#exported.lsn;
+    } catch (error) {
+      await connection.close();
+      throw error;
+    }
+  }
+
+  async #closeExporter(): Promise<void> {
+    const connection = this.#exported?.connection;
+    this.#exported = undefined;
+    await connection?.close();
+  }
+
+  async #startReplication(): Promise<Replication> {
+    await this.#closeExporter();
+    const start = { ...this.#options, lsn: this.position.at };
+    return new Replication(await this.#options.openReplication(), start, this.#context);
+  }
+
+  #commonSource(micros: bigint, isSnapshot: boolean): Struct {
+    return commonSource(this.connector, this.#options.server, this.database.address.database, micros, isSnapshot);
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * An update does not send large (TOAST) values that it left alone. Usually the event has Debezium's mark there, and the
+ * sink keeps its value. That fails if the type has no room for the mark, or if the row has a new key. Then the value is
+ * read from the table. If it has changed again meanwhile, a later event has the same value.
+ */
+import { type Column, codeOf, columnsNamed, quoteTable, type Raw } from '../database.ts';
+import type { Change } from '../source/change-log.ts';
+import { changesKey } from '../source/events.ts';
+import { markOf } from '../source/row-format.ts';
+import type { Postgres } from './database.ts';
+
+/** The table or the column was dropped or renamed after the change. */
+const gone = ['42P01', '42703'];
+
+export async function readUnchangedValues(database: Postgres, changes: Change[]): Promise<Change[]> {
+  for (const [place, change] of changes.entries()) {
+    const { table, after } = change;
+    if (after?.includes(undefined) !== true || table.key.length === 0) continue;
+    const isMoved = changesKey(change);
+    const missing = table.columns.filter(
+      ({ type }, index) =>
+        after[index] === undefined && type !== undefined && (isMoved || markOf(type.schema) === null),
+    );
+    if (missing.length === 0) continue;
+    const key = columnsNamed(table, table.key);
+    const list = (columns: readonly Column[]): string => columns.map(({ name }) => database.quote(name)).join();
+    const condition = `(${list(key)}) = (${key.map((_, index) => database.parameter(index)).join()})`;
+    const values = key.map((column) => after[table.columns.indexOf(column)] ?? null);
+    const [row] = await database
+      .query(`select ${list(missing)} from ${quoteTable(database, table)} where ${condition}`, values)
+      .catch((error: unknown): Raw[][] => {
+        if (gone.includes(codeOf(error))) return [];
+        throw error;
+      });
+    if (row === undefined) continue;
+    const filled = table.columns.map((column, index) =>
+      missing.includes(column) ? row[missing.indexOf(column)] : after[index],
+    );
+    changes[place] = { ...change, after: filled };
+  }
+  return changes;
+}

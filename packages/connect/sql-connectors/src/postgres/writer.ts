@@ -1,0 +1,192 @@
+/** Writes rows to PostgreSQL: new ones with `COPY`, others as one array parameter for each column. */
+import { finished } from 'node:stream/promises';
+import type { Schema } from '@ottla/connect';
+import copyStreams from 'pg-copy-streams';
+import { type Column, codeOf, type Raw } from '../database.ts';
+import { idleTransactionSecondsMax, writesWithoutCopy } from '../limits.ts';
+import { type Encode, encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
+import { unknownSchema } from '../sink/shapes.ts';
+import type { Action, Target, Writer } from '../sink/writer.ts';
+import { timestampOfIso } from '../values/times.ts';
+import type { Postgres } from './database.ts';
+
+type Values = readonly (readonly Raw[])[];
+
+const types: Record<Exclude<Kind, 'array'>, string> = {
+  ...{
+    int8: 'smallint',
+    int16: 'smallint',
+    int32: 'integer',
+    int64: 'bigint',
+    float32: 'real',
+    float64: 'double precision',
+  },
+  ...{ number: 'numeric', decimal: 'numeric', boolean: 'boolean', string: 'text', bytes: 'bytea', bits: 'varbit' },
+  ...{ date: 'date', time: 'time', timestamp: 'timestamp', zonedTime: 'timetz', zonedTimestamp: 'timestamptz' },
+  ...{ interval: 'interval', json: 'jsonb', uuid: 'uuid' },
+};
+const escapes: Readonly<Record<string, string>> = { '\\': '\\\\', '\t': '\\t', '\n': '\\n', '\r': '\\r' };
+/** Bad values, violated constraints and view options, two rows with one key, too large an index entry, a trigger's refusal. */
+const dataErrors = /^(22|23|44|21000|54000|P0001)/;
+
+export class PostgresWriter implements Writer {
+  readonly database: Postgres;
+  readonly begin: readonly string[] = [
+    'begin isolation level read committed',
+    `set local idle_in_transaction_session_timeout = ${idleTransactionSecondsMax * 1_000}`,
+    // Otherwise the commit would fail, without naming a row.
+    'set constraints all immediate',
+  ];
+  readonly keepExisting = 'on conflict do nothing';
+  /** By table. */
+  readonly #writesWithoutCopy = new Map<string, number>();
+
+  constructor(database: Postgres) {
+    this.database = database;
+  }
+
+  offsetsDefinition(table: string): string {
+    return `create table ${table} (connector text, topic text, topic_partition integer, next_offset bigint not null, primary key (connector, topic, topic_partition))`;
+  }
+
+  async problemOf(schema: string, mustCreate: boolean): Promise<string | undefined> {
+    const { database } = this;
+    const query = `select current_setting('transaction_read_only'), (select has_schema_privilege(oid, 'create') from pg_namespace where nspname = $1)`;
+    const [[isReadOnly, mayCreate] = []] = await database.query(query, [schema]);
+    if (isReadOnly === 'on') return 'The database is read-only. Connect to the primary server.';
+    if (mayCreate === null) return `The schema ${schema} is missing. Create it.`;
+    const grant = `GRANT CREATE ON SCHEMA ${database.quote(schema)} TO ${database.quote(database.address.user)}`;
+    return mustCreate && mayCreate !== 't' ? `The user may not create the table of offsets. Run ${grant}.` : undefined;
+  }
+
+  typeOf(schema: Schema): string {
+    const kind = kindOf(schema);
+    const length = schema.parameters?.['length'] ?? '';
+    if (kind === 'bits' && /^[1-9]\d{0,6}$/.test(length)) return `varbit(${length})`;
+    if (kind !== 'array') return types[kind];
+    const isFlat = schema.type === 'array' && schema.items !== unknownSchema && schema.items.type !== 'array';
+    return isFlat ? `${this.typeOf(schema.items)}[]` : types.json;
+  }
+
+  isSameName(field: string, column: string): boolean {
+    return field === column;
+  }
+
+  encoderOf(schema: Schema, column: Pick<Column, 'sqlType'>): Encode {
+    const kind = kindOf(schema);
+    if (schema.type === 'array' && column.sqlType.endsWith('[]')) {
+      const encode = this.encoderOf(
+        schema.items,
+        schema.items.type === 'array' ? column : { sqlType: column.sqlType.slice(0, -2) },
+      );
+      const itemOf = (item: unknown): string =>
+        item === null
+          ? 'NULL'
+          : schema.items.type === 'array'
+            ? String(encode(item))
+            : `"${textOf(encode(item)).replace(/["\\]/g, '\\$&')}"`;
+      return (value) => `{${(value as unknown[]).map(itemOf).join()}}`;
+    }
+    if (kind === 'zonedTimestamp') return (value) => timestampOfIso(value as string);
+    if (kind === 'bits' && column.sqlType !== 'bytea')
+      return (value) => bitsOf(value as Uint8Array, Number(schema.parameters?.['length']));
+    if (kind === 'boolean' && !/^(boolean|text|character varying|jsonb?)$/.test(column.sqlType))
+      return (value) => (value === true ? '1' : '0');
+    return encoderOf(schema, '+00');
+  }
+
+  async write(action: Action, target: Target, rows: Values): Promise<void> {
+    if (action === 'insert' || action === 'create') if (await this.#tryCopy(target, rows)) return;
+    const arrays = target.columns.map((_, index) =>
+      rows.map((row) => (row[index] === null ? null : textOf(row[index] ?? ''))),
+    );
+    const text = this.#statementOf(action, target);
+    if (text !== undefined) await this.database.query(text, arrays);
+  }
+
+  isDataError(error: unknown): boolean {
+    return dataErrors.test(codeOf(error));
+  }
+
+  /** False if a key exists, or if the table allows no `COPY`. */
+  async #tryCopy({ table, columns }: Target, rows: Values): Promise<boolean> {
+    const pause = this.#writesWithoutCopy.get(table) ?? 0;
+    if (pause > 1) this.#writesWithoutCopy.set(table, pause - 1);
+    else this.#writesWithoutCopy.delete(table);
+    // For a few rows, the savepoint costs more than COPY saves.
+    if (pause > 0 || rows.length < 50) return false;
+    const { client } = this.database;
+    await this.database.query('savepoint copying');
+    try {
+      const names = columns.map(({ name }) => this.database.quote(name)).join();
+      const stream = client.query(copyStreams.from(`copy ${table} (${names}) from stdin`));
+      await finished(stream.end(copyTextOf(rows)));
+    } catch (error) {
+      if (!['23505', '0A000', '42809'].includes(codeOf(error))) throw error;
+      await client.query('rollback to savepoint copying; release savepoint copying');
+      this.#writesWithoutCopy.set(table, writesWithoutCopy);
+      return false;
+    }
+    await this.database.query('release savepoint copying');
+    return true;
+  }
+
+  /** The casts have no lengths, so that a value that is too long is refused and not cut. */
+  #statementOf(action: Action, { table, columns, keyLength }: Target): string | undefined {
+    const names = columns.map(({ name }) => this.database.quote(name));
+    const casts = columns.map(({ sqlType }, index) => `given.c${index}::${sqlType}`);
+    const given = `unnest(${columns.map((_, index) => `$${index + 1}::text[]`).join()}) as given(${columns.map((_, index) => `c${index}`).join()})`;
+    const matches = names
+      .slice(0, keyLength)
+      .map((name, index) => `old.${name} = ${casts[index] ?? ''}`)
+      .join(' and ');
+    const changed = names.slice(keyLength);
+    if (action === 'delete') return `delete from ${table} as old using ${given} where ${matches}`;
+    if (action === 'update') {
+      const assignments = changed.map((name, index) => `${name} = ${casts[keyLength + index] ?? ''}`);
+      return changed.length === 0
+        ? undefined
+        : `update ${table} as old set ${assignments.join()} from ${given} where ${matches}`;
+    }
+    const insert = `insert into ${table} as old (${names.join()}) overriding system value select ${casts.join()} from ${given}`;
+    if (action === 'insert') return insert;
+    const update =
+      changed.length === 0 ? 'nothing' : `update set ${changed.map((name) => `${name} = excluded.${name}`).join()}`;
+    return `${insert} on conflict (${names.slice(0, keyLength).join()}) do ${update}`;
+  }
+}
+
+function copyTextOf(rows: Values): Buffer {
+  let text = '';
+  for (const row of rows) {
+    let separator = '';
+    for (const value of row) {
+      const plain = value === null ? undefined : textOf(value);
+      text += separator;
+      text +=
+        plain === undefined
+          ? '\\N'
+          : /[\\\t\n\r]/.test(plain)
+            ? plain.replace(/[\\\t\n\r]/g, (one) => escapes[one] ?? '')
+            : plain;
+      separator = '\t';
+    }
+    text += '\n';
+  }
+  return Buffer.from(text);
+}
+
+function textOf(value: Exclude<Raw, null>): string {
+  return typeof value === 'object'
+    ? `\\x${Buffer.from(value.buffer, value.byteOffset, value.length).toString('hex')}`
+    : String(value);
+}
+
+/** An unbounded column has no length, so its leading zeros are lost. */
+function bitsOf(bytes: Uint8Array, length: number): string {
+  const bits = Array.from(bytes, (byte) => byte.toString(2).padStart(8, '0'))
+    .reverse()
+    .join('')
+    .replace(/^0+/, '');
+  return bits.padStart(length < 2 ** 24 ? length : 1, '0');
+}

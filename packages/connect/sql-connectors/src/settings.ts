@@ -1,0 +1,235 @@
+/** The settings that the cores read. Their names are those of Debezium and of Confluent's JDBC connectors. */
+import type { ConfigOf } from '@ottla/connect';
+
+export const offsetsTableDefault = 'ottla_connect_offsets';
+
+export const serverSettings = {
+  'database.hostname': { type: 'string', required: true, doc: 'The host of the database.' },
+  'database.user': { type: 'string', required: true, doc: 'The user of the database.' },
+  'database.password': { type: 'password', doc: 'The password of the user.' },
+  'database.sslmode': {
+    type: 'enum',
+    default: 'prefer',
+    allowed: [
+      'disable',
+      'prefer',
+      'require',
+      'verify-ca',
+      'verify-full',
+      'disabled',
+      'preferred',
+      'required',
+      'trust',
+      'verify_ca',
+      'verify_identity',
+    ],
+    aliases: ['database.ssl.mode'],
+    doc: "Whether to use TLS. Only the `verify` modes check the server's certificate. MySQL's words mean the same.",
+  },
+} as const;
+
+export const tlsFileSettings = {
+  'database.sslrootcert': { type: 'path', doc: "A PEM file with the authority of the server's certificate." },
+  'database.sslcert': { type: 'path', doc: "A PEM file with the client's certificate." },
+  'database.sslkey': { type: 'path', doc: "A PEM file with the client's key." },
+} as const;
+
+export const urlSettings = {
+  'connection.url': {
+    type: 'string',
+    required: true,
+    doc: '`postgresql://HOST:PORT/DATABASE`, `mysql://…` or `mariadb://…`. It may begin with `jdbc:`, and end in `?sslmode=verify-full`.',
+  },
+  'connection.user': { type: 'string', aliases: ['connection.username'], doc: 'The user, unless the URL has one.' },
+  'connection.password': { type: 'password', doc: 'The password of the user.' },
+} as const;
+
+export const typeSettings = {
+  'decimal.handling.mode': {
+    type: 'enum',
+    default: 'precise',
+    allowed: ['precise', 'double', 'string'],
+    doc: 'The form of decimals. JSON has a `precise` one as Base64.',
+  },
+  'time.precision.mode': {
+    type: 'enum',
+    allowed: ['adaptive', 'adaptive_time_microseconds', 'connect'],
+    doc: 'By default, times keep the precision of their column. `connect` cuts them to milliseconds.',
+  },
+  'interval.handling.mode': {
+    type: 'enum',
+    default: 'numeric',
+    allowed: ['numeric', 'string'],
+    doc: "PostgreSQL's intervals as microseconds, with 30.4375 days in a month, or exactly, as ISO 8601.",
+  },
+  'bigint.unsigned.handling.mode': {
+    type: 'enum',
+    default: 'long',
+    allowed: ['long', 'precise'],
+    doc: "MySQL's `BIGINT UNSIGNED` as `int64`, which refuses values from 2^63 on, or as a decimal.",
+  },
+} as const;
+
+export const changeSettings = {
+  'topic.prefix': {
+    type: 'string',
+    required: true,
+    doc: 'The events of a table go to the topic `PREFIX.SCHEMA.TABLE`.',
+  },
+  'schema.include.list': {
+    type: 'list',
+    aliases: ['database.include.list'],
+    doc: 'Regular expressions for the schemas, in MySQL the databases, to read. Default: all.',
+  },
+  'schema.exclude.list': {
+    type: 'list',
+    aliases: ['database.exclude.list'],
+    doc: 'Regular expressions for schemas to leave out.',
+  },
+  'table.include.list': {
+    type: 'list',
+    doc: 'Regular expressions for the tables to read, as `SCHEMA.TABLE`. Default: all.',
+  },
+  'table.exclude.list': { type: 'list', doc: 'Regular expressions for tables to leave out.' },
+  'column.include.list': {
+    type: 'list',
+    doc: 'Regular expressions for the columns of values, as `SCHEMA.TABLE.COLUMN`. Default: all.',
+  },
+  'column.exclude.list': { type: 'list', doc: 'Regular expressions for columns to leave out of values.' },
+  'snapshot.mode': {
+    type: 'enum',
+    default: 'initial',
+    allowed: ['initial', 'initial_only', 'no_data', 'never'],
+    doc: '`initial` copies each table once, also one that is included later. `initial_only` then ends. The others read only changes.',
+  },
+  'tombstones.on.delete': { type: 'boolean', default: true, doc: 'Whether a tombstone follows each delete event.' },
+  'skipped.operations': {
+    type: 'list',
+    default: ['t'],
+    allowed: ['c', 'u', 'd', 't'],
+    doc: 'The operations that are not published. `TRUNCATE` never is.',
+  },
+  'max.batch.size': {
+    type: 'int',
+    default: 1000,
+    min: 1,
+    max: 100_000,
+    doc: 'The source stops reading its connection while this many rows wait.',
+  },
+  'heartbeat.interval.ms': {
+    type: 'duration',
+    default: 5000,
+    min: 0,
+    doc: 'How often the position is stored while only other tables change, so that the server can remove its log.',
+  },
+} as const;
+
+export const pollingSettings = {
+  'table.include.list': {
+    type: 'list',
+    required: true,
+    aliases: ['table.whitelist'],
+    doc: 'Regular expressions for the tables or views to read, as `TABLE` or `SCHEMA.TABLE`.',
+  },
+  'table.exclude.list': {
+    type: 'list',
+    aliases: ['table.blacklist'],
+    doc: 'Regular expressions for tables to leave out.',
+  },
+  'topic.prefix': {
+    type: 'string',
+    default: '',
+    doc: "The rows go to the topic with this text before the table's name.",
+  },
+  mode: {
+    type: 'enum',
+    required: true,
+    allowed: ['incrementing', 'timestamp', 'timestamp+incrementing', 'bulk'],
+    doc: 'The columns that show which rows are new. `bulk` reads all rows each time.',
+  },
+  'incrementing.column.name': {
+    type: 'string',
+    default: '',
+    doc: 'A unique column that grows. Default: the primary key. A row is missed if it commits after one with a greater value was read.',
+  },
+  'timestamp.column.name': {
+    type: 'string',
+    default: '',
+    doc: "A column with the time of the row's last change, in UTC.",
+  },
+  'timestamp.delay.interval.ms': {
+    type: 'duration',
+    default: 0,
+    min: 0,
+    doc: 'Only rows of this age are read. Set it above the length of transactions, whose rows may otherwise be missed.',
+  },
+  'poll.interval.ms': { type: 'duration', default: 5000, min: 1, doc: 'How often each table is asked.' },
+  'batch.max.rows': {
+    type: 'int',
+    default: 1000,
+    min: 1,
+    max: 100_000,
+    doc: 'The source stops reading its connection while this many rows wait.',
+  },
+} as const;
+
+export const sinkSettings = {
+  'table.name.format': {
+    type: 'string',
+    default: '${topic}',
+    aliases: ['collection.name.format'],
+    doc: '`TABLE` or `SCHEMA.TABLE`. `${topic}` is the topic with `_` for its dots. `${source.table}`, `${source.schema}` and `${source.db}` come from a change event.',
+  },
+  'insert.mode': {
+    type: 'enum',
+    default: 'upsert',
+    allowed: ['upsert', 'insert', 'update'],
+    doc: 'The statement for a row. `upsert` inserts records without a key.',
+  },
+  'primary.key.mode': {
+    type: 'enum',
+    default: 'record_key',
+    allowed: ['record_key', 'record_value', 'none'],
+    aliases: ['pk.mode'],
+    doc: "The part of the record that has the row's key.",
+  },
+  'primary.key.fields': {
+    type: 'list',
+    aliases: ['pk.fields'],
+    doc: "The fields of the row's key, or the column for a key that is a single value. Default: all fields of the record's key.",
+  },
+  'field.include.list': {
+    type: 'list',
+    aliases: ['fields.whitelist'],
+    doc: 'The fields to write beside the key. Default: all.',
+  },
+  'delete.enabled': {
+    type: 'boolean',
+    default: true,
+    doc: 'Whether tombstones and delete events delete their row. Otherwise they are skipped.',
+  },
+  'auto.create': { type: 'boolean', default: true, doc: 'Whether a missing table is created.' },
+  'auto.evolve': {
+    type: 'boolean',
+    default: true,
+    doc: 'Whether a missing column is added. No column is changed or dropped.',
+  },
+  'schema.evolution': {
+    type: 'enum',
+    allowed: ['none', 'basic'],
+    doc: 'Overrides `auto.create` and `auto.evolve`: `basic` allows both.',
+  },
+  'batch.size': { type: 'int', default: 5000, min: 1, max: 100_000, doc: 'The most records in one transaction.' },
+  'offsets.table': {
+    type: 'string',
+    default: 'ottla_connect_offsets',
+    doc: 'The table in which the sink keeps its offsets.',
+  },
+} as const;
+
+export type ServerConfig = ConfigOf<typeof serverSettings & typeof tlsFileSettings>;
+export type UrlConfig = ConfigOf<typeof urlSettings & typeof tlsFileSettings>;
+export type TypeConfig = ConfigOf<typeof typeSettings>;
+export type ChangeConfig = ConfigOf<typeof changeSettings>;
+export type PollingConfig = ConfigOf<typeof pollingSettings>;
+export type SinkConfig = ConfigOf<typeof sinkSettings>;

@@ -1,0 +1,87 @@
+/** The meaning of a field's schema for a database, and the form of its values that all databases accept. */
+import { DataError, decimalFromBytes, logicalNames, type Schema, type Struct } from '@ottla/connect';
+import type { Raw } from '../database.ts';
+import { formatDays, formatTimeMicros, formatTimestamp } from '../values/times.ts';
+
+export type Kind =
+  | Exclude<Schema['type'], 'struct' | 'map'>
+  | 'decimal'
+  | 'date'
+  | 'time'
+  | 'timestamp'
+  | 'zonedTime'
+  | 'zonedTimestamp'
+  | 'interval'
+  | 'json'
+  | 'uuid'
+  | 'bits'
+  /** A number of a record without a schema. The next record may have a fraction. */
+  | 'number';
+
+/** The value is not null. */
+export type Encode = (value: unknown) => Exclude<Raw, null>;
+
+export const numberSchema: Schema = { type: 'float64', name: 'number' };
+
+const variableDecimal = 'io.debezium.data.VariableScaleDecimal';
+/** With the microseconds of a unit. */
+const times = new Map<string | undefined, readonly [Kind, number]>([
+  [logicalNames.date, ['date', 0]],
+  [logicalNames.time, ['time', 1_000]],
+  [logicalNames.timestamp, ['timestamp', 1_000]],
+  ['io.debezium.time.Date', ['date', 0]],
+  ['io.debezium.time.Time', ['time', 1_000]],
+  ['io.debezium.time.MicroTime', ['time', 1]],
+  ['io.debezium.time.NanoTime', ['time', 0.001]],
+  ['io.debezium.time.Timestamp', ['timestamp', 1_000]],
+  ['io.debezium.time.MicroTimestamp', ['timestamp', 1]],
+  ['io.debezium.time.NanoTimestamp', ['timestamp', 0.001]],
+  ['io.debezium.time.MicroDuration', ['interval', 1]],
+]);
+const others = new Map<string | undefined, Kind>([
+  [logicalNames.decimal, 'decimal'],
+  [variableDecimal, 'decimal'],
+  [numberSchema.name, 'number'],
+  ['io.debezium.time.ZonedTime', 'zonedTime'],
+  ['io.debezium.time.ZonedTimestamp', 'zonedTimestamp'],
+  ['io.debezium.time.Interval', 'interval'],
+  ['io.debezium.data.Json', 'json'],
+  ['io.debezium.data.Uuid', 'uuid'],
+  ['io.debezium.data.Bits', 'bits'],
+]);
+
+export function kindOf({ name, type }: Schema): Kind {
+  return times.get(name)?.[0] ?? others.get(name) ?? (type === 'struct' || type === 'map' ? 'json' : type);
+}
+
+/** `zone` follows a timestamp, which is in UTC. Nested values become JSON. */
+export function encoderOf(schema: Schema, zone: string): Encode {
+  const [kind, unit = 1] = times.get(schema.name) ?? [];
+  if (kind === 'date') return (value) => formatDays(Number(value));
+  if (kind === 'time' || kind === 'interval') return (value) => formatTimeMicros(Math.trunc(Number(value) * unit));
+  if (kind === 'timestamp' && unit < 1)
+    return (value) => formatTimestamp(BigInt(value as bigint) / 1_000n, 'micros', zone);
+  if (kind === 'timestamp') return (value) => formatTimestamp(value as bigint, unit === 1 ? 'micros' : 'millis', zone);
+  if (schema.name === variableDecimal)
+    return (value) =>
+      decimalFromBytes((value as Struct)['value'] as Uint8Array, boundedScale((value as Struct)['scale']));
+  if (schema.type === 'array' || schema.type === 'struct' || schema.type === 'map') return jsonOf;
+  return (value) =>
+    typeof value === 'object' ? (value instanceof Uint8Array ? value : jsonOf(value)) : String(value as string);
+}
+
+/** PostgreSQL allows no more digits, and a scale of millions would take minutes. */
+function boundedScale(scale: unknown): number {
+  if (Math.abs(Number(scale)) <= 131_072) return Number(scale);
+  throw new DataError('The scale of the decimal is out of range.');
+}
+
+function jsonOf(value: unknown): string {
+  if (typeof value === 'bigint') return String(value);
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value ?? null);
+  if (value instanceof Uint8Array) return `"${Buffer.from(value).toString('base64')}"`;
+  if (Array.isArray(value)) return `[${value.map(jsonOf).join()}]`;
+  const entries: [unknown, unknown][] =
+    value instanceof Map ? [...(value as Map<unknown, unknown>)] : Object.entries(value);
+  return `{${entries.map(([key, item]) => `${JSON.stringify(typeof key === 'string' ? key : jsonOf(key))}:${jsonOf(item)}`).join()}}`;
+}

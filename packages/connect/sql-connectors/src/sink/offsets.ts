@@ -1,0 +1,120 @@
+/** The table in which sinks keep their offsets, in the same transactions as their rows. */
+
+import { messageOf } from '@ottla/base';
+import { ConnectConfigError, type PartitionOffset, type TopicPartition } from '@ottla/connect';
+import { columnsNamed, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
+import { statementRowsMax } from '../limits.ts';
+import type { Target, Writer } from './writer.ts';
+
+const columnNames = ['connector', 'topic', 'topic_partition', 'next_offset'];
+/** A partition has a row before its first write, so that two tasks have something to lock. */
+const noOffset = -1;
+
+export function offsetsTableOf(setting: string, { database }: Writer): TableName {
+  const parts = setting.split('.');
+  return { schema: parts.at(-2) ?? database.defaultSchema, name: parts.at(-1) ?? '' };
+}
+
+export class Offsets {
+  readonly #writer: Writer;
+  readonly #target: Target;
+  readonly #connector: string;
+  /** What the table has, unless another task has written since. */
+  readonly #expected = new Map<string, number>();
+
+  private constructor(writer: Writer, target: Target, connector: string) {
+    this.#writer = writer;
+    this.#target = target;
+    this.#connector = connector;
+  }
+
+  /** Creates the table if it is missing. */
+  static async open(writer: Writer, setting: string, connector: string): Promise<Offsets> {
+    const { database } = writer;
+    const name = offsetsTableOf(setting, writer);
+    const definition = writer.offsetsDefinition(quoteTable(database, name));
+    let failure = '';
+    if ((await database.describe(name)) === undefined)
+      // Another task may create it at the same time.
+      await database.query(definition).catch((error: unknown) => {
+        failure = ` (${messageOf(error)})`;
+      });
+    const table = await database.describe(name);
+    const columns = table === undefined ? [] : columnsNamed(table, columnNames);
+    if (columns.length < columnNames.length)
+      throw new ConnectConfigError(
+        `The sink cannot keep its offsets in ${fullName(name)}${failure}. Run: ${definition}`,
+      );
+    return new Offsets(writer, { table: quoteTable(database, name), columns, keyLength: 3 }, connector);
+  }
+
+  /** Waits for the open transaction of an earlier owner. */
+  async assign(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
+    const { database, keepExisting } = this.#writer;
+    for (const some of chunksOf(partitions)) {
+      const rows = some.map(
+        (_, row) => `(${columnNames.map((_name, index) => database.parameter(row * 4 + index)).join()})`,
+      );
+      const values = some.flatMap((one) => this.#rowOf({ ...one, offset: noOffset }));
+      await database.query(
+        `insert into ${this.#target.table} (${columnNames.join()}) values ${rows.join()} ${keepExisting}`,
+        values,
+      );
+    }
+    const stored = await this.#lock(partitions);
+    for (const one of stored) this.#expected.set(keyOf(one), one.offset);
+    return stored.filter(({ offset }) => offset !== noOffset);
+  }
+
+  /** Begins a transaction that stores these offsets. Throws if another task has taken one of the partitions over. */
+  async begin(offsets: readonly PartitionOffset[]): Promise<void> {
+    for (const statement of this.#writer.begin) await this.#writer.database.query(statement);
+    const stored = new Map((await this.#lock(offsets)).map((one) => [keyOf(one), one.offset]));
+    const taken = offsets.find((one) => stored.get(keyOf(one)) !== this.#expected.get(keyOf(one)));
+    if (taken !== undefined)
+      throw new Error(
+        `Another task has written partition ${taken.partition} of ${taken.topic}. This one continues behind it.`,
+      );
+    await this.store(offsets);
+    for (const one of offsets) this.#expected.set(keyOf(one), one.offset);
+  }
+
+  /** A null offset lets the group's offset count. */
+  store(offsets: readonly (TopicPartition & { readonly offset: number | null })[]): Promise<void> {
+    return this.#writer.write(
+      'upsert',
+      this.#target,
+      offsets.map((one) => this.#rowOf({ ...one, offset: one.offset ?? noOffset })),
+    );
+  }
+
+  async #lock(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
+    const { database } = this.#writer;
+    const stored: PartitionOffset[] = [];
+    for (const topic of new Set(partitions.map((one) => one.topic).sort()))
+      for (const some of chunksOf(partitions.filter((one) => one.topic === topic))) {
+        const query = `select topic_partition, next_offset from ${this.#target.table} where connector = ${database.parameter(0)}
+          and topic = ${database.parameter(1)} and topic_partition in (${some.map((_, index) => database.parameter(index + 2)).join()}) for update`;
+        for (const [partition, offset] of await database.query(query, [
+          this.#connector,
+          topic,
+          ...some.map((one) => one.partition),
+        ]))
+          stored.push({ topic, partition: Number(partition), offset: Number(offset) });
+      }
+    return stored;
+  }
+
+  #rowOf({ topic, partition, offset }: PartitionOffset): Raw[] {
+    return [this.#connector, topic, String(partition), String(offset)];
+  }
+}
+
+function keyOf({ topic, partition }: TopicPartition): string {
+  return `${topic}/${partition}`;
+}
+
+function chunksOf<Item>(items: readonly Item[]): Item[][] {
+  const length = Math.ceil(items.length / statementRowsMax);
+  return Array.from({ length }, (_, index) => items.slice(index * statementRowsMax, (index + 1) * statementRowsMax));
+}

@@ -1,0 +1,212 @@
+/** Turns records into rows. The work for a shape of record is done once, and kept as a plan. */
+import { messageOf } from '@ottla/base';
+import {
+  ConnectConfigError,
+  DataError,
+  type Field,
+  getField,
+  type SinkRecord,
+  type Struct,
+  type StructSchema,
+} from '@ottla/connect';
+import { fullName, quoteTable, type Raw, type TableName } from '../database.ts';
+import { cachedShapesMax } from '../limits.ts';
+import type { SinkConfig } from '../settings.ts';
+import { unavailable } from '../values/column-types.ts';
+import type { Encode } from './kinds.ts';
+import { type Content, contentOf, isStruct, schemaOf, singleKeySchema, unknownSchema } from './shapes.ts';
+import { Tables } from './tables.ts';
+import type { Action, Target, Writer } from './writer.ts';
+
+export interface Row {
+  readonly record: SinkRecord;
+  readonly action: Action;
+  readonly target: Target;
+  readonly values: readonly Raw[];
+}
+
+interface Plan {
+  readonly target: Target;
+  /** One for each column of the target. */
+  readonly fields: readonly { readonly name: string; readonly encode: Encode }[];
+  /** The targets without some columns, by the places of those. */
+  readonly partial: Map<string, Target>;
+}
+
+interface Shape {
+  /** The name of the table, with its schema before a NUL. */
+  readonly table: string;
+  readonly keySchema: StructSchema | undefined;
+  /** Undefined for a delete. */
+  readonly schema: StructSchema | undefined;
+}
+
+const unavailableBytes = Buffer.from(unavailable);
+
+export class Rows {
+  readonly #config: SinkConfig;
+  readonly #writer: Writer;
+  readonly #tables: Tables;
+  readonly #untilIdle: () => Promise<void>;
+  readonly #hasSource: boolean;
+  readonly #names = new Map<string, string>();
+  /** By table, by the schema of the row, and by that of the key. */
+  readonly #plans = new Map<string, Map<unknown, Map<unknown, Plan>>>();
+  #planCount = 0;
+
+  /** `untilIdle` resolves when the connection has no open transaction. */
+  constructor(config: SinkConfig, writer: Writer, untilIdle: () => Promise<void>) {
+    this.#untilIdle = untilIdle;
+    this.#config = config;
+    this.#writer = writer;
+    this.#tables = new Tables(config, writer);
+    this.#hasSource = config['table.name.format'].includes('${source.');
+  }
+
+  /** Undefined if there is nothing to write. A promise only for a new shape. Throws a `DataError` for a bad record. */
+  of(record: SinkRecord): Row | undefined | Promise<Row | undefined> {
+    const content = contentOf(record);
+    const isDelete = content.op === 'd';
+    // Debezium's tombstone follows its delete event, which names the table.
+    if (isDelete && (!this.#config['delete.enabled'] || (this.#hasSource && record.value === null))) return undefined;
+    if (!isDelete && content.row === null) throw new DataError(`An event with op ${content.op} has no row to write.`);
+    const [key, keySchema] = this.#keyOf(record, content) ?? [];
+    if (key === undefined && isDelete && record.value === null) return undefined;
+    const mode = this.#config['insert.mode'];
+    if (key === undefined && (isDelete || mode === 'update' || (content.op === 'u' && mode === 'upsert')))
+      throw new DataError(
+        'An update or delete needs a key. Give the table a primary key, or set primary.key.mode to record_value.',
+      );
+    const shape = { table: this.#tableOf(record, content), keySchema, schema: isDelete ? undefined : content.schema };
+    const plan = this.#plans.get(shape.table)?.get(shape.schema)?.get(keySchema);
+    if (plan !== undefined) return this.#row(plan, record, key ?? {}, content);
+    return this.#plan(shape).then((made) => made && this.#row(made, record, key ?? {}, content));
+  }
+
+  #row(plan: Plan, record: SinkRecord, key: Struct, { op, row }: Content): Row {
+    const { target, fields } = plan;
+    const values: Raw[] = [];
+    let unchanged: number[] | undefined;
+    for (const { name, encode } of fields) {
+      const isKey = values.length < target.keyLength;
+      const value = getField(isKey || row === null ? key : row, name);
+      if (isKey && value === null) throw new DataError(`The field ${name} of the key is null.`);
+      if (!isKey && isUnavailable(value)) (unchanged ??= []).push(values.length);
+      try {
+        values.push(value === null || unchanged?.at(-1) === values.length ? null : encode(value));
+      } catch (cause) {
+        throw new DataError(`The field ${name} does not fit its schema: ${messageOf(cause)}`, { cause });
+      }
+    }
+    const mode = target.keyLength === 0 ? 'insert' : this.#config['insert.mode'];
+    const action = op === 'd' ? 'delete' : mode === 'upsert' && op !== 'u' ? 'create' : mode;
+    if (unchanged === undefined) return { record, action, target, values };
+    const isKept = (_: unknown, index: number): boolean => !unchanged.includes(index);
+    if (plan.partial.size >= cachedShapesMax) plan.partial.clear();
+    const partial = plan.partial.get(unchanged.join()) ?? { ...target, columns: target.columns.filter(isKept) };
+    plan.partial.set(unchanged.join(), partial);
+    // An upsert without a required column fails even if the row exists.
+    const canInsert = unchanged.every((index) => target.columns[index]?.isOptional);
+    return {
+      record,
+      action: mode === 'upsert' ? (canInsert ? mode : 'update') : mode,
+      target: partial,
+      values: values.filter(isKept),
+    };
+  }
+
+  #keyOf({ key, keySchema }: SinkRecord, { row, schema }: Content): [Struct, StructSchema] | undefined {
+    const [mode, names] = [this.#config['primary.key.mode'], this.#config['primary.key.fields']];
+    if (mode === 'record_value') return row === null || schema === undefined ? undefined : [row, schema];
+    if (mode === 'none' || key === null || key === undefined) return undefined;
+    if (isStruct(key)) return [key, schemaOf(key, keySchema)];
+    const [name] = names;
+    if (name === undefined || names.length > 1)
+      throw new ConnectConfigError('The key of the records is a single value. Name its column in primary.key.fields.');
+    return [{ [name]: key }, singleKeySchema(name, key, keySchema)];
+  }
+
+  #tableOf({ topic }: SinkRecord, { source }: Content): string {
+    const known = this.#hasSource ? undefined : this.#names.get(topic);
+    if (known !== undefined) return known;
+    const name = this.#config['table.name.format'].replace(
+      /\$\{(topic|source\.(\w+))\}|\./g,
+      (all, part?: string, field?: string) => {
+        if (part === undefined) return '\0';
+        const value = field === undefined ? topic.replaceAll('.', '_') : source && getField(source, field);
+        if (typeof value === 'string' && !value.includes('\0')) return value;
+        throw new DataError(`table.name.format has ${all}, which the record lacks.`);
+      },
+    );
+    if (this.#names.size >= cachedShapesMax) this.#names.clear();
+    if (!this.#hasSource) this.#names.set(topic, name);
+    return name;
+  }
+
+  /** Undefined for a delete in a table that does not exist. */
+  async #plan(shape: Shape): Promise<Plan | undefined> {
+    const { database } = this.#writer;
+    const parts = shape.table.split('\0');
+    const name = { schema: parts.at(-2) ?? database.defaultSchema, name: parts.at(-1) ?? '' };
+    const [key, others] = this.#fieldsOf(shape, name);
+    await this.#untilIdle();
+    if (shape.schema === undefined && (await database.describe(name)) === undefined) return undefined;
+    const table = await this.#tables.withFields(name, key, others);
+    const written = [...key, ...others].flatMap((field) => {
+      const column = this.#tables.columnOf(table, field.name);
+      if (column === undefined || (column.isGenerated && !key.includes(field))) return [];
+      return { name: field.name, column, encode: this.#writer.encoderOf(field.schema, column) };
+    });
+    const columns = written.map(({ column }) => column);
+    if (new Set(columns).size < columns.length)
+      throw new DataError(`Two fields mean the same column of ${fullName(name)}.`);
+    const keyNames = columns.slice(0, key.length).map((column) => column.name);
+    const isUnique = table.uniqueKeys.some(
+      (one) => one.length === key.length && one.every((part) => keyNames.includes(part)),
+    );
+    if (key.length > 0 && !isUnique && this.#config['insert.mode'] === 'upsert')
+      throw new ConnectConfigError(
+        `An upsert needs a primary key or unique index on (${keyNames.join(', ')}) of ${fullName(name)}.`,
+      );
+    const plan = {
+      target: { table: quoteTable(database, name), columns, keyLength: key.length },
+      fields: written,
+      partial: new Map(),
+    };
+    if (++this.#planCount % cachedShapesMax === 0) this.#plans.clear();
+    const bySchema = this.#plans.get(shape.table) ?? new Map<unknown, Map<unknown, Plan>>();
+    const byKey = bySchema.get(shape.schema) ?? new Map<unknown, Plan>();
+    this.#plans.set(shape.table, bySchema.set(shape.schema, byKey.set(shape.keySchema, plan)));
+    return plan;
+  }
+
+  /** The fields of the key, and the others. */
+  #fieldsOf({ keySchema, schema }: Shape, table: TableName): [Field[], Field[]] {
+    const [names, included] = [this.#config['primary.key.fields'], this.#config['field.include.list']];
+    const key = (
+      keySchema === undefined ? [] : names.length > 0 ? names : keySchema.fields.map(({ name }) => name)
+    ).map((name) => {
+      const field = keySchema?.fields.find((one) => one.name === name);
+      if (field === undefined) throw new DataError(`The record has no field ${name}, which primary.key.fields names.`);
+      return field;
+    });
+    const isOther = ({ name }: Field): boolean =>
+      !key.some((one) => one.name === name) && (included.length === 0 || included.includes(name));
+    const others = schema?.fields.filter(isOther) ?? [];
+    if (key.length === 0 && others.every((field) => field.schema === unknownSchema))
+      throw new DataError('The record has no field to write.');
+    try {
+      for (const { name } of [...key, ...others, ...(this.#hasSource ? [table] : [])])
+        this.#writer.database.quote(name);
+    } catch (cause) {
+      throw new DataError(messageOf(cause), { cause });
+    }
+    return [key, others];
+  }
+}
+
+function isUnavailable(value: unknown): boolean {
+  if (typeof value !== 'object') return value === unavailable;
+  if (Array.isArray(value)) return value.length === 1 && isUnavailable(value[0]);
+  return value instanceof Uint8Array && value.length === unavailableBytes.length && unavailableBytes.equals(value);
+}

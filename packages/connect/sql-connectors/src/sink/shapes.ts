@@ -1,0 +1,87 @@
+/** Finds the key and the row in a record, with or without schemas and with or without Debezium's envelope. */
+import {
+  DataError,
+  type Field,
+  getField,
+  type Schema,
+  type SinkRecord,
+  type Struct,
+  type StructSchema,
+} from '@ottla/connect';
+import { cachedShapesMax } from '../limits.ts';
+import { numberSchema } from './kinds.ts';
+
+/** Stands for a null without a schema. It says nothing about the type of a new column. */
+export const unknownSchema: Schema = { type: 'string', optional: true };
+
+export interface Content {
+  /** Debezium's `op`; `d` also for a tombstone, and empty for a plain row. */
+  readonly op: string;
+  /** For a delete, the old row if the record has one. */
+  readonly row: Struct | null;
+  readonly schema: StructSchema | undefined;
+  readonly source: Struct | undefined;
+}
+
+const inferred = new Map<string, StructSchema>();
+const tombstone: Content = { op: 'd', row: null, schema: undefined, source: undefined };
+
+export function contentOf({ value, valueSchema }: SinkRecord): Content {
+  if (value === null || value === undefined) return tombstone;
+  if (!isStruct(value))
+    throw new DataError(
+      'The value has no fields. Use a converter that reads them, such as json, or the transform hoist-field.',
+    );
+  const { op, source } = value;
+  if (typeof op !== 'string' || !isStruct(source) || !('after' in value || 'before' in value))
+    return { op: '', row: value, schema: schemaOf(value, valueSchema), source: undefined };
+  const part = op === 'd' ? 'before' : 'after';
+  const row = value[part];
+  if (!isStruct(row)) return { op, row: null, schema: undefined, source };
+  const declared =
+    valueSchema?.type === 'struct' ? valueSchema.fields.find(({ name }) => name === part)?.schema : undefined;
+  return { op, row, schema: schemaOf(row, declared), source };
+}
+
+/** Rows without a schema get the same object if they have the same names and types. */
+export function schemaOf(row: Struct, declared: Schema | undefined): StructSchema {
+  if (declared?.type === 'struct') return declared;
+  return interned(Object.keys(row).map((name) => ({ name, schema: schemaOfValue(getField(row, name)) })));
+}
+
+/** The schema of a key that is a single value. */
+export function singleKeySchema(name: string, key: unknown, declared: Schema | undefined): StructSchema {
+  return interned([{ name, schema: declared ?? schemaOfValue(key) }]);
+}
+
+export function isStruct(value: unknown): value is Struct {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    !Array.isArray(value) &&
+    !(value instanceof Uint8Array || value instanceof Map)
+  );
+}
+
+function interned(fields: readonly Field[]): StructSchema {
+  let shape = '';
+  for (const { name, schema } of fields)
+    shape += `${name.length}:${name}${schema === unknownSchema ? '' : schema.type}${schema.name ?? ''},`;
+  let schema = inferred.get(shape);
+  if (schema === undefined) {
+    if (inferred.size >= cachedShapesMax) inferred.clear();
+    schema = { type: 'struct', fields };
+    inferred.set(shape, schema);
+  }
+  return schema;
+}
+
+function schemaOfValue(value: unknown): Schema {
+  if (value === null) return unknownSchema;
+  if (typeof value === 'number') return numberSchema;
+  if (typeof value === 'bigint') return { type: 'int64' };
+  if (typeof value === 'string' || typeof value === 'boolean')
+    return { type: typeof value === 'string' ? 'string' : 'boolean' };
+  if (Array.isArray(value)) return { type: 'array', items: unknownSchema };
+  return value instanceof Uint8Array ? { type: 'bytes' } : { type: 'struct', fields: [] };
+}

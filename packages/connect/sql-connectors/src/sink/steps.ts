@@ -1,0 +1,75 @@
+/** Combines rows into few statements that have the same result as one statement for each row. */
+import type { Raw } from '../database.ts';
+import type { Row } from './rows.ts';
+import type { Action, Target } from './writer.ts';
+
+export interface Step {
+  action: Action;
+  readonly target: Target;
+  readonly rows: (readonly Raw[])[];
+}
+
+/** The changes of each key keep their order. A row that a later one replaces whole is left out. */
+export function stepsOf(rows: readonly Row[]): Step[] {
+  const steps: Step[] = [];
+  let round: (Row | undefined)[] = [];
+  let tables = new Map<string, Map<Raw, number>>();
+  const hasDeletes = rows.some(({ action }) => action === 'delete');
+  for (const row of rows) {
+    if (row.action === 'insert' && !hasDeletes) {
+      round.push(row);
+      continue;
+    }
+    const key = keyOf(row);
+    const place = tables.get(row.target.table)?.get(key);
+    const earlier = place === undefined ? undefined : round[place];
+    if (place !== undefined && earlier !== undefined) {
+      if (replaces(row, earlier)) round[place] = undefined;
+      else {
+        addSteps(round, steps);
+        [round, tables] = [[], new Map<string, Map<Raw, number>>()];
+      }
+    }
+    const places = tables.get(row.target.table) ?? new Map<Raw, number>();
+    if (places.size === 0) tables.set(row.target.table, places);
+    places.set(key, round.push(row) - 1);
+  }
+  addSteps(round, steps);
+  return steps;
+}
+
+function replaces(row: Row, earlier: Row): boolean {
+  if (row.action === 'delete') return true;
+  return row.target === earlier.target && (row.action === 'upsert' || row.action === 'create');
+}
+
+/** No two rows of a round have the same key. Deletes go first, because they free unique values. */
+function addSteps(round: readonly (Row | undefined)[], steps: Step[]): void {
+  const own: Step[] = [];
+  let step: Step | undefined;
+  for (const row of round) {
+    if (row === undefined) continue;
+    if (step === undefined || !fits(row, step)) step = own.find((one) => fits(row, one));
+    if (step === undefined) {
+      step = { action: row.action, target: row.target, rows: [] };
+      own.push(step);
+    }
+    if (row.action === 'upsert') step.action = 'upsert';
+    step.rows.push(row.values);
+  }
+  steps.push(...own.filter(({ action }) => action === 'delete'), ...own.filter(({ action }) => action !== 'delete'));
+}
+
+function fits({ target, action }: Row, step: Step): boolean {
+  return target === step.target && (action === 'update') === (step.action === 'update');
+}
+
+function keyOf({ target, values }: Row): Raw {
+  const [first = null] = values;
+  if (target.keyLength === 1 && typeof first === 'string') return first;
+  return JSON.stringify(
+    values
+      .slice(0, target.keyLength)
+      .map((value) => (value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value)),
+  );
+}

@@ -1,0 +1,122 @@
+/** A sink that writes each batch and its offsets in one transaction, so that each record takes effect once. */
+import { messageOf } from '@ottla/base';
+import {
+  DataError,
+  type Finding,
+  type PartitionOffset,
+  type SinkContext,
+  type SinkRecord,
+  type SinkTask,
+  type TopicPartition,
+} from '@ottla/connect';
+import { fullName } from '../database.ts';
+import type { SinkConfig } from '../settings.ts';
+import { type Offsets, offsetsTableOf } from './offsets.ts';
+import { type Row, Rows } from './rows.ts';
+import { type Step, stepsOf } from './steps.ts';
+import type { Writer } from './writer.ts';
+
+export class TableSink implements SinkTask {
+  readonly batchRecordsMax: number;
+  readonly #writer: Writer;
+  readonly #offsets: Offsets;
+  readonly #context: SinkContext;
+  readonly #rows: Rows;
+  /** The transaction of the last batch. The server works on it while the next batch is decoded. */
+  #writing: Promise<void> = Promise.resolve();
+
+  constructor(config: SinkConfig, writer: Writer, offsets: Offsets, context: SinkContext) {
+    this.batchRecordsMax = config['batch.size'];
+    this.#writer = writer;
+    this.#offsets = offsets;
+    this.#context = context;
+    this.#rows = new Rows(config, writer, () => this.#writing);
+  }
+
+  async open(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
+    await this.#writing;
+    return this.#offsets.assign(partitions);
+  }
+
+  async put(records: readonly SinkRecord[]): Promise<void> {
+    const rows: Row[] = [];
+    for (const record of records)
+      try {
+        const made = this.#rows.of(record);
+        const row = made instanceof Promise ? await made : made;
+        if (row !== undefined) rows.push(row);
+      } catch (error) {
+        await this.#writing;
+        if (!(error instanceof DataError)) throw error;
+        await this.#context.reject(record, error);
+      }
+    const steps = stepsOf(rows);
+    await this.#writing;
+    if (records.length === 0) return;
+    this.#writing = this.#commit(rows, steps, endsOf(records));
+    // The next call reports the error.
+    this.#writing.catch(() => undefined);
+  }
+
+  flush(): Promise<void> {
+    return this.#writing;
+  }
+
+  stop(): Promise<void> {
+    return this.#writer.database.close();
+  }
+
+  async #commit(rows: readonly Row[], steps: readonly Step[], ends: readonly PartitionOffset[]): Promise<void> {
+    await this.#offsets.begin(ends);
+    await this.#write(rows, steps);
+    await this.#writer.database.query('commit');
+  }
+
+  /** If the server refuses a value, each half is tried in turn, until only the bad rows are left. */
+  async #write(rows: readonly Row[], steps: readonly Step[] = stepsOf(rows)): Promise<void> {
+    const { database } = this.#writer;
+    const [first] = rows;
+    if (first === undefined) return;
+    await database.query('savepoint batch');
+    let refusal: unknown;
+    try {
+      for (const { action, target, rows: values } of steps) await this.#writer.write(action, target, values);
+    } catch (error) {
+      if (!this.#writer.isDataError(error)) throw error;
+      refusal = error;
+      await database.query('rollback to savepoint batch');
+    }
+    await database.query('release savepoint batch');
+    if (refusal === undefined) return;
+    if (rows.length === 1)
+      return this.#context.reject(
+        first.record,
+        new DataError(`${first.target.table} refuses the row: ${messageOf(refusal)}`, { cause: refusal }),
+      );
+    await this.#write(rows.slice(0, rows.length >> 1));
+    await this.#write(rows.slice(rows.length >> 1));
+  }
+}
+
+export async function checkSink(config: SinkConfig, writer: Writer): Promise<Finding[]> {
+  const name = offsetsTableOf(config['offsets.table'], writer);
+  const exists = (await writer.database.describe(name)) !== undefined;
+  const problem = await writer.problemOf(name.schema, !exists);
+  if (problem !== undefined) return [{ level: 'error', message: problem }];
+  return [{ level: 'ok', message: `The offsets ${exists ? 'are' : 'will be'} kept in ${fullName(name)}.` }];
+}
+
+/** The offsets behind the records. */
+function endsOf(records: readonly SinkRecord[]): PartitionOffset[] {
+  const ends = new Map<string, PartitionOffset>();
+  for (const [index, { origin }] of records.entries()) {
+    const next = records[index + 1]?.origin;
+    if (next?.partition !== origin.partition || next.topic !== origin.topic)
+      ends.set(`${origin.topic}/${origin.partition}`, {
+        topic: origin.topic,
+        partition: origin.partition,
+        offset: origin.offset + 1,
+      });
+  }
+  return [...ends.values()];
+}

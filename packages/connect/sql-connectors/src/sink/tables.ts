@@ -1,0 +1,68 @@
+/** The tables of a sink. Creates and extends them, so that they have a column for each field. */
+import { ConnectConfigError, DataError, type Field } from '@ottla/connect';
+import { type CatalogTable, type Column, fullName, quoteTable, type TableName } from '../database.ts';
+import type { SinkConfig } from '../settings.ts';
+import { unknownSchema } from './shapes.ts';
+import type { Writer } from './writer.ts';
+
+export class Tables {
+  readonly #config: SinkConfig;
+  readonly #writer: Writer;
+
+  constructor(config: SinkConfig, writer: Writer) {
+    this.#config = config;
+    this.#writer = writer;
+  }
+
+  /** Must not run in a transaction, which MySQL would commit. New columns allow null, unless they are in the key. */
+  async withFields(name: TableName, key: readonly Field[], others: readonly Field[]): Promise<CatalogTable> {
+    const { database } = this.#writer;
+    const fields = [...key, ...others.filter(({ schema }) => schema !== unknownSchema)];
+    const missingIn = (table: CatalogTable): Field[] =>
+      fields.filter((field) => this.columnOf(table, field.name) === undefined);
+    let table = await database.describe(name);
+    if (table === undefined) {
+      if (!this.#mayChange('auto.create'))
+        throw new ConnectConfigError(`The table ${fullName(name)} is missing. Create it, or set auto.create to true.`);
+      const parts = fields.map((field) => this.#definition(field, key.includes(field)));
+      if (key.length > 0) parts.push(`primary key (${key.map((field) => database.quote(field.name)).join()})`);
+      table = await this.#change(name, `create table ${quoteTable(database, name)} (${parts.join()})`, () => true);
+    }
+    for (const field of missingIn(table)) {
+      if (!this.#mayChange('auto.evolve') || key.includes(field)) {
+        const advice = key.includes(field) ? 'Add it, or set primary.key.fields' : 'Add it, or set auto.evolve to true';
+        throw new ConnectConfigError(`The table ${fullName(name)} has no column ${field.name}. ${advice}.`);
+      }
+      const statement = `alter table ${quoteTable(database, name)} add column ${this.#definition(field, false)}`;
+      table = await this.#change(name, statement, (changed) => !missingIn(changed).includes(field));
+    }
+    return table;
+  }
+
+  columnOf(table: CatalogTable, field: string): Column | undefined {
+    return table.columns.find(({ name }) => this.#writer.isSameName(field, name));
+  }
+
+  #mayChange(setting: 'auto.create' | 'auto.evolve'): boolean {
+    const evolution = this.#config['schema.evolution'];
+    return evolution === undefined ? this.#config[setting] : evolution === 'basic';
+  }
+
+  #definition({ name, schema }: Field, isKey: boolean): string {
+    return `${this.#writer.database.quote(name)} ${this.#writer.typeOf(schema, isKey)}`;
+  }
+
+  /** Another task may make the same change at the same time. */
+  async #change(name: TableName, statement: string, isDone: (table: CatalogTable) => boolean): Promise<CatalogTable> {
+    const { database } = this.#writer;
+    const failure = await database.query(statement).then(
+      () => undefined,
+      (error: unknown) => ({ error }),
+    );
+    const table = await database.describe(name);
+    if (table !== undefined && isDone(table)) return table;
+    throw failure === undefined
+      ? new DataError(`The table ${fullName(name)} was changed by someone else.`)
+      : failure.error;
+  }
+}

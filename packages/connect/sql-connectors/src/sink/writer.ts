@@ -1,0 +1,37 @@
+/** What the sink needs of a database, beyond queries. */
+import type { Schema } from '@ottla/connect';
+import type { Column, Database, Raw } from '../database.ts';
+import type { Encode } from './kinds.ts';
+
+/** The columns that some rows have, in one table. The same object serves all rows of that shape. */
+export interface Target {
+  /** Quoted. */
+  readonly table: string;
+  /** The columns of the key come first. */
+  readonly columns: readonly Column[];
+  readonly keyLength: number;
+}
+
+/** `create` is an `upsert` of rows that are probably new. The rows of a `delete` have only the key. */
+export type Action = 'insert' | 'create' | 'upsert' | 'update' | 'delete';
+
+export interface Writer {
+  readonly database: Database;
+  /** The statements that begin a transaction. */
+  readonly begin: readonly string[];
+  /** The statement that creates the table of offsets with this quoted name. */
+  offsetsDefinition(table: string): string;
+  /** The end of an `INSERT` that leaves existing rows alone. */
+  readonly keepExisting: string;
+  /** Why the user cannot write in this schema, or create a table there. Changes nothing. */
+  problemOf(schema: string, mustCreate: boolean): Promise<string | undefined>;
+  /** The type of a new column. */
+  typeOf(schema: Schema, isKey: boolean): string;
+  /** Whether the name of a field means this column. */
+  isSameName(field: string, column: string): boolean;
+  encoderOf(schema: Schema, column: Column): Encode;
+  /** Runs in a transaction. Unless the action is `insert`, no two rows have the same key. */
+  write(action: Action, target: Target, rows: readonly (readonly Raw[])[]): Promise<void>;
+  /** Whether the values of a row caused the error, rather than the table, the login or the connection. */
+  isDataError(error: unknown): boolean;
+}

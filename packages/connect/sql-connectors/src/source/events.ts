@@ -1,0 +1,137 @@
+/** Debezium's change events. */
+import { ottlaVersion } from '@ottla/base';
+import type { ConnectRecord, Field, Header, PrimitiveType, SourceContext, Struct, StructSchema } from '@ottla/connect';
+import { fullName, type Table } from '../database.ts';
+import type { ChangeConfig } from '../settings.ts';
+import type { Change, ChangeLog } from './change-log.ts';
+import type { Filter } from './filter.ts';
+import { RowFormat } from './row-format.ts';
+
+interface Format {
+  readonly rows: RowFormat;
+  readonly envelope: StructSchema;
+}
+
+type Event = Omit<Change, 'op' | 'at'> & { readonly op: Change['op'] | 'r' };
+
+export function field(name: string, type: PrimitiveType, optional = true): Field {
+  return { name, schema: { type, optional } };
+}
+
+/** The fields of `source` that all databases have. */
+export function commonSource(connector: string, name: string, db: string, micros: bigint, isSnapshot: boolean): Struct {
+  const times = { ts_ms: Number(micros / 1_000n), ts_us: Number(micros), ts_ns: micros * 1_000n };
+  return { version: ottlaVersion, connector, name, snapshot: String(isSnapshot), db, sequence: null, ...times };
+}
+
+/** Whether an update gives the row another key. Without the old key, it has not changed. */
+export function changesKey({ table, before, after }: Pick<Change, 'table' | 'before' | 'after'>): boolean {
+  if (before === undefined || after === undefined) return false;
+  return table.columns.some(({ name }, index) => {
+    const [old, now] = [before[index], after[index]];
+    if (old === now || old === undefined || !table.key.includes(name)) return false;
+    return !(old instanceof Uint8Array && now instanceof Uint8Array && Buffer.compare(old, now) === 0);
+  });
+}
+
+/** Collects the records of one batch. */
+export class Events {
+  readonly #config: ChangeConfig;
+  readonly #filter: Filter;
+  readonly #context: SourceContext;
+  readonly #sourceSchema: StructSchema;
+  readonly #formats = new WeakMap<Table, Format>();
+  #records: ConnectRecord[] = [];
+  #now: { readonly ms: number; readonly ns: bigint } | undefined;
+
+  constructor(config: ChangeConfig, filter: Filter, log: ChangeLog, context: SourceContext) {
+    this.#config = config;
+    this.#filter = filter;
+    this.#context = context;
+    const fields = [
+      ...['version', 'connector', 'name'].map((name) => field(name, 'string', false)),
+      ...[field('ts_ms', 'int64', false), field('snapshot', 'string'), field('db', 'string', false)],
+      ...[field('sequence', 'string'), field('ts_us', 'int64'), field('ts_ns', 'int64'), ...log.sourceFields],
+    ];
+    this.#sourceSchema = { type: 'struct', name: `io.debezium.connector.${log.connector}.Source`, fields };
+  }
+
+  /** A new key becomes a delete and a create, so that each key has its whole history in one partition. */
+  add(event: Event): void {
+    const { op, before, after } = event;
+    const format = this.#formatOf(event);
+    const { rows } = format;
+    try {
+      const old = before === undefined ? null : rows.valueOf(before, false);
+      const now = after === undefined ? null : rows.valueOf(after, true);
+      const key = rows.keyOf(after ?? before ?? []);
+      if (!changesKey(event)) return this.#push(format, key, this.#envelope(op, old, now, event.source));
+      const oldKey = rows.keyOf(before ?? []);
+      const header = (name: string, value: unknown): Header[] => [{ name, value, schema: rows.keySchema }];
+      this.#push(format, oldKey, this.#envelope('d', old, null, event.source), header('__debezium.newkey', key));
+      this.#push(format, key, this.#envelope('c', null, now, event.source), header('__debezium.oldkey', oldKey));
+    } catch (error) {
+      this.#context.reject(rows.rejected(after ?? before ?? []), error);
+    }
+  }
+
+  take(): ConnectRecord[] {
+    const records = this.#records;
+    [this.#records, this.#now] = [[], undefined];
+    return records;
+  }
+
+  #push({ rows, envelope }: Format, key: Struct | null, value: Struct, headers?: Header[]): void {
+    const { topic, keySchema } = rows;
+    this.#records.push({ topic, key, keySchema, value, valueSchema: envelope, headers });
+    if (value['op'] === 'd' && key !== null && this.#config['tombstones.on.delete'])
+      this.#records.push({ topic, key, keySchema, value: null, valueSchema: undefined, headers });
+  }
+
+  #envelope(op: Event['op'], before: Struct | null, after: Struct | null, source: Struct): Struct {
+    if (this.#now === undefined) {
+      const ms = this.#context.clock.wallMs();
+      this.#now = { ms, ns: BigInt(ms) * 1_000_000n };
+    }
+    const { ms, ns } = this.#now;
+    return { before, after, source, transaction: null, op, ts_ms: ms, ts_us: ms * 1_000, ts_ns: ns };
+  }
+
+  #formatOf({ table, before, after }: Event): Format {
+    const known = this.#formats.get(table);
+    if (known?.rows.fits(after) === true && known.rows.fits(before)) return known;
+    const columns = (known?.rows.table ?? table).columns.map((column, index) => ({
+      ...column,
+      isOptional: column.isOptional || after?.[index] === null || before?.[index] === null,
+    }));
+    const topic = `${this.#config['topic.prefix']}.${fullName(table)}`;
+    const rows = new RowFormat({ ...table, columns }, topic, (column) => this.#filter.hasColumn(table, column));
+    const row = { ...rows.schema, optional: true };
+    const fields = [
+      ...[
+        { name: 'before', schema: row },
+        { name: 'after', schema: row },
+      ],
+      ...[
+        { name: 'source', schema: this.#sourceSchema },
+        { name: 'transaction', schema: transactionSchema },
+      ],
+      ...[field('op', 'string', false), field('ts_ms', 'int64'), field('ts_us', 'int64'), field('ts_ns', 'int64')],
+    ];
+    const format = { rows, envelope: { type: 'struct', name: `${rows.topic}.Envelope`, version: 2, fields } } as const;
+    this.#formats.set(table, format);
+    return format;
+  }
+}
+
+const transactionSchema: StructSchema = {
+  type: 'struct',
+  name: 'event.block',
+  version: 1,
+  optional: true,
+  fields: [
+    field('id', 'string', false),
+    field('total_order', 'int64', false),
+    field('data_collection_order', 'int64', false),
+  ],
+};

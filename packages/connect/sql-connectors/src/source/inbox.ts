@@ -1,0 +1,80 @@
+/** The queue between a connection, which pushes changes, and the task, which takes them in batches. */
+import type { Timers } from '@ottla/base';
+import { batchBytesMax, quietMsMax } from '../limits.ts';
+
+interface Flow {
+  pause(): void;
+  resume(): void;
+}
+
+/** Pauses the connection while it is full. The messages of one more read of the socket may still arrive. */
+export class Inbox<Item> {
+  readonly #flow: Flow;
+  readonly #timers: Timers;
+  readonly #rowsMax: number;
+  #items: Item[] = [];
+  #rows = 0;
+  #bytes = 0;
+  #failure: { readonly error: unknown } | undefined;
+  #isEnded = false;
+  #waitsUntilFull = false;
+  #wake: (() => void) | undefined;
+
+  constructor(flow: Flow, timers: Timers, rowsMax: number) {
+    this.#flow = flow;
+    this.#timers = timers;
+    this.#rowsMax = rowsMax;
+  }
+
+  get isFull(): boolean {
+    return this.#rows >= this.#rowsMax || this.#bytes >= batchBytesMax;
+  }
+
+  /** Whether the last item was taken. */
+  get isDrained(): boolean {
+    return this.#isEnded && this.#items.length === 0;
+  }
+
+  push(item: Item, rows: number, bytes: number): void {
+    if (this.#failure !== undefined) return;
+    this.#items.push(item);
+    this.#rows += rows;
+    this.#bytes += bytes;
+    if (this.isFull) this.#flow.pause();
+    if (this.isFull || !this.#waitsUntilFull) this.#wake?.();
+  }
+
+  end(): void {
+    this.#isEnded = this.#failure === undefined;
+    // The last read may have paused the connection, which the next statement needs.
+    this.#flow.resume();
+    this.#wake?.();
+  }
+
+  /** `take` throws the first error, after it has returned the items before it. */
+  fail(error: unknown): void {
+    this.#failure ??= { error };
+    this.#wake?.();
+  }
+
+  /** Waits a while for the first item or, with `untilFull`, for a whole batch. */
+  async take(untilFull = false): Promise<Item[]> {
+    this.#waitsUntilFull = untilFull;
+    if ((untilFull ? !this.isFull : this.#items.length === 0) && this.#failure === undefined && !this.#isEnded) {
+      await new Promise<void>((resolve) => {
+        const wake = (): void => {
+          this.#wake = undefined;
+          timer.cancel();
+          resolve();
+        };
+        const timer = this.#timers.after(quietMsMax, wake);
+        this.#wake = wake;
+      });
+    }
+    const [items, wasFull] = [this.#items, this.isFull];
+    if (items.length === 0 && this.#failure !== undefined) throw this.#failure.error;
+    [this.#items, this.#rows, this.#bytes] = [[], 0, 0];
+    if (wasFull) this.#flow.resume();
+    return items;
+  }
+}

@@ -1,0 +1,138 @@
+/** A source that asks tables or views for the rows behind the last value of a column. It sees no deletes. */
+import {
+  ConnectConfigError,
+  type ConnectRecord,
+  type Finding,
+  type JsonObject,
+  type SourceBatch,
+  type SourceContext,
+  type SourceTask,
+} from '@ottla/connect';
+import { type CatalogTable, columnsNamed, type Database, fullName, type TableName } from '../database.ts';
+import type { PollingConfig } from '../settings.ts';
+import { matcherOf } from './filter.ts';
+import { RowFormat } from './row-format.ts';
+import { TableScan } from './table-scan.ts';
+
+interface Reading {
+  readonly scan: TableScan;
+  readonly format: RowFormat;
+  /** Whether no two rows have the same place in the order, so that a read can continue behind any row. */
+  readonly isUnique: boolean;
+}
+
+export class PollingSource implements SourceTask {
+  readonly #config: PollingConfig;
+  readonly #database: Database;
+  readonly #context: SourceContext;
+  readonly #offsets = new Map<string, JsonObject>();
+  readonly #formats = new Map<string, { readonly shape: string; readonly format: RowFormat }>();
+  #unread: TableName[] = [];
+  #reading: Reading | undefined;
+  #nextRoundMs = 0;
+
+  constructor(config: PollingConfig, database: Database, context: SourceContext) {
+    this.#config = config;
+    this.#database = database;
+    this.#context = context;
+  }
+
+  async poll(): Promise<SourceBatch> {
+    this.#reading ??= await this.#beginTable();
+    if (this.#reading === undefined) return { records: [] };
+    const { scan, format, isUnique } = this.#reading;
+    const records: ConnectRecord[] = [];
+    const { topic, keySchema, schema: valueSchema } = format;
+    for (const row of await scan.read())
+      try {
+        records.push({ topic, key: format.keyOf(row), keySchema, value: format.valueOf(row, true), valueSchema });
+      } catch (error) {
+        this.#context.reject(format.rejected(row), error);
+      }
+    if (scan.isDone) this.#reading = undefined;
+    const isSame = JSON.stringify(scan.offset) === JSON.stringify(this.#offsetOf(scan.table) ?? {});
+    if (isSame || !(isUnique || scan.isDone)) return { records };
+    this.#offsets.set(fullName(scan.table), scan.offset);
+    return { records, positions: [{ partition: { table: fullName(scan.table) }, offset: scan.offset }] };
+  }
+
+  stop(): Promise<void> {
+    return this.#database.close();
+  }
+
+  async #beginTable(): Promise<Reading | undefined> {
+    const [config, database, { clock, signal }] = [this.#config, this.#database, this.#context];
+    if (this.#unread.length === 0) {
+      await this.#context.sleep(Math.max(0, this.#nextRoundMs - clock.monotonicMs()));
+      if (signal.aborted) return undefined;
+      this.#nextRoundMs = clock.monotonicMs() + config['poll.interval.ms'];
+      this.#unread = await polledTables(config, database);
+    }
+    const name = this.#unread.shift();
+    const table = name && (await database.describe(name));
+    if (table === undefined) return undefined;
+    const order = orderOf(config, database, table);
+    const conditions = order.map((column) => `${database.quote(column)} is not null`);
+    if (config.mode.startsWith('timestamp'))
+      conditions.push(`${database.quote(order[0] ?? '')} < ${database.ago(config['timestamp.delay.interval.ms'])}`);
+    const scan = new TableScan(database, table, {
+      ...{ order, offset: this.#offsetOf(table), rowsMax: config['batch.max.rows'] },
+      ...{ condition: conditions.join(' and ') || undefined, isWanted: () => true },
+    });
+    const isUnique = config.mode.endsWith('incrementing') || table.key.length > 0;
+    return { scan, format: this.#formatOf(scan), isUnique };
+  }
+
+  /** Converters cache by the identity of a schema, so it stays while the table does. */
+  #formatOf({ table }: TableScan): RowFormat {
+    const [shape, known] = [JSON.stringify(table), this.#formats.get(fullName(table))];
+    if (known?.shape === shape) return known.format;
+    const format = new RowFormat(table, this.#config['topic.prefix'] + table.name, () => true);
+    this.#formats.set(fullName(table), { shape, format });
+    return format;
+  }
+
+  #offsetOf(table: TableName): JsonObject | undefined {
+    return this.#offsets.get(fullName(table)) ?? this.#context.position({ table: fullName(table) });
+  }
+}
+
+export async function checkPolling(config: PollingConfig, database: Database): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  for (const name of await polledTables(config, database)) {
+    const table = await database.describe(name);
+    if (table === undefined) continue;
+    const order = orderOf(config, database, table).join(', ');
+    await database.query(`select * from ${table.from} limit 0`);
+    findings.push({ level: 'ok', message: `${fullName(table)} is read ${order === '' ? 'whole' : `by ${order}`}.` });
+  }
+  return findings;
+}
+
+async function polledTables(config: PollingConfig, database: Database): Promise<TableName[]> {
+  const isIncluded = matcherOf('table.include.list', config['table.include.list']);
+  const isExcluded = matcherOf('table.exclude.list', config['table.exclude.list']);
+  const tables = (await database.tables(true)).filter((table) => {
+    const names = table.schema === database.defaultSchema ? [table.name, fullName(table)] : [fullName(table)];
+    return isIncluded !== undefined && names.some(isIncluded) && !(isExcluded !== undefined && names.some(isExcluded));
+  });
+  if (tables.length > 0) return tables;
+  throw new ConnectConfigError(`No table or view that ${database.address.user} can see matches table.include.list.`);
+}
+
+/** The key of the table separates rows with equal timestamps. */
+function orderOf(config: PollingConfig, database: Database, table: CatalogTable): string[] {
+  const column = (setting: 'timestamp.column.name' | 'incrementing.column.name', fallback?: string): string => {
+    const name = config[setting] === '' ? (fallback ?? '') : config[setting];
+    if (columnsNamed(table, [name]).some((one) => database.isOrdered(one))) return name;
+    const names = table.columns.filter((one) => database.isOrdered(one)).map((one) => one.name);
+    throw new ConnectConfigError(`${setting} must be a column of ${fullName(table)}: one of ${names.join(', ')}.`);
+  };
+  const order = config.mode.startsWith('timestamp') ? [column('timestamp.column.name')] : [];
+  if (config.mode.endsWith('incrementing'))
+    return [...order, column('incrementing.column.name', table.key.length === 1 ? table.key[0] : undefined)];
+  if (config.mode === 'bulk') return [];
+  if (columnsNamed(table, table.key).every((one) => database.isOrdered(one)))
+    return [...new Set([...order, ...table.key])];
+  throw new ConnectConfigError(`The key of ${fullName(table)} cannot order its rows. Use mode timestamp+incrementing.`);
+}

@@ -1,0 +1,84 @@
+/** Turns the rows of one table into the structs of keys and values. */
+import { messageOf } from '@ottla/base';
+import { type ConnectRecord, DataError, type Schema, type Struct, type StructSchema, setField } from '@ottla/connect';
+import { type ColumnType, fullName, type Table } from '../database.ts';
+import { unavailable, zeroOf } from '../values/column-types.ts';
+import type { Values } from './change-log.ts';
+
+interface Slot {
+  readonly name: string;
+  readonly index: number;
+  readonly schema: Schema;
+  readonly decode: ColumnType['decode'];
+}
+
+export class RowFormat {
+  readonly table: Table;
+  readonly topic: string;
+  /** Undefined for a table without a key. */
+  readonly keySchema: StructSchema | undefined;
+  readonly schema: StructSchema;
+  readonly #key: readonly Slot[];
+  readonly #slots: readonly Slot[];
+  readonly #required: readonly number[];
+
+  /** Characters that a topic cannot have become `_`. A key also has the columns that `isWanted` refuses. */
+  constructor(table: Table, topic: string, isWanted: (column: string) => boolean) {
+    this.table = table;
+    this.topic = topic.replace(/[^\w.-]/g, '_');
+    const slots = table.columns.flatMap(({ name, type, isOptional }, index) =>
+      type === undefined ? [] : { name, index, decode: type.decode, schema: { ...type.schema, optional: isOptional } },
+    );
+    this.#slots = slots.filter(({ name }) => isWanted(name));
+    this.#key = table.key.flatMap((key) => slots.find(({ name }) => name === key) ?? []);
+    this.#required = slots.filter(({ schema }) => !schema.optional).map(({ index }) => index);
+    this.keySchema = this.#key.length === 0 ? undefined : structOf(`${this.topic}.Key`, this.#key);
+    this.schema = structOf(`${this.topic}.Value`, this.#slots);
+  }
+
+  /** False if a required column is null: the row is older than the column's `NOT NULL`. */
+  fits(values: Values | undefined): boolean {
+    if (values !== undefined) for (const index of this.#required) if (values[index] === null) return false;
+    return true;
+  }
+
+  keyOf(values: Values): Struct | null {
+    return this.keySchema === undefined ? null : this.#read(this.#key, values, false);
+  }
+
+  /** A value that the log lacks becomes Debezium's mark in a new row, and null or zero in an old one. */
+  valueOf(values: Values, isNew: boolean): Struct {
+    return this.#read(this.#slots, values, isNew);
+  }
+
+  /** The record for a dead-letter topic, if `keyOf` or `valueOf` threw. */
+  rejected(values: Values): ConnectRecord {
+    return { topic: this.topic, value: JSON.stringify(this.#slots.map(({ name, index }) => [name, values[index]])) };
+  }
+
+  #read(slots: readonly Slot[], values: Values, isNew: boolean): Struct {
+    const struct: Record<string, unknown> = {};
+    for (const { name, index, schema, decode } of slots) {
+      const raw = values[index];
+      let value: unknown = null;
+      try {
+        if (raw === undefined) value = isNew ? markOf(schema) : null;
+        else if (raw !== null) value = decode(raw);
+      } catch (cause) {
+        throw new DataError(`Column ${name} of ${fullName(this.table)}: ${messageOf(cause)}`, { cause });
+      }
+      setField(struct, name, value === null && schema.optional !== true ? zeroOf(schema) : value);
+    }
+    return struct;
+  }
+}
+
+/** Debezium's mark for an unchanged large value, or null if the type has no room for it. */
+export function markOf({ type, name }: Schema): string | Uint8Array | null {
+  if (type === 'string') return unavailable;
+  return type === 'bytes' && name === undefined ? Buffer.from(unavailable) : null;
+}
+
+function structOf(name: string, slots: readonly Slot[]): StructSchema {
+  return { type: 'struct', name, fields: slots.map((slot) => ({ name: slot.name, schema: slot.schema })) };
+}

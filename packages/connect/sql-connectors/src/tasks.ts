@@ -1,0 +1,211 @@
+/** Joins each core with its database. The plug-ins load this file, and with it the drivers, on first use. */
+import { murmur2 } from '@ottla/base';
+import type {
+  Finding,
+  PluginContext,
+  SinkContext,
+  SinkTask,
+  SourceContext,
+  SourceTask,
+  TopicPartition,
+} from '@ottla/connect';
+import { addressOfUrl, tlsModes } from './address.ts';
+import type { Address, Database, TypeModes } from './database.ts';
+import { MySql } from './mysql/database.ts';
+import { MySqlLog } from './mysql/log.ts';
+import { checkServer as checkMySqlServer } from './mysql/server-check.ts';
+import { MySqlWriter } from './mysql/writer.ts';
+import { Postgres } from './postgres/database.ts';
+import { PostgresLog } from './postgres/log.ts';
+import { checkServer as checkPostgresServer, type Names } from './postgres/publication.ts';
+import { PostgresWriter } from './postgres/writer.ts';
+import type { ChangeConfig, PollingConfig, ServerConfig, SinkConfig, TypeConfig, UrlConfig } from './settings.ts';
+import { Offsets } from './sink/offsets.ts';
+import { checkSink, TableSink } from './sink/table-sink.ts';
+import type { Writer } from './sink/writer.ts';
+import { ChangeSource } from './source/change-source.ts';
+import { Filter } from './source/filter.ts';
+import { checkPolling, PollingSource } from './source/polling-source.ts';
+
+type LogConfig = ServerConfig & TypeConfig & ChangeConfig & { readonly 'database.port': number };
+type MySqlConfig = LogConfig & { readonly 'database.server.id': number | undefined };
+interface PostgresConfig extends LogConfig {
+  readonly 'database.dbname': string;
+  readonly 'slot.name': string | undefined;
+  readonly 'publication.name': string | undefined;
+  readonly 'publication.autocreate.mode': Names['autocreate'];
+}
+
+/** A sink reads no values. */
+const anyModes: TypeModes = { decimal: 'precise', time: 'adaptive' };
+
+export async function startPostgres(config: PostgresConfig, context: SourceContext): Promise<SourceTask> {
+  const filter = new Filter(config);
+  const openReplication = (): Promise<Postgres> => openPostgres(config, context, true);
+  const options = { ...logOptions(config, filter), ...namesOf(config, context), openReplication };
+  return ChangeSource.start(
+    config,
+    filter,
+    new PostgresLog(await openPostgres(config, context), options, context),
+    context,
+  );
+}
+
+export async function checkPostgres(config: PostgresConfig, context: PluginContext): Promise<Finding[]> {
+  const filter = new Filter(config);
+  const database = await openPostgres(config, context);
+  return checked(database, async () => {
+    if (config['snapshot.mode'] === 'initial_only') return [];
+    const findings = await checkPostgresServer(database, namesOf(config, context), filter);
+    // The server may have no free WAL sender.
+    if (findings.every(({ level }) => level !== 'error')) await (await openPostgres(config, context, true)).close();
+    return findings;
+  });
+}
+
+export async function startMySql(config: MySqlConfig, context: SourceContext): Promise<SourceTask> {
+  const filter = new Filter(config);
+  const serverId = config['database.server.id'] ?? 2 ** 30 + (hashOf(context.connector) >>> 2);
+  const log = new MySqlLog(await openMySql(config, context), { ...logOptions(config, filter), serverId }, context);
+  return ChangeSource.start(config, filter, log, context);
+}
+
+export async function checkMySql(config: MySqlConfig, context: PluginContext): Promise<Finding[]> {
+  const filter = new Filter(config);
+  const database = await openMySql(config, context);
+  return checked(database, async () =>
+    config['snapshot.mode'] === 'initial_only' ? [] : checkMySqlServer(database, filter),
+  );
+}
+
+export async function startPolling(
+  config: UrlConfig & TypeConfig & PollingConfig,
+  context: SourceContext,
+): Promise<SourceTask> {
+  return new PollingSource(config, await openUrl(config, config, context), context);
+}
+
+export async function checkPolled(
+  config: UrlConfig & TypeConfig & PollingConfig,
+  context: PluginContext,
+): Promise<Finding[]> {
+  const database = await openUrl(config, config, context);
+  return checked(database, () => checkPolling(config, database));
+}
+
+export async function startSink(config: UrlConfig & SinkConfig, context: SinkContext): Promise<SinkTask> {
+  const writer = await openWriter(config, context);
+  try {
+    return new TableSink(
+      config,
+      writer,
+      await Offsets.open(writer, config['offsets.table'], context.connector),
+      context,
+    );
+  } catch (error) {
+    await writer.database.close();
+    throw error;
+  }
+}
+
+export async function checkTarget(config: UrlConfig & SinkConfig, context: PluginContext): Promise<Finding[]> {
+  const writer = await openWriter(config, context);
+  return checked(writer.database, () => checkSink(config, writer));
+}
+
+export async function alterSinkOffsets(
+  config: UrlConfig & SinkConfig,
+  changes: readonly (TopicPartition & { readonly offset: number | null })[],
+  context: PluginContext,
+): Promise<void> {
+  const writer = await openWriter(config, context);
+  try {
+    await (await Offsets.open(writer, config['offsets.table'], context.connector)).store(changes);
+  } finally {
+    await writer.database.close();
+  }
+}
+
+async function checked(database: Database, check: () => Promise<Finding[]>): Promise<Finding[]> {
+  try {
+    return [
+      { level: 'ok', message: `Connected to ${database.product} as ${database.address.user}.` },
+      ...(await check()),
+    ];
+  } finally {
+    await database.close();
+  }
+}
+
+function logOptions(config: LogConfig, filter: Filter) {
+  const follows = config['snapshot.mode'] !== 'initial_only';
+  return { server: config['topic.prefix'], rowsMax: config['max.batch.size'], filter, follows };
+}
+
+/** A slot's name has at most 63 lower-case letters, digits and `_`. The hash keeps `a-b` and `a.b` apart. */
+function namesOf(config: PostgresConfig, { connector }: PluginContext): Names {
+  const plain = connector
+    .toLowerCase()
+    .replace(/[^a-z\d]/g, '_')
+    .slice(0, 48);
+  const own = `ottla_${plain}${plain === connector ? '' : `_${hashOf(connector).toString(16)}`}`;
+  const autocreate = config['publication.autocreate.mode'];
+  return { slot: config['slot.name'] ?? own, publication: config['publication.name'] ?? own, autocreate };
+}
+
+function hashOf(name: string): number {
+  return murmur2(Buffer.from(name)) >>> 0;
+}
+
+function openPostgres(config: PostgresConfig, context: PluginContext, isReplication = false): Promise<Postgres> {
+  const address = addressOf('postgres', config, config['database.dbname']);
+  return Postgres.open(address, modesOf('postgres', config), context, isReplication);
+}
+
+function openMySql(config: MySqlConfig, context: PluginContext): Promise<MySql> {
+  return MySql.open(addressOf('mysql', config, ''), modesOf('mysql', config), context);
+}
+
+async function openWriter(config: UrlConfig, context: PluginContext): Promise<Writer> {
+  const database = await openUrl(config, undefined, context);
+  return database instanceof Postgres ? new PostgresWriter(database) : new MySqlWriter(database);
+}
+
+function openUrl(config: UrlConfig, types: TypeConfig | undefined, context: PluginContext): Promise<Postgres | MySql> {
+  const given = addressOfUrl(config['connection.url']);
+  const login = {
+    user: config['connection.user'] ?? given.user,
+    password: config['connection.password'] ?? given.password,
+  };
+  const modes = types === undefined ? anyModes : modesOf(given.system, types);
+  return (given.system === 'postgres' ? Postgres : MySql).open(
+    { ...given, ...login, ...filesOf(config) },
+    modes,
+    context,
+  );
+}
+
+function addressOf(system: Address['system'], config: LogConfig, database: string): Address {
+  return {
+    ...{ system, database, host: config['database.hostname'], port: config['database.port'] },
+    ...{ user: config['database.user'], password: config['database.password'] ?? '' },
+    ...{ tls: tlsModes[config['database.sslmode']] ?? 'verify-full', ...filesOf(config) },
+  };
+}
+
+function filesOf(config: ServerConfig | UrlConfig): Pick<Address, 'caFile' | 'certificateFile' | 'keyFile'> {
+  return {
+    caFile: config['database.sslrootcert'],
+    certificateFile: config['database.sslcert'],
+    keyFile: config['database.sslkey'],
+  };
+}
+
+function modesOf(system: Address['system'], config: TypeConfig): TypeModes {
+  return {
+    decimal: config['decimal.handling.mode'],
+    time: config['time.precision.mode'] ?? (system === 'postgres' ? 'adaptive' : 'adaptive_time_microseconds'),
+    interval: config['interval.handling.mode'],
+    unsignedBigint: config['bigint.unsigned.handling.mode'],
+  };
+}

@@ -1,0 +1,123 @@
+/** The surroundings of one case: two new schemas, and connectors that run without a cluster. */
+import { deepStrictEqual } from 'node:assert';
+import {
+  type ConnectRecord,
+  configOf,
+  createPluginContext,
+  type Finding,
+  type SchemaAndValue,
+  type SinkConnector,
+  SinkHarness,
+  type SourceConnector,
+  SourceHarness,
+} from '@ottla/connect';
+import { converterPlugins } from '@ottla/converters';
+import { sqlPlugins } from '@ottla/sql-connectors';
+import { waitUntil } from '../lib/processes.ts';
+import type { Config, Row, Server } from './servers.ts';
+
+export type Cases = Record<string, (trial: Trial) => Promise<void>>;
+
+/** The value of a change event. */
+export interface Event {
+  readonly op: string;
+  readonly before: Row | null;
+  readonly after: Row | null;
+}
+
+export const sqlSink: SinkConnector = sqlPlugins.find(({ name }) => name === 'sql-sink') as SinkConnector;
+
+export function sourceNamed(name: string): SourceConnector {
+  return sqlPlugins.find((plugin) => plugin.name === name) as SourceConnector;
+}
+
+export function eventsOf(records: readonly ConnectRecord[]): Event[] {
+  return records.flatMap(({ value }) => (value === null ? [] : (value as Event)));
+}
+
+let trials = 0;
+
+export class Trial {
+  readonly server: Server;
+  /** The schema that sources read, and the name of the connectors. */
+  readonly from: string = `from${++trials}`;
+  /** The schema that sinks write. */
+  readonly to: string = `to${trials}`;
+  readonly #stops: (() => Promise<void>)[] = [];
+  readonly #delivered = new Map<SourceHarness, number>();
+
+  private constructor(server: Server) {
+    this.server = server;
+  }
+
+  static async begun(server: Server): Promise<Trial> {
+    const trial = new Trial(server);
+    await trial.run('create schema FROM; create schema TO');
+    return trial;
+  }
+
+  /** The words FROM and TO in capitals stand for the schemas. */
+  run(text: string): Promise<Row[]> {
+    return this.server.run(text.replace(/\bFROM\b/g, this.from).replace(/\bTO\b/g, this.to));
+  }
+
+  source(config: Config = {}, tolerant = false): SourceHarness {
+    return this.sourceOf(this.server.sourceName, { ...this.server.source(this.from), ...config }, tolerant);
+  }
+
+  sourceOf(name: string, config: Config, tolerant = false): SourceHarness {
+    const harness = new SourceHarness(sourceNamed(name), config, { connector: this.from, tolerant });
+    this.#stops.push(() => harness.stop());
+    return harness;
+  }
+
+  sinkConfig(table = '${source.table}'): Config {
+    return { ...this.server.url(this.to), 'table.name.format': `${this.to}.${table}` };
+  }
+
+  async sink(config: Config = this.sinkConfig(), tolerant = false): Promise<SinkHarness> {
+    const harness = new SinkHarness(sqlSink, config, { connector: this.from, tolerant });
+    this.#stops.push(() => harness.crash());
+    await harness.start();
+    return harness;
+  }
+
+  async check(config: Config = {}): Promise<readonly Finding[]> {
+    const plugin = sourceNamed(this.server.sourceName);
+    const parsed = configOf(plugin, { ...this.server.source(this.from), ...config });
+    return (await plugin.check?.(parsed, createPluginContext({ connector: this.from }))) ?? [];
+  }
+
+  /** Gives the sink the new records of the source, after a way through JSON. */
+  async deliver(source: SourceHarness, sink: SinkHarness): Promise<void> {
+    const json = converterPlugins.find(({ name }) => name === 'json');
+    if (json?.kind !== 'converter') throw new Error('the converter json is missing');
+    const converter = await json.create(configOf(json, {}), { ...createPluginContext(), isKey: false });
+    const copied = async ({ schema, value }: SchemaAndValue): Promise<SchemaAndValue> => {
+      const encoded = await converter.encode('topic', schema, value);
+      return converter.decode('topic', encoded === null ? null : Buffer.from(encoded), []);
+    };
+    for (const record of source.records.slice(this.#delivered.get(source))) {
+      const key = await copied({ schema: record.keySchema, value: record.key });
+      const { schema, value } = await copied({ schema: record.valueSchema, value: record.value });
+      sink.append([{ topic: record.topic, key: key.value, keySchema: key.schema, value, valueSchema: schema }]);
+    }
+    this.#delivered.set(source, source.records.length);
+    await sink.deliver();
+    await sink.flush();
+  }
+
+  async expectEqual(table: string): Promise<void> {
+    const rows = (schema: string): Promise<Row[]> => this.server.rows(`${schema}.${this.server.quote(table)}`);
+    deepStrictEqual(await rows(this.to), await rows(this.from));
+  }
+
+  /** Waits until the query has a row. */
+  until(sentence: string, query: string): Promise<void> {
+    return waitUntil(sentence, 60_000, async () => (await this.run(query)).length > 0);
+  }
+
+  async end(): Promise<void> {
+    for (const stop of this.#stops) await stop();
+  }
+}

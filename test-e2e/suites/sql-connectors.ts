@@ -1,0 +1,35 @@
+/** The SQL connectors with real databases and without a cluster. `OTTLA_E2E_CASE` chooses cases by a part of their name. */
+import { commonCases } from '../sql/common-cases.ts';
+import { contractCases } from '../sql/contract-cases.ts';
+import { chosenSystems, type Server, withServer } from '../sql/servers.ts';
+import { mysqlCases, postgresCases } from '../sql/system-cases.ts';
+import { Trial } from '../sql/trial.ts';
+
+/** The problems that were found. */
+export async function runSqlConnectors(): Promise<string[]> {
+  return (await Promise.all(chosenSystems().map((system) => withServer(system, runCases)))).flat();
+}
+
+async function runCases(server: Server): Promise<string[]> {
+  const own = Object.entries({ ...commonCases, ...(server.isPostgres ? postgresCases : mysqlCases) }).map(
+    ([name, body]) => ({
+      name,
+      run: async () => {
+        const trial = await Trial.begun(server);
+        await body(trial).finally(() => trial.end());
+      },
+    }),
+  );
+  const problems: string[] = [];
+  for (const { name, run } of [...contractCases(server), ...own]) {
+    if (!name.includes(process.env['OTTLA_E2E_CASE'] ?? '')) continue;
+    const startMs = performance.now();
+    const problem = await run().then(
+      () => '',
+      (error: unknown) => String(error instanceof Error ? error.stack : error).slice(0, 2_000),
+    );
+    console.log(`  ${server.system}: ${name} (${(performance.now() - startMs).toFixed(0)} ms) ${problem}`);
+    if (problem !== '') problems.push(`${server.system}: ${name}: ${problem.split('\n')[0] ?? ''}`);
+  }
+  return problems;
+}

@@ -1,0 +1,179 @@
+/**
+ * Database → topic → database under continuous writes, while workers, a broker and the databases are killed. The tables
+ * must end equal. `OTTLA_E2E_SQL_ROWS` is the number of rows at the start.
+ */
+import { Admin } from '@ottla/admin';
+import { RealCluster } from '../cluster/real-cluster.ts';
+import { type ConnectWorker, shortSessionFlags, startConnectWorker } from '../lib/connect-worker.ts';
+import { sleep, waitUntil } from '../lib/processes.ts';
+import { chosenSystems, type Server, type System, withServer } from '../sql/servers.ts';
+
+const rows = Number(process.env['OTTLA_E2E_SQL_ROWS'] ?? 5_000);
+const hangMsMax = 120_000 + rows / 2;
+/** The second table has no key, so a record that takes effect twice would show. */
+const tables = ['orders', 'visits'];
+const quickRestart = { 'errors.retry.delay.max.ms': '500' };
+
+/** The problems that were found. */
+export function runSqlCrashes(systems: readonly System[] = chosenSystems(), servers: Server[] = []): Promise<string[]> {
+  const [next, ...others] = systems;
+  if (next !== undefined) return withServer(next, (server) => runSqlCrashes(others, [...servers, server]));
+  return runOn(servers.map((server) => new Pipeline(server)));
+}
+
+async function runOn(pipelines: readonly Pipeline[]): Promise<string[]> {
+  const settings = shortSessionFlags.filter((flag) => flag !== '--set').map((setting) => setting.split('='));
+  const env = Object.fromEntries(
+    settings.map(([name = '', value = '']) => [`OTTLA_${name.replaceAll('.', '_').toUpperCase()}`, value]),
+  );
+  const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true, envOf: () => env });
+  const grpc = cluster.bootstrap();
+  const startWorker = (): Promise<ConnectWorker> => startConnectWorker({ grpc, flags: ['--session-timeout', '2s'] });
+  const workers: ConnectWorker[] = [];
+  const all = (act: (pipeline: Pipeline) => Promise<void>): Promise<unknown> => Promise.all(pipelines.map(act));
+  const replaceWorker = async (): Promise<void> => {
+    await workers.shift()?.kill();
+    workers.push(await startWorker());
+  };
+  try {
+    await Promise.all([all((one) => one.fill(grpc)), ...[1, 2].map(async () => workers.push(await startWorker()))]);
+    await all((one) => one.start(workers[0]!));
+    const faults = {
+      'a worker is killed': replaceWorker,
+      'the databases are killed': () => all((one) => one.crash()),
+      'a broker is killed': async () => {
+        const victim = await cluster.leader();
+        await cluster.kill(victim);
+        await cluster.start(victim);
+      },
+      'the other worker is killed, and a column is added': () =>
+        Promise.all([replaceWorker(), all((one) => one.addColumn())]),
+    };
+    for (const [name, cause] of Object.entries(faults)) {
+      await all((one) => one.untilProgress());
+      console.log(`  ${name} at ${pipelines.map(({ progress }) => progress).join(' and ')} records`);
+      await cause();
+    }
+    await all((one) => one.untilProgress());
+    await all((one) => one.finish());
+    return [];
+  } catch (error) {
+    for (const worker of workers) console.error(worker.output().slice(-3_000));
+    throw error;
+  } finally {
+    await all((one) => one.stopWriting());
+    await Promise.all(workers.map((worker) => worker.kill()));
+    await cluster.close();
+  }
+}
+
+class Pipeline {
+  /** The sum of the sink's offsets. */
+  progress = 0;
+  readonly #server: Server;
+  readonly #topics: readonly string[];
+  #writing: Promise<void> | undefined;
+  #isWriting = true;
+  #hasColumn = false;
+
+  constructor(server: Server) {
+    this.#server = server;
+    this.#topics = tables.map((table) => `${server.system}.shop.${table}`);
+  }
+
+  async fill(grpc: string): Promise<void> {
+    const server = this.#server;
+    await server.run(`create schema shop; create schema copy; create table shop.visits (id bigint);
+      create table shop.orders (id bigint primary key, note varchar(80), amount decimal(12,2), changed timestamp(6) null);
+      ${server.isPostgres ? 'alter table shop.visits replica identity full;' : ''}
+      insert into shop.orders select n, md5(concat(n)), n / 7, now() from ${server.numbers(1, rows)}`);
+    await using admin = new Admin({ bootstrapServers: grpc });
+    await admin.createTopics(this.#topics.map((name) => ({ name, partitions: 2, replicationFactor: 3 })));
+  }
+
+  async start(worker: ConnectWorker): Promise<void> {
+    const { system, sourceName } = this.#server;
+    this.#writing = this.#write();
+    const source = {
+      ...this.#server.source('shop'),
+      'topic.prefix': system,
+      'max.batch.size': rows > 50_000 ? '1000' : '100',
+    };
+    await worker.put(`${system}-in`, { 'connector.class': sourceName, ...source, ...quickRestart });
+    await worker.put(`${system}-out`, {
+      ...{ 'connector.class': 'sql-sink', topics: this.#topics.join(), 'tasks.max': '2', ...quickRestart },
+      ...{ ...this.#server.url('copy'), 'table.name.format': 'copy.${source.table}', 'offsets.table': 'copy.offsets' },
+    });
+  }
+
+  async crash(): Promise<void> {
+    await this.#server.process.crash();
+    await this.#server.process.start();
+  }
+
+  async addColumn(): Promise<void> {
+    await this.#server.run('alter table shop.orders add column added int');
+    this.#hasColumn = true;
+    await this.#server.run('update shop.orders set added = 1 where id < 100');
+  }
+
+  /** Waits until the sink has written more than it has now. */
+  async untilProgress(): Promise<void> {
+    const read = (): Promise<number> =>
+      this.#count('select sum(next_offset) as n from copy.offsets where next_offset > 0');
+    const before = (await read()) || this.progress;
+    await this.#until('the sink writes', async () => (this.progress = await read()) > before);
+  }
+
+  async finish(): Promise<void> {
+    await this.stopWriting();
+    for (const table of tables) {
+      const [from, to] = [`shop.${table}`, `copy.${table}`];
+      const sizeOf = (name: string): Promise<number> => this.#count(`select count(*) as n from ${name}`);
+      const size = await sizeOf(from);
+      const lacking = `select count(*) as n from (select * from ${from} except select * from ${to}) lacking`;
+      await this.#until(
+        `${to} equals ${from}`,
+        async () => (await sizeOf(to)) === size && (await this.#count(lacking)) === 0,
+      );
+      console.log(`  ${this.#server.system}: ${to} has the same ${size} rows`);
+    }
+  }
+
+  async stopWriting(): Promise<void> {
+    this.#isWriting = false;
+    await this.#writing;
+  }
+
+  /** Writes fail while the database is down. `visits` is empty when it is copied, because a copy without a key may repeat. */
+  async #write(): Promise<void> {
+    let state = 1;
+    const some = (): number => (state = (state * 48_271) % 2_147_483_647) % rows;
+    for (let round = 1; this.#isWriting; round++) {
+      const [first, id] = [some(), rows + 2 * round];
+      const statements = [
+        `update shop.orders set amount = amount + 1${this.#hasColumn ? `, added = ${round}` : ''} where id between ${first} and ${first + 20}`,
+        `insert into shop.orders (id, note) values (${id}, 'round ${round}')`,
+        `update shop.orders set id = ${id + 1} where id = ${some()}`,
+        `delete from shop.orders where id = ${some()}`,
+        ...(this.progress > 0 ? [`insert into shop.visits values (${round % 10})`] : []),
+      ];
+      await this.#server
+        .run(`begin; ${statements.join(';')}; ${round % 10 === 0 ? 'rollback' : 'commit'}`)
+        .catch(() => undefined);
+      await sleep(100);
+    }
+  }
+
+  /** NaN if the table or its new column does not exist yet. */
+  async #count(query: string): Promise<number> {
+    return Number((await this.#server.run(query).catch(() => []))[0]?.['n']);
+  }
+
+  #until(sentence: string, condition: () => Promise<boolean>): Promise<void> {
+    return waitUntil(`${this.#server.system}: ${sentence}`, hangMsMax, async () => {
+      await sleep(100 + rows / 500);
+      return condition();
+    });
+  }
+}
