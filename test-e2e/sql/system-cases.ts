@@ -1,5 +1,8 @@
 /** The cases for one kind of database. */
 import { deepStrictEqual, match, ok, rejects, strictEqual } from 'node:assert';
+import { chownSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createAuthority, issueCertificate } from '../../packages/programs/node/src/security/certificates.ts';
 import { waitUntil } from '../lib/processes.ts';
 import { type Cases, eventsOf, type Trial } from './trial.ts';
 
@@ -97,6 +100,42 @@ export const postgresCases: Cases = {
     await rejects(source.start(), /is gone/);
   },
 
+  'an owner with a password reads over TLS, and a certificate of another authority is refused': async (trial) => {
+    const folder = String((await trial.run('show data_directory'))[0]!['data_directory']);
+    const write = (name: string, text: string): string => {
+      writeFileSync(join(folder, name), text, { mode: 0o600 });
+      chownSync(join(folder, name), statSync(folder).uid, statSync(folder).gid);
+      return join(folder, name);
+    };
+    const validity = { notBefore: new Date(Date.now() - 3_600_000), notAfter: new Date(Date.now() + 3_600_000) };
+    const [authority, stranger] = [await createAuthority(validity), await createAuthority(validity)];
+    const own = await issueCertificate(authority, { ...validity, commonName: 'db', hosts: ['127.0.0.1'] });
+    write('server.crt', own.certificate);
+    write('server.key', own.key);
+    write(
+      'pg_hba.conf',
+      `hostssl all ${trial.from} 127.0.0.1/32 scram-sha-256\n${readFileSync(join(folder, 'pg_hba.conf'), 'utf8')}`,
+    );
+    await trial.run(`create role FROM login replication password 'p''w'; grant create on database postgres to FROM; alter schema FROM owner to FROM;
+      set role FROM; create table FROM.items (id int primary key); insert into FROM.items values (1)`);
+    await trial.run('alter system set ssl = on');
+    await trial.run('select pg_reload_conf()');
+    await trial.until('the server has TLS', "select 1 where current_setting('ssl') = 'on'");
+    const config = {
+      ...{ 'database.user': trial.from, 'database.password': "p'w", 'database.sslmode': 'verify-full' },
+      'database.sslrootcert': write('ca.crt', authority.certificate),
+    };
+    const source = trial.source(config);
+    await source.start();
+    await source.readUntil(1);
+    await trial.run('insert into FROM.items values (2)');
+    await source.readUntil(2);
+
+    await rejects(trial.source({ ...config, 'database.password': '' }).start(), /password/);
+    const other = write('other.crt', stranger.certificate);
+    await rejects(trial.source({ ...config, 'database.sslrootcert': other }).start(), /certificate/);
+  },
+
   'check names what to change, and a start changes nothing then': async (trial) => {
     await trial.run('create table FROM.keyless (id int); create role FROM login');
 
@@ -126,6 +165,20 @@ export const mysqlCases: Cases = {
     } finally {
       await trial.run("set global binlog_row_metadata = 'FULL', global binlog_format = 'ROW'");
     }
+  },
+
+  'a user with a password needs only the privileges that Debezium needs': async (trial) => {
+    await trial.run(`create table FROM.items (id int primary key); insert into FROM.items values (1);
+      create user FROM@'127.0.0.1' identified by 'p''w'; grant select on FROM.* to FROM@'127.0.0.1'`);
+    const login = { 'database.user': trial.from, 'database.password': "p'w" };
+    match(await errorsOf(trial, login), /GRANT REPLICATION SLAVE, REPLICATION CLIENT/);
+
+    await trial.run("grant reload, replication slave, replication client on *.* to FROM@'127.0.0.1'");
+    const source = trial.source(login);
+    await source.start();
+    await source.readUntil(1);
+    await trial.run('insert into FROM.items values (2)');
+    await source.readUntil(2);
   },
 
   'the source follows a new log file, and reports a removed one': async (trial) => {

@@ -1,5 +1,6 @@
 /** The surroundings of one case: two new schemas, and connectors that run without a cluster. */
 import { deepStrictEqual } from 'node:assert';
+import { tmpdir } from 'node:os';
 import {
   type ConnectRecord,
   configOf,
@@ -66,7 +67,11 @@ export class Trial {
   }
 
   sourceOf(name: string, config: Config, tolerant = false): SourceHarness {
-    const harness = new SourceHarness(sourceNamed(name), config, { connector: this.from, tolerant });
+    const harness = new SourceHarness(sourceNamed(name), config, {
+      connector: this.from,
+      tolerant,
+      directories: [tmpdir()],
+    });
     this.#stops.push(() => harness.stop());
     return harness;
   }

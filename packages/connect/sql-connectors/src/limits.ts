@@ -22,9 +22,11 @@ export const idleTransactionSecondsMax = 60;
 export const cachedShapesMax = 2_000;
 /** After a `COPY` met an existing key, this many writes to that table use `INSERT … ON CONFLICT` at once. */
 export const writesWithoutCopy = 20;
-/** A statement for MySQL has at most this many rows, parameters and about this many bytes. Larger writes are split. */
+/** A write to MySQL is split into statements of at most this many rows. */
 export const statementRowsMax = 512;
+/** A statement has fewer rows if it would have more parameters than this. The server allows 65,535. */
 export const statementParametersMax = 60_000;
+/** A statement has fewer rows if it would be larger than this, so that it stays below `max_allowed_packet`. */
 export const statementBytesMax: number = 2 * 1024 * 1024;
 /** A connection to MySQL closes its oldest prepared statement above this number. */
 export const preparedStatementsMax = 200;

@@ -1,5 +1,6 @@
 /** The events of a binary log from a position on, as the library `zongji` decodes them. */
 import { ConnectConfigError, loadDriver, type PluginContext } from '@ottla/connect';
+import type Reader from '@vlasky/zongji';
 import type { AnyBinlogEvent, ColumnSchema, RotateEvent, RowData, UpdateRowData } from '@vlasky/zongji';
 import type { Connection } from 'mysql2';
 import { codeOf, type TableName } from '../database.ts';
@@ -41,8 +42,12 @@ export interface Binlog {
 
 export const startOver = "Delete the connector's offsets to copy the tables again.";
 
+export function loadReader(): Promise<{ readonly default: typeof Reader }> {
+  return loadDriver(drivers, () => import('@vlasky/zongji'));
+}
+
 export async function openBinlog(database: MySql, start: BinlogStart, context: PluginContext): Promise<Binlog> {
-  const { default: ZongJi } = await loadDriver(drivers, () => import('@vlasky/zongji'));
+  const { default: ZongJi } = await loadReader();
   context.signal.throwIfAborted();
   const reader = new ZongJi(database.options);
   const inner = reader as unknown as Record<'connection' | 'ctrlConnection', Connection | null>;

@@ -2,6 +2,7 @@
 import type { Finding } from '@ottla/connect';
 import { codeOf, fullName } from '../database.ts';
 import type { Filter } from '../source/filter.ts';
+import { loadReader } from './binlog.ts';
 import type { MySql } from './database.ts';
 
 /** A server that lacks one of the last two does not have that feature. */
@@ -16,6 +17,7 @@ const needed = {
 
 /** Changes nothing. */
 export async function checkServer(database: MySql, filter: Filter): Promise<Finding[]> {
+  await loadReader();
   const findings: Finding[] = [];
   const error = (message: string): void => void findings.push({ level: 'error', message });
   const rows = await database.query(

@@ -16,7 +16,7 @@ export function stepsOf(rows: readonly Row[]): Step[] {
   let tables = new Map<string, Map<Raw, number>>();
   const hasDeletes = rows.some(({ action }) => action === 'delete');
   for (const row of rows) {
-    if (row.action === 'insert' && !hasDeletes) {
+    if (row.target.keyLength === 0 || (row.action === 'insert' && !hasDeletes)) {
       round.push(row);
       continue;
     }
