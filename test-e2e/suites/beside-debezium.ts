@@ -41,8 +41,8 @@ async function compare(servers: readonly Server[], java: readonly string[], plac
   const bootstrapServers = `127.0.0.1:${place.node.ports.grpc}`;
   const names = servers.flatMap(({ system }) => sides.map((side) => `${side}_${system}`));
   const topics = names.flatMap((name) => tables.map((table) => `${name}.shop.${table}`));
-  await using admin = new Admin({ bootstrapServers });
-  await admin.createTopics(topics.map((name) => ({ name, partitions: 1 })));
+  const admin = new Admin({ bootstrapServers });
+  await admin.createTopics(topics.map((name) => ({ name, partitions: 1 }))).finally(() => admin.close());
   await using consumer = new Consumer({
     ...{ bootstrapServers, isolationLevel: 'read_committed', autoOffsetReset: 'earliest' },
     ...{ keyDeserializer: serdes.string, valueDeserializer: serdes.string },

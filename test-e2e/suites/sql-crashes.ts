@@ -87,8 +87,10 @@ class Pipeline {
       create table shop.orders (id bigint primary key, note varchar(80), amount decimal(12,2), changed timestamp(6) null);
       ${server.isPostgres ? 'alter table shop.visits replica identity full;' : ''}
       insert into shop.orders select n, md5(concat(n)), n / 7, now() from ${server.numbers(1, rows)}`);
-    await using admin = new Admin({ bootstrapServers: grpc });
-    await admin.createTopics(this.#topics.map((name) => ({ name, partitions: 2, replicationFactor: 3 })));
+    const admin = new Admin({ bootstrapServers: grpc });
+    await admin
+      .createTopics(this.#topics.map((name) => ({ name, partitions: 2, replicationFactor: 3 })))
+      .finally(() => admin.close());
   }
 
   async start(worker: ConnectWorker): Promise<void> {
