@@ -16,9 +16,16 @@ const topics = [
   ...['dif', 'sum', 'sws-raw', 'sws-suppressed', 'cnt', 'avg', 'tagg'],
 ];
 
+/** The driver compares two end offsets that it reads one after the other. If the application commits in between, it checks no result. */
+const driverRace = 'is larger than topic endOffset';
+
 /** The problems that were found. */
 export async function runKafkaStreams(): Promise<string[]> {
-  return onStage(await findKafkaStreams(console.log), runSmokeTest);
+  const classPath = await findKafkaStreams(console.log);
+  const problems = await onStage(classPath, runSmokeTest);
+  if (!problems.some((problem) => problem.includes(driverRace))) return problems;
+  console.log(`  the driver has ended before its checks, with "${driverRace}"; the test runs once more`);
+  return onStage(classPath, runSmokeTest);
 }
 
 async function runSmokeTest(stage: Stage): Promise<string[]> {
