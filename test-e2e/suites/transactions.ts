@@ -38,7 +38,10 @@ export async function runTransactions(): Promise<string[]> {
       envOf: () => fewCoordinators,
     });
     try {
-      problems.push(...(await runRound(cluster, programs, records, seed)).map((problem) => `seed ${seed}: ${problem}`));
+      const found = await runRound(cluster, programs, records, seed);
+      // A long series may be interrupted before its summary.
+      console.log(`  seed ${seed}: ${found.length === 0 ? 'each copy equals the input' : `${found.length} problems`}`);
+      problems.push(...found.map((problem) => `seed ${seed}: ${problem}`));
     } finally {
       await cluster.close();
     }
