@@ -244,6 +244,16 @@ describe('the directory source', () => {
     expect(valuesOf(harness)).toEqual(['one', 'two']);
   });
 
+  test('reads only files whose whole name matches the pattern', async () => {
+    for (const name of ['a.txt.old', 'b.TXT']) fs.writeFileSync(at(`in/${name}`), name);
+    const harness = await started({ ...watching, 'input.file.pattern': '(?i).*\\.txt' });
+
+    await harness.readUntil(1);
+
+    expect(valuesOf(harness)).toEqual(['b.TXT']);
+    await expect(started({ ...watching, 'input.file.pattern': '*.txt' })).rejects.toThrow('input.file.pattern');
+  });
+
   test('leaves young and temporary files, and sets a broken one aside', async () => {
     const names = ['a.csv', 'b.txt', 'c.txt', '.d.txt', 'e.part'];
     for (const name of names) fs.writeFileSync(at(`in/${name}`), name === 'a.csv' ? 'PK\x03\x04' : name);

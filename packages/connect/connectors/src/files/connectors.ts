@@ -47,15 +47,10 @@ export const directorySource: SourceConnector = defineSource({
     for (const setting of ['finished.path', 'error.path'] as const)
       if (config[setting] === config['input.path'])
         problems.push({ setting, message: `${setting} must be another directory than input.path.` });
-    try {
-      new RegExp(config['input.file.pattern'] ?? '');
-    } catch {
-      const message = 'input.file.pattern is no regular expression. For all CSV files, write .*\\.csv';
-      problems.push({ setting: 'input.file.pattern', message });
-    }
     return problems;
   },
   check: async (config) => {
+    (await import('./directory-source.ts')).patternOf(config);
     const { checkReadable, checkWritable } = await import('./disk.ts');
     const targets = [config['finished.path'], config['error.path']].filter((path) => path !== undefined);
     return Promise.all([checkReadable(config['input.path'], 'directory'), ...targets.map(checkWritable)]);

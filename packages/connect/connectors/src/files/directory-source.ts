@@ -13,6 +13,7 @@ import {
   type SourcePosition,
   type SourceTask,
 } from '@ottla/connect';
+import { RE2JS } from 're2js';
 import { type FileState, moveFile, namesIn, type OpenFile, openFile, removeFile, stateOf } from './disk.ts';
 import { FileReader } from './file-reader.ts';
 import type { directorySettings } from './settings.ts';
@@ -25,7 +26,7 @@ const temporaryNames = /^(\.|~\$)|(~|\.(tmp|part|partial|filepart|crdownload|swp
 export class DirectorySourceTask implements SourceTask {
   readonly #config: Config;
   readonly #context: SourceContext;
-  readonly #pattern: RegExp | undefined;
+  readonly #pattern: RE2JS | undefined;
   readonly #policy: 'NONE' | 'MOVE' | 'DELETE';
   /** The latest offset of each path. That of a finished file has its `size` and `modified`, and perhaps `failed`. */
   readonly #offsets = new Map<string, JsonObject>();
@@ -39,8 +40,7 @@ export class DirectorySourceTask implements SourceTask {
   constructor(config: Config, context: SourceContext) {
     this.#config = config;
     this.#context = context;
-    const pattern = config['input.file.pattern'] ?? '';
-    this.#pattern = pattern === '' ? undefined : new RegExp(`^(?:${pattern})$`);
+    this.#pattern = patternOf(config);
     this.#policy = config['cleanup.policy'] ?? (config['finished.path'] === undefined ? 'NONE' : 'MOVE');
     for (const { partition, offset } of context.positions) {
       const path = partition['filename'];
@@ -91,7 +91,7 @@ export class DirectorySourceTask implements SourceTask {
   async #list(): Promise<SourcePosition[]> {
     const directory = this.#config['input.path'];
     const paths = new Set((await namesIn(directory, this.#context)).map((name) => join(directory, name)));
-    const matches = (name: string): boolean => this.#pattern?.test(name) ?? !temporaryNames.test(name);
+    const matches = (name: string): boolean => this.#pattern?.matches(name) ?? !temporaryNames.test(name);
     this.#waiting = [...paths].filter((path) => matches(basename(path))).reverse();
     for (const path of this.#refusedLinks) if (!paths.has(path)) this.#refusedLinks.delete(path);
     const gone = [...this.#offsets.keys()].filter((path) => !paths.has(path) && !this.#uncommitted.has(path));
@@ -157,6 +157,16 @@ export class DirectorySourceTask implements SourceTask {
     else return;
     // The next file of this name is a new one, even if it is an exact copy.
     this.#offsets.set(path, { position: 0 });
+  }
+}
+
+/** RE2 takes linear time, so a pattern cannot stop the other tasks of a worker. */
+export function patternOf({ 'input.file.pattern': pattern = '' }: Config): RE2JS | undefined {
+  try {
+    return pattern === '' ? undefined : RE2JS.compile(pattern);
+  } catch (cause) {
+    const advice = 'For all CSV files, write .*\\.csv';
+    throw new ConnectConfigError(`input.file.pattern is invalid: ${messageOf(cause)}. ${advice}`, { cause });
   }
 }
 
