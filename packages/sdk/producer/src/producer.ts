@@ -20,7 +20,7 @@ import {
 import { Admission, type Obstacle } from './admission.ts';
 import { Accumulator } from './batching/accumulator.ts';
 import { GroupOwner, type RecordOwner, SingleOwner } from './batching/waiters.ts';
-import { closeTimeoutMsDefault } from './limits.ts';
+import { closeTimeoutMsDefault, topicProblemAgeMsMax } from './limits.ts';
 import { producerOptionNames } from './option-names.ts';
 import { type ProducerOptions, type ProducerSettings, resolveProducerOptions } from './options.ts';
 import { DefaultPartitioner, type Partitioner } from './partitioner.ts';
@@ -326,11 +326,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   #withoutMetadata(topic: string, owner: RecordOwner): Obstacle {
     const problem = this.#metadata.view.problems.get(topic);
     const retriable = problem === undefined || (errorByCode(problem.code)?.retriable ?? false);
-    if (problem !== undefined && (!retriable || this.#isMissingForGood(problem.code))) {
+    const isRecent = problem !== undefined && this.#metadata.ageMsOf(topic) <= topicProblemAgeMsMax;
+    if (isRecent && (!retriable || this.#isMissingForGood(problem.code))) {
       owner.failed(errorOfItem(problem, `topic ${topic}`));
-      // The next record for this topic then finds new metadata.
-      this.#metadata.want([topic]);
-      this.#sender.refresh();
       return undefined;
     }
     this.#sender.refresh();

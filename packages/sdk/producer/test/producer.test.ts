@@ -194,6 +194,17 @@ describe('a producer', () => {
     });
   });
 
+  it('sends the first record after a refused topic has become usable', async () => {
+    const { producer, time, leader } = await start({ allowAutoTopicCreation: false });
+    leader.missing = 100;
+    const [refused] = await time.settle(sendAll(producer, ['a']));
+    await time.advance(1_000);
+    leader.missing = 0;
+    const [sent] = await time.settle(sendAll(producer, ['b']));
+    expect(refused?.error).toBeDefined();
+    expect(sent?.error).toBeUndefined();
+  });
+
   it('fails a record with a known result if no server could be reached within maxBlockMs', async () => {
     const { leader, time } = await start();
     const producer = new Producer({ bootstrapServers: 'gone:1', platform: leader.platform, maxBlockMs: 2_000 });

@@ -58,6 +58,11 @@ export class MetadataView {
     return this.#nowMs() - this.#fetchedAtMs > this.#options.maxAgeMs;
   }
 
+  /** Milliseconds since the last answer about a topic. Needs the option `inUse`. */
+  ageMsOf(topic: string): number {
+    return this.#nowMs() - (this.#answeredAtMs.get(topic) ?? -Infinity);
+  }
+
   /** Why the last refresh failed; undefined if it succeeded. */
   get failure(): Error | undefined {
     return this.#failure;
