@@ -17,6 +17,7 @@ import { runBigLog } from './suites/big-log.ts';
 import { runChaos } from './suites/chaos.ts';
 import { matrixFlags, runFullMatrix, runNodeMatrix } from './suites/clients.ts';
 import { runCluster } from './suites/cluster.ts';
+import { runConnect } from './suites/connect.ts';
 import { runConnectFiles } from './suites/connect-files.ts';
 import { runConnectS3 } from './suites/connect-s3.ts';
 import { runConverters } from './suites/converters.ts';
@@ -114,6 +115,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'sql-connectors': runSqlConnectors,
   'sql-crashes': () => runSqlCrashes(),
   'beside-debezium': runBesideDebezium,
+  connect: () => onNode(({ grpc }) => runConnect(grpc, process.env['OTTLA_E2E_CONNECT'] ?? ''), shortSessionFlags),
   'kafka-streams': runKafkaStreams,
   'kafka-connect': runKafkaConnect,
   'connect-s3': () =>

@@ -35,18 +35,32 @@ export function unmasked(
 ): { readonly raw: RawConfig; readonly problems: ConfigProblem[] } {
   const problems: ConfigProblem[] = [];
   const entries = Object.entries(given).map(([key, text]): [string, string] => {
-    const secrets = Object.hasOwn(stored, key) ? secretsIn(stored, key, plugins) : [];
-    const wasWhole = isSecret(stored, key, plugins);
-    const restore = (part: string, isWhole: boolean): string => {
+    const before = Object.hasOwn(stored, key) ? (stored[key] ?? '') : '';
+    const isWhole = isSecret(given, key, plugins);
+    const secrets = isSecret(stored, key, plugins) === isWhole ? placesOf(before, isWhole) : [];
+    const restore = (part: string, place: string): string => {
+      const index = secrets.findIndex((one) => one.place === place);
+      const secret = index < 0 ? undefined : secrets.splice(index, 1)[0]?.secret;
       if (part !== mask) return part;
-      const secret = isWhole === wasWhole ? secrets.shift() : undefined;
-      if (secret === undefined) problems.push({ setting: key, message: `${key} is only a mask. Enter the secret.` });
+      if (secret === undefined) problems.push({ setting: key, message: `${key} has only a mask. Enter the secret.` });
       return secret ?? part;
     };
-    if (isSecret(given, key, plugins)) return [key, restore(text, true)];
-    return [key, text.replace(embedded, (part) => restore(part, false))];
+    return [
+      key,
+      isWhole ? restore(text, '') : text.replace(embedded, (part, at: number) => restore(part, placeAt(text, at))),
+    ];
   });
   return { raw: Object.fromEntries(entries), problems };
+}
+
+function placesOf(text: string, isWhole: boolean): { readonly place: string; readonly secret: string }[] {
+  if (isWhole) return text === '' ? [] : [{ place: '', secret: text }];
+  return [...text.matchAll(embedded)].map(({ 0: secret, index }) => ({ place: placeAt(text, index), secret }));
+}
+
+/** The parameter that precedes an embedded secret; empty for the password of a user. */
+function placeAt(text: string, index: number): string {
+  return /[\w.-]+=$/.exec(text.slice(Math.max(0, index - 60), index))?.[0] ?? '';
 }
 
 function isLiteral(text: string): boolean {

@@ -16,7 +16,7 @@ import { Producer } from '@ottla/producer';
 import { deadLetterBytesMax, sinkCallMsMax, sinkPrefetchBytes } from '../limits.ts';
 import { BadRecords } from './bad-records.ts';
 import { type Bytes, type Encoded, Origin, type Stage, Stages, type StoredRecord } from './stages.ts';
-import type { TaskRun } from './task-run.ts';
+import { type TaskRun, unlessAborted } from './task-run.ts';
 import { consumerGroupOf, ensureDeadLetterTopic } from './topics.ts';
 
 export async function runSink(run: TaskRun, connector: SinkConnector): Promise<boolean> {
@@ -32,6 +32,9 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
     run.defer(() => producer?.close(0));
   }
   const letters = new DeadLetters(bad, producer);
+  // Clean-ups run in reverse, so the partitions go to another task only after this one has stopped writing.
+  const consumers: Consumer[] = [];
+  run.defer(() => consumers[0]?.close());
   const sink = await connector.start(pipeline.config, {
     ...run.context,
     reject: async (record, error) => {
@@ -41,16 +44,8 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
       await letters.send();
     },
   });
-  let consumer: Consumer | undefined = undefined;
-  // The partitions go to another task only after this one has stopped writing.
-  run.defer(async () => {
-    try {
-      await sink.stop?.();
-    } finally {
-      await consumer?.close();
-    }
-  });
-  consumer = new Consumer({
+  run.defer(() => sink.stop?.());
+  const consumer = new Consumer({
     ...runtime.client,
     groupId: consumerGroupOf(runtime.group, pipeline),
     enableAutoCommit: false,
@@ -63,6 +58,7 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
     sessionTimeoutMs: runtime.sessionTimeoutMs,
     maxPollIntervalMs: sinkCallMsMax,
   });
+  consumers.push(consumer);
   run.started();
   await new SinkFlow({ run, stages, letters, sink, consumer }).run();
   return false;
@@ -131,7 +127,8 @@ class SinkFlow {
     const { topics, 'topics.regex': regex = '', 'offset.flush.interval.ms': intervalMs } = pipeline.common;
     const { clock, signal } = run.context;
     // The loop below reports a failure of these calls.
-    const listen = (call: () => Promise<void>): Promise<void> => this.#inTurn(call).catch(() => undefined);
+    const listen = (call: () => Promise<void>): Promise<void> =>
+      unlessAborted(this.#inTurn(call), signal).catch(() => undefined);
     consumer.subscribe(regex === '' ? topics : new RegExp(regex), {
       assigned: (partitions) => listen(() => this.#open(partitions)),
       revoked: (partitions) => listen(() => this.#flush(true).then(() => this.#close(partitions))),

@@ -1,0 +1,119 @@
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { defineSink, type RawConfig } from '@ottla/connect';
+import { afterAll, expect, test } from 'vitest';
+import { assignTasks } from '../src/cluster/assignment.ts';
+import { readConnectorFile } from '../src/config/config-file.ts';
+import { masked, unmasked } from '../src/config/masking.ts';
+import { pipelineOf, planPipeline } from '../src/config/pipeline.ts';
+import { PluginTable } from '../src/config/plugins.ts';
+
+const folder = realpathSync(mkdtempSync(join(tmpdir(), 'ottla-connect-')));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const plugins = new PluginTable([
+  defineSink({
+    name: 'test-sink',
+    doc: 'Drops records.',
+    classNames: ['com.example.DropSinkConnector'],
+    settings: { pin: { type: 'password', doc: 'A secret.' }, url: { type: 'string', doc: 'An address.' } },
+    start: () => ({ put: () => undefined }),
+  }),
+]);
+const scope = { plugins, directories: [], secretDirectories: [folder], variables: { PIN: 'marker' }, defaults: {} };
+const base = { name: 'a', 'connector.class': 'DropSink', topics: 't' };
+const problemsOf = (more: RawConfig): string[] =>
+  planPipeline({ ...base, ...more }, scope).problems.map(({ message }) => message);
+
+function read(name: string, content: string | Buffer): Promise<RawConfig[]> {
+  writeFileSync(join(folder, name), content);
+  return readConnectorFile(join(folder, name));
+}
+
+test('YAML keeps scalars as text, and flattens mappings and lists', async () => {
+  const yaml =
+    'pin: 0123\nempty:\ntopics: [a, b]\nerrors:\n  tolerance: no\ntransforms:\n  - type: x\n  - { alias: b, type: y }\n';
+
+  expect(await read('orders.yaml', Buffer.from(`\ufeff${yaml.replaceAll('\n', '\r\n')}`, 'utf16le'))).toEqual([
+    {
+      name: 'orders',
+      pin: '0123',
+      topics: 'a,b',
+      'errors.tolerance': 'no',
+      transforms: '1,b',
+      'transforms.1.type': 'x',
+      'transforms.b.type': 'y',
+    },
+  ]);
+});
+
+test('the files of Kafka Connect are read as Java reads them', async () => {
+  const properties = '# note\\\nname = a b \r\nlist: x,\\\n   y\npath=c:\\\\d\\u00e9\\\\\nkey\\:1 é\n';
+  const json =
+    '{\n\t"name": "a",\n\t"config": {"tasks.max": 2, "big": 9007199254740993, "no": null},\n\t"tasks": []\n}';
+
+  expect(await read('a.properties', Buffer.from(properties, 'latin1'))).toEqual([
+    { name: 'a b', list: 'x,y', path: 'c:\\dé\\', 'key:1': 'é' },
+  ]);
+  expect(await read('a.json', json)).toEqual([{ name: 'a', 'tasks.max': '2', big: '9007199254740993' }]);
+});
+
+test('a mistake in a file is named by its line, which is not quoted', async () => {
+  await expect(read('bad.yaml', 'a: 1\npin: "marker\n')).rejects.toThrow(/^(?!.*marker).*mistake in line/s);
+  await expect(read('empty.yaml', '# nothing')).rejects.toThrow('is empty');
+  await expect(read('loop.yaml', 'a: &a\n  b: *a')).rejects.toThrow('contains itself');
+});
+
+test('each key that has no effect is named', () => {
+  expect(problemsOf({})).toEqual([]);
+  expect(
+    problemsOf({ 'transforms.x.type': 'a', 'value.converter.schemas.enabled': 'false', 'consumer.override.x': '1' }),
+  ).toEqual([
+    expect.stringContaining('value.converter.schemas.enabled is not a supported setting. Did you mean schemas.enable?'),
+    'transforms.x.type has no effect, because the list "transforms" lacks x.',
+    expect.stringContaining('consumer.override.x is not a supported setting'),
+  ]);
+  expect(problemsOf({ 'connector.class': 'test-snik' })).toEqual([expect.stringContaining('Did you mean test-sink?')]);
+  expect(problemsOf({ topics: '' })).toEqual([expect.stringContaining('topics or topics.regex is required')]);
+});
+
+test('secrets come from allowed variables and files', () => {
+  writeFileSync(join(folder, 'pin'), 'whole\r\n');
+  writeFileSync(join(folder, 'pins.properties'), 'db=keyed');
+  const pinOf = (pin: string): unknown => pipelineOf({ ...base, pin }, scope).config['pin'];
+
+  expect(
+    ['${env:PIN}', '${file:pin}', '${file:pins.properties:db}', `\${dir:${folder}:pin}`, '${topic}'].map(pinOf),
+  ).toEqual(['marker', 'whole', 'keyed', 'whole', '${topic}']);
+  expect(problemsOf({ pin: '${env:OTHER}' })).toEqual([expect.stringContaining('--allow-env')]);
+  expect(problemsOf({ pin: '${file:../other}' })).toEqual([expect.stringContaining('--secrets-dir')]);
+  expect(problemsOf({ 'tasks.max': '${env:PIN}' }).join()).toMatch(/^(?!.*marker).*tasks\.max/);
+});
+
+test('a returned mask keeps the secret, and cannot move it to a visible place', () => {
+  const stored = { ...base, pin: 'one', url: 'db://me:t@wo@host/x?password=three&a=b' };
+  const shown = masked(stored, plugins);
+  const restore = (more: RawConfig): ReturnType<typeof unmasked> => unmasked({ ...shown, ...more }, stored, plugins);
+
+  expect(shown).toEqual({ ...base, pin: '********', url: 'db://me:********@host/x?password=********&a=b' });
+  expect(restore({})).toEqual({ raw: stored, problems: [] });
+  expect(restore({ url: 'db://me:********@other' }).raw['url']).toBe('db://me:t@wo@other');
+  expect(restore({ url: 'db://me:new@host?password=********' }).raw['url']).toBe('db://me:new@host?password=three');
+  expect(restore({ url: 'db://********' }).raw['url']).toBe('db://********');
+  expect(unmasked(shown, {}, plugins).problems).toHaveLength(3);
+});
+
+test('tasks are spread evenly, and only those move that must', () => {
+  const tasks = ['a', 'b', 'c', 'd', 'e'];
+  const alone = assignTasks(tasks, [1], new Map());
+  const three = assignTasks(tasks, [3, 2, 1], alone);
+  const two = assignTasks(tasks, [2, 3], three);
+
+  expect([...three.values()].sort()).toEqual([1, 1, 2, 2, 3]);
+  expect(assignTasks(tasks, [1, 2, 3], three)).toEqual(three);
+  expect(tasks.filter((task) => two.get(task) !== three.get(task))).toEqual(
+    tasks.filter((task) => three.get(task) === 1),
+  );
+  expect(assignTasks(tasks, [], three).size).toBe(0);
+});

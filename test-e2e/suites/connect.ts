@@ -1,0 +1,33 @@
+/** The runtime of Connect, with connectors that need no other system. */
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { badRecords, checkNamesProblems, finiteSource, replacedRunIsFenced } from '../connect/foreground.ts';
+import { backPressure, logins, outageAndSecrets } from '../connect/in-process.ts';
+import { workersTakeOver } from '../connect/takeover.ts';
+
+const scenarios = {
+  finiteSource,
+  checkNamesProblems,
+  replacedRunIsFenced,
+  badRecords,
+  outageAndSecrets,
+  logins,
+  backPressure,
+  workersTakeOver,
+};
+
+/** `only` names some scenarios, with commas. Returns the problems. */
+export async function runConnect(grpc: string, only: string): Promise<string[]> {
+  const problems: string[] = [];
+  for (const [name, scenario] of Object.entries(scenarios)) {
+    if (only !== '' && !only.split(',').includes(name)) continue;
+    const folder = realpathSync(mkdtempSync(join(tmpdir(), 'ottla-connect-')));
+    const startMs = performance.now();
+    const earlier = problems.length;
+    await scenario({ grpc, folder }).catch((error: unknown) => problems.push(`${name}: ${(error as Error).stack}`));
+    rmSync(folder, { recursive: true, force: true });
+    console.log(`  ${problems[earlier] ?? name} (${Math.round(performance.now() - startMs)} ms)`);
+  }
+  return problems;
+}
