@@ -25,6 +25,7 @@ import {
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
 import { cliDocument } from './documents/cli.ts';
+import { connectDocument } from './documents/connect.ts';
 import { limitsDocument } from './documents/limits.ts';
 import { filesOf, page, read, root, table } from './documents/markdown.ts';
 import { rightsDocument } from './documents/rights.ts';
@@ -41,6 +42,7 @@ write('docs/reference/rights.md', rightsDocument());
 write('docs/reference/metrics.md', await metricsDocument());
 write('docs/reference/limits.md', await limitsDocument());
 write('docs/reference/cli.md', await cliDocument());
+write('docs/reference/connect.md', connectDocument());
 write('docs/reference/sdk.md', sdkDocument());
 for (const path of filesOf('README.md', 'docs/guides/*.md')) write(path, withSamples(read(path)));
 process.exit(stale === 0 ? 0 : 1);

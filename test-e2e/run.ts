@@ -19,6 +19,7 @@ import { matrixFlags, runFullMatrix, runNodeMatrix } from './suites/clients.ts';
 import { runCluster } from './suites/cluster.ts';
 import { runConnect } from './suites/connect.ts';
 import { runConnectFiles } from './suites/connect-files.ts';
+import { runConnectRest } from './suites/connect-rest.ts';
 import { runConnectS3 } from './suites/connect-s3.ts';
 import { runConverters } from './suites/converters.ts';
 import { runFaults } from './suites/faults.ts';
@@ -116,6 +117,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'sql-crashes': () => runSqlCrashes(),
   'beside-debezium': runBesideDebezium,
   connect: () => onNode(({ grpc }) => runConnect(grpc, process.env['OTTLA_E2E_CONNECT'] ?? ''), shortSessionFlags),
+  'connect-rest': () => onNode(runConnectRest),
   'kafka-streams': runKafkaStreams,
   'kafka-connect': runKafkaConnect,
   'connect-s3': () =>
@@ -159,6 +161,7 @@ const runByNameOnly: readonly string[] = [
   'kafka-streams',
   'kafka-connect',
   'flink',
+  'connect-rest',
   'tls-scan',
 ];
 

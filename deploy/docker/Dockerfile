@@ -4,6 +4,8 @@ ARG BASE_IMAGE=node:24-slim
 
 # Compiles the program, and installs the npm packages that it needs at run time.
 FROM ${BASE_IMAGE} AS build
+# `true` adds the drivers of Connect for MySQL, MongoDB and S3, in the versions of the lock file.
+ARG CONNECT_DRIVERS=false
 WORKDIR /src
 COPY . .
 RUN npm ci --ignore-scripts --no-audit --no-fund \
@@ -15,6 +17,8 @@ RUN npm ci --ignore-scripts --no-audit --no-fund \
  && cp -r packages/programs/cli/bin /ottla/packages/programs/cli/ \
  && cd /ottla \
  && npm ci --omit=dev --workspaces=false --ignore-scripts --no-audit --no-fund \
+ && if [ "$CONNECT_DRIVERS" = true ]; then node /src/scripts/require-drivers.mjs \
+      && npm install --omit=dev --ignore-scripts --no-audit --no-fund; fi \
  && rm -rf /src/node_modules /root/.npm
 
 FROM ${BASE_IMAGE}

@@ -63,6 +63,10 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/metadata-service': 'watchesMax watchHistoryRevisionsMax',
     'broker/broker': 'watchPartsMax',
   },
+  Connect: {
+    'connect/connect-worker':
+      'connectorNameCharsMax connectorConfigBytesMax connectorTasksMax sourceQueueBytesMax sinkPrefetchBytes deadLetterBytesMax taskStopMsMax sinkCallMsMax checkMsMax scrubbedCharsMin activeTopicsMax',
+  },
   'Cluster, quotas and metrics': {
     'metadata/raft-core': 'membersMax',
     'metadata/raft-node': 'initialVotersMax',

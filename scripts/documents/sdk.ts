@@ -42,6 +42,26 @@ const entries = [
       'TestDriver',
     ],
   ],
+  [
+    'ottla/connect',
+    'sdk/connect',
+    [
+      'PluginBase',
+      'Configurable',
+      'Setting',
+      'ConnectorBase',
+      'SourceConnector',
+      'SourceTask',
+      'SourceBatch',
+      'SourceContext',
+      'SinkConnector',
+      'SinkTask',
+      'SinkContext',
+      'PluginContext',
+      'ConnectRecord',
+      'Converter',
+    ],
+  ],
   ['ottla', 'programs/node', ['StartNodeOptions', 'Node', 'StartClusterOptions', 'Cluster']],
 ] as const;
 

@@ -13,7 +13,7 @@ export interface Place {
 
 export const pluginFile: string = join(root, 'test-e2e/connect/plugins.mjs');
 export const text: Readonly<Record<string, string>> = { 'key.converter': 'string', 'value.converter': 'string' };
-export const waitMs = Number(process.env['OTTLA_E2E_WAIT_MS'] ?? 90_000);
+export const waitMs = 90_000;
 
 /** The committed records of a topic that nobody writes to. */
 export async function readAll({ grpc }: Place, topic: string): Promise<ConsumerRecord<unknown, string | null>[]> {

@@ -1,6 +1,6 @@
 /** Workers in this process: failures and secrets, guards, logins, and back-pressure. */
 import { deepStrictEqual, doesNotMatch, match, ok, strictEqual } from 'node:assert';
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -10,7 +10,8 @@ import { createConnectLogger, runConnectors, sourceQueueBytesMax, startWorker } 
 import { Coordination, textOf } from '@ottla/coordination';
 import { startCluster } from '@ottla/node';
 import { callRest, type RestResponse } from '../lib/connect-worker.ts';
-import { sleep, waitUntil } from '../lib/processes.ts';
+import { program } from '../lib/node-process.ts';
+import { runToEnd, sleep, waitUntil } from '../lib/processes.ts';
 import { laneLengths, linesOf, type Place, pluginFile, readAll, text, waitMs } from './common.ts';
 
 const loadPlugins = async (): Promise<Plugin[]> => (await import(pathToFileURL(pluginFile).href)).plugins;
@@ -111,7 +112,29 @@ export async function logins(): Promise<void> {
   const cluster = await startCluster({ brokers: 1, security: true });
   const client = { bootstrapServers: cluster.grpcBootstrap, ...cluster.security!.clientOptions };
   const admin = new Admin(client);
-  const worker = await startWorker({ client, port: 0, plugins: await loadPlugins() });
+  const plugins = await loadPlugins();
+  // The worker has only the rights that the guide names.
+  await admin.users.create('worker', 'worker-password');
+  const resources = [
+    ['key', '/connect/connect/'],
+    ['topic', 'connect-'],
+    ['group', 'connect-'],
+    ['transactionalId', 'connect-'],
+    ['topic', 'guarded'],
+  ] as const;
+  await admin.acls.create(
+    resources.map(([resourceType, resourceName]) => ({
+      principal: 'worker',
+      operation: 'all',
+      pattern: 'prefixed',
+      resourceType,
+      resourceName,
+    })),
+  );
+  const own = { ...client, sasl: { username: 'worker', password: 'worker-password' } };
+  const worker = await startWorker({ client: own, port: 0, plugins });
+  const pem = readFileSync(join(cluster.security!.directory, 'node-1.pem'));
+  const encrypted = await startWorker({ client: own, port: 0, plugins, https: { cert: pem, key: pem } });
   try {
     for (const name of ['reader', 'stranger']) await admin.users.create(name, `${name}-password`);
     await admin.acls.create([
@@ -137,8 +160,24 @@ export async function logins(): Promise<void> {
     deepStrictEqual(await statuses('reader:reader-password'), [200, 403]);
     deepStrictEqual(await statuses(`admin:${client.sasl.password}`), [200, 201]);
     strictEqual((await fetch(`${worker.url}/health`)).status, 200);
+    const command = [
+      process.execPath,
+      program,
+      'connect',
+      'offsets',
+      'a',
+      '--url',
+      encrypted.url,
+      '--profile',
+      cluster.security!.directory,
+    ];
+    await waitUntil('the source has committed', waitMs, async () => {
+      const { code, stdout, stderr } = await runToEnd(command);
+      strictEqual(code, 0, stderr);
+      return stdout.includes('"next":1');
+    });
   } finally {
-    await Promise.all([worker.close(), admin.close()]);
+    await Promise.all([worker.close(), encrypted.close(), admin.close()]);
     await cluster.stop();
   }
 }

@@ -2,6 +2,7 @@
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { deployedWorkers } from '../connect/deployed.ts';
 import { badRecords, checkNamesProblems, finiteSource, replacedRunIsFenced } from '../connect/foreground.ts';
 import { backPressure, logins, outageAndSecrets } from '../connect/in-process.ts';
 import { workersTakeOver } from '../connect/takeover.ts';
@@ -15,6 +16,7 @@ const scenarios = {
   logins,
   backPressure,
   workersTakeOver,
+  deployedWorkers,
 };
 
 /** `only` names some scenarios, with commas. Returns the problems. */

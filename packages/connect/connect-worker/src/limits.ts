@@ -36,6 +36,8 @@ export const traceCharsMax = 4_000;
 export const scrubbedCharsMin = 4;
 /** Topics that are listed for one connector. Further ones are left out. */
 export const activeTopicsMax = 500;
+/** Connections to the REST API of a worker. Above: new ones are closed. */
+export const restConnectionsMax = 1_000;
 /** Logins whose connections a worker keeps. Above: the least recent idle one is closed. */
 export const restCallersMax = 32;
 /** Milliseconds for which a worker remembers whether the cluster needs logins, and keeps an idle caller's connection. */

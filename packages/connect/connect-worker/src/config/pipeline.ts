@@ -1,4 +1,5 @@
 /** Turns a connector's config into its parts: the connector, converters and transforms, each with its parsed settings. */
+import { messageOf } from '@ottla/base';
 import {
   type ConfigOf,
   type ConfigProblem,
@@ -60,7 +61,12 @@ export function planPipeline(
   for (const key of Object.keys(resolved))
     for (const secret of secretsIn(resolved, key, scope.plugins)) scrubber.add(secret, mask);
   const parser = new PipelineParser(resolved, scope);
-  const parts = parser.parse();
+  let parts: ReturnType<PipelineParser['parse']>;
+  try {
+    parts = parser.parse();
+  } catch (error) {
+    parser.problems.push({ setting: 'connector.class', message: `A plug-in refuses the config: ${messageOf(error)}` });
+  }
   const others = parser.problems.filter(({ setting }) => !unresolved.some((one) => one.setting === setting));
   const problems = [...unresolved, ...others.map((one) => ({ ...one, message: scrubber.text(one.message) }))];
   return { pipeline: parts === undefined || problems.length > 0 ? undefined : { ...parts, scrubber }, problems };

@@ -17,8 +17,9 @@ export function connectorRoutes(connectors: Connectors): Hono<RestEnv> {
 
 function addConfigRoutes(app: Hono<RestEnv>, connectors: Connectors): void {
   const infoOf = async (name: string): Promise<ConnectorInfo> => connectors.info(name, await connectors.get(name));
+  // No worker has started a task yet.
   const created = (c: Context, info: ConnectorInfo): Response =>
-    c.json(info, 201, { location: `/connectors/${encodeURIComponent(info.name)}` });
+    c.json({ ...info, tasks: [] }, 201, { location: `/connectors/${encodeURIComponent(info.name)}` });
   app.get('/', async (c) => {
     const expand = c.req.queries('expand') ?? [];
     const all = await connectors.store.list('configs');

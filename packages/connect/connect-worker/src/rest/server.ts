@@ -18,6 +18,7 @@ import {
 } from '@ottla/http';
 import { type Context, Hono } from 'hono';
 import type { Store } from '../cluster/store.ts';
+import { restConnectionsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
 import { codeOf } from '../tasks/task-run.ts';
 import { Access } from './access.ts';
@@ -55,7 +56,8 @@ interface RestServer {
 
 export async function startRestServer(parts: RestParts, options: RestOptions): Promise<RestServer> {
   const { host = '127.0.0.1', port = 8083, https } = options;
-  const server = https === undefined ? createServer() : createTlsServer(https);
+  const server = https === undefined ? createServer() : tlsServerOf(https);
+  server.maxConnections = restConnectionsMax;
   await new Promise<void>((resolve, reject) => {
     server.once('error', (cause) => {
       reject(
@@ -81,6 +83,15 @@ export async function startRestServer(parts: RestParts, options: RestOptions): P
     await Promise.all([closed, access.close()]);
   };
   return { url: `${https === undefined ? 'http' : 'https'}://${worker}`, worker, close };
+}
+
+function tlsServerOf(pem: NonNullable<RestOptions['https']>): ReturnType<typeof createTlsServer> {
+  try {
+    return createTlsServer(pem);
+  } catch (cause) {
+    const message = `The REST API needs a certificate and its key in PEM, without a password (${messageOf(cause)}).`;
+    throw new ConnectConfigError(message, { cause });
+  }
 }
 
 type Guard = (c: Context<RestEnv>, next: () => Promise<void>) => Promise<void>;

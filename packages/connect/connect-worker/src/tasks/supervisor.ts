@@ -1,5 +1,5 @@
 /** Keeps one task running: after a failure it shows the cause, waits, and starts the task again. */
-import { createPluginContext, type RawConfig } from '@ottla/connect';
+import { createPluginContext, isRetriable, type RawConfig } from '@ottla/connect';
 import { type Pipeline, pipelineOf } from '../config/pipeline.ts';
 import { healthyAfterMs } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
@@ -68,7 +68,8 @@ export class Supervisor {
         const trace = traceOf(error, pipeline);
         if (this.#options.isFatal?.(error) === true) return trace;
         if (context.clock.monotonicMs() - startMs > healthyAfterMs) failures = 0;
-        const restartMs = backoffMs(failures + 1, pipeline?.common['errors.retry.delay.max.ms'] ?? 30_000);
+        const pauseMs = backoffMs(failures + 1, pipeline?.common['errors.retry.delay.max.ms'] ?? 30_000);
+        const restartMs = Math.max(pauseMs, (isRetriable(error) ? error.retryAfterMs : undefined) ?? 0);
         this.#runtime.logger.warn('connect.task.failed', {
           connector,
           task,

@@ -79,6 +79,10 @@ export async function connectOptionsOf(flags: ConnectFlags, files?: readonly str
     if (key === undefined || value === undefined) throw new UsageError('--default must be key=value');
     return [key.trim(), value];
   });
+  // On a terminal, a line of the log replaces the line of progress.
+  const destination = process.stderr.isTTY
+    ? { write: (line: string) => void process.stderr.write(`\r\x1b[K${line}`) }
+    : 'stderr';
   return {
     client: clientOptionsOf(flags),
     group: flags.group,
@@ -88,7 +92,7 @@ export async function connectOptionsOf(flags: ConnectFlags, files?: readonly str
     variables: Object.fromEntries(Object.entries(process.env).filter(([name]) => isAllowed(name))),
     defaults: Object.fromEntries(defaults),
     registryUrl: flags.registryUrl ?? registryBeside(flags.bootstrapServer),
-    logger: createConnectLogger({ level: flags.logLevel, pretty: flags.json !== true, destination: 'stderr' }),
+    logger: createConnectLogger({ level: flags.logLevel, pretty: flags.json !== true, destination }),
   };
 }
 
