@@ -1,5 +1,5 @@
 /**
- * The intended differences from docs/reference/kafka-compatibility.md: a table with the columns API, versions, case, difference and reason.
+ * The intended differences from docs/reference/kafka-compatibility.md: a table with APIs and their versions, a case, differences and a reason.
  * `cases.ts` has the cases. A difference is a path and the values of Kafka and Ottla, each a value, `*` for any, or
  * `missing`: `` `results.configs[flush.ms].value: "1" → "2"` ``. Brackets may have several elements, each of which must
  * occur, or `*`. The path `*` is the whole response.
@@ -8,7 +8,7 @@ import { cases, withAcls } from './cases.ts';
 import type { Difference } from './differences.ts';
 import type { Finding, HistoryResult } from './history.ts';
 
-/** One row. */
+/** One difference of one API. */
 export interface Allowed {
   readonly api: string;
   readonly minVersion: number;
@@ -24,13 +24,13 @@ export interface Allowed {
   matches: number;
 }
 
-const header = /^\| API \| versions \| case \| difference \| reason \|$/;
+const header = /^\| API and versions \| case \| differences \| reason \|$/;
 
 /** Reads the table. Throws for a row with a wrong format. */
 export function readAllowed(document: string, hasAcls: boolean): Allowed[] {
   const lines = document.split('\n');
   const start = lines.findIndex((line) => header.test(line));
-  if (start < 0) throw new Error('there is no table with the columns API, versions, case, difference, reason');
+  if (start < 0) throw new Error('there is no table with the columns API and versions, case, differences, reason');
   const rows = lines.slice(start + 2);
   const end = rows.findIndex((line) => !line.startsWith('|'));
   return rows
@@ -40,24 +40,34 @@ export function readAllowed(document: string, hasAcls: boolean): Allowed[] {
 }
 
 function readRow(line: string): Allowed[] {
-  const found = /^\| (\w+) \| (\d+)(?:-(\d+))? \| ([^|`]+) \| `([^`]+): ([^`]+) → ([^`]+)` \| ([^|]*\S) \|$/.exec(line);
-  if (found === null)
-    throw new Error(`this row of docs/reference/kafka-compatibility.md breaks the form of its table: ${line}`);
-  const [, api = '', min = '', max = min, kind = '', path = '', kafka = '', ottla = ''] = found;
-  const isCase = cases.get(kind);
-  if (isCase === undefined)
-    throw new Error(`docs/reference/kafka-compatibility.md names a case that does not exist: ${kind}`);
-  return expanded(path).map((one) => ({
-    api,
-    minVersion: Number(min),
-    maxVersion: Number(max),
-    isCase,
-    path: patternOf(one),
-    kafka,
-    ottla,
-    line: `${api}, ${kind}, ${one}: ${kafka} → ${ottla}`,
-    matches: 0,
-  }));
+  const [, apis = '', kind = '', differences = ''] =
+    /^\| ([^|`]+) \| ([^|`]+) \| `([^|]+)` \| [^|]*\S \|$/.exec(line) ?? [];
+  const partsOf = (pattern: RegExp, text: string): string[] => {
+    const found = pattern.exec(text);
+    if (found === null)
+      throw new Error(`this row of docs/reference/kafka-compatibility.md breaks the form of its table: ${line}`);
+    return found.slice(1);
+  };
+  return apis.split(', ').flatMap((versions) => {
+    const [api = '', min = '', max = min] = partsOf(/^(\w+) (\d+)(?:-(\d+))?$/, versions);
+    const isCase = cases.get(kind);
+    if (isCase === undefined)
+      throw new Error(`docs/reference/kafka-compatibility.md names a case that does not exist: ${kind}`);
+    return differences.split('`, `').flatMap((difference) => {
+      const [path = '', kafka = '', ottla = ''] = partsOf(/^([^`]+): ([^`]+) → ([^`]+)$/, difference);
+      return expanded(path).map((one) => ({
+        api,
+        minVersion: Number(min),
+        maxVersion: Number(max),
+        isCase,
+        path: patternOf(one),
+        kafka,
+        ottla,
+        line: `${api}, ${kind}, ${one}: ${kafka} → ${ottla}`,
+        matches: 0,
+      }));
+    });
+  });
 }
 
 /** One path for each name in the first brackets that have several. */
