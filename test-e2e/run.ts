@@ -153,7 +153,6 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
 
 /** Run only by name: `clients` includes the first one, and the others take long or need an idle machine. */
 const runByNameOnly: readonly string[] = [
-  'mongodb',
   'node-clients',
   'stalls',
   'stops',

@@ -62,17 +62,14 @@ const formats = [
 
 /** With the schemas, and without. */
 const onRows: readonly (readonly [string, Config, 'typed'?])[] = [
-  ...types.flatMap(
-    (type) =>
-      [
-        [
-          'Cast$Value',
-          { spec: ['id', 'ratio', 'flag', 'digits'].map((name) => `${name}:${type}`).join() },
-          ...(type.startsWith('float') ? ['typed'] : []),
-        ],
-        ['Cast$Value', { spec: ['small', 'price', 'day', 'time'].map((name) => `${name}:${type}`).join() }, 'typed'],
-      ] as [string, Config, 'typed'?][],
-  ),
+  ...types.flatMap((type): [string, Config, 'typed'?][] => {
+    const specOf = (...names: string[]): Config => ({ spec: names.map((name) => `${name}:${type}`).join() });
+    const spec = specOf('id', 'ratio', 'flag', 'digits');
+    return [
+      type.startsWith('float') ? ['Cast$Value', spec, 'typed'] : ['Cast$Value', spec],
+      ['Cast$Value', specOf('small', 'price', 'day', 'time'), 'typed'],
+    ];
+  }),
   ['Cast$Value', { spec: 'big:int32,at:string,raw:string,note:string' }],
   ['Cast$Value', { spec: 'text:int32' }],
   ['Cast$Key', { spec: 'id:string' }],

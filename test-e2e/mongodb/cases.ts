@@ -153,12 +153,10 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
       for (const harness of stopped) await harness.stop();
       const passed = (await client.db('from').command({ hello: 1 }))['operationTime'] as Timestamp;
       // A token begins with its time.
-      const tokenTime = (): bigint =>
-        BigInt(
-          `0x0${String(copy.source.positions[0]?.offset?.['resume_token'] as string | null)
-            .replace('null', '')
-            .slice(2, 18)}`,
-        );
+      const tokenTime = (): bigint => {
+        const token = copy.source.positions[0]?.offset?.['resume_token'];
+        return typeof token === 'string' ? BigInt(`0x${token.slice(2, 18)}`) : 0n;
+      };
       await waitUntil('the oplog has lost the first position', 120_000, async () => {
         const { operationTime } = await client
           .db('from')
@@ -187,7 +185,7 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
   'only bad records are rejected (C8), keys are no queries, and rows get the types of BSON': [
     {},
     async (copy) => {
-      await copy.to.createIndex({ mail: 1 }, { unique: true, sparse: true });
+      await copy.to.createIndex({ mail: 1 }, { unique: true, sparse: true }, undefined);
       const record = (key: unknown, value: unknown): ConnectRecord => ({ topic: 't', key, value });
       const fields = [
         { name: 'price', schema: decimalSchema(2) },
@@ -255,8 +253,9 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
 export function mongodbCases(server: Mongodb): ContractCase[] {
   const ofSource = sourceContract(source, () => {
     const { sourceConfig: config, from } = new Copy(server);
-    const write = async (ids: readonly number[]): Promise<void> =>
-      void (await from.insertMany(ids.map((_id) => ({ _id }))));
+    const write = async (ids: readonly number[]): Promise<void> => {
+      await from.insertMany(ids.map((_id) => ({ _id })));
+    };
     return { config, write, idOf: ({ key }) => Number((key as { id: string }).id) };
   });
   const ofSink = sinkContract(sink, () => {

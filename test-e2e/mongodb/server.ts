@@ -34,7 +34,9 @@ export class Mongodb {
     this.#program = program;
     this.#port = port;
     this.uri = `mongodb://127.0.0.1:${port}/?replicaSet=rs0`;
-    this.client = new MongoClient(`mongodb://127.0.0.1:${port}/?directConnection=true`, { w: 'majority' });
+    this.client = new MongoClient(`mongodb://127.0.0.1:${port}/?directConnection=true`, {
+      writeConcern: { w: 'majority' },
+    });
   }
 
   /** The oplog has 1 MB at first, and each second a checkpoint lets it shrink, so that a test can fill it. */

@@ -40,8 +40,9 @@ export function bsonOfData(driver: Driver, schema: Schema | undefined, value: un
 }
 
 function nameOf(key: unknown): string {
-  if (typeof key === 'object') throw new DataError('a map has a key that cannot be the name of a field');
-  return String(key as string | number);
+  if (typeof key === 'string' || typeof key === 'number' || typeof key === 'bigint' || typeof key === 'boolean')
+    return String(key);
+  throw new DataError('a map has a key that cannot be the name of a field');
 }
 
 function integerOf(driver: Driver, value: bigint, isLong: boolean): unknown {
@@ -68,7 +69,8 @@ export function bsonOfText(driver: Driver, text: string): unknown {
   const list = (closing: string, read: (token: string) => void): void => {
     let token = next();
     if (token === closing) return;
-    for (read(token); (token = next()) === ','; ) read(next());
+    read(token);
+    while ((token = next()) === ',') read(next());
     if (token !== closing) fail();
   };
   const value = (token: string, depth: number): unknown => {

@@ -83,6 +83,8 @@ function mapWriterOf({ keys, values }: MapSchema, options: JsonOptions): Write {
   };
 }
 
+const noValue: unknown = Symbol('no value');
+
 /** Many fields of a change event repeat, so each keeps the text of its last value, unless that is an object. */
 function structWriterOf(fields: readonly Field[], options: JsonOptions): Write {
   const members = fields.map(({ name, schema }, index) => ({
@@ -90,7 +92,7 @@ function structWriterOf(fields: readonly Field[], options: JsonOptions): Write {
     label: `${index === 0 ? '{' : ','}${quoted(name)}:`,
     write: writerOf(schema, options),
     isInherited: name in Object.prototype,
-    last: {} as unknown,
+    last: noValue,
     lastText: '',
   }));
   return (value) => {

@@ -63,8 +63,6 @@ function settingsOf(config: ConfigOf<typeof shared>): RegistrySettings {
   };
 }
 
-const load = (): Promise<typeof import('./converter.ts')> => import('./converter.ts');
-
 export const registryConverters: readonly ConverterPlugin[] = [
   defineConverter({
     ...common,
@@ -73,7 +71,8 @@ export const registryConverters: readonly ConverterPlugin[] = [
     classNames: ['io.confluent.connect.avro.AvroConverter'],
     settings: shared,
     validate,
-    create: async (config, context) => (await load()).registryConverter({ type: 'AVRO' }, settingsOf(config), context),
+    create: async (config, context) =>
+      (await import('./converter.ts')).registryConverter({ type: 'AVRO' }, settingsOf(config), context),
   }),
   defineConverter({
     ...common,
@@ -83,7 +82,7 @@ export const registryConverters: readonly ConverterPlugin[] = [
     settings: shared,
     validate,
     create: async (config, context) =>
-      (await load()).registryConverter({ type: 'PROTOBUF' }, settingsOf(config), context),
+      (await import('./converter.ts')).registryConverter({ type: 'PROTOBUF' }, settingsOf(config), context),
   }),
   defineConverter({
     ...common,
@@ -111,7 +110,11 @@ export const registryConverters: readonly ConverterPlugin[] = [
         isNumeric: config['decimal.format'] === 'numeric',
         isOpen: config['object.additional.properties'],
       };
-      return (await load()).registryConverter({ type: 'JSON', ...options }, settingsOf(config), context);
+      return (await import('./converter.ts')).registryConverter(
+        { type: 'JSON', ...options },
+        settingsOf(config),
+        context,
+      );
     },
   }),
 ];
