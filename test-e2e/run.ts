@@ -156,7 +156,6 @@ const runByNameOnly: readonly string[] = [
   'node-clients',
   'stalls',
   'stops',
-  'stream-crashes',
   'kafka-streams',
   'kafka-connect',
   'flink',

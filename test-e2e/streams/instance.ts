@@ -1,4 +1,5 @@
 /** One instance of the suite `stream-crashes`. Arguments: servers, round, and a state directory or nothing. */
+import { setTimeout } from 'node:timers/promises';
 import { Streams, Topology } from '@ottla/streams';
 
 const [bootstrapServers = '', round = '', stateDirectory = ''] = process.argv.slice(2);
@@ -35,14 +36,12 @@ const streams = new Streams(topology, {
   ...(stateDirectory === '' ? {} : { stateDirectory }),
 });
 process.once('SIGTERM', () => void streams.close());
-// The suite asks whether all input is processed.
-process.on(
-  'message',
-  () =>
-    void streams
-      .start()
-      .then(() => streams.waitFor())
-      .then(() => process.send?.('done')),
-);
+process.on('message', (state) => void reach(state).then(() => process.send?.('done')));
 await streams.run();
 process.disconnect();
+
+async function reach(state: unknown): Promise<void> {
+  await streams.start();
+  if (state === 'drained') await streams.waitFor();
+  else while (streams.metrics().commits === 0) await setTimeout(50);
+}

@@ -26,16 +26,21 @@ interface Event {
 const hangMsMax = 180_000;
 /** Longer than the session and the transactions of an instance. */
 const frozenMs = 6_000;
+/** A new coordinator does not know the session timeout of an instance that has died meanwhile, and waits for this one. */
+const nodeSettings = {
+  OTTLA_GROUP_CONSUMER_SESSION_TIMEOUT_MS: '5000',
+  OTTLA_GROUP_CONSUMER_HEARTBEAT_INTERVAL_MS: '1000',
+};
 const words = Array.from({ length: 40 }, (_, index) => `w${index}`);
 
 /** The problems that were found. */
 export async function runStreamCrashes(rounds: number): Promise<string[]> {
   const program = compiled(new URL('../streams/instance.ts', import.meta.url));
-  const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true });
+  const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true, envOf: () => nodeSettings });
   const admin = new Admin({ bootstrapServers: cluster.bootstrap() });
   try {
     const problems: string[] = [];
-    for (let round = 0; round < rounds && problems.length === 0; round += 1) {
+    for (let round = 0; round < rounds; round += 1) {
       const instances = new Instances(cluster, program, round);
       try {
         problems.push(...(await runRound(cluster, admin, instances, round)));
@@ -44,6 +49,10 @@ export async function runStreamCrashes(rounds: number): Promise<string[]> {
       }
       if (problems.length > 0) console.error(instances.output());
       await instances.killAll();
+      if (round === rounds - 1 || problems.length > 0) break;
+      // Otherwise, each round would have more replicas to recover.
+      const topics = (await admin.listTopics()).map(({ name }) => name);
+      await admin.deleteTopics(topics.filter((name) => !name.startsWith('__')));
     }
     return problems;
   } finally {
@@ -53,7 +62,7 @@ export async function runStreamCrashes(rounds: number): Promise<string[]> {
 }
 
 async function runRound(cluster: RealCluster, admin: Admin, instances: Instances, round: number): Promise<string[]> {
-  const bootstrapServers = cluster.bootstrap();
+  const [bootstrapServers, startMs] = [cluster.bootstrap(), Date.now()];
   const names = ['events', 'names', 'counts', 'seconds', 'holders', 'named'].map((name) => `${name}${round}`);
   await admin.createTopics(names.map((name) => ({ name, partitions: 3, replicationFactor: 3 })));
   await using producer = new Producer({ bootstrapServers });
@@ -76,13 +85,12 @@ async function runRound(cluster: RealCluster, admin: Admin, instances: Instances
   })();
   writing.catch(() => undefined);
   try {
-    await causeFaults(cluster, instances, round);
+    await causeFaults(cluster, instances, round, () => sleep(below(1_000)));
   } finally {
     state.isWriting = false;
   }
   await writing;
-  console.log(`  round ${round}: the faults are over`);
-  await instances.drained();
+  await instances.reached('drained');
   const problems = await instances.stopAll();
   for (const [name, expected] of Object.entries(batchResults(events))) {
     const found = await readResults(admin, bootstrapServers, `${name}${round}`);
@@ -95,22 +103,29 @@ async function runRound(cluster: RealCluster, admin: Admin, instances: Instances
       problems.push(`round ${round}, ${name} of ${key}: expected ${String(wanted)}, found ${values.slice(-20).join()}`);
     }
   }
-  console.log(`  round ${round}: ${events.length} records, ${problems.length} problems`);
+  const seconds = Math.round((Date.now() - startMs) / 1_000);
+  console.log(`  round ${round}: ${events.length} records, ${problems.length} problems, ${seconds} s`);
   return problems.slice(0, 10);
 }
 
 /** Instances 0 and 1 have their state on disk. */
-async function causeFaults(cluster: RealCluster, instances: Instances, round: number): Promise<void> {
+async function causeFaults(
+  cluster: RealCluster,
+  instances: Instances,
+  round: number,
+  pause: () => Promise<void>,
+): Promise<void> {
   const [first, second] = [round % 2, (round + 1) % 2];
   const member = cluster.members[round % 3]!;
   for (const index of [0, 1, 2]) instances.start(index);
-  await instances.drained();
-  console.log(`  round ${round}: the instances run`);
+  await instances.reached('committing');
+  await pause();
   await instances.kill(first);
   instances.start(first);
   instances.signal(2, 'SIGSTOP');
   await sleep(frozenMs);
   instances.signal(2, 'SIGCONT');
+  await pause();
   await instances.kill(second);
   instances.wipe(second);
   instances.start(second);
@@ -202,12 +217,12 @@ class Instances {
     rmSync(this.#directoryOf(index), { recursive: true, force: true });
   }
 
-  /** Resolves when each instance runs, and has seen that all earlier records are processed. */
-  async drained(): Promise<void> {
+  /** Resolves when each instance has made a commit, or has seen that all earlier records are processed. */
+  async reached(state: 'committing' | 'drained'): Promise<void> {
     const waiting = new Set(this.#children.values());
-    for (const child of waiting) child.once('message', () => waiting.delete(child)).send('wait', () => undefined);
-    await waitUntil('the instances have processed all records', hangMsMax, () => {
-      if ([...this.#children.values()].some(({ exitCode }) => exitCode !== null))
+    for (const child of waiting) child.once('message', () => waiting.delete(child)).send(state, () => undefined);
+    await waitUntil(`the instances are ${state}`, hangMsMax, () => {
+      if ([...this.#children.values()].some((child) => (child.exitCode ?? child.signalCode) !== null))
         throw new Error('an instance has ended');
       return waiting.size === 0;
     });

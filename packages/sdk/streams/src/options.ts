@@ -37,7 +37,10 @@ export interface StreamsOptions extends ClientOptions {
   readonly retired?: readonly string[];
   /** Makes the instance a static member, which keeps its tasks over a restart within the session timeout. Default: none. */
   readonly groupInstanceId?: string;
-  /** The tasks of a silent instance move after this time. Default: 10 000. */
+  /**
+   * The tasks of a silent instance move after this time. If the coordinator of the group fails too, they move after
+   * `group.consumer.session.timeout.ms` of the nodes. Default: 10 000.
+   */
   readonly sessionTimeoutMs?: number;
   /** The open transaction of a killed instance blocks readers for this time. Default: 10 000. */
   readonly transactionTimeoutMs?: number;

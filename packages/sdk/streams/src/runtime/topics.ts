@@ -48,13 +48,14 @@ export async function prepareTopics(
   const wanted = internalTopics(plan, taskCounts, settings);
   // Another instance may have created topics and stored its manifest since the first list.
   topics = await listTopics(admin);
-  for (const topic of wanted.filter(({ name }) => !topics.has(name))) {
-    if (topic.name in stored || !isFirst)
-      throw incompatible(`the internal topic ${topic.name} was deleted; run "ottla streams reset ${applicationId}"`);
-    await admin.createTopics([topic]).catch((error: unknown) => {
-      if (!(error instanceof OttlaClientError) || error.kafkaError !== 'TOPIC_ALREADY_EXISTS') throw error;
-    });
-  }
+  const missing = wanted.filter(({ name }) => !topics.has(name));
+  const deleted = missing.find(({ name }) => name in stored || !isFirst);
+  if (deleted !== undefined)
+    throw incompatible(`the internal topic ${deleted.name} was deleted; run "ottla streams reset ${applicationId}"`);
+  const unlessExisting = (error: unknown): void => {
+    if (!(error instanceof OttlaClientError) || error.kafkaError !== 'TOPIC_ALREADY_EXISTS') throw error;
+  };
+  await Promise.all(missing.map((topic) => admin.createTopics([topic]).catch(unlessExisting)));
   topics = await listTopics(admin);
   if (wanted.some(({ name }) => !topics.has(name)))
     throw new RequestFailedError('a node does not know the internal topics yet', { retriable: true });
