@@ -132,7 +132,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
     ),
   'connect-files': () => onNode(runConnectFiles, shortSessionFlags),
   flink: runFlink,
-  'stream-operators': () => runStreamOperators(Number(process.env['OTTLA_E2E_STREAM_INPUTS'] ?? 200)),
+  'stream-operators': () => runStreamOperators(Number(process.env['OTTLA_E2E_STREAM_INPUTS'] ?? 1_000)),
   'stream-crashes': () => runStreamCrashes(Number(process.env['OTTLA_E2E_STREAM_ROUNDS'] ?? 2)),
   runbook: () => runRunbook(process.env['OTTLA_E2E_PROCEDURE'] ?? ''),
   roles: runRoles,

@@ -47,12 +47,9 @@ export async function runStreamOperators(inputs: number): Promise<string[]> {
   const problems = new Map<string, string>();
   let results = 0;
   for (const { name, records } of runs) {
-    const theirs = comparable(
-      name,
-      records,
-      lines.splice(0, records.length).map((line) => (line === '' ? [] : line.split(';'))),
-    );
-    const ours = comparable(name, records, runOurs(name, records));
+    const printed = lines.splice(0, records.length).map((line) => (line === '' ? [] : line.split(';')));
+    const theirs = comparable(name, records, printed, true);
+    const ours = comparable(name, records, runOurs(name, records), false);
     results += theirs.flat().length;
     const at = ours.findIndex((own, index) => own.join() !== theirs[index]?.join());
     if (theirs.flat().length === 0) problems.set(name, `${name} has no result to compare`);
@@ -80,23 +77,17 @@ function generate(name: string, seed: number): Input[] {
   const unitMs = /stream|session/.test(name) ? 2 : 1;
   // Kafka moves sliding windows that would begin before 1970.
   let nowMs = name.includes('sliding') ? 100 : 0;
-  const records = Array.from({ length: inputsPerRun }, () => {
+  const records = Array.from({ length: inputsPerRun }, (_, index) => {
     nowMs += below(12) === 0 ? below(30) : below(4);
     const delayMs = [below(8), below(8), below(35)][below(7)] ?? 0;
     return {
       topic: /join|merge/i.test(name) && below(2) === 0 ? 'b' : 'a',
       key: below(12) === 0 ? null : `k${below(3)}`,
-      value: below(8) === 0 ? null : String(below(100)),
+      value: below(8) === 0 ? null : String(hasMisses(name) ? index : below(100)),
       timestamp: Math.max(0, nowMs - delayMs) * unitMs,
-      isBeyondGrace: delayMs > 3,
     };
   });
-  if (!hasMisses(name)) return records;
-  // Kafka reports a miss at once if the window has ended, also within the grace. So such records get keys without partners.
-  return [
-    ...records.map((one) => (one.isBeyondGrace && one.key !== null ? { ...one, key: `only-${one.topic}` } : one)),
-    { topic: 'a', key: 'end', value: '1', timestamp: 1_000_000 },
-  ];
+  return hasMisses(name) ? [...records, { topic: 'a', key: 'end', value: '-1', timestamp: 1_000_000 }] : records;
 }
 
 function hasMisses(name: string): boolean {
@@ -132,25 +123,10 @@ function runOurs(name: string, records: readonly Input[]): string[][] {
   });
 }
 
-function comparable(name: string, records: readonly Input[], results: readonly string[][]): string[][] {
+function comparable(name: string, records: readonly Input[], results: string[][], isKafka: boolean): string[][] {
   // Windows that close at the same record come in another order.
   if (name.endsWith('final')) return results.map((own) => own.toSorted());
-  // Kafka emits the first result of some sliding windows twice.
-  if (name.includes('sliding')) return results.map((own) => [...new Set(own)]);
-  if (hasMisses(name)) {
-    // Kafka delays some misses, so they are compared at the end of the run.
-    const isMiss = (result: string): boolean => /null\+|\+null/.test(result);
-    return [...results.map((own) => own.filter((result) => !isMiss(result))), results.flat().filter(isMiss).sort()];
-  }
-  if (name.startsWith('join-stream')) {
-    // A late record meets the partners that have not expired. Kafka expires each side by its own time.
-    let timeMs = 0;
-    return records.map(({ timestamp, topic }, index) => {
-      timeMs = Math.max(timeMs, timestamp);
-      const aheadMs = name.endsWith('after') && topic === 'b' ? 2 : 10;
-      return timestamp + aheadMs + 7 < timeMs ? [] : (results[index] ?? []);
-    });
-  }
+  if (hasMisses(name)) return withTimelyMisses(records, results, isKafka);
   if (!name.endsWith('foreign')) return [...results];
   // Kafka also emits updates that change nothing, and deletes a row before it moves. The tables are compared after each record.
   const rows = new Map<string, string>();
@@ -161,4 +137,28 @@ function comparable(name: string, records: readonly Input[], results: readonly s
       .map(String)
       .sort();
   });
+}
+
+/**
+ * Kafka reports some misses within the grace, before their partners come, and others long after it. So its misses are moved to the record
+ * that ends their grace, where ours must be, and its false ones are removed. A miss whose first partner is late is not compared.
+ */
+function withTimelyMisses(records: readonly Input[], results: readonly string[][], isKafka: boolean): string[][] {
+  const windowAndGraceMs = 17;
+  const valuesOf = (result: string): string[] => result.split(' ')[1]!.split('+');
+  const isMiss = (result: string): boolean => !result.startsWith('null') && valuesOf(result).includes('null');
+  const pairs = results.map((own) => own.filter((result) => !isMiss(result)));
+  const misses = results.map((): string[] => []);
+  for (const [at, own] of results.entries())
+    for (const miss of own.filter(isMiss)) {
+      const value = valuesOf(miss).find((one) => one !== 'null')!;
+      const endMs = records[Number(value)]!.timestamp + windowAndGraceMs;
+      const closedAt = Math.max(
+        Number(value),
+        records.findIndex(({ timestamp }) => timestamp > endMs),
+      );
+      const pairedAt = pairs.findIndex((some) => some.some((pair) => valuesOf(pair).includes(value)));
+      if (pairedAt < 0 || (!isKafka && pairedAt < closedAt)) misses[isKafka ? closedAt : at]!.push(miss);
+    }
+  return pairs.map((own, at) => [...own, ...misses[at]!.sort()]);
 }

@@ -42,9 +42,9 @@ export const slidingWindows: WindowKind = {
           storeResult(store, id, result, { value, time });
           if (!isFinal) forward({ key, start, end: start + sizeMs }, result, time, old);
         };
-        const update = (start: number, current: unknown, time: number, isNew: boolean): void => {
+        const update = (start: number, current: unknown, time: number, stored: unknown): void => {
           if (start < openFrom) return;
-          const old = sendsOld && !isNew ? store.copy(current) : null;
+          const old = sendsOld ? store.copy(stored ?? null) : null;
           write(start, resultOf(aggregation.add(key, value, current)), Math.max(time, timestamp), old);
         };
         const near = timeline
@@ -57,14 +57,15 @@ export const slidingWindows: WindowKind = {
         const [last] = containing;
         const needsNext = last !== undefined && last.time > timestamp && !has(timestamp + 1);
         const next = needsNext ? store.copy(last.entry.value) : undefined;
-        for (const { entry, start, time } of containing) update(start, entry.value, time, false);
+        for (const { entry, start, time } of containing) update(start, entry.value, time, entry.value);
         const previous = near.findLast(({ start }) => start <= ownStart);
         if (previous?.time === timestamp) return true;
         if (previous !== undefined && previous.time + 1 >= ownStart && !has(previous.time + 1))
-          update(previous.time + 1, undefined, timestamp, true);
-        if (!has(ownStart) && previous?.time !== ownStart - 1) {
+          update(previous.time + 1, undefined, timestamp, null);
+        if (!has(ownStart)) {
           const earlier = previous !== undefined && previous.time >= ownStart ? previous.entry.value : undefined;
-          update(ownStart, store.copy(earlier), timestamp, true);
+          // It may be the window behind the previous record too. Like Kafka Streams, it is then computed and emitted again.
+          update(ownStart, store.copy(earlier), timestamp, store.get(timeline.idOf(packedKey, ownStart))?.value);
         }
         if (needsNext) write(timestamp + 1, next, last.time, null);
         return true;

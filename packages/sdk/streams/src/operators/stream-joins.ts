@@ -1,10 +1,10 @@
 /** Joins of a stream with another stream, with a table, and with a global table. */
 import { anyValue, type Codec, partitionsAlike } from '../encoding/codec.ts';
-import { entryId, sizedId, timeChars, timeId } from '../encoding/ids.ts';
+import { entryId, sizedId, sizedKeyAt, timeChars, timeId } from '../encoding/ids.ts';
 import { invalidTopology } from '../errors.ts';
 import type { Flow, Node, Receiver, StoreSpec, TaskContext } from '../graph/graph.ts';
 import { segmentMsMin } from '../limits.ts';
-import type { Store } from '../state/store.ts';
+import type { Entry, Store } from '../state/store.ts';
 import { Timeline } from '../state/timeline.ts';
 import { LateRecords, repartition, resultOf, through } from './flows.ts';
 import type { Changes } from './tables.ts';
@@ -28,8 +28,8 @@ export interface JoinWindow {
 }
 
 /**
- * One store has the records of both sides, with the side before the key. A record of an outer side without a partner is also in the queue
- * of the store, until a partner comes or its window closes.
+ * One store has the records of both sides, each in its own timeline. A side expires by its own time, so a side that lags still finds its
+ * partners. A record of an outer side without a partner is also in the queue of the store, until a partner comes or its window closes.
  */
 export function joinStreams(left: Flow, right: Flow, joining: Joining, window: JoinWindow): Flow {
   const { kind, name, join, graceMs, idleTimeoutMs } = joining;
@@ -49,34 +49,28 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
     const partnerIsOuter = sides[1 - index]?.isOuter === true;
     const { node } = through(input, `${name}: ${shape}`, (task, forward) => {
       const store = task.store(spec);
-      const timeline = new Timeline(store, Math.max(2 * spanMs, segmentMsMin));
+      const [own, others] = [new JoinSide(store, tag, spanMs, graceMs), new JoinSide(store, other, spanMs, graceMs)];
       const late = lateRecords.receiverIn(task);
-      const close = missCloser({ task, store, timeline, forward }, key, join, spanMs + graceMs);
+      const emitMiss = missEmitter({ task, store, forward }, key, join);
       if (idleTimeoutMs !== undefined && index === 0)
         task.onIdle(idleTimeoutMs, () => {
-          const previousMs = store.timeMs;
           store.advance(store.recordTimeMs + Math.max(backMs, aheadMs) + graceMs + 1);
-          close(previousMs);
+          store.takeDue(emitMiss);
         });
       return (recordKey, value, timestamp) => {
+        store.observe(timestamp);
+        store.takeDue(emitMiss);
+        if (recordKey !== null) own.observe(timestamp);
         if (recordKey === null || value === null) {
           if (isOuter && value !== null) forward(null, resultOf(pair(value, null, null)), timestamp);
           else task.counts.dropped += 1;
           return;
         }
-        const previousMs = store.timeMs;
-        store.observe(timestamp);
-        close(previousMs);
         if (timestamp + aheadMs + graceMs < store.timeMs) late(recordKey, value, timestamp);
         const packedKey = key.pack(recordKey);
-        const oldestMs = store.timeMs - spanMs - graceMs;
-        const id = timeline.idOf(tag + packedKey, timestamp) + store.nextSuffix();
-        if (timestamp >= oldestMs) store.put(id, value, timestamp);
-        const partners = timeline.between(
-          other + packedKey,
-          Math.max(timestamp - backMs, oldestMs),
-          timestamp + aheadMs,
-        );
+        const id = own.timeline.idOf(packedKey, timestamp) + store.nextSuffix();
+        if (timestamp >= own.oldestMs) store.put(id, value, timestamp);
+        const partners = others.between(packedKey, timestamp - backMs, timestamp + aheadMs);
         for (const partner of partners) {
           if (partnerIsOuter) store.cancel(partner.timestamp + backMs + graceMs + 1, partner.id);
           forward(recordKey, resultOf(pair(value, partner.value, recordKey)), Math.max(timestamp, partner.timestamp));
@@ -103,29 +97,58 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
   return { graph, node: joined, key, value: undefined, isPartitioned: true };
 }
 
-interface JoinParts {
-  readonly task: TaskContext;
-  readonly store: Store;
+/** The records of one side of a join. The entry with the tag in upper case has the latest time of the side. */
+class JoinSide {
   readonly timeline: Timeline;
-  readonly forward: Receiver;
+  readonly #store: Store;
+  readonly #timeId: string;
+  readonly #keptMs: number;
+
+  constructor(store: Store, tag: string, spanMs: number, graceMs: number) {
+    this.timeline = new Timeline(store, Math.max(2 * spanMs, segmentMsMin), tag);
+    this.#store = store;
+    this.#timeId = tag.toUpperCase();
+    this.#keptMs = spanMs + graceMs;
+  }
+
+  get #timeMs(): number {
+    return this.#store.get(this.#timeId)?.timestamp ?? -1;
+  }
+
+  /** Earlier records have expired. */
+  get oldestMs(): number {
+    return this.#timeMs - this.#keptMs;
+  }
+
+  observe(timestamp: number): void {
+    const previousMs = this.#timeMs;
+    if (timestamp <= previousMs) return;
+    this.#store.keep(this.#timeId, 0, timestamp);
+    this.timeline.expire(previousMs - this.#keptMs, timestamp - this.#keptMs);
+  }
+
+  between(packedKey: string, fromMs: number, toMs: number): Entry[] {
+    const timeMs = this.#timeMs;
+    const [firstMs, lastMs] = [Math.max(fromMs, timeMs - this.#keptMs), Math.min(toMs, timeMs)];
+    return firstMs > lastMs ? [] : this.timeline.between(packedKey, firstMs, lastMs);
+  }
 }
 
-/** Emits the records whose windows have closed without a partner, and deletes those that no record can join any more. */
-function missCloser(parts: JoinParts, key: Codec, join: Joiner, keptMs: number): (previousMs: number) => void {
-  const { task, store, timeline, forward } = parts;
+/** Emits a record whose window has closed without a partner. */
+function missEmitter(
+  { task, store, forward }: { readonly task: TaskContext; readonly store: Store; readonly forward: Receiver },
+  key: Codec,
+  join: Joiner,
+): (id: string) => void {
   const receivers: Record<string, Receiver> = {
     l: (recordKey, value, timestamp) => forward(recordKey, resultOf(join(value, null, recordKey)), timestamp),
     r: (recordKey, value, timestamp) => forward(recordKey, resultOf(join(null, value, recordKey)), timestamp),
   };
-  const emit = (id: string): void => {
+  return (id) => {
     const entry = store.get(id);
-    const receiver = receivers[id.charAt(timeChars + 2)];
+    const receiver = receivers[id.charAt(0)];
     if (entry === undefined || receiver === undefined) return;
-    task.emitDue(receiver, key.unpack(id.slice(timeChars + 3, -2 * timeChars)), entry.value, entry.timestamp);
-  };
-  return (previousMs) => {
-    store.takeDue(emit);
-    timeline.expire(previousMs - keptMs, store.timeMs - keptMs);
+    task.emitDue(receiver, key.unpack(sizedKeyAt(id, 1 + timeChars)), entry.value, entry.timestamp);
   };
 }
 

@@ -8,14 +8,17 @@ import type { Entry, Store } from './store.ts';
 export class Timeline {
   readonly #store: Store;
   readonly #segmentMs: number;
+  readonly #prefix: string;
 
-  constructor(store: Store, segmentMs: number) {
+  /** Timelines with different prefixes of one length can share a store. */
+  constructor(store: Store, segmentMs: number, prefix = '') {
+    this.#prefix = prefix;
     this.#store = store;
     this.#segmentMs = segmentMs;
   }
 
   idOf(packedKey: string, timeMs: number): string {
-    return timelineId(this.#segmentMs, packedKey, timeMs);
+    return this.#prefix + timelineId(this.#segmentMs, packedKey, timeMs);
   }
 
   /** The entries of a key from one time to another, both included, in the order of time. */
@@ -23,7 +26,7 @@ export class Timeline {
     const key = sizedId(packedKey);
     let found: Entry[] = [];
     for (let segment = this.#segmentOf(fromMs); segment <= toMs; segment += this.#segmentMs) {
-      const prefix = timeId(segment) + key;
+      const prefix = this.#prefix + timeId(segment) + key;
       const entries = this.#store.list(prefix + timeId(fromMs), prefix + timeId(toMs + 1));
       found = found.length === 0 ? entries : found.concat(entries);
     }
@@ -35,7 +38,7 @@ export class Timeline {
     const segment = this.#segmentOf(oldestMs);
     if (segment <= this.#segmentOf(previousMs)) return;
 
-    for (const { id } of this.#store.scan('', timeId(segment))) this.#store.delete(id);
+    for (const { id } of this.#store.scan(this.#prefix, this.#prefix + timeId(segment))) this.#store.delete(id);
   }
 
   #segmentOf(timeMs: number): number {
