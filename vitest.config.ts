@@ -49,6 +49,7 @@ const searches = [
   'packages/programs/simulator/test/checkers/linearizability/property.test.ts',
   'packages/programs/node/test/cluster/replicated-histories.test.ts',
   'packages/programs/cli/test/{embedding,embedded-clusters}.test.ts',
+  'packages/sdk/streams/test/recovery.test.ts',
 ];
 
 const frozen = ['scripts/frozen-prototype.mjs', 'scripts/fixed-seeds.mjs'];

@@ -18,6 +18,8 @@ import type { Scenario } from './scenario.ts';
 
 const partitions = 4;
 const queryMsMax = 120_000;
+/** More than one commit has. */
+const tailRecordsMax = 110_000;
 const keysMsMax = 900_000;
 const inputsOf = {
   words: ['lines'],
@@ -31,6 +33,8 @@ const inputsOf = {
 interface Run {
   readonly eventsPerCpuSecond: number;
   readonly peakMiB: number;
+  /** The replayed records of changelogs. */
+  readonly restored: number;
 }
 
 export const streamsScenario: Scenario = {
@@ -48,16 +52,18 @@ export const streamsScenario: Scenario = {
       const sides = [];
       for (const [side, command] of Object.entries({ ottla: ourCommand(node), kafka: java }))
         sides.push(
-          await withEngine(command, async (engine) => {
-            const runs: Run[] = [];
-            // The first pass warms the process.
-            for (const pass of options.quick ? ['measured'] : ['warm', 'measured'])
-              for (const [index, [query, inputs]] of Object.entries(inputsOf).entries()) {
-                progress(`${side}, ${query}, ${pass}`);
-                runs[index] = await runQuery(node, engine, `${query} ${side}-${query}-${pass}`, inputs);
-              }
-            return runs;
-          }),
+          await withFolder((folder) =>
+            withEngine([...command, folder], async (engine) => {
+              const runs: Run[] = [];
+              // The first pass warms the process.
+              for (const pass of options.quick ? ['measured'] : ['warm', 'measured'])
+                for (const [index, [query, inputs]] of Object.entries(inputsOf).entries()) {
+                  progress(`${side}, ${query}, ${pass}`);
+                  runs[index] = await runQuery(node, engine, `${query} ${side}-${query}-${pass}`, inputs);
+                }
+              return runs;
+            }),
+          ),
         );
       for (const query of Object.keys(inputsOf)) {
         const [ours, theirs] = await Promise.all(
@@ -78,13 +84,18 @@ export const streamKeysScenario: Scenario = {
   run: ({ options }) =>
     withNode(async (node) => {
       const keys = options.quick ? 20_000 : Number(process.env['OTTLA_BENCH_STREAM_KEYS'] ?? 10_000_000);
-      await write(node, 'keys', keys, (index) => ({ key: `user-${String(index).padStart(9, '0')}`, value: 'x' }));
+      await write(node, 'keys', keys, (index) => ({ key: keyOf(index), value: 'x' }));
       const command = ourCommand(node, '--max-old-space-size=256');
-      const run = await withEngine(command, (engine) => runQuery(node, engine, 'keys keys', ['keys']));
+      const { run, restored } = await withFolder(async (folder) => {
+        const first = await withEngine([...command, folder], (engine) => runQuery(node, engine, 'keys keys', ['keys']));
+        return { run: first, restored: options.quick ? 0 : await restoredAfterKill(node, [...command, folder]) };
+      });
+      if (restored > tailRecordsMax) throw new Error(`a restart has replayed ${restored} records`);
       if ((await node.recordsIn('keys-counts-changelog', partitions)) < keys) throw new Error('counts are missing');
       const measures = [
         { name: `${keys} keys`, unit: 'events/CPU s', value: spreadOf([run.eventsPerCpuSecond]) },
         { name: 'peak memory, with mapped pages of the store', unit: 'MiB', value: spreadOf([run.peakMiB]) },
+        ...(options.quick ? [] : [{ name: 'replayed after a kill', unit: 'records', value: spreadOf([restored]) }]),
       ];
       return { measures, tables: [], figures: [], skipped: [] };
     }),
@@ -120,22 +131,46 @@ function ourCommand(node: BenchNode, ...flags: string[]): string[] {
   ];
 }
 
+/** Kills an instance while it counts further records, and starts another one with its directory (S2). */
+async function restoredAfterKill(node: BenchNode, command: readonly string[]): Promise<number> {
+  const changes = (): Promise<number> => node.recordsIn('keys-counts-changelog', partitions);
+  const before = await changes();
+  await write(node, 'keys', 200_000, (index) => ({ key: keyOf(index), value: 'x' }));
+  await withEngine(command, async (engine) => {
+    engine.stdin?.write('keys keys\n');
+    while (engine.exitCode === null && (await changes()) < before + 50_000) await sleep(20);
+    engine.kill('SIGKILL');
+  });
+  return (await withEngine(command, (engine) => runQuery(node, engine, 'keys keys', ['keys']))).restored;
+}
+
+function keyOf(index: number): string {
+  return `user-${String(index).padStart(9, '0')}`;
+}
+
+async function withFolder<Result>(use: (folder: string) => Promise<Result>): Promise<Result> {
+  const folder = makeFolder('streams');
+  try {
+    return await use(folder);
+  } finally {
+    removeFolder(folder);
+  }
+}
+
 async function withEngine<Result>(
   [program = '', ...parameters]: readonly string[],
   use: (engine: ChildProcess) => Promise<Result>,
 ): Promise<Result> {
-  const folder = makeFolder('streams');
-  const engine = spawn(program, [...parameters, folder], { stdio: ['pipe', 'ignore', 'inherit'] });
+  const engine = spawn(program, parameters, { stdio: ['pipe', 'pipe', 'inherit'] });
   endWithUs(engine);
   const closed = once(engine, 'close');
   try {
     const result = await use(engine);
-    engine.stdin.end('stop\n');
+    if (!engine.killed) engine.stdin.end();
     await closed;
     return result;
   } finally {
     engine.kill('SIGKILL');
-    removeFolder(folder);
   }
 }
 
@@ -143,7 +178,7 @@ async function withEngine<Result>(
 async function runQuery(node: BenchNode, engine: ChildProcess, line: string, inputs: readonly string[]): Promise<Run> {
   const application = line.split(' ')[1] ?? '';
   const pid = engine.pid ?? 0;
-  await node.admin.createTopics([{ name: `${application}-out`, partitions }]);
+  await ensureTopic(node, `${application}-out`);
   const runMsMax = inputs.includes('keys') ? keysMsMax : queryMsMax;
   forgetPeak(pid);
   const before = cpuSecondsOf(pid);
@@ -154,8 +189,14 @@ async function runQuery(node: BenchNode, engine: ChildProcess, line: string, inp
       throw new Error(`${line} did not finish`);
   }
   const [seconds, peakMiB] = [cpuSecondsOf(pid) - before, peakBytesOf(pid) / 2 ** 20];
+  engine.stdin?.write('close\n');
+  const [restored] = (await once(engine.stdout!, 'data', { signal: AbortSignal.timeout(queryMsMax) })) as [Buffer];
   const counts = await Promise.all(inputs.map((topic) => node.recordsIn(topic, partitions)));
-  return { eventsPerCpuSecond: counts.reduce((sum, count) => sum + count) / seconds, peakMiB };
+  return {
+    eventsPerCpuSecond: counts.reduce((sum, count) => sum + count) / seconds,
+    peakMiB,
+    restored: Number(String(restored)),
+  };
 }
 
 async function isDone({ admin }: BenchNode, application: string, inputs: readonly string[]): Promise<boolean> {
@@ -168,8 +209,8 @@ async function isDone({ admin }: BenchNode, application: string, inputs: readonl
   );
   return (await admin.listOffsets(places, 'latest')).every(({ topic, partition, offset }) => {
     const committed = group?.offsets.find((one) => one.topic === topic && one.partition === partition)?.offset ?? 0;
-    // The last offset of an internal topic is a marker.
-    return committed >= offset - (isInternal(topic) ? 1 : 0);
+    // Kafka Streams commits nothing for an empty partition. The last offset of an internal topic is a marker.
+    return Math.max(committed, 0) >= offset - (isInternal(topic) ? 1 : 0);
   });
 }
 
@@ -182,7 +223,8 @@ async function writeEvents(node: BenchNode, events: number): Promise<void> {
     ...{ key: String(key), timestamp: startMs + atMs },
     value: JSON.stringify({ ...fields, extra: 'x'.repeat(40) }),
   });
-  await write(node, 'lines', events / 4, () => ({
+  await write(node, 'lines', events / 4, (index) => ({
+    partition: index % partitions,
     value: Array.from({ length: 8 }, () => `word${below(1 + below(10_000))}`).join(' '),
   }));
   await write(node, 'persons', events / 4, (id) =>
@@ -201,13 +243,18 @@ async function writeEvents(node: BenchNode, events: number): Promise<void> {
   });
 }
 
+async function ensureTopic({ admin }: BenchNode, name: string): Promise<void> {
+  if (!(await admin.listTopics()).some((topic) => topic.name === name))
+    await admin.createTopics([{ name, partitions }]);
+}
+
 async function write(
   node: BenchNode,
   topic: string,
   count: number,
   recordOf: (index: number) => Omit<ProducerRecord<string, string>, 'topic'>,
 ): Promise<void> {
-  await node.admin.createTopics([{ name: topic, partitions }]);
+  await ensureTopic(node, topic);
   await using producer = new Producer({ bootstrapServers: serversOf(node) });
   for (let first = 0; first < count; first += 10_000)
     await producer.sendMany(

@@ -1,37 +1,86 @@
 import com.fasterxml.jackson.databind.*;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.*;
 import java.time.Duration;
 import java.util.*;
 import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.streams.*;
+import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.apache.kafka.streams.kstream.*;
 
-/** The queries of queries.ts in Kafka Streams, exactly once, with its default stores and cache. */
+/** The queries of queries.ts in Kafka Streams: exactly once, with RocksDB, its default cache, and classes that Jackson binds. */
 public class Queries {
+  public static class Bid {
+    public long id, auction, bidder, price;
+    public String extra;
+  }
+
+  public static class Auction {
+    public long id, seller, category;
+    public String extra;
+  }
+
+  public static class Person {
+    public long id;
+    public String name, state, extra;
+  }
+
+  /** The items with the highest score. */
+  public static class Best<Item> {
+    public long score = -1;
+    public List<Item> items = new ArrayList<>();
+
+    Best<Item> add(long itemScore, Item item, Comparator<Item> order) {
+      if (itemScore < score) return this;
+      if (itemScore > score) items.clear();
+      score = itemScore;
+      items.add(item);
+      items.sort(order);
+      return this;
+    }
+  }
+
+  public static class Count {
+    public long auction, bids;
+  }
+
+  public static class Hottest extends Best<Long> {}
+
+  public static class Highest extends Best<Bid> {}
+
   static final ObjectMapper mapper = new ObjectMapper();
   static final Serde<String> text = Serdes.String();
-  static final Serde<JsonNode> json = Serdes.serdeFrom((topic, value) -> {
-    try {
-      return value == null ? null : mapper.writeValueAsBytes(value);
-    } catch (IOException error) {
-      throw new UncheckedIOException(error);
-    }
-  }, (topic, bytes) -> {
-    try {
-      return bytes == null ? null : mapper.readTree(bytes);
-    } catch (IOException error) {
-      throw new UncheckedIOException(error);
-    }
-  });
+  static final Serde<Bid> bid = json(Bid.class);
+  static final Serde<Auction> auction = json(Auction.class);
+  static final Serde<Person> person = json(Person.class);
+
+  static <Value> Serde<Value> json(Class<Value> type) {
+    ObjectReader reader = mapper.readerFor(type);
+    ObjectWriter writer = mapper.writerFor(type);
+    return Serdes.serdeFrom((topic, value) -> {
+      try {
+        return value == null ? null : writer.writeValueAsBytes(value);
+      } catch (IOException error) {
+        throw new UncheckedIOException(error);
+      }
+    }, (topic, bytes) -> {
+      try {
+        return bytes == null ? null : reader.readValue(bytes);
+      } catch (IOException error) {
+        throw new UncheckedIOException(error);
+      }
+    });
+  }
 
   public static void main(String[] arguments) throws Exception {
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
     KafkaStreams streams = null;
     for (String line; (line = input.readLine()) != null; ) {
+      if (line.equals("close")) {
+        streams.close();
+        System.out.println(0);
+        continue;
+      }
       String[] words = line.split(" ");
-      if (streams != null) streams.close();
-      if (words[0].equals("stop")) break;
       Properties settings = new Properties();
       settings.put("application.id", words[1]);
       settings.put("bootstrap.servers", arguments[0]);
@@ -40,48 +89,57 @@ public class Queries {
       settings.put("default.key.serde", Serdes.StringSerde.class);
       settings.put("default.value.serde", Serdes.StringSerde.class);
       StreamsBuilder builder = new StreamsBuilder();
-      build(builder, words[0]).mapValues(value -> value == null ? null : value.toString()).to(words[1] + "-out");
+      build(builder, words[0], words[1] + "-out");
       streams = new KafkaStreams(builder.build(), settings);
+      streams.setUncaughtExceptionHandler(error -> {
+        error.printStackTrace();
+        Runtime.getRuntime().halt(1);
+        return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+      });
       streams.start();
     }
   }
 
-  static KStream<String, ?> build(StreamsBuilder builder, String query) {
-    Consumed<String, JsonNode> events = Consumed.with(text, json);
-    Grouped<String, Long> numbers = Grouped.with(text, Serdes.Long());
+  static void build(StreamsBuilder builder, String query, String out) {
     Duration tenSeconds = Duration.ofSeconds(10);
     Duration grace = Duration.ofHours(1);
     switch (query) {
-      case "words":
-        return builder.<String, String>stream("lines").flatMapValues(line -> Arrays.asList(line.split(" ")))
-            .groupBy((key, word) -> word).count().toStream();
-      case "q1":
-        return builder.stream("bids", events).map((key, bid) ->
-            KeyValue.pair(bid.get("id").asText(), ((ObjectNode) bid).put("price", bid.get("price").asLong() * 908 / 1000)));
-      case "q3": {
+      case "words" -> builder.<String, String>stream("lines").flatMapValues(line -> Arrays.asList(line.split(" ")))
+          .groupBy((key, word) -> word).count().toStream().mapValues(count -> count.toString()).to(out);
+      case "q1" -> builder.stream("bids", Consumed.with(text, bid)).map((key, one) -> {
+        one.price = one.price * 908 / 1000;
+        return KeyValue.pair(String.valueOf(one.id), one);
+      }).to(out, Produced.with(text, bid));
+      case "q3" -> {
         Set<String> states = Set.of("OR", "ID", "CA");
-        KTable<String, JsonNode> sellers = builder.table("persons", events).filter((key, person) -> states.contains(person.get("state").asText()));
-        return builder.table("auctions", events).filter((key, auction) -> auction.get("category").asInt() == 10)
-            .join(sellers, (JsonNode auction) -> auction.get("seller").asText(),
-                (auction, person) -> person.get("name").asText() + " " + person.get("state").asText())
-            .toStream();
+        KTable<String, Person> sellers = builder.table("persons", Consumed.with(text, person)).filter((key, one) -> states.contains(one.state));
+        builder.table("auctions", Consumed.with(text, auction)).filter((key, one) -> one.category == 10)
+            .join(sellers, (Auction one) -> String.valueOf(one.seller), (one, seller) -> seller.name + " " + seller.state)
+            .toStream().to(out);
       }
-      case "q5":
-        return builder.stream("bids", events).groupByKey()
-            .windowedBy(TimeWindows.ofSizeWithNoGrace(tenSeconds).advanceBy(Duration.ofSeconds(2))).count().toStream()
-            .groupBy((key, count) -> String.valueOf(key.window().start()), numbers).reduce(Math::max).toStream();
-      case "q7":
-        return builder.stream("bids", events).mapValues(bid -> bid.get("price").asLong()).groupBy((key, price) -> "all", numbers)
-            .windowedBy(TimeWindows.ofSizeAndGrace(tenSeconds, grace)).reduce(Math::max)
-            .toStream((key, price) -> String.valueOf(key.window().start()));
-      case "q8":
-        return builder.stream("persons", events)
-            .join(builder.stream("auctions", events).selectKey((key, auction) -> auction.get("seller").asText()),
-                (person, auction) -> auction.get("id").asText() + " " + person.get("name").asText(),
-                JoinWindows.ofTimeDifferenceAndGrace(tenSeconds, grace), StreamJoined.with(text, json, json))
-            .selectKey((key, pair) -> pair);
-      default:
-        throw new IllegalArgumentException(query);
+      case "q5" -> builder.stream("bids", Consumed.with(text, bid)).groupByKey()
+          .windowedBy(TimeWindows.ofSizeWithNoGrace(tenSeconds).advanceBy(Duration.ofSeconds(2))).count().toStream()
+          .map((key, bids) -> {
+            Count count = new Count();
+            count.auction = Long.parseLong(key.key());
+            count.bids = bids;
+            return KeyValue.pair(String.valueOf(key.window().start()), count);
+          })
+          .groupByKey(Grouped.with(text, json(Count.class)))
+          .aggregate(Hottest::new, (key, count, best) -> (Hottest) best.add(count.bids, count.auction, Comparator.naturalOrder()),
+              Materialized.with(text, json(Hottest.class)))
+          .toStream().to(out, Produced.with(text, json(Hottest.class)));
+      case "q7" -> builder.stream("bids", Consumed.with(text, bid)).groupBy((key, one) -> "all", Grouped.with(text, bid))
+          .windowedBy(TimeWindows.ofSizeAndGrace(tenSeconds, grace))
+          .aggregate(Highest::new, (key, one, best) -> (Highest) best.add(one.price, one, Comparator.comparingLong(item -> item.id)),
+              Materialized.with(text, json(Highest.class)))
+          .toStream((key, best) -> String.valueOf(key.window().start())).to(out, Produced.with(text, json(Highest.class)));
+      case "q8" -> builder.stream("persons", Consumed.with(text, person))
+          .join(builder.stream("auctions", Consumed.with(text, auction)).selectKey((key, one) -> String.valueOf(one.seller)),
+              (seller, one) -> one.id + " " + seller.name,
+              JoinWindows.ofTimeDifferenceAndGrace(tenSeconds, grace), StreamJoined.with(text, person, auction))
+          .selectKey((key, pair) -> pair).to(out);
+      default -> throw new IllegalArgumentException(query);
     }
   }
 }

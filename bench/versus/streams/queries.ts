@@ -1,8 +1,24 @@
-/** Runs a query for each line `QUERY APPLICATION` of standard input, until the line `stop`. Queries.java has the same ones. */
+/**
+ * Runs a query for each line `QUERY APPLICATION` of standard input, until the line `close`, and then prints the number of restored
+ * records. Queries.java has the same ones.
+ */
 import { createInterface } from 'node:readline';
 import { jsonTopic, Streams, Topology } from '@ottla/streams';
 
-const bids = jsonTopic<{ id: number; auction: number; bidder: number; price: number }>('bids');
+interface Bid {
+  readonly id: number;
+  readonly auction: number;
+  readonly bidder: number;
+  readonly price: number;
+}
+
+/** The items with the highest score. */
+interface Best<Item> {
+  readonly score: number;
+  readonly items: readonly Item[];
+}
+
+const bids = jsonTopic<Bid>('bids');
 const auctions = jsonTopic<{ id: number; seller: number; category: number }>('auctions');
 const persons = jsonTopic<{ id: number; name: string; state: string }>('persons');
 /** No record is late, so the results do not depend on the order in which partitions are read. */
@@ -16,10 +32,12 @@ const queries: Record<string, (topology: Topology) => { to(topic: string): void 
       .groupBy((_key, word) => word)
       .count('counts')
       .toStream({ coalesce: true }),
+  // Currency conversion.
   q1: (topology) =>
     topology
       .stream(bids)
       .map((_key, bid) => [String(bid!.id), { ...bid, price: Math.floor((bid!.price * 908) / 1_000) }]),
+  // The sellers in three states for the auctions of one category.
   q3: (topology) =>
     topology
       .table(auctions)
@@ -30,6 +48,7 @@ const queries: Record<string, (topology: Topology) => { to(topic: string): void 
         { name: 'sellers', foreignKey: ({ seller }) => String(seller) },
       )
       .toStream({ coalesce: true }),
+  // The auctions with the most bids in each hopping window.
   q5: (topology) =>
     topology
       .stream(bids)
@@ -37,18 +56,28 @@ const queries: Record<string, (topology: Topology) => { to(topic: string): void 
       .windowedBy({ sizeMs: 10_000, advanceMs: 2_000 })
       .count('bids')
       .toStream({ coalesce: true })
-      .groupBy(({ start }) => String(start))
-      .reduce((one, other) => Math.max(one, other), 'hottest')
+      .map(({ key, start }, count) => [String(start), { auction: Number(key), bids: count! }])
+      .groupByKey()
+      .aggregate(
+        (): Best<number> => ({ score: -1, items: [] }),
+        (_start, count, best) => withItem(best, count.bids, count.auction, (one, other) => one - other),
+        'hottest',
+      )
       .toStream({ coalesce: true }),
+  // The bids with the highest price in each tumbling window.
   q7: (topology) =>
     topology
       .stream(bids)
-      .mapValues((bid) => bid!.price)
       .groupBy(() => 'all')
       .windowedBy({ sizeMs: 10_000, graceMs })
-      .reduce((one, other) => Math.max(one, other), 'highest')
+      .aggregate(
+        (): Best<Bid> => ({ score: -1, items: [] }),
+        (_key, bid, best) => withItem(best, bid!.price, bid!, (one, other) => one.id - other.id),
+        'highest',
+      )
       .toStream({ coalesce: true })
       .selectKey(({ start }) => String(start)),
+  // The new persons who open an auction.
   q8: (topology) =>
     topology
       .stream(persons)
@@ -64,11 +93,24 @@ const queries: Record<string, (topology: Topology) => { to(topic: string): void 
 const [bootstrapServers = '', stateDirectory = ''] = process.argv.slice(2);
 let streams: Streams | undefined;
 for await (const line of createInterface({ input: process.stdin })) {
+  if (line === 'close') {
+    await streams?.close();
+    console.log(String(streams?.metrics().restored));
+    continue;
+  }
   const [query = '', applicationId = ''] = line.split(' ');
-  await streams?.close();
-  if (query === 'stop') break;
   const topology = new Topology();
   queries[query]!(topology).to(`${applicationId}-out`);
   streams = new Streams(topology, { applicationId, bootstrapServers, stateDirectory });
   void streams.run();
+}
+
+function withItem<Item>(
+  best: Best<Item>,
+  score: number,
+  item: Item,
+  order: (one: Item, other: Item) => number,
+): Best<Item> {
+  if (score < best.score) return best;
+  return { score, items: score > best.score ? [item] : [...best.items, item].sort(order) };
 }

@@ -6,6 +6,7 @@ export { jsonTopic, Topology } from './dsl/topology.ts';
 export type * from './dsl/types.ts';
 export { StreamsError, type StreamsErrorCode } from './errors.ts';
 export * from './live-map.ts';
+export type { StreamsMetrics, TaskStatus } from './metrics.ts';
 export type { StreamsOptions } from './options.ts';
 export * from './reset.ts';
 export type { StreamsCounts } from './runtime/parts.ts';

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { messageOf } from '@ottla/base';
 import { createNodeFileSystem } from '@ottla/platform-node';
 import { StreamsError } from './errors.ts';
-import { DiskStorage } from './state/disk-storage.ts';
+import { DiskStorage, keyEncoder } from './state/disk-storage.ts';
 import type { Storage } from './state/storage.ts';
 
 /** `instanceId` is used if the directory is new. */
@@ -23,8 +23,8 @@ export async function openDiskStorage(
   try {
     const { open } = await import('lmdb');
     // Without a sync of the meta page, a power loss may undo the last transaction. The changelog has it.
-    const database = open<Buffer, Buffer>({
-      ...{ path: join(directory, 'state.mdb'), encoding: 'binary', keyEncoding: 'binary' },
+    const database = open<Buffer, string>({
+      ...{ path: join(directory, 'state.mdb'), encoding: 'binary', keyEncoder },
       ...{ overlappingSync: false, noMetaSync: true },
     });
     const hash = (id: string): string => createHash('sha256').update(id, 'latin1').digest('binary');

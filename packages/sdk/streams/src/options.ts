@@ -20,6 +20,8 @@ export interface StreamsOptions extends ClientOptions {
   readonly guarantee?: 'exactlyOnce' | 'atLeastOnce';
   /** A directory of this instance alone. State is then on disk, and a restart replays only its tail. Default: state is in memory. */
   readonly stateDirectory?: string;
+  /** State on disk is removed when its task has run elsewhere for this time, or its store is retired. Default: 600 000. */
+  readonly stateCleanupDelayMs?: number;
   /** The memory for cached objects in front of all stores, roughly. Default: 33 554 432. */
   readonly cacheBytes?: number;
   /** The time from a record to the commit that makes its results visible. Default: 100. */
@@ -69,7 +71,7 @@ export const streamsOptionNames: KnownOptions<StreamsOptions> = {
     ...{ applicationId: true, guarantee: true, stateDirectory: true, cacheBytes: true, commitIntervalMs: true },
     ...{ onError: true, standbys: true, address: true, retired: true, groupInstanceId: true },
     ...{ sessionTimeoutMs: true, transactionTimeoutMs: true, replicationFactor: true, compressionType: true },
-    maxRequestSize: true,
+    ...{ maxRequestSize: true, stateCleanupDelayMs: true },
   },
   renamed: {
     ...clientOptionNames.renamed,
@@ -98,6 +100,7 @@ export function resolveStreamsOptions(options: StreamsOptions): StreamsSettings 
     ...options,
     client: clientOptionsOf(options),
     guarantee: wordArgument('guarantee', options.guarantee ?? 'exactlyOnce', ['exactlyOnce', 'atLeastOnce']),
+    stateCleanupDelayMs: integerOption('stateCleanupDelayMs', options.stateCleanupDelayMs ?? 600_000, 0),
     cacheBytes: integerOption('cacheBytes', options.cacheBytes ?? 33_554_432, 0, Number.MAX_SAFE_INTEGER),
     commitIntervalMs: integerOption('commitIntervalMs', options.commitIntervalMs ?? 100, 0, transactionTimeoutMs >> 1),
     onError: checkedPolicy(options.onError),

@@ -17,28 +17,12 @@ import { StreamsError } from './errors.ts';
 import type { StoreSpec } from './graph/graph.ts';
 import { Plan } from './graph/plan.ts';
 import { progressCheckMs } from './limits.ts';
+import { prometheusText, type StreamsMetrics, type TaskStatus } from './metrics.ts';
 import { resolveStreamsOptions, type StreamsOptions, streamsOptionNames } from './options.ts';
 import { Instance, type InstanceInput } from './runtime/instance.ts';
 import { addressMark } from './runtime/member.ts';
-import type { StreamsCounts } from './runtime/parts.ts';
 import type { Shelf } from './state/storage.ts';
 import { specOf, type View, viewOf, type WindowView } from './state/views.ts';
-
-/** A task of this instance. */
-export interface TaskStatus {
-  /** As in `describe`. */
-  readonly stage: number;
-  readonly partition: number;
-  readonly state: 'restoring' | 'running';
-  /** The offsets that are left: of its changelogs while it restores, else of its inputs. Undefined if that is not known yet. */
-  readonly lag: number | undefined;
-}
-
-export interface StreamsMetrics extends Readonly<StreamsCounts> {
-  readonly tasks: readonly TaskStatus[];
-  /** The changelog partitions of which this instance keeps a standby copy. */
-  readonly standbys: readonly { readonly topic: string; readonly partition: number }[];
-}
 
 /** The instance that has a key. */
 export interface KeyLocation {
@@ -144,10 +128,7 @@ export class Streams {
         if (isInput) await instance.progress.passed([{ topic, partition, offset }], layout, signal);
       }
       await instance.member?.committing;
-      while (!this.#isClosed && !instance.isRestored) {
-        signal?.throwIfAborted();
-        await wait(this.#input.platform.timers, progressCheckMs);
-      }
+      if (!instance.isRestored) await this.#whenRunning(signal);
       this.#started();
     };
     await abortable(work(), signal);
@@ -163,6 +144,11 @@ export class Streams {
     });
     const standbys = this.#instance?.state.standbys.map(({ topic, partition }) => ({ topic, partition })) ?? [];
     return { ...this.#input.counts, tasks, standbys };
+  }
+
+  /** `metrics` in the text format of Prometheus, for the route `/metrics` of your program. */
+  metricsText(): string {
+    return prometheusText(this.#input.plan.applicationId, this.metrics());
   }
 
   /** Commits, within `transactionTimeoutMs`, leaves the group and disconnects. Do not await it in a function of the topology. */
@@ -190,9 +176,10 @@ export class Streams {
   }
 
   /** The group is stable, and each partition of this member has a running task. */
-  async #whenRunning(): Promise<void> {
+  async #whenRunning(signal?: AbortSignal): Promise<void> {
     const { plan, platform } = this.#input;
     while (!this.#isClosed) {
+      signal?.throwIfAborted();
       await wait(platform.timers, progressCheckMs);
       const instance = this.#instance;
       if (instance?.layout !== undefined && plan.stages.length === 0) return;
@@ -202,7 +189,9 @@ export class Streams {
       const [group] = await instance.parts.admin.describeGroups([plan.applicationId], { lag: false }).catch(() => []);
       const own = group?.state === 'Stable' && group.members.find(({ memberId }) => memberId === member.id);
       const running = new Set(member.assigned.flatMap(({ task, places }) => (task ? places.map(partitionKey) : [])));
-      if (own && own.partitions.every((place) => running.has(partitionKey(place)))) return;
+      if (!own || !own.partitions.every((place) => running.has(partitionKey(place)))) continue;
+      member.isConfirmed = true;
+      return;
     }
   }
 
@@ -212,7 +201,11 @@ export class Streams {
     const own = member?.assigned.filter(({ stage }) => stage.stores.includes(spec));
     const wanted = packedKey === undefined ? undefined : this.#partitionOf(spec, packedKey);
     const needed = own?.filter(({ partition }) => wanted === undefined || partition === wanted);
-    if (needed === undefined || needed.some(({ task }) => task === undefined))
+    if (
+      needed === undefined ||
+      (member?.assigned.length === 0 && !member.isConfirmed) ||
+      needed.some(({ task }) => task === undefined)
+    )
       throw new StreamsError('notHere', `this instance is restoring store ${spec.name}; try again`);
     if (wanted !== undefined && needed.length === 0)
       throw new StreamsError(

@@ -1,79 +1,25 @@
 /** Applications on one node with a virtual clock. The suite `stream-crashes` kills real processes. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { Admin } from '@ottla/admin';
-import { type ClientOptions, wait } from '@ottla/client-core';
-import { Consumer } from '@ottla/consumer';
-import { type Cluster, startCluster } from '@ottla/node';
-import { Producer } from '@ottla/producer';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { liveMap, resetApplication, Streams, type StreamsOptions, serdes, Topology } from '../src/index.ts';
+import { wait } from '@ottla/client-core';
+import { expect, test } from 'vitest';
+import { liveMap, resetApplication, serdes, Topology } from '../src/index.ts';
+import {
+  admin,
+  client,
+  cluster,
+  counting,
+  countsOf,
+  create,
+  instance,
+  pause,
+  producer,
+  readAll,
+  send,
+  settle,
+  started,
+  useCluster,
+} from './virtual-cluster.ts';
 
-let cluster: Cluster;
-let client: ClientOptions;
-let admin: Admin;
-let producer: Producer;
-const settle = <Result>(promise: Promise<Result>): Promise<Result> => cluster.clock.settle(promise);
-const pause = (delayMs: number): Promise<void> => settle(wait(cluster.clientPlatform.timers, delayMs));
-
-beforeAll(async () => {
-  cluster = await startCluster({ brokers: 1, clock: 'virtual' });
-  client = { bootstrapServers: cluster.grpcBootstrap, platform: cluster.clientPlatform };
-  admin = new Admin(client);
-  producer = new Producer(client);
-});
-
-afterAll(async () => {
-  await settle(Promise.all([admin.close(), producer.close()]));
-  await cluster.stop();
-});
-
-async function create(partitions: number, ...names: string[]): Promise<void> {
-  await settle(admin.createTopics(names.map((name) => ({ name, partitions }))));
-}
-
-function send(topic: string, words: string): Promise<unknown> {
-  return settle(producer.sendMany(words.split(' ').map((value) => ({ topic, value }))));
-}
-
-function instance(topology: Topology, applicationId: string, options: Partial<StreamsOptions> = {}): Streams {
-  const streams = new Streams(topology, { ...client, applicationId, ...options });
-  onTestFinished(() => settle(streams.close()));
-  return streams;
-}
-
-async function started(...parameters: Parameters<typeof instance>): Promise<Streams> {
-  const streams = instance(...parameters);
-  await settle(streams.start());
-  await settle(streams.waitFor());
-  return streams;
-}
-
-function counting(name: string, isFiltered = false, store = 'counts'): Topology {
-  const topology = new Topology();
-  const words = isFiltered ? topology.stream(name).filter(() => true) : topology.stream(name);
-  words
-    .groupBy((_key, word) => word)
-    .count(store)
-    .toStream()
-    .to(`${name}-out`);
-  return topology;
-}
-
-async function readAll(topic: string): Promise<string[]> {
-  const texts = { keyDeserializer: serdes.string, valueDeserializer: serdes.string };
-  const consumer = new Consumer({ ...client, ...texts, isolationLevel: 'read_committed', autoOffsetReset: 'earliest' });
-  consumer.assign(await settle(consumer.partitionsFor(topic)));
-  const all: string[] = [];
-  for (let records; (records = await settle(consumer.poll(600))).length > 0; )
-    all.push(...records.map(({ key, value }) => `${String(key)}=${String(value)}`));
-  await settle(consumer.close());
-  return all;
-}
-
-const countsOf = (...all: Streams[]): object =>
-  Object.fromEntries(all.flatMap((one) => [...one.view('counts').range()]));
+useCluster();
 
 test.each(['exactlyOnce', 'atLeastOnce'] as const)(
   'with %s, state is restored from empty and short changelogs (S10), also after a filter is inserted (S12)',
@@ -154,46 +100,6 @@ test('counts stay exact while members come and go during restores (S11)', async 
   expect(new Set(await readAll('churn-out')).size).toBe(35);
 });
 
-test('work that was not committed leaves nothing on disk (S1), and a restart replays only the tail (S2)', async () => {
-  const stateDirectory = mkdtempSync(join(tmpdir(), 'ottla-streams-'));
-  onTestFinished(() => rmSync(stateDirectory, { recursive: true }));
-  await create(1, 'disk');
-  const topology = (poison: string): Topology => {
-    const result = new Topology();
-    const counts = result
-      .stream('disk')
-      .groupBy((_key, word) => word)
-      .count('counts');
-    counts.toStream().peek((key) => {
-      if (key === poison) throw new Error('poison');
-    });
-    return result;
-  };
-  // The virtual clock would run ahead while the directory is opened.
-  const onDisk = async (poison: string): Promise<Streams> => {
-    const streams = instance(topology(poison), 'disk', { stateDirectory });
-    streams.run().catch(() => undefined);
-    await expect.poll(async () => (await cluster.clock.advance(50), streams.metrics().tasks.length)).toBe(2);
-    return streams;
-  };
-  await send('disk', Array.from({ length: 500 }, (_, index) => `k${index}`).join(' '));
-  const first = await onDisk('bad');
-  await settle(first.waitFor());
-
-  await send('disk', 'k1 k2 bad');
-  await pause(1_000);
-  await expect(first.run()).rejects.toMatchObject({ code: 'recordFailed' });
-  await settle((await started(topology(''), 'disk')).close());
-  const second = await onDisk('');
-  await settle(second.start());
-
-  expect(second.metrics().restored).toBe(3);
-  expect(countsOf(second)).toMatchObject({ k0: 1, k1: 2, k2: 2, bad: 1 });
-  const closing = second.close();
-  await pause(1_000);
-  await closing;
-});
-
 test('inputs are merged by time, and a backlog behind slow calls is no idleness (S4)', async () => {
   await create(1, 'early', 'later');
   const records = (topic: string, first: number) =>
@@ -239,6 +145,10 @@ test('after a failed commit, the instance continues from its committed state (S1
 
   expect(countsOf(streams)).toEqual({ a: 2 });
   expect(streams.metrics().rejoins).toBe(1);
+  expect(streams.metricsText()).toContain(
+    '# TYPE ottla_streams_rejoins_total counter\nottla_streams_rejoins_total{application="abort"} 1\n',
+  );
+  expect(streams.metricsText()).toContain('\nottla_streams_tasks{application="abort",state="running"} 2\n');
 });
 
 test('a stream that coalesces has the last change of each key in a commit', async () => {
@@ -299,4 +209,39 @@ test('serdes load their schemas before they are used, and a failed record reache
 
   expect(await readAll('typed-out')).toEqual(['null=7', 'null=8']);
   expect(await readAll('typed-dead')).toEqual(['null=oops']);
+});
+
+test('state whose offsets are gone is refused, because the input would count twice', async () => {
+  await create(1, 'expired');
+  await send('expired', 'a');
+  await settle((await started(counting('expired'), 'expired')).close());
+
+  await settle(admin.deleteGroups(['expired']));
+
+  await expect(started(counting('expired'), 'expired')).rejects.toThrow(/offsets of its group have expired/);
+});
+
+test('close ends while a call of mapAsync hangs, and its record is processed again', async () => {
+  await create(1, 'hang');
+  await send('hang', 'a');
+  const calling = (call: () => Promise<string>): Topology => {
+    const topology = new Topology();
+    topology.stream('hang').mapAsync(call).to('hang-out');
+    return topology;
+  };
+  const first = instance(
+    calling(() => new Promise(() => undefined)),
+    'hang',
+    { transactionTimeoutMs: 1_000 },
+  );
+  await settle(first.start());
+  await pause(300);
+
+  await settle(first.close());
+  await started(
+    calling(async () => 'done'),
+    'hang',
+  );
+
+  expect(await readAll('hang-out')).toEqual(['null=done']);
 });

@@ -1,23 +1,7 @@
-/** The DSL in the test driver. The suite `stream-operators` compares each operator with Kafka Streams. */
-import fc from 'fast-check';
+/** Aggregations, processors and failures in the test driver. The suite `stream-operators` compares each operator with Kafka Streams. */
 import { expect, expectTypeOf, test } from 'vitest';
-import { jsonTopic, type Stream, serdes, TestDriver, Topology, type WindowShape } from '../src/index.ts';
-
-const textsOf = (driver: TestDriver, topic = 'out'): string[] =>
-  driver.read(topic).map(({ key, value }) => `${String(key)}=${String(value)}`);
-
-function windowCounts(shape: WindowShape, more: object = {}): Topology {
-  const topology = new Topology();
-  topology
-    .stream('in')
-    .groupByKey()
-    .windowedBy({ ...shape, emit: 'final', late: (late) => late.to('late'), ...more })
-    .count('counts')
-    .toStream()
-    .selectKey(({ key, start, end }) => `${key}@${start}-${end}`)
-    .to('out');
-  return topology;
-}
+import { jsonTopic, type Stream, serdes, TestDriver, Topology } from '../src/index.ts';
+import { textsOf } from './texts.ts';
 
 test('words are counted across partitions, and can be read by key and range', () => {
   const topology = new Topology();
@@ -70,144 +54,6 @@ test('state keeps dates, sets, bigints and bytes, and a changed result does not 
   ]);
 });
 
-test.each([
-  [{ sizeMs: 10 }, 'a@100-110=2'],
-  [{ gapMs: 10 }, 'a@101-105=2'],
-])('an idle timeout closes the last window of %o once (S3), and a late record is offered (S15)', (shape, result) => {
-  const driver = new TestDriver(windowCounts(shape, { idleTimeoutMs: 1_000 }));
-  for (const timestamp of [101, 105]) driver.write('in', { key: 'a', value: 'x', timestamp });
-
-  driver.advanceTime(999);
-  const early = textsOf(driver);
-  driver.advanceTime(1);
-  driver.restart();
-  driver.advanceTime(5_000);
-  driver.write('in', { key: 'a', value: 'slow', timestamp: 104 });
-
-  expect(early).toEqual([]);
-  expect(textsOf(driver)).toEqual([result]);
-  expect(textsOf(driver, 'late')).toEqual(['a=slow']);
-  expect(driver.counts.late).toBe(1);
-});
-
-test.each([{ sizeMs: 10, advanceMs: 5 }, { slidingMs: 10 }, { gapMs: 4 }])(
-  'restarts change no final result of %o (S5), and its state stays bounded (S14)',
-  (shape) => {
-    const steps = fc.sample(fc.tuple(fc.nat(2), fc.nat(25)), { numRuns: 120, seed: 1 });
-    const [steady, restarted] = [false, true].map((restarts) => {
-      const driver = new TestDriver(windowCounts(shape, { graceMs: 3 }));
-      for (const [index, [key, delay]] of steps.entries()) {
-        if (restarts) driver.restart();
-        driver.write('in', { key: `k${key}`, value: 'x', timestamp: 30 + index * 3 - delay });
-      }
-      driver.write('in', { key: 'end', value: 'x', timestamp: 10_000 });
-      expect(driver.entryCount('counts')).toBeLessThan(5);
-      return [textsOf(driver), textsOf(driver, 'late')];
-    });
-
-    expect(restarted).toEqual(steady);
-    expect(steady?.map(({ length }) => length > 3)).toEqual([true, true]);
-  },
-);
-
-test.each([
-  [
-    { sizeMs: 10 },
-    [
-      [0, 10, 2],
-      [5_000, 5_010, 1],
-    ],
-  ],
-  [
-    { gapMs: 10 },
-    [
-      [1, 5, 2],
-      [5_000, 5_000, 1],
-    ],
-  ],
-  [
-    { slidingMs: 10 },
-    [
-      [-9, 1, 1],
-      [-5, 5, 2],
-      [2, 12, 1],
-      [4_990, 5_000, 1],
-    ],
-  ],
-])('the windows of a key in %o can be read while they are retained', (shape, expected) => {
-  const topology = new Topology();
-  const counts = topology
-    .stream('in')
-    .groupByKey()
-    .windowedBy({ ...shape, retentionMs: 60_000 })
-    .count('counts');
-  const driver = new TestDriver(topology);
-
-  for (const timestamp of [1, 5, 5_000])
-    for (const key of ['a', 'ab']) driver.write('in', { key, value: 'x', timestamp });
-
-  expect(
-    driver
-      .view(counts)
-      .windows('a')
-      .map(([{ start, end }, count]) => [start, end, count]),
-  ).toEqual(expected);
-  expect(driver.view(counts).windows('a', { fromMs: 100 })).toHaveLength(1);
-});
-
-test('time in one partition causes no miss of an outer join in another (S6)', () => {
-  const topology = new Topology();
-  topology
-    .stream('a')
-    .outerJoin(topology.stream('b'), (one, other) => `${String(one)}+${String(other)}`, {
-      name: 'join',
-      withinMs: 10,
-      idleTimeoutMs: 50,
-    })
-    .to('out');
-  const driver = new TestDriver(topology, { partitions: 2 });
-
-  driver.write('a', { key: 'x', value: '1', partition: 0, timestamp: 0 });
-  driver.write('b', { key: 'y', value: '2', partition: 1, timestamp: 1_000 });
-  driver.write('b', { key: 'x', value: '3', partition: 0, timestamp: 10 });
-  driver.advanceTime(50);
-
-  expect(textsOf(driver)).toEqual(['x=1+3', 'y=null+2']);
-});
-
-test.each(['join', 'leftJoin'] as const)(
-  'a %s by a foreign key equals the join of SQL after random changes (S7)',
-  (kind) => {
-    const key = fc.constantFrom('a', 'b', 'c', 'ab');
-    const change = fc.tuple(fc.constantFrom('orders', 'customers'), key, fc.option(fc.oneof(key, fc.constant('none'))));
-    fc.assert(
-      fc.property(fc.array(change, { minLength: 20, maxLength: 40 }), (changes) => {
-        const topology = new Topology();
-        const orders = topology.table('orders');
-        const join: typeof orders.leftJoin = orders[kind];
-        const joined = join(topology.table('customers'), (order, row) => `${order}+${String(row)}`, {
-          name: 'joined',
-          foreignKey: (order) => (order === 'none' ? null : order),
-        });
-        const driver = new TestDriver(topology, { partitions: 3 });
-        const rows = { orders: new Map<string, string | null>(), customers: new Map<string, string | null>() };
-
-        for (const [topic, id, value] of changes) {
-          driver.write(topic, { key: id, value });
-          rows[topic].set(id, value);
-        }
-
-        const expected = [...rows.orders].flatMap(([id, order]) => {
-          const row = rows.customers.get(order ?? '') ?? null;
-          return order === null || (row === null && kind === 'join') ? [] : [[id, `${order}+${String(row)}`] as const];
-        });
-        expect(new Map(driver.view(joined).range())).toEqual(new Map(expected));
-      }),
-      { numRuns: 15 },
-    );
-  },
-);
-
 test('an update within one group emits one correct total (S8)', () => {
   const topology = new Topology();
   topology
@@ -230,31 +76,6 @@ test('an update within one group emits one correct total (S8)', () => {
     driver.write('in', { key, value });
 
   expect(textsOf(driver)).toEqual(['all=5', 'all=12', 'all=13']);
-});
-
-test('within the grace, the order of arrival does not change a join with a table (S9)', () => {
-  const records = [
-    ['prices', '1', 10],
-    ['orders', 'x', 12],
-    ['prices', '2', 14],
-    ['orders', 'y', 15],
-    ['prices', null, 17],
-    ['orders', 'z', 18],
-  ] as const;
-  for (const order of fc.sample(fc.shuffledSubarray([...records], { minLength: 6 }), { numRuns: 30, seed: 1 })) {
-    const topology = new Topology();
-    topology
-      .stream('orders')
-      .leftJoin(topology.table('prices'), (item, price) => `${item}:${String(price)}`, { graceMs: 10 })
-      .to('out');
-    const driver = new TestDriver(topology);
-
-    for (const [topic, value, timestamp] of order) driver.write(topic, { key: 'a', value, timestamp });
-    driver.write('orders', { key: 'b', value: 'next', timestamp: 100 });
-
-    expect(textsOf(driver)).toEqual(['a=x:1', 'a=y:2', 'a=z:null']);
-    expect(driver.entryCount('prices-join')).toBe(2);
-  }
 });
 
 test('a record that fails in decoding, a function or encoding goes to the dead letters and changes no state (S13)', () => {
@@ -292,26 +113,6 @@ test('a record that fails in decoding, a function or encoding goes to the dead l
   expect(() => new TestDriver(topology).write('in', { key: 'a', value: '13' })).toThrow(
     /offset 0 of in-0 has failed: unlucky/,
   );
-});
-
-test('a final result that fails does not take the records behind it along', () => {
-  const topology = new Topology();
-  const counts = topology.stream('in').groupByKey().windowedBy({ sizeMs: 10, emit: 'final' }).count('counts');
-  counts
-    .toStream()
-    .map(({ key }, count) => [key, key === 'bad' ? JSON.parse('?') : count])
-    .to('out');
-  const driver = new TestDriver(topology, { onError: { deadLetterTopic: 'dead' } });
-
-  for (const [key, timestamp] of [
-    ['bad', 1],
-    ['good', 11],
-    ['good', 21],
-  ] as const)
-    driver.write('in', { key, value: 'x', timestamp });
-
-  expect(textsOf(driver)).toEqual(['good=1']);
-  expect(textsOf(driver, 'dead')).toEqual(['{"key":"bad","start":0,"end":10}=1']);
 });
 
 test('under endless new keys, a table with expiry stays bounded and keeps the keys that change (S14)', () => {
@@ -398,23 +199,6 @@ test('mapAsync runs calls of different keys together, up to its concurrency, and
   expect(textsOf(driver, 'dead')).toEqual(['b=2']);
 });
 
-test('a stream with other keys is moved to the partitions of the table that it joins', () => {
-  const topology = new Topology();
-  const users = { name: 'users', key: serdes.int32, value: serdes.string };
-  topology
-    .stream('in')
-    .selectKey((_key, id) => Number(id))
-    .join(topology.table(users), (_id, name) => name)
-    .selectKey(() => 'user')
-    .to('out');
-  const driver = new TestDriver(topology, { partitions: 5 });
-
-  for (const id of [-1, 2, 3]) driver.write(users, { key: id, value: `u${id}` });
-  for (const id of [-1, 2, 3]) driver.write('in', { value: String(id) });
-
-  expect(textsOf(driver)).toEqual(['user=u-1', 'user=u2', 'user=u3']);
-});
-
 test.each<[(stream: Stream<string | null, string | null>) => unknown, RegExp]>([
   [(stream) => stream.groupByKey().count(undefined as never), /name of the store of count is undefined/],
   [(stream) => [stream.toTable('a'), stream.toTable('a')], /two stores have the name a/],
@@ -444,4 +228,36 @@ test.each<[(stream: Stream<string | null, string | null>) => unknown, RegExp]>([
     build(topology.stream('in'));
     new TestDriver(topology).write('in', { value: 'x' });
   }).toThrow(message);
+});
+
+test('functions that change the objects that they get do not change the state', () => {
+  const topology = new Topology();
+  const letters = topology.stream('in').flatMapValues((word) => word!.split(''));
+  const lists = letters.groupByKey().aggregate(
+    (): string[] => [],
+    (_key, letter, list) => (list.push(letter), list),
+    'lists',
+  );
+  for (const coalesce of [false, true]) lists.toStream({ coalesce }).peek((_key, list) => list?.pop());
+  letters.join(lists, (_letter, list) => list.push('joined'));
+  const driver = new TestDriver(topology);
+
+  driver.write('in', { key: 'a', value: 'xyz' });
+
+  expect(driver.view(lists).get('a')).toEqual(['x', 'y', 'z']);
+});
+
+test('the dead letter of a record that is too large says where its bytes are', () => {
+  const topology = new Topology();
+  topology.stream('in').to('out');
+  const driver = new TestDriver(topology, { onError: { deadLetterTopic: 'dead' } });
+
+  driver.write('in', { value: 'x'.repeat(2 ** 20 + 1) });
+
+  const [letter] = driver.read('dead');
+  expect(letter?.value).toBeNull();
+  expect(letter?.headers.slice(-2).map(({ key, value }) => `${key}=${String(value)}`)).toEqual([
+    'ottla.streams.offset=0',
+    'ottla.streams.omitted=true',
+  ]);
 });

@@ -110,7 +110,9 @@ function tableOf(table: Changes): Untyped<Table<unknown, unknown>> {
       const coalesces = optionsOf('toStream', options, ['coalesce'])['coalesce'] === true;
       // The partition of a window is that of its inner key.
       const keys = table.origins[0]?.windows === undefined ? {} : { key: anyKey, isPartitioned: false };
-      return streamOf(through(table, 'toStream', coalesces ? coalescing(table) : (_task, forward) => forward, keys));
+      const flow = through(table, 'toStream', coalesces ? coalescing(table) : (_task, forward) => forward, keys);
+      flow.node.handling = coalesces ? 'keeps' : 'passes';
+      return streamOf(flow);
     },
   };
   flows.set(result, table);

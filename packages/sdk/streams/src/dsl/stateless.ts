@@ -66,6 +66,7 @@ export function mapAsync(flow: Flow, given: unknown, options: unknown): Flow {
       finish: (mapped) => forward(key, mapped ?? null, timestamp),
     });
   const result = through(flow, 'mapAsync', create, newValues);
+  result.node.isAsync = true;
   return result;
 }
 

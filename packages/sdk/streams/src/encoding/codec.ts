@@ -1,7 +1,7 @@
 /** Codecs: serdes as the operators use them, and the defaults for data without a serde. */
 import { deserialize, serialize } from 'node:v8';
 import { isBytes, type Serde, serdes, shown } from '@ottla/client-core';
-import { binaryOf, binaryOfText, bytesOf, textOfBinary } from './ids.ts';
+import { binaryOf, binaryOfText, bufferOf, bytesOf, bytesOfText, isAscii, shortChars, textOfBinary } from './ids.ts';
 
 export interface Header {
   readonly key: string;
@@ -56,7 +56,11 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
   if (format !== 'string') return general;
   return {
     ...general,
-    encode: (value) => (typeof value === 'string' ? Buffer.from(value) : encode(value)),
+    encode: (value) => (typeof value === 'string' ? bytesOfText(value) : encode(value)),
+    decode: (bytes) => {
+      const binary = bytes === null || bytes.length > shortChars ? undefined : binaryOf(bytes);
+      return binary !== undefined && isAscii(binary) ? binary : decode(bytes);
+    },
     pack: (value) => (typeof value === 'string' ? binaryOfText(value) : general.pack(value)),
     unpack: textOfBinary,
   };
@@ -71,18 +75,22 @@ export const anyKey: Codec = packing('any', packKey, (packed) => {
 });
 
 /** Internal values: JSON if that loses nothing, else the format of `structuredClone`, which begins with the byte 0xff. */
-export const anyValue: Codec = packing(
-  'any',
-  (value) => (isJson(value) ? binaryOfText(JSON.stringify(value)) : serialize(value).toString('latin1')),
-  (packed) => (packed.charCodeAt(0) === 0xff ? deserialize(bytesOf(packed)) : JSON.parse(textOfBinary(packed))),
-);
+export const anyValue: Codec = {
+  ...packing('any', packValue, unpackValue),
+  encode: (value) => (isJson(value) ? bytesOfText(JSON.stringify(value)) : serialize(value)),
+  decode: (bytes) => {
+    if (bytes === null) return null;
+    const isLongJson = bytes.length > shortChars && bytes[0] !== 0xff;
+    return isLongJson ? JSON.parse(bufferOf(bytes).toString()) : unpackValue(binaryOf(bytes));
+  },
+};
 
 /** Output without a serde: text and bytes as they are, all else as JSON. */
 export const plainOutput: Codec = {
   ...anyKey,
   encode: (value) => {
-    if (typeof value === 'string') return Buffer.from(value);
-    return isBytes(value) ? value : Buffer.from(typeof value === 'bigint' ? String(value) : jsonOf(value));
+    if (typeof value === 'string') return bytesOfText(value);
+    return isBytes(value) ? value : bytesOfText(typeof value === 'bigint' ? String(value) : jsonOf(value));
   },
 };
 
@@ -106,6 +114,19 @@ function packKey(key: unknown): string {
   if (isBytes(key)) return `\xfc${binaryOf(key)}`;
   if (isJson(key)) return `\xfe${binaryOfText(JSON.stringify(key))}`;
   throw new TypeError(`a key is ${shown(key)}; without a serde it must be text, bytes, a bigint or plain JSON data`);
+}
+
+function packValue(value: unknown): string {
+  if (Number.isFinite(value)) return String(value);
+  return isJson(value) ? binaryOfText(JSON.stringify(value)) : serialize(value).toString('latin1');
+}
+
+/** `JSON.parse` is slow to start, so numbers and plain text avoid it. */
+function unpackValue(packed: string): unknown {
+  const first = packed.charCodeAt(0);
+  if (first >= 0x30 && first <= 0x39) return Number(packed);
+  if (first === 0x22 && !packed.includes('\\')) return textOfBinary(packed.slice(1, -1));
+  return first === 0xff ? deserialize(bytesOf(packed)) : JSON.parse(textOfBinary(packed));
 }
 
 function jsonOf(value: unknown): string {

@@ -12,24 +12,53 @@ export const entriesEnd = '\xff\x01';
 
 const beyondAscii = /[\u0080-\uffff]/;
 
+/** Up to these lengths, a loop is faster than a call of native code. */
+export const shortChars = 12;
+const copiedChars = 48;
+
 export function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 export function binaryOf(bytes: Uint8Array): string {
-  return bufferOf(bytes).toString('latin1');
+  if (bytes.length > shortChars) return bufferOf(bytes).toString('latin1');
+  let binary = '';
+  for (const byte of bytes) binary += String.fromCharCode(byte);
+  return binary;
 }
 
 export function bytesOf(binary: string): Buffer {
-  return Buffer.from(binary, 'latin1');
+  if (binary.length > copiedChars) return Buffer.from(binary, 'latin1');
+  const bytes = Buffer.allocUnsafe(binary.length);
+  writeBinary(binary, bytes, 0);
+  return bytes;
+}
+
+/** Returns the index behind the written bytes. */
+export function writeBinary(binary: string, target: Uint8Array, start: number): number {
+  const end = start + binary.length;
+  if (end > target.length) throw new RangeError('the bytes do not fit into their buffer');
+  for (let index = 0; index < binary.length; index += 1) target[start + index] = binary.charCodeAt(index);
+  return end;
 }
 
 export function binaryOfText(text: string): string {
-  return beyondAscii.test(text) ? Buffer.from(text).toString('latin1') : text;
+  return isAscii(text) ? text : Buffer.from(text).toString('latin1');
 }
 
 export function textOfBinary(binary: string): string {
-  return beyondAscii.test(binary) ? bytesOf(binary).toString() : binary;
+  return isAscii(binary) ? binary : bytesOf(binary).toString();
+}
+
+export function bytesOfText(text: string): Buffer {
+  return text.length <= copiedChars && isAscii(text) ? bytesOf(text) : Buffer.from(text);
+}
+
+export function isAscii(text: string): boolean {
+  if (text.length > shortChars) return !beyondAscii.test(text);
+  let bits = 0;
+  for (let index = 0; index < text.length; index += 1) bits |= text.charCodeAt(index);
+  return bits < 128;
 }
 
 /** Sorts like the time. The start of a window may be negative. */

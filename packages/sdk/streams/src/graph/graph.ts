@@ -20,6 +20,10 @@ export interface Node {
   readonly stores: StoreSpec[];
   /** The topic to which it writes. */
   sink?: TopicRef;
+  /** `passes`: only its children see a value. `keeps`: no function of the user sees the object that it gets. */
+  handling?: 'passes' | 'keeps';
+  /** Whether its results come after later records. */
+  isAsync?: boolean;
 }
 
 /** The name of an internal topic depends on the application. */
@@ -47,6 +51,8 @@ export interface StoreSpec {
   readonly value: Codec;
   /** How queries find windows: by their fixed size, or in a timeline. */
   readonly windows?: { readonly kind: 'fixed' | 'sliding' | 'session'; readonly sizeMs: number };
+  /** The option of its operator. */
+  readonly idleTimeoutMs?: number | undefined;
   /** Of a store for processors. */
   readonly ttlMs?: number | undefined;
   /** The topic of a global table, and the codec of its values there. Such a store has no changelog. */
@@ -84,7 +90,8 @@ export interface TaskContext {
    * fail in its place.
    */
   emitDue(receiver: Receiver, key: unknown, value: unknown, timestamp: number, old?: unknown): void;
-  onIdle(timeoutMs: number, close: () => void): void;
+  /** Has no effect if the store has no idle timeout. */
+  onIdle(spec: StoreSpec, close: () => void): void;
   onTick(intervalMs: number, tick: (wallMs: number) => void): void;
   /** `flush` passes on what the operator has held back. */
   onCommit(flush: () => void): void;

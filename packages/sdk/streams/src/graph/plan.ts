@@ -7,6 +7,8 @@ export interface Stage {
   readonly nodes: readonly Node[];
   readonly sources: readonly Source[];
   readonly stores: readonly StoreSpec[];
+  /** The sources whose records could overtake a call of `mapAsync` on the way to some state. They wait while there are calls. */
+  readonly overtaking: readonly Source[];
 }
 
 /** A graph with the topics of one application. */
@@ -43,9 +45,23 @@ export class Plan {
   /** The internal topics to which records of these topics lead directly. */
   topicsAfter(topics: readonly string[]): string[] {
     const sources = this.graph.sources.filter(({ topic }) => topics.includes(this.topicOf(topic)));
-    const reached = new Set(sources.map(({ node }) => node));
-    for (const { children, sides } of reached) for (const next of [...children, ...sides]) reached.add(next);
-    return [...new Set([...reached].flatMap(({ sink }) => (sink?.isInternal === true ? [this.topicOf(sink)] : [])))];
+    const reached = reachedFrom(sources.map(({ node }) => node));
+    return [...new Set(reached.flatMap(({ sink }) => (sink?.isInternal === true ? [this.topicOf(sink)] : [])))];
+  }
+
+  /** The idle timeout of a store begins after those before it, whose last results it must still get. */
+  idleTimeoutOf(spec: StoreSpec): number | undefined {
+    if (spec.idleTimeoutMs === undefined) return undefined;
+    const { nodes, sources } = this.graph;
+    const nextOf = (node: Node): Node[] => [
+      ...childrenOf(node),
+      ...sources.filter(({ topic }) => topic === node.sink).map((source) => source.node),
+    ];
+    const earlier = nodes
+      .filter((node) => !node.stores.includes(spec) && node.stores.length > 0)
+      .filter((node) => reachedFrom([node], nextOf).some(({ stores }) => stores.includes(spec)))
+      .flatMap(({ stores }) => stores);
+    return [...new Set(earlier)].reduce((sum, { idleTimeoutMs = 0 }) => sum + idleTimeoutMs, spec.idleTimeoutMs);
   }
 
   /** The number of tasks of each stage. Throws if topics that share state have different numbers of partitions. */
@@ -96,12 +112,38 @@ function stagesOf({ nodes, sources }: Graph): Stage[] {
     const reached = new Set<Node | StoreSpec>([first]);
     for (const one of reached) for (const other of neighbours.get(one) ?? []) reached.add(other);
     const own = nodes.filter((node) => reached.has(node));
+    const ownSources = sources.filter(({ node }) => reached.has(node));
     stages.push({
       index: stages.length,
       nodes: own,
-      sources: sources.filter(({ node }) => reached.has(node)),
+      sources: ownSources,
+      overtaking: overtakingOf(own, ownSources),
       stores: [...new Set(own.flatMap(({ stores }) => stores))],
     });
   }
   return stages;
+}
+
+function overtakingOf(nodes: readonly Node[], sources: readonly Source[]): Source[] {
+  const delayed = reachedFrom(nodes.filter(({ isAsync }) => isAsync === true));
+  const isAffected = (node: Node): boolean =>
+    delayed.some(
+      (one) =>
+        one.reads.includes(node) ||
+        one.stores.some((spec) => node.stores.includes(spec)) ||
+        (one === node && one.sink?.isInternal === true),
+    );
+  const atOnce = (node: Node): Node[] => (node.isAsync === true ? [] : childrenOf(node));
+  return sources.filter(({ node }) => reachedFrom([node], atOnce).some(isAffected));
+}
+
+/** These nodes, and all behind them. */
+function reachedFrom(nodes: readonly Node[], nextOf: (node: Node) => Node[] = childrenOf): Node[] {
+  const reached = new Set(nodes);
+  for (const node of reached) for (const next of nextOf(node)) reached.add(next);
+  return [...reached];
+}
+
+function childrenOf({ children, sides }: Node): Node[] {
+  return [...children, ...sides];
 }

@@ -1,6 +1,7 @@
 /** Operators without state, and the topics between stages. */
 import { anyValue, type Codec } from '../encoding/codec.ts';
 import { checkedName, type Flow, type Graph, type Node, type Receiver, type TopicRef } from '../graph/graph.ts';
+import { copyOf } from '../state/store.ts';
 
 /** The flow behind one more operator. */
 export function through(flow: Flow, label: string, create: Node['create'], changes: Partial<Flow> = {}): Flow {
@@ -25,6 +26,7 @@ export function sink(flow: Flow, topic: TopicRef, key: Codec, value: Codec): voi
     };
   });
   node.sink = topic;
+  node.handling = 'keeps';
   flow.graph.encoders.add(key).add(value);
 }
 
@@ -45,6 +47,14 @@ export function repartition(flow: Flow, wanted: Omit<TopicRef, 'isInternal'>, ke
 /** For operators that need all records of a key, and have no use for those without one. */
 export function byKey(flow: Flow, name: string): Flow {
   return flow.isPartitioned ? flow : repartition(flow, { name, dropsNullKeys: true });
+}
+
+/** For an operator whose store keeps its results: functions of the user get copies, because they may change them. */
+export function lending(node: Node, codec: Codec, forward: Receiver): Receiver {
+  const isHarmless = ({ handling, children }: Node): boolean =>
+    handling === 'keeps' || (handling === 'passes' && children.every(isHarmless));
+  if (node.children.every(isHarmless)) return forward;
+  return (key, value, timestamp, old) => forward(key, copyOf(codec, value), timestamp, old);
 }
 
 /** Offers late records to a side flow. Call it before `create` runs. */

@@ -1,6 +1,7 @@
 /** Aggregations in windows whose bounds come from the records: sliding windows and sessions. Both bounds belong to a window. */
 import { sizedKeyAt, timeAt, timeChars, timeId } from '../encoding/ids.ts';
 import { segmentMsMin } from '../limits.ts';
+import type { Entry } from '../state/store.ts';
 import { Timeline, timelineId, timeOf } from '../state/timeline.ts';
 import { resultOf } from './flows.ts';
 import { storeResult, type WindowKey, type WindowKind, type WindowParts } from './windows.ts';
@@ -42,9 +43,9 @@ export const slidingWindows: WindowKind = {
           storeResult(store, id, result, { value, time });
           if (!isFinal) forward({ key, start, end: start + sizeMs }, result, time, old);
         };
-        const update = (start: number, current: unknown, time: number, stored: unknown): void => {
+        const update = (start: number, current: unknown, time: number, stored: Entry | undefined): void => {
           if (start < openFrom) return;
-          const old = sendsOld ? store.copy(stored ?? null) : null;
+          const old = sendsOld ? (stored?.value ?? null) : null;
           write(start, resultOf(aggregation.add(key, value, current)), Math.max(time, timestamp), old);
         };
         const near = timeline
@@ -56,16 +57,16 @@ export const slidingWindows: WindowKind = {
         // The records behind this one are those of the last window that contains it.
         const [last] = containing;
         const needsNext = last !== undefined && last.time > timestamp && !has(timestamp + 1);
-        const next = needsNext ? store.copy(last.entry.value) : undefined;
-        for (const { entry, start, time } of containing) update(start, entry.value, time, entry.value);
+        const next = needsNext ? last.entry.value : undefined;
+        for (const { entry, start, time } of containing) update(start, entry.own, time, entry);
         const previous = near.findLast(({ start }) => start <= ownStart);
         if (previous?.time === timestamp) return true;
         if (previous !== undefined && previous.time + 1 >= ownStart && !has(previous.time + 1))
-          update(previous.time + 1, undefined, timestamp, null);
+          update(previous.time + 1, undefined, timestamp, undefined);
         if (!has(ownStart)) {
           const earlier = previous !== undefined && previous.time >= ownStart ? previous.entry.value : undefined;
           // It may be the window behind the previous record too. Like Kafka Streams, it is then computed and emitted again.
-          update(ownStart, store.copy(earlier), timestamp, store.get(timeline.idOf(packedKey, ownStart))?.value);
+          update(ownStart, earlier, timestamp, store.get(timeline.idOf(packedKey, ownStart)));
         }
         if (needsNext) write(timestamp + 1, next, last.time, null);
         return true;
@@ -90,7 +91,7 @@ export const sessionWindows: WindowKind = {
         const packedKey = spec.key.pack(key);
         const joined = timeline
           .between(packedKey, Math.max(timestamp - gapMs, openFrom), store.recordTimeMs)
-          .map((entry) => ({ ...windowOf(entry.id, 'session', gapMs), id: entry.id, value: entry.value }))
+          .map((entry) => ({ ...windowOf(entry.id, 'session', gapMs), id: entry.id, entry }))
           .filter(({ start }) => start <= timestamp + gapMs);
         const start = Math.min(timestamp, joined[0]?.start ?? Infinity);
         const end = Math.max(timestamp, joined.at(-1)?.end ?? -1);
@@ -98,8 +99,8 @@ export const sessionWindows: WindowKind = {
         let merged: unknown;
         let replaced: unknown = null;
         for (const session of joined) {
-          const old = sendsOld ? store.copy(session.value) : null;
-          merged = resultOf(aggregation.merge?.(key, session.value, merged)) ?? undefined;
+          const old = sendsOld ? session.entry.value : null;
+          merged = resultOf(aggregation.merge?.(key, session.entry.own, merged)) ?? undefined;
           if (start === end) {
             replaced = old;
             continue;

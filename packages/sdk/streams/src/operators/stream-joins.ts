@@ -36,7 +36,7 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
   const { graph } = left;
   const key = left.isPartitioned || !right.isPartitioned ? left.key : right.key;
   const shape = `${kind} join of streams, ${window.beforeMs} ms before to ${window.afterMs} ms after`;
-  const spec = graph.addStore({ name, shape: `${shape}, ${graceMs} ms grace`, key, value: anyValue });
+  const spec = graph.addStore({ name, shape: `${shape}, ${graceMs} ms grace`, key, value: anyValue, idleTimeoutMs });
   const sides = [
     { tag: 'l', other: 'r', backMs: window.beforeMs, aheadMs: window.afterMs, isOuter: kind !== 'inner' },
     { tag: 'r', other: 'l', backMs: window.afterMs, aheadMs: window.beforeMs, isOuter: kind === 'outer' },
@@ -52,8 +52,8 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
       const [own, others] = [new JoinSide(store, tag, spanMs, graceMs), new JoinSide(store, other, spanMs, graceMs)];
       const late = lateRecords.receiverIn(task);
       const emitMiss = missEmitter({ task, store, forward }, key, join);
-      if (idleTimeoutMs !== undefined && index === 0)
-        task.onIdle(idleTimeoutMs, () => {
+      if (index === 0)
+        task.onIdle(spec, () => {
           store.advance(store.recordTimeMs + Math.max(backMs, aheadMs) + graceMs + 1);
           store.takeDue(emitMiss);
         });
@@ -207,7 +207,7 @@ function joinTableHistory(stream: Flow, table: Changes, joining: Joining): Flow 
   const { name, graceMs, idleTimeoutMs } = joining;
   const { graph, key } = stream;
   const shape = `join with a table, ${graceMs} ms grace`;
-  const spec = graph.addStore({ name, shape, key, value: anyValue });
+  const spec = graph.addStore({ name, shape, key, value: anyValue, idleTimeoutMs });
   const lateRecords = new LateRecords();
   const partsIn = (task: TaskContext, forward: Receiver): { store: Store; meet: Receiver; release: () => void } => {
     const store = task.store(spec);
@@ -243,11 +243,10 @@ function joinTableHistory(stream: Flow, table: Changes, joining: Joining): Flow 
   const records = through(stream, `${name}: ${shape}`, (task, forward) => {
     const { store, meet, release } = partsIn(task, forward);
     const late = lateRecords.receiverIn(task);
-    if (idleTimeoutMs !== undefined)
-      task.onIdle(idleTimeoutMs, () => {
-        store.advance(store.recordTimeMs + graceMs + 1);
-        release();
-      });
+    task.onIdle(spec, () => {
+      store.advance(store.recordTimeMs + graceMs + 1);
+      release();
+    });
     return (recordKey, value, timestamp) => {
       if (recordKey === null || value === null) meet(recordKey, value, timestamp);
       else if (timestamp + graceMs < store.timeMs) late(recordKey, value, timestamp);

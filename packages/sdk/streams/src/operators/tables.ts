@@ -3,7 +3,7 @@ import { anyKey, anyValue, type Codec } from '../encoding/codec.ts';
 import { entryId, packedKeyOf } from '../encoding/ids.ts';
 import type { Flow, Node, Receiver, StoreSpec, TaskContext } from '../graph/graph.ts';
 import type { Store, Timed } from '../state/store.ts';
-import { byKey, repartition, resultOf, through } from './flows.ts';
+import { byKey, lending, repartition, resultOf, through } from './flows.ts';
 
 export type RowReader = (key: unknown) => Timed | undefined;
 
@@ -13,6 +13,8 @@ export interface Changes extends Flow {
   readonly readerIn: (task: TaskContext) => RowReader;
   /** Asks for the previous value with each change. */
   readonly needOld: () => void;
+  /** Set if the store may keep the objects of the changes: the codec that copies them. */
+  readonly lends?: Codec;
 }
 
 /** The options of a store, checked. */
@@ -78,6 +80,8 @@ interface Writing {
   readonly task: TaskContext;
   readonly rows: Rows;
   readonly forward: Receiver;
+  /** Like `forward`, for an object that the store keeps. */
+  readonly lend: Receiver;
   readonly sendsOld: boolean;
 }
 
@@ -92,14 +96,16 @@ export function storedTable(
   const shape = `${kind}${ttlMs === undefined ? '' : ' with expiry'}`;
   const spec = flow.graph.addStore({ name, shape, key: flow.key, value });
   let sendsOld = false;
-  const result = through(flow, `${kind} ${name}`, (task, forward) =>
-    create({ task, forward, sendsOld, rows: new Rows(task, spec, ttlMs, forward) }),
-  );
+  const result: Flow = through(flow, `${kind} ${name}`, (task, forward) => {
+    const lend = lending(result.node, value, forward);
+    return create({ task, forward, lend, sendsOld, rows: new Rows(task, spec, ttlMs, forward) });
+  });
   result.node.stores.push(spec);
   return {
     ...result,
     value: storing.value,
     origins: [spec],
+    lends: value,
     needOld: () => {
       sendsOld = true;
     },
@@ -129,7 +135,7 @@ export function latest(flow: Flow, storing: Storing): Changes {
 }
 
 export function aggregated(flow: Flow, kind: string, storing: Storing, add: Adder): Changes {
-  return storedTable(byKey(flow, storing.name), kind, storing, ({ task, rows, forward, sendsOld }) => {
+  return storedTable(byKey(flow, storing.name), kind, storing, ({ task, rows, lend, sendsOld }) => {
     const { store } = rows;
     return (key, value, timestamp) => {
       if (key === null || value === null) {
@@ -140,10 +146,10 @@ export function aggregated(flow: Flow, kind: string, storing: Storing, add: Adde
       const id = rows.idOf(key);
       const row = store.get(id);
       const time = row === undefined || row.timestamp < timestamp ? timestamp : row.timestamp;
-      const old = sendsOld && row !== undefined ? store.copy(row.value) : null;
-      const result = resultOf(add(key, value, row?.value));
+      const old = sendsOld && row !== undefined ? row.value : null;
+      const result = resultOf(add(key, value, row?.own));
       rows.set(id, result, time, result !== value);
-      forward(key, result, time, old);
+      lend(key, result, time, old);
     };
   });
 }
@@ -180,17 +186,17 @@ export function reaggregated(
   steps: { add: Adder; subtract: Adder },
 ): Changes {
   const input = repartition(flow, { name: storing.name });
-  return storedTable(input, `${kind} of a table`, storing, ({ rows, forward, sendsOld }) => (key, pair, timestamp) => {
+  return storedTable(input, `${kind} of a table`, storing, ({ rows, lend, sendsOld }) => (key, pair, timestamp) => {
     const [added, removed] = pair as readonly [unknown, unknown];
     const id = rows.idOf(key);
     const row = rows.store.get(id);
     const time = Math.max(timestamp, row?.timestamp ?? -1);
-    let result: unknown = row?.value ?? null;
+    let result: unknown = row?.own ?? null;
     const old = sendsOld ? rows.store.copy(result) : null;
     if (removed !== null && result !== null) result = resultOf(steps.subtract(key, removed, result));
     if (added !== null) result = resultOf(steps.add(key, added, result ?? undefined));
     rows.set(id, result, time, true);
-    forward(key, result, time, old);
+    lend(key, result, time, old);
   });
 }
 

@@ -3,7 +3,7 @@ import { anyValue } from '../encoding/codec.ts';
 import { timeAt, timeChars, timeId } from '../encoding/ids.ts';
 import type { Flow, Receiver, StoreSpec, TaskContext } from '../graph/graph.ts';
 import type { Store } from '../state/store.ts';
-import { byKey, LateRecords, resultOf, through } from './flows.ts';
+import { byKey, LateRecords, lending, resultOf, through } from './flows.ts';
 import type { Adder, Changes, Storing } from './tables.ts';
 
 /** Windows, checked. */
@@ -71,20 +71,20 @@ export function windowed(
   const final = isFinal ? `, final after ${graceMs} ms` : '';
   const shape = `${aggregation.kind} in ${kind} windows of ${sizeMs} ms${step}${final}`;
   const input = byKey(flow, name);
-  const spec = flow.graph.addStore({ name, shape, key: flow.key, value, windows: { kind, sizeMs } });
+  const spec = flow.graph.addStore({ name, shape, key: flow.key, value, idleTimeoutMs, windows: { kind, sizeMs } });
   const lateRecords = new LateRecords();
   let needsOld = false;
-  const result = through(input, `${name}: ${shape}`, (task, forward) => {
+  const result: Flow = through(input, `${name}: ${shape}`, (task, toChildren) => {
+    const forward = isFinal ? toChildren : lending(result.node, value, toChildren);
     const store = task.store(spec);
     const sendsOld = needsOld && !isFinal;
     const operator = windowKind.create({ task, spec, store, windows, aggregation, forward, sendsOld });
     const late = lateRecords.receiverIn(task);
-    if (idleTimeoutMs !== undefined)
-      task.onIdle(idleTimeoutMs, () => {
-        const previousMs = store.timeMs;
-        store.advance(operator.closedAt(store.recordTimeMs));
-        if (store.timeMs > previousMs) operator.close(previousMs);
-      });
+    task.onIdle(spec, () => {
+      const previousMs = store.timeMs;
+      store.advance(operator.closedAt(store.recordTimeMs));
+      if (store.timeMs > previousMs) operator.close(previousMs);
+    });
     return (key, recordValue, timestamp) => {
       if (key === null || (recordValue === null && kind === 'sliding')) {
         task.counts.dropped += 1;
@@ -102,6 +102,7 @@ export function windowed(
     ...result,
     value: storing.value,
     origins: [spec],
+    lends: value,
     needOld: () => {
       needsOld = true;
     },
@@ -135,8 +136,8 @@ export const fixedWindows: WindowKind = {
           const id = timeId(start) + packedKey;
           const entry = store.get(id);
           const time = entry === undefined || entry.timestamp < timestamp ? timestamp : entry.timestamp;
-          const old = sendsOld && entry !== undefined ? store.copy(entry.value) : null;
-          const result = resultOf(add(key, value, entry?.value));
+          const old = sendsOld && entry !== undefined ? entry.value : null;
+          const result = resultOf(add(key, value, entry?.own));
           storeResult(store, id, result, { value, time });
           if (!isFinal) forward({ key, start, end: start + sizeMs }, result, time, old);
         }

@@ -69,14 +69,18 @@ export function startChores(parts: InstanceParts, member: Member, state: LocalSt
  */
 async function closeIdle({ platform }: InstanceParts, member: Member, progress: Progress): Promise<void> {
   const startMs = platform.clock.monotonicMs();
-  const isDue = ({ task, lastRecordMs, idleMs }: AssignedTask): boolean =>
-    task?.idleHooks.some(({ timeoutMs }) => idleMs < timeoutMs && timeoutMs <= startMs - lastRecordMs) === true;
-  if (!member.assigned.some(isDue)) return;
+  const nextTimeoutOf = ({ task, lastRecordMs, idleMs }: AssignedTask): number => {
+    const timeouts = task?.idleHooks.map(({ timeoutMs }) => timeoutMs) ?? [];
+    return Math.min(...timeouts.filter((timeoutMs) => idleMs < timeoutMs && timeoutMs <= startMs - lastRecordMs));
+  };
+  // Operators with a longer timeout may need the results of the others, so they wait for the next turn.
+  const timeoutMs = Math.min(...member.assigned.map(nextTimeoutOf));
+  if (timeoutMs === Infinity) return;
   await progress.drained(member.layout);
-  member.request(() => {
-    for (const assigned of member.assigned.filter(isDue)) {
-      assigned.idleMs = startMs - assigned.lastRecordMs;
-      assigned.task?.idle(assigned.idleMs);
+  await member.commitAfter(() => {
+    for (const assigned of member.assigned.filter((one) => nextTimeoutOf(one) === timeoutMs)) {
+      assigned.idleMs = timeoutMs;
+      assigned.task?.idle(timeoutMs);
     }
   });
 }

@@ -12,6 +12,7 @@ import { repeat, startChores } from './chores.ts';
 import { GlobalTables } from './global-tables.ts';
 import { LocalState } from './local-state.ts';
 import { Member } from './member.ts';
+import { checkOffsets } from './offsets-check.ts';
 import { type InstanceParts, isPassing, persistently, type StreamsCounts } from './parts.ts';
 import { Progress } from './progress.ts';
 import { loadToEncode } from './schemas.ts';
@@ -67,7 +68,9 @@ export class Instance {
 
   /** Whether all tasks that the instance has now are running. */
   get isRestored(): boolean {
-    return this.member?.assigned.every(({ task }) => task !== undefined) ?? this.parts.plan.stages.length === 0;
+    const { member } = this;
+    if (member === undefined) return this.parts.plan.stages.length === 0;
+    return member.isConfirmed && member.assigned.every(({ task }) => task !== undefined);
   }
 
   /** Ends after `stop`, or with an error. It releases everything in both cases. */
@@ -129,6 +132,7 @@ export class Instance {
   async #prepare(isFirst: boolean): Promise<Layout> {
     const { admin, plan, settings } = this.parts;
     const layout = await persistently(this.parts, () => prepareTopics(admin, plan, settings, isFirst));
+    if (isFirst) await persistently(this.parts, () => checkOffsets(this.parts, layout, this.progress));
     await loadToEncode(this.parts);
     await this.globals.load(layout);
     return layout;

@@ -5,6 +5,7 @@ import { partitionKey } from '@ottla/consumer';
 import { binaryOf } from '../encoding/ids.ts';
 import type { StoreSpec } from '../graph/graph.ts';
 import type { Stage } from '../graph/plan.ts';
+import type { Shelf } from '../state/storage.ts';
 import { clearIfStale, type Followed, Follower, offsetOf } from './follower.ts';
 import { type InstanceParts, persistently } from './parts.ts';
 import type { Layout } from './topics.ts';
@@ -22,9 +23,9 @@ export class LocalState {
   readonly #parts: InstanceParts;
   readonly #follower: Follower;
   /** The changelog partitions of restoring and running tasks. */
-  readonly #claimed = new Set<string>();
-  /** Shelves in memory that may have rows. */
-  readonly #filled = new Map<string, Followed>();
+  readonly #claimed = new Map<string, Shelf>();
+  /** Since when a shelf is not needed, on the monotonic clock. */
+  readonly #unusedSinceMs = new Map<Shelf, number>();
 
   constructor(parts: InstanceParts, failed: (error: unknown) => void) {
     this.#parts = parts;
@@ -38,7 +39,7 @@ export class LocalState {
 
   /** Whether `arrange` may have anything to do. */
   get needsArranging(): boolean {
-    return this.#parts.settings.standbys > 0 || [...this.#filled.keys()].some((key) => !this.#claimed.has(key));
+    return this.#parts.settings.standbys > 0 || this.#unused([]).length > 0;
   }
 
   placeOf(spec: StoreSpec, partition: number, layout: Layout): Followed {
@@ -60,7 +61,10 @@ export class LocalState {
     const places = stage.stores.map((spec) => this.placeOf(spec, partition, layout));
     let ends: number[] | undefined;
     let isReleased = false;
-    for (const place of places) this.#claimed.add(partitionKey(place));
+    for (const place of places) {
+      this.#claimed.set(partitionKey(place), place.shelf);
+      this.#unusedSinceMs.delete(place.shelf);
+    }
     const work = async (): Promise<void> => {
       ends = await this.#follow(places, () => !isReleased);
       await Promise.all(places.map((place, index) => this.#follower.reached(place, ends?.[index] ?? 0)));
@@ -80,7 +84,7 @@ export class LocalState {
     };
   }
 
-  /** Follows the partitions that the assignor would give to this member if their owners left. Frees the memory of all others. */
+  /** Follows the partitions that the assignor would give to this member if their owners left. Removes the state of all others. */
   async arrange(group: GroupDescription, memberId: string, layout: Layout): Promise<void> {
     const { plan, settings } = this.#parts;
     const members = group.members.map(({ memberId: id, partitions }) => ({
@@ -102,13 +106,9 @@ export class LocalState {
         .filter((partition) => partition < (layout.taskCounts[index] ?? 0))
         .flatMap((partition) => stores.map((spec) => this.placeOf(spec, partition, layout))),
     );
-    const kept = new Set([...wanted.map(partitionKey), ...this.#claimed]);
+    const kept = new Set([...wanted.map(partitionKey), ...this.#claimed.keys()]);
     for (const place of this.standbys) if (!kept.has(partitionKey(place))) this.#follower.remove(place);
-    for (const [key, { shelf }] of this.#filled) {
-      if (kept.has(key)) continue;
-      shelf.clear();
-      this.#filled.delete(key);
-    }
+    if (members.some(({ id }) => id === memberId)) this.#removeUnused(wanted);
     const followed = new Set(this.#follower.places.map(partitionKey));
     const isFree = (place: Followed): boolean => !this.#claimed.has(partitionKey(place));
     if (settings.standbys > 0)
@@ -122,10 +122,31 @@ export class LocalState {
     return this.#follower.close();
   }
 
+  /** State on disk stays for a while, because its task may come back, as in a rolling restart. */
+  #removeUnused(wanted: readonly Followed[]): void {
+    const { platform, storage, settings } = this.#parts;
+    const nowMs = platform.clock.monotonicMs();
+    const unused = this.#unused(wanted);
+    for (const shelf of this.#unusedSinceMs.keys()) if (!unused.includes(shelf)) this.#unusedSinceMs.delete(shelf);
+    for (const shelf of unused) if (!this.#unusedSinceMs.has(shelf)) this.#unusedSinceMs.set(shelf, nowMs);
+    if (!storage.isDurable) for (const shelf of unused) shelf.clear();
+    else
+      unused
+        .find((shelf) => nowMs - (this.#unusedSinceMs.get(shelf) ?? nowMs) >= settings.stateCleanupDelayMs)
+        ?.shrink();
+  }
+
+  #unused(wanted: readonly Followed[]): Shelf[] {
+    const { plan, setup, storage } = this.#parts;
+    const globals = plan.globals.map((spec) => setup.shelfOf(spec, 0));
+    const used = new Set([...this.#claimed.values(), ...globals, ...wanted.map(({ shelf }) => shelf)]);
+    return [...storage.shelves()].filter((shelf) => !used.has(shelf) && !shelf.isEmpty);
+  }
+
   /** Returns the high watermarks. */
   async #follow(places: readonly Followed[], isWanted: (place: Followed) => boolean): Promise<number[]> {
     if (places.length === 0) return [];
-    const { admin, platform, storage } = this.#parts;
+    const { admin, platform } = this.#parts;
     const ends = (await persistently(this.#parts, () => admin.listOffsets(places, 'latest'))).map(
       ({ offset }) => offset,
     );
@@ -133,7 +154,6 @@ export class LocalState {
     for (const [index, place] of places.entries()) {
       if (!isWanted(place) || followed.has(partitionKey(place)) || this.#parts.isClosing()) continue;
       clearIfStale(place, ends[index] ?? 0, platform.clock.wallMs());
-      if (!storage.isDurable) this.#filled.set(partitionKey(place), place);
       this.#follower.add(place);
     }
     return ends;

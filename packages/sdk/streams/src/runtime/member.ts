@@ -27,6 +27,8 @@ export class Member {
   readonly consumer: Consumer;
   /** Restoring and running. */
   assigned: readonly AssignedTask[] = [];
+  /** Whether the group was seen to be stable with this member. Before that, an empty `assigned` says nothing. */
+  isConfirmed = false;
   /** Resolves when the shelves have the last commit that has begun. */
   committing: Promise<unknown> = Promise.resolve();
   readonly #parts: InstanceParts;
@@ -37,8 +39,8 @@ export class Member {
   readonly #load: ReturnType<typeof decodingLoader>;
   /** Work for the loop, between two rounds. */
   readonly #requests: (() => Promise<void> | void)[] = [];
-  readonly #ended: Promise<void>;
-  #end: () => void = () => undefined;
+  /** The callers that wait for a request. The end of the membership releases them too. */
+  readonly #waiting = new Set<() => void>();
   #hasEnded = false;
   #tasks: Task[] = [];
   /** On the monotonic clock; undefined while there is nothing to commit. */
@@ -63,9 +65,6 @@ export class Member {
       parts,
       plan.graph.sources.map((source) => ({ ...source, topic: plan.topicOf(source.topic) })),
     );
-    this.#ended = new Promise((resolve) => {
-      this.#end = resolve;
-    });
   }
 
   /** Empty until the member has joined, and after its end. */
@@ -95,14 +94,15 @@ export class Member {
       for (const { restore } of this.assigned) restore.release();
       this.assigned = [];
       this.#hasEnded = true;
-      this.#end();
+      for (const resolve of this.#waiting) resolve();
       await this.#writer.close(settings.transactionTimeoutMs);
       await this.consumer.close();
     }
   }
 
-  /** Makes a commit that waits for the cluster fail. */
+  /** Makes a commit that waits for the cluster or for calls fail. */
   abandon(): void {
+    this.#calls.abandon();
     void this.#writer.close(0);
     void this.consumer.close();
   }
@@ -113,8 +113,24 @@ export class Member {
     this.consumer.wakeup();
   }
 
+  /** Resolves when the loop has done the work and committed, or has ended. */
+  commitAfter(work: () => void): Promise<void> {
+    return this.#whenIdle(() => {
+      work();
+      return this.#commit();
+    });
+  }
+
   #whenIdle(work: () => Promise<void>): Promise<void> {
-    return Promise.race([this.#ended, new Promise<void>((resolve) => this.request(() => work().then(resolve)))]);
+    if (this.#hasEnded) return Promise.resolve();
+    return new Promise<void>((resolve) => {
+      this.#waiting.add(resolve);
+      this.request(async () => {
+        await work();
+        this.#waiting.delete(resolve);
+        resolve();
+      });
+    });
   }
 
   /** A task begins to restore when all its partitions are there. */
@@ -258,7 +274,7 @@ function isFull(tasks: readonly Task[]): boolean {
   let [entries, bytes] = [0, 0];
   for (const task of tasks) {
     entries += task.changed + task.outputs.length;
-    bytes += task.outputBytes;
+    bytes += task.unsentBytes;
   }
   return entries >= uncommittedEntriesMax || bytes >= unsentBytesMax;
 }

@@ -3,7 +3,7 @@ import { ClosedError, wait } from '@ottla/client-core';
 import { Consumer, type PartitionPosition } from '@ottla/consumer';
 import { progressCheckMs } from '../limits.ts';
 import { type InstanceParts, persistently } from './parts.ts';
-import type { Layout } from './topics.ts';
+import { type Layout, partitionsOf } from './topics.ts';
 
 export class Progress {
   readonly #parts: InstanceParts;
@@ -38,14 +38,18 @@ export class Progress {
     await this.passed(await this.#ends(this.#parts.plan.inputs('external'), layout), layout, signal);
   }
 
+  /** Whether any input has a committed offset. */
+  async hasBegun(layout: Layout): Promise<boolean> {
+    const committed = await this.#consumer.committed(partitionsOf(this.#parts.plan.inputs('all'), layout));
+    return committed.some((offset) => offset !== undefined);
+  }
+
   close(): Promise<void> {
     return this.#consumer.close();
   }
 
   async #ends(topics: readonly string[], layout: Layout): Promise<readonly PartitionPosition[]> {
-    const places = topics.flatMap((topic) =>
-      Array.from({ length: layout.topics.get(topic)?.partitions ?? 0 }, (_, partition) => ({ topic, partition })),
-    );
+    const places = partitionsOf(topics, layout);
     return places.length === 0 ? [] : persistently(this.#parts, () => this.#parts.admin.listOffsets(places, 'latest'));
   }
 }

@@ -1,6 +1,7 @@
 /** Creates and checks the internal topics of an application. */
 import type { Admin, NewTopic, TopicListing } from '@ottla/admin';
 import { OttlaClientError, RequestFailedError } from '@ottla/client-core';
+import type { TopicPartition } from '@ottla/consumer';
 import { StreamsError } from '../errors.ts';
 import type { Plan } from '../graph/plan.ts';
 import { deletionsKeptMs } from '../limits.ts';
@@ -62,6 +63,12 @@ export async function prepareTopics(
   await checkTopics(admin, wanted, applicationId);
   if (JSON.stringify(manifest) !== JSON.stringify(stored)) await writeManifest(client, applicationId, manifest);
   return { taskCounts, topics };
+}
+
+export function partitionsOf(topics: readonly string[], layout: Layout): TopicPartition[] {
+  return topics.flatMap((topic) =>
+    Array.from({ length: layout.topics.get(topic)?.partitions ?? 0 }, (_, partition) => ({ topic, partition })),
+  );
 }
 
 async function listTopics(admin: Admin): Promise<Map<string, TopicListing>> {

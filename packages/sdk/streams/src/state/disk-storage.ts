@@ -2,17 +2,17 @@
  * Shelves in one lmdb database. A key is the number of its shelf and the id; number 0 has the checkpoints. lmdb refuses long keys, so a long
  * id is cut and gets a hash, and its value begins with the whole id.
  */
-import { bytesOf, timeAt, timeChars, timeId } from '../encoding/ids.ts';
+import { bufferOf, bytesOf, timeAt, timeChars, timeId, writeBinary } from '../encoding/ids.ts';
 import { diskKeyBytesMax, pageEntriesMax } from '../limits.ts';
 import type { Change, Checkpoint, Row, Shelf, Storage } from './storage.ts';
 
 /** The used part of lmdb. */
 interface Database {
   /** The buffer is valid until the next call. */
-  getBinaryFast(key: Buffer): Buffer | undefined;
-  getRange(options: { start: Buffer; end: Buffer }): Iterable<{ readonly key: Buffer; readonly value: Buffer }>;
-  putSync(key: Buffer, value: Buffer): unknown;
-  removeSync(key: Buffer): unknown;
+  getBinaryFast(key: string): Buffer | undefined;
+  getRange(options: { start: string; end: string }): Iterable<{ readonly key: string; readonly value: Buffer }>;
+  putSync(key: string, value: Buffer): unknown;
+  removeSync(key: string): unknown;
   transactionSync(work: () => void): unknown;
   close(): Promise<void>;
 }
@@ -30,6 +30,15 @@ interface ShelfHead {
 
 const numberChars = 4;
 
+/** Lets lmdb take and return keys as binary strings, without a buffer for each. */
+export const keyEncoder: {
+  readonly writeKey: (key: unknown, target: Uint8Array, start: number) => number;
+  readonly readKey: (source: Uint8Array, start: number, end: number) => string;
+} = {
+  writeKey: (key, target, start) => writeBinary(key as string, target, start),
+  readKey: (source, start, end) => (Buffer.isBuffer(source) ? source : bufferOf(source)).toString('latin1', start, end),
+};
+
 export class DiskStorage implements Storage {
   readonly instanceId: string;
   readonly isDurable = true;
@@ -43,6 +52,13 @@ export class DiskStorage implements Storage {
     const known = this.#read('instance') as string | undefined;
     this.instanceId = known ?? parts.instanceId;
     if (known === undefined) this.transaction(() => this.#write('instance', this.instanceId));
+    const [start, end] = [`${prefixOf(0)}shelf `, `${prefixOf(0)}shelf!`];
+    const names = Array.from(database.getRange({ start, end }), ({ key }) => key.slice(start.length));
+    for (const name of names) this.shelf(name);
+  }
+
+  shelves(): Iterable<Shelf> {
+    return this.#shelves.values();
   }
 
   shelf(name: string): Shelf {
@@ -77,12 +93,12 @@ export class DiskStorage implements Storage {
   }
 
   #read(name: string): unknown {
-    const value = this.#database.getBinaryFast(bytesOf(prefixOf(0) + name));
+    const value = this.#database.getBinaryFast(prefixOf(0) + name);
     return value && JSON.parse(value.toString('utf8', 0, value.length));
   }
 
   #write(name: string, value: unknown): void {
-    this.#database.putSync(bytesOf(prefixOf(0) + name), Buffer.from(JSON.stringify(value)));
+    this.#database.putSync(prefixOf(0) + name, Buffer.from(JSON.stringify(value)));
   }
 }
 
@@ -90,7 +106,7 @@ class DiskShelf implements Shelf {
   checkpoint: Checkpoint | undefined;
   readonly #database: Database;
   readonly #prefix: string;
-  readonly #end: Buffer;
+  readonly #end: string;
   readonly #hash: DiskParts['hash'];
   readonly #save: (checkpoint: Checkpoint | undefined) => void;
 
@@ -98,9 +114,13 @@ class DiskShelf implements Shelf {
     this.checkpoint = head.checkpoint;
     this.#database = database;
     this.#prefix = prefixOf(head.number);
-    this.#end = bytesOf(prefixOf(head.number + 1));
+    this.#end = prefixOf(head.number + 1);
     this.#hash = hash;
     this.#save = save;
+  }
+
+  get isEmpty(): boolean {
+    return this.checkpoint === undefined && this.range('', '\u0100', 1).length === 0;
   }
 
   get(id: string): string | undefined {
@@ -109,13 +129,14 @@ class DiskShelf implements Shelf {
   }
 
   range(from: string, to: string, limit: number): Row[] {
-    const start = bytesOf(this.#prefix + from.slice(0, diskKeyBytesMax));
+    const start = this.#prefix + from.slice(0, diskKeyBytesMax);
+    const last = to.length < diskKeyBytesMax && to < '\u0100' ? this.#prefix + to : this.#end;
     const rows: Row[] = [];
     // Long ids with the same beginning are in the order of their hashes, so all of them are read and sorted.
     let hasLongIds = false;
     let previous: string | undefined;
-    for (const { key, value } of this.#database.getRange({ start, end: this.#end })) {
-      const beginning = key.toString('latin1', numberChars, Math.min(key.length, numberChars + diskKeyBytesMax));
+    for (const { key, value } of this.#database.getRange({ start, end: last })) {
+      const beginning = key.slice(numberChars, numberChars + diskKeyBytesMax);
       if (beginning >= to || (rows.length >= limit && beginning !== previous)) break;
       previous = beginning;
       const stored = value.toString('latin1', 0, value.length);
@@ -143,21 +164,16 @@ class DiskShelf implements Shelf {
 
   /** In several transactions. The first one removes the checkpoint, so the next start continues after a crash. */
   clear(): void {
-    for (let isEmpty = false; !isEmpty; ) {
-      const rows = this.range('', '\u0100', 64 * pageEntriesMax);
-      isEmpty = rows.length === 0;
-      if (isEmpty && this.checkpoint === undefined) return;
-      this.#database.transactionSync(() =>
-        this.write(
-          rows.map(([id]) => [id, undefined]),
-          undefined,
-        ),
-      );
-    }
+    while (!this.isEmpty) this.shrink();
   }
 
-  #keyOf(id: string): Buffer {
-    return bytesOf(this.#prefix + (id.length < diskKeyBytesMax ? id : id.slice(0, diskKeyBytesMax) + this.#hash(id)));
+  shrink(): void {
+    const deletions = this.range('', '\u0100', 32 * pageEntriesMax).map(([id]): Change => [id, undefined]);
+    this.#database.transactionSync(() => this.write(deletions, undefined));
+  }
+
+  #keyOf(id: string): string {
+    return this.#prefix + (id.length < diskKeyBytesMax ? id : id.slice(0, diskKeyBytesMax) + this.#hash(id));
   }
 }
 

@@ -20,6 +20,8 @@ export interface Checkpoint {
 
 export interface Shelf {
   readonly checkpoint: Checkpoint | undefined;
+  /** Whether it has neither a row nor a checkpoint. */
+  readonly isEmpty: boolean;
   get(id: string): string | undefined;
   /** The first `limit` rows with `from <= id < to`, in order. */
   range(from: string, to: string, limit: number): Row[];
@@ -27,6 +29,8 @@ export interface Shelf {
   write(changes: readonly Change[], checkpoint: Checkpoint | undefined): void;
   /** Removes the rows and the checkpoint. */
   clear(): void;
+  /** Removes the checkpoint, and as many rows as take a short time. */
+  shrink(): void;
 }
 
 export interface Storage {
@@ -34,6 +38,8 @@ export interface Storage {
   readonly instanceId: string;
   readonly isDurable: boolean;
   shelf(name: string): Shelf;
+  /** Also those of earlier runs. */
+  shelves(): Iterable<Shelf>;
   /** The writes of `work` survive a crash together or not at all. */
   transaction(work: () => void): void;
   close(): Promise<void>;
@@ -49,6 +55,7 @@ export function memoryStorage(instanceId: string): Storage {
       shelves.set(name, shelf);
       return shelf;
     },
+    shelves: () => shelves.values(),
     transaction: (work) => work(),
     close: () => Promise.resolve(),
   };
@@ -59,6 +66,10 @@ class MemoryShelf implements Shelf {
   readonly #rows = new Map<string, string>();
   /** Built for the first range. Many stores never have one. */
   #sorted: SortedIds | undefined;
+
+  get isEmpty(): boolean {
+    return this.checkpoint === undefined && this.#rows.size === 0;
+  }
 
   get(id: string): string | undefined {
     return this.#rows.get(id);
@@ -78,6 +89,10 @@ class MemoryShelf implements Shelf {
       else if (this.#rows.size < size) this.#sorted?.delete(id);
     }
     this.checkpoint = checkpoint;
+  }
+
+  shrink(): void {
+    this.clear();
   }
 
   clear(): void {

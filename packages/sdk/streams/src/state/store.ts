@@ -8,7 +8,7 @@ import { cachedEntryBytes, pageEntriesMax } from '../limits.ts';
 import { SortedIds } from './sorted-ids.ts';
 import type { Change, Shelf } from './storage.ts';
 
-/** A value with its event time. The next change of the store may change the object. */
+/** A value with its event time. Each read of `value` gives a new object, so no function of a user can change the store by accident. */
 export interface Timed {
   readonly value: unknown;
   readonly timestamp: number;
@@ -16,6 +16,8 @@ export interface Timed {
 
 export interface Entry extends Timed {
   readonly id: string;
+  /** The value without a copy, for an aggregator whose result replaces it. */
+  readonly own: unknown;
 }
 
 /** What the stores of a task share. */
@@ -25,6 +27,8 @@ export interface Journal {
   readonly recordBytesMax: number;
   /** The entries that were changed since the last commit. */
   changed: number;
+  /** The size of what was packed since the last commit. */
+  unsentBytes: number;
 }
 
 /** An entry is absent if it has neither `object` nor `stored`. */
@@ -50,10 +54,15 @@ class Slot implements Entry {
     return this.object !== undefined || this.stored !== undefined;
   }
 
+  get own(): unknown {
+    if (this.object !== undefined || this.stored === undefined) return this.object;
+    const value = this.codec.unpack(this.stored.slice(timeChars));
+    if (typeof value !== 'object') this.object = value;
+    return value;
+  }
+
   get value(): unknown {
-    if (this.object === undefined && this.stored !== undefined)
-      this.object = this.codec.unpack(this.stored.slice(timeChars));
-    return this.object;
+    return this.object === undefined ? this.own : copyOf(this.codec, this.object);
   }
 }
 
@@ -76,7 +85,7 @@ export class Store {
   /** No item of the queue is before this id, which has this time. */
   #dueFrom = dueStart;
   #dueMs = -Infinity;
-  /** The mean size of recently written entries. */
+  /** The moving mean of the size of read and written entries. */
   #entryBytes = 0;
 
   constructor(shelf: Shelf, codec: Codec, journal: Journal) {
@@ -122,8 +131,9 @@ export class Store {
     if (slot === undefined) {
       slot = new Slot(id, this.#codec, this.#shelf.get(id));
       this.#slots.set(id, slot);
+      if (slot.stored !== undefined) this.#measure(slot);
     }
-    return slot.isPresent ? this.#lent(slot) : undefined;
+    return slot.isPresent ? slot : undefined;
   }
 
   /** Keeps the object and packs it at the commit, so a key that changes often is packed once. Nobody else may change the object. */
@@ -149,9 +159,8 @@ export class Store {
     slot.stored = undefined;
   }
 
-  /** A value that later changes of the original do not affect. */
   copy(value: unknown): unknown {
-    return typeof value === 'object' && value !== null ? this.#codec.unpack(this.#codec.pack(value)) : value;
+    return copyOf(this.#codec, value);
   }
 
   /** All entries with `from <= id < to`, in order. */
@@ -203,18 +212,16 @@ export class Store {
   /** The changes since the last call, for the changelog and then for the shelf. Nothing may use the store until the shelf has them. */
   takeChanges(): Change[] {
     const changes: Change[] = [];
-    let bytes = 0;
     for (const slot of this.#changed) {
       if (slot.stored === undefined && slot.object !== undefined)
         slot.stored = this.#stored(slot.id, this.#codec.pack(slot.object), slot.timestamp);
       if (slot.stored !== undefined || slot.mayBeShelved) changes.push([slot.id, slot.stored]);
-      bytes += slot.id.length + (slot.stored?.length ?? 0);
       slot.isChanged = false;
       slot.mayBeShelved = slot.stored !== undefined;
       // The shelf has all that an entry without an object has.
       if (slot.object === undefined) this.#slots.delete(slot.id);
+      else this.#measure(slot);
     }
-    if (this.#changed.length > 0) this.#entryBytes = bytes / this.#changed.length;
     this.#changed = [];
     this.#sorted = undefined;
     const clock = this.#clock();
@@ -251,15 +258,15 @@ export class Store {
     });
   }
 
-  /** A handler may change the object and then fail. So if failed records are skipped, each use gets a new object. */
-  #lent(slot: Slot): Slot {
-    if (this.#journal.undo !== undefined && typeof slot.object === 'object') slot.object = undefined;
-    return slot;
+  #measure({ id, stored = '' }: Slot): void {
+    const bytes = id.length + stored.length;
+    this.#entryBytes = this.#entryBytes === 0 ? bytes : this.#entryBytes + (bytes - this.#entryBytes) / 256;
   }
 
   #putPacked(id: string, packed: string, timestamp: number): void {
     const stored = this.#stored(id, packed, timestamp);
     const slot = this.#changing(id);
+    this.#journal.unsentBytes += stored.length;
     slot.object = undefined;
     slot.stored = stored;
     slot.timestamp = timestamp;
@@ -306,9 +313,14 @@ export class Store {
         atRow += 1;
         slot = this.#slots.get(row[0]) ?? new Slot(row[0], this.#codec, row[1]);
       } else return end === to ? undefined : end;
-      if (slot.isPresent) found.push(this.#lent(slot));
+      if (slot.isPresent) found.push(slot);
     }
   }
+}
+
+/** A value that later changes of the original do not affect. */
+export function copyOf(codec: Codec, value: unknown): unknown {
+  return typeof value === 'object' && value !== null ? codec.unpack(codec.pack(value)) : value;
 }
 
 function restorerOf(slot: Slot): () => void {

@@ -1,5 +1,6 @@
 /** Runs the calls of `mapAsync` of all tasks of an instance. Results continue in the order of their records, so event time keeps its order. */
 import type { Timers } from '@ottla/base';
+import { ClosedError } from '@ottla/client-core';
 import type { Node } from '../graph/graph.ts';
 import type { CallOutcome, Task, WaitingCall } from './task.ts';
 
@@ -15,6 +16,7 @@ export class CallRunner {
   readonly #started = new WeakMap<WaitingCall, CallOutcome | undefined>();
   #wake: (() => void) | undefined;
   #hasEnded = false;
+  #isAbandoned = false;
 
   /** Resumes the tasks behind ended calls, and starts further calls. Returns whether calls remain. */
   step(tasks: readonly Task[]): boolean {
@@ -25,7 +27,8 @@ export class CallRunner {
         if (outcome === undefined) break;
         task.resume(outcome);
       }
-      for (const call of task.calls) if (!this.#started.has(call)) this.#start(call);
+      // One record or a closed window can cause any number of calls.
+      for (const call of task.calls.slice(0, task.callsMax)) if (!this.#started.has(call)) this.#start(call);
     }
     return tasks.some(({ calls }) => calls.length > 0);
   }
@@ -45,9 +48,18 @@ export class CallRunner {
   /** Resolves when the tasks have no calls, and hold nothing back. */
   async drain(tasks: readonly Task[]): Promise<void> {
     do {
-      while (this.step(tasks)) await this.ended();
+      while (this.step(tasks)) {
+        if (this.#isAbandoned) throw new ClosedError('the application was closed before a call of mapAsync had ended');
+        await this.ended();
+      }
       for (const task of tasks) task.flush();
     } while (tasks.some(({ calls }) => calls.length > 0));
+  }
+
+  /** Makes `drain` fail instead of waiting. */
+  abandon(): void {
+    this.#isAbandoned = true;
+    this.#wake?.();
   }
 
   #start(call: WaitingCall): void {

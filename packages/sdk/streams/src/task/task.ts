@@ -67,14 +67,15 @@ export class Task implements TaskContext, Journal {
   /** In the order of the operators. */
   readonly idleHooks: { readonly timeoutMs: number; readonly close: () => void }[] = [];
   outputs: OutputRecord[] = [];
-  outputBytes = 0;
+  unsentBytes = 0;
   changed = 0;
+  /** With as many calls, the task takes no record. */
+  callsMax = 1;
   readonly #setup: TaskSetup;
   readonly #receivers = new Map<Node, Receiver>();
   readonly #ticks: { readonly intervalMs: number; readonly tick: (wallMs: number) => void; dueMs?: number }[] = [];
   readonly #flushes: (() => void)[] = [];
   #record: InputRecord | undefined;
-  #callsMax = 1;
   #hasResults = false;
 
   /** `hasPartition`: whether a topic has the partition of this task. */
@@ -103,7 +104,7 @@ export class Task implements TaskContext, Journal {
   committed(): void {
     this.#hasResults = false;
     this.changed = 0;
-    this.outputBytes = 0;
+    this.unsentBytes = 0;
   }
 
   /**
@@ -112,9 +113,9 @@ export class Task implements TaskContext, Journal {
    */
   run(isFull: () => boolean): number {
     let count = 0;
-    while (this.calls.length < this.#callsMax && !isFull()) {
+    while (this.calls.length < this.callsMax && !isFull()) {
       const input = this.#earliest();
-      if (input === undefined) break;
+      if (input === undefined || (this.calls.length > 0 && this.stage.overtaking.includes(input.source))) break;
       const { key, value, timestamp } = input;
       this.#record = input.take();
       const outputs = this.outputs.length;
@@ -162,7 +163,11 @@ export class Task implements TaskContext, Journal {
 
   /** No record has come for this time, and none is on its way. */
   idle(quietMs: number): void {
-    for (const { timeoutMs, close } of this.idleHooks) if (quietMs >= timeoutMs) this.#alone(close);
+    for (const { timeoutMs, close } of this.idleHooks) {
+      if (quietMs < timeoutMs) continue;
+      this.#alone(close);
+      this.flush();
+    }
     // The time of a store may have advanced.
     this.#hasResults = true;
   }
@@ -196,7 +201,7 @@ export class Task implements TaskContext, Journal {
       for (const header of headers) bytes += header.key.length * 3 + (header.value?.length ?? 0);
       if (bytes > this.recordBytesMax)
         throw new RangeError(`a record for ${topic} has ${bytes} bytes; keep it smaller, or raise maxRequestSize`);
-      this.outputBytes += bytes;
+      this.unsentBytes += bytes;
       let record: OutputRecord = { topic, key: keyBytes, value: valueBytes, timestamp };
       if (partition !== undefined) record = { ...record, partition };
       this.outputs.push(headers.length === 0 ? record : { ...record, headers: pairsOf(headers) });
@@ -216,8 +221,9 @@ export class Task implements TaskContext, Journal {
     }
   }
 
-  onIdle(timeoutMs: number, close: () => void): void {
-    this.idleHooks.unshift({ timeoutMs, close });
+  onIdle(spec: StoreSpec, close: () => void): void {
+    const timeoutMs = this.#setup.plan.idleTimeoutOf(spec);
+    if (timeoutMs !== undefined) this.idleHooks.unshift({ timeoutMs, close });
   }
 
   onTick(intervalMs: number, tick: (wallMs: number) => void): void {
@@ -229,7 +235,7 @@ export class Task implements TaskContext, Journal {
   }
 
   defer(call: AsyncCall): void {
-    this.#callsMax = Math.max(this.#callsMax, call.concurrency * waitingCallsFactorMax);
+    this.callsMax = Math.max(this.callsMax, call.concurrency * waitingCallsFactorMax);
     this.calls.push({ ...call, record: this.#record });
   }
 
@@ -280,15 +286,20 @@ export class Task implements TaskContext, Journal {
     if (onError === 'skip') return;
     const origin = record && { topic: record.topic, partition: this.partition, offset: record.offset };
     const facts = { error: messageOf(thrown).slice(0, errorTextCharsMax), ...origin };
-    this.outputs.push({
+    const own = Object.entries(facts).map(([name, fact]) => [`ottla.streams.${name}`, String(fact)] as const);
+    const letter = {
       topic: onError.deadLetterTopic,
       key: record === undefined ? shownBytes(result?.key) : record.key,
       value: record === undefined ? shownBytes(result?.value) : record.value,
-      headers: [
-        ...pairsOf(this.headers),
-        ...Object.entries(facts).map(([name, fact]) => [`ottla.streams.${name}`, String(fact)] as const),
-      ],
-    });
+      headers: [...pairsOf(this.headers), ...own],
+    };
+    // A letter that the producer refuses would stop the application. The headers say where the bytes are.
+    const isTooLarge = sizeOf(letter) > this.recordBytesMax;
+    const omitted = [
+      ...own.map(([name, fact]) => [name, fact.slice(0, 128)] as const),
+      ['ottla.streams.omitted', 'true'] as const,
+    ];
+    this.outputs.push(isTooLarge ? { ...letter, key: null, value: null, headers: omitted } : letter);
   }
 }
 
@@ -309,6 +320,11 @@ function toAll(receivers: readonly Receiver[]): Receiver {
 
 function pairsOf(headers: readonly Header[]): (readonly [string, Uint8Array | null])[] {
   return headers.map(({ key, value }) => [key, value]);
+}
+
+function sizeOf({ key, value, headers = [] }: OutputRecord): number {
+  const parts = [key, value, ...headers.flat()];
+  return parts.reduce((sum, part) => sum + (part === null ? 0 : Buffer.byteLength(part)) + 4, 0);
 }
 
 /** The dead letter of a result has no original bytes. */

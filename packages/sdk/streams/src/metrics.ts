@@ -1,0 +1,65 @@
+/** The metrics of an instance, and their text for Prometheus. */
+import type { StreamsCounts } from './runtime/parts.ts';
+
+/** A task of this instance. */
+export interface TaskStatus {
+  /** As in `describe`. */
+  readonly stage: number;
+  readonly partition: number;
+  readonly state: 'restoring' | 'running';
+  /** The offsets that are left: of its changelogs while it restores, else of its inputs. Undefined if that is not known yet. */
+  readonly lag: number | undefined;
+}
+
+export interface StreamsMetrics extends Readonly<StreamsCounts> {
+  readonly tasks: readonly TaskStatus[];
+  /** The changelog partitions of which this instance keeps a standby copy. */
+  readonly standbys: readonly { readonly topic: string; readonly partition: number }[];
+}
+
+const counters: Readonly<Record<keyof StreamsCounts, readonly [name: string, help: string]>> = {
+  processed: ['records_processed', 'Records read from input and repartition topics.'],
+  late: ['records_late', 'Records that came after their windows had closed.'],
+  dropped: ['records_dropped', 'Records without the key or value that an operator needs.'],
+  failed: ['records_failed', 'Records whose decoding, function or encoding has thrown.'],
+  written: ['records_written', 'Records written to output, repartition and dead-letter topics.'],
+  restored: ['records_restored', 'Records read from changelogs and the topics of global tables.'],
+  commits: ['commits', 'Commits of results, state and offsets.'],
+  rejoins: ['rejoins', 'How often the instance has dropped its uncommitted work and joined again.'],
+};
+
+/** An application id has no character that a label must escape. */
+export function prometheusText(applicationId: string, metrics: StreamsMetrics): string {
+  const family = (
+    name: string,
+    help: string,
+    samples: readonly (readonly [labels: string, value: number])[],
+  ): string[] => [
+    `# HELP ottla_streams_${name} ${help}`,
+    `# TYPE ottla_streams_${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`,
+    ...samples.map(([labels, value]) => `ottla_streams_${name}{application="${applicationId}"${labels}} ${value}`),
+  ];
+  const { tasks, standbys } = metrics;
+  const lines = [
+    ...Object.entries(counters).flatMap(([field, [name, help]]) =>
+      family(`${name}_total`, help, [['', metrics[field as keyof StreamsCounts]]]),
+    ),
+    ...family(
+      'tasks',
+      'The tasks of the instance.',
+      ['restoring', 'running'].map((wanted) => [
+        `,state="${wanted}"`,
+        tasks.filter(({ state }) => state === wanted).length,
+      ]),
+    ),
+    ...family(
+      'task_lag',
+      'The offsets that a task has left: of its changelogs while it restores, else of its inputs.',
+      tasks.flatMap(({ stage, partition, state, lag }) =>
+        lag === undefined ? [] : [[`,stage="${stage}",partition="${partition}",state="${state}"`, lag] as const],
+      ),
+    ),
+    ...family('standbys', 'The changelog partitions of which the instance keeps a copy.', [['', standbys.length]]),
+  ];
+  return `${lines.join('\n')}\n`;
+}

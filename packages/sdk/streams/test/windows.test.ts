@@ -1,0 +1,143 @@
+/** Windows and event time in the test driver. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { TestDriver, Topology, type WindowShape } from '../src/index.ts';
+import { textsOf } from './texts.ts';
+
+function windowCounts(shape: WindowShape, more: object = {}): Topology {
+  const topology = new Topology();
+  topology
+    .stream('in')
+    .groupByKey()
+    .windowedBy({ ...shape, emit: 'final', late: (late) => late.to('late'), ...more })
+    .count('counts')
+    .toStream()
+    .selectKey(({ key, start, end }) => `${key}@${start}-${end}`)
+    .to('out');
+  return topology;
+}
+
+test.each([
+  [{ sizeMs: 10 }, 'a@100-110=2'],
+  [{ gapMs: 10 }, 'a@101-105=2'],
+])('an idle timeout closes the last window of %o once (S3), and a late record is offered (S15)', (shape, result) => {
+  const driver = new TestDriver(windowCounts(shape, { idleTimeoutMs: 1_000 }));
+  for (const timestamp of [101, 105]) driver.write('in', { key: 'a', value: 'x', timestamp });
+
+  driver.advanceTime(999);
+  const early = textsOf(driver);
+  driver.advanceTime(1);
+  driver.restart();
+  driver.advanceTime(5_000);
+  driver.write('in', { key: 'a', value: 'slow', timestamp: 104 });
+
+  expect(early).toEqual([]);
+  expect(textsOf(driver)).toEqual([result]);
+  expect(textsOf(driver, 'late')).toEqual(['a=slow']);
+  expect(driver.counts.late).toBe(1);
+});
+
+test.each([{ sizeMs: 10, advanceMs: 5 }, { slidingMs: 10 }, { gapMs: 4 }])(
+  'restarts change no final result of %o (S5), and its state stays bounded (S14)',
+  (shape) => {
+    const steps = fc.sample(fc.tuple(fc.nat(2), fc.nat(25)), { numRuns: 120, seed: 1 });
+    const [steady, restarted] = [false, true].map((restarts) => {
+      const driver = new TestDriver(windowCounts(shape, { graceMs: 3 }));
+      for (const [index, [key, delay]] of steps.entries()) {
+        if (restarts) driver.restart();
+        driver.write('in', { key: `k${key}`, value: 'x', timestamp: 30 + index * 3 - delay });
+      }
+      driver.write('in', { key: 'end', value: 'x', timestamp: 10_000 });
+      expect(driver.entryCount('counts')).toBeLessThan(5);
+      return [textsOf(driver), textsOf(driver, 'late')];
+    });
+
+    expect(restarted).toEqual(steady);
+    expect(steady?.map(({ length }) => length > 3)).toEqual([true, true]);
+  },
+);
+
+test.each([
+  [
+    { sizeMs: 10 },
+    [
+      [0, 10, 2],
+      [5_000, 5_010, 1],
+    ],
+  ],
+  [
+    { gapMs: 10 },
+    [
+      [1, 5, 2],
+      [5_000, 5_000, 1],
+    ],
+  ],
+  [
+    { slidingMs: 10 },
+    [
+      [-9, 1, 1],
+      [-5, 5, 2],
+      [2, 12, 1],
+      [4_990, 5_000, 1],
+    ],
+  ],
+])('the windows of a key in %o can be read while they are retained', (shape, expected) => {
+  const topology = new Topology();
+  const counts = topology
+    .stream('in')
+    .groupByKey()
+    .windowedBy({ ...shape, retentionMs: 60_000 })
+    .count('counts');
+  const driver = new TestDriver(topology);
+
+  for (const timestamp of [1, 5, 5_000])
+    for (const key of ['a', 'ab']) driver.write('in', { key, value: 'x', timestamp });
+
+  expect(
+    driver
+      .view(counts)
+      .windows('a')
+      .map(([{ start, end }, count]) => [start, end, count]),
+  ).toEqual(expected);
+  expect(driver.view(counts).windows('a', { fromMs: 100 })).toHaveLength(1);
+});
+
+test('a final result that fails does not take the records behind it along', () => {
+  const topology = new Topology();
+  const counts = topology.stream('in').groupByKey().windowedBy({ sizeMs: 10, emit: 'final' }).count('counts');
+  counts
+    .toStream()
+    .map(({ key }, count) => [key, key === 'bad' ? JSON.parse('?') : count])
+    .to('out');
+  const driver = new TestDriver(topology, { onError: { deadLetterTopic: 'dead' } });
+
+  for (const [key, timestamp] of [
+    ['bad', 1],
+    ['good', 11],
+    ['good', 21],
+  ] as const)
+    driver.write('in', { key, value: 'x', timestamp });
+
+  expect(textsOf(driver)).toEqual(['good=1']);
+  expect(textsOf(driver, 'dead')).toEqual(['{"key":"bad","start":0,"end":10}=1']);
+});
+
+test('a window behind another one waits for the idle timeout of that one, and gets its last result', () => {
+  const topology = new Topology();
+  const counts = topology.stream('in').groupByKey().windowedBy({ sizeMs: 10, emit: 'final', idleTimeoutMs: 500 });
+  counts
+    .count('short')
+    .toStream()
+    .groupBy(() => 'all')
+    .windowedBy({ sizeMs: 100, emit: 'final', idleTimeoutMs: 200 })
+    .reduce((sum, count) => sum! + count!, 'long')
+    .toStream()
+    .selectKey(({ key }) => key)
+    .to('out');
+  const driver = new TestDriver(topology);
+
+  for (const timestamp of [1, 2, 11]) driver.write('in', { key: 'a', value: 'x', timestamp });
+  for (let step = 0; step < 7; step += 1) driver.advanceTime(100);
+
+  expect([textsOf(driver), driver.counts.late]).toEqual([['all=3'], 0]);
+});
