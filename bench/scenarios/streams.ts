@@ -39,7 +39,7 @@ interface Run {
 
 export const streamsScenario: Scenario = {
   name: 'streams',
-  about: 'stream processing beside Kafka Streams: events for each CPU second, and memory',
+  about: 'word count and five Nexmark queries beside Kafka Streams: CPU, memory; only by name',
   run: async ({ options, progress }) => {
     const jars = await findKafkaStreams(progress);
     const classPath =
@@ -80,7 +80,7 @@ export const streamsScenario: Scenario = {
 
 export const streamKeysScenario: Scenario = {
   name: 'stream-keys',
-  about: 'a count of ten million keys with a heap of 256 MiB',
+  about: 'a count of ten million keys with a heap of 256 MiB, and a restart after a kill',
   run: ({ options }) =>
     withNode(async (node) => {
       const keys = options.quick ? 20_000 : Number(process.env['OTTLA_BENCH_STREAM_KEYS'] ?? 10_000_000);

@@ -24,7 +24,7 @@ export interface StreamsOptions extends ClientOptions {
   readonly stateCleanupDelayMs?: number;
   /** The memory for cached objects in front of all stores, roughly. Default: 33 554 432. */
   readonly cacheBytes?: number;
-  /** The time from a record to the commit that makes its results visible. Default: 100. */
+  /** The time from a record to the commit that makes its results visible. Default: 100, and up to 500 while a backlog delays the results anyway. */
   readonly commitIntervalMs?: number;
   /**
    * What happens to a record whose decoding, function or encoding throws: `'stop'`, `'skip'` or `{ deadLetterTopic }`. With the last two,
@@ -61,6 +61,8 @@ type OptionalNames = 'stateDirectory' | 'address' | 'groupInstanceId' | 'replica
 export interface StreamsSettings extends Defaulted, Pick<StreamsOptions, OptionalNames> {
   /** For each client of the instance. */
   readonly client: ClientOptions;
+  /** Replaces `commitIntervalMs` while the instance catches up. */
+  readonly backlogCommitIntervalMs: number;
 }
 
 export const streamsOptionNames: KnownOptions<StreamsOptions> = {
@@ -103,6 +105,7 @@ export function resolveStreamsOptions(options: StreamsOptions): StreamsSettings 
     stateCleanupDelayMs: integerOption('stateCleanupDelayMs', options.stateCleanupDelayMs ?? 600_000, 0),
     cacheBytes: integerOption('cacheBytes', options.cacheBytes ?? 33_554_432, 0, Number.MAX_SAFE_INTEGER),
     commitIntervalMs: integerOption('commitIntervalMs', options.commitIntervalMs ?? 100, 0, transactionTimeoutMs >> 1),
+    backlogCommitIntervalMs: options.commitIntervalMs ?? Math.min(500, transactionTimeoutMs >> 3),
     onError: checkedPolicy(options.onError),
     standbys: integerOption('standbys', options.standbys ?? 0, 0),
     retired: [options.retired ?? []].flat(),

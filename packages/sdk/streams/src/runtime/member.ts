@@ -245,7 +245,10 @@ export class Member {
     if (!plan.graph.hasAsyncCalls) await this.#writer.send(tasks);
     const nowMs = clock.monotonicMs();
     if (this.#hasWork()) this.#commitAtMs ??= nowMs + settings.commitIntervalMs;
-    if (nowMs >= (this.#commitAtMs ?? Infinity) || isFull(tasks)) await this.#commit();
+    // A commit writes each changed key once, so fewer commits are less work.
+    const isBehind = processed > 0 && this.assigned.reduce((sum, { lag }) => sum + lag, 0) > pollRecordsMax;
+    const delayMs = isBehind ? Math.max(0, settings.backlogCommitIntervalMs - settings.commitIntervalMs) : 0;
+    if (nowMs >= (this.#commitAtMs ?? Infinity) + delayMs || isFull(tasks)) await this.#commit();
     else if (hasCalls && processed === 0) await this.#calls.ended(platform.timers, markerPollMs);
     if (processed > 0 || hasCalls) return 0;
     const waitMs = this.assigned.some(({ hasWaitingRecords }) => hasWaitingRecords) ? markerPollMs : pollMsMax;
