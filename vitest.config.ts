@@ -50,6 +50,7 @@ const searches = [
   'packages/programs/node/test/cluster/replicated-histories.test.ts',
   'packages/programs/cli/test/{embedding,embedded-clusters}.test.ts',
   'packages/sdk/streams/test/recovery.test.ts',
+  'examples/streams/secured.test.ts',
 ];
 
 const frozen = ['scripts/frozen-prototype.mjs', 'scripts/fixed-seeds.mjs'];

@@ -9,7 +9,8 @@ const schema = JSON.stringify({ type: 'record', name: 'Amount', fields: [{ name:
 
 test('a user with the rights of the guide sums the records of a typed topic', async () => {
   await using node = await startNode({ memory: true, security: true });
-  const { clientOptions } = node.security!;
+  if (node.security === undefined) throw new Error('the node has no security');
+  const { clientOptions } = node.security;
   const asAdmin = { bootstrapServers: node.grpcBootstrap, ...clientOptions };
   const login = { tls: clientOptions.tls, sasl: { username: 'app', password: 'a long password for a test' } };
   const admin = new Admin(asAdmin);

@@ -179,7 +179,9 @@ function mortalPlatform(): { platform: ClientPlatform; dieAfter: (messages: numb
       return response;
     },
     open: (method, handler, options) => {
-      const message: typeof handler.message = (...parts) => void (passes(method.path) && handler.message(...parts));
+      const message: typeof handler.message = (...parts) => {
+        if (passes(method.path)) handler.message(...parts);
+      };
       const stream = channel.open(method, overriding(handler, { message }), options);
       return overriding(stream, { write: (...parts) => !passes(method.path) || stream.write(...parts) });
     },

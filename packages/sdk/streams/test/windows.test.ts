@@ -130,7 +130,7 @@ test('a window behind another one waits for the idle timeout of that one, and ge
     .toStream()
     .groupBy(() => 'all')
     .windowedBy({ sizeMs: 100, emit: 'final', idleTimeoutMs: 200 })
-    .reduce((sum, count) => sum! + count!, 'long')
+    .reduce((sum, count) => sum + count!, 'long')
     .toStream()
     .selectKey(({ key }) => key)
     .to('out');

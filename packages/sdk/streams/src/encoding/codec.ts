@@ -78,10 +78,10 @@ export const anyKey: Codec = packing('any', packKey, (packed) => {
 export const anyValue: Codec = {
   ...packing('any', packValue, unpackValue),
   encode: (value) => (isJson(value) ? bytesOfText(JSON.stringify(value)) : serialize(value)),
-  decode: (bytes) => {
+  decode: (bytes): unknown => {
     if (bytes === null) return null;
     const isLongJson = bytes.length > shortChars && bytes[0] !== 0xff;
-    return isLongJson ? JSON.parse(bufferOf(bytes).toString()) : unpackValue(binaryOf(bytes));
+    return isLongJson ? (JSON.parse(bufferOf(bytes).toString()) as unknown) : unpackValue(binaryOf(bytes));
   },
 };
 
