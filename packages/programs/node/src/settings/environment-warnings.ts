@@ -8,7 +8,7 @@ import { environmentSource } from './sources.ts';
 
 /** Variables of other Ottla programs, and those that Kubernetes sets for a service named ottla. */
 const foreignVariable =
-  /^OTTLA_(BOOTSTRAP_SERVER$|PROFILE$|TLS_|SASL_(USERNAME|PASSWORD|TOKEN)|SEEDS?$|E2E_|BENCH_)|_SERVICE_|_PORT_\d/;
+  /^OTTLA_(BOOTSTRAP_SERVER$|PROFILE$|(REGISTRY|IMPORT)_URL$|CONNECT_|TLS_|SASL_(USERNAME|PASSWORD|TOKEN)|SEEDS?$|E2E_|BENCH_)|_SERVICE_|_PORT_\d/;
 
 /** One sentence for each such variable. Values are left out, because they may be passwords. */
 export function environmentWarnings(environment: Readonly<Record<string, string | undefined>>): readonly string[] {

@@ -239,6 +239,8 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   #tooLarge(bytes: number): string {
     // The header of a TLS handshake, read as a size.
     if (bytes >>> 16 === 0x1603) return 'the client began a TLS handshake, and this port has no TLS';
+    // "PRI ", with which HTTP/2 begins.
+    if (bytes === 0x50524920) return 'a gRPC client is on the Kafka port; give the SDK the gRPC port, by default 9093';
     return `the request has ${bytes} bytes and socket.request.max.bytes is ${this.#parts.frameBytesMax}: send smaller batches, or raise the setting`;
   }
 
