@@ -1,6 +1,7 @@
 /** The PostgreSQL source beside Debezium on Kafka Connect, with the same node and config, and the sink beside `COPY`. */
 import { once } from 'node:events';
 import { Producer } from '@ottla/producer';
+import pg from 'pg';
 import { findDebezium } from '../../test-e2e/lib/kafka-distribution.ts';
 import { debeziumConfig, type Engine, type Place, startDebezium, startOurs } from '../../test-e2e/sql/debezium.ts';
 import { type Server, withServer } from '../../test-e2e/sql/servers.ts';
@@ -149,11 +150,17 @@ async function runSink({ server, node, place }: Setup, rows: number): Promise<nu
   }
   await server.run(`create table written (${columns}); checkpoint`);
   const config = { name: 'sink', 'connector.class': 'sql-sink', topics: 'written', ...server.url('public') };
-  const count = async (): Promise<number> =>
-    Number(
-      (await server.run('select next_offset from ottla_connect_offsets').catch(() => []))[0]?.['next_offset'] ?? 0,
+  // One connection, because a new one for each question would take processor time from the sink.
+  const client = new pg.Client({ host: '127.0.0.1', port: server.process.port, user: 'postgres' });
+  await client.connect();
+  const count = (): Promise<number> =>
+    client.query('select next_offset from ottla_connect_offsets').then(
+      ({ rows: [row] }) => Number(row?.next_offset ?? 0),
+      () => 0,
     );
-  const rate = await withEngine(startOurs(config, place), (engine) => rateOf(engine, count, 0, rows));
+  const rate = await withEngine(startOurs(config, place), (engine) => rateOf(engine, count, 0, rows)).finally(() =>
+    client.end(),
+  );
   if ((await server.run('select * from copied except select * from written')).length > 0)
     throw new Error('the sink has lost rows');
   return rate;

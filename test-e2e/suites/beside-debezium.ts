@@ -68,11 +68,13 @@ async function compare(servers: readonly Server[], java: readonly string[], plac
     );
   try {
     await untilRows('samples', 3);
+    // The last table of the snapshots.
+    await untilRows('whole', 1);
     for (const server of servers) await server.run(changes(server));
     await untilRows('last', 1);
     await untilRows('samples', 13);
     await untilRows('strict', 7);
-    await untilRows('whole', 4);
+    await untilRows('whole', 5);
   } finally {
     for (const { child } of engines) child.kill('SIGKILL');
   }
@@ -89,7 +91,8 @@ function firstRows(server: Server): string {
   const samples = new Samples(server, false);
   return `create schema shop; ${samples.create('shop')}; ${samples.insert('shop', 1)}; create table shop.last (id int primary key);
     create table shop.strict (b varchar(9), a int, n int not null, t text not null, d decimal(5,2) not null, o int, primary key (a, b));
-    create table shop.whole (id int primary key, t text); ${server.isPostgres ? 'alter table shop.whole replica identity full' : 'do 1'}`;
+    create table shop.whole (id int primary key, t text); insert into shop.whole values (0, null);
+    ${server.isPostgres ? 'alter table shop.whole replica identity full' : 'do 1'}`;
 }
 
 function changes(server: Server): string {
@@ -108,7 +111,11 @@ function changes(server: Server): string {
       "insert into shop.strict values ('c', 1, 2, 't', 1.5, 3, 4)",
       'delete from shop.strict',
     ],
-    ...[`insert into shop.whole values (1, 'a')`, "update shop.whole set t = 'b'", 'delete from shop.whole'],
+    ...[
+      `insert into shop.whole values (1, 'a')`,
+      "update shop.whole set t = 'b' where id = 1",
+      'delete from shop.whole where id = 1',
+    ],
     'insert into shop.last values (1)',
   ].join(';');
 }

@@ -1,13 +1,5 @@
 /** Finds the key and the row in a record, with or without schemas and with or without Debezium's envelope. */
-import {
-  DataError,
-  type Field,
-  getField,
-  type Schema,
-  type SinkRecord,
-  type Struct,
-  type StructSchema,
-} from '@ottla/connect';
+import { DataError, type Field, type Schema, type SinkRecord, type Struct, type StructSchema } from '@ottla/connect';
 import { cachedShapesMax } from '../limits.ts';
 import { numberSchema } from './kinds.ts';
 
@@ -24,6 +16,16 @@ export interface Content {
 }
 
 const inferred = new Map<string, StructSchema>();
+/** The last schema with each number of fields. Most rows have the shape of the row before them. */
+const recent = new Map<number, StructSchema>();
+const plain = {
+  bigint: { type: 'int64' },
+  string: { type: 'string' },
+  boolean: { type: 'boolean' },
+  bytes: { type: 'bytes' },
+  array: { type: 'array', items: unknownSchema },
+  object: { type: 'struct', fields: [] },
+} as const;
 const tombstone: Content = { op: 'd', row: null, schema: undefined, source: undefined };
 
 export function contentOf({ value, valueSchema }: SinkRecord): Content {
@@ -46,7 +48,13 @@ export function contentOf({ value, valueSchema }: SinkRecord): Content {
 /** Rows without a schema get the same object if they have the same names and types. */
 export function schemaOf(row: Struct, declared: Schema | undefined): StructSchema {
   if (declared?.type === 'struct') return declared;
-  return interned(Object.keys(row).map((name) => ({ name, schema: schemaOfValue(getField(row, name)) })));
+  const names = Object.keys(row);
+  const schemaAt = (name: string): Schema => schemaOfValue(row[name] ?? null);
+  const last = recent.get(names.length);
+  if (last?.fields.every(({ name, schema }, index) => name === names[index] && schema === schemaAt(name))) return last;
+  const schema = interned(names.map((name) => ({ name, schema: schemaAt(name) })));
+  recent.set(names.length, schema);
+  return schema;
 }
 
 /** The schema of a key that is a single value. */
@@ -69,7 +77,7 @@ function interned(fields: readonly Field[]): StructSchema {
     shape += `${name.length}:${name}${schema === unknownSchema ? '' : schema.type}${schema.name ?? ''},`;
   let schema = inferred.get(shape);
   if (schema === undefined) {
-    if (inferred.size >= cachedShapesMax) inferred.clear();
+    if (inferred.size >= cachedShapesMax) for (const cache of [inferred, recent]) cache.clear();
     schema = { type: 'struct', fields };
     inferred.set(shape, schema);
   }
@@ -79,9 +87,8 @@ function interned(fields: readonly Field[]): StructSchema {
 function schemaOfValue(value: unknown): Schema {
   if (value === null) return unknownSchema;
   if (typeof value === 'number') return numberSchema;
-  if (typeof value === 'bigint') return { type: 'int64' };
-  if (typeof value === 'string' || typeof value === 'boolean')
-    return { type: typeof value === 'string' ? 'string' : 'boolean' };
-  if (Array.isArray(value)) return { type: 'array', items: unknownSchema };
-  return value instanceof Uint8Array ? { type: 'bytes' } : { type: 'struct', fields: [] };
+  if (typeof value === 'string') return plain.string;
+  if (typeof value === 'boolean') return plain.boolean;
+  if (typeof value === 'bigint') return plain.bigint;
+  return Array.isArray(value) ? plain.array : value instanceof Uint8Array ? plain.bytes : plain.object;
 }

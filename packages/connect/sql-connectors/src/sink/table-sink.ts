@@ -53,9 +53,11 @@ export class TableSink implements SinkTask {
     const steps = stepsOf(rows);
     await this.#writing;
     if (records.length === 0) return;
-    this.#writing = this.#commit(rows, steps, endsOf(records));
-    // The next call reports the error.
-    this.#writing.catch(() => undefined);
+    await new Promise<void>((sent) => {
+      this.#writing = this.#commit(rows, steps, endsOf(records), sent);
+      // The next call reports an error.
+      this.#writing.then(sent, () => sent());
+    });
   }
 
   flush(): Promise<void> {
@@ -66,21 +68,27 @@ export class TableSink implements SinkTask {
     return this.#writer.database.close();
   }
 
-  async #commit(rows: readonly Row[], steps: readonly Step[], ends: readonly PartitionOffset[]): Promise<void> {
+  async #commit(
+    rows: readonly Row[],
+    steps: readonly Step[],
+    ends: readonly PartitionOffset[],
+    sent: () => void,
+  ): Promise<void> {
     await this.#offsets.begin(ends);
-    await this.#write(rows, steps);
+    await this.#write(rows, steps, sent);
     await this.#writer.database.query('commit');
   }
 
   /** If the server refuses a value, each half is tried in turn, until only the bad rows are left. */
-  async #write(rows: readonly Row[], steps: readonly Step[] = stepsOf(rows)): Promise<void> {
+  async #write(rows: readonly Row[], steps: readonly Step[] = stepsOf(rows), sent?: () => void): Promise<void> {
     const { database } = this.#writer;
     const [first] = rows;
     if (first === undefined) return;
     await database.query('savepoint batch');
     let refusal: unknown;
     try {
-      for (const { action, target, rows: values } of steps) await this.#writer.write(action, target, values);
+      for (const step of steps)
+        await this.#writer.write(step.action, step.target, step.rows, step === steps.at(-1) ? sent : undefined);
     } catch (error) {
       if (!this.#writer.isDataError(error)) throw error;
       refusal = error;
