@@ -119,7 +119,7 @@ export const commonCases: Cases = {
 
     const copied = eventsOf(source.records)
       .filter(({ op }) => op === 'r')
-      .map(({ after }) => `${String(after?.['id'])}`);
+      .map(({ after }) => String(after?.['id']));
     strictEqual(new Set(copied).size, copied.length);
     await trial.expectEqual('items');
     await trial.expectEqual('log');

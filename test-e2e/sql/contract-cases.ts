@@ -10,7 +10,9 @@ export function contractCases(server: Server): ContractCase[] {
       await trial.run('create table FROM.items (id int primary key)');
       return {
         ...{ connector: trial.from, config: configOf(trial.from), idOf: ({ value }) => Number(rowOf(value)?.['id']) },
-        write: async (ids) => void (await trial.run(`insert into FROM.items values (${ids.join('),(')})`)),
+        write: async (ids) => {
+          await trial.run(`insert into FROM.items values (${ids.join('),(')})`);
+        },
       };
     });
   const polling = (schema: string): Config => ({

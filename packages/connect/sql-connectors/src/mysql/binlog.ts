@@ -85,7 +85,7 @@ function entryOf(
   const name = event.getEventName();
   if (name === 'rotate') {
     const { binlogName, position } = event as RotateEvent;
-    return { kind: 'file', file: binlogName, position: Number(position) };
+    return { kind: 'file', file: binlogName, position };
   }
   if (name === 'gtid' || name === 'anonymousgtid' || name === 'mariadbgtid') {
     tables.clear();

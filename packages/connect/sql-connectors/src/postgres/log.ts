@@ -194,13 +194,15 @@ export class PostgresLog implements ChangeLog {
 
   async #freeSlot(): Promise<Slot | undefined> {
     const { clock, signal } = this.#context;
-    for (const endMs = clock.monotonicMs() + slotWaitMsMax; ; await this.#context.sleep(50)) {
+    const endMs = clock.monotonicMs() + slotWaitMsMax;
+    while (true) {
       const slot = await findSlot(this.database, this.#options.slot);
       if (slot?.isActive !== true) return slot;
       if (clock.monotonicMs() > endMs || signal.aborted)
         throw new Error(
           `The slot ${this.#options.slot} is in use, by an earlier task or by a connector with the same slot.name.`,
         );
+      await this.#context.sleep(50);
     }
   }
 

@@ -85,7 +85,8 @@ export class Replication implements pg.Submittable {
   #tick(): void {
     if (!this.inbox.isFull && ++this.#unanswered > unansweredStatusesMax) {
       const seconds = (unansweredStatusesMax * statusIntervalMs) / 1_000;
-      return this.handleError(new Error(`PostgreSQL has sent nothing for ${seconds} seconds.`));
+      this.handleError(new Error(`PostgreSQL has sent nothing for ${seconds} seconds.`));
+      return;
     }
     this.#sendStatus(!this.inbox.isFull);
     this.#timer = this.#context.timers.after(statusIntervalMs, () => this.#tick());

@@ -60,14 +60,18 @@ export function encoderOf(schema: Schema, zone: string): Encode {
   if (kind === 'date') return (value) => formatDays(Number(value));
   if (kind === 'time' || kind === 'interval') return (value) => formatTimeMicros(Math.trunc(Number(value) * unit));
   if (kind === 'timestamp' && unit < 1)
-    return (value) => formatTimestamp(BigInt(value as bigint) / 1_000n, 'micros', zone);
+    return (value) => formatTimestamp(BigInt(value as bigint | number) / 1_000n, 'micros', zone);
   if (kind === 'timestamp') return (value) => formatTimestamp(value as bigint, unit === 1 ? 'micros' : 'millis', zone);
   if (schema.name === variableDecimal)
     return (value) =>
       decimalFromBytes((value as Struct)['value'] as Uint8Array, boundedScale((value as Struct)['scale']));
   if (schema.type === 'array' || schema.type === 'struct' || schema.type === 'map') return jsonOf;
   return (value) =>
-    typeof value === 'object' ? (value instanceof Uint8Array ? value : jsonOf(value)) : String(value as string);
+    typeof value === 'object'
+      ? value instanceof Uint8Array
+        ? value
+        : jsonOf(value)
+      : (value as string | number | boolean | bigint).toString();
 }
 
 /** PostgreSQL allows no more digits, and a scale of millions would take minutes. */

@@ -65,7 +65,10 @@ export class Events {
       const old = before === undefined ? null : rows.valueOf(before, false);
       const now = after === undefined ? null : rows.valueOf(after, true);
       const key = rows.keyOf(after ?? before ?? []);
-      if (!changesKey(event)) return this.#push(format, key, this.#envelope(op, old, now, event.source));
+      if (!changesKey(event)) {
+        this.#push(format, key, this.#envelope(op, old, now, event.source));
+        return;
+      }
       const oldKey = rows.keyOf(before ?? []);
       const header = (name: string, value: unknown): Header[] => [{ name, value, schema: rows.keySchema }];
       this.#push(format, oldKey, this.#envelope('d', old, null, event.source), header('__debezium.newkey', key));
