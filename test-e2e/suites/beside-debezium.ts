@@ -15,6 +15,12 @@ import { type Row, type Server, withServer } from '../sql/servers.ts';
 
 const tables = ['samples', 'strict', 'whole', 'last'];
 const sides = ['debezium', 'ottla'];
+/** The differences in trailing zeros that the package's README lists. */
+const listed = [
+  'Debezium has {"scale":1,"value":"ew=="}, and we have {"scale":2,"value":"BM4="}',
+  'Debezium has "2024-02-29T13:05:59.12Z", and we have "2024-02-29T13:05:59.120Z"',
+  'Debezium has "2038-01-18T03:14:07Z", and we have "2038-01-18T03:14:07.000Z"',
+];
 
 /** The problems that were found. */
 export async function runBesideDebezium(): Promise<string[]> {
@@ -82,7 +88,9 @@ async function compare(servers: readonly Server[], java: readonly string[], plac
     tables.flatMap((table) => {
       const [theirs = [], ours = []] = sides.map((side) => events.get(`${side}_${server.system}.shop.${table}`));
       console.log(`  ${server.system}.${table}: ${theirs.length} and ${ours.length} records`);
-      return differences(theirs, ours).map((difference) => `${server.system}.${table}, ${difference}`);
+      return differences(theirs, ours)
+        .filter((difference) => !listed.some((one) => difference.endsWith(one)))
+        .map((difference) => `${server.system}.${table}, ${difference}`);
     }),
   );
 }
