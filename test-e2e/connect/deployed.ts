@@ -27,7 +27,7 @@ export async function deployedWorkers({ grpc, folder }: Place): Promise<void> {
       flags: [...command.slice(2), '--host', '127.0.0.1', '--group', 'deployed'],
       env,
     });
-    for (const path of paths) strictEqual((await fetch(worker.url + path)).status, 200, path);
+    for (const path of paths) strictEqual((await fetch(`${worker.url}${String(path)}`)).status, 200, path);
     strictEqual(await worker.stop(), 0, worker.output());
   }
 }

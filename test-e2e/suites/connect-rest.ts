@@ -48,12 +48,8 @@ export async function runConnectRest({
   ];
   writeFileSync(join(folder, 'worker.properties'), settings.join('\n'));
   writeFileSync(join(folder, 'in.txt'), 'one\ntwo\n');
-  const [java = '', ...flags] = [
-    ...lightJava,
-    '-Dorg.slf4j.simpleLogger.defaultLogLevel=error',
-    '-cp',
-    classPath.found,
-  ];
+  const [java = '', ...light] = lightJava;
+  const flags = [...light, '-Dorg.slf4j.simpleLogger.defaultLogLevel=error', '-cp', classPath.found];
   const child = spawn(java, [
     ...flags,
     'org.apache.kafka.connect.cli.ConnectDistributed',

@@ -195,29 +195,29 @@ export type Plugin = SourceConnector | SinkConnector | ConverterPlugin | Transfo
 export function defineSource<const Declared extends Settings>(
   plugin: Omit<SourceConnector<Declared>, 'kind'>,
 ): SourceConnector {
-  return { ...plugin, kind: 'source' } as SourceConnector;
+  return { ...plugin, kind: 'source' };
 }
 
 export function defineSink<const Declared extends Settings>(
   plugin: Omit<SinkConnector<Declared>, 'kind'>,
 ): SinkConnector {
-  return { ...plugin, kind: 'sink' } as SinkConnector;
+  return { ...plugin, kind: 'sink' };
 }
 
 export function defineConverter<const Declared extends Settings>(
   plugin: Omit<ConverterPlugin<Declared>, 'kind'>,
 ): ConverterPlugin {
-  return { ...plugin, kind: 'converter' } as ConverterPlugin;
+  return { ...plugin, kind: 'converter' };
 }
 
 export function defineTransform<const Declared extends Settings>(
   plugin: Omit<TransformPlugin<Declared>, 'kind'>,
 ): TransformPlugin {
-  return { ...plugin, kind: 'transform' } as TransformPlugin;
+  return { ...plugin, kind: 'transform' };
 }
 
 export function definePredicate<const Declared extends Settings>(
   plugin: Omit<PredicatePlugin<Declared>, 'kind'>,
 ): PredicatePlugin {
-  return { ...plugin, kind: 'predicate' } as PredicatePlugin;
+  return { ...plugin, kind: 'predicate' };
 }
