@@ -2,7 +2,7 @@
 import { messageOf } from '@ottla/base';
 import { isList, isObject, type Json, JsonNumber, parseJson } from '../json-text.ts';
 import { fail } from './codec.ts';
-import { digitsMax } from './limits.ts';
+import { digitsMax, plainDepthMax } from './limits.ts';
 
 /** Strict JSON with the digits of its numbers. */
 export function jsonTree(text: string): Json {
@@ -31,6 +31,18 @@ export function plainOf(json: Json, large: (digits: string) => unknown): unknown
   const number = Number(json.text);
   if (Number.isSafeInteger(number) || !/^-?\d+$/.test(json.text)) return number;
   return json.text.length <= digitsMax ? large(json.text) : fail(`an integer has more than ${digitsMax} digits`);
+}
+
+/** Whether parsing the text of this value certainly gives an equal value. */
+export function isPlainJson(value: unknown, depth = 0): boolean {
+  if (typeof value === 'number') return Math.abs(value) <= Number.MAX_SAFE_INTEGER;
+  if (typeof value !== 'object' || value === null)
+    return value === null || typeof value === 'string' || typeof value === 'boolean';
+  if (depth > plainDepthMax || 'toJSON' in value) return false;
+  if (Array.isArray(value)) return value.findIndex((item) => !isPlainJson(item, depth + 1)) < 0;
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  const members = Object.values(value);
+  return members.length === Object.getOwnPropertyNames(value).length && members.every((member) => isPlainJson(member, depth + 1));
 }
 
 export function stringifyExact(value: unknown): string {

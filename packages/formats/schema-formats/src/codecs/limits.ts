@@ -17,3 +17,5 @@ export const encoderKeptBytesMax: number = 1024 * 1024;
 
 /** The characters of a pattern in a JSON Schema that RE2 compiles. */
 export const patternLengthMax = 2_000;
+/** Levels of a JSON value that is checked as it is. Above: its text is parsed and checked. */
+export const plainDepthMax = 16;

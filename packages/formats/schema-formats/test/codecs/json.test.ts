@@ -102,3 +102,17 @@ test('no schema makes a check take long', async () => {
     /nested too deeply/,
   );
 });
+
+test.each([
+  ['undefined', { a: undefined }],
+  ['NaN', { a: Number.NaN }],
+  ['toJSON', { a: 1, toJSON: () => ({}) }],
+  ['a hidden property', Object.defineProperty({}, 'a', { value: 1 })],
+  ['a hole', { a: new Array<number>(1) }],
+])('a value is checked as a reader gets it, also with %s', async (_what, value) => {
+  const a = { type: ['number', 'array'], items: { type: 'number' } };
+  const codec = (await codecsOf('JSON', { required: ['a'], properties: { a } })).codec();
+
+  expect(() => codec.encode({ a: [1] })).not.toThrow();
+  expect(() => codec.encode(value)).toThrow(/missing|expected/);
+});

@@ -4,7 +4,7 @@ import type { JsonSchema } from '../../json/types.ts';
 import { printJson } from '../../json-text.ts';
 import { ByteReader } from '../bytes.ts';
 import { type Codec, fail, shortened } from '../codec.ts';
-import { jsonTree, parseExact, stringifyExact } from '../exact-json.ts';
+import { isPlainJson, jsonTree, parseExact, stringifyExact } from '../exact-json.ts';
 import { patternLengthMax } from '../limits.ts';
 import type { Compiler } from './check.ts';
 import { validatorOf } from './validator.ts';
@@ -17,9 +17,9 @@ export async function jsonCodec(
 ): Promise<Codec> {
   const check = await loadValidator(schema, allowsBacktracking);
   const checkRead = reader && (await loadValidator(reader, allowsBacktracking));
-  const encodeText = (text: string, prefix: Uint8Array = new Uint8Array(0)): Uint8Array => {
-    // The text is checked, not the value: `toJSON`, `undefined` and NaN change on the way.
-    check(parseExact(text), text.length);
+  const encodeText = (text: string, value: unknown, prefix: Uint8Array = new Uint8Array(0)): Uint8Array => {
+    // What a reader gets is checked: `toJSON`, `undefined` and NaN change on the way.
+    check(isPlainJson(value) ? value : parseExact(text), text.length);
     const bytes = Buffer.allocUnsafe(prefix.length + Buffer.byteLength(text));
     bytes.set(prefix);
     bytes.write(text, prefix.length);
@@ -27,8 +27,8 @@ export async function jsonCodec(
   };
   const textOf = (bytes: Uint8Array, start = 0): string => new ByteReader(bytes, start).text(bytes.length - start);
   return {
-    encode: (value, prefix) => encodeText(stringifyExact(value), prefix),
-    encodeJson: (text, prefix) => encodeText(printJson(jsonTree(text)), prefix),
+    encode: (value, prefix) => encodeText(stringifyExact(value), value, prefix),
+    encodeJson: (text, prefix) => encodeText(printJson(jsonTree(text)), undefined, prefix),
     decode: (bytes, start) => {
       const value = parseExact(textOf(bytes, start));
       checkRead?.(value, bytes.length);
