@@ -21,13 +21,15 @@ export interface SearchOptions {
 }
 
 /**
- * Resolves with the error of the last node if none has responded. `opens` contains a function for each node, in order.
+ * Resolves with an error if no node has responded: a refused login, which a dead node must not hide, or else the last one. `opens`
+ * contains a function for each node, in order.
  */
 export function search(opens: readonly (() => Lane)[], { timers, isWanted }: SearchOptions): Promise<Found | RpcError> {
   return new Promise((resolve) => {
     const requested: Lane[] = [];
     let next: Timer | undefined;
     let failures = 0;
+    let refusal: RpcError | undefined;
     let isOver = false;
     const end = (result: Found | RpcError): void => {
       isOver = true;
@@ -44,8 +46,9 @@ export function search(opens: readonly (() => Lane)[], { timers, isWanted }: Sea
       requested.push(lane);
       void lane.probed.then((answer) => {
         if (isOver) return;
+        if (answer instanceof RpcError && answer.code === 'unauthenticated') refusal = answer;
         if (!(answer instanceof RpcError)) end({ lane, cluster: answer });
-        else if (++failures === opens.length) end(answer);
+        else if (++failures === opens.length) end(refusal ?? answer);
         else probeNext();
       });
       next = timers.after(nextProbeMs, probeNext);
