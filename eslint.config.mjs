@@ -48,6 +48,8 @@ const wiring = [
   'packages/programs/cli/src/**/*.ts',
   // A worker's own server, and the files that its operator names.
   'packages/connect/connect-worker/src/{rest/server,rest/access,rest/connectors,config/text-file}.ts',
+  // It runs in a browser, which has no ports.
+  'packages/programs/console/src/**/*.ts',
   // The gRPC library uses the real network.
   'packages/formats/rpc/src/grpc/connecting-sockets.ts',
   'packages/programs/simulator/src/main.ts',
@@ -69,9 +71,9 @@ export default tseslint.config(
       '**/*.cjs',
     ],
   },
-  ...tseslint.configs.strictTypeChecked.map((config) => ({ ...config, files: ['**/*.ts'] })),
+  ...tseslint.configs.strictTypeChecked.map((config) => ({ ...config, files: ['**/*.{ts,tsx}'] })),
   {
-    files: ['**/*.ts'],
+    files: ['**/*.{ts,tsx}'],
     languageOptions: {
       parserOptions: {
         project: ['./packages/*/*/tsconfig.json', './tsconfig.tests.json'],

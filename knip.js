@@ -9,6 +9,10 @@ const workspaceOf = (path) => {
   // The program of worker threads is started by its path.
   const entry = has(`${home}/src/workers`, 'worker-main.ts') ? ['src/workers/worker-main.ts'] : [];
   const project = ['src/**/*.ts'];
+  if (has(`${home}/src`, 'main.tsx')) {
+    entry.push('src/main.tsx');
+    project.push('src/**/*.tsx');
+  }
   if (has(`${home}/test`, '.ts')) project.push('test/**/*.ts');
   if (has(`${home}/scripts`, '.ts')) {
     entry.push('scripts/*.ts');

@@ -6,6 +6,7 @@ import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, statSync }
 import { isBuiltin } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { buildConsole } from './build-console.mjs';
 import { writeCommonJs } from './package-commonjs.mjs';
 import { entryPoints } from './package-entries.mjs';
 import { writePackageTypes } from './package-types.mjs';
@@ -16,7 +17,13 @@ const distribution = join(root, 'dist');
 /** Returns an exit code. */
 export async function build() {
   const code = await run(compiler, ['-b'], { quiet: true });
-  if (code !== 0 || !isStale()) return code;
+  if (code !== 0) return code;
+  if (isStale() && (await bundleProgram()) !== 0) return 1;
+  await buildConsole(distribution);
+  return 0;
+}
+
+async function bundleProgram() {
   const { build: bundle } = await import('esbuild');
   rmSync(distribution, { recursive: true, force: true });
   const { errors, metafile } = await bundle({
@@ -84,11 +91,12 @@ function ownFiles() {
   return names.map((name) => join(root, 'scripts', name));
 }
 
-/** The file that the compiler writes after it has compiled a package. */
+/** The file that the compiler writes after it has compiled a package. The console is no part of the program. */
 function buildRecords() {
   const packages = join(root, 'packages');
   return readdirSync(packages).flatMap((group) =>
     readdirSync(join(packages, group))
+      .filter((name) => name !== 'console')
       .map((name) => join(packages, group, name, 'dist/.tsbuildinfo'))
       .filter((path) => existsSync(path)),
   );

@@ -44,7 +44,17 @@ export const layers = [
   {
     path: 'programs/http',
     pure: false,
-    imports: ['base', 'schema-formats', 'metadata-core', 'broker', 'client-core', 'producer', 'consumer', 'admin'],
+    imports: [
+      'base',
+      'schema-formats',
+      'metadata-core',
+      'broker',
+      'client-core',
+      'producer',
+      'consumer',
+      'admin',
+      'coordination',
+    ],
   },
   { path: 'sdk/connect', pure: false, imports: ['base'] },
   { path: 'connect/converters', pure: false, imports: ['base', 'schema-formats', 'schemas', 'connect'] },
@@ -68,7 +78,7 @@ export const layers = [
       'http',
     ],
   },
-  { path: 'programs/console', pure: false, imports: ['base'] },
+  { path: 'programs/console', pure: false, imports: [] },
   {
     path: 'programs/node',
     pure: false,

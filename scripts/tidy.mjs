@@ -54,7 +54,7 @@ function checkLayers() {
 
 /** A source file has at most 400 lines. A longer one should be split. */
 function checkLengths() {
-  for (const path of files.filter((file) => /\.(ts|mjs|cjs)$/.test(file) && !generated(file))) {
+  for (const path of files.filter((file) => /\.(tsx?|mjs|cjs)$/.test(file) && !generated(file))) {
     const lines = read(path).split('\n').length - 1;
     const most = path.includes('/test/') || path.startsWith('test-e2e/') ? 700 : 400;
     if (lines > most) problems.push(`${path}: ${lines} lines, at most ${most}; split it by its nouns`);
@@ -72,7 +72,7 @@ function checkWords() {
   ];
   for (const path of files.filter(
     (file) =>
-      /\.(ts|mjs|cjs|md|proto|ya?ml|sh|py|json)$/.test(file) && !generated(file) && !file.startsWith('scripts/tidy'),
+      /\.(tsx?|mjs|cjs|md|proto|ya?ml|sh|py|json)$/.test(file) && !generated(file) && !file.startsWith('scripts/tidy'),
   )) {
     const text = read(path);
     for (const [pattern, mend] of banned) {

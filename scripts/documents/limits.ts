@@ -30,7 +30,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   HTTP: {
     'programs/http':
-      'httpBodyBytesMax httpBodiesBytesMax httpRecordsMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpPartitionsMax httpBatchBytesMax',
+      'httpBodyBytesMax httpBodiesBytesMax httpRecordsMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpReadersPerCallerMax httpPartitionsMax httpBatchBytesMax browseRecordsMax filterConditionsMax coordinationListMax lagGroupsMax loginSessionMsMax loginSessionsMax loginSessionsPerUserMax',
   },
   Logins: {
     'broker/broker':

@@ -19,7 +19,14 @@ export { ReplicationServer } from './replication/replication-server.ts';
 export type { SchemaRequest } from './schemas/candidate.ts';
 export { RegistryError } from './schemas/registry-error.ts';
 export type { DeletedFilter, RegisteredSchema, RegistryView } from './schemas/registry-view.ts';
-export type { ResolvedSchema, SchemaJobs, SchemaWorkers, ValidateJob } from './schemas/schema-workers.ts';
+export type {
+  DecodedValue,
+  FramedValue,
+  ResolvedSchema,
+  SchemaJobs,
+  SchemaWorkers,
+  ValidateJob,
+} from './schemas/schema-workers.ts';
 export { SchemasService } from './schemas/schemas-service.ts';
 export * from './services/broker-services.ts';
 export * from './services/cluster-service.ts';

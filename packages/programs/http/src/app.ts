@@ -3,8 +3,11 @@ import { getRequestListener } from '@hono/node-server';
 import { isError, messageOf } from '@ottla/base';
 import { type Context, Hono } from 'hono';
 import { ClientPool } from './caller-clients.ts';
+import { connectRoutes } from './connect-routes.ts';
+import { consolePage, isForConsole } from './console-page.ts';
 import type { HttpEnv } from './context.ts';
 import { Bodies, hasBody } from './guards/bodies.ts';
+import { LoginSessions } from './guards/login-sessions.ts';
 import { checkContentType, checkHost, checkOrigin, guardHeaders } from './guards/origin.ts';
 import { HttpError, refusalOf } from './http-error.ts';
 import type { NodeAccess } from './node-access.ts';
@@ -23,16 +26,20 @@ export interface HttpRoutes {
 export function createHttpRoutes(node: NodeAccess): HttpRoutes {
   const pool = new ClientPool(node);
   const bodies = new Bodies();
+  const sessions = new LoginSessions(node);
   const app = new Hono<HttpEnv>({ strict: false });
   app.use(async (c, next) => {
     const header = (name: string): string | undefined => c.req.header(name);
     for (const [name, value] of Object.entries(guardHeaders)) c.header(name, value);
     checkHost(header, node);
     checkOrigin(header, c.req.method);
-    const caller = await node.identify(c.env.incoming);
+    if (isForConsole(c)) return consolePage(c, node);
+    const { caller, authorization } = await sessions.identify(c.env.incoming);
     if (hasBody(c.env.incoming)) checkContentType(header);
     c.set('node', node);
     c.set('caller', caller);
+    c.set('authorization', authorization);
+    c.set('sessions', sessions);
     await bodies.with(c.env.incoming, (body) =>
       pool.with(caller, (clients) => {
         c.set('body', body);
@@ -40,8 +47,10 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
         return next();
       }),
     );
+    return undefined;
   });
   app.route(restPrefix, restRoutes());
+  app.route('/connect', connectRoutes());
   app.route('/', registryRoutes());
   app.notFound((c) => refuse(c, new HttpError(404, noSuchPath)));
   app.onError((error, c) => {

@@ -4,6 +4,7 @@ import { type Clock, silentLogger, type Timer } from '@ottla/base';
 import type { Caller } from '@ottla/broker';
 import type { ClientOptions } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
+import { Coordination } from '@ottla/coordination';
 import { Producer } from '@ottla/producer';
 import { HttpError } from './http-error.ts';
 import {
@@ -11,6 +12,7 @@ import {
   httpBatchBytesMax,
   httpBodyBytesMax,
   httpReadersMax,
+  httpReadersPerCallerMax,
   httpRecordsMsMax,
   idleCallersMax,
   readerPrefetchBytes,
@@ -20,25 +22,34 @@ import type { NodeAccess } from './node-access.ts';
 /** The clients of one caller. */
 export class CallerClients {
   readonly #options: ClientOptions;
-  readonly #readers: Set<Consumer>;
+  readonly #readers: Map<Consumer, string>;
+  /** The user, or the address of an anonymous caller. */
+  readonly #owner: string;
   readonly #clock: Clock;
   /** The last request of each topic in `alone`. */
   readonly #turns = new Map<string, Promise<unknown>>();
   #admin: Admin | undefined;
+  #coordination: Coordination | undefined;
   #producer: Producer | undefined;
   #producerOfTurns: Producer | undefined;
 
-  /** `readers` has the open consumers of all callers. */
-  constructor(node: NodeAccess, caller: Caller, readers: Set<Consumer>) {
+  /** `readers` has the open consumers of all callers, each with its owner. */
+  constructor(node: NodeAccess, caller: Caller, readers: Map<Consumer, string>) {
     const platform = { ...node.platform, logger: silentLogger, rpc: node.networkOf(caller) };
     this.#options = { clientId: 'ottla-http', platform };
     this.#readers = readers;
+    this.#owner = caller.principal.kind === 'user' ? `user ${caller.principal.name}` : `address ${caller.host}`;
     this.#clock = platform.clock;
   }
 
   get admin(): Admin {
     this.#admin ??= new Admin(this.#options);
     return this.#admin;
+  }
+
+  get coordination(): Coordination {
+    this.#coordination ??= new Coordination(this.#options);
+    return this.#coordination;
   }
 
   get producer(): Producer {
@@ -76,6 +87,11 @@ export class CallerClients {
 
   /** A consumer for one request. End it with `closeReader`. */
   openReader(isolationLevel: 'read_committed' | 'read_uncommitted'): Consumer {
+    if ([...this.#readers.values()].filter((owner) => owner === this.#owner).length >= httpReadersPerCallerMax)
+      throw new HttpError(
+        429,
+        `${httpReadersPerCallerMax} requests of ${this.#owner} read records on this node; end one first`,
+      );
     if (this.#readers.size >= httpReadersMax)
       throw new HttpError(503, `${httpReadersMax} requests read records on this node; try again, or use another node`);
     const reader = new Consumer({
@@ -86,7 +102,7 @@ export class CallerClients {
       prefetchBytes: readerPrefetchBytes,
       maxDecompressedBatchBytes: httpBatchBytesMax,
     });
-    this.#readers.add(reader);
+    this.#readers.set(reader, this.#owner);
     return reader;
   }
 
@@ -95,7 +111,12 @@ export class CallerClients {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#admin?.close(), this.#producer?.close(0), this.#producerOfTurns?.close(0)]);
+    await Promise.all([
+      this.#admin?.close(),
+      this.#coordination?.close(),
+      this.#producer?.close(0),
+      this.#producerOfTurns?.close(0),
+    ]);
   }
 }
 
@@ -110,7 +131,7 @@ export class ClientPool {
   readonly #node: NodeAccess;
   /** In the order of their last use. */
   readonly #kept = new Map<string, Kept>();
-  readonly #readers = new Set<Consumer>();
+  readonly #readers = new Map<Consumer, string>();
 
   constructor(node: NodeAccess) {
     this.#node = node;
@@ -142,7 +163,7 @@ export class ClientPool {
   }
 
   async close(): Promise<void> {
-    const readers = [...this.#readers].map((reader) => reader.close());
+    const readers = [...this.#readers.keys()].map((reader) => reader.close());
     await Promise.all([...readers, ...[...this.#kept.keys()].map((key) => this.#drop(key))]);
   }
 

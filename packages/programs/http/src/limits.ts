@@ -12,6 +12,8 @@ export const httpReadBytesMax: number = 4 * 1024 * 1024;
 export const httpRecordsMsMax = 20_000;
 /** HTTP requests that read or follow records at the same time, on one node. Above: the answer is 503. */
 export const httpReadersMax = 100;
+/** The same for one user, or without a login for one address. Above: the answer is 429. */
+export const httpReadersPerCallerMax = 25;
 /** Partitions that one HTTP request reads, because its cursor must fit into a header. Above: name the partitions. */
 export const httpPartitionsMax = 512;
 /** Bytes that one reader fetches ahead. Above: it stops fetching. */
@@ -24,3 +26,29 @@ export const eventsQuietMs = 10_000;
 export const idleCallersMax = 32;
 /** Milliseconds without a request after which the clients of a caller are closed. */
 export const callerIdleMs = 60_000;
+/** Milliseconds after which a session of the web console ends, and its user must log in again. */
+export const loginSessionMsMax: number = 12 * 60 * 60 * 1000;
+/** Sessions of the web console on one node. Above: the oldest one ends. */
+export const loginSessionsMax = 2_000;
+/** Sessions of one user on one node. Above: the oldest one of this user ends. */
+export const loginSessionsPerUserMax = 20;
+/** Records of one page that is browsed. Above: the answer is 400. */
+export const browseRecordsMax = 1_000;
+/** Milliseconds after which a search answers with what it has found. Its cursor leads to the rest. */
+export const searchMsMax = 700;
+/** Bytes of records that a request for a page holds, shared among its partitions. Above: it reads fewer at a time. */
+export const browseHeldBytes: number = 8 * 1024 * 1024;
+/** The same if single records are larger than their share. Above: the answer is 400, and asks for fewer partitions. */
+export const browseHeldBytesMax: number = 64 * 1024 * 1024;
+/** Conditions in a filter of records. Above: the answer is 400. */
+export const filterConditionsMax = 8;
+/** Keys, locks, elections or sessions in one answer. Above: the answer says that it is incomplete. */
+export const coordinationListMax = 1_000;
+/** Groups whose lags one request sums up. Above: the answer says that it is incomplete. */
+export const lagGroupsMax = 200;
+/** Milliseconds in which a Connect worker must answer. Then the answer is 504. */
+export const connectAnswerMsMax = 60_000;
+/** Milliseconds after which the next Connect worker is tried, if there is one. */
+export const connectProbeMsMax = 3_000;
+/** Milliseconds for which requests go to the same Connect worker, while it answers. Then the workers are tried again. */
+export const connectWorkerKeptMs = 60_000;

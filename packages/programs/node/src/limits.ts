@@ -79,6 +79,8 @@ export const clockSkewMs = 3_600_000;
  * 42209 of the registry or INVALID_RECORD.
  */
 export const schemaJobMsMax = 5_000;
+/** Characters of JSON after which a job decodes no further keys and values for the REST API. */
+export const decodedCharsMax: number = 32 * 1024 * 1024;
 /** Heap of a thread for schemas. Above: as for `schemaJobMsMax`. */
 export const schemaJobHeapBytesMax: number = 256 * 1024 * 1024;
 /** Threads that check schemas, and threads that validate batches. With two, one slow job does not delay the others. */

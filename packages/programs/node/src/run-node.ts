@@ -2,9 +2,11 @@
  * Runs a node until the process gets a signal: the implementation of `ottla start`. It handles signals and standard
  * output.
  */
+
 import { isatty } from 'node:tty';
 import { hostAndPort, isError, messageOf, printable, usesTls } from '@ottla/base';
 import { createPinoLogger } from '@ottla/platform-node';
+import { httpApiOffBecause } from './http/http-api.ts';
 import { NodeError } from './node/node-error.ts';
 import type { ClientListener } from './settings/client-listeners.ts';
 import { securityWarnings } from './settings/cluster-warnings.ts';
@@ -76,13 +78,15 @@ function listenerOf(node: Node, settings: NodeSettings): object {
 /** The text on a terminal when the node is ready. */
 export function banner(node: Node, settings: NodeSettings): string {
   const { host, ports, remarks } = node;
+  const http = `${usesTls(settings.security.http) ? 'https' : 'http'}://${hostAndPort(host, ports.http)}`;
   const peer = settings.initialVoters.size === 0 ? [] : [`  other nodes    ${hostAndPort(host, ports.peer)}`];
   return [
     `Ottla is ready: node ${node.nodeId} of cluster ${node.clusterId}, data in ${settings.dataDir}`,
     ...(ports.kafka === 0 ? [] : addresses('Kafka clients', hostAndPort(host, ports.kafka), settings.listeners.kafka)),
     ...addresses('gRPC, SDKs', hostAndPort(host, ports.grpc), settings.listeners.grpc),
     ...peer,
-    `  HTTP           ${usesTls(settings.security.http) ? 'https' : 'http'}://${hostAndPort(host, ports.http)}/readyz`,
+    `  HTTP           ${http}/readyz`,
+    ...(httpApiOffBecause(settings) === undefined ? [`  web console    ${http}/`] : []),
     ...remarks,
     ...securityWarnings(settings),
     'Stop it with Ctrl-C.',

@@ -41,6 +41,17 @@ export interface ValidateJob {
   readonly faultsMax: number;
 }
 
+/** A key or value in the wire format. Bytes are in base64. */
+export interface FramedValue {
+  /** The id or GUID of its schema. */
+  readonly id: number | string;
+  readonly bytes: string;
+  /** The record's header with the schema id, if it has one. */
+  readonly header?: string | undefined;
+}
+
+export type DecodedValue = { readonly json: string } | { readonly problem: string };
+
 /** The input and the result of each kind of job. */
 export interface SchemaJobs {
   readonly identify: { readonly input: IdentifyJob; readonly result: IdentifiedSchema };
@@ -51,6 +62,15 @@ export interface SchemaJobs {
   readonly format: {
     readonly input: { readonly schema: ResolvedSchema; readonly format: string };
     readonly result: string;
+  };
+  readonly decode: {
+    readonly input: { readonly schemas: ValidateJob['schemas']; readonly values: readonly FramedValue[] };
+    readonly result: readonly DecodedValue[];
+  };
+  /** The result is the value in the wire format, in base64. */
+  readonly encode: {
+    readonly input: { readonly schema: ValidateJob['schemas'][string]; readonly id: number; readonly json: string };
+    readonly result: { readonly bytes: string } | { readonly problem: string };
   };
   readonly validate: { readonly input: ValidateJob; readonly result: readonly RecordFault[] };
 }

@@ -1,6 +1,7 @@
 /** Consumer groups. */
 import type { OffsetReset } from '@ottla/admin';
 import { choice, flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
+import { timeOf } from './start-offsets.ts';
 
 const summary = { groupId: text(), state: text(), protocolType: text() };
 const place = { topic: text(), partition: partitionNumber };
@@ -59,13 +60,16 @@ const target = {
   anyOf: [
     choice(['earliest', 'latest']),
     members({ timestampMs: integer('Milliseconds since 1970.', 0) }),
+    members({ time: text('A date, in UTC unless it has a zone, or an age such as `2h`.') }),
     members({ offset: integer(undefined, 0) }),
     members({ by: integer('From the committed offset; negative for earlier records.', Number.MIN_SAFE_INTEGER) }),
   ],
 };
 const topics = list(members({ topic: text(), 'partitions?': list(partitionNumber) }), 'Default: those with offsets.');
 
-const resetOffsets: Operation<OffsetReset & { readonly preview?: boolean }> = {
+const resetOffsets: Operation<
+  (OffsetReset | { readonly to: { readonly time: string } }) & { readonly preview?: boolean }
+> = {
   id: 'resetOffsets',
   method: 'post',
   path: '/groups/{group}/reset',
@@ -82,8 +86,12 @@ const resetOffsets: Operation<OffsetReset & { readonly preview?: boolean }> = {
     memberCount: integer(),
     offsets: list(members({ ...place, offset: integer('Before the reset.'), newOffset: integer(), newLag: integer() })),
   }),
-  run: ({ c, param, input }) =>
-    c.var.clients.admin[input.preview === true ? 'previewOffsetReset' : 'resetOffsets'](param('group'), input),
+  run: ({ c, param, input }) => {
+    const time = 'to' in input && typeof input.to === 'object' && 'time' in input.to ? input.to.time : undefined;
+    const reset =
+      time === undefined ? (input as OffsetReset) : { ...input, to: { timestampMs: timeOf(time, c.var.node) } };
+    return c.var.clients.admin[input.preview === true ? 'previewOffsetReset' : 'resetOffsets'](param('group'), reset);
+  },
 };
 
 export const groupOperations: readonly Operation[] = [listGroups, describeGroup, deleteGroup, resetOffsets];

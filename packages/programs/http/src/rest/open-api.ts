@@ -14,7 +14,7 @@ export function openApiDocument(operations: readonly Operation[], prefix: string
     paths[operation.path] = { ...paths[operation.path], [operation.method]: entryOf(operation) };
   return {
     openapi: '3.1.0',
-    info: { title: 'Ottla', version: node.version, description: 'Records, topics, configs, groups and the cluster.' },
+    info: { title: 'Ottla', version: node.version, description: 'Records, and the administration of a cluster.' },
     servers: [{ url: prefix }],
     security: node.requiresLogin ? [{ basic: [] }, { bearer: [] }] : [],
     paths,
@@ -43,6 +43,7 @@ function entryOf({ id, path, summary, query = {}, body, answer, status, isStream
   const inQuery = Object.entries(query).map(([name, { description, ...schema }]) => ({
     name: name.replace('?', ''),
     in: 'query',
+    required: !name.endsWith('?'),
     description,
     schema,
   }));

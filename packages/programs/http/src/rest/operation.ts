@@ -18,7 +18,7 @@ export interface Call<Input> {
 
 export interface Operation<Input = never> {
   readonly id: string;
-  readonly method: 'get' | 'post' | 'patch' | 'delete';
+  readonly method: 'get' | 'post' | 'put' | 'patch' | 'delete';
   /** With parameters in braces. */
   readonly path: string;
   readonly summary: string;

@@ -5,7 +5,7 @@ import { HttpError, refusalOf } from '../http-error.ts';
 import { eventsQuietMs, httpReadBytesMax, httpRecordsMax, httpRecordsMsMax } from '../limits.ts';
 import { type Call, choice, flag, integer, list, members, type Operation, text } from './operation.ts';
 import { bytesOf, type Encoding, recordJson, shownRecord } from './record-shape.ts';
-import { begin, cursorOf, type Offsets, placesOf, type Start, startQuery } from './start-offsets.ts';
+import { type Beginning, begin, placesOf, type Start, startQuery } from './start-offsets.ts';
 
 interface Reading extends Start {
   readonly encoding?: Encoding;
@@ -20,7 +20,7 @@ const query = {
 };
 
 /** Markers and aborted records move a position without ending a poll, so the end is checked this often. */
-const pollMs = 50;
+export const pollMs = 50;
 
 const readRecords: Operation<Reading> = {
   id: 'readRecords',
@@ -48,20 +48,17 @@ async function readPage(reader: Consumer, { c, param, input }: Call<Reading>): P
   const { clock } = c.var.node.platform;
   const deadlineMs = clock.monotonicMs() + httpRecordsMsMax;
   const places = await placesOf(reader, param('topic'), input);
-  const { next, ends } = await begin(reader, places, { ...input, fallback: 'earliest' });
+  const { next, ends, cursors } = await begin(reader, places, { ...input, fallback: 'earliest' }, c.var.node);
   // Such a cursor would skip the records up to it.
   const [beyond] = [...next].find(([partition, offset]) => offset > (ends.get(partition) ?? 0)) ?? [];
   if (beyond !== undefined && input.cursor !== undefined)
-    throw new HttpError(
-      409,
-      `the cursor is beyond the end of partition ${beyond}; if the topic was created again, begin without it`,
-    );
+    throw new HttpError(409, `the cursor is beyond the end of partition ${beyond}; begin without it`);
   const isBeforeEnd = (partition: number, offset = 0): boolean => offset < (ends.get(partition) ?? 0);
   const unread = (): TopicPartition[] => places.filter(({ partition }) => isBeforeEnd(partition, next.get(partition)));
   const records: object[] = [];
   let bytes = 0;
   const isFull = (): boolean => records.length >= (input.limit ?? 100) || bytes >= httpReadBytesMax;
-  const page = (): object => ({ records, cursor: cursorOf(next), isAtEnd: unread().length === 0 });
+  const page = (): object => ({ records, cursor: cursors.textOf(next), isAtEnd: unread().length === 0 });
   for (let left = unread(); left.length > 0 && !isFull() && !c.env.outgoing.destroyed; left = unread()) {
     if (clock.monotonicMs() > deadlineMs) {
       if (records.length > 0) break;
@@ -102,7 +99,7 @@ const followRecords: Operation<Reading> = {
     const cursor = c.req.header('last-event-id') ?? input.cursor;
     const places = await placesOf(reader, param('topic'), input);
     const start = { ...input, ...(cursor === undefined ? {} : { cursor }), fallback: 'latest' } as const;
-    const events = eventsOf(reader, (await begin(reader, places, start)).next, call);
+    const events = eventsOf(reader, await begin(reader, places, start, c.var.node), call);
     const body = new ReadableStream<Uint8Array>({
       pull: async (controller) => {
         const { value } = await events.next();
@@ -117,17 +114,23 @@ const followRecords: Operation<Reading> = {
 /** Text of the stream that is written at once. */
 const chunkCharsMax = 64 * 1024;
 
-async function* eventsOf(reader: Consumer, next: Offsets, call: Call<Reading>): AsyncGenerator<string, undefined> {
+async function* eventsOf(
+  reader: Consumer,
+  { next, cursors }: Beginning,
+  call: Call<Reading>,
+): AsyncGenerator<string, undefined> {
   const { c, param, input } = call;
   const { clock } = c.var.node.platform;
   let checkedMs = clock.monotonicMs();
-  yield `event: start\nid: ${cursorOf(next)}\ndata: {}\n\n`;
+  yield `event: start\nid: ${cursors.textOf(next)}\ndata: {}\n\n`;
   try {
     while (true) {
       let chunk = '';
-      for (const record of await reader.poll(eventsQuietMs)) {
+      const records = await reader.poll(eventsQuietMs);
+      cursors.checkTopic();
+      for (const record of records) {
         next.set(record.partition, record.offset + 1);
-        chunk += `id: ${cursorOf(next)}\ndata: ${JSON.stringify(recordJson(record, input.encoding ?? 'text'))}\n\n`;
+        chunk += `id: ${cursors.textOf(next)}\ndata: ${JSON.stringify(recordJson(record, input.encoding ?? 'text'))}\n\n`;
         if (chunk.length < chunkCharsMax) continue;
         yield chunk;
         chunk = '';
@@ -135,7 +138,7 @@ async function* eventsOf(reader: Consumer, next: Offsets, call: Call<Reading>): 
       yield chunk === '' ? ':\n\n' : chunk;
       if (clock.monotonicMs() - checkedMs < eventsQuietMs) continue;
       checkedMs = clock.monotonicMs();
-      // Fails if the topic was deleted. New partitions begin with their first record.
+      // New partitions begin with their first record.
       reader.assign(await placesOf(reader, param('topic'), input));
     }
   } catch (error) {

@@ -10,7 +10,7 @@ export const encoding: Shape = choice(['text', 'base64'], 'How the string holds 
 export const textOrNull: Shape = { type: ['string', 'null'] };
 export const headerList: Shape = list(members({ key: text(), value: textOrNull, 'valueEncoding?': encoding }));
 
-export const shownRecord: Shape = members({
+export const recordMembers: Readonly<Record<string, Shape>> = {
   topic: text(),
   partition: partitionNumber,
   offset: integer(),
@@ -20,20 +20,26 @@ export const shownRecord: Shape = members({
   value: textOrNull,
   'valueEncoding?': encoding,
   headers: headerList,
-});
+};
+export const shownRecord: Shape = members(recordMembers);
 
 /** With `text`, only bytes that are not UTF-8 become base64. */
 export function recordJson(record: StoredRecord, wanted: Encoding): object {
   const { topic, partition, offset, timestamp } = record;
-  const field = (name: string, bytes: Uint8Array | null): object => {
-    if (bytes === null) return { [name]: null };
-    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    if (wanted === 'text' && isUtf8(buffer)) return { [name]: buffer.toString() };
-    return { [name]: buffer.toString('base64'), [`${name}Encoding`]: 'base64' };
-  };
+  const field = (name: string, bytes: Uint8Array | null): object => bytesJson(name, bytes, wanted);
   const headers = record.headers.map(({ key, value }) => ({ key, ...field('value', value) }));
   return { topic, partition, offset, timestamp, ...field('key', record.key), ...field('value', record.value), headers };
 }
+
+/** The member `name`, and its encoding unless that is text. */
+export function bytesJson(name: string, bytes: Uint8Array | null, wanted: Encoding = 'text'): object {
+  if (bytes === null) return { [name]: null };
+  const buffer = bufferOf(bytes);
+  if (wanted === 'text' && isUtf8(buffer)) return { [name]: buffer.toString() };
+  return { [name]: buffer.toString('base64'), [`${name}Encoding`]: 'base64' };
+}
+
+export const bufferOf = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 
 export function bytesOf({ key, value, headers }: StoredRecord): number {
   const own = (key?.length ?? 0) + (value?.length ?? 0);

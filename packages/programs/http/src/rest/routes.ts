@@ -3,14 +3,21 @@ import type { Ajv, ErrorObject } from 'ajv';
 import { type Context, Hono } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import { HttpError } from '../http-error.ts';
+import { accessOperations } from './access.ts';
+import { browseRecords } from './browse-records.ts';
 import { clusterOperations } from './cluster.ts';
 import { configOperations } from './configs.ts';
+import { coordinationOperations } from './coordination.ts';
+import { encodeValue } from './decoding.ts';
 import { groupOperations } from './groups.ts';
 import { jsonText } from './json-text.ts';
+import { loginOperations } from './login.ts';
+import { monitoringOperations } from './monitoring.ts';
 import { openApiDocument } from './open-api.ts';
 import { members, type Operation, type Shape } from './operation.ts';
 import { readOperations } from './read-records.ts';
 import { topicOperations } from './topics.ts';
+import { transactionOperations } from './transactions.ts';
 import { writeRecords } from './write-records.ts';
 
 export const restPrefix = '/api/v1';
@@ -18,10 +25,17 @@ export const restPrefix = '/api/v1';
 const operations: readonly Operation[] = [
   writeRecords,
   ...readOperations,
+  browseRecords,
+  encodeValue,
   ...topicOperations,
   ...configOperations,
   ...groupOperations,
   ...clusterOperations,
+  ...monitoringOperations,
+  ...transactionOperations,
+  ...coordinationOperations,
+  ...accessOperations,
+  ...loginOperations,
 ];
 
 export function restRoutes(): Hono<HttpEnv> {

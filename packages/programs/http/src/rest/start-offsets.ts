@@ -1,7 +1,9 @@
 /** Where a request begins to read. */
+import { parseTime } from '@ottla/base';
 import type { Consumer, TopicPartition } from '@ottla/consumer';
 import { HttpError } from '../http-error.ts';
 import { httpPartitionsMax, httpRecordsMsMax } from '../limits.ts';
+import type { NodeAccess } from '../node-access.ts';
 import { list, partitionNumber, type Shape, text } from './operation.ts';
 
 export interface Start {
@@ -14,15 +16,48 @@ export interface Start {
 export const startQuery: Readonly<Record<string, Shape>> = {
   'partition?': list(partitionNumber, 'Only this partition; may be repeated. Default: all.'),
   'offset?': text('Begin each partition at `earliest`, `latest`, an offset, or with -N that many before its end.'),
-  'time?': text('Begin at this time: milliseconds since 1970, or ISO 8601, in UTC unless it has a zone.'),
+  'time?': text(
+    'Begin at this time: a date, in UTC unless it has a zone, milliseconds since 1970, or an age such as `2h`.',
+  ),
   'cursor?': text('Continue behind an earlier answer or event. It overrides `offset` and `time`.'),
 };
 
 /** The next offset to read, by partition. */
 export type Offsets = Map<number, number>;
 
-export function cursorOf(offsets: Offsets): string {
-  return [...offsets].map(([partition, offset]) => `${partition}:${offset}`).join(',');
+/** Writes and reads the cursors of one topic. They name its id, because a topic that is created again has other records at the same offsets. */
+export class Cursors {
+  readonly #node: NodeAccess;
+  readonly #topic: string;
+  readonly #topicId: string;
+
+  /** The caller's right to see the topic must have been checked. */
+  constructor(node: NodeAccess, topic: string) {
+    this.#node = node;
+    this.#topic = topic;
+    this.#topicId = node.topicId(topic);
+  }
+
+  textOf(offsets: Offsets): string {
+    return `${this.#topicId}.${[...offsets].map(([partition, offset]) => `${partition}:${offset}`).join(',')}`;
+  }
+
+  /** A cursor that a user has written needs no id. */
+  offsetsOf(cursor: string): Offsets {
+    const [, topicId = this.#topicId, positions = ''] = /^(?:([\w-]+)\.)?(.*)$/s.exec(cursor) ?? [];
+    const pairs = positions.split(',').map((pair) => /^(\d{1,9}):(\d{1,15})$/.exec(pair));
+    if (pairs.includes(null))
+      throw new HttpError(400, 'the cursor is neither one of an answer, nor partitions with offsets such as 0:12,1:7');
+    if (topicId !== this.#topicId)
+      throw new HttpError(409, `the cursor is of another topic, or ${this.#topic} was created again; begin without it`);
+    return new Map(pairs.map((pair) => [Number(pair?.[1]), Number(pair?.[2])]));
+  }
+
+  /** Throws if the topic has been deleted or replaced since the request began. */
+  checkTopic(): void {
+    if (this.#node.topicId(this.#topic) !== this.#topicId)
+      throw new HttpError(404, `topic ${this.#topic} was deleted`, { code: 'UNKNOWN_TOPIC_OR_PARTITION' });
+  }
 }
 
 /** The partitions that a request reads. */
@@ -37,18 +72,27 @@ export async function placesOf(reader: Consumer, topic: string, { partition }: S
   return numbers.map((number) => ({ topic, partition: number }));
 }
 
-/** Assigns the partitions, and returns their first offsets to read and their ends. */
+export interface Beginning {
+  /** The first offsets to read. */
+  readonly next: Offsets;
+  readonly ends: Offsets;
+  readonly cursors: Cursors;
+}
+
+/** Assigns the partitions, and sets their positions. */
 export async function begin(
   reader: Consumer,
   places: readonly TopicPartition[],
   start: Start & { readonly fallback: 'earliest' | 'latest' },
-): Promise<{ readonly next: Offsets; readonly ends: Offsets }> {
+  node: NodeAccess,
+): Promise<Beginning> {
   if (start.offset !== undefined && start.time !== undefined) throw new HttpError(400, 'give offset or time, not both');
   const lookUp = async (at: 'earliest' | 'latest' | { timestamp: number }): Promise<(number | undefined)[]> =>
     (await Promise.all(reader.lookUp(places, { at, timeoutMs: httpRecordsMsMax }))).map((found) => found?.offset);
-  const cursor = start.cursor === undefined ? undefined : offsetsOf(start.cursor);
+  const cursors = new Cursors(node, places[0]?.topic ?? '');
+  const cursor = start.cursor === undefined ? undefined : cursors.offsetsOf(start.cursor);
   const offset = offsetOf(start.offset ?? start.fallback);
-  const at = start.time === undefined || cursor !== undefined ? 'earliest' : { timestamp: timeOf(start.time) };
+  const at = start.time === undefined || cursor !== undefined ? 'earliest' : { timestamp: timeOf(start.time, node) };
   // The end is looked up first, so that no record is skipped that is written between the two answers.
   const lasts = await lookUp('latest');
   const firsts = await lookUp(at);
@@ -65,13 +109,7 @@ export async function begin(
     next.set(place.partition, from);
     ends.set(place.partition, end);
   }
-  return { next, ends };
-}
-
-function offsetsOf(cursor: string): Offsets {
-  const pairs = cursor.split(',').map((pair) => /^(\d{1,9}):(\d{1,15})$/.exec(pair));
-  if (pairs.includes(null)) throw new HttpError(400, 'the cursor is not one of an answer, such as 0:12,1:7');
-  return new Map(pairs.map((pair) => [Number(pair?.[1]), Number(pair?.[2])]));
+  return { next, ends, cursors };
 }
 
 function offsetOf(given: string): number {
@@ -82,15 +120,10 @@ function offsetOf(given: string): number {
 }
 
 /** Milliseconds since 1970. */
-export function timeOf(given: string): number {
-  if (/^(0|\d{12,14})$/.test(given)) return Number(given);
+export function timeOf(given: string, node: NodeAccess): number {
   // A plus sign that was not escaped arrives as a space.
-  const [, day = '', clock = '00:00', zone = 'Z'] =
-    /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:[\d:.]+)(Z|[-+ ]\d\d:\d\d)?)?$/.exec(given) ?? [];
-  const time = Date.parse(`${day}T${clock}${zone.replace(' ', '+')}`);
-  if (time >= 0 && new Date(day).toISOString().startsWith(day)) return time;
-  throw new HttpError(
-    400,
-    'time must be a date such as 2030-01-31T12:00:00Z, or milliseconds (not seconds) since 1970',
-  );
+  const time = parseTime(given.replace(/(T[\d:.]+) (?=\d)/, '$1+'), node.platform.clock.wallMs());
+  if ('problem' in time) throw new HttpError(400, `time ${given.slice(0, 100)} ${time.problem}`);
+  if (time.doubt !== undefined) throw new HttpError(400, `time ${given} ${time.doubt}`);
+  return Math.max(0, time.timeMs);
 }

@@ -34,6 +34,8 @@ const givenRecord = members({
   'timestamp?': integer('Milliseconds since 1970. Absent or -1: now.'),
   'topic?': text('Ignored.'),
   'offset?': integer('Ignored.'),
+  'decodedKey?': { description: 'Ignored.' },
+  'decodedValue?': { description: 'Ignored.' },
 });
 
 const place = members({ topic: text(), partition: partitionNumber, offset: integer(), timestamp: integer() });
@@ -108,7 +110,7 @@ function isList(headers: GivenRecord['headers']): headers is readonly GivenHeade
   return Array.isArray(headers);
 }
 
-function bytesFrom(content: string | null, how: Encoding | undefined, name: string): Buffer | null {
+export function bytesFrom(content: string | null, how: Encoding | undefined, name: string): Buffer | null {
   if (content === null) return null;
   if (how !== 'base64') return Buffer.from(content);
   // Node skips what is not base64.

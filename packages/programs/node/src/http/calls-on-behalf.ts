@@ -18,7 +18,7 @@ import {
 } from '@ottla/base';
 import { type Caller, type Principal, withCaller } from '@ottla/broker';
 import type { MetadataAccess } from '@ottla/metadata-core';
-import { asRpcError, createMemoryRpc, nodeIdKey, unaryCall } from '@ottla/rpc';
+import { asRpcError, createMemoryRpc, diagnosisService, nodeIdKey, unaryCall } from '@ottla/rpc';
 import { behalfChannelsPerNode, grpcMessageBytesMax } from '../limits.ts';
 
 const asBytes: MessageCodec<Uint8Array> = { encode: (bytes) => bytes, decode: (bytes) => bytes };
@@ -133,6 +133,11 @@ function callerFrom(text: string | undefined): Caller | undefined {
   return { principal, host, clientId: undefined, listener: 'http' };
 }
 
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
 export interface BehalfParts {
   readonly platform: Pick<Platform, 'rpc' | 'timers'>;
   readonly nodeId: number;
@@ -156,11 +161,11 @@ export class CallsOnBehalf {
     this.#own = memory.channel(address);
   }
 
-  /** A call goes to the node that its metadata names, else to this one. The addresses of channels do not matter. */
+  /** A call goes to the node that its metadata names, else to this one. The address of a channel matters only for an examination. */
   networkOf(caller: Caller): RpcNetwork {
     return {
       listen: () => Promise.reject(new RpcError('unimplemented', 'a client does not listen')),
-      channel: () => this.#channelOf(callerText(caller)),
+      channel: (address) => this.#channelOf(callerText(caller), address),
     };
   }
 
@@ -168,7 +173,7 @@ export class CallsOnBehalf {
     for (const channel of [this.#own, ...this.#peers.values()]) channel.close();
   }
 
-  #channelOf(caller: string): RpcChannel {
+  #channelOf(caller: string, address: Address): RpcChannel {
     const open = new Map<object, () => void>();
     const channel: RpcChannel = {
       unary: (method, request, options = {}) => unaryCall(channel, method, request, options),
@@ -185,7 +190,8 @@ export class CallsOnBehalf {
             if (open.delete(ending)) handler.failed(error);
           },
         };
-        const node = this.#to(metadata.get(nodeIdKey));
+        const isExamination = method.path === diagnosisService.examineNode.path;
+        const node = this.#to(isExamination ? this.#idAt(address) : metadata.get(nodeIdKey));
         const stream = node.open(carrying, decoding(ending, method.response, abort), {
           ...options,
           metadata,
@@ -203,6 +209,13 @@ export class CallsOnBehalf {
       },
     };
     return channel;
+  }
+
+  /** An examination names no node, because it finds out who answers at an address. */
+  #idAt({ host, port }: Address): string | undefined {
+    const brokers = [...this.#parts.metadata.image().brokers];
+    const isThere = (endpoint: Address): boolean => endpoint.host === host && endpoint.port === port;
+    return brokers.find(([, { endpoints }]) => endpoints.some(isThere))?.[0].toString();
   }
 
   /** This node refuses a call for one that is not registered. */

@@ -9,6 +9,7 @@ import type { NodeSettings } from '../settings/node-settings.ts';
 import { isLoopback, requiresLogin } from '../settings/security.ts';
 import { typedConfig } from '../settings/typed-configs.ts';
 import { CallsOnBehalf } from './calls-on-behalf.ts';
+import { consoleFile } from './console-files.ts';
 import { httpSettings } from './http-settings.ts';
 
 /** What is needed of the loaded package, beside its routes. */
@@ -60,24 +61,31 @@ export class HttpApi {
     const defaults = nodeDefaults(settings.resolved, identity.nodeId as BrokerId);
     return {
       services: broker.services,
+      nodeId: identity.nodeId,
       version: ottlaVersion,
       platform,
       hostNames: hostNames.map((name) => name.toLowerCase()),
       isOnLoopback: isLoopback(settings.host),
       requiresLogin: requiresLogin(settings, settings.security.http),
-      identify: (request) => this.#identify(request, http),
+      identify: (request, authorization) => this.#identify(request, authorization, http),
       networkOf: (caller) => calls.networkOf(caller),
       topicConfig: (topic) => resolveTopicConfig(metadata.image(), topic, defaults),
+      topicId: (topic) => metadata.image().topicIds.get(topic) ?? '',
       storedConfig: typedConfig,
+      connectUrls: settingValue(settings.resolved, httpSettings.httpConnectUrls),
+      consoleFile,
     };
   }
 
-  async #identify(request: IncomingMessage, { HttpError }: HttpModule): Promise<Caller> {
+  async #identify(
+    request: IncomingMessage,
+    authorization: string | undefined,
+    { HttpError }: HttpModule,
+  ): Promise<Caller> {
     const { authenticator } = this.#node.broker.admission;
     const { remoteAddress: host, remotePort: port } = request.socket;
     const security = this.#security.get(request);
     if (host === undefined || security === undefined) throw new HttpError(400, 'the connection has ended');
-    const { authorization } = request.headers;
     const { caller, refusal } = await authenticator.authenticate({
       listener: 'http',
       security,

@@ -11,6 +11,7 @@ import {
   SchemaError,
   type SchemaType,
 } from '@ottla/schema-formats';
+import { decodeValues, encodeValue } from './convert-values.ts';
 import type { SchemaTaskInput, SchemaTaskOutput } from './schema-task.ts';
 import { validateBatch } from './validate-batch.ts';
 
@@ -29,6 +30,8 @@ async function runJob({ kind, input, batch }: SchemaTaskInput, tools: TaskTools)
     identify,
     compare,
     format: async ({ schema, format }) => (await parse(schema)).formatted(format),
+    decode: decodeValues,
+    encode: encodeValue,
     validate: (job) => validateBatch(job, batch ?? new Uint8Array(0), tools),
   };
   try {

@@ -18,7 +18,7 @@ export async function validateBatch(
 ): Promise<RecordFault[]> {
   const codecs = new Map<number | string, Codecs>();
   for (const [id, schema] of Object.entries(schemas))
-    codecs.set(id.includes('-') ? id : Number(id), kept.get(schema.key) ?? (await loaded(schema)));
+    codecs.set(id.includes('-') ? id : Number(id), await codecsOf(schema));
   const faults: RecordFault[] = [];
   const cursor = new RecordCursor(batch, 0, { compression });
   for (let index = 0; faults.length < faultsMax && cursor.next(); index += 1) {
@@ -34,7 +34,9 @@ export async function validateBatch(
   return faults;
 }
 
-async function loaded({ key, type, text, references }: ValidateJob['schemas'][string]): Promise<Codecs> {
+export async function codecsOf({ key, type, text, references }: ValidateJob['schemas'][string]): Promise<Codecs> {
+  const known = kept.get(key);
+  if (known !== undefined) return known;
   const codecs = await loadCodecs(await parseSchema({ type: type as SchemaType, text, references }));
   if (kept.size >= keptCodecsMax || keptChars > keptCodecCharsMax) {
     kept.clear();

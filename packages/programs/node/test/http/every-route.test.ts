@@ -3,24 +3,37 @@
  * rule, and with exactly these rights. The routes come from the router, so a new one needs a row in `httpRules`.
  */
 import { Admin } from '@ottla/admin';
+import { Coordination, type Session } from '@ottla/coordination';
 import { createHttpRoutes, httpRules, type NodeAccess } from '@ottla/http';
+import { Producer } from '@ottla/producer';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Node, startNode } from '../../src/index.ts';
 import { parameters, samples, schema } from './route-samples.ts';
 
 let node: Node;
 let admin: Admin;
+let coordination: Coordination;
+let session: Session;
+let producer: Producer;
 let guid = '';
 
 beforeAll(async () => {
-  const settings = { 'http.security.protocol': 'SASL_PLAINTEXT', 'offsets.topic.num.partitions': 1 };
+  const settings = {
+    'http.security.protocol': 'SASL_PLAINTEXT',
+    'offsets.topic.num.partitions': 1,
+    'transaction.state.log.num.partitions': 1,
+  };
   node = await startNode({ memory: true, security: true, settings });
-  admin = new Admin({ bootstrapServers: node.grpcBootstrap, ...node.security!.clientOptions });
+  const client = { bootstrapServers: node.grpcBootstrap, ...node.security!.clientOptions };
+  admin = new Admin(client);
+  coordination = new Coordination(client);
+  session = await coordination.openSession({ timeoutMs: 600_000 });
+  producer = new Producer({ ...client, transactionalId: 'x', transactionTimeoutMs: 600_000 });
   for (const user of ['alice', 'bob']) await admin.users.create(user, `password of ${user}`);
 });
 
 afterAll(async () => {
-  await admin.close();
+  await Promise.all([admin.close(), coordination.close(), producer.close(0)]);
   await node.stop();
 });
 
@@ -57,7 +70,7 @@ const probes = Object.entries(httpRules)
     const path = (): string =>
       (variant === undefined ? pattern : pattern.replace(/\/:\w+\?$/, '')).replace(
         /:(\w+)(\{.*?\})?\??/g,
-        (_, parameter: string) => (parameter === 'guid' ? guid : parameters[parameter]!),
+        (_, parameter: string) => ({ ...parameters, guid, session: `${session.id}` })[parameter]!,
       );
     const turn = method === 'DELETE' ? 1000 - pattern.length : 0;
     return { ...rule, title, name, turn, send: (user: User) => send(user, method, path() + query, body) };
@@ -75,6 +88,9 @@ async function furnish(): Promise<void> {
     await send('admin', 'POST', '/subjects/s/versions', schema),
   ];
   expect(answers.filter((answer) => !answer.startsWith('200'))).toEqual([]);
+  await Promise.all([coordination.put('/k', 'secret'), session.lock('l'), session.campaign('e')]);
+  await admin.users.create('carol', 'password of carol');
+  await (await producer.beginTransaction()).send({ topic: 't', value: 'open' });
   guid = JSON.parse(answers.at(-1)!.slice(4)).guid;
 }
 

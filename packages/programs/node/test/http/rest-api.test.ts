@@ -1,4 +1,5 @@
 import { request as httpRequest } from 'node:http';
+import { Coordination } from '@ottla/coordination';
 import { Producer } from '@ottla/producer';
 import { Ajv } from 'ajv';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -145,7 +146,7 @@ describe('records over HTTP', () => {
     expect(valuesOf(await read('pages', 'time=2001-09-09T02:47:08+01:00')).sort()).toEqual(['28', '29']);
     expect(await ok('GET', '/topics/pages/records?offset=99')).toEqual({
       records: [],
-      cursor: '0:10,1:10,2:10',
+      cursor: expect.stringMatching(/\.0:10,1:10,2:10$/),
       isAtEnd: true,
     });
   });
@@ -160,7 +161,7 @@ describe('records over HTTP', () => {
 
     await expect
       .poll(() => ok('GET', '/topics/marked/records'))
-      .toMatchObject({ records: [{ value: 'committed' }], cursor: '0:4', isAtEnd: true });
+      .toMatchObject({ records: [{ value: 'committed' }], cursor: expect.stringMatching(/\.0:4$/), isAtEnd: true });
     expect(valuesOf(await read('marked', 'isolation=read_uncommitted'))).toEqual(['aborted', 'committed']);
   });
 
@@ -183,7 +184,7 @@ describe('records over HTTP', () => {
     for await (const event of follow(portOf(2), '/topics/live/events', events[1]?.['id']))
       if (event['event'] === undefined && events.push(event) === 6) break;
 
-    expect(start).toMatchObject({ event: 'start', id: '0:1,1:0,2:0' });
+    expect(start).toMatchObject({ event: 'start', id: expect.stringMatching(/\.0:1,1:0,2:0$/) });
     expect(valuesOf(events.map((event) => JSON.parse(event?.['data'] ?? '') as Json)).sort()).toEqual([
       '1',
       '2',
@@ -192,6 +193,86 @@ describe('records over HTTP', () => {
       '5',
       '6',
     ]);
+  });
+
+  it('refuses the cursor of a topic that was created again', async () => {
+    await ok('POST', '/topics/again/records', { value: 'old' });
+    const { cursor } = await ok('GET', '/topics/again/records?time=1h');
+    await ok('DELETE', '/topics/again');
+    await ok('POST', '/topics', { name: 'again' });
+
+    expect(await refusal('GET', `/topics/again/records?cursor=${cursor as string}`)).toMatch(/409.*created again/);
+  });
+
+  it('leaves readers for others when one caller follows many topics', async () => {
+    const stop = new AbortController();
+    const url = `http://127.0.0.1:${portOf(2)}/api/v1/topics/live/events`;
+
+    const responses = await Promise.all(Array.from({ length: 26 }, () => fetch(url, { signal: stop.signal })));
+    stop.abort();
+
+    expect(responses.map(({ status }) => status).filter((status) => status !== 200)).toEqual([429]);
+  });
+
+  it.each(['forward', 'backward'])('browses %s with each record once, whatever its time', async (direction) => {
+    const topic = `browsed-${direction}`;
+    await ok('POST', '/topics', { name: topic, partitions: 3, configs: { 'retention.ms': -1 } });
+    const sent = Array.from({ length: 20 }, (_, n) => ({
+      value: `${n}`,
+      partition: n % 2,
+      timestamp: 1e12 + ((n * 7) % 5),
+    }));
+    await ok('POST', `/topics/${topic}/records`, sent);
+
+    const paged: Json[] = [];
+    for (let page: Json = {}; page['remaining'] !== 0; paged.push(...(page['records'] as Json[])))
+      page = await ok(
+        'GET',
+        `/topics/${topic}/browse?limit=6&direction=${direction}${'to' in page ? `&cursor=${page['to'] as string}` : ''}`,
+      );
+
+    expect(valuesOf(paged).sort()).toEqual(valuesOf(sent).sort());
+  });
+
+  it('filters records by words, fields and headers', async () => {
+    await ok('POST', '/topics/filtered/records', [
+      { key: 'a', value: '{"id":9223372036854775807,"items":[{"n":2},{"n":10}],"city":"São Paulo"}' },
+      { key: 'b', value: '{"id":9223372036854775806,"city":null}', headers: { 'trace.id': 'X1' } },
+      { key: 'c', value: null },
+    ]);
+    const found = {
+      'value.id = 9223372036854775807': 'a',
+      'value.id<9223372036854775807': 'b',
+      'value.items.n >= 9.5 "são p"': 'a',
+      'value.items.0.n > 2': '',
+      'value.city = null': 'b',
+      'value != null': 'ab',
+      'header.trace.id ~ x key != a': 'b',
+      'value.constructor != 1': '',
+    };
+
+    for (const [filter, keys] of Object.entries(found)) {
+      const { records } = await ok(
+        'GET',
+        `/topics/filtered/browse?direction=forward&filter=${encodeURIComponent(filter)}`,
+      );
+      expect([filter, (records as Json[]).map(({ key }) => key).join('')]).toEqual([filter, keys]);
+    }
+  });
+
+  it('encodes and decodes values with their schema, and leaves others as they are', async () => {
+    await send('POST', '/subjects/longs-value/versions', { body: { schema: '"long"' } });
+    const encoded = await ok('POST', '/subjects/longs-value/encode', '{"value": 9223372036854775807}');
+    await ok('POST', '/topics/longs/records', [{ value: '\0\0\0\0\x09' }, { value: 'text' }, encoded]);
+
+    const { records } = await ok('GET', '/topics/longs/browse');
+
+    expect((records as Json[]).map((record) => record['decodedValue'])).toEqual([
+      { schema: '1', json: '9223372036854775807' },
+      undefined,
+      { schema: '9', problem: expect.stringContaining('no schema 9') },
+    ]);
+    expect(await refusal('POST', '/subjects/longs-value/encode', { value: 'x' })).toMatch(/400.*does not fit/);
   });
 
   it('says which records of an array were stored', async () => {
@@ -246,8 +327,8 @@ describe('records over HTTP', () => {
     ['GET', '/topics/missing/events', undefined, /404 UNKNOWN_TOPIC_OR_PARTITION/],
     ['GET', '/topics/exact/records?partition=1', undefined, /404.*no partition 1/],
     ['GET', '/topics/exact/records?limit=10001', undefined, /400.*limit in the query must be <= 10000/],
-    ['GET', '/topics/exact/records?time=1700000000', undefined, /400.*not seconds/],
-    ['GET', '/topics/exact/records?time=2030-02-30', undefined, /400.*time must be/],
+    ['GET', '/topics/exact/records?time=1700000000', undefined, /400.*looks like seconds/],
+    ['GET', '/topics/exact/records?time=2030-02-30', undefined, /400.*is no time/],
     ['GET', '/topics/exact/records?cursor=x', undefined, /400.*cursor/],
     ['GET', '/topics/exact/records?cursor=0:4', undefined, /409.*beyond the end of partition 0/],
     ['GET', '/topics/exact/records?ofset=1', undefined, /400.*unknown name "ofset"/],
@@ -299,6 +380,71 @@ describe('administration over HTTP', () => {
     await expect
       .poll(async () => (await ok('GET', `${owner}/configs`))['configs'])
       .toContainEqual(expect.objectContaining({ name, value }));
+  });
+
+  it('writes a key only at the revision that was read, and ends the session of a lock', async () => {
+    const coordination = new Coordination({ bootstrapServers: cluster.grpcBootstrap });
+    const session = await coordination.openSession();
+    await session.lock('l');
+    const { modRevision } = await ok('PUT', '/key', { path: '/k', value: '/w==', valueEncoding: 'base64' });
+
+    expect(await ok('GET', '/key?path=/k')).toMatchObject({ value: '/w==', valueEncoding: 'base64' });
+    await ok('PUT', '/key', { path: '/k', value: 'new', modRevision });
+    expect(await refusal('PUT', '/key', { path: '/k', value: 'late', modRevision })).toMatch(/^409/);
+    await ok('DELETE', '/key?path=/k');
+    expect(await ok('GET', '/keys?prefix=/k')).toEqual({ keys: [], isComplete: true });
+    expect((await ok('GET', '/locks'))['locks']).toMatchObject([{ name: 'l', leader: { sessionId: session.id } }]);
+    expect((await ok('GET', '/elections?prefix=l'))['elections']).toEqual([]);
+    await ok('DELETE', `/sessions/${session.id}`);
+    expect((await ok('GET', '/locks'))['locks']).toEqual([]);
+    await coordination.close();
+  });
+
+  it('manages users and ACLs', async () => {
+    const request = { principal: 'User:ann', operation: 'read', resourceType: 'topic', resourceName: 't' };
+    const acl = { ...request, permission: 'allow', pattern: 'literal', host: '*' };
+    await ok('POST', '/users', { name: 'ann', password: 'first password' });
+    await ok('PATCH', '/users/ann', { password: 'second password' });
+    await ok('POST', '/acls', request);
+
+    expect(await ok('GET', '/users')).toMatchObject({ users: [{ name: 'ann' }] });
+    expect(await ok('GET', '/acls')).toEqual({ acls: [acl] });
+    expect(await ok('GET', `/acls/decision?${new URLSearchParams(request).toString()}`)).toMatchObject({
+      allowed: true,
+    });
+    expect(await refusal('DELETE', '/acls?principal=User:ann')).toMatch(/^400/);
+    await ok('DELETE', `/acls?${new URLSearchParams(acl).toString()}`);
+    await ok('DELETE', '/users/ann');
+    expect(await ok('GET', '/acls')).toEqual({ acls: [] });
+  });
+
+  it('sums up topics and groups, lists transactions, and examines every node', async () => {
+    await ok('POST', '/groups/slow/reset', { to: { time: '2001-09-09T01:47:08Z' }, topics: [{ topic: 'pages' }] });
+
+    expect((await ok('GET', '/cluster/usage?topic=pages'))['topics']).toMatchObject([{ offsets: 30, unavailable: 0 }]);
+    expect((await ok('GET', '/cluster/lags?group=slow&group=gone'))['groups']).toMatchObject([{ lag: 2 }]);
+    expect((await ok('GET', '/transactions'))['transactions']).toMatchObject([{ transactionalId: 'rest' }]);
+    expect((await ok('GET', '/transactions/blocking'))['transactions']).toEqual([]);
+    expect(await ok('POST', '/transactions/rest/abort')).toEqual({ aborted: false });
+    const findings = (await ok('GET', '/cluster/findings'))['findings'] as Json[];
+    expect(findings.filter(({ check }) => check === 'gRPC address').map(({ level }) => level)).toEqual([
+      'ok',
+      'ok',
+      'ok',
+    ]);
+  });
+
+  it('needs no session without logins, and serves the console only to browsers', async () => {
+    await ok('POST', '/login');
+    await ok('DELETE', '/login');
+    const page = await fetch(`http://127.0.0.1:${portOf(0)}/`, { headers: { accept: 'text/html' } });
+
+    expect(await ok('GET', '/login')).toMatchObject({ isSession: false, nodeId: 1 });
+    expect(await page.text()).toContain('<title>Ottla</title>');
+    expect(page.headers.get('content-security-policy')).toContain("script-src 'self';");
+    expect((await send('GET', '/')).body).toEqual({});
+    expect((await send('GET', '/console/..%2Fsite%2Findex.html')).status).toBe(404);
+    expect((await send('GET', '/connect/connectors')).body['message']).toContain('http.connect.urls');
   });
 
   it('describes the cluster, and has no operation without a test', async () => {

@@ -95,3 +95,24 @@ it.each([
 
   expect(await events.text()).toMatch(RegExp(`event: failure\\ndata: .*${code}`));
 });
+
+it('FAULT-160: a session stands for its login until the logout or a new password, and only for its own origin', async () => {
+  const logIn = async (): Promise<string> => (await send('nobody', 'POST', '/api/v1/login')).headers.get('set-cookie')!;
+  const call = (cookie: string, method = 'GET', more = {}): Promise<Response> =>
+    fetch(`http://127.0.0.1:${cluster.nodes[0]!.ports.http}/api/v1/login`, {
+      method,
+      headers: { cookie: cookie.split(';')[0]!, 'x-requested-with': 'test', ...more },
+    });
+  const [first, second] = [await logIn(), await logIn()];
+
+  expect(first).toMatch(/=\w{64}; Path=\/; HttpOnly; SameSite=Strict$/);
+  expect(await (await call(first)).json()).toMatchObject({ user: 'nobody', isSession: true });
+  expect((await call(first.replace(/\w{32};/, `${'0'.repeat(32)};`))).status).toBe(401);
+  expect((await call(first, 'POST')).status).toBe(400);
+  expect((await call(first, 'DELETE', { origin: 'http://127.0.0.1:1' })).status).toBe(403);
+  expect((await call(first, 'DELETE')).status).toBe(204);
+  expect((await call(first)).headers.get('www-authenticate')).toBe('Form schemes="Basic"');
+  expect((await call(second)).status).toBe(200);
+  await admin.users.changePassword('nobody', 'another password');
+  await expect.poll(async () => (await call(second)).status).toBe(401);
+});

@@ -8,7 +8,7 @@ export interface RouteSample {
 
 export const schema = { schema: '{"type":"record","name":"Secret","fields":[]}' };
 
-/** The values of the parameters in paths. The test adds `guid`. */
+/** The values of the parameters in paths. The test adds `guid` and `session`. */
 export const parameters: Readonly<Record<string, string>> = {
   topic: 't',
   group: 'g',
@@ -16,9 +16,15 @@ export const parameters: Readonly<Record<string, string>> = {
   subject: 's',
   version: '1',
   id: '1',
+  transactionalId: 'x',
+  user: 'carol',
 };
 
 const retention = { body: { 'log.retention.bytes': 1_000_000 } };
+const request = { principal: 'User:carol', operation: 'read', resourceType: 'topic', resourceName: 't' };
+const asQuery = (values: Record<string, string>): RouteSample => ({
+  query: `?${new URLSearchParams(values).toString()}`,
+});
 
 /** By the name of the route. A route without a body or a query needs no entry. */
 export const samples: Readonly<Record<string, RouteSample>> = {
@@ -31,6 +37,17 @@ export const samples: Readonly<Record<string, RouteSample>> = {
   'GET /api/v1/topics/:topic/events': { query: '?offset=earliest' },
   'POST /api/v1/groups/:group/reset': { body: { offsets: [{ topic: 't', partition: 0, offset: 0 }] } },
   'PATCH /api/v1/groups/:group/configs': { body: { 'consumer.session.timeout.ms': 50_000 } },
+  'POST /api/v1/subjects/:subject/encode': { body: { value: {} } },
+  'GET /api/v1/cluster/usage: of named topics': { query: '?topic=t' },
+  'GET /api/v1/cluster/lags: of named groups': { query: '?group=g' },
+  'GET /api/v1/key': { query: '?path=/k' },
+  'PUT /api/v1/key': { body: { path: '/k', value: 'new' } },
+  'DELETE /api/v1/key': { query: '?path=/k' },
+  'POST /api/v1/users': { body: { name: 'dave', password: 'password of dave' } },
+  'PATCH /api/v1/users/:user': { body: { password: 'another password' } },
+  'POST /api/v1/acls': { body: request },
+  'DELETE /api/v1/acls': asQuery({ ...request, permission: 'allow', pattern: 'literal', host: '*' }),
+  'GET /api/v1/acls/decision': asQuery(request),
   'POST /subjects/:subject': { body: schema },
   'POST /subjects/:subject/versions': {
     body: { schema: schema.schema.replace('[]', '[{"name":"a","type":"int","default":0}]') },

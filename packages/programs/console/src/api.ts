@@ -1,0 +1,99 @@
+/** Calls the REST APIs of the node that has served the page. Paths are relative to the page. */
+import { QueryClient, type UseQueryResult, useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import { refreshMs } from './limits.ts';
+
+/** A refusal or failure. The status is 0 if the node did not answer. */
+export class ApiError extends Error {
+  readonly status: number;
+  /** The header `WWW-Authenticate`. */
+  readonly challenge: string;
+
+  constructor(status: number, message: string, challenge = '') {
+    super(message);
+    this.status = status;
+    this.challenge = challenge;
+  }
+}
+
+export const statusOf = (error: unknown): number | undefined => (error instanceof ApiError ? error.status : undefined);
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** A path whose inserted names are escaped. */
+export function path(parts: TemplateStringsArray, ...names: readonly (string | number)[]): string {
+  return String.raw(parts, ...names.map(encodeURIComponent));
+}
+
+interface Sending {
+  /** A string is JSON text already. */
+  readonly body?: object | string | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly authorization?: string;
+}
+
+export async function send<Answer>(
+  method: string,
+  target: string,
+  { body, signal, authorization }: Sending = {},
+): Promise<Answer> {
+  const headers = {
+    accept: 'application/json',
+    'x-requested-with': 'ottla-console',
+    ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+    ...(authorization === undefined ? {} : { authorization }),
+  };
+  const sent = typeof body === 'object' ? JSON.stringify(body) : (body ?? null);
+  const lost = (): never => {
+    signal?.throwIfAborted();
+    throw new ApiError(0, `The node does not answer.${method === 'GET' ? '' : ' It may have done the request.'}`);
+  };
+  const response = await fetch(target, { method, headers, body: sent, signal: signal ?? null }).catch(lost);
+  const text = await response.text().catch(lost);
+  if (response.ok) return (text === '' ? undefined : JSON.parse(text)) as Answer;
+  if (response.status === 401 && target !== loginPath) void queries.invalidateQueries({ queryKey: [loginPath] });
+  throw refusalOf(response, text);
+}
+
+function refusalOf({ status, headers }: Response, text: string): ApiError {
+  try {
+    const { error, message } = JSON.parse(text) as { readonly error?: string; readonly message?: string };
+    return new ApiError(status, message ?? error ?? `Status ${status}.`, headers.get('www-authenticate') ?? '');
+  } catch {
+    // The answer is one of a proxy.
+    return new ApiError(status >= 502 ? 0 : status, `The node does not answer; a proxy reports status ${status}.`);
+  }
+}
+
+export const loginPath = 'api/v1/login';
+
+export const queries: QueryClient = new QueryClient({
+  defaultOptions: { queries: { retry: false, networkMode: 'always', gcTime: 60_000 } },
+});
+
+/** The last answer, and the error of the last attempt. */
+export type Reading<Answer> = Pick<
+  UseQueryResult<Answer>,
+  'data' | 'error' | 'refetch' | 'isFetching' | 'isFetchedAfterMount' | 'dataUpdatedAt'
+>;
+
+/** Reads a path again and again. A refusal is asked seldom, because the node logs each one. */
+export function useApi<Answer>(target: string | undefined, everyMs: number = refreshMs): Reading<Answer> {
+  const query = useQuery({
+    queryKey: [target],
+    queryFn: ({ signal }) => send<Answer>('GET', target ?? '', { signal }),
+    enabled: target !== undefined,
+    refetchInterval: ({ state }) =>
+      statusOf(state.error) === 401 ? false : statusOf(state.error) === 403 ? 60_000 : everyMs,
+  });
+  const { data, refetch, isFetching, isFetchedAfterMount, dataUpdatedAt } = query;
+  // A query without data forgets its error while it is repeated, which would make the message flicker.
+  const [last, setLast] = useState({ target, error: query.error });
+  if (query.error !== null && query.error !== last.error) setLast({ target, error: query.error });
+  const error = query.error ?? (data === undefined && last.target === target ? last.error : null);
+  return { data, error, refetch, isFetching, isFetchedAfterMount, dataUpdatedAt };
+}
+
+/** After a change, all visible data is read again. */
+export function refreshAll(): void {
+  void queries.invalidateQueries();
+}

@@ -1,0 +1,165 @@
+/** The frame of all pages: login, navigation, and the page of each address. */
+import { Component, type ReactNode, useEffect, useRef } from 'react';
+import { link, useAddress } from './address.ts';
+import { ApiError, loginPath, send, statusOf, useApi } from './api.ts';
+import { AccessPage } from './pages/access.tsx';
+import { ConnectorPage, ConnectorsPage } from './pages/connectors.tsx';
+import { CoordinationPage } from './pages/coordination.tsx';
+import { GroupPage, GroupsPage } from './pages/groups.tsx';
+import { LoginPage } from './pages/login.tsx';
+import { OverviewPage } from './pages/overview.tsx';
+import { SchemasPage, SubjectPage } from './pages/schemas.tsx';
+import { TopicPage } from './pages/topic.tsx';
+import { TopicsPage } from './pages/topics.tsx';
+import { TransactionsPage } from './pages/transactions.tsx';
+import { switchTheme } from './theme.ts';
+import { QuickAction } from './ui/dialog.tsx';
+import { Brand, Icon } from './ui/icon.tsx';
+import { Page } from './ui/page.tsx';
+import { Empty, Failure, Loading, Notice } from './ui/states.tsx';
+import { Toast } from './ui/toast.tsx';
+
+interface Login {
+  readonly user?: string;
+  readonly isSession: boolean;
+  readonly nodeId: number;
+  readonly version: string;
+}
+
+const sections = [
+  ['overview', 'Overview'],
+  ['topics', 'Topics'],
+  ['groups', 'Groups'],
+  ['schemas', 'Schemas'],
+  ['connectors', 'Connectors'],
+  ['transactions', 'Transactions'],
+  ['coordination', 'Coordination'],
+  ['access', 'Access'],
+] as const;
+
+function pageAt([section = '', name = '', view = '']: readonly string[]): ReactNode {
+  switch (section) {
+    case '':
+    case 'overview':
+      return <OverviewPage />;
+    case 'topics':
+      return name === '' ? <TopicsPage /> : <TopicPage name={name} view={view || 'records'} />;
+    case 'groups':
+      return name === '' ? <GroupsPage /> : <GroupPage name={name} />;
+    case 'schemas':
+      return name === '' ? <SchemasPage /> : <SubjectPage name={name} />;
+    case 'connectors':
+      return name === '' ? <ConnectorsPage /> : <ConnectorPage name={name} />;
+    case 'transactions':
+      return <TransactionsPage />;
+    case 'coordination':
+      return <CoordinationPage view={name || 'keys'} />;
+    case 'access':
+      return <AccessPage view={name || 'users'} />;
+    default:
+      return (
+        <Page title="Not found">
+          <Empty title="The console has no such page" />
+        </Page>
+      );
+  }
+}
+
+export function App(): ReactNode {
+  const { data, error, refetch } = useApi<Login>(loginPath);
+  if (error instanceof ApiError && error.status === 401)
+    return <LoginPage challenge={error.challenge} hasEnded={data !== undefined} />;
+  if (data !== undefined) return <Frame login={data} isDisconnected={statusOf(error) === 0} />;
+  return (
+    <main className="alone">
+      {error === null ? <Loading /> : <Failure error={error} retry={() => void refetch()} />}
+    </main>
+  );
+}
+
+function Frame({ login, isDisconnected }: { readonly login: Login; readonly isDisconnected: boolean }): ReactNode {
+  const { path } = useAddress();
+  const main = useRef<HTMLElement>(null);
+  const page = path.slice(0, 2).join('/');
+  const shownPage = useRef(page);
+  useEffect(() => {
+    if (shownPage.current !== page) main.current?.focus({ preventScroll: true });
+    shownPage.current = page;
+    scrollTo(0, 0);
+  }, [page]);
+  useEffect(() => {
+    addEventListener('keydown', focusFilter);
+    return () => removeEventListener('keydown', focusFilter);
+  }, []);
+  return (
+    <div className="frame">
+      <button type="button" className="skip" onClick={() => main.current?.focus()}>
+        Skip to the content
+      </button>
+      <aside>
+        <Brand />
+        <nav aria-label="Sections">
+          {sections.map(([name, title]) => (
+            <a key={name} href={link([name])} aria-current={name === (path[0] || 'overview') ? 'page' : undefined}>
+              <Icon name={name} />
+              {title}
+            </a>
+          ))}
+        </nav>
+        <Account login={login} />
+      </aside>
+      <main ref={main} tabIndex={-1}>
+        {isDisconnected && (
+          <Notice tone="bad">
+            Disconnected: node {login.nodeId} does not answer. The page shows its last data, and reconnects by itself.
+          </Notice>
+        )}
+        <Guard key={page}>{pageAt(path)}</Guard>
+      </main>
+      <Toast />
+    </div>
+  );
+}
+
+function Account({ login }: { readonly login: Login }): ReactNode {
+  const logOut = async (): Promise<string> => {
+    await send('DELETE', loginPath);
+    location.reload();
+    return 'Logged out.';
+  };
+  return (
+    <div className="account">
+      <div>
+        <strong>{login.user ?? 'No login'}</strong>
+        <small>
+          Node {login.nodeId} · {login.version}
+        </small>
+      </div>
+      <button type="button" className="quiet" aria-label="Switch between light and dark" onClick={switchTheme}>
+        <Icon name="theme" />
+      </button>
+      {login.isSession && <QuickAction label="Log out" run={logOut} />}
+    </div>
+  );
+}
+
+function focusFilter(event: KeyboardEvent): void {
+  const isTyping = event.target instanceof Element && event.target.closest('input, textarea, select, dialog') !== null;
+  if (event.key !== '/' || isTyping) return;
+  event.preventDefault();
+  document.querySelector<HTMLElement>('input[type=search]')?.focus();
+}
+
+/** A fault of one page leaves the navigation working. */
+class Guard extends Component<{ readonly children: ReactNode }, { readonly error: unknown }> {
+  override state: { readonly error: unknown } = { error: undefined };
+
+  static getDerivedStateFromError(error: unknown): { readonly error: unknown } {
+    return { error };
+  }
+
+  override render(): ReactNode {
+    const { error } = this.state;
+    return error === undefined ? this.props.children : <Failure error={error} retry={() => location.reload()} />;
+  }
+}

@@ -1,2 +1,0 @@
-/** The web console, which runs in the browser. */
-export {};

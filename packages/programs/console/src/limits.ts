@@ -1,0 +1,22 @@
+/** The limits of the console, each with its effect. */
+
+/** Rows of a list or records on one page. The others are on further pages. */
+export const pageRows = 50;
+/** Records that the live view keeps, and asks for at a time. Further ones are counted as skipped. */
+export const liveRecordsMax = 200;
+/** Characters of keys and values that the live view keeps. Above: it drops the oldest records. */
+export const liveCharsMax = 16_000_000;
+/** Milliseconds between two requests of the live view. */
+export const livePauseMs = 500;
+/** Milliseconds between two requests for data that changes. */
+export const refreshMs = 3_000;
+/** Characters of a key or value that are shown at first. A button shows more. */
+export const shownCharsMax = 40_000;
+/** Characters of an export. Above: it fails, and asks for a filter. */
+export const exportCharsMax = 500_000_000;
+/** Characters of JSON in one request that resends records. Each may take three bytes of the node's limit. */
+export const resendCharsMax = 1_000_000;
+/** Points of a chart. Above: the oldest ones are dropped. */
+export const chartPointsMax = 100;
+/** Pairs of lines that a comparison tries. Above: all lines between the common start and end count as changed. */
+export const diffPairsMax = 4_000_000;

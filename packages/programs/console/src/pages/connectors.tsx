@@ -1,0 +1,179 @@
+/** The connectors of Connect, through the node's `/connect`. */
+import type { ReactNode } from 'react';
+import { go, link } from '../address.ts';
+import { path, send, statusOf, useApi } from '../api.ts';
+import { visible } from '../text/bytes.ts';
+import { count, sentence, unknown } from '../text/format.ts';
+import { Action, Opener, QuickAction } from '../ui/dialog.tsx';
+import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
+import { Badge, Empty, Loaded, Notice, type Tone } from '../ui/states.tsx';
+import { List, Table } from '../ui/table.tsx';
+import { type Config, ConnectorForm } from './connector-form.tsx';
+
+interface Part {
+  readonly state: string;
+  readonly trace?: string;
+}
+
+interface Status {
+  readonly type: string;
+  readonly connector: Part;
+  readonly tasks: readonly (Part & { readonly id: number; readonly worker_id: string | null })[];
+}
+
+const tones: Readonly<Record<string, Tone>> = { RUNNING: 'good', FAILED: 'bad', PAUSED: 'neutral', STOPPED: 'neutral' };
+
+function State({ state }: Part): ReactNode {
+  return <Badge tone={tones[state] ?? 'warning'}>{state.toLowerCase()}</Badge>;
+}
+
+/** A connector is only as well as its tasks. */
+function stateOf({ connector, tasks }: Status): string {
+  if (connector.state !== 'RUNNING') return connector.state;
+  return (tasks.find(({ state }) => state === 'FAILED') ?? tasks.find(({ state }) => state !== 'RUNNING') ?? connector)
+    .state;
+}
+
+const causeOf = ({ connector, tasks }: Status): string | undefined =>
+  [connector, ...tasks].find(({ trace }) => trace)?.trace;
+
+export function ConnectorsPage(): ReactNode {
+  const query = useApi<Record<string, { readonly status: Status; readonly info: { readonly config: Config } }>>(
+    'connect/connectors?expand=status&expand=info',
+  );
+  const create = query.data && (
+    <Opener label="Create connector" look="primary">
+      {(close) => <ConnectorForm onClose={close} />}
+    </Opener>
+  );
+  const list = (
+    <Loaded query={query}>
+      {(all) => (
+        <List
+          noun="connectors"
+          rows={Object.entries(all).map(([name, one]) => ({ name, ...one }))}
+          textOf={({ name }) => name}
+          hint="A connector copies records between topics and a database, files or a service."
+          columns={[
+            ['Name', ({ name }) => <NameLink to="connectors" name={name} />],
+            ['State', ({ status }) => <State state={stateOf(status)} />],
+            ['Plug-in', ({ info }) => <code>{info.config['connector.class']?.split('.').at(-1)}</code>],
+            ['Last failure', ({ status }) => causeOf(status)?.slice(0, 160) ?? unknown, 'wide'],
+            [
+              'Tasks running',
+              ({ status: { tasks } }) =>
+                `${tasks.filter(({ state }) => state === 'RUNNING').length} of ${tasks.length}`,
+              'number',
+            ],
+          ]}
+        />
+      )}
+    </Loaded>
+  );
+  const setUp = (
+    <Empty icon="connectors" title="Connect is not set up">
+      <p>
+        Run <code>ottla connect worker</code>, and start the node with{' '}
+        <code>--set http.connect.urls=http://127.0.0.1:8083</code>.
+      </p>
+    </Empty>
+  );
+  return (
+    <Page title="Connectors" actions={create}>
+      <Card>{statusOf(query.error) === 404 ? setUp : list}</Card>
+    </Page>
+  );
+}
+
+export function ConnectorPage({ name }: { readonly name: string }): ReactNode {
+  const target = path`connect/connectors/${name}`;
+  const query = useApi<Status>(`${target}/status`, 1_500);
+  const config = useApi<Config>(`${target}/config`).data;
+  const status = query.data;
+  return (
+    <Page
+      title={name}
+      parent={['Connectors', 'connectors']}
+      badge={status && <State state={stateOf(status)} />}
+      actions={status && config && <Actions name={name} status={status} config={config} />}
+    >
+      <Loaded query={query}>
+        {(data) => (
+          <>
+            {causeOf(data) !== undefined && <Notice tone="bad">{sentence(causeOf(data)?.split('\n')[0] ?? '')}</Notice>}
+            <Facts
+              of={{
+                'Plug-in': config?.['connector.class']?.split('.').at(-1) ?? unknown,
+                Type: data.type,
+                Tasks: count(data.tasks.length),
+              }}
+            />
+            <Card title="Tasks">
+              <Table
+                label="tasks"
+                rows={data.tasks}
+                keyOf={({ id }) => id}
+                columns={[
+                  ['Task', ({ id }) => id],
+                  ['State', ({ state }) => <State state={state} />],
+                  ['Worker', (task) => <code>{task.worker_id ?? unknown}</code>],
+                  ['Last failure', ({ trace }) => trace ?? unknown, 'wide'],
+                ]}
+              />
+            </Card>
+            <Card title="Configuration">
+              <Table
+                label="settings"
+                rows={Object.entries(config ?? {})}
+                keyOf={([setting]) => setting}
+                columns={[
+                  ['Name', ([setting]) => <code>{visible(setting)}</code>],
+                  ['Value', ([, value]) => <code>{visible(value)}</code>, 'wide'],
+                ]}
+              />
+            </Card>
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function Actions({
+  name,
+  status,
+  config,
+}: {
+  readonly name: string;
+  readonly status: Status;
+  readonly config: Config;
+}): ReactNode {
+  const target = path`connect/connectors/${name}`;
+  const call = (method: string, rest: string, done: string) => async (): Promise<string> => {
+    await send(method, target + rest);
+    if (method === 'DELETE') go(link(['connectors']));
+    return `${done} connector ${name}.`;
+  };
+  const isHalted = ['PAUSED', 'STOPPED'].includes(status.connector.state);
+  const loss = 'Its tasks stop, and its configuration is lost, with the secrets in it. Topics and their records stay.';
+  return (
+    <>
+      <Action
+        label="Delete connector"
+        look="danger"
+        title={`Delete connector ${name}`}
+        submit="Delete"
+        loss={loss}
+        run={call('DELETE', '', 'Deleted')}
+      />
+      <QuickAction
+        label={isHalted ? 'Resume' : 'Pause'}
+        run={isHalted ? call('PUT', '/resume', 'Resumed') : call('PUT', '/pause', 'Paused')}
+      />
+      <QuickAction label="Restart" run={call('POST', '/restart?includeTasks=true', 'Restarted')} />
+      <Opener label="Edit" look="primary">
+        {(close) => <ConnectorForm existing={{ ...config, name }} onClose={close} />}
+      </Opener>
+    </>
+  );
+}

@@ -1,0 +1,237 @@
+/** Keys, locks and elections. */
+import { type ReactNode, useState } from 'react';
+import { go, linkWith, queryOf, useAddress } from '../address.ts';
+import { path, send, useApi } from '../api.ts';
+import { base64Of, bytesOf, type Data, visible } from '../text/bytes.ts';
+import { count, duration } from '../text/format.ts';
+import { DataView, Preview } from '../ui/code.tsx';
+import { Action, Dialog, FormDialog, Opener } from '../ui/dialog.tsx';
+import { Field, TextArea, type Values, valuesOf } from '../ui/fields.tsx';
+import { Card, Facts, Page, Tabs } from '../ui/page.tsx';
+import { Badge, Incomplete, Loaded } from '../ui/states.tsx';
+import { List } from '../ui/table.tsx';
+
+interface Key {
+  readonly path: string;
+  readonly modRevision: number;
+  readonly version: number;
+  readonly sessionId: number;
+}
+
+interface Contest {
+  readonly name: string;
+  readonly waitingCount: number;
+  readonly leader: Data & {
+    readonly token: number;
+    readonly sessionId: number;
+    readonly owner: string;
+    readonly leads?: { readonly ms: number; readonly atLeast: boolean };
+  };
+}
+
+const tabs = { keys: 'Keys', locks: 'Locks', elections: 'Elections' };
+const tooMany = (isComplete: boolean): string | undefined =>
+  isComplete ? undefined : 'There are more; type a longer prefix';
+
+export function CoordinationPage({ view }: { readonly view: string }): ReactNode {
+  const create = (
+    <Opener label="Create key" look="primary">
+      {(close) => <KeyForm onClose={close} />}
+    </Opener>
+  );
+  return (
+    <Page title="Coordination" actions={create}>
+      <Tabs base={['coordination']} tabs={tabs} current={view} />
+      <Card>{view === 'locks' || view === 'elections' ? <Contests kind={view} /> : <Keys />}</Card>
+    </Page>
+  );
+}
+
+/** The node lists only what begins with the prefix. It also serves users whose right is limited to one. */
+function Prefix(): ReactNode {
+  const prefix = useAddress().query.get('prefix') ?? '';
+  return (
+    <form
+      className="toolbar"
+      onSubmit={(event) => {
+        event.preventDefault();
+        go(linkWith({ prefix: valuesOf(event.currentTarget)('prefix') }));
+      }}
+    >
+      <input key={prefix} name="prefix" aria-label="Prefix" placeholder="Prefix" defaultValue={prefix} />
+      <button type="submit">List</button>
+    </form>
+  );
+}
+
+function Keys(): ReactNode {
+  const { query: address } = useAddress();
+  const query = useApi<{ readonly keys: readonly Key[]; readonly isComplete: boolean }>(
+    `api/v1/keys${queryOf({ prefix: address.get('prefix') ?? '' })}`,
+  );
+  const opened = address.get('key');
+  return (
+    <>
+      {(address.has('prefix') || query.error !== null || query.data?.isComplete === false) && <Prefix />}
+      <Loaded query={query}>
+        {({ keys, isComplete }) => (
+          <>
+            <Incomplete because={tooMany(isComplete)} />
+            <List
+              noun="keys"
+              rows={keys}
+              textOf={(key) => key.path}
+              hint="Keys hold small values, such as settings, that programs watch."
+              columns={[
+                [
+                  'Path',
+                  (key) => (
+                    <a className="name" href={linkWith({ key: key.path })}>
+                      {visible(key.path)}
+                    </a>
+                  ),
+                  'wide',
+                ],
+                [
+                  'Lifetime',
+                  ({ sessionId }) => (sessionId === 0 ? 'permanent' : <Badge tone="accent">session {sessionId}</Badge>),
+                ],
+                ['Writes', ({ version }) => count(version), 'number'],
+                ['Revision', ({ modRevision }) => count(modRevision), 'number'],
+              ]}
+            />
+          </>
+        )}
+      </Loaded>
+      {opened !== null && <KeyDrawer name={opened} />}
+    </>
+  );
+}
+
+function KeyDrawer({ name }: { readonly name: string }): ReactNode {
+  const target = path`api/v1/key?path=${name}`;
+  const query = useApi<Key & Data>(target);
+  const close = (): void => go(linkWith({ key: undefined }));
+  const remove = async (): Promise<string> => {
+    await send('DELETE', target);
+    close();
+    return `Deleted key ${name}.`;
+  };
+  return (
+    <Dialog title={name} kind="drawer" onClose={close}>
+      <div className="fields">
+        <Loaded query={query}>
+          {(key) => (
+            <>
+              <Facts
+                of={{ Writes: count(key.version), Revision: count(key.modRevision), Session: key.sessionId || 'none' }}
+              />
+              <DataView title="Value" data={key} />
+              <div className="actions">
+                <Action
+                  label="Delete key"
+                  look="danger"
+                  title={`Delete key ${name}`}
+                  submit="Delete"
+                  loss="Its value is lost, and programs that watch it see the deletion."
+                  run={remove}
+                />
+                <Opener label="Edit">{(done) => <KeyForm existing={key} onClose={done} />}</Opener>
+              </div>
+            </>
+          )}
+        </Loaded>
+      </div>
+    </Dialog>
+  );
+}
+
+/** It writes only if the key is as the form has shown it. */
+function KeyForm({ existing, onClose }: { readonly existing?: Key & Data; readonly onClose: () => void }): ReactNode {
+  const [seen] = useState(existing);
+  // A text field would drop carriage returns.
+  const isBinary = seen !== undefined && (seen.valueEncoding === 'base64' || seen.value?.includes('\r') === true);
+  const run = async (values: Values): Promise<string> => {
+    const name = seen?.path ?? values('path').trim();
+    const body = {
+      path: name,
+      value: values('value'),
+      valueEncoding: isBinary ? 'base64' : 'text',
+      modRevision: seen?.modRevision ?? 0,
+    };
+    await send('PUT', 'api/v1/key', { body });
+    return `Saved key ${name}.`;
+  };
+  return (
+    <FormDialog title={seen ? `Edit ${seen.path}` : 'Create a key'} submit="Save" run={run} onClose={onClose}>
+      {seen === undefined && <Field label="Path" name="path" placeholder="/config/greeting" required />}
+      <TextArea
+        label={isBinary ? 'Value in Base64' : 'Value'}
+        name="value"
+        rows={8}
+        defaultValue={isBinary ? base64Of(bytesOf(seen)) : (seen?.value ?? '')}
+      />
+    </FormDialog>
+  );
+}
+
+function Contests({ kind }: { readonly kind: 'locks' | 'elections' }): ReactNode {
+  const prefix = useAddress().query.get('prefix') ?? '';
+  const query = useApi<Record<typeof kind, readonly Contest[]> & { readonly isComplete: boolean }>(
+    `api/v1/${kind}${queryOf({ prefix })}`,
+  );
+  return (
+    <>
+      {(prefix !== '' || query.error !== null || query.data?.isComplete === false) && <Prefix />}
+      <Loaded query={query}>
+        {(data) => (
+          <>
+            <Incomplete because={tooMany(data.isComplete)} />
+            <List
+              noun={kind}
+              rows={data[kind]}
+              textOf={({ name }) => name}
+              hint={
+                kind === 'locks'
+                  ? 'A lock is listed while a program holds it.'
+                  : 'An election is listed while it has a candidate.'
+              }
+              columns={[
+                ['Name', ({ name }) => visible(name)],
+                [kind === 'locks' ? 'Holder' : 'Leader', ({ leader }) => visible(leader.owner)],
+                ['Value', ({ leader }) => <Preview data={leader} />, 'wide'],
+                [
+                  'For',
+                  ({ leader: { leads } }) => `${leads?.atLeast === true ? '≥ ' : ''}${duration(leads?.ms)}`,
+                  'number',
+                ],
+                ['Token', ({ leader }) => count(leader.token), 'number'],
+                ['Waiting', ({ waitingCount }) => count(waitingCount), 'number'],
+                // Another session is another button, so that an open dialog cannot end the successor.
+                ['Actions', (contest) => <EndSession key={contest.leader.sessionId} contest={contest} />, 'actions'],
+              ]}
+            />
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function EndSession({ contest: { name, leader } }: { readonly contest: Contest }): ReactNode {
+  const run = async (): Promise<string> => {
+    await send('DELETE', path`api/v1/sessions/${leader.sessionId}`);
+    return `Ended session ${leader.sessionId}.`;
+  };
+  const loss = `${leader.owner} loses ${name}, and all other locks, candidacies and keys of this session. It may work on until it notices.`;
+  return (
+    <Action
+      label="End session"
+      about={`of ${name}`}
+      look="quiet danger"
+      title={`End session ${leader.sessionId}`}
+      loss={loss}
+      run={run}
+    />
+  );
+}

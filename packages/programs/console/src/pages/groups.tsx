@@ -1,0 +1,189 @@
+/** Consumer groups. */
+import type { ReactNode } from 'react';
+import { go, link } from '../address.ts';
+import { path, send, useApi } from '../api.ts';
+import { visible } from '../text/bytes.ts';
+import { count, counted, duration, sumOf, unknown } from '../text/format.ts';
+import { Action } from '../ui/dialog.tsx';
+import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
+import { Badge, Incomplete, Loaded } from '../ui/states.tsx';
+import { List, Listing, Table } from '../ui/table.tsx';
+import { ResetOffsets } from './offset-reset.tsx';
+import { type GroupLag, type Lags, repeated } from './summaries.ts';
+
+interface GroupSummary {
+  readonly groupId: string;
+  readonly state: string;
+}
+
+interface Place {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+interface Group extends GroupSummary {
+  readonly protocol: string;
+  readonly members: readonly {
+    readonly memberId: string;
+    readonly clientId: string;
+    readonly clientHost: string;
+    readonly partitions: readonly Place[];
+  }[];
+  readonly offsets: readonly (Place & {
+    readonly offset: number;
+    readonly endOffset: number;
+    readonly lag: number;
+    readonly lagMs: number;
+    readonly unknownBecause?: string;
+  })[];
+}
+
+function State({ state }: { readonly state: string }): ReactNode {
+  return <Badge tone={state === 'Stable' ? 'good' : state === 'Empty' ? 'neutral' : 'warning'}>{state}</Badge>;
+}
+
+export function GroupsPage(): ReactNode {
+  const query = useApi<{ readonly groups: readonly GroupSummary[]; readonly incompleteBecause?: string }>(
+    'api/v1/groups',
+  );
+  return (
+    <Page title="Groups">
+      <Card>
+        <Loaded query={query}>
+          {({ groups, incompleteBecause }) => (
+            <>
+              <Incomplete because={incompleteBecause} />
+              <Listing
+                noun="groups"
+                rows={groups}
+                textOf={({ groupId, state }) => `${groupId} ${state}`}
+                hint="A group appears when a consumer joins it, or commits an offset."
+              >
+                {(rows) => <GroupTable groups={rows} />}
+              </Listing>
+            </>
+          )}
+        </Loaded>
+      </Card>
+    </Page>
+  );
+}
+
+function GroupTable({ groups }: { readonly groups: readonly GroupSummary[] }): ReactNode {
+  const ids = groups.map(({ groupId }) => groupId);
+  const lags = useApi<Lags>(`api/v1/cluster/lags?${repeated('group', ids)}`).data;
+  const of = (group: GroupSummary): GroupLag | undefined =>
+    lags?.groups.find(({ groupId }) => groupId === group.groupId);
+  const complete = (group: GroupSummary): GroupLag | undefined =>
+    of(group)?.unknownBecause === undefined ? of(group) : undefined;
+  return (
+    <Table
+      label="groups"
+      rows={groups}
+      keyOf={({ groupId }) => groupId}
+      columns={[
+        ['Name', ({ groupId }) => <NameLink to="groups" name={groupId} />],
+        ['State', ({ state }) => <State state={state} />],
+        [
+          'Topics',
+          (group) =>
+            of(group)
+              ?.topics.slice(0, 5)
+              .join(', ')
+              .concat((of(group)?.topics.length ?? 0) > 5 ? ', …' : ''),
+          'wide',
+        ],
+        ['Members', (group) => count(of(group)?.memberCount), 'number'],
+        ['Lag', (group) => count(complete(group)?.lag), 'number'],
+        ['Behind by', (group) => duration(complete(group)?.lagMs), 'number'],
+      ]}
+    />
+  );
+}
+
+export function GroupPage({ name }: { readonly name: string }): ReactNode {
+  const query = useApi<Group>(path`api/v1/groups/${name}`);
+  const group = query.data;
+  const remove = async (): Promise<string> => {
+    await send('DELETE', path`api/v1/groups/${name}`);
+    go(link(['groups']));
+    return `Deleted group ${name}.`;
+  };
+  const actions = group && (
+    <>
+      <Action
+        label="Delete group"
+        look="danger"
+        title={`Delete group ${name}`}
+        submit="Delete"
+        loss={`This deletes ${counted(group.offsets.length, 'committed offset')}. A consumer that returns may skip records or read them again.`}
+        run={remove}
+      />
+      <ResetOffsets group={name} topics={[...new Set(group.offsets.map(({ topic }) => topic))]} />
+    </>
+  );
+  return (
+    <Page title={name} parent={['Groups', 'groups']} badge={group && <State state={group.state} />} actions={actions}>
+      <Loaded query={query}>{(data) => <GroupDetails group={data} />}</Loaded>
+    </Page>
+  );
+}
+
+function GroupDetails({ group: { members, offsets, protocol } }: { readonly group: Group }): ReactNode {
+  const nameOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
+  const owners = new Map(
+    members.flatMap(({ clientId, partitions }) => partitions.map((place) => [nameOf(place), clientId] as const)),
+  );
+  const unknownBecause = offsets.find((one) => one.unknownBecause)?.unknownBecause;
+  const lagMs = offsets.reduce((most, one) => Math.max(most, one.lagMs), 0);
+  const next = ({ topic, partition, offset }: Group['offsets'][number]): ReactNode =>
+    offset < 0 ? (
+      unknown
+    ) : (
+      <a href={link(['topics', topic, 'records'], { partition, from: 'offset', at: offset })}>{count(offset)}</a>
+    );
+  return (
+    <>
+      <Facts
+        of={{
+          Members: count(members.length),
+          Lag: unknownBecause === undefined ? count(sumOf(offsets.map(({ lag }) => lag))) : unknown,
+          'Behind by': unknownBecause === undefined ? duration(lagMs) : unknown,
+          Assignor: protocol || unknown,
+        }}
+      />
+      <Card title="Offsets">
+        <Incomplete because={unknownBecause} />
+        <List
+          noun="offsets"
+          rows={offsets}
+          textOf={nameOf}
+          hint="The group has committed none."
+          columns={[
+            ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />],
+            ['Partition', ({ partition }) => partition, 'number'],
+            ['Client', (place) => visible(owners.get(nameOf(place)) ?? unknown)],
+            ['Committed', next, 'number'],
+            ['End', ({ endOffset }) => count(endOffset), 'number'],
+            ['Lag', ({ lag }) => count(lag), 'number'],
+            ['Behind by', (one) => duration(one.lagMs), 'number'],
+          ]}
+        />
+      </Card>
+      <Card title="Members">
+        <List
+          noun="members"
+          rows={members}
+          textOf={({ memberId, clientId, clientHost }) => `${memberId} ${clientId} ${clientHost}`}
+          hint="No consumer of this group is running."
+          columns={[
+            ['Client', ({ clientId }) => visible(clientId)],
+            ['Host', ({ clientHost }) => <code>{clientHost}</code>],
+            ['Member id', ({ memberId }) => <code>{visible(memberId)}</code>, 'wide'],
+            ['Partitions', ({ partitions }) => count(partitions.length), 'number'],
+          ]}
+        />
+      </Card>
+    </>
+  );
+}

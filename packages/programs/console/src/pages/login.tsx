@@ -1,0 +1,70 @@
+/** The form that opens a session. */
+import { type ReactNode, useState } from 'react';
+import { loginPath, messageOf, send } from '../api.ts';
+import { base64Of } from '../text/bytes.ts';
+import { sentence } from '../text/format.ts';
+import { Field, type Values, valuesOf } from '../ui/fields.tsx';
+import { Brand } from '../ui/icon.tsx';
+import { Notice } from '../ui/states.tsx';
+
+export function LoginPage({
+  challenge,
+  hasEnded,
+}: {
+  readonly challenge: string;
+  readonly hasEnded: boolean;
+}): ReactNode {
+  const [takesPasswords, takesTokens] = [challenge.includes('Basic'), challenge.includes('Bearer')];
+  const [usesToken, setUsesToken] = useState(takesTokens && !takesPasswords);
+  const [error, setError] = useState<string>();
+  const logIn = async (values: Values): Promise<void> => {
+    const pair = new TextEncoder().encode(`${values('user').trim()}:${values('password')}`);
+    const token = values('token')
+      .trim()
+      .replace(/^Bearer +/i, '');
+    try {
+      await send('POST', loginPath, { authorization: usesToken ? `Bearer ${token}` : `Basic ${base64Of(pair)}` });
+      await send('GET', loginPath).catch(() => {
+        throw new Error(
+          'The login is correct, but its session is lost. Allow cookies; a load balancer must keep a browser on one node.',
+        );
+      });
+      // Nothing that an earlier user has seen stays in the page.
+      location.reload();
+    } catch (thrown) {
+      setError(sentence(messageOf(thrown)));
+    }
+  };
+  return (
+    <main className="alone">
+      <form
+        className="card login"
+        onSubmit={(event) => {
+          event.preventDefault();
+          void logIn(valuesOf(event.currentTarget));
+        }}
+      >
+        <Brand />
+        <h1>Log in</h1>
+        {hasEnded && error === undefined && <Notice>Your session has ended.</Notice>}
+        {usesToken ? (
+          <Field label="Token" name="token" type="password" required autoFocus />
+        ) : (
+          <>
+            <Field label="User" name="user" autoComplete="username" required autoFocus />
+            <Field label="Password" name="password" type="password" autoComplete="current-password" required />
+          </>
+        )}
+        {error !== undefined && <Notice tone="bad">{error}</Notice>}
+        <button type="submit" className="primary">
+          Log in
+        </button>
+        {takesPasswords && takesTokens && (
+          <button type="button" className="quiet" onClick={() => setUsesToken(!usesToken)}>
+            Use a {usesToken ? 'password' : 'token'}
+          </button>
+        )}
+      </form>
+    </main>
+  );
+}

@@ -1,0 +1,110 @@
+/** Resets the offsets of a group. It commits exactly the offsets of its preview, although the topic may have grown since. */
+import { type ReactNode, useState } from 'react';
+import { path, send } from '../api.ts';
+import { count, counted, sumOf } from '../text/format.ts';
+import { FormDialog, Opener } from '../ui/dialog.tsx';
+import { Field, Row, Select, type Values } from '../ui/fields.tsx';
+import { Notice } from '../ui/states.tsx';
+import { Table } from '../ui/table.tsx';
+
+interface Plan {
+  readonly memberCount: number;
+  readonly offsets: readonly {
+    readonly topic: string;
+    readonly partition: number;
+    readonly offset: number;
+    readonly newOffset: number;
+    readonly newLag: number;
+  }[];
+}
+
+interface ResetProps {
+  readonly group: string;
+  readonly topics: readonly string[];
+}
+
+const modes = [
+  ['earliest', 'The earliest record'],
+  ['latest', 'The end'],
+  ['time', 'A time'],
+  ['offset', 'An offset'],
+  ['by', 'Committed, plus a distance'],
+] as const;
+
+export function ResetOffsets(props: ResetProps): ReactNode {
+  return (
+    <Opener label="Reset offsets" look="primary">
+      {(close) => <ResetDialog {...props} onClose={close} />}
+    </Opener>
+  );
+}
+
+function ResetDialog({ group, topics, onClose }: ResetProps & { readonly onClose: () => void }): ReactNode {
+  const [mode, setMode] = useState('earliest');
+  const [plan, setPlan] = useState<Plan>();
+  const target = path`api/v1/groups/${group}/reset`;
+  const run = async (values: Values): Promise<string | undefined> => {
+    if (plan !== undefined) {
+      const offsets = plan.offsets.map(({ topic, partition, newOffset }) => ({ topic, partition, offset: newOffset }));
+      await send('POST', target, { body: { offsets } });
+      return `Reset ${counted(offsets.length, 'offset')}.`;
+    }
+    const to =
+      mode === 'time'
+        ? { time: values('at') }
+        : mode === 'offset' || mode === 'by'
+          ? { [mode]: Number(values('at')) }
+          : mode;
+    const chosen = values('topic') === '' ? {} : { topics: [{ topic: values('topic') }] };
+    setPlan(await send<Plan>('POST', target, { body: { to, ...chosen, preview: true } }));
+    return undefined;
+  };
+  return (
+    <FormDialog
+      title={`Reset the offsets of ${group}`}
+      kind="wide"
+      submit={plan ? 'Reset' : 'Preview'}
+      {...(plan && { loss: lossOf(plan) })}
+      run={run}
+      onChange={() => setPlan(undefined)}
+      onClose={onClose}
+    >
+      <Row>
+        <Select label="Topic" name="topic" choices={[['', 'All topics'], ...topics]} />
+        <Select label="Continue at" value={mode} onChange={({ target }) => setMode(target.value)} choices={modes} />
+        {mode === 'time' && <Field label="Time" name="at" placeholder="2h, or a date in UTC" required />}
+        {mode === 'offset' && <Field label="Offset" name="at" type="number" min={0} required />}
+        {mode === 'by' && <Field label="Distance" name="at" type="number" placeholder="-100" required />}
+      </Row>
+      {plan && plan.memberCount > 0 && (
+        <Notice tone="bad">
+          The group has {counted(plan.memberCount, 'member')}. Stop its consumers before the reset.
+        </Notice>
+      )}
+      {plan && (
+        <Table
+          label="Preview"
+          rows={plan.offsets}
+          keyOf={({ topic, partition }) => `${topic}/${partition}`}
+          columns={[
+            ['Topic', ({ topic }) => topic],
+            ['Partition', ({ partition }) => partition, 'number'],
+            ['Committed', ({ offset }) => count(offset), 'number'],
+            ['New offset', ({ newOffset }) => <strong>{count(newOffset)}</strong>, 'number'],
+            ['New lag', ({ newLag }) => count(newLag), 'number'],
+          ]}
+        />
+      )}
+    </FormDialog>
+  );
+}
+
+function lossOf({ offsets }: Plan): string {
+  const moves = offsets.filter(({ offset }) => offset >= 0).map(({ offset, newOffset }) => newOffset - offset);
+  const [skipped, again] = [sumOf(moves), sumOf(moves.map((move) => -move))];
+  return [
+    'The committed offsets are replaced.',
+    skipped > 0 ? `The group skips up to ${counted(skipped, 'record')}.` : '',
+    again > 0 ? `The group reads up to ${counted(again, 'record')} again.` : '',
+  ].join(' ');
+}

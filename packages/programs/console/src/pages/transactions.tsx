@@ -1,0 +1,106 @@
+/** Open transactions, and the partitions in which they hold readers back. */
+import type { ReactNode } from 'react';
+import { path, send, useApi } from '../api.ts';
+import { visible } from '../text/bytes.ts';
+import { count, duration, time } from '../text/format.ts';
+import { Action } from '../ui/dialog.tsx';
+import { Card, NameLink, Page } from '../ui/page.tsx';
+import { Badge, Incomplete, Loaded } from '../ui/states.tsx';
+import { List } from '../ui/table.tsx';
+
+interface Transactions<Item> {
+  readonly transactions: readonly Item[];
+  readonly incompleteBecause?: string;
+}
+
+interface Transaction {
+  readonly transactionalId: string;
+  readonly state: string;
+  readonly timeoutMs: number;
+  readonly startTimeMs: number;
+}
+
+interface Blocking {
+  readonly topic: string;
+  readonly partition: number;
+  readonly startOffset: number;
+  readonly blockingMs: number;
+  readonly transactionalId?: string;
+}
+
+export function TransactionsPage(): ReactNode {
+  const all = useApi<Transactions<Transaction>>('api/v1/transactions');
+  const blocking = useApi<Transactions<Blocking>>('api/v1/transactions/blocking');
+  return (
+    <Page title="Transactions">
+      <Card title="Open transactions">
+        <Loaded query={all}>
+          {({ transactions, incompleteBecause }) => (
+            <>
+              <Incomplete because={incompleteBecause} />
+              <List
+                noun="transactions"
+                rows={transactions.filter(({ state }) => /^(Ongoing|Prepare)/.test(state))}
+                textOf={({ transactionalId }) => transactionalId}
+                hint="No producer has one open at this moment."
+                columns={[
+                  ['Transactional id', ({ transactionalId }) => visible(transactionalId), 'wide'],
+                  ['State', ({ state }) => <Badge tone="accent">{state}</Badge>],
+                  ['Began (UTC)', ({ startTimeMs }) => time(startTimeMs), 'number'],
+                  ['Timeout', ({ timeoutMs }) => duration(timeoutMs), 'number'],
+                  ['Actions', ({ transactionalId }) => <Abort id={transactionalId} />, 'actions'],
+                ]}
+              />
+            </>
+          )}
+        </Loaded>
+      </Card>
+      <Card title="Partitions whose readers wait">
+        <Loaded query={blocking}>
+          {({ transactions, incompleteBecause }) => (
+            <>
+              <Incomplete because={incompleteBecause} />
+              <List
+                noun="partitions"
+                rows={transactions}
+                textOf={({ topic, partition }) => `${topic}-${partition}`}
+                hint="No open transaction holds consumers of committed records back."
+                columns={[
+                  ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />],
+                  [
+                    'Transactional id',
+                    ({ transactionalId }) =>
+                      transactionalId === undefined ? <Badge tone="warning">unknown</Badge> : visible(transactionalId),
+                    'wide',
+                  ],
+                  ['Partition', ({ partition }) => partition, 'number'],
+                  ['At offset', ({ startOffset }) => count(startOffset), 'number'],
+                  ['For', ({ blockingMs }) => duration(blockingMs), 'number'],
+                ]}
+              />
+            </>
+          )}
+        </Loaded>
+      </Card>
+    </Page>
+  );
+}
+
+function Abort({ id }: { readonly id: string }): ReactNode {
+  const run = async (): Promise<string> => {
+    const { aborted } = await send<{ aborted: boolean }>('POST', path`api/v1/transactions/${id}/abort`);
+    return aborted ? `Aborted the transaction of ${id}.` : `The transaction of ${id} had ended already.`;
+  };
+  const loss =
+    'The records and offsets of the transaction that is open now are discarded. Its producer gets an error, and can begin another one.';
+  return (
+    <Action
+      label="Abort"
+      about={id}
+      look="quiet danger"
+      title={`Abort the transaction of ${id}`}
+      loss={loss}
+      run={run}
+    />
+  );
+}

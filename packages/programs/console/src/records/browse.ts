@@ -1,0 +1,140 @@
+/** Reads pages of records: one page, a search, or the live end of a topic. */
+import { useEffect, useState } from 'react';
+import { type Parameters, queryOf } from '../address.ts';
+import { path, send, statusOf } from '../api.ts';
+import { liveCharsMax, livePauseMs, liveRecordsMax, pageRows } from '../limits.ts';
+import type { Data } from '../text/bytes.ts';
+import type { Decoded } from '../ui/code.tsx';
+
+export interface Header extends Data {
+  readonly key: string;
+}
+
+export interface ShownRecord extends Data {
+  readonly partition: number;
+  readonly offset: number;
+  readonly timestamp: number;
+  readonly key: string | null;
+  readonly keyEncoding?: 'base64';
+  readonly headers: readonly Header[];
+  readonly decodedKey?: Decoded;
+  readonly decodedValue?: Decoded;
+}
+
+export interface RecordPage {
+  readonly records: readonly ShownRecord[];
+  readonly from: string;
+  readonly to: string;
+  readonly scanned: number;
+  readonly remaining: number;
+  readonly opposite: number;
+}
+
+export const idOf = ({ partition, offset }: ShownRecord): string => `${partition}:${offset}`;
+export const keyOf = ({ key, keyEncoding }: ShownRecord): Data => ({ value: key, valueEncoding: keyEncoding });
+export const pagePath = (topic: string, parameters: Parameters): string =>
+  path`api/v1/topics/${topic}/browse` + queryOf(parameters);
+
+export function readPage(topic: string, parameters: Parameters, signal: AbortSignal): Promise<RecordPage> {
+  return send('GET', pagePath(topic, parameters), { signal });
+}
+
+export interface Search {
+  readonly page?: RecordPage | undefined;
+  readonly state: 'running' | 'cancelled' | 'done';
+  readonly error?: unknown;
+  readonly cancel?: () => void;
+}
+
+/** Asks until a page is full or nothing remains. It begins again when the parameters or `round` change. */
+export function useSearch(topic: string, parameters: Parameters, round: number): Search {
+  const [search, setSearch] = useState<Search>({ state: 'running' });
+  useEffect(() => {
+    const stop = new AbortController();
+    let page: RecordPage | undefined;
+    const cancel = (): void => {
+      stop.abort();
+      setSearch({ page, state: 'cancelled' });
+    };
+    const run = async (): Promise<void> => {
+      do {
+        setSearch({ page, state: 'running', cancel });
+        const limit = pageRows - (page?.records.length ?? 0);
+        const next = await readPage(topic, { ...parameters, limit, ...(page && { cursor: page.to }) }, stop.signal);
+        stop.signal.throwIfAborted();
+        page = page
+          ? {
+              ...page,
+              records: [...page.records, ...next.records],
+              to: next.to,
+              scanned: page.scanned + next.scanned,
+              remaining: next.remaining,
+            }
+          : next;
+      } while (page.remaining > 0 && page.records.length < pageRows && charsOf(page.records) < liveCharsMax);
+      setSearch({ page, state: 'done' });
+    };
+    run().catch((error: unknown) => stop.signal.aborted || setSearch({ page, state: 'done', error }));
+    return () => stop.abort();
+  }, [pagePath(topic, parameters), round]);
+  return search;
+}
+
+export interface Live {
+  /** The newest first; undefined before the first answer. */
+  readonly records?: readonly ShownRecord[];
+  /** Records that have arrived since the start, and were shown. */
+  readonly shown: number;
+  readonly skipped: number;
+  readonly error?: unknown;
+}
+
+/**
+ * Asks for the newest records behind the previous answer, and counts those that did not fit. So the work of the page and the node does
+ * not grow with the rate of the topic, and a broken connection leaves no uncounted gap.
+ */
+export function useLive(topic: string, parameters: Parameters): Live {
+  const [live, setLive] = useState<Live>({ shown: 0, skipped: 0 });
+  useEffect(() => {
+    const stop = new AbortController();
+    let [until, timer]: [string?, number?] = [];
+    let state: Live = { shown: 0, skipped: 0 };
+    const next = async (): Promise<void> => {
+      try {
+        const page = await readPage(
+          topic,
+          { ...parameters, until, limit: until ? liveRecordsMax : pageRows },
+          stop.signal,
+        );
+        const records = [...page.records, ...(state.records ?? [])].slice(0, liveRecordsMax);
+        while (records.length > page.records.length && charsOf(records) > liveCharsMax) records.pop();
+        const [shown, skipped] = until ? [page.records.length, page.remaining] : [0, 0];
+        state = { records, shown: state.shown + shown, skipped: state.skipped + skipped };
+        until = page.from;
+      } catch (error) {
+        state = { ...state, error };
+      }
+      if (stop.signal.aborted) return;
+      setLive(state);
+      if (![400, 401, 403, 404, 409].includes(statusOf(state.error) ?? 0))
+        timer = setTimeout(() => void next(), livePauseMs);
+    };
+    setLive(state);
+    void next();
+    return () => {
+      stop.abort();
+      clearTimeout(timer);
+    };
+  }, [pagePath(topic, parameters)]);
+  return live;
+}
+
+function charsOf(records: readonly ShownRecord[]): number {
+  const texts = records.flatMap((one) => [
+    one.key,
+    one.value,
+    one.decodedValue?.json,
+    ...one.headers.map(({ value }) => value),
+  ]);
+  return texts.reduce((sum, text) => sum + (text?.length ?? 0), 0);
+}

@@ -1,0 +1,145 @@
+/** Exports and resends records: the selected ones, or all that match the filter. Keys, values and headers keep their bytes. */
+import { type ReactNode, useState } from 'react';
+import type { Parameters } from '../address.ts';
+import { messageOf, path, send } from '../api.ts';
+import { exportCharsMax, resendCharsMax } from '../limits.ts';
+import { counted } from '../text/format.ts';
+import { Action } from '../ui/dialog.tsx';
+import { Field, type Values } from '../ui/fields.tsx';
+import { readPage, type ShownRecord } from './browse.ts';
+
+interface BulkProps {
+  readonly topic: string;
+  readonly scope: Parameters;
+  /** The oldest first. */
+  readonly selected: readonly ShownRecord[];
+}
+
+/** The headers in which stream applications, Connect and Spring name the topic of a dead letter. */
+const originHeaders = ['ottla.streams.topic', '__connect.errors.topic', 'kafka_dlt-original-topic'];
+
+/** It stops at the present end, so that resending to the same topic ends too. */
+async function* chosenRecords(
+  { topic, scope, selected }: BulkProps,
+  signal: AbortSignal,
+): AsyncGenerator<readonly ShownRecord[]> {
+  if (selected.length > 0) {
+    yield selected;
+    return;
+  }
+  const { from: until } = await readPage(topic, { partition: scope['partition'], limit: 1 }, signal);
+  for (let cursor = '', remaining = 1; remaining > 0; ) {
+    const page = await readPage(topic, { ...scope, direction: 'forward', cursor, until, limit: 1_000 }, signal);
+    [cursor, remaining] = [page.to, page.remaining];
+    yield page.records;
+  }
+}
+
+function describe({ topic, scope, selected }: BulkProps): string {
+  if (selected.length > 0) return `the ${counted(selected.length, 'selected record')}`;
+  const where = scope['partition'] === '' ? topic : `partition ${scope['partition'] ?? ''} of ${topic}`;
+  return `all records of ${where}${scope['filter'] === '' ? '' : ' that match the filter'}`;
+}
+
+export function Export(props: BulkProps): ReactNode {
+  const [done, setDone] = useState<number>();
+  const run = async (_: Values, signal: AbortSignal): Promise<string> => {
+    const parts: Blob[] = [];
+    let [total, chars] = [0, 0];
+    try {
+      for await (const records of chosenRecords(props, signal)) {
+        const text = records
+          .map((record, index) => `${total + index > 0 ? ',' : ''}\n${JSON.stringify(record)}`)
+          .join('');
+        parts.push(new Blob([text]));
+        chars += text.length;
+        total += records.length;
+        setDone(total);
+        if (chars > exportCharsMax)
+          throw new Error('The export is too large for a browser. Use a filter, or ottla consume.');
+      }
+    } finally {
+      setDone(undefined);
+    }
+    download(`${props.topic}.json`, new Blob(['[', ...parts, '\n]\n'], { type: 'application/json' }));
+    return `Exported ${counted(total, 'record')}.`;
+  };
+  return (
+    <Action label="Export" title="Export records" submit="Download" run={run}>
+      <p>This saves {describe(props)} as JSON, in the form that the REST API writes again unchanged.</p>
+      <p role="status">{done !== undefined && `${counted(done, 'record')} so far`}</p>
+    </Action>
+  );
+}
+
+function download(name: string, content: Blob): void {
+  const anchor = Object.assign(document.createElement('a'), { href: URL.createObjectURL(content), download: name });
+  anchor.click();
+  setTimeout(() => URL.revokeObjectURL(anchor.href), 60_000);
+}
+
+export function Resend({ sample, ...props }: BulkProps & { readonly sample: ShownRecord | undefined }): ReactNode {
+  const [done, setDone] = useState<number>();
+  const run = async (values: Values, signal: AbortSignal): Promise<string> => {
+    const target = values('target').trim();
+    // A mistyped name must not create a topic.
+    const topics = new Set<string>();
+    let total = 0;
+    try {
+      for await (const records of chosenRecords(props, signal))
+        for (const { topic, texts } of requestsOf(records, target)) {
+          if (!topics.has(topic)) await send('GET', path`api/v1/topics/${topic}`, { signal });
+          topics.add(topic);
+          signal.throwIfAborted();
+          await send('POST', path`api/v1/topics/${topic}/records`, { body: `[${texts.join()}]` });
+          total += texts.length;
+          setDone(total);
+        }
+    } catch (error) {
+      throw new Error(`Stopped after ${counted(total, 'record')}${signal.aborted ? '' : `: ${messageOf(error)}`}`, {
+        cause: error,
+      });
+    } finally {
+      setDone(undefined);
+    }
+    return `Resent ${counted(total, 'record')}${topics.size > 0 ? ` to ${[...topics].join(', ')}` : ''}.`;
+  };
+  const origin = sample && originOf(sample);
+  return (
+    <Action label="Resend" title="Resend records" run={run}>
+      <p>This writes a copy of {describe(props)}, with the same keys, values and headers. The originals stay.</p>
+      <Field
+        label="To topic"
+        name="target"
+        required={origin === undefined}
+        placeholder={origin}
+        hint={origin && 'These are dead letters. Without a name, each returns to the topic that its headers name.'}
+      />
+      <p role="status">{done !== undefined && `${counted(done, 'record')} so far`}</p>
+    </Action>
+  );
+}
+
+function originOf({ headers }: ShownRecord): string | undefined {
+  return headers.findLast(({ key }) => originHeaders.includes(key))?.value ?? undefined;
+}
+
+/** Each request has records of one topic, in their order. */
+function requestsOf(
+  records: readonly ShownRecord[],
+  target: string,
+): { topic: string; texts: string[]; chars: number }[] {
+  const requests: ReturnType<typeof requestsOf> = [];
+  for (const record of records) {
+    const topic = target || originOf(record);
+    if (topic === undefined) throw new Error(`the record at offset ${record.offset} names no topic; type one`);
+    const { key, keyEncoding, value, valueEncoding, headers } = record;
+    const text = JSON.stringify({ key, keyEncoding, value, valueEncoding, headers });
+    const last = requests.at(-1);
+    if (last?.topic === topic && last.chars + text.length <= resendCharsMax) {
+      last.texts.push(text);
+      last.chars += text.length;
+    } else requests.push({ topic, texts: [text], chars: text.length });
+  }
+  return requests;
+}

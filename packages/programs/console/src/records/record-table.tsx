@@ -1,0 +1,191 @@
+/** Records in a table, and the one that the address names in a drawer. */
+import { useQuery } from '@tanstack/react-query';
+import { memo, type ReactNode, useState } from 'react';
+import { go, linkWith, useAddress } from '../address.ts';
+import { pageRows } from '../limits.ts';
+import { visible } from '../text/bytes.ts';
+import { count, time } from '../text/format.ts';
+import { DataView, Preview } from '../ui/code.tsx';
+import { Dialog } from '../ui/dialog.tsx';
+import { Facts } from '../ui/page.tsx';
+import { Empty, Loaded } from '../ui/states.tsx';
+import { Scroller } from '../ui/table.tsx';
+import { type Header, idOf, keyOf, readPage, type ShownRecord } from './browse.ts';
+
+interface RecordTableProps {
+  readonly topic: string;
+  readonly records: readonly ShownRecord[];
+  readonly selection?: ReadonlySet<string>;
+  readonly onSelect?: (selection: ReadonlySet<string>) => void;
+}
+
+export function RecordTable({ topic, records, selection, onSelect }: RecordTableProps): ReactNode {
+  const opened = useAddress().query.get('record');
+  const ids = records.map(idOf);
+  const isAll = ids.every((id) => selection?.has(id));
+  const toggle = (id: string): void =>
+    onSelect?.(new Set(ids.filter((other) => selection?.has(other) !== (other === id))));
+  return (
+    <>
+      {records.length > 0 && (
+        <Scroller label="records">
+          <table className="records">
+            <thead>
+              <tr>
+                {selection && (
+                  <th scope="col" className="pick">
+                    <input
+                      type="checkbox"
+                      aria-label="Select all"
+                      checked={isAll}
+                      onChange={() => onSelect?.(new Set(isAll ? [] : ids))}
+                    />
+                    <span className="unseen">Selected</span>
+                  </th>
+                )}
+                <th scope="col" className="time">
+                  Time (UTC)
+                </th>
+                <th scope="col" className="number partition">
+                  Partition
+                </th>
+                <th scope="col" className="number offset">
+                  Offset
+                </th>
+                <th scope="col" className="key">
+                  Key
+                </th>
+                <th scope="col">Value</th>
+              </tr>
+            </thead>
+            <tbody>
+              {records.map((record) => (
+                <tr key={idOf(record)}>
+                  {selection && (
+                    <td>
+                      <input
+                        type="checkbox"
+                        aria-label={`Select ${idOf(record)}`}
+                        checked={selection.has(idOf(record))}
+                        onChange={() => toggle(idOf(record))}
+                      />
+                    </td>
+                  )}
+                  <Cells record={record} />
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </Scroller>
+      )}
+      {opened !== null && <RecordDrawer key={opened} topic={topic} id={opened} known={records[ids.indexOf(opened)]} />}
+    </>
+  );
+}
+
+const Cells = memo(({ record }: { readonly record: ShownRecord }) => {
+  const open = (): void => go(linkWith({ record: idOf(record) }));
+  return (
+    <>
+      <td onClick={open}>
+        <button type="button" className="link" aria-label={`Open record ${idOf(record)} of ${time(record.timestamp)}`}>
+          {time(record.timestamp)}
+        </button>
+      </td>
+      <td onClick={open} className="number">
+        {record.partition}
+      </td>
+      <td onClick={open} className="number">
+        {record.offset}
+      </td>
+      <td onClick={open}>
+        <Preview data={keyOf(record)} decoded={record.decodedKey} />
+      </td>
+      <td onClick={open}>
+        <Preview data={record} decoded={record.decodedValue} />
+      </td>
+    </>
+  );
+});
+
+function RecordDrawer({
+  topic,
+  id,
+  known,
+}: {
+  readonly topic: string;
+  readonly id: string;
+  readonly known: ShownRecord | undefined;
+}): ReactNode {
+  const [partition, offset] = id.split(':');
+  // The live view may drop the record while it is open.
+  const [kept] = useState(known);
+  const query = useQuery({
+    queryKey: ['record', topic, id],
+    queryFn: ({ signal }) => readPage(topic, { partition, offset, direction: 'forward', limit: 1 }, signal),
+    enabled: kept === undefined,
+    gcTime: 0,
+  });
+  const shown = (record: ShownRecord | undefined): ReactNode =>
+    record !== undefined && idOf(record) === id ? (
+      <RecordDetails record={record} />
+    ) : (
+      <Empty title="This offset has no record" />
+    );
+  return (
+    <Dialog title={`Record in ${topic}`} kind="drawer" onClose={() => go(linkWith({ record: undefined }))}>
+      <div className="fields">
+        {kept ? shown(kept) : <Loaded query={query}>{({ records }) => shown(records[0])}</Loaded>}
+      </div>
+    </Dialog>
+  );
+}
+
+function RecordDetails({ record }: { readonly record: ShownRecord }): ReactNode {
+  return (
+    <>
+      <Facts of={{ Partition: record.partition, Offset: record.offset, 'Time (UTC)': time(record.timestamp) }} />
+      <DataView title="Key" data={keyOf(record)} decoded={record.decodedKey} />
+      <DataView title="Value" data={record} decoded={record.decodedValue} />
+      <Headers headers={record.headers} />
+    </>
+  );
+}
+
+/** In their order, with repeated names. */
+function Headers({ headers }: { readonly headers: readonly Header[] }): ReactNode {
+  const [shownMax, setShownMax] = useState(pageRows);
+  const [opened, setOpened] = useState<number>();
+  const whole = opened === undefined ? undefined : headers[opened];
+  return (
+    <section className="data" aria-label="Headers">
+      <header>
+        <h3>Headers</h3>
+        <span className="muted">{headers.length === 0 ? 'none' : count(headers.length)}</span>
+      </header>
+      <ul className="headers">
+        {headers.slice(0, shownMax).map((header, index) => (
+          <li key={index}>
+            <button
+              type="button"
+              className="link"
+              aria-expanded={index === opened}
+              onClick={() => setOpened(index === opened ? undefined : index)}
+            >
+              {visible(header.key.slice(0, 200)) || '(no name)'}
+            </button>
+            <span>
+              <Preview data={header} />
+            </span>
+            {index === opened && whole && <DataView title="Header value" data={whole} />}
+          </li>
+        ))}
+      </ul>
+      {headers.length > shownMax && (
+        <button type="button" onClick={() => setShownMax(shownMax * 3)}>
+          Show more
+        </button>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,224 @@
+/** The records of a topic: where to begin, the filter, and the pages. */
+import { type ReactNode, useEffect, useState } from 'react';
+import { go, linkWith, type Parameters, useAddress } from '../address.ts';
+import { messageOf } from '../api.ts';
+import { count, counted, sentence } from '../text/format.ts';
+import { Options, valuesOf } from '../ui/fields.tsx';
+import { Badge, Empty, Failure, Loading, Notice } from '../ui/states.tsx';
+import { idOf, type RecordPage, type Search, useLive, useSearch } from './browse.ts';
+import { Export, Resend } from './bulk.tsx';
+import { RecordTable } from './record-table.tsx';
+
+interface ViewProps {
+  readonly topic: string;
+  /** The partition and the filter. */
+  readonly scope: Parameters;
+}
+
+const starts = [
+  ['newest', 'Newest'],
+  ['oldest', 'Oldest'],
+  ['time', 'From a time'],
+  ['offset', 'From an offset'],
+] as const;
+
+export function Records({ topic, partitions }: { readonly topic: string; readonly partitions: number }): ReactNode {
+  const { query } = useAddress();
+  const [round, setRound] = useState(0);
+  const scope = { partition: query.get('partition') ?? '', filter: query.get('filter') ?? '' };
+  useEffect(() => {
+    const again = (): void => setRound((before) => before + 1);
+    addEventListener('produced', again);
+    return () => removeEventListener('produced', again);
+  }, []);
+  return (
+    <>
+      <Controls partitions={partitions} onSearch={() => setRound(round + 1)} />
+      {query.has('live') ? (
+        <LiveView topic={topic} scope={scope} />
+      ) : (
+        <PagedView topic={topic} scope={scope} round={round} retry={() => setRound(round + 1)} />
+      )}
+    </>
+  );
+}
+
+/** A field that follows the address when that changes, as with the browser's Back button. */
+function useDraft(name: string, fallback = ''): readonly [string, (value: string) => void] {
+  const applied = useAddress().query.get(name) ?? fallback;
+  const [draft, setDraft] = useState({ applied, value: applied });
+  if (draft.applied !== applied) setDraft({ applied, value: applied });
+  return [draft.value, (value) => setDraft({ applied, value })];
+}
+
+function Controls({ partitions, onSearch }: { readonly partitions: number; readonly onSearch: () => void }): ReactNode {
+  const { query } = useAddress();
+  const isLive = query.has('live');
+  const [[from, setFrom], [at, setAt], [filter, setFilter]] = [
+    useDraft('from', 'newest'),
+    useDraft('at'),
+    useDraft('filter'),
+  ];
+  const needsPosition = !isLive && (from === 'time' || from === 'offset');
+  const apply = (changes: Parameters): void => go(linkWith({ cursor: undefined, direction: undefined, ...changes }));
+  return (
+    <form
+      className="toolbar"
+      onSubmit={(event) => {
+        event.preventDefault();
+        apply({ from, at: valuesOf(event.currentTarget)('at').trim(), filter });
+        onSearch();
+      }}
+    >
+      <select
+        aria-label="Start"
+        value={isLive ? 'newest' : from}
+        disabled={isLive}
+        onChange={({ target: { value } }) => {
+          setFrom(value);
+          setAt('');
+          if (value === 'newest' || value === 'oldest') apply({ from: value, at: undefined });
+        }}
+      >
+        <Options of={starts} />
+      </select>
+      {needsPosition && (
+        <input
+          name="at"
+          aria-label={from === 'time' ? 'Time' : 'Offset'}
+          placeholder={from === 'time' ? '2h, or a date in UTC' : '120, or -10 before the end'}
+          required
+          value={at}
+          onChange={({ target }) => setAt(target.value)}
+        />
+      )}
+      <select
+        aria-label="Partition"
+        value={query.get('partition') ?? ''}
+        onChange={({ target }) => apply({ partition: target.value })}
+      >
+        <Options
+          of={[
+            ['', 'All partitions'],
+            ...Array.from({ length: partitions }, (_, n) => [`${n}`, `Partition ${n}`] as const),
+          ]}
+        />
+      </select>
+      <input
+        type="search"
+        className="grow"
+        aria-label="Filter records"
+        placeholder="Text, or value.total > 100, key = a1, header.source ~ web"
+        value={filter}
+        onChange={({ target }) => setFilter(target.value)}
+      />
+      <button type="submit">Search</button>
+      <button
+        type="button"
+        className="live"
+        aria-pressed={isLive}
+        onClick={() => apply({ live: isLive ? undefined : 1, from: undefined, at: undefined })}
+      >
+        Live
+      </button>
+    </form>
+  );
+}
+
+function LiveView({ topic, scope }: ViewProps): ReactNode {
+  const { records, shown, skipped, error } = useLive(topic, scope);
+  return (
+    <>
+      <div className="toolbar thin">
+        <span>{counted(shown, 'new record')} shown</span>
+        <Badge tone={skipped > 0 ? 'warning' : 'neutral'}>{count(skipped)} skipped</Badge>
+        {skipped > 0 && <span className="muted">They came too fast. Switch Live off to page through all.</span>}
+      </div>
+      {error !== undefined && <Notice>{sentence(messageOf(error))}</Notice>}
+      {records === undefined && error === undefined && <Loading />}
+      {records?.length === 0 && <Empty title="Waiting for records" />}
+      <RecordTable topic={topic} records={records ?? []} />
+    </>
+  );
+}
+
+function PagedView({
+  topic,
+  scope,
+  round,
+  retry,
+}: ViewProps & { readonly round: number; readonly retry: () => void }): ReactNode {
+  const { query } = useAddress();
+  const from = query.get('from') ?? 'newest';
+  const order = from === 'newest' ? 'backward' : 'forward';
+  const direction = query.get('direction') ?? order;
+  const start = from === 'time' || from === 'offset' ? { [from]: query.get('at') ?? '' } : {};
+  const search = useSearch(topic, { ...scope, ...start, direction, cursor: query.get('cursor') ?? '' }, round);
+  const [selection, setSelection] = useState<ReadonlySet<string>>(new Set());
+  const { page, state, error } = search;
+  const records = direction === order ? (page?.records ?? []) : (page?.records.toReversed() ?? []);
+  const selected = (page?.records ?? []).filter((record) => selection.has(idOf(record)));
+  const bulk = { topic, scope, selected: direction === 'backward' ? selected.toReversed() : selected };
+  const isFiltered = scope['filter'] !== '';
+  return (
+    <>
+      <div className="toolbar thin">
+        <Progress search={search} isFiltered={isFiltered} />
+        <div className="actions">
+          <Export {...bulk} />
+          <Resend {...bulk} sample={selected[0] ?? records[0]} />
+          <Turn page={page} direction={direction} to={order === 'backward' ? 'forward' : 'backward'} />
+          <Turn page={page} direction={direction} to={order} />
+        </div>
+      </div>
+      {error !== undefined && <Failure error={error} retry={retry} />}
+      {page === undefined && state === 'running' && <Loading />}
+      {records.length === 0 && state === 'done' && error === undefined && (
+        <Empty title={isFiltered ? 'No records match the filter' : 'No records here'}>
+          {page?.opposite === 0
+            ? 'Produce one, or switch on Live to wait for new ones.'
+            : 'There are records in the other direction.'}
+        </Empty>
+      )}
+      <RecordTable topic={topic} records={records} selection={selection} onSelect={setSelection} />
+    </>
+  );
+}
+
+function Progress({ search, isFiltered }: { readonly search: Search; readonly isFiltered: boolean }): ReactNode {
+  const { page, state, cancel } = search;
+  const { scanned = 0, remaining = 0, records = [] } = page ?? {};
+  const searched = isFiltered && page ? ` in ${count(scanned)} of ${counted(scanned + remaining, 'offset')}` : '';
+  return (
+    <>
+      <span className="muted" role="status">
+        {state === 'cancelled' && 'Cancelled. '}
+        {page && counted(records.length, 'record') + searched}
+      </span>
+      {state === 'running' && isFiltered && (
+        <>
+          <progress aria-label="Search" value={scanned} max={Math.max(1, scanned + remaining)} />
+          <button type="button" onClick={cancel}>
+            Cancel
+          </button>
+        </>
+      )}
+    </>
+  );
+}
+
+interface TurnProps {
+  readonly page: RecordPage | undefined;
+  /** In which the page was read. */
+  readonly direction: string;
+  readonly to: 'forward' | 'backward';
+}
+
+function Turn({ page, direction, to }: TurnProps): ReactNode {
+  const [cursor, left] = to === direction ? [page?.to, page?.remaining] : [page?.from, page?.opposite];
+  return (
+    <button type="button" disabled={(left ?? 0) === 0} onClick={() => go(linkWith({ cursor, direction: to }))}>
+      {to === 'forward' ? 'Newer' : 'Older'}
+    </button>
+  );
+}

@@ -1,0 +1,42 @@
+/** Numbers and times for people. The APIs give -1 for an unknown number. */
+const grouped = new Intl.NumberFormat('en-US', { maximumFractionDigits: 1 });
+const compact = new Intl.NumberFormat('en-US', { notation: 'compact', maximumFractionDigits: 1 });
+
+export const unknown = '–';
+
+export const count = (value: number | undefined): string =>
+  value === undefined || value < 0 ? unknown : grouped.format(value);
+export const short = (value: number): string => compact.format(value);
+export const counted = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
+export const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + Math.max(0, value), 0);
+
+export function size(bytes: number | undefined): string {
+  if (bytes === undefined || bytes < 0) return unknown;
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${grouped.format(bytes / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power] ?? ''}`;
+}
+
+const units = [
+  [86_400_000, 'd'],
+  [3_600_000, 'h'],
+  [60_000, 'min'],
+  [1_000, 's'],
+] as const;
+
+export function duration(ms: number | undefined): string {
+  if (ms === undefined || ms < 0) return unknown;
+  const [factor, unit] = units.find(([least]) => ms >= least) ?? [1, 'ms'];
+  return `${grouped.format(ms / factor)} ${unit}`;
+}
+
+/** In UTC, as the APIs read a date without a zone. */
+export function time(ms: number): string {
+  const date = new Date(ms);
+  return ms < 0 || Number.isNaN(date.getTime()) ? unknown : date.toISOString().replace('T', ' ').replace('Z', '');
+}
+
+/** A message of a node as a sentence. */
+export function sentence(message: string): string {
+  const text = message.replace(/^[a-z]+(?= )/, (word) => word.charAt(0).toUpperCase() + word.slice(1));
+  return /[.?]$/.test(text) ? text : `${text}.`;
+}

@@ -1,0 +1,39 @@
+/** Lays out JSON as text. Parsing and printing it would round large numbers, and drop repeated names. */
+export function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Deeper levels are not indented further, so that the result stays about as long as the text. */
+const indentsMax = 20;
+
+/** `json` must be valid. */
+export function indented(json: string): string {
+  const parts: string[] = [];
+  let depth = 0;
+  const line = (): string => `\n${'  '.repeat(Math.min(depth, indentsMax))}`;
+  for (let at = 0; at < json.length; at += 1) {
+    const char = json.charAt(at);
+    if (char === '"') {
+      const start = at;
+      for (at += 1; json[at] !== '"'; ) at += json[at] === '\\' ? 2 : 1;
+      parts.push(json.slice(start, at + 1));
+    } else if (char === '{' || char === '[') {
+      depth += 1;
+      parts.push(char, line());
+    } else if (char === '}' || char === ']') {
+      depth -= 1;
+      if (parts.at(-1)?.startsWith('\n') === true) parts.splice(-1, 1, char);
+      else parts.push(line(), char);
+    } else if (char === ',') parts.push(char, line());
+    else if (char === ':') parts.push(': ');
+    else if (char > ' ') parts.push(char);
+  }
+  return parts.join('');
+}
+
+export const indentedIfJson = (text: string): string => (isJson(text) ? indented(text) : text);

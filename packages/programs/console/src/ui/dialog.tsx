@@ -1,0 +1,169 @@
+/** Dialogs, and the buttons that open them. */
+import { type ReactNode, useEffect, useId, useRef, useState } from 'react';
+import { createPortal } from 'react-dom';
+import { messageOf, refreshAll } from '../api.ts';
+import { visible } from '../text/bytes.ts';
+import { sentence } from '../text/format.ts';
+import { Field, type Values, valuesOf } from './fields.tsx';
+import { Icon } from './icon.tsx';
+import { Notice } from './states.tsx';
+import { toast } from './toast.tsx';
+
+interface DialogProps {
+  readonly title: string;
+  readonly kind?: 'drawer' | 'wide' | undefined;
+  readonly onClose: () => void;
+  readonly children: ReactNode;
+}
+
+/** The browser keeps the focus inside, and closes it with Escape. */
+export function Dialog({ title, kind, onClose, children }: DialogProps): ReactNode {
+  const element = useRef<HTMLDialogElement>(null);
+  const titleId = useId();
+  useEffect(() => {
+    const opener = document.activeElement;
+    element.current?.showModal();
+    element.current?.querySelector<HTMLElement>('input:not([readonly]), select, textarea')?.focus();
+    return () => {
+      if (opener instanceof HTMLElement) opener.focus();
+    };
+  }, []);
+  return createPortal(
+    <dialog
+      ref={element}
+      className={kind}
+      aria-labelledby={titleId}
+      onClose={({ target }) => target === element.current && onClose()}
+    >
+      <header>
+        <h2 id={titleId}>{visible(title)}</h2>
+        <button type="button" className="quiet" aria-label="Close" onClick={onClose}>
+          <Icon name="close" />
+        </button>
+      </header>
+      {children}
+    </dialog>,
+    document.body,
+  );
+}
+
+export interface FormProps {
+  readonly title: string;
+  readonly submit: string;
+  readonly kind?: 'wide';
+  /** What will be lost. It makes the action a destructive one. */
+  readonly loss?: string;
+  /** A name that the user must type. */
+  readonly confirmWith?: string;
+  /** Resolves to a message, which closes the dialog, or to undefined, which keeps it open. The signal ends with the dialog. */
+  readonly run: (values: Values, signal: AbortSignal) => Promise<string | undefined>;
+  readonly onChange?: () => void;
+  readonly children?: ReactNode;
+}
+
+export function FormDialog(props: FormProps & Pick<DialogProps, 'onClose'>): ReactNode {
+  const { title, submit, kind, loss, confirmWith, run, onChange, onClose, children } = props;
+  const [state, setState] = useState<{ readonly isRunning?: true; readonly error?: string }>({});
+  const [typed, setTyped] = useState('');
+  const [closing] = useState(() => new AbortController());
+  useEffect(() => () => closing.abort(), [closing]);
+  const perform = async (form: HTMLFormElement): Promise<void> => {
+    setState({ isRunning: true });
+    try {
+      const message = await run(valuesOf(form), closing.signal);
+      setState({});
+      if (message === undefined) return;
+      toast(message);
+      refreshAll();
+      onClose();
+    } catch (error) {
+      if (closing.signal.aborted) toast(error === closing.signal.reason ? 'Cancelled.' : sentence(messageOf(error)));
+      else setState({ error: sentence(messageOf(error)) });
+    }
+  };
+  return (
+    <Dialog title={title} kind={kind} onClose={onClose}>
+      <form
+        onChange={onChange}
+        onSubmit={(event) => {
+          event.preventDefault();
+          if (state.isRunning !== true) void perform(event.currentTarget);
+        }}
+      >
+        <div className="fields">
+          {loss !== undefined && <Notice>{loss}</Notice>}
+          {children}
+          {confirmWith !== undefined && (
+            <Field
+              label={`Type ${confirmWith} to confirm`}
+              name="confirmation"
+              onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+            />
+          )}
+        </div>
+        {state.error !== undefined && <Notice tone="bad">{state.error}</Notice>}
+        <footer>
+          <button type="button" onClick={onClose}>
+            Cancel
+          </button>
+          <button
+            type="submit"
+            className={loss === undefined ? 'primary' : 'destructive'}
+            disabled={confirmWith !== undefined && typed.trim() !== confirmWith}
+            aria-busy={state.isRunning}
+          >
+            {submit}
+          </button>
+        </footer>
+      </form>
+    </Dialog>
+  );
+}
+
+interface OpenerProps {
+  readonly label: string;
+  readonly look?: 'primary' | 'danger' | 'quiet' | 'quiet danger';
+  /** For screen readers, if several buttons have this label. */
+  readonly about?: string;
+}
+
+/** A button, and the dialog that it opens. */
+export function Opener({
+  label,
+  look,
+  about,
+  children,
+}: OpenerProps & { readonly children: (close: () => void) => ReactNode }): ReactNode {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button type="button" className={look} aria-label={about && `${label} ${about}`} onClick={() => setOpen(true)}>
+        {label}
+      </button>
+      {isOpen && children(() => setOpen(false))}
+    </>
+  );
+}
+
+/** A button with a form. */
+export function Action(props: OpenerProps & Omit<FormProps, 'submit'> & { readonly submit?: string }): ReactNode {
+  return <Opener {...props}>{(close) => <FormDialog submit={props.label} {...props} onClose={close} />}</Opener>;
+}
+
+/** A button for an action that loses nothing. */
+export function QuickAction({
+  label,
+  look,
+  about,
+  run,
+}: OpenerProps & { readonly run: () => Promise<string> }): ReactNode {
+  const perform = async (): Promise<void> => {
+    toast(await run().catch((error: unknown) => sentence(messageOf(error))));
+    refreshAll();
+  };
+  return (
+    <button type="button" className={look} aria-label={about && `${label} ${about}`} onClick={() => void perform()}>
+      {label}
+    </button>
+  );
+}

@@ -1,0 +1,42 @@
+/** Line icons. They are decoration, so a text always stands beside them. */
+import type { ReactNode } from 'react';
+
+const paths = {
+  overview: 'M3 12h4l3-8 4 16 3-8h4',
+  topics: 'M4 6h16M4 12h16M4 18h10',
+  groups:
+    'M9 11a3.5 3.5 0 1 0 0-7 3.5 3.5 0 0 0 0 7ZM2.5 20a6.5 6.5 0 0 1 13 0M16 4.5a3.5 3.5 0 0 1 0 6M18 14.5a6.5 6.5 0 0 1 3.5 5.5',
+  schemas: 'M8 4H7a2 2 0 0 0-2 2v4l-2 2 2 2v4a2 2 0 0 0 2 2h1M16 4h1a2 2 0 0 1 2 2v4l2 2-2 2v4a2 2 0 0 1-2 2h-1',
+  connectors: 'M9 3v5M15 3v5M6 8h12v4a6 6 0 0 1-12 0ZM12 18v3',
+  transactions: 'M4 8h15l-4-4M20 16H5l4 4',
+  coordination: 'M8 19a4 4 0 1 0 0-8 4 4 0 0 0 0 8ZM11 12l9-8M16 7.5l3 3',
+  access: 'M12 3 4.5 6v6c0 4.5 3.5 7.5 7.5 9 4-1.5 7.5-4.5 7.5-9V6Z',
+  theme: 'M20 14.5A8.5 8.5 0 0 1 9.5 4 8.5 8.5 0 1 0 20 14.5Z',
+  empty: 'M3 13l3-8h12l3 8v6H3ZM3 13h5l1.5 3h5l1.5-3h5',
+  refused: 'M5 11h14v9H5ZM8 11V8a4 4 0 0 1 8 0v3',
+  warning: 'M12 4 2.5 20h19ZM12 10v4M12 17v.1',
+  fine: 'M5 12.5l4.5 4.5L19 7',
+  close: 'M6 6l12 12M18 6 6 18',
+} as const;
+
+export type IconName = keyof typeof paths;
+
+export function Icon({ name }: { readonly name: IconName }): ReactNode {
+  return (
+    <svg className="icon" viewBox="0 0 24 24" aria-hidden="true">
+      <path d={paths[name]} />
+    </svg>
+  );
+}
+
+export function Brand(): ReactNode {
+  return (
+    <span className="brand">
+      <svg viewBox="0 0 24 24" aria-hidden="true">
+        <rect width="24" height="24" rx="6" />
+        <path d="M7 8v8M12 8v8M17 11.9v.2" />
+      </svg>
+      Ottla
+    </span>
+  );
+}

@@ -1,0 +1,101 @@
+/** Users and ACLs. */
+import type { AccessQuestion, Acl, NewAcl } from '@ottla/admin';
+import { choice, flag, list, members, type Operation, text } from './operation.ts';
+
+const listUsers: Operation = {
+  id: 'listUsers',
+  method: 'get',
+  path: '/users',
+  summary: 'Lists the users that have a password.',
+  answer: members({ users: list(members({ name: text(), mechanisms: list(text()) })) }),
+  run: async ({ c }) => ({ users: await c.var.clients.admin.users.list() }),
+};
+
+const createUser: Operation<{ readonly name: string; readonly password: string }> = {
+  id: 'createUser',
+  method: 'post',
+  path: '/users',
+  summary: 'Creates a user without rights.',
+  body: members({ name: text(), password: text() }),
+  run: ({ c, input }) => c.var.clients.admin.users.create(input.name, input.password),
+};
+
+const changePassword: Operation<{ readonly password: string }> = {
+  id: 'changePassword',
+  method: 'patch',
+  path: '/users/{user}',
+  summary: 'Replaces the password of a user.',
+  body: members({ password: text() }),
+  run: ({ c, param, input }) => c.var.clients.admin.users.changePassword(param('user'), input.password),
+};
+
+const deleteUser: Operation = {
+  id: 'deleteUser',
+  method: 'delete',
+  path: '/users/{user}',
+  summary: 'Deletes a user, and ends its connections. Its ACLs and quotas stay.',
+  run: ({ c, param }) => c.var.clients.admin.users.delete(param('user')),
+};
+
+const request = {
+  principal: text('`User:alice`, or `User:*` for all users.'),
+  operation: text('For example `read`, `write`, `describeConfigs` or `all`.'),
+  resourceType: text('For example `topic`, `group`, `cluster`, `subject` or `key`.'),
+  resourceName: text('`*` means all. The cluster is named `kafka-cluster`.'),
+};
+const permission = choice(['allow', 'deny']);
+const pattern = choice(['literal', 'prefixed']);
+const host = text('The IP address of the client, or `*`.');
+const acl = { ...request, permission, pattern, host };
+
+const listAcls: Operation = {
+  id: 'listAcls',
+  method: 'get',
+  path: '/acls',
+  summary: 'Lists the ACLs.',
+  answer: members({ acls: list(members(acl)) }),
+  run: async ({ c }) => ({ acls: await c.var.clients.admin.acls.list() }),
+};
+
+const createAcl: Operation<NewAcl> = {
+  id: 'createAcl',
+  method: 'post',
+  path: '/acls',
+  summary: 'Creates an ACL. The defaults are `allow`, `literal` and every host.',
+  body: members({ ...request, 'permission?': permission, 'pattern?': pattern, 'host?': host }),
+  run: ({ c, input }) => c.var.clients.admin.acls.create([input]),
+};
+
+const deleteAcl: Operation<Acl> = {
+  id: 'deleteAcl',
+  method: 'delete',
+  path: '/acls',
+  summary: 'Deletes the ACL that has exactly these values.',
+  query: acl,
+  run: ({ c, input }) => c.var.clients.admin.acls.delete([input]),
+};
+
+const checkAccess: Operation<AccessQuestion> = {
+  id: 'checkAccess',
+  method: 'get',
+  path: '/acls/decision',
+  summary: 'Says whether a user may do something, and which rule decides that.',
+  query: { ...request, 'host?': host },
+  answer: members({
+    allowed: flag(),
+    reason: choice(['acl', 'noMatch', 'noAcls', 'superUser', 'notEnforced']),
+    'acl?': members(acl),
+  }),
+  run: ({ c, input }) => c.var.clients.admin.acls.check(input),
+};
+
+export const accessOperations: readonly Operation[] = [
+  listUsers,
+  createUser,
+  changePassword,
+  deleteUser,
+  listAcls,
+  createAcl,
+  deleteAcl,
+  checkAccess,
+];

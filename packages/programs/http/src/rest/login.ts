@@ -1,0 +1,49 @@
+/** The caller's login, and the sessions of browsers. */
+import { HttpError } from '../http-error.ts';
+import { flag, integer, members, type Operation, text } from './operation.ts';
+
+const describeLogin: Operation = {
+  id: 'describeLogin',
+  method: 'get',
+  path: '/login',
+  summary: 'Names the caller, and the node that answers.',
+  answer: members({
+    'user?': text('Absent without a login.'),
+    isSession: flag('Whether the login is that of a cookie.'),
+    nodeId: integer(),
+    version: text(),
+  }),
+  run: async ({ c }) => {
+    const { caller, node, authorization } = c.var;
+    return {
+      user: caller.principal.kind === 'user' ? caller.principal.name : undefined,
+      isSession: authorization !== c.req.header('authorization'),
+      nodeId: node.nodeId,
+      version: node.version,
+    };
+  },
+};
+
+const logIn: Operation = {
+  id: 'logIn',
+  method: 'post',
+  path: '/login',
+  summary: 'Sets a cookie that stands for the header `Authorization` of this request, on this node.',
+  run: async ({ c }) => {
+    const { caller, sessions, node } = c.var;
+    if (!node.requiresLogin) return;
+    const authorization = c.req.header('authorization');
+    if (authorization === undefined) throw new HttpError(400, 'a session needs a login in the header Authorization');
+    c.header('set-cookie', await sessions.open(c.env.incoming, caller.principal.name, authorization));
+  },
+};
+
+const logOut: Operation = {
+  id: 'logOut',
+  method: 'delete',
+  path: '/login',
+  summary: 'Ends the session of the cookie.',
+  run: async ({ c }) => c.header('set-cookie', c.var.sessions.end(c.env.incoming)),
+};
+
+export const loginOperations: readonly Operation[] = [describeLogin, logIn, logOut];
