@@ -10,6 +10,7 @@ import { UsageError } from './usage-error.ts';
 /** Commands load on demand, so that `start` does not load client packages, and clients do not load the node. */
 const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = new Map([
   ['start', async () => (await import('./commands/start.ts')).addStartCommand],
+  ['demo', async () => (await import('./commands/demo.ts')).addDemoCommand],
   ['topic', async () => (await import('./commands/topic.ts')).addTopicCommands],
   ['produce', async () => (await import('./commands/produce.ts')).addProduceCommand],
   ['consume', async () => (await import('./commands/consume.ts')).addConsumeCommand],

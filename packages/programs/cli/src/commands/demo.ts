@@ -1,0 +1,32 @@
+/** `ottla demo`: a temporary cluster with a running shop, to look at in the web console. */
+import type { Command } from 'commander';
+import { printJson, printLines } from '../output/print.ts';
+
+/** Adds the command. */
+export function addDemoCommand(program: Command): void {
+  program
+    .command('demo')
+    .description("run a temporary cluster with a shop's orders until Ctrl-C, and print the address of its web console")
+    .option('--json', 'print the addresses as JSON')
+    .action(demo);
+}
+
+async function demo(flags: { readonly json?: boolean }): Promise<void> {
+  const stop = new AbortController();
+  // npm passes a signal on that its child has got already, so a repeated one must not cut the cleaning short.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop.abort());
+  const { runDemo } = await import('../demo/run-demo.ts');
+  await runDemo(stop.signal, (addresses) => {
+    if (flags.json === true) printJson(addresses);
+    else
+      printLines(
+        'A shop runs on a temporary cluster of three nodes. Open its console:',
+        '',
+        `  ${addresses.console}`,
+        '',
+        `  Kafka clients  ${addresses.kafka}`,
+        `  gRPC, SDKs     ${addresses.grpc}`,
+        `Ctrl-C stops it, and deletes ${addresses.directory}.`,
+      );
+  });
+}

@@ -1,0 +1,76 @@
+/** Starts the parts of the demo, and stops them in the opposite order. */
+import { once } from 'node:events';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { startWorker } from '@ottla/connect-worker';
+import { startCluster } from '@ottla/node';
+import { type Defer, openShop } from './shop.ts';
+
+export interface DemoAddresses {
+  readonly console: string;
+  readonly kafka: string;
+  readonly grpc: string;
+  readonly directory: string;
+}
+
+const host = '127.0.0.1';
+
+/** Resolves after the signal, when nothing is left of the demo. */
+export async function runDemo(signal: AbortSignal, ready: (addresses: DemoAddresses) => void): Promise<void> {
+  const deferred: Parameters<Defer>[0][] = [];
+  try {
+    const addresses = await start((undo) => deferred.push(undo));
+    if (signal.aborted) return;
+    const stopped = once(signal, 'abort');
+    ready(addresses);
+    await stopped;
+  } finally {
+    // A part may fail to close after the user has deleted its topic. The others must still end.
+    for (const undo of deferred.reverse()) await Promise.allSettled([undo()]);
+  }
+}
+
+async function start(defer: Defer): Promise<DemoAddresses> {
+  const directory = await mkdtemp(join(tmpdir(), 'ottla-demo-'));
+  defer(() => rm(directory, { recursive: true, force: true }));
+  // The nodes must know the worker's port, and the worker needs running nodes.
+  const reserved = createServer().listen(0, host).unref();
+  await once(reserved, 'listening');
+  const { port } = reserved.address() as AddressInfo;
+  const cluster = await startCluster({
+    dataDir: join(directory, 'nodes'),
+    settings: {
+      'http.connect.urls': `http://${host}:${port}`,
+      'offsets.topic.num.partitions': 3,
+      'transaction.state.log.num.partitions': 3,
+    },
+  });
+  defer(() => cluster.stop());
+  const url = `http://${host}:${cluster.nodes[0]?.ports.http ?? 0}`;
+  const client = { bootstrapServers: cluster.grpcBootstrap };
+  await openShop(client, url, defer);
+  const files = join(directory, 'files');
+  await mkdir(files);
+  await once(reserved.close(), 'close');
+  const worker = await startWorker({ client, host, port, directories: [files], registryUrl: url });
+  defer(() => worker.close());
+  await createConnector(worker.url);
+  return { console: `${url}/`, kafka: cluster.kafkaBootstrap, grpc: cluster.grpcBootstrap, directory };
+}
+
+async function createConnector(workerUrl: string): Promise<void> {
+  const config = {
+    'connector.class': 'file-sink',
+    topics: 'orders',
+    file: 'orders.jsonl',
+    'key.converter': 'string',
+    'value.converter': 'avro',
+    'errors.tolerance': 'all',
+  };
+  const request = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: JSON.stringify(config) };
+  const response = await fetch(`${workerUrl}/connectors/orders-archive/config`, request);
+  const answer = await response.text();
+  if (!response.ok) throw new Error(`the connector of the demo was refused: ${answer}`);
+}
