@@ -11,6 +11,7 @@ import { aclsScenario } from './scenarios/acls.ts';
 import { commitsScenario } from './scenarios/commits.ts';
 import { compactionScenario } from './scenarios/compaction.ts';
 import { connectScenario } from './scenarios/connect.ts';
+import { consoleScenario } from './scenarios/console.ts';
 import { consumeScenario } from './scenarios/consume.ts';
 import { groupsScenario } from './scenarios/groups.ts';
 import { latencyScenario } from './scenarios/latency.ts';
@@ -53,6 +54,7 @@ const scenarios: readonly Scenario[] = [
   streamsScenario,
   streamKeysScenario,
   connectScenario,
+  consoleScenario,
   soakScenario,
 ];
 

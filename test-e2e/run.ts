@@ -21,6 +21,7 @@ import { runConnect } from './suites/connect.ts';
 import { runConnectFiles } from './suites/connect-files.ts';
 import { runConnectRest } from './suites/connect-rest.ts';
 import { runConnectS3 } from './suites/connect-s3.ts';
+import { runConsole } from './suites/console.ts';
 import { runConverters } from './suites/converters.ts';
 import { runFaults } from './suites/faults.ts';
 import { runFlink } from './suites/flink.ts';
@@ -83,6 +84,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'mirror-maker': () => onNode(runMirrorMaker),
   groups: () => onNode(runGroups, groupFlags),
   logins: runLogins,
+  console: async () => ifFound(await findProgram('chromium', 'chromium'), runConsole),
   faults: () => runFaults(process.env['OTTLA_E2E_FAULT'] ?? ''),
   hostile: () => ifFound(findProcessFiles(), runHostile),
   'hostile-bytes': () =>
@@ -161,6 +163,7 @@ const runByNameOnly: readonly string[] = [
   'flink',
   'connect-rest',
   'tls-scan',
+  'console',
 ];
 
 // The suites end their processes and containers at the event `exit`, which a signal alone does not cause.

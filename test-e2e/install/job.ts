@@ -32,10 +32,16 @@ await coordination.close();
 
 const command = ['topic', 'list', '--json', '--bootstrap-server', bootstrapServers];
 const { stdout } = await promisify(execFile)('node_modules/.bin/ottla', command);
+const page = `http://127.0.0.1:${node.ports.http}/`;
+const html = await (await fetch(page, { headers: { accept: 'text/html' } })).text();
+const script = await fetch(page + (/src="(.+?)"/.exec(html)?.[1] ?? 'missing'));
+const hasConsole = script.ok && (await script.text()).includes('api/v1/login');
 await node.stop();
 
 const cluster = await startCluster({ brokers: 3 });
 const nodes = cluster.nodes.length;
 await cluster.stop();
 
-console.log(JSON.stringify({ value: record?.value, greeting: greeting && textOf(greeting), topics: stdout, nodes }));
+console.log(
+  JSON.stringify({ value: record?.value, greeting: greeting && textOf(greeting), topics: stdout, nodes, hasConsole }),
+);

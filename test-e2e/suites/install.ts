@@ -14,7 +14,7 @@ const resolutions = {
   bundler: ['--module', 'esnext', '--moduleResolution', 'bundler'],
 };
 
-const expected = { value: 'hello', greeting: 'hello', nodes: 3 };
+const expected = { value: 'hello', greeting: 'hello', nodes: 3, hasConsole: true };
 
 /** Runs the suite. Returns the problems. The git URL installs the last commit of this clone. */
 export async function runInstall(): Promise<string[]> {

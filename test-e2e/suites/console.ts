@@ -1,0 +1,187 @@
+/**
+ * The web console in Chromium: each task without logins behind a path prefix, and with logins while a node is dead. Then each page of
+ * `ottla demo`. FAULT-160: markup stays text, and scripts cannot read a session.
+ */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import type { Browser } from 'playwright-core';
+import { adminTasks } from '../console/admin-tasks.ts';
+import { launchBrowser, until, Visitor } from '../console/browser.ts';
+import { followBursts, furnish, recordTasks } from '../console/record-tasks.ts';
+import { password, type Scene, startStage, type Tasks } from '../console/stage.ts';
+import { endWithUs, gatherOutput, program } from '../lib/node-process.ts';
+import { waitUntil } from '../lib/processes.ts';
+
+const withoutLogins: Tasks = {
+  'U13: the live view accounts for each record': (scene) => followBursts(scene, async () => undefined),
+  ...recordTasks,
+  ...adminTasks,
+  'U2: a long list has one page of rows; the keyboard reaches them': async ({ visitor, admin }) => {
+    await admin.createTopics(Array.from({ length: 60 }, (_, n) => ({ name: `many-${100 + n}`, replicationFactor: 1 })));
+    const { keyboard } = visitor.page;
+    await visitor.open('topics');
+    await visitor.sees('Page 1 of 2');
+    assert.equal((await visitor.rows('topics', 0)).length, 50);
+    await keyboard.press('/');
+    await keyboard.type('many-159');
+    await visitor.seesRows('topics', [0], ['many-159']);
+    for (const key of ['Tab', 'Tab', 'Tab', 'Enter']) await keyboard.press(key);
+    await visitor.page.getByRole('heading', { name: 'many-159' }).waitFor();
+  },
+  'the page says that its node is gone, and returns with it': async ({ visitor, cluster, inspect }) => {
+    await visitor.open('overview');
+    await visitor.sees('3 of 3');
+    await visitor.sees(/checks passed/);
+    await cluster.kill(0);
+    await visitor.sees('Disconnected: node 1 does not answer.');
+    await inspect('disconnected');
+    await cluster.restart(0);
+    await visitor.page.getByText('Disconnected: node 1').waitFor({ state: 'hidden' });
+  },
+};
+
+async function logIn({ visitor }: Scene, user: string, secret: string, seen: string): Promise<void> {
+  await visitor.fill({ User: user, Password: secret });
+  await visitor.press('Log in');
+  await visitor.sees(seen);
+}
+
+const withLogins: Tasks = {
+  'log in at the address of a view': async (scene) => {
+    const { visitor } = scene;
+    await visitor.open('topics');
+    await logIn(scene, 'admin', 'wrong', 'wrong user name or password');
+    await visitor.inspect('login');
+    await logIn(scene, 'admin', password, 'gaps');
+    assert.equal(
+      await visitor.page.evaluate('document.cookie + JSON.stringify([localStorage, sessionStorage])'),
+      '[{},{}]',
+    );
+  },
+  'U13: the live view accounts for each record while a node is killed': (scene) =>
+    followBursts(scene, () => scene.cluster.kill(2)),
+  'the overview shows the dead node, and what to do': async ({ visitor, admin }) => {
+    await until(
+      'the fenced brokers',
+      async () => (await admin.describeQuorum()).brokers.filter(({ fenced }) => fenced).length,
+      1,
+    );
+    await visitor.open('overview');
+    await visitor.seesRows('Nodes', [0, 1], ['1 in service', '2 in service', '3 out of service']);
+    await visitor.page.locator('.finding p').first().waitFor();
+    await visitor.inspect('dead node');
+  },
+  ...recordTasks,
+  ...adminTasks,
+  'a user has only their own rights, and their session ends with their password': async (scene) => {
+    const { visitor, admin } = scene;
+    await admin.users.create('bob', password);
+    await admin.acls.create([{ principal: 'bob', operation: 'read', resourceType: 'topic', resourceName: 'gaps' }]);
+    await visitor.open('topics');
+    await Promise.all([visitor.page.waitForEvent('load'), visitor.press('Log out')]);
+    await logIn(scene, 'bob', password, 'bob');
+    await visitor.seesRows('topics', [0], ['gaps']);
+    for (const address of ['topics/exact', 'access', 'connectors']) {
+      await visitor.open(address);
+      await visitor.page.getByRole('heading', { name: RegExp(address.replace('topics/', ''), 'i') }).waitFor();
+      await visitor.sees('Not allowed');
+    }
+    await visitor.inspect('refused');
+    await admin.users.changePassword('bob', 'another password');
+    await visitor.sees('Your session has ended.');
+  },
+};
+
+/** Runs the suite. Returns the problems. */
+export async function runConsole(): Promise<string[]> {
+  const browser = await launchBrowser();
+  const parts = {
+    open: () => runTasks(browser, false),
+    logins: () => runTasks(browser, true),
+    demo: () => tourDemo(browser),
+  };
+  const problems: string[] = [];
+  try {
+    for (const [name, run] of Object.entries(parts))
+      if (process.env['OTTLA_E2E_CONSOLE_PART']?.includes(name) ?? true)
+        problems.push(...(await run()).map((one) => `${name}: ${one}`));
+    return problems;
+  } finally {
+    await browser.close();
+  }
+}
+
+async function runTasks(browser: Browser, hasLogins: boolean): Promise<string[]> {
+  const stage = await startStage(hasLogins);
+  const visitor = await Visitor.at(browser, stage.url);
+  try {
+    await furnish(stage);
+    const scene = {
+      ...stage,
+      visitor,
+      inspect: async (name: string) => (hasLogins ? undefined : visitor.inspect(name)),
+    };
+    for (const [name, task] of Object.entries(hasLogins ? withLogins : withoutLogins)) {
+      const startedMs = performance.now();
+      await task(scene).catch(async (error: unknown) => {
+        const shown = await visitor.page.locator('dialog[open], main').last().innerText();
+        visitor.problems.push(
+          `${name}: ${(error as Error).stack ?? ''}\nThe page shows: ${shown.slice(0, 600).replace(/\s+/g, ' ')}`,
+        );
+        await visitor.page.goto('about:blank');
+      });
+      console.log(`  ${((performance.now() - startedMs) / 1000).toFixed(1)} s: ${name}`);
+    }
+    return visitor.problems;
+  } finally {
+    await visitor.page.context().close();
+    await stage.close();
+  }
+}
+
+/** Each address, with a text that shows that the part of the shop behind it runs. */
+const tour = {
+  topics: 'revenue-by-customer',
+  'topics/orders': /"product":/,
+  'topics/orders/partitions': 'End offset',
+  'topics/orders/configs': 'retention.ms',
+  'topics/orders-dead-letters?live=1': /"quantity":0/,
+  groups: 'revenue',
+  'groups/invoices': 'invoices-1',
+  schemas: 'AVRO',
+  'schemas/orders-value?compare=1': '"city"',
+  connectors: '1 of 1',
+  'connectors/orders-archive': 'orders.jsonl',
+  transactions: 'Open transactions',
+  coordination: '/shop/settings',
+  'coordination/locks': 'invoice-numbers',
+  access: 'No users',
+  overview: /checks passed/,
+};
+
+async function tourDemo(browser: Browser): Promise<string[]> {
+  const demo = spawn(process.execPath, [program, 'demo', '--json'], { stdio: ['ignore', 'pipe', 'pipe'] });
+  endWithUs(demo);
+  const [output, exited] = [gatherOutput(demo), once(demo, 'close')];
+  const printed = (): string | undefined => /^\{\s*"console"[^}]*\}/m.exec(output())?.[0];
+  await waitUntil('the demo is ready', 120_000, () => printed() !== undefined || demo.exitCode !== null);
+  const { console: url, directory } = JSON.parse(printed() ?? assert.fail(output()));
+  const visitor = await Visitor.at(browser, url);
+  try {
+    for (const [index, [address, text]] of Object.entries(tour).entries()) {
+      await visitor.open(address);
+      await visitor.sees(text);
+      if (address === 'overview') await visitor.page.getByRole('link', { name: 'orders', exact: true }).waitFor();
+      await visitor.inspect(address);
+      if (index % 3 < 2) await visitor.press('Switch between light and dark');
+    }
+  } finally {
+    await visitor.page.context().close();
+    demo.kill('SIGINT');
+  }
+  const [code] = await exited;
+  const isClean = code === 0 && !existsSync(directory) && !output().includes('has stopped');
+  return [...visitor.problems, ...(isClean ? [] : [`it did not end cleanly (exit code ${code}): ${output()}`])];
+}
