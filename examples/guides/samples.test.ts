@@ -69,7 +69,10 @@ function samplesOf(page: string): Sample[] {
 function isRunHere({ language, file, code }: Sample): boolean {
   if (language === 'ts') return !file.endsWith('.test.ts') && !code.includes("from 'pg'");
   const lines = code.trim().split('\n');
-  return process.platform !== 'win32' && lines.every((line) => /npx ottla (?!start|cluster)/.test(line));
+  return (
+    process.platform !== 'win32' &&
+    lines.every((line) => /npx ottla (?!start|cluster|demo)|^curl .*127\.0\.0\.1:9095/.test(line))
+  );
 }
 
 /** A program that calls `run` has no end, so it gets SIGTERM after its output. */
@@ -77,6 +80,7 @@ function run(sample: Sample): Promise<{ printed: string; complaints: string; suc
   const [command = '', ...args] = commandOf(sample);
   const env = {
     ...process.env,
+    EVENTS: join(copies, 'events'),
     NO_COLOR: '1',
     FORCE_COLOR: '0',
     OTTLA_BOOTSTRAP_SERVER: node.grpcBootstrap,
@@ -103,7 +107,19 @@ function run(sample: Sample): Promise<{ printed: string; complaints: string; suc
 
 function commandOf({ language, file, code }: Sample): string[] {
   if (language === 'sh')
-    return ['sh', '-ec', code.replaceAll('npx ottla', `"${process.execPath}" packages/programs/cli/bin/ottla.js`)];
+    return [
+      'sh',
+      '-ec',
+      code
+        .replaceAll('npx ottla', `"${process.execPath}" packages/programs/cli/bin/ottla.js`)
+        .replaceAll('127.0.0.1:9095', `127.0.0.1:${node.ports.http}`)
+        .replace(/^curl /gm, "curl --fail --silent --show-error --noproxy '*' ")
+        // A stream of events has no end.
+        .replace(
+          /^(curl .* -N .*)$/gm,
+          '$1 > "$EVENTS" & until grep -qs "^event: start" "$EVENTS"; do kill -0 $!; sleep 0.05; done; kill $!',
+        ),
+    ];
   const onThisNode = code
     .replaceAll('127.0.0.1:9095', `127.0.0.1:${node.ports.http}`)
     .replaceAll('127.0.0.1:9093', node.grpcBootstrap)
