@@ -44,7 +44,7 @@ export async function consolePage(c: Context<HttpEnv>, node: NodeAccess): Promis
     // The names of the other files change with their content.
     ...(isPage ? { 'content-security-policy': policy } : { 'cache-control': 'max-age=31536000, immutable' }),
   };
-  const body = new Blob([packed as Uint8Array<ArrayBuffer>]).stream();
+  const body = new Blob([packed]).stream();
   if (/\bgzip\b/.test(c.req.header('accept-encoding') ?? ''))
     return c.body(body, 200, { ...headers, 'content-encoding': 'gzip' });
   return c.body(body.pipeThrough(new DecompressionStream('gzip')), 200, headers);
