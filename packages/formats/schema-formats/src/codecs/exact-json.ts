@@ -42,7 +42,10 @@ export function isPlainJson(value: unknown, depth = 0): boolean {
   if (Array.isArray(value)) return value.findIndex((item) => !isPlainJson(item, depth + 1)) < 0;
   if (Object.getPrototypeOf(value) !== Object.prototype) return false;
   const members = Object.values(value);
-  return members.length === Object.getOwnPropertyNames(value).length && members.every((member) => isPlainJson(member, depth + 1));
+  return (
+    members.length === Object.getOwnPropertyNames(value).length &&
+    members.every((member) => isPlainJson(member, depth + 1))
+  );
 }
 
 export function stringifyExact(value: unknown): string {

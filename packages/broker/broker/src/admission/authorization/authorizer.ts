@@ -99,7 +99,8 @@ export class Authorizer {
     const [code, object] =
       typeof resource === 'string' ? [ofCluster, resource] : [kinds[resource.kind].code, wordsOf(resource)];
     const remedy =
-      levelProblem(this.#image, 'accessControl')?.message ?? 'An administrator grants rights with "ottla acl grant"; "ottla acl check" names the deciding rule.';
+      levelProblem(this.#image, 'accessControl')?.message ??
+      'An administrator grants rights with "ottla acl grant"; "ottla acl check" names the deciding rule.';
     return outcome(code, `${principalOf(requester)} lacks the right "${dashed(operation)}" on ${object}. ${remedy}`);
   }
 
