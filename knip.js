@@ -24,6 +24,8 @@ const workspaceOf = (path) => {
 export default {
   treatConfigHintsAsErrors: false,
   ignoreExportsUsedInFile: true,
+  // Connectors import their large drivers on first use.
+  exclude: ['optionalPeerDependencies'],
   ignoreBinaries: ['etcd', 'kcat', 'kubectl', 'apt-cache', 'java', 'script', 'strace', 'umount'],
   // Found at run time by name: native codecs, and tools that the scripts start.
   ignoreDependencies: [
@@ -39,7 +41,10 @@ export default {
   workspaces: {
     '.': {
       // The root is the package that users install: its program needs what the packages of the workspace import, and its tools use them.
-      ignoreDependencies: [/^@ottla\//, /hono/, '@peculiar/x509', 'csv-parse', 'level', 'lmdb', 'pino', 'prom-client', 're2js', 'yaml'],
+      ignoreDependencies: [
+        ...[/^@ottla\//, /hono/, '@peculiar/x509', 'level', 'lmdb', 'pino', 'prom-client', 're2js'],
+        ...[/^csv-/, 'hyparquet-writer', 'pg-copy-streams', '@vlasky/zongji', /^react(-dom)?$/, '@tanstack/react-query'],
+      ],
       entry: ['scripts/*.{mjs,ts}', 'scripts/package/*.mjs', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/main.ts', 'fuzz/test/*.ts', ...(has('examples', '.ts') ? ['examples/**/*.ts'] : [])],
       project: ['scripts/**/*.{mjs,ts}', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/**/*.ts'],
     },

@@ -164,6 +164,8 @@ const runByNameOnly: readonly string[] = [
   'connect-rest',
   'tls-scan',
   'console',
+  'sql-crashes',
+  'beside-debezium',
 ];
 
 // The suites end their processes and containers at the event `exit`, which a signal alone does not cause.
