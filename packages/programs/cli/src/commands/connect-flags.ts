@@ -8,6 +8,7 @@ import type { ConnectOptions } from '@ottla/connect-worker';
 import { type Command, Option } from 'commander';
 import { homePath } from '../input/home-path.ts';
 import { word } from '../input/typed-values.ts';
+import { progressOutput } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, clientOptionsOf, repeated } from './client-options.ts';
 import { type RegistryFlags, withRegistryFlag } from './registry-flags.ts';
@@ -80,9 +81,8 @@ export async function connectOptionsOf(flags: ConnectFlags, files?: readonly str
     return [key.trim(), value];
   });
   // On a terminal, a line of the log replaces the line of progress.
-  const destination = process.stderr.isTTY
-    ? { write: (line: string) => void process.stderr.write(`\r\x1b[K${line}`) }
-    : 'stderr';
+  const output = progressOutput();
+  const destination = output.isTerminal ? { write: (line: string) => output.write(`\r\x1b[K${line}`) } : 'stderr';
   return {
     client: clientOptionsOf(flags),
     group: flags.group,

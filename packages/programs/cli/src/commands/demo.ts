@@ -1,4 +1,4 @@
-/** `ottla demo`: a temporary cluster with a running shop, to look at in the web console. */
+/** `ottla demo`: a temporary cluster with a running shop, which the web console shows. */
 import type { Command } from 'commander';
 import { printJson, printLines } from '../output/print.ts';
 
