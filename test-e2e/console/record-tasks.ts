@@ -238,6 +238,8 @@ export const recordTasks: Tasks = {
       JSON.parse(readFileSync(await (await download).path(), 'utf8')),
     );
     assert.deepEqual(await stored(scene, 'revived'), [...letters, letters[1], ...letters]);
+    await producer.send({ topic: 'dead', value: null, headers: [headers[0], ['ottla.streams.omitted', 'true']] });
+    await visitor.submit('Resend', {}, 'Resent 4 records to revived. Left out 1 dead letter');
   },
 };
 

@@ -7,6 +7,7 @@ import { counted } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Field, type Values } from '../ui/fields.tsx';
 import { readPage, type ShownRecord } from './browse.ts';
+import { isHollow } from './dead-letters.ts';
 
 interface BulkProps {
   readonly topic: string;
@@ -84,10 +85,12 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
     const target = values('target').trim();
     // A mistyped name must not create a topic.
     const topics = new Set<string>();
-    let total = 0;
+    let [total, hollow] = [0, 0];
     try {
-      for await (const records of chosenRecords(props, signal))
-        for (const { topic, texts } of requestsOf(records, target)) {
+      for await (const records of chosenRecords(props, signal)) {
+        const whole = records.filter((record) => !isHollow(record));
+        hollow += records.length - whole.length;
+        for (const { topic, texts } of requestsOf(whole, target)) {
           if (!topics.has(topic)) await send('GET', path`api/v1/topics/${topic}`, { signal });
           topics.add(topic);
           signal.throwIfAborted();
@@ -95,6 +98,7 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
           total += texts.length;
           setDone(total);
         }
+      }
     } catch (error) {
       throw new Error(`Stopped after ${counted(total, 'record')}${signal.aborted ? '' : `: ${messageOf(error)}`}`, {
         cause: error,
@@ -102,7 +106,8 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
     } finally {
       setDone(undefined);
     }
-    return `Resent ${counted(total, 'record')}${topics.size > 0 ? ` to ${[...topics].join(', ')}` : ''}.`;
+    const left = ` Left out ${counted(hollow, 'dead letter')} without the record's bytes; read those at their origin.`;
+    return `Resent ${counted(total, 'record')}${topics.size > 0 ? ` to ${[...topics].join(', ')}` : ''}.${hollow > 0 ? left : ''}`;
   };
   const origin = sample && originOf(sample);
   return (
