@@ -240,6 +240,10 @@ export const recordTasks: Tasks = {
     assert.deepEqual(await stored(scene, 'revived'), [...letters, letters[1], ...letters]);
     await producer.send({ topic: 'dead', value: null, headers: [headers[0], ['ottla.streams.omitted', 'true']] });
     await visitor.submit('Resend', {}, 'Resent 4 records to revived. Left out 1 dead letter');
+    await producer.send({ topic: 'dead', value: 'stray', headers: [['ottla.streams.topic', 'exact']] });
+    await visitor.submit('Resend', {}, 'Nothing is written yet.');
+    await visitor.sees('in its headers: revived, exact.');
+    await visitor.confirm('Resent 5 records to revived, exact.');
   },
 };
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isHollow } from '../src/records/dead-letters.ts';
+import { isHollow, seenOriginOf } from '../src/records/dead-letters.ts';
 
 const header = (key: string, value: string) => ({ key, value });
 const origin = header('ottla.streams.topic', 'orders');
@@ -7,4 +7,12 @@ const origin = header('ottla.streams.topic', 'orders');
 it('tells a letter without the bytes of its record from the letter of a tombstone', () => {
   expect(isHollow({ value: null, headers: [origin, header('ottla.streams.omitted', 'true')] })).toBe(true);
   expect(isHollow({ value: null, headers: [origin] })).toBe(false);
+});
+
+it('returns a letter only to a topic that the user has seen', () => {
+  const letter = { offset: 7, value: 'x', headers: [origin, header('__connect.errors.topic', 'payments')] };
+
+  expect(seenOriginOf(letter, ['orders', 'payments'])).toBe('payments');
+  expect(() => seenOriginOf(letter, ['orders'])).toThrow('offset 7 names a further topic, payments');
+  expect(() => seenOriginOf({ ...letter, headers: [] }, ['orders'])).toThrow('names no topic');
 });

@@ -7,7 +7,7 @@ import { counted } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Field, type Values } from '../ui/fields.tsx';
 import { readPage, type ShownRecord } from './browse.ts';
-import { isHollow } from './dead-letters.ts';
+import { isHollow, originOf, requiredOriginOf, seenOriginOf } from './dead-letters.ts';
 
 interface BulkProps {
   readonly topic: string;
@@ -15,9 +15,6 @@ interface BulkProps {
   /** The oldest first. */
   readonly selected: readonly ShownRecord[];
 }
-
-/** The headers in which stream applications, Connect and Spring name the topic of a dead letter. */
-const originHeaders = ['ottla.streams.topic', '__connect.errors.topic', 'kafka_dlt-original-topic'];
 
 /** It stops at the present end, so that resending to the same topic ends too. */
 async function* chosenRecords(
@@ -80,9 +77,18 @@ function download(name: string, content: Blob): void {
 }
 
 export function Resend({ sample, ...props }: BulkProps & { readonly sample: ShownRecord | undefined }): ReactNode {
+  const origin = sample && originOf(sample);
+  const [found, setFound] = useState<readonly string[]>([]);
+  const seen = [...new Set([...(origin === undefined ? [] : [origin]), ...found])];
   const [done, setDone] = useState<number>();
   const run = async (values: Values, signal: AbortSignal): Promise<string> => {
     const target = values('target').trim();
+    const topicOf = (record: ShownRecord): string => target || seenOriginOf(record, seen);
+    const origins = target === '' ? await originsOf(props, signal) : [];
+    if (origins.some((topic) => !seen.includes(topic))) {
+      setFound(origins);
+      throw new Error('Nothing is written yet. The records name further topics; check them, and press Resend again.');
+    }
     // A mistyped name must not create a topic.
     const topics = new Set<string>();
     let [total, hollow] = [0, 0];
@@ -90,7 +96,7 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
       for await (const records of chosenRecords(props, signal)) {
         const whole = records.filter((record) => !isHollow(record));
         hollow += records.length - whole.length;
-        for (const { topic, texts } of requestsOf(whole, target)) {
+        for (const { topic, texts } of requestsOf(whole, topicOf)) {
           if (!topics.has(topic)) await send('GET', path`api/v1/topics/${topic}`, { signal });
           topics.add(topic);
           signal.throwIfAborted();
@@ -109,7 +115,6 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
     const left = ` Left out ${counted(hollow, 'dead letter')} without the record's bytes; read those at their origin.`;
     return `Resent ${counted(total, 'record')}${topics.size > 0 ? ` to ${[...topics].join(', ')}` : ''}.${hollow > 0 ? left : ''}`;
   };
-  const origin = sample && originOf(sample);
   return (
     <Action label="Resend" title="Resend records" run={run}>
       <p>This writes a copy of {describe(props)}, with the same keys, values and headers. The originals stay.</p>
@@ -117,27 +122,28 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
         label="To topic"
         name="target"
         required={origin === undefined}
-        placeholder={origin}
-        hint={origin && 'These are dead letters. Without a name, each returns to the topic that its headers name.'}
+        hint={origin && `Without a name, each dead letter returns to the topic in its headers: ${seen.join(', ')}.`}
       />
       <p role="status">{done !== undefined && `${counted(done, 'record')} so far`}</p>
     </Action>
   );
 }
 
-function originOf({ headers }: ShownRecord): string | undefined {
-  return headers.findLast(({ key }) => originHeaders.includes(key))?.value ?? undefined;
+async function originsOf(props: BulkProps, signal: AbortSignal): Promise<string[]> {
+  const origins = new Set<string>();
+  for await (const records of chosenRecords(props, signal))
+    for (const record of records) origins.add(requiredOriginOf(record));
+  return [...origins];
 }
 
 /** Each request has records of one topic, in their order. */
 function requestsOf(
   records: readonly ShownRecord[],
-  target: string,
+  topicOf: (record: ShownRecord) => string,
 ): { topic: string; texts: string[]; chars: number }[] {
   const requests: ReturnType<typeof requestsOf> = [];
   for (const record of records) {
-    const topic = target || originOf(record);
-    if (topic === undefined) throw new Error(`the record at offset ${record.offset} names no topic; type one`);
+    const topic = topicOf(record);
     const { key, keyEncoding, value, valueEncoding, headers } = record;
     const text = JSON.stringify({ key, keyEncoding, value, valueEncoding, headers });
     const last = requests.at(-1);
