@@ -3,7 +3,6 @@
  * page has exactly the records between two cursors. So each record is on one page, whatever its timestamp.
  */
 import type { Consumer } from '@ottla/consumer';
-import { HttpError } from '../http-error.ts';
 import {
   browseHeldBytes,
   browseHeldBytesMax,
@@ -134,12 +133,11 @@ async function merge(
     const empty = queues.filter(({ held, position, goal }) => held.length === 0 && position !== goal);
     if (empty.length > 0) {
       if (c.env.outgoing.destroyed || (steps++ > 0 && clock.monotonicMs() - startedMs > searchMsMax)) break;
-      const read = await step(reader, empty, options);
+      const read = await step(reader, empty, { ...options, allBytesMax: browseHeldBytesMax - heldBytes(queues) });
       const kept =
         matches && new Set((await decodeRecords(c, read.flat())).filter(matches).map(({ record }) => record));
       for (const [index, queue] of empty.entries())
         queue.held = (read[index] ?? []).filter((record) => kept?.has(record) ?? true).reverse();
-      checkHeld(queues);
       continue;
     }
     const record = nextOf(queues, isBackward)?.held.pop();
@@ -160,8 +158,6 @@ function nextOf(queues: readonly Queue[], isBackward: boolean): Queue | undefine
   return best?.queue;
 }
 
-function checkHeld(queues: readonly Queue[]): void {
-  const bytes = queues.flatMap(({ held }) => held).reduce((sum, record) => sum + bytesOf(record), 0);
-  if (bytes > browseHeldBytesMax)
-    throw new HttpError(400, 'the records are too large to merge so many partitions; choose a partition');
+function heldBytes(queues: readonly Queue[]): number {
+  return queues.flatMap(({ held }) => held).reduce((sum, record) => sum + bytesOf(record), 0);
 }

@@ -3,7 +3,7 @@ import type { Clock } from '@ottla/base';
 import type { Consumer, TopicPartition } from '@ottla/consumer';
 import { HttpError } from '../http-error.ts';
 import { pollMs } from './read-records.ts';
-import { bytesOf, type StoredRecord } from './record-shape.ts';
+import { bytesOf, type StoredRecord, withOwnBytes } from './record-shape.ts';
 
 /** The scan of one partition. Its offsets are positions between records: 5 is before the record with the offset 5. */
 export interface Lane {
@@ -21,6 +21,8 @@ export interface StepOptions {
   /** Of each partition. The first record is read whatever its size. */
   readonly recordsMax: number;
   readonly bytesMax: number;
+  /** Of all partitions together. Above: the step fails. */
+  readonly allBytesMax: number;
   readonly clock: Clock;
   readonly deadlineMs: number;
 }
@@ -54,6 +56,8 @@ export async function step(reader: Consumer, lanes: readonly Lane[], options: St
       const one = open.get(record.partition);
       if (one !== undefined && record.offset < one.end) take(one, record, options);
     }
+    if (steps.reduce((sum, { bytes }) => sum + bytes, 0) > options.allBytesMax)
+      throw new HttpError(400, 'the records are too large to merge so many partitions; choose a partition');
     const done = [...open.values()].filter(({ lane, end }) => (reader.positionNow(lane.place) ?? -1) >= end);
     for (const { lane } of done) open.delete(lane.place.partition);
     if (done.length > 0) reader.assign([...open.values()].map(({ lane }) => lane.place));
@@ -69,7 +73,7 @@ export async function step(reader: Consumer, lanes: readonly Lane[], options: St
 /** Keeps the records that are nearest to the position. */
 function take(one: Step, record: StoredRecord, { isBackward, recordsMax, bytesMax }: StepOptions): void {
   const { records } = one;
-  records.push(record);
+  records.push(withOwnBytes(record));
   one.bytes += bytesOf(record);
   if (!isBackward && (records.length >= recordsMax || one.bytes >= bytesMax)) one.end = record.offset + 1;
   while (isBackward && records.length > 1 && (records.length > recordsMax || one.bytes > bytesMax)) {

@@ -45,3 +45,10 @@ export function bytesOf({ key, value, headers }: StoredRecord): number {
   const own = (key?.length ?? 0) + (value?.length ?? 0);
   return headers.reduce((sum, header) => sum + header.key.length + (header.value?.length ?? 0) + 1, own);
 }
+
+/** The bytes of a consumer's record are parts of its whole batch, which stays in memory as long as they do. */
+export function withOwnBytes(record: StoredRecord): StoredRecord {
+  const copy = (bytes: Uint8Array | null): Uint8Array | null => bytes && new Uint8Array(bytes);
+  const headers = record.headers.map(({ key, value }) => ({ key, value: copy(value) }));
+  return { ...record, key: copy(record.key), value: copy(record.value), headers };
+}
