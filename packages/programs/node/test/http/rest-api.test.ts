@@ -174,7 +174,7 @@ describe('records over HTTP', () => {
         values.map((value) => ({ value, partition: value % 3 })),
       );
     await write(0);
-    const first = follow(portOf(1), '/topics/live/events');
+    const first = follow(portOf(0), '/topics/live/events');
     const start = (await first.next()).value;
     await write(1, 2, 3, 4);
     const events = [(await first.next()).value, (await first.next()).value];
@@ -206,7 +206,7 @@ describe('records over HTTP', () => {
 
   it('leaves readers for others when one caller follows many topics', async () => {
     const stop = new AbortController();
-    const url = `http://127.0.0.1:${portOf(2)}/api/v1/topics/live/events`;
+    const url = `http://127.0.0.1:${portOf(1)}/api/v1/topics/live/events`;
 
     const responses = await Promise.all(Array.from({ length: 26 }, () => fetch(url, { signal: stop.signal })));
     stop.abort();
