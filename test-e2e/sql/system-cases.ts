@@ -83,6 +83,23 @@ export const postgresCases: Cases = {
     await source.readUntil(1);
   },
 
+  'a table that joins the publication of a running source is copied': async (trial) => {
+    await trial.run(`create table FROM.a (id int primary key); create table FROM.b (id int primary key);
+      insert into FROM.a values (1); insert into FROM.b values (2); create publication FROM for table FROM.a`);
+    const source = trial.source({ 'publication.name': trial.from, 'publication.autocreate.mode': 'disabled' });
+    await source.start();
+    await source.readUntil(1);
+    await trial.run('alter publication FROM add table FROM.b');
+    await trial.run('insert into FROM.b values (3)');
+
+    await rejects(source.readUntil(2), /added to the publication/);
+    await source.stop();
+    await source.start();
+    await trial.run('insert into FROM.b values (4)');
+    const events = eventsOf(await source.readUntil(4)).map(({ op, after }) => `${op} ${String(after?.['id'])}`);
+    deepStrictEqual(events, ['r 1', 'r 2', 'r 3', 'c 4']);
+  },
+
   'a value without a form is rejected with advice, and a dropped slot is not replaced': async (trial) => {
     await trial.run(
       "create table FROM.items (id int primary key, amount numeric); insert into FROM.items values (1, 'NaN'), (2, 1)",

@@ -7,7 +7,7 @@ import { commonSource, field } from '../source/events.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Postgres } from './database.ts';
 import { formatLsn, parseLsn, type Relation, type RowMessage } from './pgoutput.ts';
-import { checkServer, findSlot, type Names, publish, type Slot } from './publication.ts';
+import { checkServer, findSlot, isAddedTo, type Names, publish, type Slot } from './publication.ts';
 import { Replication } from './replication.ts';
 import { readUnchangedValues } from './unchanged-values.ts';
 
@@ -98,6 +98,10 @@ export class PostgresLog implements ChangeLog {
       and (oid = $1::regclass or oid in (select relid from pg_partition_tree($1::regclass)))`;
     if ((await this.database.query(query, [quoted])).length > 0)
       throw new Error(`${fullName(table)} was rewritten during the snapshot. The task continues with a new snapshot.`);
+  }
+
+  lacksRowsOf(table: TableName): Promise<boolean> {
+    return isAddedTo(this.database, this.#options.publication, table);
   }
 
   snapshotSource({ schema, name }: TableName): Struct {

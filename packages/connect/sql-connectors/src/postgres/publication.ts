@@ -94,6 +94,15 @@ export async function publish(database: Postgres, names: Names, filter: Filter):
   return captured;
 }
 
+/** Whether the publication has the table now, but would not have had it from its creation on. */
+export async function isAddedTo(database: Postgres, publication: string, table: TableName): Promise<boolean> {
+  const query = 'select 1 from pg_publication where pubname = $1 and puballtables';
+  if ((await database.query(query, [publication])).length > 0) return false;
+  const published = await publishedTables(database, publication);
+  const same = published?.filter(({ id }) => id === table.id);
+  return has(same, table);
+}
+
 async function checkTables(
   database: Postgres,
   { publication, autocreate }: Names,

@@ -37,6 +37,8 @@ export interface ChangeLog {
   beginSnapshot(tables: readonly TableName[]): Promise<bigint>;
   /** Called before the snapshot reads a table. Throws if the snapshot cannot see its rows any more. */
   enterTable?(table: TableName): Promise<void>;
+  /** Called at the first change of a table that was never copied. Whether the log may lack its older rows, and `prepare` would return it. */
+  lacksRowsOf?(table: TableName): Promise<boolean>;
   /** The field `source` for the rows of a snapshot. */
   snapshotSource(table: TableName): Struct;
   /** The next changes of captured tables; none after a while. */

@@ -126,19 +126,22 @@ export class ChangeSource implements SourceTask {
 
   async #readChanges(): Promise<void> {
     const skipped = this.#config['skipped.operations'];
-    for (const change of await this.#log.read())
-      if (change.at >= this.#sinceOf(change.table) && !skipped.includes(change.op)) this.#events.add(change);
+    for (const change of await this.#log.read()) {
+      const since = this.#since.get(change.table) ?? (await this.#findSince(change.table));
+      if (change.at >= since && !skipped.includes(change.op)) this.#events.add(change);
+    }
   }
 
-  #sinceOf(table: Table): bigint {
-    let since = this.#since.get(table);
-    if (since === undefined) {
-      const offset = this.#offsetOf(table);
+  async #findSince(table: Table): Promise<bigint> {
+    const offset = this.#offsetOf(table);
+    if (offset === undefined && this.#config['snapshot.mode'] === 'initial') {
+      if ((await this.#log.lacksRowsOf?.(table)) === true)
+        throw new Error(`${fullName(table)} was added to the publication. The task continues with its snapshot.`);
       // The table is new, so the log has all its rows.
-      if (offset === undefined && this.#config['snapshot.mode'] === 'initial') this.#store(table, { copied: true });
-      since = typeof offset?.['since'] === 'string' ? BigInt(offset['since']) : 0n;
-      this.#since.set(table, since);
+      this.#store(table, { copied: true });
     }
+    const since = typeof offset?.['since'] === 'string' ? BigInt(offset['since']) : 0n;
+    this.#since.set(table, since);
     return since;
   }
 
