@@ -248,6 +248,21 @@ export const commonCases: Cases = {
     strictEqual((await trial.run('select id from TO.items')).length, 3);
   },
 
+  'a reset clears the stored offsets, also if the group has none': async (trial) => {
+    const config = trial.sinkConfig('items');
+    const writeOne = async (): Promise<void> => {
+      const sink = await trial.sink(config);
+      sink.append([{ topic: 'items', value: { id: 1 } }]);
+      await sink.deliver();
+      await sink.stop();
+    };
+    await writeOne();
+    await sqlSink.alterOffsets?.(configOf(sqlSink, config), [], createPluginContext({ connector: trial.from }));
+    await writeOne();
+
+    strictEqual((await trial.run('select id from TO.items')).length, 2);
+  },
+
   'polling by a timestamp reads rows with equal times once, across restarts': async (trial) => {
     await trial.run(`create table FROM.items (id int primary key, text text, changed timestamp(6) null);
       insert into FROM.items select n, repeat('x', 300), '2020-01-01 00:00:00.000001' from ${trial.server.numbers(1, 1_000)}`);

@@ -120,7 +120,8 @@ export async function alterSinkOffsets(
 ): Promise<void> {
   const writer = await openWriter(config, context);
   try {
-    await (await Offsets.open(writer, config['offsets.table'], context.connector)).store(changes);
+    const offsets = await Offsets.open(writer, config['offsets.table'], context.connector);
+    await (changes.length === 0 ? offsets.clear() : offsets.store(changes));
   } finally {
     await writer.database.close();
   }

@@ -108,7 +108,7 @@ export interface SinkConnector<Declared extends Settings = Settings> extends Con
   readonly kind: 'sink';
   /** If it throws, it must have released what it opened. */
   start(config: ConfigOf<Declared>, context: SinkContext): Awaitable<SinkTask>;
-  /** Called before a user changes or deletes (null) offsets of the stopped connector. For sinks that store offsets. */
+  /** For sinks that store offsets: called before a user changes or deletes (null) them. An empty list deletes all. */
   alterOffsets?(
     config: ConfigOf<Declared>,
     changes: readonly (TopicPartition & { readonly offset: number | null })[],

@@ -88,6 +88,13 @@ export class Offsets {
     );
   }
 
+  /** Lets the group's offsets count for all partitions. */
+  async clear(): Promise<void> {
+    const { database } = this.#writer;
+    const statement = `update ${this.#target.table} set next_offset = ${noOffset} where connector = ${database.parameter(0)}`;
+    await database.query(statement, [this.#connector]);
+  }
+
   async #lock(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
     const { database } = this.#writer;
     const stored: PartitionOffset[] = [];
