@@ -25,6 +25,7 @@ test.each<[RawConfig, string]>([
   [{ format: 'io.confluent.connect.s3.format.avro.AvroFormat' }, 'format.class'],
   [{ 's3.bucket.name': 's3://lake/a' }, 's3.bucket.name'],
   [{ 'store.url': 'http://127.0.0.1:1' }, 'aws.access.key.id'],
+  [{ 'store.url': 'https://s3-mine-1.us-east-1.elb.amazonaws.com' }, 'aws.access.key.id'],
   [{ partitioner: 'TimeBased', 'path.format': 'year=YYYY' }, 'path.format'],
   [{ partitioner: 'daily', timezone: 'Berlin' }, 'timezone'],
 ])('%j is refused', (config, setting) => {
@@ -44,4 +45,14 @@ test.each<[RawConfig, string]>([
   const record = { topic: 'routed', value: 1, origin, timestamp: Date.parse('2024-12-31T23:52:00Z') };
 
   expect(directoriesOf(configOf({ settings }, { ...bucket, ...raw }))(record)).toBe(directory);
+});
+
+test.each([
+  's3',
+  's3-eu-west-1',
+  's3.us-gov-west-1',
+  's3-fips.dualstack.us-east-2',
+  'bucket.vpce-1a.s3.us-east-1.vpce',
+])('the role of the worker may sign for %s.amazonaws.com', (host) => {
+  expect(parseConfig(s3Sink, { ...bucket, 'store.url': `https://${host}.amazonaws.com` }).problems).toEqual([]);
 });

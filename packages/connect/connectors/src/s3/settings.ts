@@ -86,6 +86,9 @@ export function shortName(className: string): string {
   return className.replace(/^.*\.|(Format|Partitioner)$/g, '').toLowerCase();
 }
 
+/** Other names below `amazonaws.com`, such as those of load balancers, belong to customers. */
+const hostOfS3 = /(^|\.)s3(-[a-z\d-]+)?(\.dualstack)?(\.[a-z]{2}(-[a-z]+)+-\d+)?(\.vpce)?\.amazonaws\.com$/;
+
 export function problemsOf(config: Config): ConfigProblem[] {
   const problems: ConfigProblem[] = [];
   const refuse = (setting: keyof Config, rest: string) => problems.push({ setting, message: `${setting} ${rest}` });
@@ -108,7 +111,7 @@ export function problemsOf(config: Config): ConfigProblem[] {
   if (url === '') return problems;
   if (!URL.canParse(url) || !/^https?:\/\//i.test(url)) refuse('store.url', 'must begin with http:// or https://.');
   // The worker's own role must not sign requests to a host that a config chooses.
-  else if (id === '' && !/(^|\.)s3[.-]([a-z\d-]+\.)*amazonaws\.com$/.test(new URL(url).hostname))
+  else if (id === '' && !hostOfS3.test(new URL(url).hostname))
     refuse('aws.access.key.id', 'and aws.secret.access.key are required with store.url.');
   return problems;
 }
