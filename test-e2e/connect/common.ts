@@ -2,6 +2,7 @@
 import { deepStrictEqual } from 'node:assert';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Admin } from '@ottla/admin';
 import { Consumer, type ConsumerRecord, serdes } from '@ottla/consumer';
 import { root } from '../lib/processes.ts';
 
@@ -15,7 +16,7 @@ export const pluginFile: string = join(root, 'test-e2e/connect/plugins.mjs');
 export const text: Readonly<Record<string, string>> = { 'key.converter': 'string', 'value.converter': 'string' };
 export const waitMs = 90_000;
 
-/** The committed records of a topic that nobody writes to. */
+/** The committed records of a topic. It waits for the markers of transactions, which follow the response to a commit. */
 export async function readAll({ grpc }: Place, topic: string): Promise<ConsumerRecord<unknown, string | null>[]> {
   const options = { isolationLevel: 'read_committed', autoOffsetReset: 'earliest', maxPollRecords: 10_000 } as const;
   const consumer = new Consumer<unknown, string | null>({
@@ -23,15 +24,16 @@ export async function readAll({ grpc }: Place, topic: string): Promise<ConsumerR
     valueDeserializer: serdes.string,
     ...options,
   });
+  const admin = new Admin({ bootstrapServers: grpc });
   try {
-    const ends = await consumer.endOffsets(await consumer.partitionsFor(topic));
+    const ends = await admin.listOffsets(await consumer.partitionsFor(topic), 'latest');
     const records = [];
     consumer.assign(ends);
     while (ends.some((end) => (consumer.positionNow(end) ?? 0) < end.offset))
       records.push(...(await consumer.poll(50)));
     return records;
   } finally {
-    await consumer.close();
+    await Promise.all([consumer.close(), admin.close()]);
   }
 }
 
