@@ -16,8 +16,9 @@ const onePartition = { 'topic.creation.default.partitions': '1' };
 
 export async function runConnectFiles({ grpc, kafka }: { grpc: string; kafka: string }): Promise<string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-connect-files-'));
-  const start = () => startConnectWorker({ grpc, flags: ['--allow-dir', folder, '--session-timeout', '2s'] });
-  let worker = await start();
+  const start = (session: string) =>
+    startConnectWorker({ grpc, flags: ['--allow-dir', folder, '--session-timeout', session] });
+  let worker = await start('2s');
   try {
     const rows = Array.from({ length: rowCount }, (_, id) => `${id},"first ä\n${id},""second"""\r\n`);
     const csv = `\ufeffid,note\r\n${rows.join('')}`;
@@ -39,7 +40,8 @@ export async function runConnectFiles({ grpc, kafka }: { grpc: string; kafka: st
     });
     await worker.kill();
     console.log(`  killed the worker behind byte ${position} of ${Buffer.byteLength(csv)}`);
-    worker = await start();
+    // A session that ends under load would make the sinks repeat records.
+    worker = await start('30s');
     await waitUntil('the file is moved', hangMsMax, () => existsSync(join(folder, 'done', 'rows.csv')));
     await worker.put('copy', { 'connector.class': 'file-sink', topics: 'rows', file: 'copy.csv' });
     const copy = (): string =>
@@ -85,7 +87,8 @@ async function checkHttp(worker: ConnectWorker, folder: string, kafka: string): 
       'connector.class': 'http-sink',
       topics: 'lines',
       'http.api.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
-      'http.request.timeout.ms': '1s',
+      // A request that times out is repeated without its Retry-After.
+      'http.request.timeout.ms': '5s',
       'retry.backoff.ms': '10',
       'errors.tolerance': 'all',
       'errors.deadletterqueue.topic.name': 'refused',
