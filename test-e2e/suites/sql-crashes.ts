@@ -11,7 +11,7 @@ import { chosenSystems, type Server, type System, withServer } from '../sql/serv
 const rows = Number(process.env['OTTLA_E2E_SQL_ROWS'] ?? 5_000);
 const hangMsMax = 120_000 + rows / 2;
 /** The second table has no key, so a record that takes effect twice would show. */
-const tables = ['orders', 'visits'];
+const tables = ['orders', 'logins'];
 const quickRestart = { 'errors.retry.delay.max.ms': '500' };
 
 /** The problems that were found. */
@@ -83,9 +83,9 @@ class Pipeline {
 
   async fill(grpc: string): Promise<void> {
     const server = this.#server;
-    await server.run(`create schema shop; create schema copy; create table shop.visits (id bigint);
+    await server.run(`create schema shop; create schema copy; create table shop.logins (id bigint);
       create table shop.orders (id bigint primary key, note varchar(80), amount decimal(12,2), changed timestamp(6) null);
-      ${server.isPostgres ? 'alter table shop.visits replica identity full;' : ''}
+      ${server.isPostgres ? 'alter table shop.logins replica identity full;' : ''}
       insert into shop.orders select n, md5(concat(n)), n / 7, now() from ${server.numbers(1, rows)}`);
     const admin = new Admin({ bootstrapServers: grpc });
     await admin
@@ -147,7 +147,7 @@ class Pipeline {
     await this.#writing;
   }
 
-  /** Writes fail while the database is down. `visits` is empty when it is copied, because a copy without a key may repeat. */
+  /** Writes fail while the database is down. `logins` is copied first, while it is empty, because a copy without a key may repeat. */
   async #write(): Promise<void> {
     let state = 1;
     const some = (): number => (state = (state * 48_271) % 2_147_483_647) % rows;
@@ -158,7 +158,7 @@ class Pipeline {
         `insert into shop.orders (id, note) values (${id}, 'round ${round}')`,
         `update shop.orders set id = ${id + 1} where id = ${some()}`,
         `delete from shop.orders where id = ${some()}`,
-        ...(this.progress > 0 ? [`insert into shop.visits values (${round % 10})`] : []),
+        ...(this.progress > 0 ? [`insert into shop.logins values (${round % 10})`] : []),
       ];
       await this.#server
         .run(`begin; ${statements.join(';')}; ${round % 10 === 0 ? 'rollback' : 'commit'}`)
