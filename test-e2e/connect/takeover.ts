@@ -34,7 +34,9 @@ export async function workersTakeOver(place: Place): Promise<void> {
     await one.kill();
     await progressOn(other, [other]);
 
-    match(await ottla(other, 'status'), /lanes +source +2 +RUNNING/);
+    await waitUntil('the command shows the source running', waitMs, async () =>
+      /lanes +source +2 +RUNNING/.test(await ottla(other, 'status')),
+    );
     await ottla(other, 'stop', 'lanes');
     let lengths: number[] = [];
     await waitUntil('the topic, the positions and the file are equal', waitMs, async () => {
