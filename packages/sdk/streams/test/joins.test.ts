@@ -116,3 +116,22 @@ test('a row does not overtake an earlier record that waits for mapAsync', async 
   expect(textsOf(driver)).toEqual(['a=x:1']);
   expect(driver.view('prices').get('a')).toBe('2');
 });
+
+test('a record does not overtake an earlier row that waits for mapAsync', async () => {
+  const topology = new Topology();
+  const prices = topology
+    .stream('prices')
+    .mapAsync(async (price) => price)
+    .toTable('checked');
+  topology
+    .stream('orders')
+    .join(prices, (item, price) => `${item}:${price}`)
+    .to('out');
+  const driver = new TestDriver(topology);
+
+  driver.write('prices', { key: 'a', value: '1', timestamp: 0 });
+  driver.write('orders', { key: 'a', value: 'x', timestamp: 10 });
+  await driver.settle();
+
+  expect(textsOf(driver)).toEqual(['a=x:1']);
+});

@@ -130,6 +130,7 @@ function overtakingOf(nodes: readonly Node[], sources: readonly Source[]): Sourc
     delayed.some(
       (one) =>
         one.reads.includes(node) ||
+        node.reads.includes(one) ||
         one.stores.some((spec) => node.stores.includes(spec)) ||
         (one === node && one.sink?.isInternal === true),
     );
