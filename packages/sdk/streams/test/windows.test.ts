@@ -141,3 +141,18 @@ test('a window behind another one waits for the idle timeout of that one, and ge
 
   expect([textsOf(driver), driver.counts.late]).toEqual([['all=3'], 0]);
 });
+
+test('a record that no open sliding window takes is late (S15)', () => {
+  const driver = new TestDriver(windowCounts({ slidingMs: 10 }));
+
+  for (const [key, timestamp] of [
+    ['b', 100],
+    ['a', 95],
+    ['a', 101],
+    ['b', 200],
+  ] as const)
+    driver.write('in', { key, value: `at ${timestamp}`, timestamp });
+
+  expect(textsOf(driver)).toEqual(['b@90-100=1', 'a@91-101=1']);
+  expect([textsOf(driver, 'late'), driver.counts.late]).toEqual([['a=at 95'], 1]);
+});

@@ -43,8 +43,10 @@ export const slidingWindows: WindowKind = {
           storeResult(store, id, result, { value, time });
           if (!isFinal) forward({ key, start, end: start + sizeMs }, result, time, old);
         };
+        let isAdded = false;
         const update = (start: number, current: unknown, time: number, stored: Entry | undefined): void => {
           if (start < openFrom) return;
+          isAdded = true;
           const old = sendsOld ? (stored?.value ?? null) : null;
           write(start, resultOf(aggregation.add(key, value, current)), Math.max(time, timestamp), old);
         };
@@ -60,7 +62,7 @@ export const slidingWindows: WindowKind = {
         const next = needsNext ? last.entry.value : undefined;
         for (const { entry, start, time } of containing) update(start, entry.own, time, entry);
         const previous = near.findLast(({ start }) => start <= ownStart);
-        if (previous?.time === timestamp) return true;
+        if (previous?.time === timestamp) return isAdded;
         if (previous !== undefined && previous.time + 1 >= ownStart && !has(previous.time + 1))
           update(previous.time + 1, undefined, timestamp, undefined);
         if (!has(ownStart)) {
@@ -69,7 +71,7 @@ export const slidingWindows: WindowKind = {
           update(ownStart, earlier, timestamp, store.get(timeline.idOf(packedKey, ownStart)));
         }
         if (needsNext) write(timestamp + 1, next, last.time, null);
-        return true;
+        return isAdded;
       },
     };
   },
