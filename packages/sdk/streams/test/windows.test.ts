@@ -156,3 +156,23 @@ test('a record that no open sliding window takes is late (S15)', () => {
   expect(textsOf(driver)).toEqual(['b@90-100=1', 'a@91-101=1']);
   expect([textsOf(driver, 'late'), driver.counts.late]).toEqual([['a=at 95'], 1]);
 });
+
+test('overlapping windows do not share the parts of a record that their results contain', () => {
+  const topology = new Topology();
+  const tags = topology
+    .stream('in')
+    .flatMapValues((word) => word!.split('').map((letter) => ({ tags: [letter] })))
+    .groupByKey()
+    .windowedBy({ sizeMs: 10, advanceMs: 5 })
+    .aggregate(
+      (): string[] => [],
+      (_key, value, all) => (all.length === 0 ? value.tags : (all.push(...value.tags), all)),
+      'tags',
+    );
+  const driver = new TestDriver(topology);
+
+  driver.write('in', { key: 'a', value: 'xy', timestamp: 7 });
+
+  const windows = driver.view(tags).windows('a');
+  expect(windows.map(([, all]) => all.join(''))).toEqual(['xy', 'xy']);
+});

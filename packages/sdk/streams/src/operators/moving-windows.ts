@@ -40,7 +40,7 @@ export const slidingWindows: WindowKind = {
         const write = (start: number, result: unknown, time: number, old: unknown): void => {
           const id = timeline.idOf(packedKey, start);
           if (isFinal && store.get(id) === undefined) store.schedule(start + sizeMs + graceMs + 1, id);
-          storeResult(store, id, result, { value, time });
+          storeResult(store, id, result, { value, time, overlaps: true });
           if (!isFinal) forward({ key, start, end: start + sizeMs }, result, time, old);
         };
         let isAdded = false;

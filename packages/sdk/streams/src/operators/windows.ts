@@ -113,10 +113,16 @@ export function windowed(
   };
 }
 
-/** Stores the result of an aggregator, which may be the value of the record itself. */
-export function storeResult(store: Store, id: string, result: unknown, record: { value: unknown; time: number }): void {
+/** Stores the result of an aggregator, which may be the value of the record itself. `overlaps`: other windows get this value too. */
+export function storeResult(
+  store: Store,
+  id: string,
+  result: unknown,
+  record: { value: unknown; time: number; overlaps?: boolean },
+): void {
+  const maySharePart = record.overlaps === true && typeof result === 'object' && typeof record.value === 'object';
   if (result === null) store.delete(id);
-  else if (result === record.value) store.put(id, result, record.time);
+  else if (result === record.value || maySharePart) store.put(id, result, record.time);
   else store.keep(id, result, record.time);
 }
 
@@ -138,7 +144,7 @@ export const fixedWindows: WindowKind = {
           const time = entry === undefined || entry.timestamp < timestamp ? timestamp : entry.timestamp;
           const old = sendsOld && entry !== undefined ? entry.value : null;
           const result = resultOf(add(key, value, entry?.own));
-          storeResult(store, id, result, { value, time });
+          storeResult(store, id, result, { value, time, overlaps: advanceMs < sizeMs });
           if (!isFinal) forward({ key, start, end: start + sizeMs }, result, time, old);
         }
         return first <= timestamp;
