@@ -20,7 +20,10 @@ export function failAfterCommit(sink: DirectSink): SinkTask {
   return {
     ...(sink.batchRecordsMax === undefined ? {} : { batchRecordsMax: sink.batchRecordsMax }),
     put: async (records) => {
-      if (failure !== undefined) return void hold(records);
+      if (failure !== undefined) {
+        hold(records);
+        return;
+      }
       try {
         await sink.put(records);
       } catch (error) {
