@@ -1,6 +1,7 @@
 /** Finds the coordinator of the group, and commits and fetches offsets there. */
 import { errorByCode, type RpcMethod } from '@ottla/base';
 import {
+  addressText,
   backoff,
   type Connection,
   errorOfItem,
@@ -33,6 +34,8 @@ export type Committer = Pick<CommitOffsetsRequest, 'memberId' | 'memberEpoch' | 
 interface CallOptions {
   readonly about: string;
   readonly timeoutMs: number;
+  /** The node to ask, unless it names another one. Default: `address`. */
+  readonly preferred?: () => ServerAddress | undefined;
 }
 
 /** The response of a node that may not be the coordinator. */
@@ -46,6 +49,8 @@ interface Answer {
 }
 
 export class CoordinatorCalls {
+  /** The node that has last accepted this consumer as a member. Undefined without a session. */
+  ofMember: ServerAddress | undefined;
   readonly #connection: Connection;
   readonly #groupId: string;
   #address: ServerAddress | undefined;
@@ -89,14 +94,17 @@ export class CoordinatorCalls {
     await this.#call<CommitOffsetsRequest, CommitOffsetsResponse>(membershipService.commitOffsets, make, options);
   }
 
-  /** Undefined for partitions without a committed offset. Waits for open transactions with offsets; a broker without transactions ignores that. */
+  /**
+   * Undefined for partitions without a committed offset. Waits for open transactions with offsets; a broker without transactions ignores that.
+   * A member asks the node that has assigned its partitions: another one may not know yet that it was replaced, and return old offsets.
+   */
   async fetch(places: readonly TopicPartition[], timeoutMs: number): Promise<(CommittedOffset | undefined)[]> {
     if (places.length === 0) return [];
     const partitions = places.map(({ topic, partition }) => ({ topic, partition }));
     const { offsets } = await this.#call<FetchOffsetsRequest, FetchOffsetsResponse>(
       membershipService.fetchOffsets,
       () => ({ groupId: this.#groupId, partitions, requireStable: true }),
-      { about: `the committed offsets of group ${this.#groupId}`, timeoutMs },
+      { about: `the committed offsets of group ${this.#groupId}`, timeoutMs, preferred: () => this.ofMember },
     );
     return offsets.map(({ topic, partition, offset, leaderEpoch, metadata }) =>
       offset < 0
@@ -109,13 +117,15 @@ export class CoordinatorCalls {
   async #call<Request, Response extends Answer>(
     method: RpcMethod<Request, Response>,
     make: () => Request,
-    { about, timeoutMs }: CallOptions,
+    { about, timeoutMs, preferred }: CallOptions,
   ): Promise<Response> {
     const { clock, timers } = this.#connection.platform;
     const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax, requestTimeoutMs } = this.#connection.settings;
     const endsAtMs = clock.monotonicMs() + timeoutMs;
+    let isRedirected = false;
     for (let attempts = 1; ; attempts += 1) {
-      const requested = this.address;
+      const requested: ServerAddress = (isRedirected ? undefined : preferred?.()) ?? this.address;
+      isRedirected = false;
       // A coordinator that is cut off from the other nodes accepts a commit and cannot complete it.
       const answerMsMax = Math.min(requestTimeoutMs, coordinatorAnswerMsMax * 2 ** (attempts - 1));
       let error: OttlaClientError;
@@ -127,6 +137,7 @@ export class CoordinatorCalls {
           failures.find(({ error: { code = 0 } = {} }) => !unknownTopics.has(errorByCode(code)?.name)) ?? failures[0];
         if (response.coordinator === undefined && failed?.error === undefined) return response;
         if (response.coordinator !== undefined) this.moved(requested, response.coordinator);
+        isRedirected = response.coordinator !== undefined;
         const { topic = '', partition = -1, error: problem } = failed ?? {};
         error =
           problem === undefined
@@ -137,7 +148,9 @@ export class CoordinatorCalls {
       } catch (thrown) {
         error = thrown as OttlaClientError;
         const isLost = error.code === 'connectionFailed' || error.code === 'timedOut';
-        if (isLost || error.kafkaError === 'COORDINATOR_NOT_AVAILABLE') this.lost();
+        // The member may have found the next coordinator while this request waited.
+        const isCurrent = addressText(requested) === addressText(this.address);
+        if (isCurrent && (isLost || error.kafkaError === 'COORDINATOR_NOT_AVAILABLE')) this.lost();
       }
       const pauseMs = backoff({ attempts, backoffMs, backoffMsMax, chance: 0.5 });
       const isLate = clock.monotonicMs() + pauseMs > endsAtMs;

@@ -98,7 +98,7 @@ export class MemberStream {
   leave(request: Omit<JoinRequest, 'correlationId'>): Promise<void> {
     const mayBeMember = this.#stream !== undefined || this.#confirmedAtMs !== undefined;
     this.#drop();
-    this.#confirmedAtMs = undefined;
+    this.#endSession();
     if (!mayBeMember) return Promise.resolve();
     const timeoutMs = Math.min(this.#connection.settings.requestTimeoutMs, leaveTimeoutMsMax);
     this.#leaving = new Leaving(this.#connection, this.#coordinator, { correlationId: 1, ...request }, timeoutMs);
@@ -151,6 +151,7 @@ export class MemberStream {
     this.#nameTakenSinceMs = undefined;
     this.#failures = 0;
     this.#confirmedAtMs = Math.max(this.#confirmedAtMs ?? 0, response.correlationId);
+    this.#coordinator.ofMember = from;
     this.#waitsSinceMs = response.correlationId < this.#lastId ? this.#waitsSinceMs : undefined;
     // Older nodes do not send it.
     if (response.sessionTimeoutMs > 0)
@@ -172,7 +173,7 @@ export class MemberStream {
       this.#disconnected(error.message);
     } else {
       this.#nameTakenSinceMs = undefined;
-      this.#confirmedAtMs = undefined;
+      this.#endSession();
       this.#drop();
       this.#events.refused(error);
     }
@@ -187,7 +188,7 @@ export class MemberStream {
   }
 
   #expire(reason = `no response within the session timeout of ${this.#sessionTimeoutMs} ms`): void {
-    this.#confirmedAtMs = undefined;
+    this.#endSession();
     this.#drop();
     this.#events.fenced(reason);
   }
@@ -200,6 +201,11 @@ export class MemberStream {
     const { retryBackoffMs, retryBackoffMaxMs } = this.#connection.settings;
     const pause = { attempts: this.#failures, backoffMs: retryBackoffMs, backoffMsMax: retryBackoffMaxMs };
     this.#sendAfter(pauseMs ?? backoff({ ...pause, chance: 0.5 }));
+  }
+
+  #endSession(): void {
+    this.#confirmedAtMs = undefined;
+    this.#coordinator.ofMember = undefined;
   }
 
   #drop(): void {

@@ -32,6 +32,8 @@ export class VirtualCoordinator {
   refusal: ItemError | undefined;
   commitRefusal: ItemError | undefined;
   fetchRefusal: ItemError | undefined;
+  /** So many of the next looks at the committed offsets lose their connection. */
+  fetchFailures = 0;
   /** The session timeout of the node. */
   sessionTimeoutMs = 45_000;
   /** The coordinator receives heartbeats and does not answer. */
@@ -120,13 +122,18 @@ export class VirtualCoordinator {
         });
         return { offsets };
       }),
-      serveUnary(membershipService.fetchOffsets, ({ partitions }) => ({
-        offsets: partitions.map(({ topic, partition }) => {
+      serveUnary(membershipService.fetchOffsets, ({ partitions }) => {
+        if (this.fetchFailures > 0) {
+          this.fetchFailures -= 1;
+          throw new RpcError('unavailable', 'the connection is lost');
+        }
+        const offsets = partitions.map(({ topic, partition }) => {
           const offset = this.committed.get(partition) ?? -1;
           const leaderEpoch = this.committedEpochs.get(partition) ?? -1;
           return { topic, partition, error: this.fetchRefusal, offset, leaderEpoch, metadata: '' };
-        }),
-      })),
+        });
+        return { offsets };
+      }),
     ];
   }
 
