@@ -101,11 +101,12 @@ class GroupReading {
     await Promise.all(this.#running.map((member) => member.leave()));
   }
 
-  /** `failure`: why topics are not complete. */
+  /** `failure`: why topics are not complete, or why the members did not leave. */
   results(failure: unknown): TopicResult[] {
+    const mayPass = failure === undefined || this.#finished.size < this.#digests.size;
     return [...this.#digests].map(([topic, digest]) => {
       const seconds = this.#finished.get(topic);
-      if (seconds !== undefined) return { topic, ...digest.finish(), seconds };
+      if (seconds !== undefined && mayPass) return { topic, ...digest.finish(), seconds };
       const error = `${digest.records} of ${this.#request.count} records were processed: ${String(failure)}`;
       return { topic, seconds: this.#seconds(), error };
     });

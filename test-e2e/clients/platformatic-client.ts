@@ -54,7 +54,7 @@ export const joinPlatformatic =
       const pairs = [...headers].map(([name, data]): HeaderPair => [name.toString('utf8'), data]);
       process({ topic, partition, offset: Number(offset), key, value, headers: pairs });
     });
-    const timer = setInterval(() => void commits.commit().catch(failed), commitMs);
+    const timer = setInterval(() => void commits.commit(), commitMs);
     return {
       isCommitted: () => commits.areComplete(),
       leave: async () => {
@@ -66,14 +66,17 @@ export const joinPlatformatic =
     };
   };
 
+/** The positions that a member has sent to the coordinator. */
+const sent = new WeakSet<Position>();
+
 /**
  * The offsets of processed records. The client's own automatic commits include records that wait in the stream and are
  * dropped when it is closed. It also delivers records of a partition that has moved, so the next owner commits those.
+ * It repeats a refused commit in the next generation, also for partitions that have moved, and so can overwrite a later offset.
  */
 class Commits {
   readonly #consumer: Consumer;
   readonly #positions: () => readonly Position[];
-  readonly #sent = new WeakSet<Position>();
   #committing: Promise<void> = Promise.resolve();
 
   constructor(consumer: Consumer, positions: () => readonly Position[]) {
@@ -86,25 +89,32 @@ class Commits {
     return this.#committing;
   }
 
-  /** Whether the coordinator has the position of each partition, from whichever member. */
+  /** Whether the coordinator has the position of each partition, from whichever member. The owners send the others again. */
   async areComplete(): Promise<boolean> {
+    await this.#committing;
     const positions = this.#positions();
     const topics = [...new Set(positions.map(({ topic }) => topic))].map((topic) => ({
       topic,
       partitions: positions.filter((one) => one.topic === topic).map(({ partition }) => partition),
     }));
     const committed = await this.#consumer.listCommittedOffsets({ topics });
-    return positions.every(({ topic, partition, offset }) => committed.get(topic)?.[partition] === BigInt(offset));
+    const missing = positions.filter((one) => committed.get(one.topic)?.[one.partition] !== BigInt(one.offset));
+    for (const position of missing) sent.delete(position);
+    return missing.length === 0;
   }
 
   async #commit(): Promise<void> {
     const offsets = this.#positions()
-      .filter((position) => this.#isOwned(position) && !this.#sent.has(position))
+      .filter((position) => this.#isOwned(position) && !sent.has(position))
       .map((position) => {
-        this.#sent.add(position);
+        sent.add(position);
         return { ...position, offset: BigInt(position.offset), leaderEpoch: -1 };
       });
-    if (offsets.length > 0) await this.#consumer.commit({ offsets });
+    if (offsets.length === 0) return;
+    // Rebalances in quick succession use up the client's retries. `areComplete` finds what is missing.
+    await this.#consumer
+      .commit({ offsets })
+      .catch((error: unknown) => console.error(`a commit failed: ${String(error)}`));
   }
 
   #isOwned({ topic, partition }: Position): boolean {
