@@ -109,6 +109,36 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
       deepStrictEqual(copy.operations, ['r', 'd-', 'c', 'u'].map((op) => op.repeat(length)).join(''));
     },
   ],
+  'a collection that is included later is copied once, also during a snapshot, and a new one is not': [
+    { 'max.batch.size': '2' },
+    async ({ server, name, sourceConfig }) => {
+      const config = { ...sourceConfig };
+      const harness = new SourceHarness(source, config);
+      const insert = (suffix: string, ...ids: number[]): Promise<unknown> =>
+        server.client
+          .db('from')
+          .collection<{ _id: number }>(name + suffix)
+          .insertMany(ids.map((_id) => ({ _id })));
+      const readWith = async (suffixes: string, count: number): Promise<void> => {
+        config['collection.include.list'] = `from.${name}[${suffixes}]`;
+        await harness.start();
+        await harness.readUntil(count).finally(() => harness.stop());
+      };
+      await Promise.all([insert('a', 1), insert('b', 2, 3, 4), insert('c', 5)]);
+      await readWith('b', 2);
+      await readWith('ab', 4);
+      await readWith('bcd', 5);
+      await insert('d', 6);
+      await readWith('bcd', 6);
+      await readWith('abcd', 7);
+      await insert('c', 7);
+      await readWith('abcd', 8);
+      deepStrictEqual(
+        harness.records.map(({ key, value }) => `${(value as Event)?.op}${(key as { id: string }).id}`),
+        ['r2', 'r3', 'r1', 'r4', 'r5', 'c6', 'r1', 'c7'],
+      );
+    },
+  ],
   'partial updates make the same documents, and images give the old ones': [
     { 'capture.mode': 'change_streams_with_pre_image', 'capture.scope': 'database', 'capture.target': 'from' },
     async (copy) => {

@@ -37,6 +37,12 @@ export async function copyUnderCrashes(server: Mongodb, documents: number): Prom
   const addWorker = async (): Promise<void> =>
     void workers.push(await startConnectWorker({ grpc: cluster.bootstrap(), flags: ['--session-timeout', '3s'] }));
   const writer = new Writer(from, documents);
+  const startMs = performance.now();
+  const step = (name: string): void =>
+    console.log(`    ${((performance.now() - startMs) / 1000).toFixed(0)} s, ${writer.count} writes: ${name}`);
+  const report = (count: number): void => step(`${count} documents are copied`);
+  // The count fails while the database is down.
+  const progress = setInterval(() => void to.estimatedDocumentCount().then(report, () => undefined), 15_000);
   try {
     await Promise.all([writer.fill(), addWorker(), isSmall || addWorker()]);
     const writing = writer.run();
@@ -54,7 +60,6 @@ export async function copyUnderCrashes(server: Mongodb, documents: number): Prom
         async () => (await to.findOne({ _id: insertedId })) !== null,
       );
     };
-    const step = (name: string): void => console.log(`    ${name} after ${writer.count} writes`);
     await copied(0);
     step('killing a worker');
     await workers.shift()?.kill();
@@ -84,6 +89,7 @@ export async function copyUnderCrashes(server: Mongodb, documents: number): Prom
     for (const worker of workers) console.error(worker.output().slice(-3_000));
     throw error;
   } finally {
+    clearInterval(progress);
     writer.stop();
     await Promise.all(workers.map((worker) => worker.kill()));
     await cluster.close();

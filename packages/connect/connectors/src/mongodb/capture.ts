@@ -1,6 +1,6 @@
 /** The collections that a source reads, and the change stream of them. */
 import { messageOf } from '@ottla/base';
-import { ConnectConfigError } from '@ottla/connect';
+import { ConnectConfigError, type JsonObject } from '@ottla/connect';
 import type { ChangeStream, ChangeStreamOptions, Document, MongoClient } from 'mongodb';
 import { RE2JS } from 're2js';
 import { type Change, changeProjection, type Namespace, operations, rawFields } from './events.ts';
@@ -44,6 +44,24 @@ export class Capture {
       });
   }
 
+  /** The settings that choose the collections. */
+  get choice(): JsonObject {
+    const chosen = this.#filters.map(({ setting }): [string, string[]] => [setting, [...this.#config[setting]]]);
+    return { 'capture.target': this.#config['capture.target'] ?? '', ...Object.fromEntries(chosen) };
+  }
+
+  /** The capture with an earlier `choice`. */
+  with(choice: JsonObject): Capture {
+    const textsOf = (name: string): string[] => [choice[name]].flat().filter((one) => typeof one === 'string');
+    const chosen = Object.fromEntries(lists.map(({ setting }) => [setting, textsOf(setting)]));
+    return new Capture({ ...this.#config, ...chosen, 'capture.target': textsOf('capture.target')[0] });
+  }
+
+  has({ db, coll }: Namespace): boolean {
+    const isInTarget = [db, ''].includes(this.#target.db) && [coll, ''].includes(this.#target.coll);
+    return isInTarget && this.#passes(db, true) && this.#passes(`${db}.${coll}`, false);
+  }
+
   /** Ordered by name. Views and time series have no change stream, and are left out. */
   async collections(client: MongoClient): Promise<(Namespace & { readonly hasImages: boolean })[]> {
     const listing = { nameOnly: true, authorizedDatabases: true };
@@ -59,11 +77,7 @@ export class Capture {
         .db(db)
         .listCollections({ type: 'collection' }, { nameOnly: false })) {
         const images = options?.['changeStreamPreAndPostImages'] as { readonly enabled?: boolean } | undefined;
-        if (
-          !coll.startsWith('system.') &&
-          [coll, ''].includes(this.#target.coll) &&
-          this.#passes(`${db}.${coll}`, false)
-        )
+        if (!coll.startsWith('system.') && this.has({ db, coll }))
           found.push({ db, coll, hasImages: images?.enabled === true });
       }
     }

@@ -44,7 +44,7 @@ export const sourceSettings = {
     type: 'enum',
     allowed: ['initial', 'initial_only', 'no_data', 'never', 'when_needed'],
     default: 'initial',
-    doc: 'Whether existing documents are read. `when_needed` reads them again if the oplog has lost the position; deletions in the gap are missed.',
+    doc: 'Whether existing documents are read, also those of a collection that is included later. `when_needed` reads them again if the oplog has lost the position; deletions in the gap are missed.',
   },
   'max.batch.size': {
     type: 'int',

@@ -1,6 +1,9 @@
 /**
  * The task of the source. The change stream begins before the snapshot, which reads chunks in the order of `_id`. A chunk is never older
  * than the changes before it, and all later changes follow it, so the last event of each document is its current state.
+ *
+ * Beside the position of the stream, each collection that is not fully copied has one. A third kind has the settings that chose the
+ * collections: if they change, the added collections are copied. A collection that is created later is whole in the stream.
  */
 import {
   ConnectConfigError,
@@ -8,6 +11,7 @@ import {
   type JsonObject,
   type SourceBatch,
   type SourceContext,
+  type SourcePosition,
   type SourceTask,
 } from '@ottla/connect';
 import type { ChangeStream, ClientSession, Document, Timestamp } from 'mongodb';
@@ -24,11 +28,14 @@ type Offset = {
   readonly resume_token: string | null;
   readonly sec: number;
   readonly ord: number;
-  /** The collection at which the snapshot continues; null after its end. */
-  readonly snapshot_collection: string | null;
-  /** The last `_id` that was read there, as Extended JSON. */
-  readonly snapshot_id: string | null;
 };
+
+/** A collection that is not fully copied. */
+interface Uncopied {
+  readonly ns: Namespace;
+  /** The last `_id` that was read, as Extended JSON. */
+  afterId: string | null;
+}
 
 /** `ChangeStreamHistoryLost` and `ChangeStreamFatalError`. */
 const lostHistoryCodes: readonly unknown[] = [286, 280];
@@ -40,37 +47,28 @@ export async function startSource(config: SourceConfig, context: SourceContext):
   const connection = await connectSource(config, context);
   try {
     const time = await operationTimeOf(connection);
-    const offset = stored === undefined ? firstOffset(time, config) : offsetOf(stored);
-    return new MongoSource({ config, context, connection, capture, partition }, offset, time);
+    const offset = stored === undefined ? offsetAt(time) : offsetOf(stored);
+    const source = new MongoSource({ config, context, connection, capture, partition }, offset, time);
+    await source.planSnapshot(stored === undefined);
+    return source;
   } catch (thrown) {
     await connection.close();
     throw explained(thrown);
   }
 }
 
-function firstOffset({ t, i }: Timestamp, config: SourceConfig): Offset {
-  const hasSnapshot = config['snapshot.mode'] !== 'no_data' && config['snapshot.mode'] !== 'never';
-  return { resume_token: null, sec: t, ord: i, snapshot_collection: hasSnapshot ? '' : null, snapshot_id: null };
+function offsetAt({ t, i }: Timestamp): Offset {
+  return { resume_token: null, sec: t, ord: i };
 }
 
 function offsetOf(stored: JsonObject): Offset {
-  const text = (name: string): string | null => (typeof stored[name] === 'string' ? stored[name] : null);
+  const token = typeof stored['resume_token'] === 'string' ? stored['resume_token'] : null;
   const { sec = 0, ord = 0 } = stored;
-  if (
-    typeof sec !== 'number' ||
-    typeof ord !== 'number' ||
-    !/^(?:[\da-f]{2})+$/i.test(text('resume_token') ?? (sec > 0 ? '00' : ''))
-  )
+  if (typeof sec !== 'number' || typeof ord !== 'number' || !/^(?:[\da-f]{2})+$/i.test(token ?? (sec > 0 ? '00' : '')))
     throw new ConnectConfigError(
       'The stored offset needs a hexadecimal resume_token, or the numbers sec and ord. Correct or delete it.',
     );
-  return {
-    resume_token: text('resume_token'),
-    sec,
-    ord,
-    snapshot_collection: text('snapshot_collection'),
-    snapshot_id: text('snapshot_id'),
-  };
+  return { resume_token: token, sec, ord };
 }
 
 interface Parts {
@@ -89,10 +87,11 @@ class MongoSource implements SourceTask {
   readonly #session: ClientSession;
   #offset: Offset;
   #stream: ChangeStream<Document, Change> | undefined;
-  /** The collections that the snapshot has not finished. */
-  #remaining: Namespace[] | undefined;
-  /** On the monotonic clock. */
-  #streamDueMs: number;
+  #uncopied: Uncopied[] = [];
+  /** For the next batch. */
+  #positions: SourcePosition[] = [];
+  /** On the monotonic clock. The stream is read first after a restart, because its position may be about to leave the oplog. */
+  #streamDueMs = 0;
   #positionDueMs = 0;
 
   constructor(parts: Parts, offset: Offset, time: Timestamp) {
@@ -102,46 +101,66 @@ class MongoSource implements SourceTask {
     this.#events = new Events(parts.config, this.#text);
     this.#session = parts.connection.client.startSession({ causalConsistency: true });
     this.#session.advanceOperationTime(time);
-    // After a restart, the position may be about to leave the oplog.
-    this.#streamDueMs =
-      offset.snapshot_collection === '' ? parts.context.clock.monotonicMs() + snapshotStreamPauseMs : 0;
+  }
+
+  /** Finds the collections to copy: all at the first start, and later the unfinished ones and those that the settings add. */
+  async planSnapshot(isFirst: boolean): Promise<void> {
+    const { capture, config, connection, context, partition } = this.#parts;
+    const ofChoice = { ...partition, settings: 'capture' };
+    const before = capture.with(context.position(ofChoice) ?? capture.choice);
+    const isChanged = JSON.stringify(before.choice) !== JSON.stringify(capture.choice);
+    const unfinished = context.positions.filter(
+      (one) => 'collection' in one.partition && one.partition['server_id'] === partition['server_id'],
+    );
+    const hasSnapshot = config['snapshot.mode'] !== 'no_data' && config['snapshot.mode'] !== 'never';
+    const mayCopy = hasSnapshot && (isFirst || isChanged || unfinished.length > 0);
+    const collections = mayCopy ? await capture.collections(connection.client) : [];
+    this.#uncopied = collections.flatMap((ns) => {
+      const stored = context.position({ ...partition, collection: nameOf(ns) });
+      if (isFirst || !before.has(ns)) return [{ ns, afterId: null }];
+      return stored === undefined ? [] : [{ ns, afterId: typeof stored['id'] === 'string' ? stored['id'] : null }];
+    });
+    this.#positions = [
+      { partition: ofChoice, offset: capture.choice },
+      ...unfinished.map((one) => ({ partition: one.partition, offset: null })),
+      ...this.#uncopied.map(({ ns, afterId }) => this.#positionOf(ns, { id: afterId })),
+    ];
+    if (isFirst) this.#streamDueMs = context.clock.monotonicMs() + snapshotStreamPauseMs;
+    if (isFirst && hasSnapshot && collections.length === 0)
+      context.logger.warn('mongodb.snapshot.empty', { reason: 'no collection matches the settings yet' });
   }
 
   async poll(): Promise<SourceBatch> {
     const { config, context, partition } = this.#parts;
     const isSnapshotOnly = config['snapshot.mode'] === 'initial_only';
     const nowMs = context.clock.monotonicMs();
-    const isInSnapshot = this.#offset.snapshot_collection !== null;
-    if (isSnapshotOnly && !isInSnapshot) return { records: [], done: true };
-    const reading =
-      isInSnapshot && (isSnapshotOnly || nowMs < this.#streamDueMs) ? this.#readChunk() : this.#readChanges();
+    const [uncopied] = this.#uncopied;
+    const takePositions = (): SourcePosition[] => [{ partition, offset: this.#offset }, ...this.#positions.splice(0)];
+    if (isSnapshotOnly && uncopied === undefined) return { records: [], positions: takePositions(), done: true };
+    const isChunkDue = uncopied !== undefined && (isSnapshotOnly || nowMs < this.#streamDueMs);
+    const reading = isChunkDue ? this.#readChunk(uncopied) : this.#readChanges();
     const records = await reading.catch((thrown: unknown) => this.#recover(thrown));
-    if (records.length === 0 && !isInSnapshot && nowMs < this.#positionDueMs) return { records };
+    if (records.length === 0 && this.#positions.length === 0 && nowMs < this.#positionDueMs) return { records };
     this.#positionDueMs = nowMs + (config['heartbeat.interval.ms'] || sourceSettings['heartbeat.interval.ms'].default);
-    return { records, positions: [{ partition, offset: this.#offset }] };
+    return { records, positions: takePositions() };
   }
 
   stop(): Promise<void> {
     return this.#parts.connection.close();
   }
 
-  async #readChunk(): Promise<ConnectRecord[]> {
-    const { capture, connection, context } = this.#parts;
-    const { snapshot_collection: current, snapshot_id: id } = this.#offset;
-    this.#remaining ??= (await capture.collections(connection.client)).filter((one) => nameOf(one) >= (current ?? ''));
-    const [ns] = this.#remaining;
-    if (ns === undefined) {
-      if (current === '')
-        context.logger.warn('mongodb.snapshot.empty', { reason: 'no collection matches the settings yet' });
-      this.#offset = { ...this.#offset, snapshot_collection: null, snapshot_id: null };
-      return [];
-    }
-    const { documents, isLast } = await this.#find(ns, nameOf(ns) === current ? id : null);
-    if (isLast) this.#remaining.shift();
-    const [[next], last] = [this.#remaining, documents.at(-1)];
-    const snapshot_id = isLast || last === undefined ? null : this.#text.id(last, 'strict');
-    this.#offset = { ...this.#offset, snapshot_collection: next === undefined ? null : nameOf(next), snapshot_id };
-    return this.#events.ofDocuments(ns, documents, context.clock.wallMs());
+  #positionOf(ns: Namespace, offset: JsonObject | null): SourcePosition {
+    return { partition: { ...this.#parts.partition, collection: nameOf(ns) }, offset };
+  }
+
+  async #readChunk(uncopied: Uncopied): Promise<ConnectRecord[]> {
+    const { ns } = uncopied;
+    const { documents, isLast } = await this.#find(ns, uncopied.afterId);
+    const last = documents.at(-1);
+    if (isLast) this.#uncopied.shift();
+    else if (last !== undefined) uncopied.afterId = this.#text.id(last, 'strict');
+    this.#positions.push(this.#positionOf(ns, isLast ? null : { id: uncopied.afterId }));
+    return this.#events.ofDocuments(ns, documents, this.#parts.context.clock.wallMs());
   }
 
   /** It uses `min` and not `$gt`, which finds only ids of the same type. */
@@ -203,7 +222,7 @@ class MongoSource implements SourceTask {
     const isEnded = last?.operationType === 'invalidate';
     const resumeToken = (isEnded ? last?._id : stream.resumeToken) as Change['_id'] | null | undefined;
     const { t, i } = last?.clusterTime ?? { t: sec, i: ord };
-    this.#offset = { ...this.#offset, resume_token: resumeToken?._data ?? token, sec: t, ord: i };
+    this.#offset = { resume_token: resumeToken?._data ?? token, sec: t, ord: i };
     if (last !== undefined) this.#session.advanceOperationTime(last.clusterTime);
     if (records.length < this.#parts.config['max.batch.size'])
       this.#streamDueMs = context.clock.monotonicMs() + snapshotStreamPauseMs;
@@ -224,8 +243,8 @@ class MongoSource implements SourceTask {
     await this.#closeStream();
     const time = await operationTimeOf(connection);
     this.#session.advanceOperationTime(time);
-    this.#offset = firstOffset(time, config);
-    this.#remaining = undefined;
+    this.#offset = offsetAt(time);
+    await this.planSnapshot(true);
     return [];
   }
 
