@@ -66,6 +66,21 @@ test('C15: it asks for the pause of Retry-After, backs off, and repeats only the
   expect(harness.rejected).toEqual([]);
 });
 
+test('C15: a restarted task waits for the rest of Retry-After', async () => {
+  script = [status(429, { 'retry-after': '3000' })];
+  const harness = await sinkWith(numbers(1));
+  await expect(harness.deliver()).rejects.toMatchObject({ retryAfterMs: 3_000_000 });
+
+  await harness.crash();
+  await harness.start();
+
+  const rest = expect.toSatisfy((ms: number) => ms > 2_000_000 && ms <= 3_000_000) as number;
+  await expect(harness.deliver()).rejects.toMatchObject({ code: 'CONNECT_RETRIABLE', retryAfterMs: rest });
+  expect(requests).toHaveLength(1);
+  await harness.deliver();
+  expect(bodies()).toEqual(['[1]', '[1]']);
+});
+
 test('C15: silence ends in a timeout that can be repeated', async () => {
   const silent = createServer(() => undefined);
   onTestFinished(() => silent.close().closeAllConnections());

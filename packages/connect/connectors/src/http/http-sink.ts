@@ -3,7 +3,7 @@ import { ConnectConfigError, DataError, RetriableError, type SinkContext, type S
 import type { DirectSink } from '../fail-after-commit.ts';
 import { httpSinkBackoffMsMax, httpSinkBodyBytesMax } from '../limits.ts';
 import { bytesOf, jsonOf } from '../value-text.ts';
-import { type Outcome, send } from './request.ts';
+import { type Outcome, type Request, send } from './request.ts';
 import type { Config } from './settings.ts';
 
 interface Batch {
@@ -13,6 +13,8 @@ interface Batch {
   /** The failed attempts, and those of them that count for `max.retries`. */
   failures: number;
   counted: number;
+  /** Whether the worker has waited for this batch. */
+  hasWaited: boolean;
 }
 
 /** These statuses concern every request, so they must not turn the whole topic into dead letters. */
@@ -24,6 +26,12 @@ const adviceByStatus: Readonly<Record<number, string>> = {
   407: 'Check the login of the proxy.',
   415: 'Check request.body.format and the header Content-Type.',
 };
+
+/**
+ * The ends of the pauses that servers have asked for, on the monotonic clock, by connector and origin. They outlive the tasks of this
+ * process, so that no restart shortens a pause.
+ */
+const pauseEnds = new Map<string, number>();
 
 export class HttpSink implements DirectSink {
   readonly batchRecordsMax: number;
@@ -64,7 +72,7 @@ export class HttpSink implements DirectSink {
     const request = isDelete
       ? { method: 'DELETE', url }
       : { method: this.#config['request.method'], url, body: this.#bodyOf(batch) };
-    const outcome = await send(request, this.#config, this.#context);
+    const outcome = await this.#sendAfterPause(batch, request);
     const { status, text } = outcome;
     if (status !== undefined && ((status >= 200 && status < 300) || (isDelete && status === 404))) return [];
     if (status === undefined || this.#isRetriable(status)) {
@@ -83,10 +91,30 @@ export class HttpSink implements DirectSink {
     return [];
   }
 
+  async #sendAfterPause(batch: Batch, request: Request): Promise<Outcome> {
+    const { clock, connector } = this.#context;
+    const { origin } = new URL(request.url);
+    const key = `${origin} ${connector}`;
+    const retryAfterMs = Math.ceil((pauseEnds.get(key) ?? -Infinity) - clock.monotonicMs());
+    if (retryAfterMs > 0 && !batch.hasWaited) {
+      batch.hasWaited = true;
+      throw new RetriableError(`${origin} has asked for a pause with Retry-After.`, { retryAfterMs });
+    }
+    pauseEnds.delete(key);
+    const outcome = await send(request, this.#config, this.#context);
+    if (outcome.retryAfterMs !== undefined && this.#isRetriable(outcome.status ?? 0)) {
+      const nowMs = clock.monotonicMs();
+      for (const [other, endMs] of pauseEnds) if (endMs <= nowMs) pauseEnds.delete(other);
+      pauseEnds.set(key, nowMs + outcome.retryAfterMs);
+    }
+    return outcome;
+  }
+
   #throwIfAttemptsRemain(batch: Batch, { status, text, retryAfterMs = 0 }: Outcome): void {
     const { 'retry.backoff.ms': firstMs, 'max.retries': retriesMax = Infinity } = this.#config;
     const backoffMs = Math.max(firstMs, Math.min(firstMs * 2 ** batch.failures, httpSinkBackoffMsMax));
     batch.failures += 1;
+    batch.hasWaited = true;
     if (status !== 429) batch.counted += 1;
     if (batch.counted <= retriesMax)
       throw new RetriableError(`${text}.`, { retryAfterMs: Math.max(backoffMs, retryAfterMs) });
@@ -115,7 +143,7 @@ export class HttpSink implements DirectSink {
       const fits = last?.url === url && last.items.length < itemsMax && bodyBytes <= httpSinkBodyBytesMax;
       if (fits && !isDelete && !last.isDelete) last.items.push(item);
       else {
-        batches.push({ url, isDelete, items: [item], failures: 0, counted: 0 });
+        batches.push({ url, isDelete, items: [item], failures: 0, counted: 0, hasWaited: false });
         bodyBytes = item.bytes.length + 1;
       }
     }

@@ -12,7 +12,7 @@ export interface Outcome {
   readonly retryAfterMs?: number | undefined;
 }
 
-interface Request {
+export interface Request {
   readonly method: string;
   readonly url: string;
   readonly body?: Buffer | undefined;
