@@ -27,12 +27,13 @@ class Queue {
   readonly positions = new Map<string, SourcePosition>();
   readonly acknowledgements: (() => unknown)[] = [];
   letters = 0;
+  /** Of keys and values. */
   payloadBytes = 0;
+  headerBytes = 0;
 
   get bytes(): number {
-    return (
-      this.payloadBytes + queuedItemBytes * (this.records.length + this.positions.size + this.acknowledgements.length)
-    );
+    const items = this.records.length + this.positions.size + this.acknowledgements.length;
+    return this.payloadBytes + this.headerBytes + queuedItemBytes * items;
   }
 }
 
@@ -183,6 +184,9 @@ class SourceFlow {
     for (const record of this.#letters.length === 0 ? records : [...records, ...this.#letters]) {
       queue.records.push(record);
       queue.payloadBytes += (record.key?.length ?? 0) + (record.value?.length ?? 0);
+      if (record.headers === undefined) continue;
+      for (const [name, value] of record.headers)
+        queue.headerBytes += queuedItemBytes + name.length + (value?.length ?? 0);
     }
     queue.letters += this.#letters.splice(0).length;
     for (const { partition, offset } of positions) {
