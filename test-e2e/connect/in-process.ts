@@ -7,7 +7,6 @@ import { pathToFileURL } from 'node:url';
 import { Admin } from '@ottla/admin';
 import { defineSource, type Plugin } from '@ottla/connect';
 import { createConnectLogger, runConnectors, sourceQueueBytesMax, startWorker } from '@ottla/connect-worker';
-import { Coordination, textOf } from '@ottla/coordination';
 import { startCluster } from '@ottla/node';
 import { callRest, type RestResponse } from '../lib/connect-worker.ts';
 import { program } from '../lib/node-process.ts';
@@ -65,9 +64,7 @@ export async function outageAndSecrets(place: Place): Promise<void> {
       strictEqual((await rest('PATCH', '/connectors/in/config', { [key]: '/${env:CONNECT_PASSWORD}' })).status, 400);
 
     strictEqual((await rest('PUT', '/connectors/in/config', { ...shown, step: '3' })).status, 200);
-    const keys = new Coordination({ bootstrapServers: place.grpc });
-    const stored = await keys.get('/connect/secrets/configs/in').finally(() => keys.close());
-    deepStrictEqual(JSON.parse(textOf(stored!)).config, { ...source, name: 'in', step: '3' });
+    deepStrictEqual((await rest('GET', '/connectors/in/config')).body, { ...shown, step: '3' });
     rmSync(outage);
     await Promise.all(['in', 'out'].map((name) => untilTask(name, /RUNNING fine/)));
     await waitUntil('the sink has recovered', waitMs, () => linesOf(file).length > 0);
@@ -117,6 +114,7 @@ export async function logins(): Promise<void> {
   await admin.users.create('worker', 'worker-password');
   const resources = [
     ['key', '/connect/connect/'],
+    ['key', '/connect-keys/connect'],
     ['topic', 'connect-'],
     ['group', 'connect-'],
     ['transactionalId', 'connect-'],
@@ -132,11 +130,13 @@ export async function logins(): Promise<void> {
     })),
   );
   const own = { ...client, sasl: { username: 'worker', password: 'worker-password' } };
-  const worker = await startWorker({ client: own, port: 0, plugins });
+  const log: string[] = [];
+  const logger = createConnectLogger({ level: 'warn', destination: { write: (line) => void log.push(line) } });
+  const worker = await startWorker({ client: own, port: 0, plugins, logger });
   const pem = readFileSync(join(cluster.security!.directory, 'node-1.pem'));
   const encrypted = await startWorker({ client: own, port: 0, plugins, https: { cert: pem, key: pem } });
   try {
-    for (const name of ['reader', 'stranger']) await admin.users.create(name, `${name}-password`);
+    for (const name of ['reader', 'stranger', 'late', 'neighbour']) await admin.users.create(name, `${name}-password`);
     await admin.acls.create([
       {
         principal: 'reader',
@@ -148,7 +148,7 @@ export async function logins(): Promise<void> {
     ]);
     const statuses = async (login?: string): Promise<number[]> => {
       const authorization = login === undefined ? undefined : `Basic ${Buffer.from(login).toString('base64')}`;
-      const body = { 'connector.class': 'numbers', topic: 'guarded', count: '1' };
+      const body = { 'connector.class': 'numbers', topic: 'guarded', count: '1', password: 'literal' };
       const read = await callRest(`${worker.url}/connectors`, { method: 'GET', authorization });
       const written = await callRest(`${worker.url}/connectors/a/config`, { method: 'PUT', body, authorization });
       return [read.status, written.status];
@@ -159,6 +159,19 @@ export async function logins(): Promise<void> {
     deepStrictEqual(await statuses('stranger:stranger-password'), [403, 403]);
     deepStrictEqual(await statuses('reader:reader-password'), [200, 403]);
     deepStrictEqual(await statuses(`admin:${client.sasl.password}`), [200, 201]);
+    for (const [address, user, wrong] of [
+      ['127.0.0.2', 'late', (index: number) => `late:wrong-${index}`],
+      ['127.0.0.1', 'neighbour', (index: number) => `guest-${index}:wrong`],
+    ] as const) {
+      const guesses = Array.from({ length: user === 'late' ? 4 : 40 }, (_, at) =>
+        guess(worker.url, address, wrong(at)),
+      );
+      await Promise.race(guesses);
+      deepStrictEqual(await statuses(`${user}:${user}-password`), [403, 403]);
+      deepStrictEqual(await statuses('reader:reader-password'), [200, 403]);
+      deepStrictEqual([...new Set(await Promise.all(guesses))], [401]);
+    }
+    match(log.join(), /127\.0\.0\.2.*connect\.login\.failed/);
     strictEqual((await fetch(`${worker.url}/health`)).status, 200);
     const command = [
       process.execPath,
@@ -182,7 +195,17 @@ export async function logins(): Promise<void> {
   }
 }
 
-/** C5: while the broker stands still, the source is polled for at most two queues. */
+function guess(url: string, localAddress: string, auth: string): Promise<number | undefined> {
+  return new Promise((resolve, reject) => {
+    request(`${url}/connectors`, { auth, localAddress, agent: false }, (response) =>
+      resolve(response.resume().statusCode),
+    )
+      .on('error', reject)
+      .end();
+  });
+}
+
+/** C5: while the broker stands still, the source is polled for at most two queues. Headers count as values do. */
 export async function backPressure(): Promise<void> {
   const cluster = await startCluster({ brokers: 1 });
   const batches = { polled: 0, committed: 0, aheadMax: 0 };
@@ -194,7 +217,8 @@ export async function backPressure(): Promise<void> {
         batches.polled += 1;
         batches.aheadMax = Math.max(batches.aheadMax, batches.polled - batches.committed);
         if (batches.polled === 20) cluster.pause(0);
-        const records = [{ topic: 'flood', value: 'x'.repeat(batchBytes) }];
+        const half = 'x'.repeat(batchBytes / 2);
+        const records = [{ topic: 'flood', value: half, headers: [{ name: 'h', value: half }] }];
         return { records, committed: () => void (batches.committed += 1), done: batches.polled === 200 };
       },
     }),

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { deployedWorkers } from '../connect/deployed.ts';
 import { badRecords, checkNamesProblems, finiteSource, replacedRunIsFenced } from '../connect/foreground.ts';
 import { backPressure, logins, outageAndSecrets } from '../connect/in-process.ts';
+import { nodeLoadsNoConnect } from '../connect/not-loaded.ts';
+import { storedSecrets } from '../connect/stored-secrets.ts';
 import { workersTakeOver } from '../connect/takeover.ts';
 
 const scenarios = {
@@ -13,10 +15,12 @@ const scenarios = {
   replacedRunIsFenced,
   badRecords,
   outageAndSecrets,
+  storedSecrets,
   logins,
   backPressure,
   workersTakeOver,
   deployedWorkers,
+  nodeLoadsNoConnect,
 };
 
 /** `only` names some scenarios, with commas. Returns the problems. */

@@ -8,7 +8,7 @@ export const connectorConfigBytesMax: number = 128 * 1024;
 export const connectorTasksMax = 100;
 /** Bytes of converted records that wait for a source's next transaction. Above: the source is not polled. */
 export const sourceQueueBytesMax: number = 4 * 1024 * 1024;
-/** Bytes that each record and batch adds to that count, so that empty ones are bounded too. */
+/** Bytes that each record, header and batch adds to that count, so that empty ones are bounded too. */
 export const queuedItemBytes = 128;
 /** Bytes of a dead letter. Above: the task fails. */
 export const deadLetterBytesMax: number = 32 * 1024 * 1024;
@@ -34,11 +34,19 @@ export const positionsReadMsMax = 90_000;
 export const traceCharsMax = 4_000;
 /** Characters of the shortest secret that is removed from messages. Shorter ones would match ordinary words. */
 export const scrubbedCharsMin = 4;
+/** Characters of the shortest path of a URL, or key in it, that is removed from messages. */
+export const scrubbedPathCharsMin = 12;
+/** Characters of the shortest `--secret-key-file`. With fewer, the worker does not start. */
+export const secretKeyCharsMin = 32;
 /** Topics that are listed for one connector. Further ones are left out. */
 export const activeTopicsMax = 500;
 /** Connections to the REST API of a worker. Above: new ones are closed. */
 export const restConnectionsMax = 1_000;
-/** Logins whose connections a worker keeps. Above: the least recent idle one is closed. */
+/** Accepted logins whose connections a worker keeps. Above: the oldest one is closed. */
 export const restCallersMax = 32;
-/** Milliseconds for which a worker remembers whether the cluster needs logins, and keeps an idle caller's connection. */
+/** Requests of one user and address that wait for the check of a new login. Above: status 429. */
+export const restLoginsPerUserMax = 16;
+/** Users of one address whose new logins are being checked. Above: status 429. */
+export const restLoginUsersPerAddressMax = 64;
+/** Milliseconds for which a worker remembers whether the cluster needs logins, and keeps a caller's connection. */
 export const restCallerMs = 30_000;

@@ -14,6 +14,8 @@ import { unlessAborted } from './tasks/task-run.ts';
 export interface WorkerOptions extends Omit<ConnectOptions, 'metrics'>, RestOptions {
   /** Ends the wait for the cluster. `startWorker` then rejects. */
   readonly signal?: AbortSignal | undefined;
+  /** Encrypts the literal secrets of stored configs. All workers of a group need the same. Default: a key in the cluster. */
+  readonly secretKey?: string | undefined;
 }
 
 export interface Worker {
@@ -28,7 +30,7 @@ export async function startWorker(options: WorkerOptions = {}): Promise<Worker> 
   const { startRestServer } = await import('./rest/server.ts');
   const metrics = createPrometheusMetrics();
   const runtime = createRuntime({ ...options, metrics });
-  const store = new Store(new Coordination(runtime.client), runtime.group);
+  const store = new Store(new Coordination(runtime.client), runtime.group, options.secretKey);
   const closing = new AbortController();
   const state = { isJoined: false };
   const server = await startRestServer({ runtime, store, metrics, isJoined: () => state.isJoined }, options);

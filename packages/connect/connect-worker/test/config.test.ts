@@ -101,7 +101,41 @@ test('a returned mask keeps the secret, and cannot move it to a visible place', 
   expect(restore({ url: 'db://me:********@other' }).raw['url']).toBe('db://me:t@wo@other');
   expect(restore({ url: 'db://me:new@host?password=********' }).raw['url']).toBe('db://me:new@host?password=three');
   expect(restore({ url: 'db://********' }).raw['url']).toBe('db://********');
-  expect(unmasked(shown, {}, plugins).problems).toHaveLength(3);
+  expect(unmasked(shown, {}, plugins).problems.map(({ setting }) => setting)).toEqual(['pin', 'url']);
+});
+
+test.each([
+  ['url', 'db://host/x?password=a;marker b&c=d', 'db://host/x?password=********&c=d'],
+  ['url', 'db://host;password={a;marker};c=d', 'db://host;password=********;c=d'],
+  ['url', 'db://host;pwd=a&marker;c=d', 'db://host;pwd=********;c=d'],
+  ['url', "password='a marker' host=h", 'password=******** host=h'],
+  ['http.api.url', 'https://host:1/hooks/marker', 'https://host:1/********'],
+  ['http.api.url', 'https://host?k=marker', 'https://host?********'],
+  ['http.api.url', '${env:PIN}/marker', '${env:PIN}/********'],
+  ['http.api.url', 'https://host/${env:PIN}', 'https://host/${env:PIN}'],
+])('%s hides the secret of %s', (key, text, shown) => {
+  const stored = { ...base, 'connector.class': key === 'url' ? 'DropSink' : 'http-sink', [key]: text };
+
+  expect(masked(stored, plugins)[key]).toBe(shown);
+  expect(unmasked(masked(stored, plugins), stored, plugins)).toEqual({ raw: stored, problems: [] });
+});
+
+test('no part of a secret becomes visible in another kind of URL', () => {
+  const stored = { ...base, url: 'db://host?password=a;marker' };
+
+  const { raw, problems } = unmasked({ ...base, url: 'db://host;password=********' }, stored, plugins);
+
+  expect(raw['url']).not.toContain('marker');
+  expect(problems).toHaveLength(1);
+});
+
+test('a key in the path of a URL is removed from messages, and its plain words are not', () => {
+  const url = 'https://host/orders/marker0123456789ab';
+  const { scrubber } = pipelineOf({ ...base, 'connector.class': 'http-sink', 'http.api.url': url }, scope);
+
+  expect(scrubber.text('orders: no /orders/marker0123456789ab, key marker0123456789ab')).toBe(
+    'orders: no ********, key ********',
+  );
 });
 
 test('tasks are spread evenly, and only those move that must', () => {

@@ -1,6 +1,6 @@
 /** One session of a worker in its group: it watches the keys, claims its share of the tasks, and runs them. */
 import { messageOf } from '@ottla/base';
-import { createPluginContext } from '@ottla/connect';
+import { createPluginContext, type RawConfig } from '@ottla/connect';
 import { absent, type Key, type Session } from '@ottla/coordination';
 import { activeTopicsMax, backoffMsMin } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
@@ -164,6 +164,7 @@ export class Member {
             config: connector.config,
             task,
             prepare: (signal) => this.#fence(wanted, signal),
+            secrets: () => this.#secretsOf(wanted),
             changed: () => this.#changed(),
             usesTopic: (topic) => {
               this.#topics.set(name, (this.#topics.get(name) ?? new Set<string>()).add(topic));
@@ -176,6 +177,13 @@ export class Member {
       supervisor,
       isStopping: false,
     });
+  }
+
+  /** The secrets of a generation may have been encrypted again, with another key. */
+  #secretsOf({ name, connector }: Wanted): Promise<RawConfig> {
+    const { store } = this.#parts;
+    const now = store.entries('configs', this.#keys.values()).find((one) => one.name === name)?.value;
+    return store.vault.secretsOf(name, (now?.generation === connector.generation ? now : connector).secrets);
   }
 
   #stop(path: string, local: Local): void {

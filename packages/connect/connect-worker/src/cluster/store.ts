@@ -11,11 +11,15 @@
 import type { RawConfig } from '@ottla/connect';
 import { ClosedError, type Coordination, jsonOf, type Key } from '@ottla/coordination';
 import type { TaskStatus } from '../tasks/supervisor.ts';
+import { type Sealed, Vault } from './vault.ts';
 
 export type TargetState = 'RUNNING' | 'PAUSED' | 'STOPPED';
 
 export interface StoredConnector {
+  /** With masks in place of literal secrets. */
   readonly config: RawConfig;
+  /** The true values of the keys with masks. */
+  readonly secrets?: Sealed | undefined;
   readonly kind: 'source' | 'sink';
   readonly state: TargetState;
   readonly taskCount: number;
@@ -56,8 +60,10 @@ export interface Entry<Value> {
 export class Store {
   readonly coordination: Coordination;
   readonly prefix: string;
+  readonly vault: Vault;
 
-  constructor(coordination: Coordination, group: string) {
+  constructor(coordination: Coordination, group: string, secretKey?: string) {
+    this.vault = new Vault(coordination, group, secretKey);
     this.coordination = coordination;
     this.prefix = `/connect/${group}/`;
   }
@@ -100,13 +106,13 @@ export class Store {
   async update<Folder extends keyof Values>(
     folder: Folder,
     name: string,
-    change: (value: Values[Folder] | undefined) => Values[Folder],
+    change: (value: Values[Folder] | undefined) => Values[Folder] | Promise<Values[Folder]>,
   ): Promise<Values[Folder]> {
     const path = this.pathOf(folder, name);
     for (let attempt = 0; attempt < 100; attempt += 1) {
       const key = await this.coordination.get(path);
       const before = this.entries(folder, key === undefined ? [] : [key])[0]?.value;
-      const value = change(before);
+      const value: Values[Folder] = await change(before);
       if (value === before || (await this.coordination.compareAndSet(path, key, JSON.stringify(value))) !== undefined)
         return value;
     }

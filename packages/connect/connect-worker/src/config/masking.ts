@@ -1,33 +1,53 @@
 /** Hides the secrets of a config in responses, and puts them back when a client returns the masks. */
 import { type ConfigProblem, type Plugin, type RawConfig, type Setting, settingOfKey } from '@ottla/connect';
+import { scrubbedPathCharsMin } from '../limits.ts';
 import { common } from './common-settings.ts';
 import type { PluginTable } from './plugins.ts';
 import { reference } from './secrets.ts';
 
 export const mask = '********';
 
-/** The password of a URL's user, and parameters such as `password=…`. */
-const embedded =
-  /(?<=:\/\/[^\s:/]{0,256}:)[^\s/]{1,1000}(?=@)|(?<=[?&;\s][\w.-]{0,40}(?:password|pwd|secret|token|api_?key)=)[^&;\s]+/gi;
+const parameter = String.raw`[\w.-]{0,40}(?:passw(?:or)?d|passphrase|pwd|secret|token|api[_-]?key)=`;
+/** The password of a URL's user, and parameters such as `password=…`. A value ends at the kind of separator that precedes its name. */
+const embedded = new RegExp(
+  [
+    String.raw`(?<=:\/\/[^\s:/]{0,256}:)[^\s/]{1,1000}(?=@)`,
+    `(?<=[?&]${parameter})[^&]+`,
+    String.raw`(?<=; ?${parameter})(?:\{(?:[^}]|\}\}){0,1000}\}|[^;]+)`,
+    String.raw`(?<=(?:^|\s)${parameter})(?:'(?:[^'\\]|\\.){0,1000}'|\S+)`,
+  ].join('|'),
+  'gi',
+);
+/** Also everything behind the host of a URL, or behind a reference that stands for the host. */
+const embeddedOrPath = new RegExp(
+  String.raw`(?<=^(?:\w{1,20}:\/\/|\$\{[^}]{0,1000}\})[^/?]{0,1000}[/?])[^]+|${embedded.source}`,
+  'gi',
+);
+const whole = /[^]+/g;
 /** For keys that no plug-in of this worker declares. */
 const secretName = /pass(word|phrase|wd)|secret|token|credential|user\.info|jaas|authorization/i;
 
-/** The literal secrets in the value of a key. */
+/** The texts that messages must not quote from the value of a key. */
 export function secretsIn(raw: RawConfig, key: string, plugins: PluginTable): string[] {
   const text = raw[key] ?? '';
-  const found = isSecret(raw, key, plugins) ? [text, ...(text.match(embedded) ?? [])] : (text.match(embedded) ?? []);
+  const pattern = patternOf(raw, key, plugins);
+  const parts = (text.match(embedded) ?? []).flatMap((part) => [part, part.replace(/^['{](.*)['}]$/s, '$1')]);
+  const found = [...(pattern === whole ? [text] : []), ...parts, ...(pattern === embeddedOrPath ? keysIn(text) : [])];
   return found.filter(isLiteral);
 }
 
-export function masked(raw: RawConfig, plugins: PluginTable): RawConfig {
-  const entries = Object.entries(raw).map(([key, text]): [string, string] => {
-    if (isSecret(raw, key, plugins)) return [key, isLiteral(text) ? mask : text];
-    return [key, text.replace(embedded, (secret) => (isLiteral(secret) ? mask : secret))];
-  });
-  return Object.fromEntries(entries);
+/** A server may quote the path or a key in it. Its plain words may also be the names of topics. */
+function keysIn(url: string): string[] {
+  const path = url.replace(/^\w+:\/\/[^/?]*/, '');
+  const keys = path.split(/[/?&=]/).filter((part) => /\d/.test(part));
+  return [path, ...keys].filter(({ length }) => length >= scrubbedPathCharsMin);
 }
 
-/** A secret returns only to a place that is masked again, so it cannot be moved into a visible one. */
+export function masked(raw: RawConfig, plugins: PluginTable): RawConfig {
+  return Object.fromEntries(Object.entries(raw).map(([key, text]) => [key, hide(text, patternOf(raw, key, plugins))]));
+}
+
+/** A secret returns only to a place where all of it is masked again, so it cannot be moved into a visible one. */
 export function unmasked(
   given: RawConfig,
   stored: RawConfig,
@@ -36,29 +56,27 @@ export function unmasked(
   const problems: ConfigProblem[] = [];
   const entries = Object.entries(given).map(([key, text]): [string, string] => {
     const before = Object.hasOwn(stored, key) ? (stored[key] ?? '') : '';
-    const isWhole = isSecret(given, key, plugins);
-    const secrets = isSecret(stored, key, plugins) === isWhole ? placesOf(before, isWhole) : [];
-    const restore = (part: string, place: string): string => {
-      const index = secrets.findIndex((one) => one.place === place);
-      const secret = index < 0 ? undefined : secrets.splice(index, 1)[0]?.secret;
-      if (part !== mask) return part;
-      if (secret === undefined) problems.push({ setting: key, message: `${key} has only a mask. Enter the secret.` });
-      return secret ?? part;
-    };
-    return [
-      key,
-      isWhole ? restore(text, '') : text.replace(embedded, (part, at: number) => restore(part, placeAt(text, at))),
-    ];
+    const pattern = patternOf(given, key, plugins);
+    const secrets = patternOf(stored, key, plugins) === pattern ? [...before.matchAll(pattern)] : [];
+    const restored = text.replace(pattern, (part, at: number) => {
+      const index = secrets.findIndex((one) => placeAt(before, one.index) === placeAt(text, at));
+      const secret = index < 0 ? undefined : secrets.splice(index, 1)[0]?.[0];
+      return part === mask ? (secret ?? part) : part;
+    });
+    const hasMask = (one: string): boolean => one.match(pattern)?.includes(mask) === true;
+    if (!hasMask(text)) return [key, text];
+    if (!hasMask(restored) && restored.replace(pattern, mask) === text.replace(pattern, mask)) return [key, restored];
+    problems.push({ setting: key, message: `${key} has only a mask. Enter the secret.` });
+    return [key, text];
   });
   return { raw: Object.fromEntries(entries), problems };
 }
 
-function placesOf(text: string, isWhole: boolean): { readonly place: string; readonly secret: string }[] {
-  if (isWhole) return text === '' ? [] : [{ place: '', secret: text }];
-  return [...text.matchAll(embedded)].map(({ 0: secret, index }) => ({ place: placeAt(text, index), secret }));
+function hide(text: string, pattern: RegExp): string {
+  return text.replace(pattern, (secret) => (isLiteral(secret) ? mask : secret));
 }
 
-/** The parameter that precedes an embedded secret; empty for the password of a user. */
+/** The parameter that precedes an embedded secret; empty for others. */
 function placeAt(text: string, index: number): string {
   return /[\w.-]+=$/.exec(text.slice(Math.max(0, index - 60), index))?.[0] ?? '';
 }
@@ -67,10 +85,12 @@ function isLiteral(text: string): boolean {
   return text.replace(reference, '') !== '';
 }
 
-function isSecret(raw: RawConfig, key: string, plugins: PluginTable): boolean {
+/** Matches the secret parts of a key's value. */
+function patternOf(raw: RawConfig, key: string, plugins: PluginTable): RegExp {
   const setting = declarationOf(raw, key, plugins);
-  if (setting === undefined || setting.type === 'map') return setting?.secret === true || secretName.test(key);
-  return setting.type === 'password' || setting.secret === true;
+  const isGuessed = (setting === undefined || setting.type === 'map') && secretName.test(key);
+  if (isGuessed || setting?.type === 'password' || setting?.secret === true) return whole;
+  return setting?.secretPath === true ? embeddedOrPath : embedded;
 }
 
 function declarationOf(raw: RawConfig, key: string, plugins: PluginTable): Setting | undefined {

@@ -3,17 +3,28 @@
  * on the keys of its group.
  */
 import { createHash } from 'node:crypto';
+import { silentLogger, ThrottledLog } from '@ottla/base';
 import { type ClientOptions, OttlaClientError, type SaslOptions } from '@ottla/client-core';
 import { createPluginContext } from '@ottla/connect';
 import { Coordination } from '@ottla/coordination';
 import { HttpError } from '@ottla/http';
 import { restCallerMs, restCallersMax } from '../limits.ts';
+import { LoginTurns } from './login-turns.ts';
 
-interface Kept {
+/** The connection of one login. */
+interface Link {
   readonly client: Coordination;
   readonly sinceMs: number;
   requests: number;
 }
+
+interface Caller {
+  readonly socket: { readonly remoteAddress?: string | undefined };
+  readonly authorization: string | undefined;
+}
+
+type Operation = 'describe' | 'write';
+type Refusal = 'login' | 'right' | undefined;
 
 const challenge = { headers: { 'www-authenticate': 'Basic realm="ottla", charset="UTF-8"' } };
 
@@ -21,7 +32,14 @@ export class Access {
   readonly #options: ClientOptions;
   readonly #prefix: string;
   readonly #clock = createPluginContext().clock;
-  readonly #kept = new Map<string, Kept>();
+  readonly #log: ThrottledLog;
+  /** Accepted logins by their digest, the oldest first. */
+  readonly #kept = new Map<string, Link>();
+  /** All links, also those that are not kept but still have requests. */
+  readonly #links = new Set<Link>();
+  readonly #turns = new LoginTurns();
+  /** The digest of the login that was last accepted on a connection. */
+  readonly #accepted = new WeakMap<object, string>();
   #open: { readonly isOpen: boolean; readonly atMs: number } | undefined;
 
   constructor({ bootstrapServers = [], tls, logger }: ClientOptions, prefix: string) {
@@ -36,11 +54,13 @@ export class Access {
       requestTimeoutMs: 10_000,
     };
     this.#prefix = prefix;
+    this.#log = new ThrottledLog(logger ?? silentLogger, this.#clock);
   }
 
   /** Throws an `HttpError` without the right. Returns whether the caller needed no login for it. */
-  async authorize(authorization: string | undefined, operation: 'describe' | 'write'): Promise<boolean> {
-    const refusal = await this.#ask(authorization, operation);
+  async authorize(caller: Caller, operation: Operation): Promise<boolean> {
+    const { authorization } = caller;
+    const refusal = await this.#askInTurn(caller, operation);
     if (refusal === undefined) return authorization === undefined || this.#isOpen();
     if (authorization === undefined)
       throw new HttpError(401, 'log in with a user or a token of the cluster', challenge);
@@ -49,7 +69,7 @@ export class Access {
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#kept.values()].map(({ client }) => client.close()));
+    await Promise.all([...this.#links].map(({ client }) => client.close()));
   }
 
   /** A cluster without logins ignores a password, so a password alone proves nothing. */
@@ -60,16 +80,43 @@ export class Access {
     return this.#open.isOpen;
   }
 
-  /** A transaction needs the rights of its operations, also if its condition is false and it changes nothing. */
-  async #ask(
-    authorization: string | undefined,
-    operation: 'describe' | 'write',
-  ): Promise<'login' | 'right' | undefined> {
-    const path = `${this.#prefix}access`;
-    const kept = this.#clientOf(authorization);
-    kept.requests += 1;
+  async #askInTurn({ socket, authorization }: Caller, operation: Operation): Promise<Refusal> {
+    const ask = (): Promise<Refusal> => this.#ask(authorization, operation);
+    const login = loginOf(authorization);
+    if (login === undefined) return ask();
+    const [address = '', digest] = [socket.remoteAddress, digestOf(authorization)];
+    const user = 'username' in login ? String(login.username) : digest;
+    const isKept = this.#keptLink(digest) !== undefined;
+    // Beyond the limits, a right guess must get the same response as a wrong one.
+    if (!isKept || this.#accepted.get(socket) !== digest) this.#turns.admit(address, user);
+    const refusal = await (isKept ? ask() : this.#turns.inTurn(address, user, ask));
+    if (refusal === 'login') this.#log.warn(address, 'connect.login.failed', { address });
+    else this.#accepted.set(socket, digest);
+    return refusal;
+  }
+
+  async #ask(authorization: string | undefined, operation: Operation): Promise<Refusal> {
+    const digest = digestOf(authorization);
+    const link = this.#keptLink(digest) ?? this.#newLink(authorization);
+    // Callers without a login share one link, whatever the cluster says.
+    if (authorization === undefined) this.#kept.set(digest, link);
+    link.requests += 1;
     try {
-      await kept.client.transaction({
+      const refusal = await this.#probe(link.client, operation);
+      if (refusal !== 'login') this.#kept.set(digest, link);
+      else if (authorization !== undefined) this.#kept.delete(digest);
+      return refusal;
+    } finally {
+      link.requests -= 1;
+      this.#closeUnused();
+    }
+  }
+
+  /** A transaction needs the rights of its operations, also if its condition is false and it changes nothing. */
+  async #probe(client: Coordination, operation: Operation): Promise<Refusal> {
+    const path = `${this.#prefix}access`;
+    try {
+      await client.transaction({
         conditions: [{ kind: 'version', path, is: 'less', to: 0 }],
         operations: operation === 'write' ? [{ kind: 'put', path, value: '' }] : [],
       });
@@ -79,31 +126,36 @@ export class Access {
       if (name.endsWith('AUTHENTICATION_FAILED')) return 'login';
       if (name.endsWith('AUTHORIZATION_FAILED')) return 'right';
       throw error;
-    } finally {
-      kept.requests -= 1;
     }
   }
 
-  #clientOf(authorization: string | undefined): Kept {
+  /** A link expires also while it is busy, because its stream outlives a change of the password. */
+  #keptLink(digest: string): Link | undefined {
     const nowMs = this.#clock.monotonicMs();
-    for (const [key, { client, sinceMs, requests }] of this.#kept) {
-      if (requests > 0 || (nowMs - sinceMs < restCallerMs && this.#kept.size < restCallersMax)) continue;
-      this.#kept.delete(key);
-      void client.close();
-    }
-    const key = createHash('sha256')
-      .update(authorization ?? '')
-      .digest('hex');
-    if (!this.#kept.has(key) && this.#kept.size >= restCallersMax)
-      throw new HttpError(503, 'the worker checks too many logins; try again');
-    const kept = this.#kept.get(key) ?? {
-      client: new Coordination({ ...this.#options, clientId: 'ottla-connect-rest', sasl: loginOf(authorization) }),
-      sinceMs: nowMs,
-      requests: 0,
-    };
-    this.#kept.set(key, kept);
-    return kept;
+    for (const [key, { sinceMs }] of this.#kept)
+      if (nowMs - sinceMs >= restCallerMs || this.#kept.size > restCallersMax) this.#kept.delete(key);
+    return this.#kept.get(digest);
   }
+
+  #newLink(authorization: string | undefined): Link {
+    const client = new Coordination({ ...this.#options, clientId: 'ottla-connect-rest', sasl: loginOf(authorization) });
+    const link = { client, sinceMs: this.#clock.monotonicMs(), requests: 0 };
+    this.#links.add(link);
+    return link;
+  }
+
+  #closeUnused(): void {
+    const kept = new Set(this.#kept.values());
+    for (const link of this.#links) {
+      if (link.requests > 0 || kept.has(link)) continue;
+      this.#links.delete(link);
+      void link.client.close();
+    }
+  }
+}
+
+function digestOf(authorization: string | undefined): string {
+  return authorization === undefined ? '' : createHash('sha256').update(authorization).digest('hex');
 }
 
 function loginOf(authorization: string | undefined): SaslOptions | undefined {

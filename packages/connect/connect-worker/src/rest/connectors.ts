@@ -31,6 +31,13 @@ export interface ConnectorInfo {
   readonly type: string;
 }
 
+interface Plan {
+  readonly raw: RawConfig;
+  readonly isChanged: boolean;
+  readonly pipeline: Pipeline | undefined;
+  readonly problems: readonly ConfigProblem[];
+}
+
 export class Connectors {
   readonly store: Store;
   readonly #runtime: Runtime;
@@ -75,13 +82,13 @@ export class Connectors {
   }
 
   /** Puts the stored secrets in place of masks, and validates. */
-  plan(
-    given: RawConfig,
-    stored: StoredConnector | undefined,
-  ): { raw: RawConfig; pipeline: Pipeline | undefined; problems: ConfigProblem[] } {
-    const { raw, problems: masks } = unmasked(given, stored?.config ?? {}, this.#runtime.plugins);
+  async plan(given: RawConfig, stored: StoredConnector | undefined): Promise<Plan> {
+    const secrets = await this.store.vault.open(stored?.config['name'] ?? '', stored?.secrets);
+    const before = stored && secrets && { ...stored.config, ...secrets };
+    const { raw, problems: masks } = unmasked(given, before ?? {}, this.#runtime.plugins);
     const { pipeline, problems } = planPipeline(raw, this.#runtime);
-    return { raw, pipeline: masks.length > 0 ? undefined : pipeline, problems: [...masks, ...problems] };
+    const isChanged = before === undefined || !isSame(before, raw);
+    return { raw, isChanged, pipeline: masks.length > 0 ? undefined : pipeline, problems: [...masks, ...problems] };
   }
 
   /** `configOf` gets the stored connector, and may refuse. An equal config restarts nothing. */
@@ -90,14 +97,14 @@ export class Connectors {
     configOf: (stored: StoredConnector | undefined) => RawConfig,
     state: TargetState = 'RUNNING',
   ): Promise<{ readonly isNew: boolean; readonly info: ConnectorInfo }> {
-    const change = (stored: StoredConnector | undefined): StoredConnector => {
+    const change = async (stored: StoredConnector | undefined): Promise<StoredConnector> => {
       const given = configOf(stored);
       if ((given['name'] ?? name) !== name)
         throw new HttpError(
           400,
           `Connector name configuration (${given['name'] ?? ''}) doesn't match connector name in the URL (${name})`,
         );
-      const { raw, pipeline, problems } = this.plan({ ...given, name }, stored);
+      const { raw, isChanged, pipeline, problems } = await this.plan({ ...given, name }, stored);
       if (pipeline === undefined) {
         const lines = problems.map(({ message }) => message).join('\n');
         throw new HttpError(
@@ -105,10 +112,15 @@ export class Connectors {
           `Connector configuration is invalid and contains the following ${problems.length} error(s):\n${lines}`,
         );
       }
-      if (stored !== undefined && isSame(stored.config, raw)) return stored;
+      const config = masked(raw, this.#runtime.plugins);
+      const hidden = Object.entries(raw).filter(([key, text]) => config[key] !== text);
+      const secrets = hidden.length === 0 ? undefined : await this.store.vault.seal(name, Object.fromEntries(hidden));
+      if (stored !== undefined && !isChanged)
+        return secrets?.by === stored.secrets?.by ? stored : { ...stored, config, secrets };
       const { taskCount, plugin } = pipeline;
       return {
-        config: raw,
+        config,
+        secrets,
         kind: plugin.kind,
         state: stored?.state ?? state,
         taskCount,
@@ -118,7 +130,7 @@ export class Connectors {
     };
     const before = await this.find(name);
     // An invalid name must be refused before it becomes the path of a key.
-    if (before === undefined) change(undefined);
+    if (before === undefined) await change(undefined);
     return { isNew: before === undefined, info: this.info(name, await this.store.update('configs', name, change)) };
   }
 
@@ -145,8 +157,7 @@ export class Connectors {
   }
 
   async offsets(name: string): Promise<unknown> {
-    const pipeline = pipelineOf((await this.get(name)).config, this.#runtime);
-    return readOffsets(this.#runtime, pipeline);
+    return readOffsets(this.#runtime, await this.#pipelineOf(name, await this.get(name)));
   }
 
   async alterOffsets(name: string, changes?: readonly SourcePosition[]): Promise<void> {
@@ -160,11 +171,15 @@ export class Connectors {
           `Connectors must be in the STOPPED state before their offsets can be modified. Stop ${name} first.`,
         );
       if ((await this.store.list('tasks', name)).length === 0)
-        return alterOffsets(this.#runtime, pipelineOf(stored.config, this.#runtime), changes);
+        return alterOffsets(this.#runtime, await this.#pipelineOf(name, stored), changes);
       if (context.clock.monotonicMs() > deadlineMs)
         throw new HttpError(409, `the tasks of ${name} have not stopped yet; try again`);
       await context.sleep(backoffMsMin);
     }
+  }
+
+  async #pipelineOf(name: string, { config, secrets }: StoredConnector): Promise<Pipeline> {
+    return pipelineOf({ ...config, ...(await this.store.vault.secretsOf(name, secrets)) }, this.#runtime);
   }
 }
 

@@ -52,7 +52,7 @@ export function pluginRoutes(runtime: Runtime, connectors: Connectors): Hono<Res
       throw new HttpError(400, `There is no connector ${name}. ${plugins.advice(name, ['source', 'sink'])}`);
     if (configured !== plugin)
       throw new HttpError(400, `connector.class in the body does not match ${name} in the URL`);
-    const { raw, pipeline, problems } = connectors.plan(given, await connectors.find(given['name'] ?? ''));
+    const { raw, pipeline, problems } = await connectors.plan(given, await connectors.find(given['name'] ?? ''));
     const shown = new Map(Object.entries(masked(raw, plugins)));
     const definitions = new Map(definitionsOf(plugin).map((definition) => [definition.name, definition]));
     const configs = [...new Set([...definitions.keys(), ...problems.map(({ setting }) => setting)])].map((key) => {

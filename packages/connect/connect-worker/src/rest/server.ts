@@ -104,7 +104,7 @@ function guard(access: Access, options: RestOptions & { readonly isOnLoopback: b
     const header = (name: string): string | undefined => c.req.header(name);
     checkOrigin(header, c.req.method);
     const isAnonymous = await access.authorize(
-      header('authorization'),
+      { socket: c.env.incoming.socket, authorization: header('authorization') },
       ['GET', 'HEAD'].includes(c.req.method) ? 'describe' : 'write',
     );
     if (isAnonymous && !isOnLoopback && !allowAnonymous)

@@ -17,6 +17,8 @@ export interface SupervisorOptions {
   readonly task: number;
   /** Precedes each start. */
   prepare?(signal: AbortSignal): Promise<void>;
+  /** The values that replace the masks of `config`. */
+  secrets?(): Promise<RawConfig>;
   changed?(): void;
   moved?(records: number, bytes: number, skipped: number): void;
   usesTopic?(topic: string): void;
@@ -58,8 +60,9 @@ export class Supervisor {
       let pipeline: Pipeline | undefined;
       try {
         await unlessAborted(this.#options.prepare?.(stopping) ?? Promise.resolve(), stopping);
+        const secrets = await unlessAborted(this.#options.secrets?.() ?? Promise.resolve({}), stopping);
         if (isStopping()) break;
-        pipeline = pipelineOf(config, this.#runtime);
+        pipeline = pipelineOf({ ...config, ...secrets }, this.#runtime);
         const { plugin } = pipeline;
         const run = new TaskRun({ runtime: this.#runtime, pipeline, task, stopping, events: this.#events() });
         await run.perform(() => (plugin.kind === 'source' ? runSource(run, plugin) : runSink(run, plugin)));

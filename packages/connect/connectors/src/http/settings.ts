@@ -5,7 +5,8 @@ export const settings = {
   'http.api.url': {
     type: 'string',
     required: true,
-    doc: 'The URL. Its path and query may contain `${topic}` and `${key}`.',
+    secretPath: true,
+    doc: 'The URL. Its path and query may contain `${topic}` and `${key}`. Responses mask them, because they may have a secret.',
   },
   'request.method': { type: 'enum', allowed: ['POST', 'PUT', 'PATCH'], default: 'POST', doc: 'The HTTP method.' },
   headers: { type: 'password', doc: 'Headers of each request: `Name: value|Other: value`.' },

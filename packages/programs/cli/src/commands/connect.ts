@@ -19,6 +19,7 @@ interface WorkerFlags extends ConnectFlags {
   readonly allowAnonymous?: boolean;
   readonly httpsCertFile?: string;
   readonly httpsKeyFile?: string;
+  readonly secretKeyFile?: string;
   readonly sessionTimeout?: number;
 }
 
@@ -50,6 +51,12 @@ export function addConnectCommands(program: Command): void {
       option('--https-key-file <file>', 'its key, if that is a file of its own').argParser(
         pathOption('--https-key-file'),
       ),
+    )
+    .addOption(
+      option(
+        '--secret-key-file <file>',
+        'random text, the same for all workers, that encrypts the secrets of stored configs (default: a key in the cluster)',
+      ).argParser(pathOption('--secret-key-file')),
     )
     .option(
       '--allow-host <name>',
@@ -122,8 +129,9 @@ async function work(flags: WorkerFlags): Promise<void> {
   const read = (path = ''): Promise<Buffer> => readFile(path).catch(explainNamedFile('read', path));
   const https =
     httpsCertFile === undefined ? undefined : { cert: await read(httpsCertFile), key: await read(httpsKeyFile) };
+  const secretKey = flags.secretKeyFile === undefined ? undefined : (await read(flags.secretKeyFile)).toString();
   const { startWorker } = await import('@ottla/connect-worker');
-  const options = { ...(await connectOptionsOf(flags)), host, port, https, allowedHosts, allowAnonymous };
+  const options = { ...(await connectOptionsOf(flags)), host, port, https, allowedHosts, allowAnonymous, secretKey };
   await untilSignal(async (signal) => {
     const worker = await startWorker({ ...options, signal, sessionTimeoutMs: flags.sessionTimeout }).catch(
       (error: unknown) => {

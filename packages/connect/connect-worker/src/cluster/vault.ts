@@ -1,0 +1,100 @@
+/**
+ * Encrypts the literal secrets of stored configs. The key comes from the operator. Without one, the first worker that needs a key stores a
+ * random one in the cluster, outside the group's prefix, so that a right on that prefix gives no secret.
+ */
+import { OttlaClientError } from '@ottla/client-core';
+import { ConnectConfigError, type RawConfig } from '@ottla/connect';
+import { type Coordination, textOf } from '@ottla/coordination';
+import { secretKeyCharsMin } from '../limits.ts';
+
+export interface Sealed {
+  /** Who has the key. */
+  readonly by: 'workers' | 'cluster';
+  /** Base64 of the vector and of the encrypted JSON. */
+  readonly text: string;
+}
+
+const vectorBytes = 12;
+
+export class Vault {
+  readonly #coordination: Coordination;
+  readonly #path: string;
+  readonly #own: string | undefined;
+
+  constructor(coordination: Coordination, group: string, secretKey: string | undefined) {
+    this.#coordination = coordination;
+    this.#path = `/connect-keys/${group}`;
+    this.#own = secretKey?.trim();
+    if (this.#own !== undefined && this.#own.length < secretKeyCharsMin)
+      throw new ConnectConfigError(
+        `The secret key needs at least ${secretKeyCharsMin} random characters. \`openssl rand -hex 32\` makes one.`,
+      );
+  }
+
+  async seal(name: string, secrets: RawConfig): Promise<Sealed> {
+    const iv = crypto.getRandomValues(new Uint8Array(vectorBytes));
+    const key = await keyOf(this.#own ?? (await this.#shared()));
+    const bytes = await crypto.subtle.encrypt(cipherOf(name, iv), key, Buffer.from(JSON.stringify(secrets)));
+    const text = Buffer.concat([iv, new Uint8Array(bytes)]).toString('base64');
+    return { by: this.#own === undefined ? 'cluster' : 'workers', text };
+  }
+
+  /** Undefined if this worker lacks the key that has encrypted them. */
+  async open(name: string, sealed: Sealed | undefined): Promise<RawConfig | undefined> {
+    if (sealed === undefined) return {};
+    const secret = sealed.by === 'workers' ? this.#own : await this.#stored();
+    if (secret === undefined) return undefined;
+    const bytes = Buffer.from(sealed.text, 'base64');
+    const plain = await crypto.subtle
+      .decrypt(cipherOf(name, bytes.subarray(0, vectorBytes)), await keyOf(secret), bytes.subarray(vectorBytes))
+      .catch(() => undefined);
+    return plain && (JSON.parse(Buffer.from(plain).toString()) as RawConfig);
+  }
+
+  /** Like `open`, but throws without the key. */
+  async secretsOf(name: string, sealed: Sealed | undefined): Promise<RawConfig> {
+    const secrets = await this.open(name, sealed);
+    if (secrets !== undefined) return secrets;
+    const cause =
+      sealed?.by === 'workers'
+        ? 'Give all workers the same --secret-key-file, or apply'
+        : `The key ${this.#path} was deleted or changed. Apply`;
+    throw new ConnectConfigError(`This worker cannot decrypt the secrets of ${name}. ${cause} the config again.`);
+  }
+
+  async #shared(): Promise<string> {
+    for (;;) {
+      const stored = await this.#stored();
+      if (stored !== undefined) return stored;
+      const random = Buffer.from(crypto.getRandomValues(new Uint8Array(32))).toString('hex');
+      await this.#explained(this.#coordination.compareAndSet(this.#path, undefined, random));
+    }
+  }
+
+  async #stored(): Promise<string | undefined> {
+    const key = await this.#explained(this.#coordination.get(this.#path));
+    return key && textOf(key);
+  }
+
+  /** A refusal concerns the worker's own user, and not the caller. */
+  #explained<Result>(call: Promise<Result>): Promise<Result> {
+    return call.catch((cause: unknown) => {
+      if (!(cause instanceof OttlaClientError) || cause.kafkaError?.endsWith('AUTHORIZATION_FAILED') !== true)
+        throw cause;
+      throw new ConnectConfigError(
+        `For literal secrets, the worker's user needs read and write on the key ${this.#path}, or the worker --secret-key-file.`,
+        { cause },
+      );
+    });
+  }
+}
+
+/** The name is authenticated, so the secrets of one connector do not open in another. */
+function cipherOf(name: string, iv: Uint8Array): { name: string; iv: Uint8Array; additionalData: Uint8Array } {
+  return { name: 'AES-GCM', iv, additionalData: Buffer.from(name) };
+}
+
+async function keyOf(secret: string): ReturnType<typeof crypto.subtle.importKey> {
+  const digest = await crypto.subtle.digest('SHA-256', Buffer.from(secret));
+  return crypto.subtle.importKey('raw', digest, 'AES-GCM', false, ['encrypt', 'decrypt']);
+}

@@ -1,0 +1,43 @@
+/**
+ * The cluster sees only the worker's address, and bounds the logins of an address. So the worker shares them among its callers: the
+ * logins of one user from one address are checked one at a time, and an address has a bounded number of users in flight.
+ */
+import { HttpError } from '@ottla/http';
+import { restLoginsPerUserMax, restLoginUsersPerAddressMax } from '../limits.ts';
+
+interface Queue {
+  last: Promise<unknown>;
+  count: number;
+}
+
+export class LoginTurns {
+  /** By address, and then by user. */
+  readonly #queues = new Map<string, Map<string, Queue>>();
+
+  /** Throws an `HttpError` if a further check would exceed a limit. */
+  admit(address: string, user: string): void {
+    const users = this.#queues.get(address);
+    const queue = users?.get(user);
+    if (queue === undefined ? (users?.size ?? 0) < restLoginUsersPerAddressMax : queue.count < restLoginsPerUserMax)
+      return;
+    throw new HttpError(429, 'too many logins from your address wait for their check; try again', {
+      headers: { 'retry-after': '1' },
+    });
+  }
+
+  async inTurn<Result>(address: string, user: string, check: () => Promise<Result>): Promise<Result> {
+    const users = this.#queues.get(address) ?? new Map<string, Queue>();
+    const queue = users.get(user) ?? { last: Promise.resolve(), count: 0 };
+    const result = queue.last.then(check, check);
+    queue.last = result;
+    queue.count += 1;
+    this.#queues.set(address, users.set(user, queue));
+    try {
+      return await result;
+    } finally {
+      queue.count -= 1;
+      if (queue.count === 0) users.delete(user);
+      if (users.size === 0) this.#queues.delete(address);
+    }
+  }
+}
