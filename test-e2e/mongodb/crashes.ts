@@ -24,6 +24,7 @@ const shortSessions = {
 export async function copyUnderCrashes(server: Mongodb, documents: number): Promise<void> {
   const isSmall = documents <= smallDocumentsMax;
   await server.client.db('admin').command({ replSetResizeOplog: 1, size: 4_000 });
+  if (!isSmall) await server.client.db('admin').command({ setParameter: 1, syncdelay: 60 });
   const [from, to] = ['shop', 'copy'].map((name) => server.client.db(name).collection<Row>('rows')) as [
     Collection<Row>,
     Collection<Row>,
@@ -35,12 +36,15 @@ export async function copyUnderCrashes(server: Mongodb, documents: number): Prom
   });
   const workers: ConnectWorker[] = [];
   const addWorker = async (): Promise<void> =>
-    void workers.push(await startConnectWorker({ grpc: cluster.bootstrap(), flags: ['--session-timeout', '3s'] }));
+    void workers.push(
+      await startConnectWorker({ grpc: cluster.bootstrap(), flags: ['--session-timeout', isSmall ? '3s' : '10s'] }),
+    );
   const writer = new Writer(from, documents);
   const startMs = performance.now();
   const step = (name: string): void =>
     console.log(`    ${((performance.now() - startMs) / 1000).toFixed(0)} s, ${writer.count} writes: ${name}`);
-  const report = (count: number): void => step(`${count} documents are copied`);
+  const warnings = (): string => workers.map((one) => one.output().match(/warn/gi)?.length ?? 0).join(' and ');
+  const report = (count: number): void => step(`about ${count} documents are copied; ${warnings()} warnings`);
   // The count fails while the database is down.
   const progress = setInterval(() => void to.estimatedDocumentCount().then(report, () => undefined), 15_000);
   try {
@@ -97,7 +101,9 @@ export async function copyUnderCrashes(server: Mongodb, documents: number): Prom
 }
 
 async function createConnectors(worker: ConnectWorker, { uri }: Mongodb, isSmall: boolean): Promise<void> {
-  const shared = { 'errors.retry.delay.max.ms': '500' };
+  // With its schema, each event has kilobytes.
+  const lean = { 'key.converter.schemas.enable': 'false', 'value.converter.schemas.enable': 'false' };
+  const shared = { 'errors.retry.delay.max.ms': '500', ...(!isSmall && lean) };
   await worker.put('out', {
     ...{ ...shared, 'connector.class': 'mongodb-sink', topics: 'm.shop.rows', 'tasks.max': isSmall ? '1' : '2' },
     ...{ 'connection.uri': uri, database: 'copy', collection: 'rows' },

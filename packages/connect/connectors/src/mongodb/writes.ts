@@ -1,4 +1,4 @@
-/** Turns a record into a write of one document. An id is compared with `$eq`, so a key never becomes a query. */
+/** Turns a record into a write of one document. A key never becomes a query. */
 import { type ConnectRecord, DataError, type Schema, type SinkRecord, type Struct } from '@ottla/connect';
 import type { AnyBulkWriteOperation, Document } from 'mongodb';
 import { bsonOfData, bsonOfText, type Fields } from './bson-values.ts';
@@ -135,15 +135,22 @@ export class Writes {
 
   /** Without a document, it deletes. */
   #write(record: SinkRecord, id: unknown, document?: Fields): Write {
-    const [key, filter] = [this.#keyOf(id), { _id: { $eq: id } } as Document];
+    const [key, filter] = [this.#keyOf(id), this.#filterOf(id)];
     if (document === undefined) return { record, key, kind: 'delete', operation: { deleteOne: { filter } } };
     const replacement = new Map([['_id', id], ...document]).set('_id', id);
     return { record, key, kind: 'replace', operation: { replaceOne: { filter, replacement, upsert: true } } };
   }
 
   #update(record: SinkRecord, id: unknown, update: Document, upsert: boolean): Write {
-    const filter = { _id: { $eq: id } } as Document;
+    const filter = this.#filterOf(id);
     return { record, key: this.#keyOf(id), kind: 'update', operation: { updateOne: { filter, update, upsert } } };
+  }
+
+  /** The server finds a plain id faster. Other values need `$eq`, because they could be operators or patterns. */
+  #filterOf(id: unknown): Document {
+    const { ObjectId, Int32, Long } = this.#driver;
+    const isPlain = typeof id !== 'object' || id instanceof ObjectId || id instanceof Int32 || id instanceof Long;
+    return { _id: isPlain ? id : { $eq: id } };
   }
 
   /** Throws for an id that no document can have. */
