@@ -222,12 +222,13 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
         { name: 'at', schema: { type: 'int64', name: logicalNames.timestamp } },
         { name: 'big', schema: { type: 'int64' } },
       ] as const;
-      const event = (after: object): object => ({ op: 'u', source: { connector: 'postgresql' }, after });
+      const event = (after: object, op = 'u'): object => ({ op, source: { connector: 'postgresql' }, after });
       await copy.write([
         record(1, { mail: 'a' }),
         record(2, { mail: 'b' }),
-        record({ id: 7 }, event({ text: 'long', n: 1 })),
+        record({ id: 7 }, event({ text: 'old' }, 'c')),
       ]);
+      await copy.write([record({ id: 7 }, event({ text: 'long', n: 1 }, 'r'))]);
       await copy.write([
         ...[record(1, { mail: 'swap' }), record(2, { mail: 'a' }), record(1, { mail: 'b' })],
         ...[
@@ -248,7 +249,7 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
       ]);
       deepStrictEqual(
         copy.sink.rejected.map(({ record: { origin } }) => origin.offset).sort((one, other) => one - other),
-        [7, 8, 9, 11],
+        [8, 9, 10, 12],
       );
       deepStrictEqual(await copy.to.find({}, { sort: { _id: 1 }, useBigInt64: true }).toArray(), [
         ...[

@@ -65,12 +65,25 @@ class Batch {
     const ordered = new Set(last.filter(({ kind }) => kind === 'update').map(({ key }) => key));
     // Deletions come first, because they free the values of unique indexes.
     for (const kind of ['delete', 'replace']) {
-      const part = last.filter((write) => write.kind === kind);
+      const part = await this.#insertNew(last.filter((write) => write.kind === kind));
       const refusals = await this.#send(part, false);
       for (const index of typeof refusals === 'string' ? part.keys() : refusals.map((one) => one.index))
         ordered.add(part[index]?.key ?? '');
     }
     await this.#writeInOrder(writes.filter(({ key }) => ordered.has(key)));
+  }
+
+  /** The server inserts several times faster than it upserts. Returns the other writes, and those that it has refused. */
+  async #insertNew(writes: readonly Write[]): Promise<Write[]> {
+    const inserts = writes.flatMap((write) =>
+      write.isNew === true && 'replaceOne' in write.operation
+        ? [{ ...write, operation: { insertOne: { document: write.operation.replaceOne.replacement } } }]
+        : [],
+    );
+    const refusals = await this.#send(inserts, false);
+    const done = new Set(typeof refusals === 'string' ? [] : inserts.map(({ key }) => key));
+    if (typeof refusals !== 'string') for (const { index } of refusals) done.delete(inserts[index]?.key ?? '');
+    return writes.filter(({ key }) => !done.has(key));
   }
 
   async #writeInOrder(writes: readonly Write[]): Promise<void> {
@@ -99,7 +112,7 @@ class Batch {
     try {
       await this.#collection.bulkWrite(
         writes.map(({ operation }) => operation),
-        { ordered },
+        { ordered, forceServerObjectId: true },
       );
       return [];
     } catch (thrown) {

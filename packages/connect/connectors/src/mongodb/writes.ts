@@ -13,6 +13,8 @@ export interface Write {
   /** An update needs the writes before it. The others make them pointless. */
   readonly kind: 'replace' | 'delete' | 'update';
   readonly operation: AnyBulkWriteOperation;
+  /** Whether the document of a replacement is probably missing. */
+  readonly isNew?: boolean;
 }
 
 /** Debezium's value for a large column that PostgreSQL has not sent, because it is unchanged (C3). */
@@ -52,7 +54,10 @@ export class Writes {
     const isOfMongo = isEvent && (value['source'] as Struct)['connector'] === 'mongodb';
     if (this.#isOfMongo.size >= cachedCollectionsMax) this.#isOfMongo.clear();
     this.#isOfMongo.set(topic, isOfMongo);
-    if (isEvent) return this.#ofEvent(record, value, isOfMongo);
+    if (isEvent) {
+      const isNew = value['op'] === 'r' || value['op'] === 'c';
+      return this.#ofEvent(record, value, isOfMongo).map((write) => ({ ...write, isNew }));
+    }
     const document = this.#documentOf(valueSchema, value);
     return [this.#upsert(record, this.#idOf(record, document), document)];
   }
