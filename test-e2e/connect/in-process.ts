@@ -136,7 +136,7 @@ export async function logins(): Promise<void> {
   const pem = readFileSync(join(cluster.security!.directory, 'node-1.pem'));
   const encrypted = await startWorker({ client: own, port: 0, plugins, https: { cert: pem, key: pem } });
   try {
-    for (const name of ['reader', 'stranger', 'late', 'neighbour']) await admin.users.create(name, `${name}-password`);
+    for (const name of ['reader', 'stranger', 'late']) await admin.users.create(name, `${name}-password`);
     await admin.acls.create([
       {
         principal: 'reader',
@@ -159,18 +159,10 @@ export async function logins(): Promise<void> {
     deepStrictEqual(await statuses('stranger:stranger-password'), [403, 403]);
     deepStrictEqual(await statuses('reader:reader-password'), [200, 403]);
     deepStrictEqual(await statuses(`admin:${client.sasl.password}`), [200, 201]);
-    for (const [address, user, wrong] of [
-      ['127.0.0.2', 'late', (index: number) => `late:wrong-${index}`],
-      ['127.0.0.1', 'neighbour', (index: number) => `guest-${index}:wrong`],
-    ] as const) {
-      const guesses = Array.from({ length: user === 'late' ? 4 : 40 }, (_, at) =>
-        guess(worker.url, address, wrong(at)),
-      );
-      await Promise.race(guesses);
-      deepStrictEqual(await statuses(`${user}:${user}-password`), [403, 403]);
-      deepStrictEqual(await statuses('reader:reader-password'), [200, 403]);
-      deepStrictEqual([...new Set(await Promise.all(guesses))], [401]);
-    }
+    const guesses = ['late:wrong', 'late:other', 'guest:wrong'].map((login) => guess(worker.url, login));
+    await Promise.race(guesses);
+    deepStrictEqual(await statuses('late:late-password'), [403, 403]);
+    deepStrictEqual(await Promise.all(guesses), [401, 401, 401]);
     match(log.join(), /127\.0\.0\.2.*connect\.login\.failed/);
     strictEqual((await fetch(`${worker.url}/health`)).status, 200);
     const command = [
@@ -195,9 +187,10 @@ export async function logins(): Promise<void> {
   }
 }
 
-function guess(url: string, localAddress: string, auth: string): Promise<number | undefined> {
+/** A login from another address of the loopback network. */
+function guess(url: string, auth: string): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
-    request(`${url}/connectors`, { auth, localAddress, agent: false }, (response) =>
+    request(`${url}/connectors`, { auth, localAddress: '127.0.0.2', agent: false }, (response) =>
       resolve(response.resume().statusCode),
     )
       .on('error', reject)

@@ -85,7 +85,7 @@ export class Access {
     const login = loginOf(authorization);
     if (login === undefined) return ask();
     const [address = '', digest] = [socket.remoteAddress, digestOf(authorization)];
-    const user = 'username' in login ? String(login.username) : digest;
+    const user = 'username' in login ? login.username : digest;
     const isKept = this.#keptLink(digest) !== undefined;
     // Beyond the limits, a right guess must get the same response as a wrong one.
     if (!isKept || this.#accepted.get(socket) !== digest) this.#turns.admit(address, user);
