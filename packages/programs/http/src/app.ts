@@ -2,6 +2,7 @@
 import { getRequestListener } from '@hono/node-server';
 import { isError, messageOf } from '@ottla/base';
 import { type Context, Hono } from 'hono';
+import { getPathNoStrict } from 'hono/utils/url';
 import { ClientPool } from './caller-clients.ts';
 import { connectRoutes } from './connect-routes.ts';
 import { consolePage, isForConsole } from './console-page.ts';
@@ -27,7 +28,7 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
   const pool = new ClientPool(node);
   const bodies = new Bodies();
   const sessions = new LoginSessions(node);
-  const app = new Hono<HttpEnv>({ strict: false });
+  const app = new Hono<HttpEnv>({ getPath });
   app.use(async (c, next) => {
     const header = (name: string): string | undefined => c.req.header(name);
     for (const [name, value] of Object.entries(guardHeaders)) c.header(name, value);
@@ -64,6 +65,11 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
     names: app.routes.filter(({ method }) => method !== 'ALL').map(({ method, path }) => `${method} ${path}`),
     close: () => pool.close(),
   };
+}
+
+/** Browsers and HTTP libraries remove the segments `.` and `..`, also escaped ones. So these two names are written `=.` and `=..`. */
+function getPath(request: Request): string {
+  return getPathNoStrict(request).replace(/\/=(\.\.?)(?=\/|$)/g, '/$1');
 }
 
 const noSuchPath = `there is no such path; the paths are /livez, /readyz, /readyz/clients, /readyz/replicas, /metrics, those of the Schema Registry such as /subjects, and those in ${restPrefix}/openapi.json`;

@@ -38,8 +38,12 @@ export const browseRecordsMax = 1_000;
 export const searchMsMax = 700;
 /** Bytes of records that a request for a page holds, shared among its partitions. Above: it reads fewer at a time. */
 export const browseHeldBytes: number = 8 * 1024 * 1024;
-/** The same if single records are larger than their share. Above: the answer is 400, and asks for fewer partitions. */
-export const browseHeldBytesMax: number = 64 * 1024 * 1024;
+/** The same while it reads records that are larger than their share. Above: it reads fewer partitions at a time. */
+export const browseHeldBytesMax: number = 32 * 1024 * 1024;
+/** Offsets beyond a page whose records are counted on request. Above: the answer has only the number of offsets. */
+export const countedOffsetsMax = 50_000;
+/** The same in bytes of records. */
+export const countedBytesMax: number = 8 * 1024 * 1024;
 /** Conditions in a filter of records. Above: the answer is 400. */
 export const filterConditionsMax = 8;
 /** Keys, locks, elections or sessions in one answer. Above: the answer says that it is incomplete. */

@@ -12,9 +12,10 @@ import {
   searchMsMax,
 } from '../limits.ts';
 import { type DecodedRecord, decoded, decodeRecords } from './decoding.ts';
-import { type Call, choice, integer, list, members, type Operation, text } from './operation.ts';
-import { type Lane, step } from './partition-scan.ts';
-import { type Filter, parseFilter } from './record-filter.ts';
+import { type Call, choice, flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
+import { type Lane, recordAt, type StepOptions, step } from './partition-scan.ts';
+import { parseFilter } from './record-filter.ts';
+import { Search } from './record-search.ts';
 import { bytesOf, recordJson, recordMembers, type StoredRecord } from './record-shape.ts';
 import { begin, type Offsets, placesOf, type Start, startQuery } from './start-offsets.ts';
 
@@ -23,6 +24,7 @@ interface Browsing extends Start {
   readonly until?: string;
   readonly filter?: string;
   readonly limit?: number;
+  readonly count?: boolean;
 }
 
 export const browseRecords: Operation<Browsing> = {
@@ -42,6 +44,7 @@ export const browseRecords: Operation<Browsing> = {
       maxLength: 1_000,
     },
     'limit?': integer('Default: 50.', 1, browseRecordsMax),
+    'count?': flag('Also count the records that are left in this direction.'),
   },
   answer: members({
     records: list(members({ ...recordMembers, 'decodedKey?': decoded, 'decodedValue?': decoded })),
@@ -49,27 +52,43 @@ export const browseRecords: Operation<Browsing> = {
     to: text('The cursor at which it ends.'),
     scanned: integer('Offsets between the two. Markers of transactions and removed records have offsets too.'),
     remaining: integer('Offsets that are left in this direction.'),
+    'remainingRecords?': integer(
+      'With `count`: the records among them that match. Absent if they are too many to read.',
+    ),
+    'undecoded?': members({
+      count: integer('Records that the filter has passed over, and whose schema did not decode them. They may match.'),
+      partition: partitionNumber,
+      offset: integer('Of one such record.'),
+      problem: text(),
+    }),
     opposite: integer('Offsets in the other direction.'),
   }),
   run: async (call) => {
     const { clients } = call.c.var;
     const { filter = '' } = call.input;
-    const matches = filter.trim() === '' ? undefined : parseFilter(filter);
+    const search = new Search(call.c, isSearch(call.input) ? parseFilter(filter) : undefined);
     const reader = clients.openReader('read_committed');
     try {
-      return await browse(reader, call, matches);
+      return await browse(reader, call, search);
     } finally {
       await clients.closeReader(reader);
     }
   },
 };
 
-/** A lane with the records that were read and are on no page yet, the next one last. */
-interface Queue extends Lane {
-  held: StoredRecord[];
+/** A record above the share of its partition is not kept. It is read again when its turn comes. */
+interface Held {
+  readonly offset: number;
+  readonly timestamp: number;
+  readonly record: StoredRecord | undefined;
 }
 
-async function browse(reader: Consumer, call: Call<Browsing>, matches: Filter | undefined): Promise<object> {
+/** A lane with the records that were read and are on no page yet, the next one last. */
+interface Queue extends Lane {
+  held: Held[];
+}
+
+async function browse(reader: Consumer, call: Call<Browsing>, search: Search): Promise<object> {
   const { c, param, input } = call;
   const isBackward = input.direction !== 'forward';
   const places = await placesOf(reader, param('topic'), input);
@@ -82,6 +101,8 @@ async function browse(reader: Consumer, call: Call<Browsing>, matches: Filter | 
   const firsts = await reader.beginningOffsets(places, httpRecordsMsMax);
   const until = input.until === undefined ? undefined : cursors.offsetsOf(input.until);
   const from: Offsets = new Map();
+  const share = Math.ceil((2 * (input.limit ?? 50)) / places.length);
+  const window = Math.min(stepRecords(input, places.length), isSearch(input) ? Infinity : share);
   let opposite = 0;
   const queues = places.map((place, index): Queue => {
     const [first, end] = [firsts[index]?.offset ?? 0, ends.get(place.partition) ?? 0];
@@ -91,29 +112,42 @@ async function browse(reader: Consumer, call: Call<Browsing>, matches: Filter | 
     from.set(place.partition, position);
     opposite += Math.max(0, isBackward ? end - position : position - first);
     const goal = isBackward ? Math.min(stop, position) : Math.max(stop, position);
-    return { place, position, goal, window: stepRecords(input, places.length), held: [] };
+    return { place, position, goal, window, held: [] };
   });
-  const found = await merge(reader, queues, call, matches);
+  const found = await merge(reader, queues, call, search);
   const to = ({ held, position }: Queue): number => {
     const nearest = held.at(-1);
     return nearest === undefined ? position : nearest.offset + Number(isBackward);
   };
   const sum = (of: (queue: Queue) => number): number => queues.reduce((total, one) => total + Math.abs(of(one)), 0);
+  const rest = queues.map((queue) => ({ ...queue, position: to(queue) }));
+  const stops: Offsets = new Map(rest.map(({ place, position }) => [place.partition, position]));
+  // The next page reads the records behind the cursor again.
+  const undecoded = search.undecoded
+    .splice(0)
+    .filter(({ partition, offset }) => offset >= (stops.get(partition) ?? 0) === isBackward);
+  const remainingRecords = input.count === true ? await search.count(reader, rest) : undefined;
+  const [example, count] = [undecoded[0] ?? search.undecoded[0], undecoded.length + search.undecoded.length];
   const page = await decodeRecords(c, found);
   cursors.checkTopic();
   return {
     records: page.map(({ record, ...rest }: DecodedRecord) => ({ ...recordJson(record, 'text'), ...rest })),
     from: cursors.textOf(from),
-    to: cursors.textOf(new Map(queues.map((queue) => [queue.place.partition, to(queue)]))),
+    to: cursors.textOf(stops),
     scanned: sum((queue) => to(queue) - (from.get(queue.place.partition) ?? 0)),
     remaining: sum((queue) => queue.goal - to(queue)),
+    remainingRecords,
+    undecoded: example && { count, ...example },
     opposite,
   };
 }
 
+const isSearch = ({ filter = '' }: Browsing): boolean => filter.trim() !== '';
+
 /** A search reads many records for each that it finds. */
-function stepRecords({ filter = '', limit = 50 }: Browsing, partitions: number): number {
-  return filter.trim() === '' ? limit : Math.ceil(Math.max(limit, 4_000) / partitions);
+function stepRecords(input: Browsing, partitions: number): number {
+  const { limit = 50 } = input;
+  return isSearch(input) ? Math.ceil(Math.max(limit, 4_000) / partitions) : limit;
 }
 
 /** Takes the next record only when each partition has shown its own next one, or has none. */
@@ -121,31 +155,54 @@ async function merge(
   reader: Consumer,
   queues: readonly Queue[],
   { c, input }: Call<Browsing>,
-  matches: Filter | undefined,
+  search: Search,
 ): Promise<StoredRecord[]> {
   const { clock } = c.var.node.platform;
   const startedMs = clock.monotonicMs();
   const isBackward = input.direction !== 'forward';
   const limits = { recordsMax: stepRecords(input, queues.length), bytesMax: browseHeldBytes / queues.length };
-  const options = { ...limits, isBackward, clock, deadlineMs: startedMs + httpRecordsMsMax };
+  const options = {
+    ...limits,
+    allBytesMax: browseHeldBytesMax,
+    isBackward,
+    clock,
+    deadlineMs: startedMs + httpRecordsMsMax,
+  };
   const found: StoredRecord[] = [];
   for (let bytes = 0, steps = 0; found.length < (input.limit ?? 50) && bytes < httpReadBytesMax; ) {
     const empty = queues.filter(({ held, position, goal }) => held.length === 0 && position !== goal);
     if (empty.length > 0) {
       if (c.env.outgoing.destroyed || (steps++ > 0 && clock.monotonicMs() - startedMs > searchMsMax)) break;
-      const read = await step(reader, empty, { ...options, allBytesMax: browseHeldBytesMax - heldBytes(queues) });
-      const kept =
-        matches && new Set((await decodeRecords(c, read.flat())).filter(matches).map(({ record }) => record));
-      for (const [index, queue] of empty.entries())
-        queue.held = (read[index] ?? []).filter((record) => kept?.has(record) ?? true).reverse();
+      await refill(reader, empty, search, options);
       continue;
     }
-    const record = nextOf(queues, isBackward)?.held.pop();
-    if (record === undefined) break;
+    const queue = nextOf(queues, isBackward);
+    const next = queue?.held.pop();
+    if (queue === undefined || next === undefined) break;
+    const record = next.record ?? (await recordAt(reader, queue.place, next.offset, options));
+    if (record === undefined) continue;
     found.push(record);
     bytes += bytesOf(record);
   }
   return found;
+}
+
+/** Takes one step in each queue. */
+async function refill(reader: Consumer, queues: readonly Queue[], search: Search, options: StepOptions): Promise<void> {
+  for (let waiting = queues; waiting.length > 0; ) {
+    const read = await step(reader, waiting, options);
+    const matching = new Set(await search.among([...read.values()].flat()));
+    for (const [queue, records] of read) {
+      const kept = records.filter((record) => matching.has(record));
+      queue.held = kept
+        .map((record) => {
+          const { offset, timestamp } = record;
+          return { offset, timestamp, record: bytesOf(record) > options.bytesMax ? undefined : record };
+        })
+        .reverse();
+    }
+    waiting = waiting.filter((queue) => !read.has(queue));
+  }
 }
 
 function nextOf(queues: readonly Queue[], isBackward: boolean): Queue | undefined {
@@ -156,8 +213,4 @@ function nextOf(queues: readonly Queue[], isBackward: boolean): Queue | undefine
       best = { queue, timestamp };
   }
   return best?.queue;
-}
-
-function heldBytes(queues: readonly Queue[]): number {
-  return queues.flatMap(({ held }) => held).reduce((sum, record) => sum + bytesOf(record), 0);
 }

@@ -14,7 +14,12 @@ export function openApiDocument(operations: readonly Operation[], prefix: string
     paths[operation.path] = { ...paths[operation.path], [operation.method]: entryOf(operation) };
   return {
     openapi: '3.1.0',
-    info: { title: 'Ottla', version: node.version, description: 'Records, and the administration of a cluster.' },
+    info: {
+      title: 'Ottla',
+      version: node.version,
+      description:
+        'Records, and the administration of a cluster. In a path, the names `.` and `..` are written `=.` and `=..`.',
+    },
     servers: [{ url: prefix }],
     security: node.requiresLogin ? [{ basic: [] }, { bearer: [] }] : [],
     paths,

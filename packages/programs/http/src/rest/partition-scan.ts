@@ -21,14 +21,14 @@ export interface StepOptions {
   /** Of each partition. The first record is read whatever its size. */
   readonly recordsMax: number;
   readonly bytesMax: number;
-  /** Of all partitions together. Above: the step fails. */
+  /** Of all partitions together. Above: some of them are left for another step. */
   readonly allBytesMax: number;
   readonly clock: Clock;
   readonly deadlineMs: number;
 }
 
-interface Step {
-  readonly lane: Lane;
+interface Step<One extends Lane = Lane> {
+  readonly lane: One;
   readonly records: StoredRecord[];
   bytes: number;
   /** The step has all records from `start` to before `end`. */
@@ -36,17 +36,22 @@ interface Step {
   end: number;
 }
 
-/** Moves the position of each lane, and returns the records that it has passed, in the order of the scan. */
-export async function step(reader: Consumer, lanes: readonly Lane[], options: StepOptions): Promise<StoredRecord[][]> {
+/** Moves the position of at least one lane. Returns those lanes with the records that they have passed, in the order of the scan. */
+export async function step<One extends Lane>(
+  reader: Consumer,
+  lanes: readonly One[],
+  options: StepOptions,
+): Promise<Map<One, StoredRecord[]>> {
   const { isBackward, clock, deadlineMs } = options;
-  const steps = lanes.map((lane): Step => {
+  const open = new Map<number, Step<One>>();
+  for (const lane of lanes) {
     const { position, goal, window } = lane;
     const [start, end] = isBackward ? [Math.max(goal, position - window), position] : [position, goal];
-    return { lane, records: [], bytes: 0, start, end };
-  });
-  const open = new Map(steps.map((one) => [one.lane.place.partition, one]));
+    open.set(lane.place.partition, { lane, records: [], bytes: 0, start, end });
+  }
+  const finished: Step<One>[] = [];
   reader.assign(lanes.map(({ place }) => place));
-  for (const { lane, start } of steps) reader.seek(lane.place, start);
+  for (const { lane, start } of open.values()) reader.seek(lane.place, start);
   while (open.size > 0) {
     if (clock.monotonicMs() > deadlineMs) {
       const reason = reader.unreachable()[0]?.reason ?? 'no answer';
@@ -56,18 +61,36 @@ export async function step(reader: Consumer, lanes: readonly Lane[], options: St
       const one = open.get(record.partition);
       if (one !== undefined && record.offset < one.end) take(one, record, options);
     }
-    if (steps.reduce((sum, { bytes }) => sum + bytes, 0) > options.allBytesMax)
-      throw new HttpError(400, 'the records are too large to merge so many partitions; choose a partition');
-    const done = [...open.values()].filter(({ lane, end }) => (reader.positionNow(lane.place) ?? -1) >= end);
-    for (const { lane } of done) open.delete(lane.place.partition);
-    if (done.length > 0) reader.assign([...open.values()].map(({ lane }) => lane.place));
+    const openBefore = open.size;
+    for (const [partition, one] of open)
+      if ((reader.positionNow(one.lane.place) ?? -1) >= one.end && open.delete(partition)) finished.push(one);
+    let bytes = [...finished, ...open.values()].reduce((sum, one) => sum + one.bytes, 0);
+    for (const [partition, one] of [...open].reverse()) {
+      if (bytes <= options.allBytesMax || finished.length + open.size === 1) break;
+      open.delete(partition);
+      bytes -= one.bytes;
+    }
+    if (open.size < openBefore) reader.assign([...open.values()].map(({ lane }) => lane.place));
   }
-  return steps.map(({ lane, records, start, end }) => {
-    const wasCut = start > lane.position - lane.window;
-    lane.window = wasCut ? Math.max(1, end - start) : lane.window * (records.length * 2 < options.recordsMax ? 2 : 1);
-    lane.position = isBackward ? start : end;
-    return isBackward ? records.reverse() : records;
-  });
+  return new Map(
+    finished.map(({ lane, records, start, end }) => {
+      const wasCut = start > lane.position - lane.window;
+      lane.window = wasCut ? Math.max(1, end - start) : lane.window * (records.length * 2 < options.recordsMax ? 2 : 1);
+      lane.position = isBackward ? start : end;
+      return [lane, isBackward ? records.reverse() : records];
+    }),
+  );
+}
+
+/** The record at an offset, unless it has been removed. */
+export async function recordAt(
+  reader: Consumer,
+  place: TopicPartition,
+  offset: number,
+  options: StepOptions,
+): Promise<StoredRecord | undefined> {
+  const lane = { place, position: offset, goal: offset + 1, window: 1 };
+  return (await step(reader, [lane], { ...options, isBackward: false })).get(lane)?.[0];
 }
 
 /** Keeps the records that are nearest to the position. */

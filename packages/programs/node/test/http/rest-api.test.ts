@@ -1,80 +1,13 @@
-import { request as httpRequest } from 'node:http';
 import { Coordination } from '@ottla/coordination';
 import { Producer } from '@ottla/producer';
-import { Ajv } from 'ajv';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Cluster, startCluster, startNode } from '../../src/index.ts';
-
-type Json = Record<string, unknown>;
-interface Answer {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, unknown>>;
-  readonly body: Json;
-}
-interface Sending {
-  readonly body?: unknown;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly port?: number;
-}
-interface Documented {
-  readonly operationId: string;
-  readonly responses: Record<string, { readonly content?: Record<string, { readonly schema: object }> }>;
-}
-
-let cluster: Cluster;
-let paths: Record<string, Record<string, Documented>>;
-const ajv = new Ajv({ strict: false });
-const used = new Set<string>();
-const portOf = (index: number): number => cluster.nodes[index]!.ports.http;
-
-beforeAll(async () => {
-  cluster = await startCluster({
-    settings: { 'offsets.topic.num.partitions': 2, 'transaction.state.log.num.partitions': 1 },
-  });
-  paths = (await send('GET', '/api/v1/openapi.json')).body['paths'] as typeof paths;
-});
-afterAll(() => cluster.stop());
-
-/** Unlike `fetch`, it sends any header. */
-function send(method: string, path: string, { body, headers, port = portOf(0) }: Sending = {}): Promise<Answer> {
-  const bytes = body === undefined || typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body);
-  const type = bytes === undefined ? {} : { 'content-type': 'application/json' };
-  return new Promise((resolve, reject) => {
-    httpRequest({ host: '127.0.0.1', port, method, path, headers: { ...type, ...headers } }, (response) => {
-      response.toArray().then((parts) => {
-        const json = JSON.parse(Buffer.concat(parts).toString() || '{}') as Json;
-        resolve({ status: response.statusCode ?? 0, headers: response.headers, body: json });
-      }, reject);
-    })
-      .on('error', reject)
-      .end(bytes);
-  });
-}
-
-/** Expects the success that the OpenAPI document describes. */
-async function ok(method: string, path: string, body?: unknown): Promise<Json> {
-  const answer = await send(method, `/api/v1${path}`, { body });
-  const [, entries] = Object.entries(paths).find(([one]) =>
-    RegExp(`^${one.replace(/\{\w+\}/g, '[^/]+')}(\\?|$)`).test(path),
-  )!;
-  const { operationId, responses } = entries[method.toLowerCase()]!;
-  expect(responses[answer.status], JSON.stringify(answer.body)).toBeDefined();
-  const schema = responses[answer.status]?.content?.['application/json']?.schema ?? {};
-  expect(ajv.validate(schema, answer.body), ajv.errorsText()).toBe(true);
-  used.add(operationId);
-  return answer.body;
-}
-
-async function refusal(method: string, path: string, body?: unknown): Promise<string> {
-  const answer = await send(method, `/api/v1${path}`, { body });
-  return `${answer.status} ${String(answer.body['code'])} ${String(answer.body['error'])}`;
-}
+import { describe, expect, it } from 'vitest';
+import { startNode } from '../../src/index.ts';
+import { describeConsoleRoutes } from './console-routes.ts';
+import { type Answer, cluster, type Json, ok, paths, portOf, refusal, send, used, valuesOf } from './rest-cluster.ts';
 
 async function read(topic: string, query = ''): Promise<Json[]> {
   return (await ok('GET', `/topics/${topic}/records?${query}`))['records'] as Json[];
 }
-
-const valuesOf = (records: readonly Json[]): unknown[] => records.map((record) => record['value']);
 
 /** The events of a stream, each as its fields. */
 async function* follow(port: number, path: string, lastId?: string): AsyncGenerator<Record<string, string>, undefined> {
@@ -214,67 +147,6 @@ describe('records over HTTP', () => {
     expect(responses.map(({ status }) => status).filter((status) => status !== 200)).toEqual([429]);
   });
 
-  it.each(['forward', 'backward'])('browses %s with each record once, whatever its time', async (direction) => {
-    const topic = `browsed-${direction}`;
-    await ok('POST', '/topics', { name: topic, partitions: 3, configs: { 'retention.ms': -1 } });
-    const sent = Array.from({ length: 20 }, (_, n) => ({
-      value: `${n}`,
-      partition: n % 2,
-      timestamp: 1e12 + ((n * 7) % 5),
-    }));
-    await ok('POST', `/topics/${topic}/records`, sent);
-
-    const paged: Json[] = [];
-    for (let page: Json = {}; page['remaining'] !== 0; paged.push(...(page['records'] as Json[])))
-      page = await ok(
-        'GET',
-        `/topics/${topic}/browse?limit=6&direction=${direction}${'to' in page ? `&cursor=${page['to'] as string}` : ''}`,
-      );
-
-    expect(valuesOf(paged).sort()).toEqual(valuesOf(sent).sort());
-  });
-
-  it('filters records by words, fields and headers', async () => {
-    await ok('POST', '/topics/filtered/records', [
-      { key: 'a', value: '{"id":9223372036854775807,"items":[{"n":2},{"n":10}],"city":"São Paulo"}' },
-      { key: 'b', value: '{"id":9223372036854775806,"city":null}', headers: { 'trace.id': 'X1' } },
-      { key: 'c', value: null },
-    ]);
-    const found = {
-      'value.id = 9223372036854775807': 'a',
-      'value.id<9223372036854775807': 'b',
-      'value.items.n >= 9.5 "são p"': 'a',
-      'value.items.0.n > 2': '',
-      'value.city = null': 'b',
-      'value != null': 'ab',
-      'header.trace.id ~ x key != a': 'b',
-      'value.constructor != 1': '',
-    };
-
-    for (const [filter, keys] of Object.entries(found)) {
-      const { records } = await ok(
-        'GET',
-        `/topics/filtered/browse?direction=forward&filter=${encodeURIComponent(filter)}`,
-      );
-      expect([filter, (records as Json[]).map(({ key }) => key).join('')]).toEqual([filter, keys]);
-    }
-  });
-
-  it('encodes and decodes values with their schema, and leaves others as they are', async () => {
-    await send('POST', '/subjects/longs-value/versions', { body: { schema: '"long"' } });
-    const encoded = await ok('POST', '/subjects/longs-value/encode', '{"value": 9223372036854775807}');
-    await ok('POST', '/topics/longs/records', [{ value: '\0\0\0\0\x09' }, { value: 'text' }, encoded]);
-
-    const { records } = await ok('GET', '/topics/longs/browse');
-
-    expect((records as Json[]).map((record) => record['decodedValue'])).toEqual([
-      { schema: '1', json: '9223372036854775807' },
-      undefined,
-      { schema: '9', problem: expect.stringContaining('no schema 9') },
-    ]);
-    expect(await refusal('POST', '/subjects/longs-value/encode', { value: 'x' })).toMatch(/400.*does not fit/);
-  });
-
   it('says which records of an array were stored', async () => {
     await ok('POST', '/topics', { name: 'partly' });
 
@@ -340,6 +212,8 @@ describe('records over HTTP', () => {
     expect(await read('exact')).toHaveLength(3);
   });
 });
+
+describeConsoleRoutes();
 
 describe('administration over HTTP', () => {
   it('creates, changes and deletes a topic', async () => {
@@ -432,19 +306,6 @@ describe('administration over HTTP', () => {
       'ok',
       'ok',
     ]);
-  });
-
-  it('needs no session without logins, and serves the console only to browsers', async () => {
-    await ok('POST', '/login');
-    await ok('DELETE', '/login');
-    const page = await fetch(`http://127.0.0.1:${portOf(0)}/`, { headers: { accept: 'text/html' } });
-
-    expect(await ok('GET', '/login')).toMatchObject({ isSession: false, nodeId: 1 });
-    expect(await page.text()).toContain('<title>Ottla</title>');
-    expect(page.headers.get('content-security-policy')).toContain("script-src 'self';");
-    expect((await send('GET', '/')).body).toEqual({});
-    expect((await send('GET', '/console/..%2Fsite%2Findex.html')).status).toBe(404);
-    expect((await send('GET', '/connect/connectors')).body['message']).toContain('http.connect.urls');
   });
 
   it('describes the cluster, and has no operation without a test', async () => {

@@ -1,0 +1,83 @@
+/** Applies a filter to records, and counts the records that a page leaves out. */
+import type { Consumer } from '@ottla/consumer';
+import type { Context } from 'hono';
+import type { HttpEnv } from '../context.ts';
+import { countedBytesMax, countedOffsetsMax, httpRecordsMsMax } from '../limits.ts';
+import { type DecodedRecord, decodeRecords } from './decoding.ts';
+import type { Lane } from './partition-scan.ts';
+import { pollMs } from './read-records.ts';
+import type { Filter } from './record-filter.ts';
+import { bytesOf, type StoredRecord } from './record-shape.ts';
+
+/** A record that may match the filter: its bytes do not, and they could not be decoded. */
+interface Undecoded {
+  readonly partition: number;
+  readonly offset: number;
+  readonly problem: string;
+}
+
+export class Search {
+  readonly undecoded: Undecoded[] = [];
+  readonly #c: Context<HttpEnv>;
+  readonly #matches: Filter | undefined;
+
+  constructor(c: Context<HttpEnv>, matches: Filter | undefined) {
+    this.#c = c;
+    this.#matches = matches;
+  }
+
+  /** The records that match, in their order. */
+  async among(records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
+    const matches = this.#matches;
+    if (matches === undefined) return records;
+    const found = new Set<StoredRecord>();
+    for (let rest = records; rest.length > 0; ) {
+      const all = await decodeRecords(this.#c, rest);
+      const failed = all.filter((one) => problemOf(one) !== undefined);
+      // A job stops decoding at its limit of JSON, so the next job gets the records that it has left.
+      const isLast = failed.length === all.length;
+      for (const one of all) {
+        const problem = problemOf(one);
+        if (problem !== undefined && !isLast) continue;
+        if (matches(one)) found.add(one.record);
+        else if (problem !== undefined)
+          this.undecoded.push({ partition: one.record.partition, offset: one.record.offset, problem });
+      }
+      rest = isLast ? [] : failed.map(({ record }) => record);
+    }
+    return records.filter((record) => found.has(record));
+  }
+
+  /** The number of records between the positions and the goals that match, or undefined if there are too many to read. */
+  async count(reader: Consumer, lanes: readonly Omit<Lane, 'window'>[]): Promise<number | undefined> {
+    const ranges = lanes.map(({ place, position, goal }) => ({
+      place,
+      start: Math.min(position, goal),
+      end: Math.max(position, goal),
+    }));
+    if (ranges.reduce((sum, { start, end }) => sum + end - start, 0) > countedOffsetsMax) return undefined;
+    const { clock } = this.#c.var.node.platform;
+    const deadlineMs = clock.monotonicMs() + httpRecordsMsMax;
+    const ends = new Map(ranges.map(({ place, end }) => [place.partition, end]));
+    let open = ranges.filter(({ start, end }) => start < end);
+    reader.assign(open.map(({ place }) => place));
+    for (const { place, start } of open) reader.seek(place, start);
+    let [total, bytes] = [0, 0];
+    while (open.length > 0) {
+      if (bytes > countedBytesMax || clock.monotonicMs() > deadlineMs) return undefined;
+      const records = (await reader.poll(pollMs)).filter(
+        ({ partition, offset }) => offset < (ends.get(partition) ?? 0),
+      );
+      for (const record of records) bytes += bytesOf(record);
+      total += (await this.among(records)).length;
+      open = open.filter(({ place, end }) => (reader.positionNow(place) ?? -1) < end);
+      reader.assign(open.map(({ place }) => place));
+    }
+    return total;
+  }
+}
+
+function problemOf({ decodedKey, decodedValue }: DecodedRecord): string | undefined {
+  for (const part of [decodedValue, decodedKey]) if (part !== undefined && 'problem' in part) return part.problem;
+  return undefined;
+}
