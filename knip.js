@@ -10,7 +10,7 @@ const workspaceOf = (path) => {
   const entry = has(`${home}/src/workers`, 'worker-main.ts') ? ['src/workers/worker-main.ts'] : [];
   const project = ['src/**/*.ts'];
   if (has(`${home}/src`, 'main.tsx')) {
-    entry.push('src/main.tsx');
+    entry.push('src/main.tsx', 'src/early.ts');
     project.push('src/**/*.tsx');
   }
   if (has(`${home}/test`, '.ts')) project.push('test/**/*.ts');

@@ -37,6 +37,7 @@ async function bundle() {
   const { outputFiles } = await build({
     entryPoints: {
       app: join(sources, 'main.tsx'),
+      early: join(sources, 'early.ts'),
       style: join(sources, 'styles/index.css'),
       icon: join(sources, 'icon.svg'),
     },

@@ -1,7 +1,8 @@
-/** Calls the REST APIs of the node that has served the page. Paths are relative to the page. */
+/** Calls the REST APIs of the node that has served the page. */
 import { QueryClient, type UseQueryResult, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { refreshMs } from './limits.ts';
+import { loginPath, request, type Sending } from './request.ts';
 
 /** A refusal or failure. The status is 0 if the node did not answer. */
 export class ApiError extends Error {
@@ -19,35 +20,22 @@ export class ApiError extends Error {
 export const statusOf = (error: unknown): number | undefined => (error instanceof ApiError ? error.status : undefined);
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** A path whose inserted names are escaped. */
+/** A path whose inserted names are escaped. The browser would resolve the segments `.` and `..`, so the node takes `=.` and `=..`. */
 export function path(parts: TemplateStringsArray, ...names: readonly (string | number)[]): string {
-  return String.raw(parts, ...names.map(encodeURIComponent));
+  const isDots = (name: string | number, index: number): boolean =>
+    (name === '.' || name === '..') && parts[index]?.endsWith('/') === true;
+  return String.raw(
+    parts,
+    ...names.map((name, index) => (isDots(name, index) ? `=${name}` : encodeURIComponent(name))),
+  );
 }
 
-interface Sending {
-  /** A string is JSON text already. */
-  readonly body?: object | string | undefined;
-  readonly signal?: AbortSignal | undefined;
-  readonly authorization?: string;
-}
-
-export async function send<Answer>(
-  method: string,
-  target: string,
-  { body, signal, authorization }: Sending = {},
-): Promise<Answer> {
-  const headers = {
-    accept: 'application/json',
-    'x-requested-with': 'ottla-console',
-    ...(body === undefined ? {} : { 'content-type': 'application/json' }),
-    ...(authorization === undefined ? {} : { authorization }),
-  };
-  const sent = typeof body === 'object' ? JSON.stringify(body) : (body ?? null);
+export async function send<Answer>(method: string, target: string, sending: Sending = {}): Promise<Answer> {
   const lost = (): never => {
-    signal?.throwIfAborted();
+    sending.signal?.throwIfAborted();
     throw new ApiError(0, `The node does not answer.${method === 'GET' ? '' : ' It may have done the request.'}`);
   };
-  const response = await fetch(target, { method, headers, body: sent, signal: signal ?? null }).catch(lost);
+  const response = await request(method, target, sending).catch(lost);
   const text = await response.text().catch(lost);
   if (response.ok) return (text === '' ? undefined : JSON.parse(text)) as Answer;
   if (response.status === 401 && target !== loginPath) void queries.invalidateQueries({ queryKey: [loginPath] });
@@ -63,8 +51,6 @@ function refusalOf({ status, headers }: Response, text: string): ApiError {
     return new ApiError(status >= 502 ? 0 : status, `The node does not answer; a proxy reports status ${status}.`);
   }
 }
-
-export const loginPath = 'api/v1/login';
 
 export const queries: QueryClient = new QueryClient({
   defaultOptions: { queries: { retry: false, networkMode: 'always', gcTime: 60_000 } },

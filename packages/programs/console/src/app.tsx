@@ -1,7 +1,7 @@
 /** The frame of all pages: login, navigation, and the page of each address. */
 import { Component, type ReactNode, useEffect, useRef } from 'react';
 import { link, useAddress } from './address.ts';
-import { ApiError, loginPath, send, statusOf, useApi } from './api.ts';
+import { ApiError, send, statusOf, useApi } from './api.ts';
 import { AccessPage } from './pages/access.tsx';
 import { ConnectorPage, ConnectorsPage } from './pages/connectors.tsx';
 import { CoordinationPage } from './pages/coordination.tsx';
@@ -12,6 +12,7 @@ import { SchemasPage, SubjectPage } from './pages/schemas.tsx';
 import { TopicPage } from './pages/topic.tsx';
 import { TopicsPage } from './pages/topics.tsx';
 import { TransactionsPage } from './pages/transactions.tsx';
+import { loginPath } from './request.ts';
 import { switchTheme } from './theme.ts';
 import { QuickAction } from './ui/dialog.tsx';
 import { Brand, Icon } from './ui/icon.tsx';

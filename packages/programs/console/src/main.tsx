@@ -4,7 +4,9 @@ import { createRoot } from 'react-dom/client';
 import { queries } from './api.ts';
 import { App } from './app.tsx';
 import { applyTheme, storedTheme } from './theme.ts';
+import { ignoreHeldEnter } from './ui/dialog.tsx';
 
+addEventListener('keydown', ignoreHeldEnter, { capture: true });
 applyTheme(storedTheme());
 createRoot(document.getElementById('root') ?? document.body).render(
   <QueryClientProvider client={queries}>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isHollow, seenOriginOf } from '../src/records/dead-letters.ts';
+import { checkConverted, isHollow, seenOriginOf } from '../src/records/dead-letters.ts';
 
 const header = (key: string, value: string) => ({ key, value });
 const origin = header('ottla.streams.topic', 'orders');
@@ -15,4 +15,18 @@ it('returns a letter only to a topic that the user has seen', () => {
   expect(seenOriginOf(letter, ['orders', 'payments'])).toBe('payments');
   expect(() => seenOriginOf(letter, ['orders'])).toThrow('offset 7 names a further topic, payments');
   expect(() => seenOriginOf({ ...letter, headers: [] }, ['orders'])).toThrow('names no topic');
+});
+
+it('keeps the letter of a Connect source from the topic whose converter it has not passed', () => {
+  const ofSource = [header('__connect.errors.topic', 'orders'), header('__connect.errors.stage', 'VALUE_CONVERTER')];
+  const ofSink = [...ofSource, header('__connect.errors.offset', '3')];
+  const check = (headers: typeof ofSink, topic: string) => checkConverted({ offset: 7, value: 'x', headers }, topic);
+
+  expect(() => check(ofSource, 'orders')).toThrow('dead letter of a Connect source');
+  expect(() => check([...ofSink, ...ofSource], 'orders')).toThrow('dead letter of a Connect source');
+  expect([check(ofSource, 'archive'), check(ofSink, 'orders'), check([...ofSource, origin], 'orders')]).toEqual([
+    'archive',
+    'orders',
+    'orders',
+  ]);
 });

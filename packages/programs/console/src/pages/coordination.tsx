@@ -40,7 +40,7 @@ export function CoordinationPage({ view }: { readonly view: string }): ReactNode
     </Opener>
   );
   return (
-    <Page title="Coordination" actions={create}>
+    <Page title="Coordination" actions={view === 'keys' && create}>
       <Tabs base={['coordination']} tabs={tabs} current={view} />
       <Card>{view === 'locks' || view === 'elections' ? <Contests kind={view} /> : <Keys />}</Card>
     </Page>
@@ -201,7 +201,7 @@ function Contests({ kind }: { readonly kind: 'locks' | 'elections' }): ReactNode
                 [kind === 'locks' ? 'Holder' : 'Leader', ({ leader }) => visible(leader.owner)],
                 ['Value', ({ leader }) => <Preview data={leader} />, 'wide'],
                 [
-                  'For',
+                  kind === 'locks' ? 'Held for' : 'Leading for',
                   ({ leader: { leads } }) => `${leads?.atLeast === true ? '≥ ' : ''}${duration(leads?.ms)}`,
                   'number',
                 ],

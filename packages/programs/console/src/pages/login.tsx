@@ -1,6 +1,7 @@
 /** The form that opens a session. */
 import { type ReactNode, useState } from 'react';
-import { loginPath, messageOf, send } from '../api.ts';
+import { messageOf, send } from '../api.ts';
+import { loginPath } from '../request.ts';
 import { base64Of } from '../text/bytes.ts';
 import { sentence } from '../text/format.ts';
 import { Field, type Values, valuesOf } from '../ui/fields.tsx';

@@ -183,6 +183,7 @@ function Configs({ topic }: { readonly topic: string }): ReactNode {
 }
 
 function ConfigValue({ config: { name, value = 'hidden' } }: { readonly config: Config }): ReactNode {
+  if (value === '') return <Badge>empty</Badge>;
   const number = Number(value);
   const format = name.endsWith('.ms') ? duration : name.endsWith('.bytes') ? size : undefined;
   const readable = number >= Number.MAX_SAFE_INTEGER ? 'unlimited' : number >= 1024 ? format?.(number) : undefined;

@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react';
 import { go, link, linkWith, useAddress } from '../address.ts';
 import { send, useApi } from '../api.ts';
+import { topicsPath } from '../request.ts';
 import { count, size, unknown } from '../text/format.ts';
 import { propertiesOf } from '../text/properties.ts';
 import { Action } from '../ui/dialog.tsx';
@@ -19,7 +20,7 @@ interface Topic {
 
 export function TopicsPage(): ReactNode {
   const withInternal = useAddress().query.has('internal');
-  const query = useApi<{ readonly topics: readonly Topic[] }>(`api/v1/topics?internal=${withInternal}`, 10_000);
+  const query = useApi<{ readonly topics: readonly Topic[] }>(topicsPath(withInternal), 10_000);
   const tools = (
     <label className="check">
       <input

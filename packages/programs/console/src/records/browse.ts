@@ -21,12 +21,26 @@ export interface ShownRecord extends Data {
   readonly decodedValue?: Decoded;
 }
 
+/** Records that a filter could not judge, with one example. */
+export interface Undecoded {
+  readonly count: number;
+  readonly partition: number;
+  readonly offset: number;
+  readonly problem: string;
+}
+
+export function joined(one: Undecoded | undefined, other: Undecoded | undefined): Undecoded | undefined {
+  return one && other ? { ...one, count: one.count + other.count } : (one ?? other);
+}
+
 export interface RecordPage {
   readonly records: readonly ShownRecord[];
   readonly from: string;
   readonly to: string;
   readonly scanned: number;
   readonly remaining: number;
+  readonly remainingRecords?: number;
+  readonly undecoded?: Undecoded | undefined;
   readonly opposite: number;
 }
 
@@ -69,6 +83,7 @@ export function useSearch(topic: string, parameters: Parameters, round: number):
               to: next.to,
               scanned: page.scanned + next.scanned,
               remaining: next.remaining,
+              undecoded: joined(page.undecoded, next.undecoded),
             }
           : next;
       } while (page.remaining > 0 && page.records.length < pageRows && charsOf(page.records) < liveCharsMax);
@@ -86,12 +101,15 @@ export interface Live {
   /** Records that have arrived since the start, and were shown. */
   readonly shown: number;
   readonly skipped: number;
+  /** Some skipped records were too many to count, so their offsets were counted. */
+  readonly isEstimate?: boolean;
+  readonly undecoded?: Undecoded | undefined;
   readonly error?: unknown;
 }
 
 /**
  * Asks for the newest records behind the previous answer, and counts those that did not fit. So the work of the page and the node does
- * not grow with the rate of the topic, and a broken connection leaves no uncounted gap.
+ * not grow beyond a limit with the rate of the topic, and a broken connection leaves no uncounted gap.
  */
 export function useLive(topic: string, parameters: Parameters): Live {
   const [live, setLive] = useState<Live>({ shown: 0, skipped: 0 });
@@ -103,13 +121,19 @@ export function useLive(topic: string, parameters: Parameters): Live {
       try {
         const page = await readPage(
           topic,
-          { ...parameters, until, limit: until ? liveRecordsMax : pageRows },
+          { ...parameters, ...(until ? { until, limit: liveRecordsMax, count: 'true' } : { limit: pageRows }) },
           stop.signal,
         );
         const records = [...page.records, ...(state.records ?? [])].slice(0, liveRecordsMax);
         while (records.length > page.records.length && charsOf(records) > liveCharsMax) records.pop();
-        const [shown, skipped] = until ? [page.records.length, page.remaining] : [0, 0];
-        state = { records, shown: state.shown + shown, skipped: state.skipped + skipped };
+        const [shown, skipped] = until ? [page.records.length, page.remainingRecords ?? page.remaining] : [0, 0];
+        state = {
+          records,
+          shown: state.shown + shown,
+          skipped: state.skipped + skipped,
+          isEstimate: state.isEstimate === true || (skipped > 0 && page.remainingRecords === undefined),
+          undecoded: joined(state.undecoded, page.undecoded),
+        };
         until = page.from;
       } catch (error) {
         state = { ...state, error };

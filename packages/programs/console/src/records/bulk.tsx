@@ -6,8 +6,8 @@ import { exportCharsMax, resendCharsMax } from '../limits.ts';
 import { counted } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Field, type Values } from '../ui/fields.tsx';
-import { readPage, type ShownRecord } from './browse.ts';
-import { isHollow, originOf, requiredOriginOf, seenOriginOf } from './dead-letters.ts';
+import { type RecordPage, readPage, type ShownRecord } from './browse.ts';
+import { checkConverted, isHollow, originOf, requiredOriginOf, seenOriginOf } from './dead-letters.ts';
 
 interface BulkProps {
   readonly topic: string;
@@ -20,18 +20,21 @@ interface BulkProps {
 async function* chosenRecords(
   { topic, scope, selected }: BulkProps,
   signal: AbortSignal,
-): AsyncGenerator<readonly ShownRecord[]> {
+): AsyncGenerator<Pick<RecordPage, 'records' | 'undecoded'>> {
   if (selected.length > 0) {
-    yield selected;
+    yield { records: selected };
     return;
   }
   const { from: until } = await readPage(topic, { partition: scope['partition'], limit: 1 }, signal);
   for (let cursor = '', remaining = 1; remaining > 0; ) {
     const page = await readPage(topic, { ...scope, direction: 'forward', cursor, until, limit: 1_000 }, signal);
     [cursor, remaining] = [page.to, page.remaining];
-    yield page.records;
+    yield page;
   }
 }
+
+const missedOf = (count: number): string =>
+  count === 0 ? '' : ` The filter may have missed ${counted(count, 'record')} that could not be decoded.`;
 
 function describe({ topic, scope, selected }: BulkProps): string {
   if (selected.length > 0) return `the ${counted(selected.length, 'selected record')}`;
@@ -43,9 +46,10 @@ export function Export(props: BulkProps): ReactNode {
   const [done, setDone] = useState<number>();
   const run = async (_: Values, signal: AbortSignal): Promise<string> => {
     const parts: Blob[] = [];
-    let [total, chars] = [0, 0];
+    let [total, chars, missed] = [0, 0, 0];
     try {
-      for await (const records of chosenRecords(props, signal)) {
+      for await (const { records, undecoded } of chosenRecords(props, signal)) {
+        missed += undecoded?.count ?? 0;
         const text = records
           .map((record, index) => `${total + index > 0 ? ',' : ''}\n${JSON.stringify(record)}`)
           .join('');
@@ -60,7 +64,7 @@ export function Export(props: BulkProps): ReactNode {
       setDone(undefined);
     }
     download(`${props.topic}.json`, new Blob(['[', ...parts, '\n]\n'], { type: 'application/json' }));
-    return `Exported ${counted(total, 'record')}.`;
+    return `Exported ${counted(total, 'record')}.${missedOf(missed)}`;
   };
   return (
     <Action label="Export" title="Export records" submit="Download" run={run}>
@@ -83,17 +87,18 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
   const [done, setDone] = useState<number>();
   const run = async (values: Values, signal: AbortSignal): Promise<string> => {
     const target = values('target').trim();
-    const topicOf = (record: ShownRecord): string => target || seenOriginOf(record, seen);
-    const origins = target === '' ? await originsOf(props, signal) : [];
+    const topicOf = (record: ShownRecord): string => checkConverted(record, target || seenOriginOf(record, seen));
+    const origins = await checkedOrigins(props, target, signal);
     if (origins.some((topic) => !seen.includes(topic))) {
       setFound(origins);
       throw new Error('Nothing is written yet. The records name further topics; check them, and press Resend again.');
     }
     // A mistyped name must not create a topic.
     const topics = new Set<string>();
-    let [total, hollow] = [0, 0];
+    let [total, hollow, missed] = [0, 0, 0];
     try {
-      for await (const records of chosenRecords(props, signal)) {
+      for await (const { records, undecoded } of chosenRecords(props, signal)) {
+        missed += undecoded?.count ?? 0;
         const whole = records.filter((record) => !isHollow(record));
         hollow += records.length - whole.length;
         for (const { topic, texts } of requestsOf(whole, topicOf)) {
@@ -113,7 +118,7 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
       setDone(undefined);
     }
     const left = ` Left out ${counted(hollow, 'dead letter')} without the record's bytes; read those at their origin.`;
-    return `Resent ${counted(total, 'record')}${topics.size > 0 ? ` to ${[...topics].join(', ')}` : ''}.${hollow > 0 ? left : ''}`;
+    return `Resent ${counted(total, 'record')}${topics.size > 0 ? ` to ${[...topics].join(', ')}` : ''}.${hollow > 0 ? left : ''}${missedOf(missed)}`;
   };
   return (
     <Action label="Resend" title="Resend records" run={run}>
@@ -129,10 +134,14 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
   );
 }
 
-async function originsOf(props: BulkProps, signal: AbortSignal): Promise<string[]> {
+/** Throws before anything is written if a record cannot be resent. With a target, no origin is used. */
+async function checkedOrigins(props: BulkProps, target: string, signal: AbortSignal): Promise<string[]> {
   const origins = new Set<string>();
-  for await (const records of chosenRecords(props, signal))
-    for (const record of records) origins.add(requiredOriginOf(record));
+  for await (const { records } of chosenRecords(props, signal))
+    for (const record of records) {
+      checkConverted(record, target || requiredOriginOf(record));
+      if (target === '') origins.add(requiredOriginOf(record));
+    }
   return [...origins];
 }
 

@@ -9,6 +9,20 @@ export function isHollow({ value, headers }: Letter): boolean {
   return value === null && headers.some(({ key }) => key === 'ottla.streams.omitted');
 }
 
+/**
+ * The letter of a Connect source has the record before its converter and its transformations, and names the topic that it never reached.
+ * Only the letter of a sink has an offset, behind the topic. Earlier headers may be those of an earlier failure.
+ */
+function isUnconverted({ headers }: Letter): boolean {
+  const last = headers.slice(
+    Math.max(
+      0,
+      headers.findLastIndex(({ key }) => originHeaders.includes(key)),
+    ),
+  );
+  return last[0]?.key === '__connect.errors.topic' && !last.some(({ key }) => key === '__connect.errors.offset');
+}
+
 /** The headers in which stream applications, Connect and Spring name the topic of a dead letter. */
 const originHeaders = ['ottla.streams.topic', '__connect.errors.topic', 'kafka_dlt-original-topic'];
 
@@ -28,4 +42,13 @@ export function seenOriginOf(record: Letter & { readonly offset: number }, seen:
   const origin = requiredOriginOf(record);
   if (!seen.includes(origin)) throw new Error(`the record at offset ${record.offset} names a further topic, ${origin}`);
   return origin;
+}
+
+/** Returns the topic. Throws if its consumers would get a record that has not passed the converter of their topic. */
+export function checkConverted(record: Letter & { readonly offset: number }, topic: string): string {
+  if (isUnconverted(record) && originOf(record) === topic)
+    throw new Error(
+      `the record at offset ${record.offset} is the dead letter of a Connect source, and lacks the format of ${topic}; mend it at the source, or produce a corrected record`,
+    );
+  return topic;
 }

@@ -1,6 +1,6 @@
 /** Records in a table, and the one that the address names in a drawer. */
 import { useQuery } from '@tanstack/react-query';
-import { memo, type ReactNode, useState } from 'react';
+import { memo, type ReactNode, useRef, useState } from 'react';
 import { go, linkWith, useAddress } from '../address.ts';
 import { pageRows } from '../limits.ts';
 import { visible } from '../text/bytes.ts';
@@ -11,22 +11,27 @@ import { Facts } from '../ui/page.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
 import { Scroller } from '../ui/table.tsx';
 import { type Header, idOf, keyOf, readPage, type ShownRecord } from './browse.ts';
+import { useRowsInView } from './rows-in-view.ts';
 
 interface RecordTableProps {
   readonly topic: string;
   readonly records: readonly ShownRecord[];
+  /** Only the rows near the window are drawn. */
+  readonly isLive?: true;
   readonly selection?: ReadonlySet<string>;
   readonly onSelect?: (selection: ReadonlySet<string>) => void;
 }
 
-export function RecordTable({ topic, records, selection, onSelect }: RecordTableProps): ReactNode {
+export function RecordTable({ topic, records, isLive, selection, onSelect }: RecordTableProps): ReactNode {
   const opened = useAddress().query.get('record');
+  const box = useRef<HTMLDivElement>(null);
+  const { start, end, style } = useRowsInView(box, records.length);
   const ids = records.map(idOf);
   const isAll = ids.every((id) => selection?.has(id));
   const toggle = (id: string): void =>
     onSelect?.(new Set(ids.filter((other) => selection?.has(other) !== (other === id))));
   return (
-    <>
+    <div ref={box} style={isLive && style}>
       {records.length > 0 && (
         <Scroller label="records">
           <table className="records">
@@ -59,10 +64,10 @@ export function RecordTable({ topic, records, selection, onSelect }: RecordTable
               </tr>
             </thead>
             <tbody>
-              {records.map((record) => (
+              {(isLive ? records.slice(start, end) : records).map((record) => (
                 <tr key={idOf(record)}>
                   {selection && (
-                    <td>
+                    <td className="pick">
                       <input
                         type="checkbox"
                         aria-label={`Select ${idOf(record)}`}
@@ -79,7 +84,7 @@ export function RecordTable({ topic, records, selection, onSelect }: RecordTable
         </Scroller>
       )}
       {opened !== null && <RecordDrawer key={opened} topic={topic} id={opened} known={records[ids.indexOf(opened)]} />}
-    </>
+    </div>
   );
 }
 
@@ -87,7 +92,7 @@ const Cells = memo(({ record }: { readonly record: ShownRecord }) => {
   const open = (): void => go(linkWith({ record: idOf(record) }));
   return (
     <>
-      <td onClick={open}>
+      <td onClick={open} className="time">
         <button type="button" className="link" aria-label={`Open record ${idOf(record)} of ${time(record.timestamp)}`}>
           {time(record.timestamp)}
         </button>

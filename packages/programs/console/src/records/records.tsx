@@ -5,7 +5,7 @@ import { messageOf } from '../api.ts';
 import { count, counted, sentence } from '../text/format.ts';
 import { Options, valuesOf } from '../ui/fields.tsx';
 import { Badge, Empty, Failure, Loading, Notice } from '../ui/states.tsx';
-import { idOf, type RecordPage, type Search, useLive, useSearch } from './browse.ts';
+import { idOf, type RecordPage, type Search, type Undecoded, useLive, useSearch } from './browse.ts';
 import { Export, Resend } from './bulk.tsx';
 import { RecordTable } from './record-table.tsx';
 
@@ -126,18 +126,22 @@ function Controls({ partitions, onSearch }: { readonly partitions: number; reado
 }
 
 function LiveView({ topic, scope }: ViewProps): ReactNode {
-  const { records, shown, skipped, error } = useLive(topic, scope);
+  const { records, shown, skipped, isEstimate, undecoded, error } = useLive(topic, scope);
   return (
     <>
       <div className="toolbar thin">
         <span>{counted(shown, 'new record')} shown</span>
-        <Badge tone={skipped > 0 ? 'warning' : 'neutral'}>{count(skipped)} skipped</Badge>
+        <Badge tone={skipped > 0 ? 'warning' : 'neutral'}>
+          {isEstimate === true && 'up to '}
+          {count(skipped)} skipped
+        </Badge>
         {skipped > 0 && <span className="muted">They came too fast. Switch Live off to page through all.</span>}
       </div>
       {error !== undefined && <Notice>{sentence(messageOf(error))}</Notice>}
+      <Unsearched undecoded={undecoded} />
       {records === undefined && error === undefined && <Loading />}
       {records?.length === 0 && <Empty title="Waiting for records" />}
-      <RecordTable topic={topic} records={records ?? []} />
+      <RecordTable topic={topic} records={records ?? []} isLive />
     </>
   );
 }
@@ -172,6 +176,7 @@ function PagedView({
         </div>
       </div>
       {error !== undefined && <Failure error={error} retry={retry} />}
+      <Unsearched undecoded={page?.undecoded} />
       {page === undefined && state === 'running' && <Loading />}
       {records.length === 0 && state === 'done' && error === undefined && (
         <Empty title={isFiltered ? 'No records match the filter' : 'No records here'}>
@@ -182,6 +187,20 @@ function PagedView({
       )}
       <RecordTable topic={topic} records={records} selection={selection} onSelect={setSelection} />
     </>
+  );
+}
+
+function Unsearched({ undecoded }: { readonly undecoded: Undecoded | undefined }): ReactNode {
+  if (undecoded === undefined) return null;
+  const { partition, offset, problem } = undecoded;
+  return (
+    <Notice>
+      The filter may have missed {counted(undecoded.count, 'record')} that could not be decoded, such as{' '}
+      <a href={linkWith({ record: `${partition}:${offset}` })}>
+        offset {offset} of partition {partition}
+      </a>
+      . {sentence(problem)}
+    </Notice>
   );
 }
 

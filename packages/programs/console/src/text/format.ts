@@ -1,19 +1,22 @@
 /** Numbers and times for people. The APIs give -1 for an unknown number. */
-const grouped = new Intl.NumberFormat('en-US', { maximumFractionDigits: 1 });
-const compact = new Intl.NumberFormat('en-US', { notation: 'compact', maximumFractionDigits: 1 });
+let compact: Intl.NumberFormat | undefined;
+
+/** The first use of `Intl` loads its tables, which would delay the first page. */
+const grouped = (value: number): string => String(Number(value.toFixed(1))).replace(/\B(?=(\d{3})+(?!\d))/g, ',');
 
 export const unknown = '–';
 
 export const count = (value: number | undefined): string =>
-  value === undefined || value < 0 ? unknown : grouped.format(value);
-export const short = (value: number): string => compact.format(value);
+  value === undefined || value < 0 ? unknown : grouped(value);
+export const short = (value: number): string =>
+  (compact ??= new Intl.NumberFormat('en-US', { notation: 'compact', maximumFractionDigits: 1 })).format(value);
 export const counted = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
 export const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + Math.max(0, value), 0);
 
 export function size(bytes: number | undefined): string {
   if (bytes === undefined || bytes < 0) return unknown;
   const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  return `${grouped.format(bytes / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power] ?? ''}`;
+  return `${grouped(bytes / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power] ?? ''}`;
 }
 
 const units = [
@@ -26,7 +29,7 @@ const units = [
 export function duration(ms: number | undefined): string {
   if (ms === undefined || ms < 0) return unknown;
   const [factor, unit] = units.find(([least]) => ms >= least) ?? [1, 'ms'];
-  return `${grouped.format(ms / factor)} ${unit}`;
+  return `${grouped(ms / factor)} ${unit}`;
 }
 
 /** In UTC, as the APIs read a date without a zone. */

@@ -25,7 +25,8 @@ export function Chart({ unit, points }: { readonly unit: string; readonly points
   const spanMs = Math.max(spanMsMin, endMs - (points[0]?.timeMs ?? 0));
   const top = roundedUp(Math.max(1, ...points.map(({ value }) => value * 1.1)));
   const x = ({ timeMs }: Point): number => 100 - ((endMs - timeMs) / spanMs) * 100;
-  const line = points.map((point) => `${x(point)},${100 - (point.value / top) * 100}`).join(' ');
+  const y = ({ value }: Point): number => 100 - (value / top) * 100;
+  const line = points.map((point) => `${x(point)},${y(point)}`).join(' ');
   const pointed = pointer === undefined ? undefined : (points.find((point) => x(point) >= pointer) ?? last);
   const shown = pointed ?? last;
   return (
@@ -52,6 +53,7 @@ export function Chart({ unit, points }: { readonly unit: string; readonly points
         <path className="grid" d="M0 0H100M0 50H100M0 100H100" />
         {points[0] && <polygon points={`${x(points[0])},100 ${line} 100,100`} />}
         <polyline points={line} />
+        {shown && <path className="dot" d={`M${x(shown)} ${y(shown)}h0`} />}
         {pointed && <path className="pointer" d={`M${x(pointed)} 0V100`} />}
       </svg>
       <div className="x" aria-hidden="true">

@@ -47,6 +47,11 @@ export function Dialog({ title, kind, onClose, children }: DialogProps): ReactNo
   );
 }
 
+/** A held Enter would open a dialog and confirm it, or pass from a preview to its action. */
+export function ignoreHeldEnter(event: KeyboardEvent): void {
+  if (event.key === 'Enter' && event.repeat && !(event.target instanceof HTMLTextAreaElement)) event.preventDefault();
+}
+
 export interface FormProps {
   readonly title: string;
   readonly submit: string;
@@ -67,6 +72,13 @@ export function FormDialog(props: FormProps & Pick<DialogProps, 'onClose'>): Rea
   const [typed, setTyped] = useState('');
   const [closing] = useState(() => new AbortController());
   useEffect(() => () => closing.abort(), [closing]);
+  const warning = useRef<HTMLDivElement>(null);
+  const hadLoss = useRef(loss !== undefined);
+  useEffect(() => {
+    // After a preview, a second Enter must not confirm a warning that nobody has read.
+    if (loss !== undefined && !hadLoss.current) warning.current?.focus();
+    hadLoss.current = loss !== undefined;
+  }, [loss]);
   const perform = async (form: HTMLFormElement): Promise<void> => {
     setState({ isRunning: true });
     try {
@@ -91,7 +103,11 @@ export function FormDialog(props: FormProps & Pick<DialogProps, 'onClose'>): Rea
         }}
       >
         <div className="fields">
-          {loss !== undefined && <Notice>{loss}</Notice>}
+          {loss !== undefined && (
+            <div ref={warning} tabIndex={-1}>
+              <Notice>{loss}</Notice>
+            </div>
+          )}
           {children}
           {confirmWith !== undefined && (
             <Field
@@ -111,6 +127,7 @@ export function FormDialog(props: FormProps & Pick<DialogProps, 'onClose'>): Rea
             className={loss === undefined ? 'primary' : 'destructive'}
             disabled={confirmWith !== undefined && typed.trim() !== confirmWith}
             aria-busy={state.isRunning}
+            onClick={(event) => event.detail > 1 && event.preventDefault()}
           >
             {submit}
           </button>

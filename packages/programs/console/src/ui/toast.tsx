@@ -8,7 +8,9 @@ export function toast(message: string): void {
 }
 
 export function Toast(): ReactNode {
-  const [message, setMessage] = useState('');
+  // A repeated message is a new element too, so that screen readers say it again.
+  const [{ message, number }, setToast] = useState({ message: '', number: 0 });
+  const setMessage = (next: string): void => setToast((last) => ({ message: next, number: last.number + 1 }));
   useEffect(() => {
     let timer: number | undefined;
     const show = (event: Event): void => {
@@ -21,7 +23,7 @@ export function Toast(): ReactNode {
   }, []);
   // A popover is drawn above an open dialog.
   const shown = (
-    <p key={message} className="toast" popover="manual" ref={(element) => element?.showPopover()}>
+    <p key={number} className="toast" popover="manual" ref={(element) => element?.showPopover()}>
       {message}
     </p>
   );

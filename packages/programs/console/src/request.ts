@@ -1,0 +1,34 @@
+/** Requests to the node that has served the page. Paths are relative to the page. */
+declare global {
+  interface Window {
+    /** By path, from early.ts. A response is undefined if the request has failed. */
+    earlyResponses?: Map<string, Promise<Response | undefined>>;
+  }
+}
+
+export const loginPath = 'api/v1/login';
+export const topicsPath = (withInternal: boolean): string => `api/v1/topics?internal=${withInternal}`;
+
+export interface Sending {
+  /** A string is JSON text already. */
+  readonly body?: object | string | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly authorization?: string;
+}
+
+export async function request(
+  method: string,
+  target: string,
+  { body, signal, authorization }: Sending = {},
+): Promise<Response> {
+  const early = method === 'GET' ? window.earlyResponses?.get(target) : undefined;
+  window.earlyResponses?.delete(target);
+  const headers = {
+    accept: 'application/json',
+    'x-requested-with': 'ottla-console',
+    ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+    ...(authorization === undefined ? {} : { authorization }),
+  };
+  const sent = typeof body === 'object' ? JSON.stringify(body) : (body ?? null);
+  return (early && (await early)) ?? fetch(target, { method, headers, body: sent, signal: signal ?? null });
+}
