@@ -33,6 +33,38 @@ export const adminTasks: Tasks = {
     await visitor.submit('Delete group', {}, 'Deleted group readers.');
   },
 
+  'a held Enter, a second Enter and a double click stop at the preview; a group may be named ..': async ({
+    visitor,
+    admin,
+  }) => {
+    const { page } = visitor;
+    await admin.setGroupOffsets('..', [{ topic: 'gaps', partition: 1, offset: 5 }]);
+    await visitor.open('groups');
+    await page.getByRole('link', { name: '..', exact: true }).click();
+    await visitor.press('Reset offsets');
+    await visitor.fill({ 'Continue at': 'offset', Offset: '1' });
+    await page.keyboard.down('Enter');
+    await visitor.seesRows('Preview', [3], ['1']);
+    await page.evaluate('window.submits = 0; addEventListener("submit", () => { submits += 1; }, true)');
+    await page.getByLabel('Offset', { exact: true }).focus();
+    await page.keyboard.down('Enter');
+    await page.keyboard.up('Enter');
+    assert.equal(await page.evaluate('submits'), 0);
+    await visitor.fill({ Offset: '2' });
+    await page.keyboard.press('Enter');
+    await until(
+      'the focus',
+      () => page.evaluate('document.activeElement.textContent.slice(0, 21)'),
+      'The committed offsets',
+    );
+    await page.keyboard.press('Enter');
+    await page.getByRole('button', { name: 'Reset', exact: true }).dispatchEvent('click', { detail: 2 });
+    assert.equal(await page.evaluate('submits'), 1);
+    await visitor.press('Cancel');
+    await visitor.seesRows('offsets', [3], ['5']);
+    await visitor.submit('Delete group', {}, 'Deleted group ...');
+  },
+
   'U6: a group that has read all records has no lag, although markers follow them': async ({ visitor, client }) => {
     const consumer = new Consumer({
       ...client,

@@ -7,9 +7,16 @@ import type { Browser, Locator, Page } from 'playwright-core';
 import { runToEnd, sleep } from '../lib/processes.ts';
 
 /** Only a page that hangs takes that long, also on a busy machine. */
-const waitMs = Number(process.env['OTTLA_E2E_CONSOLE_WAIT_MS'] ?? 60_000);
+const waitMs = Number(process.env['OTTLA_E2E_CONSOLE_WAIT_MS'] ?? 120_000);
 /** A folder for pictures of each page. */
 const pictures = process.env['OTTLA_E2E_SCREENSHOTS'];
+
+/** A toast vanishes after some seconds, which a test on a busy machine could miss. */
+const keepToasts = `window.toasts = [];
+new MutationObserver((changes) => {
+  for (const { addedNodes } of changes)
+    for (const node of addedNodes) if (node.className === 'toast') toasts.push(node.textContent);
+}).observe(document, { childList: true, subtree: true });`;
 
 /** It resolves no names, so nothing leaves this machine. */
 export async function launchBrowser(): Promise<Browser> {
@@ -60,6 +67,7 @@ export class Visitor {
       permissions,
       reducedMotion: 'reduce',
     });
+    await context.addInitScript(keepToasts);
     return new Visitor(await context.newPage(), url);
   }
 
@@ -103,8 +111,14 @@ export class Visitor {
     await this.sees(message);
   }
 
+  /** Each toast counts once. */
   async sees(text: string | RegExp): Promise<void> {
-    await this.page.getByText(text).filter({ visible: true }).first().waitFor();
+    const shown = this.page.getByText(text).and(this.page.locator(':not(.toast)')).filter({ visible: true });
+    const test = typeof text === 'string' ? `toast.includes(${JSON.stringify(text)})` : `${String(text)}.test(toast)`;
+    const takeToast = `toasts.splice(0, toasts.findIndex((toast) => ${test}) + 1).length > 0`;
+    // Both questions fail while the page loads again, as after a login.
+    const isSeen = async () => (await this.page.evaluate<boolean>(takeToast)) || (await shown.count()) > 0;
+    await until(`the text ${String(text)}`, () => isSeen().catch(String), true);
   }
 
   /** The texts of these columns, joined by spaces, for each row of a table. */

@@ -17,7 +17,7 @@ const [keyColumn, valueColumn] = [4, 5];
 
 /** While all nodes run, so that each topic has three replicas. */
 export async function furnish({ admin, producer, client, call }: Stage): Promise<void> {
-  const plain = ['exact', 'prices', 'large', 'dead', 'revived', 'idle'].map((name) => ({ name }));
+  const plain = ['exact', 'prices', 'unread', 'large', 'dead', 'revived', 'idle'].map((name) => ({ name }));
   const kept = { 'retention.ms': '-1' };
   await admin.createTopics([
     ...plain,
@@ -143,6 +143,16 @@ export const recordTasks: Tasks = {
     await visitor.sees(/at most 8 conditions/);
   },
 
+  'a search names the records that it could not decode': async ({ visitor, producer }) => {
+    for (const value of [Buffer.of(0, 0, 0, 0, 99, 2), '{"id":2}']) await producer.send({ topic: 'unread', value });
+    await visitor.open('topics/unread?filter=value.id=1');
+    await visitor.sees('The filter may have missed 1 record that could not be decoded');
+    await visitor.submit('Export', {}, 'Exported 0 records. The filter may have missed 1 record');
+    await visitor.page.getByRole('link', { name: 'offset 0 of partition 0' }).click();
+    await visitor.sees('Not decoded: there is no schema 99');
+    await visitor.press('Close');
+  },
+
   'U8: null, empty and repeated headers are written and shown; markup stays text': async (scene) => {
     const { visitor, inspect } = scene;
     await visitor.open('topics/exact');
@@ -244,23 +254,67 @@ export const recordTasks: Tasks = {
     await visitor.submit('Resend', {}, 'Nothing is written yet.');
     await visitor.sees('in its headers: revived, exact.');
     await visitor.confirm('Resent 5 records to revived, exact.');
+    const revived = await stored(scene, 'revived');
+    await producer.send({ topic: 'dead', value: '{"id":1}', headers: [['__connect.errors.topic', 'revived']] });
+    await visitor.submit('Resend', { 'To topic': 'revived' }, 'is the dead letter of a Connect source');
+    await visitor.press('Cancel');
+    assert.deepEqual(await stored(scene, 'revived'), revived);
   },
 };
 
-/** U13: each record of two bursts is shown or counted as skipped. */
-export async function followBursts({ visitor, producer }: Scene, between: () => Promise<void>): Promise<void> {
-  const burst = () =>
-    Promise.all(numbers(1_500).map((n) => producer.send({ topic: 'burst', partition: n % 3, value: `${n}` })));
+/** The next record of each partition, all together, exceeds what one request may hold. */
+export async function browseLargeRecords({ admin, producer, call }: Scene): Promise<void> {
+  const partitions = numbers(70);
+  await admin.createTopics([{ name: 'wide', partitions: partitions.length, replicationFactor: 1 }]);
+  const startMs = Date.now() - 1_000;
+  for (const partition of partitions)
+    await producer.send({
+      topic: 'wide',
+      partition,
+      key: `${partition}`,
+      value: Buffer.alloc(1e6, 'x'),
+      timestamp: startMs + partition,
+    });
+  const page = (query: string) => call('GET', `api/v1/topics/wide/browse?limit=2${query}`);
+  const first = await page('');
+  const second = await page(`&cursor=${first.to}`);
+  const seen = [...first.records, ...second.records].map(({ key, value }) => `${key} ${value.length}`);
+  assert.deepEqual(seen, ['69 1000000', '68 1000000', '67 1000000', '66 1000000']);
+  await admin.deleteTopics(['wide']);
+}
+
+/** U13: each record of two bursts is shown or counted as skipped. Markers and aborted records are neither. */
+export async function followBursts({ visitor, producer, client }: Scene, between: () => Promise<void>): Promise<void> {
+  const burst = (sender: Pick<Producer, 'send'>) =>
+    Promise.all(numbers(1_500).map((n) => sender.send({ topic: 'burst', partition: n % 3, value: `${n}` })));
   await visitor.open('topics/burst');
   await visitor.press('Live');
   await visitor.sees('Waiting for records');
-  await burst();
+  const writer = new Producer({ ...client, transactionalId: 'burst' });
+  const aborted = await writer.beginTransaction();
+  await burst(aborted);
+  await aborted.abort();
+  await writer.transaction(burst);
+  await writer.close();
   await between();
-  await burst();
+  await burst(producer);
+  let shown = 0;
   const accounted = async (): Promise<number> => {
     const text = (await visitor.page.locator('.toolbar.thin').innerText()).replaceAll(',', '');
-    return Number(/(\d+) new/.exec(text)?.[1]) + Number(/(\d+) skipped/.exec(text)?.[1]);
+    shown = Number(/(\d+) new/.exec(text)?.[1]);
+    return shown + Number(/(\d+) skipped/.exec(text)?.[1]);
   };
   await until('shown and skipped records', accounted, 3_000);
-  assert.equal(new Set(await visitor.rows('records', 1, 2)).size, 200);
+  // Only the rows near the window are drawn.
+  const seen = new Set<string>();
+  const scroll = async (): Promise<number> => {
+    const rows = await visitor.page.evaluate<string[]>(`{
+      const rows = [...document.querySelectorAll('.records tbody tr')];
+      rows.at(-1).scrollIntoView();
+      rows.map(({ cells }) => cells[1].textContent + ':' + cells[2].textContent);
+    }`);
+    for (const row of rows) seen.add(row);
+    return seen.size;
+  };
+  await until('the records of the list', scroll, Math.min(shown, 200));
 }

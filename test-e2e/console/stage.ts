@@ -11,6 +11,7 @@ import { startWorker } from '@ottla/connect-worker';
 import { type Cluster, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { freePort } from '../lib/free-port.ts';
+import { audience, type Issuer, startIssuer } from '../logins/issuer.ts';
 import type { Visitor } from './browser.ts';
 
 export const password = 'pässword: of the test';
@@ -21,6 +22,7 @@ export interface Stage {
   /** Of the console of the first node. Without logins, it is behind a proxy with a path prefix. */
   readonly url: string;
   readonly client: { readonly bootstrapServers: string };
+  readonly issuer: Issuer;
   readonly admin: Admin;
   readonly producer: Producer;
   /** The settings with which the connector `probe` has started last. */
@@ -41,11 +43,15 @@ export type Tasks = Readonly<Record<string, (scene: Scene) => Promise<void>>>;
 export async function startStage(hasLogins: boolean): Promise<Stage> {
   const directory = mkdtempSync(join(tmpdir(), 'ottla-console-'));
   writeFileSync(join(directory, 'password'), password);
+  const issuer = await startIssuer();
   const logins = {
     'security.protocol': 'SASL_PLAINTEXT',
     'security.inter.broker.protocol': 'PLAINTEXT',
     'super.users': 'User:admin',
     'admin.password.file': join(directory, 'password'),
+    'sasl.oauthbearer.jwks.endpoint.url': `${issuer.url}/keys`,
+    'sasl.oauthbearer.expected.issuer': issuer.url,
+    'sasl.oauthbearer.expected.audience': audience,
   };
   const port = await freePort();
   const settings = {
@@ -82,7 +88,7 @@ export async function startStage(hasLogins: boolean): Promise<Stage> {
     authorization: `Basic ${Buffer.from(`admin:${password}`).toString('base64')}`,
   };
   return {
-    ...{ cluster, client, admin, producer, started },
+    ...{ cluster, client, issuer, admin, producer, started },
     url: hasLogins
       ? `http://127.0.0.1:${httpPort}/`
       : `http://127.0.0.1:${(proxy.address() as AddressInfo).port}${prefix}/`,
@@ -100,6 +106,7 @@ export async function startStage(hasLogins: boolean): Promise<Stage> {
       proxy.close().closeAllConnections();
       await Promise.all([worker.close(), admin.close(), producer.close(0)]);
       await cluster.stop();
+      issuer.close();
       rmSync(directory, { recursive: true });
     },
   };

@@ -34,8 +34,12 @@ const command = ['topic', 'list', '--json', '--bootstrap-server', bootstrapServe
 const { stdout } = await promisify(execFile)('node_modules/.bin/ottla', command);
 const page = `http://127.0.0.1:${node.ports.http}/`;
 const html = await (await fetch(page, { headers: { accept: 'text/html' } })).text();
-const script = await fetch(page + (/src="(.+?)"/.exec(html)?.[1] ?? 'missing'));
-const hasConsole = script.ok && (await script.text()).includes('api/v1/login');
+const files = await Promise.all([...html.matchAll(/(?:src|href)="(.+?)"/g)].map(([, name = '']) => fetch(page + name)));
+const texts = await Promise.all(files.map((file) => file.text()));
+const { records } = (await (await fetch(`${page}api/v1/topics/greetings/browse?filter=hello`)).json()) as {
+  records: unknown[];
+};
+const hasConsole = files.every(({ ok }) => ok) && texts.join().includes('api/v1/login') && records.length === 1;
 await node.stop();
 
 const cluster = await startCluster({ brokers: 3 });

@@ -1,23 +1,25 @@
 /**
  * The web console in Chromium: each task without logins behind a path prefix, and with logins while a node is dead. Then each page of
- * `ottla demo`. FAULT-160: markup stays text, and scripts cannot read a session.
+ * `ottla demo`. By default, logins get only their own tasks, and the demo is left out: `OTTLA_E2E_CONSOLE_PART=open,logins,demo` runs
+ * everything, and `OTTLA_E2E_CONSOLE_TASK` is a pattern for the names of tasks. FAULT-160: markup stays text, and scripts cannot read a session.
  */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
 import { adminTasks } from '../console/admin-tasks.ts';
 import { launchBrowser, until, Visitor } from '../console/browser.ts';
-import { followBursts, furnish, recordTasks } from '../console/record-tasks.ts';
+import { startDemo } from '../console/demo.ts';
+import { browseLargeRecords, followBursts, furnish, recordTasks } from '../console/record-tasks.ts';
 import { password, type Scene, startStage, type Tasks } from '../console/stage.ts';
-import { endWithUs, gatherOutput, program } from '../lib/node-process.ts';
-import { waitUntil } from '../lib/processes.ts';
+import { program } from '../lib/node-process.ts';
+
+const chosenParts = process.env['OTTLA_E2E_CONSOLE_PART'];
+const unlessByDefault = (tasks: Tasks): Tasks => (chosenParts === undefined ? {} : tasks);
 
 const withoutLogins: Tasks = {
   'U13: the live view accounts for each record': (scene) => followBursts(scene, async () => undefined),
   ...recordTasks,
   ...adminTasks,
+  ...unlessByDefault({ 'a page of large records in many partitions': browseLargeRecords }),
   'U2: a long list has one page of rows; the keyboard reaches them': async ({ visitor, admin }) => {
     await admin.createTopics(Array.from({ length: 60 }, (_, n) => ({ name: `many-${100 + n}`, replicationFactor: 1 })));
     const { keyboard } = visitor.page;
@@ -73,12 +75,13 @@ const withLogins: Tasks = {
     await visitor.page.locator('.finding p').first().waitFor();
     await visitor.inspect('dead node');
   },
-  ...recordTasks,
-  ...adminTasks,
+  ...unlessByDefault({ ...recordTasks, ...adminTasks }),
   'a user has only their own rights, and their session ends with their password': async (scene) => {
     const { visitor, admin } = scene;
     await admin.users.create('bob', password);
     await admin.acls.create([{ principal: 'bob', operation: 'read', resourceType: 'topic', resourceName: 'gaps' }]);
+    const headers = { authorization: `Basic ${Buffer.from(`bob:${password}`).toString('base64')}` };
+    await until('the login of bob', async () => (await fetch(`${scene.url}api/v1/login`, { headers })).status, 200);
     await visitor.open('topics');
     await Promise.all([visitor.page.waitForEvent('load'), visitor.press('Log out')]);
     await logIn(scene, 'bob', password, 'bob');
@@ -91,6 +94,19 @@ const withLogins: Tasks = {
     await visitor.inspect('refused');
     await admin.users.changePassword('bob', 'another password');
     await visitor.sees('Your session has ended.');
+  },
+  'log in with a token': async ({ visitor, admin, issuer }) => {
+    await admin.acls.create([{ principal: 'carol', operation: 'read', resourceType: 'topic', resourceName: 'dead' }]);
+    await visitor.page.context().clearCookies();
+    await visitor.open('topics');
+    await visitor.press('Use a token');
+    await visitor.fill({ Token: 'wrong' });
+    await visitor.press('Log in');
+    await visitor.page.getByRole('alert').waitFor();
+    await visitor.fill({ Token: `Bearer ${await issuer.token('carol')} ` });
+    await visitor.press('Log in');
+    await visitor.sees('carol');
+    await visitor.seesRows('topics', [0], ['dead']);
   },
 };
 
@@ -105,7 +121,7 @@ export async function runConsole(): Promise<string[]> {
   const problems: string[] = [];
   try {
     for (const [name, run] of Object.entries(parts))
-      if (process.env['OTTLA_E2E_CONSOLE_PART']?.includes(name) ?? true)
+      if ((chosenParts ?? 'open,logins').includes(name))
         problems.push(...(await run()).map((one) => `${name}: ${one}`));
     return problems;
   } finally {
@@ -124,9 +140,10 @@ async function runTasks(browser: Browser, hasLogins: boolean): Promise<string[]>
       inspect: async (name: string) => (hasLogins ? undefined : visitor.inspect(name)),
     };
     for (const [name, task] of Object.entries(hasLogins ? withLogins : withoutLogins)) {
+      if (!RegExp(process.env['OTTLA_E2E_CONSOLE_TASK'] ?? '').test(name)) continue;
       const startedMs = performance.now();
       await task(scene).catch(async (error: unknown) => {
-        const shown = await visitor.page.locator('dialog[open], main').last().innerText();
+        const shown = (await visitor.page.locator('dialog[open], main').allInnerTexts()).at(-1) ?? '';
         visitor.problems.push(
           `${name}: ${(error as Error).stack ?? ''}\nThe page shows: ${shown.slice(0, 600).replace(/\s+/g, ' ')}`,
         );
@@ -162,13 +179,8 @@ const tour = {
 };
 
 async function tourDemo(browser: Browser): Promise<string[]> {
-  const demo = spawn(process.execPath, [program, 'demo', '--json'], { stdio: ['ignore', 'pipe', 'pipe'] });
-  endWithUs(demo);
-  const [output, exited] = [gatherOutput(demo), once(demo, 'close')];
-  const printed = (): string | undefined => /^\{\s*"console"[^}]*\}/m.exec(output())?.[0];
-  await waitUntil('the demo is ready', 120_000, () => printed() !== undefined || demo.exitCode !== null);
-  const { console: url, directory } = JSON.parse(printed() ?? assert.fail(output()));
-  const visitor = await Visitor.at(browser, url);
+  const demo = await startDemo(program);
+  const visitor = await Visitor.at(browser, demo.url);
   try {
     for (const [index, [address, text]] of Object.entries(tour).entries()) {
       await visitor.open(address);
@@ -179,9 +191,7 @@ async function tourDemo(browser: Browser): Promise<string[]> {
     }
   } finally {
     await visitor.page.context().close();
-    demo.kill('SIGINT');
+    visitor.problems.push(...(await demo.stop()));
   }
-  const [code] = await exited;
-  const isClean = code === 0 && !existsSync(directory) && !output().includes('has stopped');
-  return [...visitor.problems, ...(isClean ? [] : [`it did not end cleanly (exit code ${code}): ${output()}`])];
+  return visitor.problems;
 }

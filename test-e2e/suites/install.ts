@@ -3,6 +3,8 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { until } from '../console/browser.ts';
+import { startDemo } from '../console/demo.ts';
 import { run, tryTools } from '../install/tools.ts';
 import { root } from '../lib/processes.ts';
 
@@ -53,5 +55,17 @@ async function tryInstallation(project: string, source: string): Promise<string[
   const problems: string[] = [];
   if (JSON.stringify(found) !== JSON.stringify(expected)) problems.push(`the job answered ${JSON.stringify(found)}`);
   if (!String(topics).includes('greetings')) problems.push(`the command listed ${String(topics)}`);
-  return problems;
+  return [...problems, ...(await tryDemo(project))];
+}
+
+/** The demo needs the console, the threads for schemas, streams and Connect of the installed package. */
+async function tryDemo(project: string): Promise<string[]> {
+  const demo = await startDemo(join(project, 'node_modules/.bin/ottla'));
+  const answer = async (path: string): Promise<string> => (await fetch(demo.url + path)).text();
+  await until('a decoded order', async () => (await answer('api/v1/topics/orders/browse')).includes('product'), true);
+  const connector = await answer('connect/connectors');
+  return [
+    ...(connector.includes('orders-archive') ? [] : [`the demo has no connector: ${connector}`]),
+    ...(await demo.stop()),
+  ];
 }
