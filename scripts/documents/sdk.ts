@@ -57,6 +57,7 @@ const entries = [
       'SinkConnector',
       'SinkTask',
       'SinkContext',
+      'OffsetScope',
       'PluginContext',
       'ConnectRecord',
       'Converter',

@@ -1,9 +1,9 @@
 /** The cases for all databases. */
 import { deepStrictEqual, match, ok, rejects, strictEqual } from 'node:assert';
-import { configOf, createPluginContext, type SourceHarness } from '@ottla/connect';
+import type { SourceHarness } from '@ottla/connect';
 import { Samples } from './samples.ts';
 import type { Row } from './servers.ts';
-import { type Cases, eventsOf, sqlSink } from './trial.ts';
+import { type Cases, eventsOf } from './trial.ts';
 
 /** Commits one batch with records, reads another one in vain, and starts again. */
 async function crashAfterOneBatch(source: SourceHarness): Promise<void> {
@@ -238,11 +238,7 @@ export const commonCases: Cases = {
     await rejects(write(old, [2]), /Another task/);
     strictEqual((await trial.run('select id from TO.items')).length, 2);
     await Promise.all([old.crash(), next.crash()]);
-    await sqlSink.alterOffsets?.(
-      configOf(sqlSink, config),
-      [{ topic: 'items', partition: 0, offset: 1 }],
-      createPluginContext({ connector: trial.from }),
-    );
+    await trial.alterOffsets(config, [{ topic: 'items', partition: 0, offset: 1 }]);
     await next.start();
     await write(next, []);
     strictEqual((await trial.run('select id from TO.items')).length, 3);
@@ -257,7 +253,7 @@ export const commonCases: Cases = {
       await sink.stop();
     };
     await writeOne();
-    await sqlSink.alterOffsets?.(configOf(sqlSink, config), [], createPluginContext({ connector: trial.from }));
+    await trial.alterOffsets(config, []);
     await writeOne();
 
     strictEqual((await trial.run('select id from TO.items')).length, 2);

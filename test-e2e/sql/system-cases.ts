@@ -92,12 +92,31 @@ export const postgresCases: Cases = {
     await trial.run('alter publication FROM add table FROM.b');
     await trial.run('insert into FROM.b values (3)');
 
-    await rejects(source.readUntil(2), /added to the publication/);
+    await rejects(source.readUntil(2), /has joined/);
     await source.stop();
     await source.start();
     await trial.run('insert into FROM.b values (4)');
     const events = eventsOf(await source.readUntil(4)).map(({ op, after }) => `${op} ${String(after?.['id'])}`);
     deepStrictEqual(events, ['r 1', 'r 2', 'r 3', 'c 4']);
+  },
+
+  'a publication of all tables tells a new table from a renamed one': async (trial) => {
+    const source = trial.source({ 'publication.name': trial.from, 'table.include.list': `${trial.from}.in.*` });
+    await trial.run('create publication FROM for all tables');
+    try {
+      await source.start();
+      await trial.run('create table FROM.in_new (id int primary key); insert into FROM.in_new values (1)');
+      await source.readUntil(1);
+      await trial.run(`create table FROM.other (id int primary key); insert into FROM.other values (2);
+        alter table FROM.other rename to in_old; insert into FROM.in_old values (3)`);
+      await rejects(source.readUntil(2), /in_old has joined/);
+      await source.stop();
+      await source.start();
+      const events = eventsOf(await source.readUntil(3)).map(({ op, after }) => `${op} ${String(after?.['id'])}`);
+      deepStrictEqual(events, ['c 1', 'r 2', 'r 3']);
+    } finally {
+      await trial.run('drop publication FROM');
+    }
   },
 
   'a value without a form is rejected with advice, and a dropped slot is not replaced': async (trial) => {

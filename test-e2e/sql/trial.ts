@@ -6,6 +6,8 @@ import {
   configOf,
   createPluginContext,
   type Finding,
+  type OffsetScope,
+  type PartitionOffset,
   type SchemaAndValue,
   type SinkConnector,
   SinkHarness,
@@ -80,11 +82,20 @@ export class Trial {
     return { ...this.server.url(this.to), 'table.name.format': `${this.to}.${table}` };
   }
 
-  async sink(config: Config = this.sinkConfig(), tolerant = false): Promise<SinkHarness> {
-    const harness = new SinkHarness(sqlSink, config, { connector: this.from, tolerant });
+  async sink(
+    config: Config = this.sinkConfig(),
+    tolerant = false,
+    scope: Partial<OffsetScope> = {},
+  ): Promise<SinkHarness> {
+    const harness = new SinkHarness(sqlSink, config, { connector: this.from, tolerant, ...scope });
     this.#stops.push(() => harness.crash());
     await harness.start();
     return harness;
+  }
+
+  async alterOffsets(config: Config, changes: readonly PartitionOffset[]): Promise<void> {
+    const scope = { reader: this.from, topicIdOf: async (topic: string) => topic };
+    await sqlSink.alterOffsets?.(configOf(sqlSink, config), changes, { ...createPluginContext(), ...scope });
   }
 
   async check(config: Config = {}): Promise<readonly Finding[]> {

@@ -57,7 +57,10 @@ async function compare(servers: readonly Server[], java: readonly string[], plac
   const events = new Map(topics.map((topic) => [topic, [] as Row[]]));
   for (const server of servers) await server.run(firstRows(server));
   const configs = (side: string) =>
-    servers.map((server) => debeziumConfig(server, 'shop', `${side}_${server.system}`, place));
+    servers.map((server) => ({
+      ...debeziumConfig(server, 'shop', `${side}_${server.system}`, place),
+      'skipped.operations': 'none',
+    }));
   const engines: Engine[] = [
     startDebezium(java, configs('debezium'), place),
     ...configs('ottla').map((config) => startOurs(config, place)),
@@ -80,7 +83,7 @@ async function compare(servers: readonly Server[], java: readonly string[], plac
     await untilRows('last', 1);
     await untilRows('samples', 13);
     await untilRows('strict', 7);
-    await untilRows('whole', 5);
+    await untilRows('whole', 6);
   } finally {
     for (const { child } of engines) child.kill('SIGKILL');
   }
@@ -123,6 +126,7 @@ function changes(server: Server): string {
       `insert into shop.whole values (1, 'a')`,
       "update shop.whole set t = 'b' where id = 1",
       'delete from shop.whole where id = 1',
+      'truncate table shop.whole',
     ],
     'insert into shop.last values (1)',
   ].join(';');

@@ -2,6 +2,7 @@
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { continuingBatches } from '../connect/continuing.ts';
 import { deployedWorkers } from '../connect/deployed.ts';
 import { badRecords, checkNamesProblems, finiteSource, replacedRunIsFenced } from '../connect/foreground.ts';
 import { backPressure, logins, outageAndSecrets } from '../connect/in-process.ts';
@@ -11,6 +12,7 @@ import { workersTakeOver } from '../connect/takeover.ts';
 
 const scenarios = {
   finiteSource,
+  continuingBatches,
   checkNamesProblems,
   replacedRunIsFenced,
   badRecords,

@@ -1,6 +1,7 @@
 /** The SQL connectors with real databases and without a cluster. `OTTLA_E2E_CASE` chooses cases by a part of their name. */
 import { commonCases } from '../sql/common-cases.ts';
 import { contractCases } from '../sql/contract-cases.ts';
+import { lossCases } from '../sql/loss-cases.ts';
 import { chosenSystems, type Server, withServer } from '../sql/servers.ts';
 import { mysqlCases, postgresCases } from '../sql/system-cases.ts';
 import { Trial } from '../sql/trial.ts';
@@ -11,7 +12,7 @@ export async function runSqlConnectors(): Promise<string[]> {
 }
 
 async function runCases(server: Server): Promise<string[]> {
-  const own = Object.entries({ ...commonCases, ...(server.isPostgres ? postgresCases : mysqlCases) }).map(
+  const own = Object.entries({ ...commonCases, ...lossCases, ...(server.isPostgres ? postgresCases : mysqlCases) }).map(
     ([name, body]) => ({
       name,
       run: async () => {

@@ -16,6 +16,8 @@ export const deadLetterBytesMax: number = 32 * 1024 * 1024;
 export const sinkPrefetchBytes: number = 8 * 1024 * 1024;
 /** Milliseconds from one transaction of a source to the next, unless its queue is full. */
 export const transactionGapMs = 25;
+/** Milliseconds for which a transaction stays open for batches that continue. Then it is committed, before its timeout. */
+export const transactionOpenMsMax = 45_000;
 /** Milliseconds between two polls of a source that has nothing new. */
 export const idlePauseMs = 20;
 /** Milliseconds for a task to finish its work when it is stopped. Then it is aborted, and its next start repeats that work. */

@@ -16,8 +16,8 @@ export const unansweredStatusesMax = 36;
 export const slotWaitMsMax = 5_000;
 /** A snapshot of MySQL waits this long for its read lock, during which writers wait too. Then the task fails. */
 export const lockWaitSecondsMax = 10;
-/** The server ends a sink's transaction that is idle for this long, so that a frozen worker cannot block its successor. */
-export const idleTransactionSecondsMax = 60;
+/** A source looks for tables that have come into its patterns at most this often, unless one of them changes. */
+export const tableLookMsMin = 1_000;
 /** A cache of table shapes or plans is emptied at this size. */
 export const cachedShapesMax = 2_000;
 /** After a `COPY` met an existing key, this many writes to that table use `INSERT … ON CONFLICT` at once. */

@@ -61,7 +61,7 @@ const postgresSource = defineSource({
       type: 'enum',
       default: 'filtered',
       allowed: ['filtered', 'all_tables', 'disabled'],
-      doc: '`filtered` adds the captured tables to the publication at each start. `all_tables` also covers later tables, and needs a superuser.',
+      doc: '`filtered` adds the captured tables to the publication, also later ones. `all_tables` needs a superuser.',
     },
     ...typeSettings,
     ...tlsFileSettings,
@@ -173,7 +173,6 @@ const sqlSink = defineSink({
     'database.time_zone': ['UTC'],
     'quote.sql.identifiers': ['always'],
     'quote.identifiers': ['true'],
-    'truncate.enabled': ['false'],
   },
   validate: (config) => [
     ...urlProblems(config),

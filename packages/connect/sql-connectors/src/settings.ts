@@ -106,8 +106,8 @@ export const changeSettings = {
   'skipped.operations': {
     type: 'list',
     default: ['t'],
-    allowed: ['c', 'u', 'd', 't'],
-    doc: 'The operations that are not published. `TRUNCATE` never is.',
+    allowed: ['c', 'u', 'd', 't', 'none'],
+    doc: 'The operations that are not published. `t` is `TRUNCATE`.',
   },
   'max.batch.size': {
     type: 'int',
@@ -120,7 +120,7 @@ export const changeSettings = {
     type: 'duration',
     default: 5000,
     min: 0,
-    doc: 'How often the position is stored while only other tables change, so that the server can remove its log.',
+    doc: 'How often the position is stored while only other tables change, so that the server can remove its log. New tables are looked for as often.',
   },
 } as const;
 
@@ -180,6 +180,10 @@ export const sinkSettings = {
     aliases: ['collection.name.format'],
     doc: '`TABLE` or `SCHEMA.TABLE`. `${topic}` is the topic with `_` for its dots. `${source.table}`, `${source.schema}` and `${source.db}` come from a change event.',
   },
+  'table.include.list': {
+    type: 'list',
+    doc: 'Regular expressions for the tables that records may name, as `SCHEMA.TABLE`. Default: a `${source.…}` must also be in the name of the topic.',
+  },
   'insert.mode': {
     type: 'enum',
     default: 'upsert',
@@ -208,6 +212,11 @@ export const sinkSettings = {
     default: true,
     doc: 'Whether tombstones and delete events delete their row. Otherwise they are skipped.',
   },
+  'truncate.enabled': {
+    type: 'boolean',
+    default: false,
+    doc: 'Whether the event of a `TRUNCATE` deletes all rows. Its topic must have one partition, or later rows may be deleted too.',
+  },
   'auto.create': { type: 'boolean', default: true, doc: 'Whether a missing table is created.' },
   'auto.evolve': {
     type: 'boolean',
@@ -220,6 +229,13 @@ export const sinkSettings = {
     doc: 'Overrides `auto.create` and `auto.evolve`: `basic` allows both.',
   },
   'batch.size': { type: 'int', default: 5000, min: 1, max: 100_000, doc: 'The most records in one transaction.' },
+  'transaction.idle.timeout.ms': {
+    type: 'duration',
+    default: 60_000,
+    min: 1_000,
+    max: 86_400_000,
+    doc: 'The database ends a transaction whose worker is silent for this time, so that a frozen task cannot block its successor.',
+  },
   'offsets.table': {
     type: 'string',
     default: 'ottla_connect_offsets',

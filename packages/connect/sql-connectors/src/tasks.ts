@@ -2,6 +2,7 @@
 import { murmur2 } from '@ottla/base';
 import type {
   Finding,
+  OffsetScope,
   PluginContext,
   SinkContext,
   SinkTask,
@@ -96,12 +97,7 @@ export async function checkPolled(
 export async function startSink(config: UrlConfig & SinkConfig, context: SinkContext): Promise<SinkTask> {
   const writer = await openWriter(config, context);
   try {
-    return new TableSink(
-      config,
-      writer,
-      await Offsets.open(writer, config['offsets.table'], context.connector),
-      context,
-    );
+    return new TableSink(config, writer, await Offsets.open(writer, config['offsets.table'], context), context);
   } catch (error) {
     await writer.database.close();
     throw error;
@@ -116,12 +112,12 @@ export async function checkTarget(config: UrlConfig & SinkConfig, context: Plugi
 export async function alterSinkOffsets(
   config: UrlConfig & SinkConfig,
   changes: readonly (TopicPartition & { readonly offset: number | null })[],
-  context: PluginContext,
+  context: PluginContext & OffsetScope,
 ): Promise<void> {
   const writer = await openWriter(config, context);
   try {
-    const offsets = await Offsets.open(writer, config['offsets.table'], context.connector);
-    await (changes.length === 0 ? offsets.clear() : offsets.store(changes));
+    const offsets = await Offsets.open(writer, config['offsets.table'], context);
+    await (changes.length === 0 ? offsets.clear() : offsets.change(changes));
   } finally {
     await writer.database.close();
   }
@@ -167,9 +163,10 @@ function openMySql(config: MySqlConfig, context: PluginContext): Promise<MySql> 
   return MySql.open(addressOf('mysql', config, ''), modesOf('mysql', config), context);
 }
 
-async function openWriter(config: UrlConfig, context: PluginContext): Promise<Writer> {
+async function openWriter(config: UrlConfig & SinkConfig, context: PluginContext): Promise<Writer> {
   const database = await openUrl(config, undefined, context);
-  return database instanceof Postgres ? new PostgresWriter(database) : new MySqlWriter(database);
+  const idleMs = config['transaction.idle.timeout.ms'];
+  return database instanceof Postgres ? new PostgresWriter(database, idleMs) : new MySqlWriter(database, idleMs);
 }
 
 function openUrl(config: UrlConfig, types: TypeConfig | undefined, context: PluginContext): Promise<Postgres | MySql> {

@@ -100,6 +100,8 @@ export interface SourceBatch {
   readonly positions?: readonly SourcePosition[] | undefined;
   /** Called after the commit, in the order of the batches, possibly during a `poll`. A crash may omit it. */
   readonly committed?: (() => Awaitable<void>) | undefined;
+  /** The task cannot resume behind this batch. It is committed with the next one, if the transaction is younger than 45 seconds. */
+  readonly continues?: boolean | undefined;
   /** The source has no more data, ever. `ottla connect run` ends when all its tasks have said so. */
   readonly done?: boolean | undefined;
 }
@@ -112,11 +114,19 @@ export interface SinkConnector<Declared extends Settings = Settings> extends Con
   alterOffsets?(
     config: ConfigOf<Declared>,
     changes: readonly (TopicPartition & { readonly offset: number | null })[],
-    context: PluginContext,
+    context: PluginContext & OffsetScope,
   ): Awaitable<void>;
 }
 
-export interface SinkContext extends TaskContext {
+/** What the offsets of a sink belong to. Names are not enough: other clusters and later topics have the same ones. */
+export interface OffsetScope {
+  /** The id of the cluster and the consumer group of the connector. */
+  readonly reader: string;
+  /** A topic that is deleted and created again has another id. */
+  topicIdOf(topic: string): Promise<string>;
+}
+
+export interface SinkContext extends TaskContext, OffsetScope {
   /**
    * Reports a record that the other system refuses. With `errors.tolerance: all` it resolves when the record is in the
    * dead-letter topic, if there is one. Otherwise it rejects, and the task must let that error pass.

@@ -12,7 +12,7 @@ import { checkMsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
 import { Positions } from './positions.ts';
 import { traceOf, unlessAborted } from './task-run.ts';
-import { consumerGroupOf } from './topics.ts';
+import { consumerGroupOf, offsetScopeOf } from './topics.ts';
 
 /** Tests the other system. It changes nothing. */
 export async function checkPipeline(runtime: Runtime, pipeline: Pipeline): Promise<Finding[]> {
@@ -73,7 +73,8 @@ export async function alterOffsets(
   const [described] = (await runtime.admin.describeGroups([group], { lag: false }).catch(unlessMissing)) ?? [];
   if ((described?.members.length ?? 0) > 0)
     throw new ConnectConfigError(`The group ${group} still has members. Stop them, or wait for their session timeout.`);
-  await ask((context) => plugin.alterOffsets?.(config, offsets, context));
+  const scope = await offsetScopeOf(runtime, pipeline);
+  await ask((context) => plugin.alterOffsets?.(config, changes === undefined ? [] : offsets, { ...context, ...scope }));
   const kept = offsets.flatMap(({ offset, ...place }) => (offset === null ? [] : [{ ...place, offset }]));
   const deleted = offsets.filter(({ offset }) => offset === null);
   if (kept.length > 0) await runtime.admin.setGroupOffsets(group, kept);

@@ -17,7 +17,7 @@ import { deadLetterBytesMax, sinkCallMsMax, sinkPrefetchBytes } from '../limits.
 import { BadRecords } from './bad-records.ts';
 import { type Bytes, type Encoded, Origin, type Stage, Stages, type StoredRecord } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
-import { consumerGroupOf, ensureDeadLetterTopic } from './topics.ts';
+import { consumerGroupOf, ensureDeadLetterTopic, offsetScopeOf } from './topics.ts';
 
 export async function runSink(run: TaskRun, connector: SinkConnector): Promise<boolean> {
   const { runtime, pipeline } = run.spec;
@@ -37,6 +37,7 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
   run.defer(() => consumers[0]?.close());
   const sink = await connector.start(pipeline.config, {
     ...run.context,
+    ...(await offsetScopeOf(runtime, pipeline)),
     reject: async (record, error) => {
       const { topic, partition, offset } = record.origin;
       const stored = Origin.storedOf(record.origin) ?? { ...record, topic, partition, offset, headers: [] };

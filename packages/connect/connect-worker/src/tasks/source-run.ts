@@ -12,9 +12,16 @@ import {
   type SourceTask,
   sourcePartitionKey,
 } from '@ottla/connect';
-import type { Producer } from '@ottla/producer';
+import type { Producer, Transaction } from '@ottla/producer';
 import { isTopicName } from '../config/pipeline.ts';
-import { deadLetterBytesMax, idlePauseMs, queuedItemBytes, sourceQueueBytesMax, transactionGapMs } from '../limits.ts';
+import {
+  deadLetterBytesMax,
+  idlePauseMs,
+  queuedItemBytes,
+  sourceQueueBytesMax,
+  transactionGapMs,
+  transactionOpenMsMax,
+} from '../limits.ts';
 import { BadRecords, sizeOf } from './bad-records.ts';
 import { Positions } from './positions.ts';
 import { type Bytes, type Encoded, type Stage, Stages } from './stages.ts';
@@ -30,6 +37,8 @@ class Queue {
   /** Of keys and values. */
   payloadBytes = 0;
   headerBytes = 0;
+  /** It has the end of batches that continued. No more are added, because those might keep the transaction open. */
+  isClosed = false;
 
   get bytes(): number {
     const items = this.records.length + this.positions.size + this.acknowledgements.length;
@@ -82,6 +91,8 @@ class SourceFlow {
   /** The dead letters of the batch that is being polled or converted. */
   #letters: Encoded[] = [];
   #isReading = true;
+  /** Whether the last batch must be committed with the next one. */
+  #continues = false;
   #waiting: (() => void)[] = [];
 
   constructor(parts: FlowParts, known: readonly SourcePosition[]) {
@@ -114,7 +125,7 @@ class SourceFlow {
     const { run } = this.#parts;
     const isReading = (): boolean => this.#isReading;
     while (isReading()) {
-      if (this.#queue.bytes >= sourceQueueBytesMax) {
+      if (this.#queue.bytes >= sourceQueueBytesMax || this.#queue.isClosed) {
         await this.#change();
         continue;
       }
@@ -178,7 +189,10 @@ class SourceFlow {
   }
 
   /** Adds a whole batch in one step. Returns whether it had records or new positions. */
-  #enqueue({ records: polled, positions = [], committed }: SourceBatch, records: readonly Encoded[]): boolean {
+  #enqueue(
+    { records: polled, positions = [], committed, continues = false }: SourceBatch,
+    records: readonly Encoded[],
+  ): boolean {
     const queue = this.#queue;
     let isNew = polled.length > 0;
     for (const record of this.#letters.length === 0 ? records : [...records, ...this.#letters]) {
@@ -199,29 +213,46 @@ class SourceFlow {
       queue.positions.set(key, JSON.parse(`{"partition":${key},"offset":${text}}`) as SourcePosition);
     }
     if (committed !== undefined) queue.acknowledgements.push(committed);
+    queue.isClosed = this.#continues && !continues && queue.bytes > 0;
+    this.#continues = continues;
     this.#changed();
     return isNew;
   }
 
   async #write(): Promise<void> {
-    const { run, positions, producer } = this.#parts;
+    const { run, producer } = this.#parts;
     const { clock, signal } = run.context;
     while ((this.#isReading || this.#queue.bytes > 0) && !signal.aborted) {
-      const queue = this.#queue;
-      if (queue.bytes === 0) {
+      if (this.#queue.bytes === 0) {
         await this.#change();
         continue;
       }
       const startMs = clock.monotonicMs();
+      const acknowledgements = await producer.transaction((open) => this.#send(open, startMs + transactionOpenMsMax));
+      if (acknowledgements === undefined) return;
+      for (const acknowledge of acknowledgements) if (!run.context.signal.aborted) await acknowledge();
+      const gapMs = startMs + transactionGapMs - clock.monotonicMs();
+      const hasTime = gapMs > 0 && this.#isReading && !this.#queue.isClosed;
+      if (hasTime && this.#queue.bytes < sourceQueueBytesMax / 4) await run.context.sleep(gapMs);
+    }
+  }
+
+  /** Fills a transaction. Aborts it, and returns undefined, if the reader ends at a batch that continues. */
+  async #send(open: Transaction<Bytes, Bytes>, endMs: number): Promise<Queue['acknowledgements'] | undefined> {
+    const { run, positions } = this.#parts;
+    const acknowledgements: Queue['acknowledgements'] = [];
+    while (true) {
+      const [queue, continues, isLast] = [this.#queue, this.#continues, !this.#isReading];
+      if (continues && isLast) return open.abort().then(() => undefined);
       const count = queue.records.length - queue.letters;
       this.#queue = new Queue();
       this.#changed();
       for (const position of queue.positions.values()) queue.records.push(positions.recordOf(position));
-      if (queue.records.length > 0) await producer.transaction((open) => open.sendMany(queue.records.splice(0)));
+      if (queue.records.length > 0) await open.sendMany(queue.records.splice(0));
       run.spec.events.moved(count, queue.payloadBytes);
-      for (const acknowledge of queue.acknowledgements) if (!run.context.signal.aborted) await acknowledge();
-      const gapMs = startMs + transactionGapMs - clock.monotonicMs();
-      if (gapMs > 0 && this.#isReading && this.#queue.bytes < sourceQueueBytesMax / 4) await run.context.sleep(gapMs);
+      for (const acknowledge of queue.acknowledgements) acknowledgements.push(acknowledge);
+      if (!continues || run.context.clock.monotonicMs() > endMs) return acknowledgements;
+      if (this.#queue.bytes === 0 && this.#continues && this.#isReading) await this.#change();
     }
   }
 

@@ -2,9 +2,10 @@
 import type { Admin } from '@ottla/admin';
 import { murmur2 } from '@ottla/base';
 import { OttlaClientError } from '@ottla/client-core';
-import { ConnectConfigError, type RawConfig } from '@ottla/connect';
+import { ConnectConfigError, type OffsetScope, type RawConfig } from '@ottla/connect';
 import type { Pipeline } from '../config/pipeline.ts';
 import { deadLetterBytesMax } from '../limits.ts';
+import type { Runtime } from '../runtime.ts';
 
 /** `settings` has `partitions`, `replication.factor` and topic configs. An existing topic stays as it is. */
 export async function ensureTopic(admin: Admin, name: string, settings: RawConfig): Promise<void> {
@@ -42,4 +43,11 @@ export function positionsTopicOf(group: string, connector: string): string {
 
 export function consumerGroupOf(group: string, { name, common }: Pipeline): string {
   return (common['consumer.override.group.id'] ?? '') || `${group}-${name}`;
+}
+
+export async function offsetScopeOf({ admin, group }: Runtime, pipeline: Pipeline): Promise<OffsetScope> {
+  return {
+    reader: `${(await admin.describeCluster()).clusterId}/${consumerGroupOf(group, pipeline)}`,
+    topicIdOf: async (topic) => (await admin.describeTopics([topic], { sizes: false }))[0]?.topicId ?? '',
+  };
 }

@@ -17,7 +17,7 @@ export type BinlogEntry =
   | { readonly kind: 'file'; readonly file: string; readonly position: number }
   /** Between two transactions. */
   | { readonly kind: 'boundary'; readonly position: number; readonly gtid?: string | undefined }
-  | { readonly kind: 'statement'; readonly text: string }
+  | { readonly kind: 'statement'; readonly text: string; readonly schema: string; readonly timeMs: number }
   | { readonly kind: 'skipped'; readonly rows: number }
   | {
       readonly kind: 'rows';
@@ -93,7 +93,7 @@ function entryOf(
   }
   if (name === 'xid') return { kind: 'boundary', position: event.nextPosition };
   if (name === 'query' && 'query' in event && !/^(BEGIN|COMMIT)$/.test(event.query))
-    return { kind: 'statement', text: event.query };
+    return { kind: 'statement', text: event.query, schema: event.schema, timeMs: event.timestamp };
   if (name === 'xaprepare' && tables.size > 0)
     throw new ConnectConfigError('An XA transaction has changed a captured table. Those are not supported.');
   if ('schemaName' in event) {

@@ -22,10 +22,12 @@ export const systemDatabases: readonly string[] = ['mysql', 'sys', 'information_
 export const drivers = 'mysql2 @vlasky/zongji';
 /** The server drops a reader that takes nothing for `net_write_timeout`, which back-pressure would cause. */
 export const patientSession = 'net_write_timeout = 31536000';
+/** The server drops a connection that is idle for `wait_timeout`. */
+export const patientWait = 'wait_timeout = 2147483';
 
 const nameCharsMax = 64;
 const sessionSettings = `set time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,NO_ENGINE_SUBSTITUTION',
-  autocommit = 1, ${patientSession}`;
+  autocommit = 1, ${patientSession}, ${patientWait}`;
 const columnsQuery = `select column_name, column_type, is_nullable, coalesce(generation_expression, '')
   from information_schema.columns where table_schema = ? and table_name = ? order by ordinal_position`;
 const indexesQuery = `select index_name, column_name from information_schema.statistics

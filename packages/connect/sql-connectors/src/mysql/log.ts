@@ -9,6 +9,7 @@ import type { Filter } from '../source/filter.ts';
 import { type Binlog, type BinlogEntry, type LoggedTable, openBinlog, startOver } from './binlog.ts';
 import { MySql, systemDatabases } from './database.ts';
 import { checkServer } from './server-check.ts';
+import { meaningOf } from './statements.ts';
 import { columnType, textOfBytes } from './types.ts';
 
 interface LogOptions {
@@ -36,6 +37,8 @@ export class MySqlLog implements ChangeLog {
   readonly #options: LogOptions;
   readonly #context: PluginContext;
   readonly #tables = new Map<string, Table>();
+  /** The words of the statements that have renamed tables since the last `joinedTables`. */
+  readonly #newNames = new Set<string>();
   #binlog: Binlog | undefined;
   /** The name of the files without their number. */
   #stem = '';
@@ -54,7 +57,6 @@ export class MySqlLog implements ChangeLog {
   async prepare(offset: JsonObject | undefined): Promise<TableName[]> {
     const { database } = this;
     const { filter, follows } = this.#options;
-    await database.query('set wait_timeout = 2147483');
     if (follows) {
       const findings = await checkServer(database, filter);
       const errors = findings.filter(({ level }) => level === 'error').map(({ message }) => message);
@@ -99,6 +101,13 @@ export class MySqlLog implements ChangeLog {
     }
   }
 
+  async joinedTables(): Promise<TableName[]> {
+    const tables = this.#newNames.size === 0 ? [] : await this.database.tables(false);
+    const joined = tables.filter((table) => this.#newNames.has(table.name.toLowerCase()) && this.#isCaptured(table));
+    this.#newNames.clear();
+    return joined;
+  }
+
   snapshotSource(table: TableName): Struct {
     return this.#sourceOf(table, this.position.at, this.#context.clock.wallMs(), true);
   }
@@ -121,10 +130,7 @@ export class MySqlLog implements ChangeLog {
           this.#reach(((this.#transaction.at >> fileShift) << fileShift) + BigInt(entry.position), entry.gtid);
           break;
         case 'statement':
-          if (/^\s*(truncate|insert|update|delete|replace)\b/i.test(entry.text))
-            this.#context.logger.warn('a statement without row events is not published', {
-              statement: /\w+/.exec(entry.text)?.[0],
-            });
+          await this.#addStatement(entry, changes);
       }
     }
     return changes;
@@ -162,10 +168,28 @@ export class MySqlLog implements ChangeLog {
   }
 
   #open(): Promise<Binlog> {
-    const { filter, serverId, rowsMax } = this.#options;
+    const { serverId, rowsMax } = this.#options;
     const { file, pos: position } = this.#placeOf(this.position.at);
-    const isCaptured = (table: TableName): boolean => !systemDatabases.includes(table.schema) && filter.hasTable(table);
+    const isCaptured = this.#isCaptured;
     return openBinlog(this.database, { file, position, serverId, rowsMax, isCaptured }, this.#context);
+  }
+
+  readonly #isCaptured = (table: TableName): boolean =>
+    !systemDatabases.includes(table.schema) && this.#options.filter.hasTable(table);
+
+  async #addStatement({ text, schema, timeMs }: BinlogEntry & { kind: 'statement' }, changes: Change[]): Promise<void> {
+    const { verb, truncated, newNames = [] } = meaningOf(text, schema);
+    for (const name of newNames) this.#newNames.add(name);
+    if (/^(insert|update|delete|replace)$/.test(verb))
+      this.#context.logger.warn('a statement without row events is not published', { statement: verb });
+    const { at } = this.#transaction;
+    if (truncated === undefined || !this.#isCaptured(truncated)) return;
+    // It is the only change of its transaction.
+    if (at === this.position.at && this.position.changes > 0) return;
+    const table = (await this.database.describe(truncated)) ?? { ...truncated, columns: [], key: [] };
+    const source = this.#sourceOf(table, at, timeMs, false);
+    changes.push({ op: 't', table, before: undefined, after: undefined, at, source });
+    this.position = { at, changes: 1 };
   }
 
   #reach(at: bigint, gtid: string | undefined): void {

@@ -5,7 +5,7 @@ import { statementBytesMax, statementParametersMax, statementRowsMax } from '../
 import { type Encode, encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
 import type { Action, Target, Writer } from '../sink/writer.ts';
 import { formatTimestamp, parseTimestamp } from '../values/times.ts';
-import { exactParameter, type MySql } from './database.ts';
+import { exactParameter, type MySql, patientWait } from './database.ts';
 import { baseOf } from './types.ts';
 
 const types: Record<Kind, string> = {
@@ -39,15 +39,19 @@ const dataErrors = [1265, 1364, 1366, 3819];
 
 export class MySqlWriter implements Writer {
   readonly database: MySql;
-  readonly begin: readonly string[] = ['set transaction isolation level read committed', 'begin'];
-  readonly keepExisting = 'on duplicate key update connector = connector';
+  readonly begin: readonly string[];
+  readonly commit: readonly string[] = ['commit', `set ${patientWait}`];
+  readonly keepExisting = 'on duplicate key update reader = reader';
 
-  constructor(database: MySql) {
+  constructor(database: MySql, idleMs: number) {
     this.database = database;
+    // MySQL has no timeout for idle transactions, only for idle connections.
+    const timeout = `set wait_timeout = ${Math.ceil(idleMs / 1_000)}`;
+    this.begin = [timeout, 'set transaction isolation level read committed', 'begin'];
   }
 
   offsetsDefinition(table: string): string {
-    return `create table ${table} (connector varbinary(1024), topic varbinary(255), topic_partition int, next_offset bigint not null, primary key (connector, topic, topic_partition)) engine InnoDB`;
+    return `create table ${table} (reader varbinary(1024), topic_id varbinary(255), topic_partition int, topic varchar(255), next_offset bigint not null, primary key (reader, topic_id, topic_partition)) engine InnoDB`;
   }
 
   async problemOf(schema: string): Promise<string | undefined> {

@@ -102,7 +102,9 @@ export class Postgres implements Database {
 
   async query(text: string, values: readonly (Raw | readonly Raw[])[] = []): Promise<Raw[][]> {
     if (this.#failure !== undefined) throw this.#failure;
-    return (await this.client.query<Raw[]>({ text, values: [...values], rowMode: 'array' })).rows;
+    const result = await this.client.query<Raw[]>({ text, values: [...values], rowMode: 'array' });
+    // Several statements have a list of results.
+    return Array.isArray(result) ? [] : result.rows;
   }
 
   scan({ text, values }: Statement, rowsMax: number): Inbox<Raw[]> {

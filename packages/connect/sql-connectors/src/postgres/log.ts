@@ -7,7 +7,7 @@ import { commonSource, field } from '../source/events.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Postgres } from './database.ts';
 import { formatLsn, parseLsn, type Relation, type RowMessage } from './pgoutput.ts';
-import { checkServer, findSlot, isAddedTo, type Names, publish, type Slot } from './publication.ts';
+import { checkServer, findSlot, hasAllTables, type Names, publish, republish, type Slot } from './publication.ts';
 import { Replication } from './replication.ts';
 import { readUnchangedValues } from './unchanged-values.ts';
 
@@ -25,6 +25,10 @@ interface Captured {
   readonly isIdentity: readonly boolean[];
 }
 
+type Logged = Pick<Change, 'op'> &
+  Pick<RowMessage, 'relation' | 'lsn'> &
+  Partial<Pick<RowMessage, 'before' | 'after' | 'isKeyOnly'>>;
+
 const startOver = "Changes are missing. Delete the connector's offsets to copy the tables again.";
 
 export class PostgresLog implements ChangeLog {
@@ -39,6 +43,9 @@ export class PostgresLog implements ChangeLog {
   readonly #context: PluginContext;
   /** Undefined for a table that is not captured. */
   readonly #relations = new Map<number, Captured | undefined>();
+  /** For a publication of all tables: the ids of those that were not captured from their creation on. */
+  #olderIds: Set<number> | undefined;
+  #problems = '';
   /** The connection that created the slot. Its snapshot is valid until its next command. */
   #exported: { readonly connection: Postgres; readonly snapshot: string; readonly lsn: bigint } | undefined;
   #replication: Replication | undefined;
@@ -71,6 +78,10 @@ export class PostgresLog implements ChangeLog {
     }
     // The slot cannot decode changes that are older than the publication.
     const tables = await publish(database, this.#options, filter);
+    if (await hasAllTables(database, this.#options.publication)) {
+      const ids = await database.query("select oid from pg_class where relkind in ('r', 'p')");
+      this.#olderIds = new Set(ids.map(([id]) => Number(id)));
+    }
     if (offset === undefined)
       this.position = { at: slot ? parseLsn(slot.confirmedLsn) : await this.#createSlot(name, ''), changes: 0 };
     return tables;
@@ -100,8 +111,12 @@ export class PostgresLog implements ChangeLog {
       throw new Error(`${fullName(table)} was rewritten during the snapshot. The task continues with a new snapshot.`);
   }
 
-  lacksRowsOf(table: TableName): Promise<boolean> {
-    return isAddedTo(this.database, this.#options.publication, table);
+  async joinedTables(): Promise<TableName[]> {
+    const { tables, problems } = await republish(this.database, this.#options, this.#options.filter);
+    if (problems !== this.#problems && problems !== '')
+      this.#context.logger.warn('new tables are not read', { problems });
+    this.#problems = problems;
+    return tables.filter(({ id = 0 }) => this.#olderIds?.has(id) ?? true);
   }
 
   snapshotSource({ schema, name }: TableName): Struct {
@@ -133,11 +148,10 @@ export class PostgresLog implements ChangeLog {
             this.position = { at: message.lsn, changes: 0 };
           break;
         case 'relation':
-          this.#relations.set(message.relation.id, await this.#capture(message.relation));
+          await this.#setRelation(message.relation);
           break;
         case 'truncate':
-          for (const { table } of message.relations.flatMap((id) => this.#relations.get(id) ?? []))
-            this.#context.logger.warn('TRUNCATE is not published', { table: fullName(table) });
+          for (const relation of message.relations) this.#addRow({ op: 't', relation, lsn: message.lsn }, changes);
       }
     }
     return readUnchangedValues(this.database, changes);
@@ -157,7 +171,7 @@ export class PostgresLog implements ChangeLog {
   }
 
   /** Changes share LSNs, as the rows of a `COPY` do. So they are counted, and a restart skips that many. */
-  #addRow({ op, relation, before, after, isKeyOnly, lsn }: RowMessage, changes: Change[]): void {
+  #addRow({ op, relation, before, after, isKeyOnly, lsn }: Logged, changes: Change[]): void {
     const transaction = this.#transaction;
     if (transaction === undefined) throw new Error('PostgreSQL has sent a change outside a transaction.');
     const { at } = transaction;
@@ -166,13 +180,20 @@ export class PostgresLog implements ChangeLog {
     const captured = this.#relations.get(relation);
     if (captured === undefined) return;
     const { table, isIdentity } = captured;
-    const old = isKeyOnly ? before?.map((value, index) => (isIdentity[index] ? value : undefined)) : before;
+    const old = isKeyOnly === true ? before?.map((value, index) => (isIdentity[index] ? value : undefined)) : before;
     const now =
       old && after?.includes(undefined)
         ? after.map((value, index) => (value === undefined ? old[index] : value))
         : after;
     const source = { ...transaction.source, schema: table.schema, table: table.name, lsn };
     changes.push({ op, table, before: old, after: now, at, source });
+  }
+
+  async #setRelation(relation: Relation): Promise<void> {
+    const [known, captured] = [this.#relations.get(relation.id), await this.#capture(relation)];
+    if (captured === undefined || (known !== undefined && fullName(known.table) !== fullName(relation)))
+      this.#olderIds?.add(relation.id);
+    this.#relations.set(relation.id, captured);
   }
 
   /** The message has the columns as they were at the change. The catalog adds what the message lacks. */

@@ -81,7 +81,7 @@ export async function checkServer(database: Postgres, names: Names, filter: Filt
 /** Creates or extends the publication. Returns its captured tables. */
 export async function publish(database: Postgres, names: Names, filter: Filter): Promise<TableName[]> {
   const published = await publishedTables(database, names.publication);
-  const missing = (await database.tables(false)).filter((table) => filter.hasTable(table) && !has(published, table));
+  const missing = await missingTables(database, filter, published);
   const list = missing.map((table) => `only ${quoteTable(database, table)}`).join();
   const publication = database.quote(names.publication);
   if (published === undefined) {
@@ -94,13 +94,35 @@ export async function publish(database: Postgres, names: Names, filter: Filter):
   return captured;
 }
 
-/** Whether the publication has the table now, but would not have had it from its creation on. */
-export async function isAddedTo(database: Postgres, publication: string, table: TableName): Promise<boolean> {
+/** Whether the publication has each table from its creation on. */
+export async function hasAllTables(database: Postgres, publication: string): Promise<boolean> {
   const query = 'select 1 from pg_publication where pubname = $1 and puballtables';
-  if ((await database.query(query, [publication])).length > 0) return false;
-  const published = await publishedTables(database, publication);
-  const same = published?.filter(({ id }) => id === table.id);
-  return has(same, table);
+  return (await database.query(query, [publication])).length > 0;
+}
+
+/** The captured tables of a running source's publication. Adds new ones, unless there are `problems` with them. */
+export async function republish(
+  database: Postgres,
+  names: Names,
+  filter: Filter,
+): Promise<{ tables: TableName[]; problems: string }> {
+  const published = (await publishedTables(database, names.publication)) ?? [];
+  const tables = published.filter((table) => filter.hasTable(table));
+  if (names.autocreate !== 'filtered' || (await missingTables(database, filter, tables)).length === 0)
+    return { tables, problems: '' };
+  const findings = await checkTables(database, names, filter, published);
+  const problems = findings.flatMap(({ level, message }) => (level === 'error' ? message : [])).join('\n');
+  return { tables: problems === '' ? await publish(database, names, filter) : tables, problems };
+}
+
+async function missingTables(
+  database: Postgres,
+  filter: Filter,
+  published: readonly TableName[] = [],
+): Promise<TableName[]> {
+  const known = new Set(published.map(({ schema, name }) => `${schema}\0${name}`));
+  const tables = await database.tables(false);
+  return tables.filter((table) => filter.hasTable(table) && !known.has(`${table.schema}\0${table.name}`));
 }
 
 async function checkTables(

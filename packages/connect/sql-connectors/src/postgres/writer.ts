@@ -3,7 +3,7 @@ import { finished } from 'node:stream/promises';
 import type { Schema } from '@ottla/connect';
 import copyStreams from 'pg-copy-streams';
 import { type Column, codeOf, type Raw } from '../database.ts';
-import { idleTransactionSecondsMax, writesWithoutCopy } from '../limits.ts';
+import { writesWithoutCopy } from '../limits.ts';
 import { type Encode, encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
 import { unknownSchema } from '../sink/shapes.ts';
 import type { Action, Target, Writer } from '../sink/writer.ts';
@@ -31,22 +31,22 @@ const dataErrors = /^(22|23|44|21000|54000|P0001)/;
 
 export class PostgresWriter implements Writer {
   readonly database: Postgres;
-  readonly begin: readonly string[] = [
-    'begin isolation level read committed',
-    `set local idle_in_transaction_session_timeout = ${idleTransactionSecondsMax * 1_000}`,
-    // Otherwise the commit would fail, without naming a row.
-    'set constraints all immediate',
-  ];
+  readonly begin: readonly string[];
+  readonly commit: readonly string[] = ['commit'];
   readonly keepExisting = 'on conflict do nothing';
   /** By table. */
   readonly #writesWithoutCopy = new Map<string, number>();
 
-  constructor(database: Postgres) {
+  constructor(database: Postgres, idleMs: number) {
     this.database = database;
+    // With a deferred constraint, the commit would fail without naming a row.
+    this.begin = [
+      `begin isolation level read committed; set local idle_in_transaction_session_timeout = ${idleMs}; set constraints all immediate`,
+    ];
   }
 
   offsetsDefinition(table: string): string {
-    return `create table ${table} (connector text, topic text, topic_partition integer, next_offset bigint not null, primary key (connector, topic, topic_partition))`;
+    return `create table ${table} (reader text, topic_id text, topic_partition integer, topic text, next_offset bigint not null, primary key (reader, topic_id, topic_partition))`;
   }
 
   async problemOf(schema: string, mustCreate: boolean): Promise<string | undefined> {

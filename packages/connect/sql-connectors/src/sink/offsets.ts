@@ -1,12 +1,12 @@
 /** The table in which sinks keep their offsets, in the same transactions as their rows. */
 
 import { messageOf } from '@ottla/base';
-import { ConnectConfigError, type PartitionOffset, type TopicPartition } from '@ottla/connect';
+import { ConnectConfigError, type OffsetScope, type PartitionOffset, type TopicPartition } from '@ottla/connect';
 import { columnsNamed, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
 import { statementRowsMax } from '../limits.ts';
 import type { Target, Writer } from './writer.ts';
 
-const columnNames = ['connector', 'topic', 'topic_partition', 'next_offset'];
+const columnNames = ['reader', 'topic_id', 'topic_partition', 'topic', 'next_offset'];
 /** A partition has a row before its first write, so that two tasks have something to lock. */
 const noOffset = -1;
 
@@ -18,18 +18,20 @@ export function offsetsTableOf(setting: string, { database }: Writer): TableName
 export class Offsets {
   readonly #writer: Writer;
   readonly #target: Target;
-  readonly #connector: string;
+  readonly #scope: OffsetScope;
+  /** By name, as they were at the assignment. */
+  readonly #topicIds = new Map<string, string>();
   /** What the table has, unless another task has written since. */
   readonly #expected = new Map<string, number>();
 
-  private constructor(writer: Writer, target: Target, connector: string) {
+  private constructor(writer: Writer, target: Target, scope: OffsetScope) {
     this.#writer = writer;
     this.#target = target;
-    this.#connector = connector;
+    this.#scope = scope;
   }
 
   /** Creates the table if it is missing. */
-  static async open(writer: Writer, setting: string, connector: string): Promise<Offsets> {
+  static async open(writer: Writer, setting: string, scope: OffsetScope): Promise<Offsets> {
     const { database } = writer;
     const name = offsetsTableOf(setting, writer);
     const definition = writer.offsetsDefinition(quoteTable(database, name));
@@ -45,15 +47,17 @@ export class Offsets {
       throw new ConnectConfigError(
         `The sink cannot keep its offsets in ${fullName(name)}${failure}. Run: ${definition}`,
       );
-    return new Offsets(writer, { table: quoteTable(database, name), columns, keyLength: 3 }, connector);
+    return new Offsets(writer, { table: quoteTable(database, name), columns, keyLength: 3 }, scope);
   }
 
   /** Waits for the open transaction of an earlier owner. */
   async assign(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
     const { database, keepExisting } = this.#writer;
+    await this.#findIds(partitions);
     for (const some of chunksOf(partitions)) {
       const rows = some.map(
-        (_, row) => `(${columnNames.map((_name, index) => database.parameter(row * 4 + index)).join()})`,
+        (_, row) =>
+          `(${columnNames.map((_name, index) => database.parameter(row * columnNames.length + index)).join()})`,
       );
       const values = some.flatMap((one) => this.#rowOf({ ...one, offset: noOffset }));
       await database.query(
@@ -75,24 +79,34 @@ export class Offsets {
       throw new Error(
         `Another task has written partition ${taken.partition} of ${taken.topic}. This one continues behind it.`,
       );
-    await this.store(offsets);
+    await this.#store(offsets);
     for (const one of offsets) this.#expected.set(keyOf(one), one.offset);
   }
 
   /** A null offset lets the group's offset count. */
-  store(offsets: readonly (TopicPartition & { readonly offset: number | null })[]): Promise<void> {
-    return this.#writer.write(
-      'upsert',
-      this.#target,
-      offsets.map((one) => this.#rowOf({ ...one, offset: one.offset ?? noOffset })),
-    );
+  async change(offsets: readonly (TopicPartition & { readonly offset: number | null })[]): Promise<void> {
+    await this.#findIds(offsets);
+    await this.#store(offsets.map((one) => ({ ...one, offset: one.offset ?? noOffset })));
   }
 
   /** Lets the group's offsets count for all partitions. */
   async clear(): Promise<void> {
     const { database } = this.#writer;
-    const statement = `update ${this.#target.table} set next_offset = ${noOffset} where connector = ${database.parameter(0)}`;
-    await database.query(statement, [this.#connector]);
+    const statement = `update ${this.#target.table} set next_offset = ${noOffset} where reader = ${database.parameter(0)}`;
+    await database.query(statement, [this.#scope.reader]);
+  }
+
+  async #findIds(partitions: readonly TopicPartition[]): Promise<void> {
+    for (const topic of new Set(partitions.map((one) => one.topic)))
+      this.#topicIds.set(topic, await this.#scope.topicIdOf(topic));
+  }
+
+  #store(offsets: readonly PartitionOffset[]): Promise<void> {
+    return this.#writer.write(
+      'upsert',
+      this.#target,
+      offsets.map((one) => this.#rowOf(one)),
+    );
   }
 
   async #lock(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
@@ -100,11 +114,11 @@ export class Offsets {
     const stored: PartitionOffset[] = [];
     for (const topic of new Set(partitions.map((one) => one.topic).sort()))
       for (const some of chunksOf(partitions.filter((one) => one.topic === topic))) {
-        const query = `select topic_partition, next_offset from ${this.#target.table} where connector = ${database.parameter(0)}
-          and topic = ${database.parameter(1)} and topic_partition in (${some.map((_, index) => database.parameter(index + 2)).join()}) for update`;
+        const query = `select topic_partition, next_offset from ${this.#target.table} where reader = ${database.parameter(0)}
+          and topic_id = ${database.parameter(1)} and topic_partition in (${some.map((_, index) => database.parameter(index + 2)).join()}) for update`;
         for (const [partition, offset] of await database.query(query, [
-          this.#connector,
-          topic,
+          this.#scope.reader,
+          this.#topicIds.get(topic) ?? '',
           ...some.map((one) => one.partition),
         ]))
           stored.push({ topic, partition: Number(partition), offset: Number(offset) });
@@ -113,7 +127,7 @@ export class Offsets {
   }
 
   #rowOf({ topic, partition, offset }: PartitionOffset): Raw[] {
-    return [this.#connector, topic, String(partition), String(offset)];
+    return [this.#scope.reader, this.#topicIds.get(topic) ?? '', String(partition), topic, String(offset)];
   }
 }
 

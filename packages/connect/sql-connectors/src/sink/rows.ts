@@ -14,7 +14,9 @@ import { cachedShapesMax } from '../limits.ts';
 import type { SinkConfig } from '../settings.ts';
 import { unavailable } from '../values/column-types.ts';
 import type { Encode } from './kinds.ts';
+import { withoutRounding } from './rounding.ts';
 import { type Content, contentOf, isStruct, schemaOf, singleKeySchema, unknownSchema } from './shapes.ts';
+import { TableNames } from './table-names.ts';
 import { Tables } from './tables.ts';
 import type { Action, Target, Writer } from './writer.ts';
 
@@ -34,8 +36,7 @@ interface Plan {
 }
 
 interface Shape {
-  /** The name of the table, with its schema before a NUL. */
-  readonly table: string;
+  readonly table: TableName;
   readonly keySchema: StructSchema | undefined;
   /** Undefined for a delete. */
   readonly schema: StructSchema | undefined;
@@ -48,10 +49,9 @@ export class Rows {
   readonly #writer: Writer;
   readonly #tables: Tables;
   readonly #untilIdle: () => Promise<void>;
-  readonly #hasSource: boolean;
-  readonly #names = new Map<string, string>();
+  readonly #names: TableNames;
   /** By table, by the schema of the row, and by that of the key. */
-  readonly #plans = new Map<string, Map<unknown, Map<unknown, Plan>>>();
+  readonly #plans = new Map<TableName, Map<unknown, Map<unknown, Plan>>>();
   #planCount = 0;
 
   /** `untilIdle` resolves when the connection has no open transaction. */
@@ -60,15 +60,17 @@ export class Rows {
     this.#config = config;
     this.#writer = writer;
     this.#tables = new Tables(config, writer);
-    this.#hasSource = config['table.name.format'].includes('${source.');
+    this.#names = new TableNames(config, writer);
   }
 
   /** Undefined if there is nothing to write. A promise only for a new shape. Throws a `DataError` for a bad record. */
   of(record: SinkRecord): Row | undefined | Promise<Row | undefined> {
     const content = contentOf(record);
+    if (content.op === 't') return this.#config['truncate.enabled'] ? this.#truncate(record, content) : undefined;
     const isDelete = content.op === 'd';
     // Debezium's tombstone follows its delete event, which names the table.
-    if (isDelete && (!this.#config['delete.enabled'] || (this.#hasSource && record.value === null))) return undefined;
+    if (isDelete && (!this.#config['delete.enabled'] || (this.#names.usesSource && record.value === null)))
+      return undefined;
     if (!isDelete && content.row === null) throw new DataError(`An event with op ${content.op} has no row to write.`);
     const [key, keySchema] = this.#keyOf(record, content) ?? [];
     if (key === undefined && isDelete && record.value === null) return undefined;
@@ -77,7 +79,11 @@ export class Rows {
       throw new DataError(
         'An update or delete needs a key. Give the table a primary key, or set primary.key.mode to record_value.',
       );
-    const shape = { table: this.#tableOf(record, content), keySchema, schema: isDelete ? undefined : content.schema };
+    const shape = {
+      table: this.#names.of(record, content.source),
+      keySchema,
+      schema: isDelete ? undefined : content.schema,
+    };
     const plan = this.#plans.get(shape.table)?.get(shape.schema)?.get(keySchema);
     if (plan !== undefined) return this.#row(plan, record, key ?? {}, content);
     return this.#plan(shape).then((made) => made && this.#row(made, record, key ?? {}, content));
@@ -95,7 +101,7 @@ export class Rows {
       try {
         values.push(value === null || unchanged?.at(-1) === values.length ? null : encode(value));
       } catch (cause) {
-        throw new DataError(`The field ${name} does not fit its schema: ${messageOf(cause)}`, { cause });
+        throw new DataError(`The field ${name} cannot be written: ${messageOf(cause)}`, { cause });
       }
     }
     const mode = target.keyLength === 0 ? 'insert' : this.#config['insert.mode'];
@@ -126,28 +132,20 @@ export class Rows {
     return [{ [name]: key }, singleKeySchema(name, key, keySchema)];
   }
 
-  #tableOf({ topic }: SinkRecord, { source }: Content): string {
-    const known = this.#hasSource ? undefined : this.#names.get(topic);
-    if (known !== undefined) return known;
-    const name = this.#config['table.name.format'].replace(
-      /\$\{(topic|source\.(\w+))\}|\./g,
-      (all, part?: string, field?: string) => {
-        if (part === undefined) return '\0';
-        const value = field === undefined ? topic.replaceAll('.', '_') : source && getField(source, field);
-        if (typeof value === 'string' && !value.includes('\0')) return value;
-        throw new DataError(`table.name.format has ${all}, which the record lacks.`);
-      },
-    );
-    if (this.#names.size >= cachedShapesMax) this.#names.clear();
-    if (!this.#hasSource) this.#names.set(topic, name);
-    return name;
+  /** Undefined if the table does not exist. */
+  async #truncate(record: SinkRecord, { source }: Content): Promise<Row | undefined> {
+    const { database } = this.#writer;
+    const name = this.#names.of(record, source);
+    await this.#untilIdle();
+    if ((await database.describe(name)) === undefined) return undefined;
+    const target = { table: quoteTable(database, name), columns: [], keyLength: 0 };
+    return { record, action: 'truncate', target, values: [] };
   }
 
   /** Undefined for a delete in a table that does not exist. */
   async #plan(shape: Shape): Promise<Plan | undefined> {
     const { database } = this.#writer;
-    const parts = shape.table.split('\0');
-    const name = { schema: parts.at(-2) ?? database.defaultSchema, name: parts.at(-1) ?? '' };
+    const name = shape.table;
     const [key, others] = this.#fieldsOf(shape, name);
     await this.#untilIdle();
     if (shape.schema === undefined && (await database.describe(name)) === undefined) return undefined;
@@ -155,7 +153,8 @@ export class Rows {
     const written = [...key, ...others].flatMap((field) => {
       const column = this.#tables.columnOf(table, field.name);
       if (column === undefined || (column.isGenerated && !key.includes(field))) return [];
-      return { name: field.name, column, encode: this.#writer.encoderOf(field.schema, column) };
+      const encode = withoutRounding(this.#writer.encoderOf(field.schema, column), field.schema, column);
+      return { name: field.name, column, encode };
     });
     const columns = written.map(({ column }) => column);
     if (new Set(columns).size < columns.length)
@@ -196,7 +195,7 @@ export class Rows {
     if (key.length === 0 && others.every((field) => field.schema === unknownSchema))
       throw new DataError('The record has no field to write.');
     try {
-      for (const { name } of [...key, ...others, ...(this.#hasSource ? [table] : [])])
+      for (const { name } of [...key, ...others, ...(this.#names.usesSource ? [table] : [])])
         this.#writer.database.quote(name);
     } catch (cause) {
       throw new DataError(messageOf(cause), { cause });

@@ -16,6 +16,12 @@ export function stepsOf(rows: readonly Row[]): Step[] {
   let tables = new Map<string, Map<Raw, number>>();
   const hasDeletes = rows.some(({ action }) => action === 'delete');
   for (const row of rows) {
+    if (row.action === 'truncate') {
+      addSteps(round, steps);
+      addSteps([row], steps);
+      [round, tables] = [[], new Map<string, Map<Raw, number>>()];
+      continue;
+    }
     if (row.target.keyLength === 0 || (row.action === 'insert' && !hasDeletes)) {
       round.push(row);
       continue;

@@ -76,7 +76,7 @@ export class TableSink implements SinkTask {
   ): Promise<void> {
     await this.#offsets.begin(ends);
     await this.#write(rows, steps, sent);
-    await this.#writer.database.query('commit');
+    for (const statement of this.#writer.commit) await this.#writer.database.query(statement);
   }
 
   /** If the server refuses a value, each half is tried in turn, until only the bad rows are left. */
@@ -87,8 +87,10 @@ export class TableSink implements SinkTask {
     await database.query('savepoint batch');
     let refusal: unknown;
     try {
+      // TRUNCATE would commit MySQL's transaction.
       for (const step of steps)
-        await this.#writer.write(step.action, step.target, step.rows, step === steps.at(-1) ? sent : undefined);
+        if (step.action === 'truncate') await database.query(`delete from ${step.target.table}`);
+        else await this.#writer.write(step.action, step.target, step.rows, step === steps.at(-1) ? sent : undefined);
     } catch (error) {
       if (!this.#writer.isDataError(error)) throw error;
       refusal = error;

@@ -12,13 +12,14 @@ export interface Target {
   readonly keyLength: number;
 }
 
-/** `create` is an `upsert` of rows that are probably new. The rows of a `delete` have only the key. */
-export type Action = 'insert' | 'create' | 'upsert' | 'update' | 'delete';
+/** `create` is an `upsert` of rows that are probably new. The rows of a `delete` have only the key, and a `truncate` has no columns. */
+export type Action = 'insert' | 'create' | 'upsert' | 'update' | 'delete' | 'truncate';
 
 export interface Writer {
   readonly database: Database;
-  /** The statements that begin a transaction. */
+  /** The statements that begin and commit a transaction. The server ends it if the worker is silent for too long. */
   readonly begin: readonly string[];
+  readonly commit: readonly string[];
   /** The statement that creates the table of offsets with this quoted name. */
   offsetsDefinition(table: string): string;
   /** The end of an `INSERT` that leaves existing rows alone. */

@@ -12,7 +12,7 @@ export interface LogPosition {
 export type Values = readonly (Raw | undefined)[];
 
 export interface Change {
-  readonly op: 'c' | 'u' | 'd';
+  readonly op: 'c' | 'u' | 'd' | 't';
   /** The same object while the table keeps its columns. */
   readonly table: Table;
   readonly before: Values | undefined;
@@ -37,8 +37,8 @@ export interface ChangeLog {
   beginSnapshot(tables: readonly TableName[]): Promise<bigint>;
   /** Called before the snapshot reads a table. Throws if the snapshot cannot see its rows any more. */
   enterTable?(table: TableName): Promise<void>;
-  /** Called at the first change of a table that was never copied. Whether the log may lack its older rows, and `prepare` would return it. */
-  lacksRowsOf?(table: TableName): Promise<boolean>;
+  /** Captured tables that may have rows which `read` has never returned, such as renamed ones. `prepare` would return them. */
+  joinedTables(): Promise<TableName[]>;
   /** The field `source` for the rows of a snapshot. */
   snapshotSource(table: TableName): Struct;
   /** The next changes of captured tables; none after a while. */

@@ -4,6 +4,7 @@
  * The log has one position, which is fixed before any row is copied. Each table has a position too: its last copied key,
  * and `since`, the place in the log of its first snapshot. Changes before `since` are in the copied rows and are skipped.
  * A snapshot that continues after a restart sees newer rows; the log then repeats their changes, which ends in the same rows.
+ * A table without a key cannot continue, so it is copied in one transaction.
  */
 import {
   type JsonObject,
@@ -15,6 +16,7 @@ import {
   sourcePartitionKey,
 } from '@ottla/connect';
 import { fullName, type Table, type TableName } from '../database.ts';
+import { tableLookMsMin } from '../limits.ts';
 import type { ChangeConfig } from '../settings.ts';
 import type { ChangeLog, LogPosition } from './change-log.ts';
 import { Events } from './events.ts';
@@ -39,6 +41,7 @@ export class ChangeSource implements SourceTask {
   #positions: SourcePosition[] = [];
   #uncopied: TableName[] = [];
   #snapshotAt = 0n;
+  #lookedAtMs = -Infinity;
   #copy: Copy | undefined;
   #reported: { readonly position: LogPosition; readonly atMs: number } | undefined;
 
@@ -75,7 +78,7 @@ export class ChangeSource implements SourceTask {
     if (table !== undefined) await this.#copyRows(table);
     else if (this.#config['snapshot.mode'] === 'initial_only') return { records: [], done: true };
     else await this.#readChanges();
-    return this.#batch();
+    return { ...this.#batch(), continues: this.#copy?.scan.table.key.length === 0 };
   }
 
   stop(): Promise<void> {
@@ -119,27 +122,41 @@ export class ChangeSource implements SourceTask {
       isWanted: (column) =>
         this.#filter.hasColumn(name, column.name) && !(column.isGenerated && database.address.system === 'postgres'),
     });
-    const since = offset?.['since'];
+    const isRepeated = table.key.length === 0 && offset !== undefined;
+    if (isRepeated) this.#context.logger.warn('rows without a key are copied again', { table: fullName(name) });
+    const since = isRepeated ? undefined : offset?.['since'];
     const source = this.#log.snapshotSource(name);
     return { scan, source, since: typeof since === 'string' ? since : String(this.#snapshotAt) };
   }
 
   async #readChanges(): Promise<void> {
     const skipped = this.#config['skipped.operations'];
-    for (const change of await this.#log.read()) {
-      const since = this.#since.get(change.table) ?? (await this.#findSince(change.table));
+    const changes = await this.#log.read();
+    await this.#lookForTables(changes.some(({ table }) => !this.#since.has(table) && this.#lacksCopy(table)));
+    for (const change of changes) {
+      const since = this.#since.get(change.table) ?? this.#findSince(change.table);
       if (change.at >= since && !skipped.includes(change.op)) this.#events.add(change);
     }
   }
 
-  async #findSince(table: Table): Promise<bigint> {
+  /** A snapshot begins only at a start, so this fails the task. */
+  async #lookForTables(isUrgent: boolean): Promise<void> {
+    const nowMs = this.#context.clock.monotonicMs();
+    if (!isUrgent && nowMs - this.#lookedAtMs < Math.max(tableLookMsMin, this.#config['heartbeat.interval.ms'])) return;
+    this.#lookedAtMs = nowMs;
+    const joined = (await this.#log.joinedTables()).find((table) => this.#lacksCopy(table));
+    if (joined !== undefined)
+      throw new Error(`${fullName(joined)} has joined the captured tables. The task continues with its snapshot.`);
+  }
+
+  #lacksCopy(table: TableName): boolean {
+    return this.#config['snapshot.mode'] === 'initial' && this.#offsetOf(table) === undefined;
+  }
+
+  #findSince(table: Table): bigint {
+    // The table is new, so the log has all its rows.
+    if (this.#lacksCopy(table)) this.#store(table, { copied: true });
     const offset = this.#offsetOf(table);
-    if (offset === undefined && this.#config['snapshot.mode'] === 'initial') {
-      if ((await this.#log.lacksRowsOf?.(table)) === true)
-        throw new Error(`${fullName(table)} was added to the publication. The task continues with its snapshot.`);
-      // The table is new, so the log has all its rows.
-      this.#store(table, { copied: true });
-    }
     const since = typeof offset?.['since'] === 'string' ? BigInt(offset['since']) : 0n;
     this.#since.set(table, since);
     return since;

@@ -64,7 +64,7 @@ export class Events {
     try {
       const old = before === undefined ? null : rows.valueOf(before, false);
       const now = after === undefined ? null : rows.valueOf(after, true);
-      const key = rows.keyOf(after ?? before ?? []);
+      const key = op === 't' ? null : rows.keyOf(after ?? before ?? []);
       if (!changesKey(event)) {
         this.#push(format, key, this.#envelope(op, old, now, event.source));
         return;
@@ -85,7 +85,7 @@ export class Events {
   }
 
   #push({ rows, envelope }: Format, key: Struct | null, value: Struct, headers?: Header[]): void {
-    const { topic, keySchema } = rows;
+    const [{ topic }, keySchema] = [rows, key === null ? undefined : rows.keySchema];
     this.#records.push({ topic, key, keySchema, value, valueSchema: envelope, headers });
     if (value['op'] === 'd' && key !== null && this.#config['tombstones.on.delete'])
       this.#records.push({ topic, key, keySchema, value: null, valueSchema: undefined, headers });

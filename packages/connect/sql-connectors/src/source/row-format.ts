@@ -22,10 +22,10 @@ export class RowFormat {
   readonly #slots: readonly Slot[];
   readonly #required: readonly number[];
 
-  /** Characters that a topic cannot have become `_`. A key also has the columns that `isWanted` refuses. */
+  /** A key also has the columns that `isWanted` refuses. */
   constructor(table: Table, topic: string, isWanted: (column: string) => boolean) {
     this.table = table;
-    this.topic = topic.replace(/[^\w.-]/g, '_');
+    this.topic = topicNameOf(topic);
     const slots = table.columns.flatMap(({ name, type, isOptional }, index) =>
       type === undefined ? [] : { name, index, decode: type.decode, schema: { ...type.schema, optional: isOptional } },
     );
@@ -71,6 +71,11 @@ export class RowFormat {
     }
     return struct;
   }
+}
+
+/** Characters that a topic cannot have become `_`. */
+export function topicNameOf(name: string): string {
+  return name.replace(/[^\w.-]/g, '_');
 }
 
 /** Debezium's mark for an unchanged large value, or null if the type has no room for it. */

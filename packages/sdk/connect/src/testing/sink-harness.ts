@@ -2,7 +2,7 @@
 import { sinkBatchRecordsDefault } from '../limits.ts';
 import { createPluginContext } from '../main.ts';
 import { configOf } from '../parse-config.ts';
-import type { SinkConnector, SinkTask } from '../plugin.ts';
+import type { OffsetScope, SinkConnector, SinkTask } from '../plugin.ts';
 import type { ConnectRecord, PartitionOffset, SinkRecord, TopicPartition } from '../record.ts';
 import type { RawConfig } from '../settings.ts';
 import type { HarnessOptions } from './source-harness.ts';
@@ -19,10 +19,11 @@ export class SinkHarness {
   readonly #logs = new Map<string, Log>();
   readonly #connector: SinkConnector;
   readonly #raw: RawConfig;
-  readonly #options: HarnessOptions;
+  readonly #options: HarnessOptions & Partial<OffsetScope>;
   #running: { readonly task: SinkTask; readonly abort: AbortController } | undefined;
 
-  constructor(connector: SinkConnector, config: RawConfig, options: HarnessOptions = {}) {
+  /** By default, `reader` is the name of the connector, and the id of a topic is its name. */
+  constructor(connector: SinkConnector, config: RawConfig, options: HarnessOptions & Partial<OffsetScope> = {}) {
     this.#connector = connector;
     this.#raw = config;
     this.#options = options;
@@ -50,6 +51,8 @@ export class SinkHarness {
       ...context,
       task: 0,
       taskCount: 1,
+      reader: this.#options.reader ?? context.connector,
+      topicIdOf: async (topic) => this.#options.topicIdOf?.(topic) ?? topic,
       reject: async (record, error) => {
         if (this.#options.tolerant !== true) throw error;
         this.rejected.push({ record, error });

@@ -67,9 +67,9 @@ export class SourceHarness {
     return batch;
   }
 
-  /** Commits the polled batches. With `acknowledge: false` the task is not told, as in a crash right after the commit. */
+  /** Commits the polled batches, except those that continue. With `acknowledge: false` the task is not told, as in a crash right after the commit. */
   async commit({ acknowledge = true }: { readonly acknowledge?: boolean } = {}): Promise<void> {
-    const batches = this.#uncommitted.splice(0);
+    const batches = this.#uncommitted.splice(0, this.#uncommitted.findLastIndex((one) => one.continues !== true) + 1);
     for (const { records, positions = [] } of batches) {
       for (const record of records) this.records.push(record);
       for (const position of JSON.parse(JSON.stringify(positions)) as SourcePosition[]) {

@@ -1,0 +1,70 @@
+/** Which table a record is written to. */
+import { DataError, getField, type SinkRecord, type Struct } from '@ottla/connect';
+import { fullName, type TableName } from '../database.ts';
+import { cachedShapesMax } from '../limits.ts';
+import type { SinkConfig } from '../settings.ts';
+import { matcherOf } from '../source/filter.ts';
+import { topicNameOf } from '../source/row-format.ts';
+import { offsetsTableOf } from './offsets.ts';
+import type { Writer } from './writer.ts';
+
+export class TableNames {
+  /** Whether the records have a say in the name. */
+  readonly usesSource: boolean;
+  readonly #format: string;
+  readonly #fields: readonly string[];
+  readonly #defaultSchema: string;
+  readonly #offsets: string;
+  readonly #isIncluded: ((name: string) => boolean) | undefined;
+  /** By the topics and the fields of `source`. */
+  readonly #known = new Map<string, TableName>();
+
+  constructor(config: SinkConfig, writer: Writer) {
+    this.#format = config['table.name.format'];
+    this.#fields = Array.from(this.#format.matchAll(/\$\{source\.(\w+)\}/g), ([, field = '']) => field);
+    this.usesSource = this.#fields.length > 0;
+    this.#defaultSchema = writer.database.defaultSchema;
+    this.#offsets = fullName(offsetsTableOf(config['offsets.table'], writer)).toLowerCase();
+    this.#isIncluded = matcherOf('table.include.list', config['table.include.list']);
+  }
+
+  /** Records of one topic and table get the same object. Throws a `DataError` for a table that the record may not name. */
+  of({ topic, origin }: SinkRecord, source: Struct | undefined): TableName {
+    let key = topic;
+    for (const field of this.#fields) key += `\0${origin.topic}\0${textOf(source, field)}`;
+    const known = this.#known.get(key);
+    if (known !== undefined) return known;
+    const parts = this.#format
+      .replace(/\$\{(topic|source\.(\w+))\}|\./g, (_all, part?: string, field?: string) =>
+        part === undefined ? '\0' : field === undefined ? topic.replaceAll('.', '_') : textOf(source, field),
+      )
+      .split('\0');
+    const name = { schema: parts.at(-2) ?? this.#defaultSchema, name: parts.at(-1) ?? '' };
+    this.#check(fullName(name), origin.topic, source);
+    if (this.#known.size >= cachedShapesMax) this.#known.clear();
+    this.#known.set(key, name);
+    return name;
+  }
+
+  /** Whoever may write one topic must not reach the tables of the others. */
+  #check(table: string, topic: string, source: Struct | undefined): void {
+    if (table.toLowerCase() === this.#offsets) throw new DataError(`The record names ${table}, the table of offsets.`);
+    if (this.#isIncluded?.(table) === false)
+      throw new DataError(`The record names the table ${table}, which table.include.list does not match.`);
+    const isInTopic = (field: string): boolean => {
+      const part = `.${topicNameOf(textOf(source, field))}`;
+      if (field === 'table') return `.${topic}`.endsWith(part);
+      return field === 'name' ? `.${topic}`.startsWith(`${part}.`) : topic.includes(`${part}.`);
+    };
+    if (this.#isIncluded === undefined && !this.#fields.every(isInTopic))
+      throw new DataError(
+        `The record names the table ${table}, which is not that of its topic. If it may, add it to table.include.list.`,
+      );
+  }
+}
+
+function textOf(source: Struct | undefined, field: string): string {
+  const value = source && getField(source, field);
+  if (typeof value === 'string' && !value.includes('\0')) return value;
+  throw new DataError(`table.name.format has \${source.${field}}, which the record lacks.`);
+}
