@@ -1,4 +1,7 @@
-/** The PostgreSQL source beside Debezium on Kafka Connect, with the same node and config, and the sink beside `COPY`. */
+/**
+ * The PostgreSQL source beside Debezium on Kafka Connect, with the same node and table, and the sink beside `COPY`. Before each
+ * measurement, both engines do the same work on a smaller table, so that their code is compiled.
+ */
 import { once } from 'node:events';
 import { Producer } from '@ottla/producer';
 import pg from 'pg';
@@ -30,6 +33,18 @@ const columns =
 const values =
   "n, n % 1000, n % 10000 / 100.0, n % 2 = 0, md5(n::text), timestamptz '2026-01-01' + n * interval '1.5 s'";
 
+/** Those of Kafka's start script. */
+const javaFlags = [
+  ...['-Xms256M', '-Xmx2G', '-server', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'],
+  ...['-XX:InitiatingHeapOccupancyPercent=35', '-XX:+ExplicitGCInvokesConcurrent', '-XX:MaxInlineLevel=15'],
+];
+/** The usual advice for Debezium's throughput. Our source has its defaults. */
+const tuning = {
+  'producer.override.batch.size': '524288',
+  'producer.override.linger.ms': '20',
+  'poll.interval.ms': '10',
+};
+
 export const connectScenario: Scenario = {
   name: 'connect',
   about: 'the PostgreSQL source beside Debezium, and the sink beside COPY',
@@ -41,10 +56,9 @@ export const connectScenario: Scenario = {
     const measure = async (server: Server, node: BenchNode): Promise<Measure[]> => {
       const setup = { server, node, place: { node: node.process, folder } };
       const ours = (name: string): Engine => startOurs(debeziumConfig(server, name, name, setup.place), setup.place);
-      // The heap is that of Kafka's start script.
-      const java = ['java', '-Xms256M', '-Xmx2G', '-cp', jars.found];
+      const java = ['java', ...javaFlags, '-cp', jars.found];
       const theirs = (name: string): Engine =>
-        startDebezium(java, [debeziumConfig(server, name, name, setup.place)], setup.place);
+        startDebezium(java, [{ ...debeziumConfig(server, name, name, setup.place), ...tuning }], setup.place);
       progress('Ottla');
       const [small, large] = [
         await runSource(setup, 'small', rows / 10, ours),
@@ -86,44 +100,67 @@ function beside(name: string, unit: string, [ours, theirs]: readonly [number, nu
   ];
 }
 
-/** The engine is suspended while the changes are written, so that it reads a backlog. */
-async function runSource(
-  { server, node }: Setup,
-  name: string,
-  rows: number,
-  start: (name: string) => Engine,
-): Promise<Run> {
-  const topic = `${name}.${name}.orders`;
-  const insert = (first: number, last: number): string =>
-    `insert into ${name}.orders select ${values} from ${server.numbers(first, last)}`;
-  await server.run(`create schema ${name}; create table ${name}.orders (${columns}); ${insert(1, rows)}`);
-  await node.admin.createTopics([{ name: topic, partitions: 1 }]);
+async function runSource(setup: Setup, name: string, rows: number, start: (name: string) => Engine): Promise<Run> {
+  const { server, node } = setup;
+  // The engines copy the tables in the order of their names.
+  const [early, orders] = [new Orders(setup, name, 'early', rows / 2), new Orders(setup, name, 'orders', rows)];
+  await server.run(`create schema ${name}`);
+  for (const table of [early, orders]) await table.create();
+  await node.admin.createTopics([early, orders].map(({ topic }) => ({ name: topic, partitions: 1 })));
   return withEngine(start(name), async (engine) => {
-    // The few markers of our transactions count as records.
-    const count = (): Promise<number> => node.recordsIn(topic, 1);
-    const snapshot = await rateOf(engine, count, 0, rows);
-    await engine.until(
-      'the engine follows the log',
-      async () =>
-        (
-          await server.run(
-            `select 1 from pg_stat_replication join pg_replication_slots on active_pid = pid where slot_name = '${name}'`,
-          )
-        ).length > 0,
-    );
-    engine.child.kill('SIGSTOP');
-    const firsts = Array.from({ length: rows / 2_000 }, (_, index) => rows + index * 1_000 + 1);
-    const update = (first: number): string =>
-      `update ${name}.orders set amount = amount + 1 where id between ${first} and ${first + 999}`;
-    await server.run(
-      firsts.map((first) => `begin; ${insert(first, first + 999)}; ${update(first - rows)}; commit`).join(';'),
-    );
-    const before = await count();
-    engine.child.kill('SIGCONT');
-    const changes = await rateOf(engine, count, before, 2 * rows);
+    await early.snapshotRate(engine);
+    const snapshot = await orders.snapshotRate(engine);
+    const follows = `select 1 from pg_stat_replication join pg_replication_slots on active_pid = pid where slot_name = '${name}'`;
+    await engine.until('the engine follows the log', async () => (await server.run(follows)).length > 0);
+    await early.changeRate(engine);
+    const changes = await orders.changeRate(engine);
     const pid = engine.child.pid ?? 0;
     return { snapshot, changes, peakMiB: peakBytesOf(pid) / 2 ** 20, cpuSeconds: cpuSecondsOf(pid) };
   });
+}
+
+/** A captured table. */
+class Orders {
+  readonly topic: string;
+  readonly #setup: Setup;
+  readonly #table: string;
+  readonly #rows: number;
+
+  constructor(setup: Setup, schema: string, name: string, rows: number) {
+    this.topic = `${schema}.${schema}.${name}`;
+    this.#setup = setup;
+    this.#table = `${schema}.${name}`;
+    this.#rows = Math.ceil(rows / 2_000) * 2_000;
+  }
+
+  async create(): Promise<void> {
+    await this.#setup.server.run(`create table ${this.#table} (${columns}); ${this.#insert(1, this.#rows)}`);
+  }
+
+  snapshotRate(engine: Engine): Promise<number> {
+    return rateOf(engine, this.#count, 0, this.#rows);
+  }
+
+  /** Half inserts and half updates. The engine is suspended while they are written, so that it reads a backlog. */
+  async changeRate(engine: Engine): Promise<number> {
+    const transactions = Array.from({ length: this.#rows / 2_000 }, (_, index) => {
+      const [first, last] = [index * 1_000 + 1, index * 1_000 + 1_000];
+      const update = `update ${this.#table} set amount = amount + 1 where id between ${first} and ${last}`;
+      return `begin; ${this.#insert(this.#rows + first, this.#rows + last)}; ${update}; commit`;
+    });
+    engine.child.kill('SIGSTOP');
+    await this.#setup.server.run(transactions.join(';'));
+    const before = await this.#count();
+    engine.child.kill('SIGCONT');
+    return rateOf(engine, this.#count, before, before + this.#rows);
+  }
+
+  #insert(first: number, last: number): string {
+    return `insert into ${this.#table} select ${values} from ${this.#setup.server.numbers(first, last)}`;
+  }
+
+  /** The markers of our transactions count too. They are fewer than one in a thousand records. */
+  readonly #count = (): Promise<number> => this.#setup.node.recordsIn(this.topic, 1);
 }
 
 /** The server reads a file of its own, so no client takes part. */
