@@ -164,7 +164,6 @@ const runByNameOnly: readonly string[] = [
   'connect-rest',
   'tls-scan',
   'console',
-  'sql-crashes',
   'beside-debezium',
 ];
 

@@ -1,18 +1,27 @@
 /**
  * Database → topic → database under continuous writes, while workers, a broker and the databases are killed. The tables
- * must end equal. `OTTLA_E2E_SQL_ROWS` is the number of rows at the start.
+ * must end equal. `OTTLA_E2E_SQL_ROWS` is the number of rows at the start. A large run ends with one transaction that changes all
+ * rows while the brokers are frozen, and the workers' memory must stay bounded (C5).
  */
 import { Admin } from '@ottla/admin';
+import { peakBytesOf } from '../../bench/lib/process-stat.ts';
 import { RealCluster } from '../cluster/real-cluster.ts';
 import { type ConnectWorker, shortSessionFlags, startConnectWorker } from '../lib/connect-worker.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
 import { chosenSystems, type Server, type System, withServer } from '../sql/servers.ts';
 
-const rows = Number(process.env['OTTLA_E2E_SQL_ROWS'] ?? 5_000);
-const hangMsMax = 120_000 + rows / 2;
+const rows = Number(process.env['OTTLA_E2E_SQL_ROWS'] ?? 2_000);
+const isLarge = rows > 50_000;
+const workerMiBMax = 512;
+const frozenMs = 8_000;
+const hangMsMax = 300_000 + rows / 4;
 /** The second table has no key, so a record that takes effect twice would show. */
 const tables = ['orders', 'logins'];
-const quickRestart = { 'errors.retry.delay.max.ms': '500' };
+const common = {
+  'errors.retry.delay.max.ms': '500',
+  // JSON has a schema of 2 KB in each record.
+  ...(isLarge && { 'key.converter': 'avro', 'value.converter': 'avro' }),
+};
 
 /** The problems that were found. */
 export function runSqlCrashes(systems: readonly System[] = chosenSystems(), servers: Server[] = []): Promise<string[]> {
@@ -28,9 +37,18 @@ async function runOn(pipelines: readonly Pipeline[]): Promise<string[]> {
   );
   const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true, envOf: () => env });
   const grpc = cluster.bootstrap();
-  const startWorker = (): Promise<ConnectWorker> => startConnectWorker({ grpc, flags: ['--session-timeout', '2s'] });
+  const registry = cluster.members.map(({ ports }) => `127.0.0.1:${ports.http}`).join();
+  const flags = ['--session-timeout', '2s', '--registry-url', registry];
+  const startWorker = (): Promise<ConnectWorker> => startConnectWorker({ grpc, flags });
   const workers: ConnectWorker[] = [];
   const all = (act: (pipeline: Pipeline) => Promise<void>): Promise<unknown> => Promise.all(pipelines.map(act));
+  let peakMiB = 0;
+  const report = (what: string): void => {
+    peakMiB = Math.max(peakMiB, ...workers.map(({ pid }) => Math.round(peakBytesOf(pid) / 2 ** 20)));
+    const records = pipelines.map(({ progress }) => progress).join(' and ');
+    console.log(`  ${process.uptime().toFixed(0)} s, ${records} records, largest worker ${peakMiB} MiB: ${what}`);
+  };
+  const reporter = setInterval(() => report('waiting'), 20_000);
   const replaceWorker = async (): Promise<void> => {
     await workers.shift()?.kill();
     workers.push(await startWorker());
@@ -51,20 +69,45 @@ async function runOn(pipelines: readonly Pipeline[]): Promise<string[]> {
     };
     for (const [name, cause] of Object.entries(faults)) {
       await all((one) => one.untilProgress());
-      console.log(`  ${name} at ${pipelines.map(({ progress }) => progress).join(' and ')} records`);
+      report(name);
       await cause();
     }
     await all((one) => one.untilProgress());
     await all((one) => one.finish());
-    return [];
+    if (isLarge) {
+      await all((one) => one.changeAll());
+      report('one transaction has changed all rows, and the brokers are frozen');
+      await freeze(cluster);
+      await all((one) => one.finish());
+    }
+    await all((one) => one.replaceTopic(grpc));
+    report('the tables are equal');
+    return peakMiB > workerMiBMax ? [`a worker has used ${peakMiB} MiB, more than ${workerMiBMax}`] : [];
   } catch (error) {
     for (const worker of workers) console.error(worker.output().slice(-3_000));
     throw error;
   } finally {
+    clearInterval(reporter);
     await all((one) => one.stopWriting());
     await Promise.all(workers.map((worker) => worker.kill()));
     await cluster.close();
   }
+}
+
+async function createTopics(grpc: string, names: readonly string[], replaces = false): Promise<void> {
+  const admin = new Admin({ bootstrapServers: grpc });
+  try {
+    if (replaces) await admin.deleteTopics(names);
+    await admin.createTopics(names.map((name) => ({ name, partitions: 2, replicationFactor: 3 })));
+  } finally {
+    await admin.close();
+  }
+}
+
+async function freeze({ members }: RealCluster): Promise<void> {
+  for (const { node } of members) process.kill(node!.pid, 'SIGSTOP');
+  await sleep(frozenMs);
+  for (const { node } of members) process.kill(node!.pid, 'SIGCONT');
 }
 
 class Pipeline {
@@ -86,11 +129,16 @@ class Pipeline {
     await server.run(`create schema shop; create schema copy; create table shop.logins (id bigint);
       create table shop.orders (id bigint primary key, note varchar(80), amount decimal(12,2), changed timestamp(6) null);
       ${server.isPostgres ? 'alter table shop.logins replica identity full;' : ''}
-      insert into shop.orders select n, md5(concat(n)), n / 7, now() from ${server.numbers(1, rows)}`);
-    const admin = new Admin({ bootstrapServers: grpc });
-    await admin
-      .createTopics(this.#topics.map((name) => ({ name, partitions: 2, replicationFactor: 3 })))
-      .finally(() => admin.close());
+      insert into shop.orders select n, md5(concat(n)), n / 7, now() from ${server.numbers(1, rows)};
+      insert into shop.logins select n from ${server.numbers(1, 500)}`);
+    await createTopics(grpc, this.#topics);
+  }
+
+  /** The new topic gets more records than the old one had, so the old offsets would be valid in it. */
+  async replaceTopic(grpc: string): Promise<void> {
+    await createTopics(grpc, this.#topics.slice(1), true);
+    await this.#server.run('insert into shop.logins select id from shop.logins union all select id from shop.logins');
+    await this.#untilEqual('logins');
   }
 
   async start(worker: ConnectWorker): Promise<void> {
@@ -99,11 +147,11 @@ class Pipeline {
     const source = {
       ...this.#server.source('shop'),
       'topic.prefix': system,
-      'max.batch.size': rows > 50_000 ? '1000' : '100',
+      'max.batch.size': isLarge ? '1000' : '100',
     };
-    await worker.put(`${system}-in`, { 'connector.class': sourceName, ...source, ...quickRestart });
+    await worker.put(`${system}-in`, { 'connector.class': sourceName, ...source, ...common });
     await worker.put(`${system}-out`, {
-      ...{ 'connector.class': 'sql-sink', topics: this.#topics.join(), 'tasks.max': '2', ...quickRestart },
+      ...{ 'connector.class': 'sql-sink', topics: this.#topics.join(), 'tasks.max': '2', ...common },
       ...{ ...this.#server.url('copy'), 'table.name.format': 'copy.${source.table}', 'offsets.table': 'copy.offsets' },
     });
   }
@@ -119,27 +167,31 @@ class Pipeline {
     await this.#server.run('update shop.orders set added = 1 where id < 100');
   }
 
-  /** Waits until the sink has written more than it has now. */
+  async changeAll(): Promise<void> {
+    await this.#server.run('update shop.orders set added = -1');
+  }
+
+  /** Waits until the sink has written more than it has now; in a large run, a tenth of the rows. */
   async untilProgress(): Promise<void> {
-    const read = (): Promise<number> =>
-      this.#count('select sum(next_offset) as n from copy.offsets where next_offset > 0');
-    const before = (await read()) || this.progress;
-    await this.#until('the sink writes', async () => (this.progress = await read()) > before);
+    const goal = (await this.#readProgress()) + (isLarge && this.progress < rows * 0.8 ? rows / 10 : 0);
+    await this.#until('the sink writes', async () => (await this.#readProgress()) > goal);
   }
 
   async finish(): Promise<void> {
     await this.stopWriting();
-    for (const table of tables) {
-      const [from, to] = [`shop.${table}`, `copy.${table}`];
-      const sizeOf = (name: string): Promise<number> => this.#count(`select count(*) as n from ${name}`);
-      const size = await sizeOf(from);
-      const lacking = `select count(*) as n from (select * from ${from} except select * from ${to}) lacking`;
-      await this.#until(
-        `${to} equals ${from}`,
-        async () => (await sizeOf(to)) === size && (await this.#count(lacking)) === 0,
-      );
-      console.log(`  ${this.#server.system}: ${to} has the same ${size} rows`);
-    }
+    for (const table of tables) await this.#untilEqual(table);
+  }
+
+  async #untilEqual(table: string): Promise<void> {
+    const [from, to] = [`shop.${table}`, `copy.${table}`];
+    const sizeOf = (name: string): Promise<number> => this.#count(`select count(*) as n from ${name}`);
+    const size = await sizeOf(from);
+    const lacking = `select count(*) as n from (select * from ${from} except select * from ${to}) lacking`;
+    await this.#until(`${to} equals ${from}`, async () => {
+      const isQuiet = this.progress === (await this.#readProgress());
+      return isQuiet && (await sizeOf(to)) === size && (await this.#count(lacking)) === 0;
+    });
+    console.log(`  ${this.#server.system}: ${to} has the same ${size} rows`);
   }
 
   async stopWriting(): Promise<void> {
@@ -147,7 +199,7 @@ class Pipeline {
     await this.#writing;
   }
 
-  /** Writes fail while the database is down. `logins` is copied first, while it is empty, because a copy without a key may repeat. */
+  /** Writes fail while the database is down. */
   async #write(): Promise<void> {
     let state = 1;
     const some = (): number => (state = (state * 48_271) % 2_147_483_647) % rows;
@@ -158,13 +210,19 @@ class Pipeline {
         `insert into shop.orders (id, note) values (${id}, 'round ${round}')`,
         `update shop.orders set id = ${id + 1} where id = ${some()}`,
         `delete from shop.orders where id = ${some()}`,
-        ...(this.progress > 0 ? [`insert into shop.logins values (${round % 10})`] : []),
+        `insert into shop.logins values (${round % 10})`,
       ];
       await this.#server
         .run(`begin; ${statements.join(';')}; ${round % 10 === 0 ? 'rollback' : 'commit'}`)
         .catch(() => undefined);
-      await sleep(100);
+      await sleep(200);
     }
+  }
+
+  async #readProgress(): Promise<number> {
+    const sum = await this.#count('select sum(next_offset) as n from copy.offsets where next_offset > 0');
+    if (sum > 0) this.progress = sum;
+    return this.progress;
   }
 
   /** NaN if the table or its new column does not exist yet. */
@@ -174,7 +232,7 @@ class Pipeline {
 
   #until(sentence: string, condition: () => Promise<boolean>): Promise<void> {
     return waitUntil(`${this.#server.system}: ${sentence}`, hangMsMax, async () => {
-      await sleep(100 + rows / 500);
+      await sleep(250 + rows / 500);
       return condition();
     });
   }
