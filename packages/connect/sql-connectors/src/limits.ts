@@ -20,6 +20,8 @@ export const lockWaitSecondsMax = 10;
 export const tableLookMsMin = 1_000;
 /** A cache of table shapes or plans is emptied at this size. */
 export const cachedShapesMax = 2_000;
+/** A row without a schema is compared with this many recent shapes. Then its shape is looked up. */
+export const recentShapesMax = 4;
 /** After a `COPY` met an existing key, this many writes to that table use `INSERT … ON CONFLICT` at once. */
 export const writesWithoutCopy = 20;
 /** A write to MySQL is split into statements of at most this many rows. */

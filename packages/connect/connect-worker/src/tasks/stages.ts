@@ -106,12 +106,23 @@ export class Stages {
   decode(stored: StoredRecord): Maybe<SinkRecord | null> {
     const headers = stored.headers.length === 0 ? [] : stored.headers.map(({ key, value }) => ({ name: key, value }));
     this.stage = 'KEY_CONVERTER';
-    return then(this.#key.decode(stored.topic, stored.key, headers), (key) => {
-      this.stage = 'VALUE_CONVERTER';
-      return then(this.#value.decode(stored.topic, stored.value, headers), (value) =>
-        then(this.#decodeHeaders(stored), (decoded) => this.#sinkRecord(stored, key, value, decoded)),
-      );
-    });
+    const key = this.#key.decode(stored.topic, stored.key, headers);
+    return key instanceof Promise
+      ? key.then((known) => this.#decodeValue(stored, known, headers))
+      : this.#decodeValue(stored, key, headers);
+  }
+
+  #decodeValue(
+    stored: StoredRecord,
+    key: SchemaAndValue,
+    headers: Parameters<Converter['decode']>[2],
+  ): Maybe<SinkRecord | null> {
+    this.stage = 'VALUE_CONVERTER';
+    const value = this.#value.decode(stored.topic, stored.value, headers);
+    if (headers.length === 0 && !(value instanceof Promise)) return this.#sinkRecord(stored, key, value, noHeaders);
+    return then(value, (known) =>
+      then(this.#decodeHeaders(stored), (decoded) => this.#sinkRecord(stored, key, known, decoded)),
+    );
   }
 
   #transform(given: ConnectRecord): ConnectRecord | null {

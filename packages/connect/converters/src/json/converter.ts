@@ -9,7 +9,7 @@ import {
   type SchemaAndValue,
 } from '@ottla/connect';
 import { bufferOf, bySchema, isStruct, remember } from '../data.ts';
-import { parseData, parseMarked, textOf, unmarked } from './parse.ts';
+import { hasLongNumber, parseData, parseMarked, textOf, unmarked } from './parse.ts';
 import { type Read, readerOf } from './read.ts';
 import { schemaOfJson, schemaText } from './schema.ts';
 import { type JsonOptions, writeData, writerOf } from './write.ts';
@@ -17,6 +17,7 @@ import { type JsonOptions, writeData, writerOf } from './write.ts';
 const className = 'org.apache.kafka.connect.json.JsonConverter';
 const opening = Buffer.from('{"schema":{');
 const separator = Buffer.from('},"payload":');
+const openingBrace = 0x7b;
 const closingBrace = 0x7d;
 
 export const jsonConverter: ConverterPlugin = defineConverter({
@@ -115,14 +116,15 @@ function decoderOf(
   return (topic, bytes) => {
     const usual = envelopes.openUsual(topic, bytes);
     if (usual !== undefined) return usual;
-    const json = parseMarked(textOf(bytes));
+    const text = textOf(bytes);
+    const json = parseMarked(text);
     if (isStruct(json) && 'schema' in json && 'payload' in json && Object.keys(json).length === 2) {
       const { schema, payload } = json;
       if (schema === null) return { value: unmarked(payload) };
       if (hasEnvelope === true || (isStruct(schema) && 'type' in schema))
         return applied(envelopes.readingOf(JSON.stringify(schema)), payload);
     }
-    if (hasEnvelope === undefined) return { value: unmarked(json) };
+    if (hasEnvelope === undefined) return { value: hasLongNumber(text) ? unmarked(json) : json };
     throw new DataError(
       'the JSON is no envelope with exactly the fields schema and payload; for plain JSON, set schemas.enable to false',
     );
@@ -145,7 +147,7 @@ class Envelopes {
 
   /** Undefined unless the envelope has the layout that converters write. */
   openUsual(topic: string, bytes: Buffer): SchemaAndValue | undefined {
-    if (bytes[bytes.length - 1] !== closingBrace) return undefined;
+    if (bytes[bytes.length - 1] !== closingBrace || bytes[opening.length - 1] !== openingBrace) return undefined;
     let last = this.#lastByTopic.get(topic);
     let payload: unknown;
     try {

@@ -13,12 +13,11 @@ const number = String.raw`-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?`;
 /** Integers of 16 digits are exact up to 9 × 10^15, so times in microseconds need no mark. */
 const long = String.raw`-?(?:9[\d.]{15}|[\d.]{16}[\d.eE])`;
 const longNumbers = new RegExp(String.raw`([:,[]\s?)(?=${long})(${number})`, 'g');
-const hasLongNumber = /[\d.]{16}/;
 const quotesAndNumbers = new RegExp(String.raw`\\.|"|${number}`, 'g');
 
 /** Long numbers in the result must be read with `digitsOf`. */
 export function parseMarked(text: string): unknown {
-  if (!hasLongNumber.test(text)) return parsePlain(text);
+  if (!hasLongNumber(text)) return parsePlain(text);
   if (!/^\s*[-\d]/.test(text) && !/\s\s-?[\d.]{16}/.test(text)) {
     try {
       return JSON.parse(text.replace(longNumbers, `$1{"${mark}":"$2"}`));
@@ -27,6 +26,18 @@ export function parseMarked(text: string): unknown {
     }
   }
   return parseMarking(text, (digits) => digits.length >= 16);
+}
+
+/** Whether 16 digits or points follow each other. It looks at few characters, because each other one rules out 16 places. */
+export function hasLongNumber(text: string): boolean {
+  for (let start = 0, at = 15; at < text.length; ) {
+    const code = text.charCodeAt(at);
+    if (code > 57 || (code < 48 && code !== 46)) {
+      start = at + 1;
+      at += 16;
+    } else if (at-- === start) return true;
+  }
+  return false;
 }
 
 /** Like `parseMarked`, for all numbers that pass the test. */
@@ -51,7 +62,7 @@ export const digitsOf = (value: unknown): string | undefined =>
 
 /** Data without a schema: integers beyond 2^53 are bigints. */
 export function parseData(text: string): unknown {
-  return hasLongNumber.test(text) ? unmarked(parseMarked(text)) : parsePlain(text);
+  return hasLongNumber(text) ? unmarked(parseMarked(text)) : parsePlain(text);
 }
 
 /** Replaces marked numbers in place. */

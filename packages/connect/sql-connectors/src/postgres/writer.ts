@@ -8,6 +8,7 @@ import { type Encode, encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
 import { unknownSchema } from '../sink/shapes.ts';
 import type { Action, Target, Writer } from '../sink/writer.ts';
 import { timestampOfIso } from '../values/times.ts';
+import { copyTextOf, textOf } from './copy-text.ts';
 import type { Postgres } from './database.ts';
 
 type Values = readonly (readonly Raw[])[];
@@ -25,7 +26,6 @@ const types: Record<Exclude<Kind, 'array'>, string> = {
   ...{ date: 'date', time: 'time', timestamp: 'timestamp', zonedTime: 'timetz', zonedTimestamp: 'timestamptz' },
   ...{ interval: 'interval', json: 'jsonb', uuid: 'uuid' },
 };
-const escapes: Readonly<Record<string, string>> = { '\\': '\\\\', '\t': '\\t', '\n': '\\n', '\r': '\\r' };
 /** Bad values, violated constraints and view options, two rows with one key, too large an index entry, a trigger's refusal. */
 const dataErrors = /^(22|23|44|21000|54000|P0001)/;
 
@@ -119,11 +119,13 @@ export class PostgresWriter implements Writer {
     // For a few rows, the savepoint costs more than COPY saves.
     if (pause > 0 || rows.length < 50) return false;
     const { client } = this.database;
-    await this.database.query('savepoint copying');
+    const saved = this.database.query('savepoint copying');
+    const text = copyTextOf(rows);
+    await saved;
     try {
       const names = columns.map(({ name }) => this.database.quote(name)).join();
       const stream = client.query(copyStreams.from(`copy ${table} (${names}) from stdin`));
-      stream.write(copyTextOf(rows), sent);
+      stream.write(text, sent);
       await finished(stream.end());
     } catch (error) {
       if (!['23505', '0A000', '42809'].includes(codeOf(error))) throw error;
@@ -131,7 +133,7 @@ export class PostgresWriter implements Writer {
       this.#writesWithoutCopy.set(table, writesWithoutCopy);
       return false;
     }
-    await this.database.query('release savepoint copying');
+    // The savepoint ends with that of the batch.
     return true;
   }
 
@@ -158,32 +160,6 @@ export class PostgresWriter implements Writer {
       changed.length === 0 ? 'nothing' : `update set ${changed.map((name) => `${name} = excluded.${name}`).join()}`;
     return `${insert} on conflict (${names.slice(0, keyLength).join()}) do ${update}`;
   }
-}
-
-function copyTextOf(rows: Values): Buffer {
-  let text = '';
-  for (const row of rows) {
-    let separator = '';
-    for (const value of row) {
-      const plain = value === null ? undefined : textOf(value);
-      text += separator;
-      text +=
-        plain === undefined
-          ? '\\N'
-          : /[\\\t\n\r]/.test(plain)
-            ? plain.replace(/[\\\t\n\r]/g, (one) => escapes[one] ?? '')
-            : plain;
-      separator = '\t';
-    }
-    text += '\n';
-  }
-  return Buffer.from(text);
-}
-
-function textOf(value: Exclude<Raw, null>): string {
-  return typeof value === 'object'
-    ? `\\x${Buffer.from(value.buffer, value.byteOffset, value.length).toString('hex')}`
-    : String(value);
 }
 
 /** An unbounded column has no length, so its leading zeros are lost. */

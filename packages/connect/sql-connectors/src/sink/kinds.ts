@@ -66,12 +66,10 @@ export function encoderOf(schema: Schema, zone: string): Encode {
     return (value) =>
       decimalFromBytes((value as Struct)['value'] as Uint8Array, boundedScale((value as Struct)['scale']));
   if (schema.type === 'array' || schema.type === 'struct' || schema.type === 'map') return jsonOf;
-  return (value) =>
-    typeof value === 'object'
-      ? value instanceof Uint8Array
-        ? value
-        : jsonOf(value)
-      : (value as string | number | boolean | bigint).toString();
+  return (value) => {
+    if (typeof value === 'string' || value instanceof Uint8Array) return value;
+    return typeof value === 'object' ? jsonOf(value) : `${value as number | boolean | bigint}`;
+  };
 }
 
 /** PostgreSQL allows no more digits, and a scale of millions would take minutes. */

@@ -30,7 +30,7 @@ export interface Row {
 interface Plan {
   readonly target: Target;
   /** One for each column of the target. */
-  readonly fields: readonly { readonly name: string; readonly encode: Encode }[];
+  readonly fields: readonly { readonly name: string; readonly isInherited: boolean; readonly encode: Encode }[];
   /** The targets without some columns, by the places of those. */
   readonly partial: Map<string, Target>;
 }
@@ -72,7 +72,9 @@ export class Rows {
     if (isDelete && (!this.#config['delete.enabled'] || (this.#names.usesSource && record.value === null)))
       return undefined;
     if (!isDelete && content.row === null) throw new DataError(`An event with op ${content.op} has no row to write.`);
-    const [key, keySchema] = this.#keyOf(record, content) ?? [];
+    const keyed = this.#keyOf(record, content);
+    const key = keyed?.[0];
+    const keySchema = keyed?.[1];
     if (key === undefined && isDelete && record.value === null) return undefined;
     const mode = this.#config['insert.mode'];
     if (key === undefined && (isDelete || mode === 'update' || (content.op === 'u' && mode === 'upsert')))
@@ -91,15 +93,18 @@ export class Rows {
 
   #row(plan: Plan, record: SinkRecord, key: Struct, { op, row }: Content): Row {
     const { target, fields } = plan;
-    const values: Raw[] = [];
+    const values = new Array<Raw>(fields.length);
     let unchanged: number[] | undefined;
-    for (const { name, encode } of fields) {
-      const isKey = values.length < target.keyLength;
-      const value = getField(isKey || row === null ? key : row, name);
+    let index = 0;
+    for (const { name, isInherited, encode } of fields) {
+      const isKey = index < target.keyLength;
+      const struct = isKey || row === null ? key : row;
+      const value = isInherited ? getField(struct, name) : (struct[name] ?? null);
       if (isKey && value === null) throw new DataError(`The field ${name} of the key is null.`);
-      if (!isKey && isUnavailable(value)) (unchanged ??= []).push(values.length);
+      const isUnchanged = !isKey && isUnavailable(value);
+      if (isUnchanged) (unchanged ??= []).push(index);
       try {
-        values.push(value === null || unchanged?.at(-1) === values.length ? null : encode(value));
+        values[index++] = value === null || isUnchanged ? null : encode(value);
       } catch (cause) {
         throw new DataError(`The field ${name} cannot be written: ${messageOf(cause)}`, { cause });
       }
@@ -107,12 +112,12 @@ export class Rows {
     const mode = target.keyLength === 0 ? 'insert' : this.#config['insert.mode'];
     const action = op === 'd' ? 'delete' : mode === 'upsert' && op !== 'u' ? 'create' : mode;
     if (unchanged === undefined) return { record, action, target, values };
-    const isKept = (_: unknown, index: number): boolean => !unchanged.includes(index);
+    const isKept = (_: unknown, place: number): boolean => !unchanged.includes(place);
     if (plan.partial.size >= cachedShapesMax) plan.partial.clear();
     const partial = plan.partial.get(unchanged.join()) ?? { ...target, columns: target.columns.filter(isKept) };
     plan.partial.set(unchanged.join(), partial);
     // An upsert without a required column fails even if the row exists.
-    const canInsert = unchanged.every((index) => target.columns[index]?.isOptional);
+    const canInsert = unchanged.every((place) => target.columns[place]?.isOptional);
     return {
       record,
       action: mode === 'upsert' ? (canInsert ? mode : 'update') : mode,
@@ -122,10 +127,11 @@ export class Rows {
   }
 
   #keyOf({ key, keySchema }: SinkRecord, { row, schema }: Content): [Struct, StructSchema] | undefined {
-    const [mode, names] = [this.#config['primary.key.mode'], this.#config['primary.key.fields']];
+    const mode = this.#config['primary.key.mode'];
     if (mode === 'record_value') return row === null || schema === undefined ? undefined : [row, schema];
     if (mode === 'none' || key === null || key === undefined) return undefined;
     if (isStruct(key)) return [key, schemaOf(key, keySchema)];
+    const names = this.#config['primary.key.fields'];
     const [name] = names;
     if (name === undefined || names.length > 1)
       throw new ConnectConfigError('The key of the records is a single value. Name its column in primary.key.fields.');
@@ -154,7 +160,7 @@ export class Rows {
       const column = this.#tables.columnOf(table, field.name);
       if (column === undefined || (column.isGenerated && !key.includes(field))) return [];
       const encode = withoutRounding(this.#writer.encoderOf(field.schema, column), field.schema, column);
-      return { name: field.name, column, encode };
+      return { name: field.name, isInherited: field.name in Object.prototype, column, encode };
     });
     const columns = written.map(({ column }) => column);
     if (new Set(columns).size < columns.length)

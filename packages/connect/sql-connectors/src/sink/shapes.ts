@@ -1,6 +1,6 @@
 /** Finds the key and the row in a record, with or without schemas and with or without Debezium's envelope. */
 import { DataError, type Field, type Schema, type SinkRecord, type Struct, type StructSchema } from '@ottla/connect';
-import { cachedShapesMax } from '../limits.ts';
+import { cachedShapesMax, recentShapesMax } from '../limits.ts';
 import { numberSchema } from './kinds.ts';
 
 /** Stands for a null without a schema. It says nothing about the type of a new column. */
@@ -16,8 +16,8 @@ export interface Content {
 }
 
 const inferred = new Map<string, StructSchema>();
-/** The last schema with each number of fields. Most rows have the shape of the row before them. */
-const recent = new Map<number, StructSchema>();
+/** Most keys and rows have the shape of one shortly before them. */
+const recent: StructSchema[] = [];
 const plain = {
   bigint: { type: 'int64' },
   string: { type: 'string' },
@@ -48,13 +48,19 @@ export function contentOf({ value, valueSchema }: SinkRecord): Content {
 /** Rows without a schema get the same object if they have the same names and types. */
 export function schemaOf(row: Struct, declared: Schema | undefined): StructSchema {
   if (declared?.type === 'struct') return declared;
-  const names = Object.keys(row);
-  const schemaAt = (name: string): Schema => schemaOfValue(row[name] ?? null);
-  const last = recent.get(names.length);
-  if (last?.fields.every(({ name, schema }, index) => name === names[index] && schema === schemaAt(name))) return last;
-  const schema = interned(names.map((name) => ({ name, schema: schemaAt(name) })));
-  recent.set(names.length, schema);
+  for (const schema of recent) if (hasShape(row, schema)) return schema;
+  const schema = interned(Object.keys(row).map((name) => ({ name, schema: schemaOfValue(row[name] ?? null) })));
+  if (recent.unshift(schema) > recentShapesMax) recent.pop();
   return schema;
+}
+
+function hasShape(row: Struct, { fields }: StructSchema): boolean {
+  let index = 0;
+  for (const name in row) {
+    const field = fields[index++];
+    if (field?.name !== name || field.schema !== schemaOfValue(row[name] ?? null)) return false;
+  }
+  return index === fields.length;
 }
 
 /** The schema of a key that is a single value. */
@@ -77,7 +83,7 @@ function interned(fields: readonly Field[]): StructSchema {
     shape += `${name.length}:${name}${schema === unknownSchema ? '' : schema.type}${schema.name ?? ''},`;
   let schema = inferred.get(shape);
   if (schema === undefined) {
-    if (inferred.size >= cachedShapesMax) for (const cache of [inferred, recent]) cache.clear();
+    if (inferred.size >= cachedShapesMax) inferred.clear();
     schema = { type: 'struct', fields };
     inferred.set(shape, schema);
   }

@@ -119,8 +119,9 @@ export async function checkSink(config: SinkConfig, writer: Writer): Promise<Fin
 /** The offsets behind the records. */
 function endsOf(records: readonly SinkRecord[]): PartitionOffset[] {
   const ends = new Map<string, PartitionOffset>();
-  for (const [index, { origin }] of records.entries()) {
-    const next = records[index + 1]?.origin;
+  let index = 0;
+  for (const { origin } of records) {
+    const next = records[++index]?.origin;
     if (next?.partition !== origin.partition || next.topic !== origin.topic)
       ends.set(`${origin.topic}/${origin.partition}`, {
         topic: origin.topic,

@@ -1,7 +1,9 @@
 /** `ottla connect run`, `check` and `worker`. Connect is loaded only when one of them runs. */
+
 import { readFile } from 'node:fs/promises';
 import type { ConnectOptions } from '@ottla/connect-worker';
 import { type Command, Option } from 'commander';
+import { boundHeapGrowth } from '../heap-growth.ts';
 import { pathOption } from '../input/home-path.ts';
 import { explainNamedFile } from '../input/input-file.ts';
 import { duration, wholeNumber } from '../input/typed-values.ts';
@@ -76,6 +78,7 @@ export function addConnectCommands(program: Command): void {
 
 async function run(files: readonly string[], flags: ConnectFlags & { readonly resetOffsets?: boolean }): Promise<void> {
   const configs = await readConnectors(files);
+  boundHeapGrowth();
   const { runConnectors } = await import('@ottla/connect-worker');
   const options = await connectOptionsOf(flags, files);
   const label = configs.map((config) => config['name']).join(', ');
@@ -130,6 +133,7 @@ async function work(flags: WorkerFlags): Promise<void> {
   const https =
     httpsCertFile === undefined ? undefined : { cert: await read(httpsCertFile), key: await read(httpsKeyFile) };
   const secretKey = flags.secretKeyFile === undefined ? undefined : (await read(flags.secretKeyFile)).toString();
+  boundHeapGrowth();
   const { startWorker } = await import('@ottla/connect-worker');
   const options = { ...(await connectOptionsOf(flags)), host, port, https, allowedHosts, allowAnonymous, secretKey };
   await untilSignal(async (signal) => {
