@@ -75,7 +75,11 @@ export const lossCases: Cases = {
     });
     try {
       await frozen.open?.([place]);
-      void frozen.put([{ ...place, value: { id: 0 }, origin: { ...place, offset: 0 } }]);
+      const written = frozen.put([{ ...place, value: { id: 0 }, origin: { ...place, offset: 0 } }]);
+      // On a stalled machine, the server may end the transaction before the row is refused.
+      void Promise.resolve(written)
+        .then(() => frozen.flush?.([], false))
+        .catch(reject);
       await waitUntil('the task is frozen', 60_000, () => isFrozen);
       const next = await trial.sink(config);
       next.append([{ topic: 'items', value: { id: 1 } }]);
