@@ -163,7 +163,6 @@ const runByNameOnly: readonly string[] = [
   'flink',
   'connect-rest',
   'tls-scan',
-  'console',
   'beside-debezium',
 ];
 
