@@ -25,10 +25,11 @@ export async function launchBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath, args: ['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'] });
 }
 
-/** Waits until `read` returns this value. */
+/** Waits until `read` returns this value. It may fail meanwhile, as while a page loads again. */
 export async function until(what: string, read: () => Promise<unknown>, expected: unknown): Promise<void> {
   const deadlineMs = performance.now() + waitMs;
-  for (let found = await read(); !isDeepStrictEqual(found, expected); found = await read()) {
+  const attempt = (): Promise<unknown> => read().catch(String);
+  for (let found = await attempt(); !isDeepStrictEqual(found, expected); found = await attempt()) {
     if (performance.now() > deadlineMs)
       throw new Error(`${what}: found ${inspect(found)}, expected ${inspect(expected)}`);
     await sleep(50);
@@ -116,9 +117,8 @@ export class Visitor {
     const shown = this.page.getByText(text).and(this.page.locator(':not(.toast)')).filter({ visible: true });
     const test = typeof text === 'string' ? `toast.includes(${JSON.stringify(text)})` : `${String(text)}.test(toast)`;
     const takeToast = `toasts.splice(0, toasts.findIndex((toast) => ${test}) + 1).length > 0`;
-    // Both questions fail while the page loads again, as after a login.
     const isSeen = async () => (await this.page.evaluate<boolean>(takeToast)) || (await shown.count()) > 0;
-    await until(`the text ${String(text)}`, () => isSeen().catch(String), true);
+    await until(`the text ${String(text)}`, isSeen, true);
   }
 
   /** The texts of these columns, joined by spaces, for each row of a table. */

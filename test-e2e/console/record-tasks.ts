@@ -240,13 +240,11 @@ export const recordTasks: Tasks = {
     await visitor.page.getByLabel('Select 0:1').check();
     await visitor.submit('Resend', { 'To topic': 'revived' }, 'Resent 1 record to revived.');
     await visitor.page.getByLabel('Select 0:1').uncheck();
-    const download = visitor.page.waitForEvent('download');
-    await visitor.submit('Export', {}, 'Exported 4 records.');
-    await call(
-      'POST',
-      'api/v1/topics/revived/records',
-      JSON.parse(readFileSync(await (await download).path(), 'utf8')),
-    );
+    const [download] = await Promise.all([
+      visitor.page.waitForEvent('download'),
+      visitor.submit('Export', {}, 'Exported 4 records.'),
+    ]);
+    await call('POST', 'api/v1/topics/revived/records', JSON.parse(readFileSync(await download.path(), 'utf8')));
     assert.deepEqual(await stored(scene, 'revived'), [...letters, letters[1], ...letters]);
     await producer.send({ topic: 'dead', value: null, headers: [headers[0], ['ottla.streams.omitted', 'true']] });
     await visitor.submit('Resend', {}, 'Resent 4 records to revived. Left out 1 dead letter');
@@ -275,10 +273,15 @@ export async function browseLargeRecords({ admin, producer, call }: Scene): Prom
       value: Buffer.alloc(1e6, 'x'),
       timestamp: startMs + partition,
     });
-  const page = (query: string) => call('GET', `api/v1/topics/wide/browse?limit=2${query}`);
-  const first = await page('');
-  const second = await page(`&cursor=${first.to}`);
-  const seen = [...first.records, ...second.records].map(({ key, value }) => `${key} ${value.length}`);
+  const seen: string[] = [];
+  for (let cursor = ''; seen.length < 4; ) {
+    const { records, to } = await call(
+      'GET',
+      `api/v1/topics/wide/browse?limit=${Math.min(2, 4 - seen.length)}${cursor}`,
+    );
+    for (const { key, value } of records) seen.push(`${key} ${value.length}`);
+    cursor = `&cursor=${to}`;
+  }
   assert.deepEqual(seen, ['69 1000000', '68 1000000', '67 1000000', '66 1000000']);
   await admin.deleteTopics(['wide']);
 }
@@ -296,14 +299,16 @@ export async function followBursts({ visitor, producer, client }: Scene, between
   await aborted.abort();
   await writer.transaction(burst);
   await writer.close();
-  await between();
-  await burst(producer);
   let shown = 0;
   const accounted = async (): Promise<number> => {
     const text = (await visitor.page.locator('.toolbar.thin').innerText()).replaceAll(',', '');
     shown = Number(/(\d+) new/.exec(text)?.[1]);
     return shown + Number(/(\d+) skipped/.exec(text)?.[1]);
   };
+  // A count that waits for a dead leader becomes an estimate, in which markers count too.
+  await until('shown and skipped records', accounted, 1_500);
+  await between();
+  await burst(producer);
   await until('shown and skipped records', accounted, 3_000);
   // Only the rows near the window are drawn.
   const seen = new Set<string>();

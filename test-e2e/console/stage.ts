@@ -85,6 +85,8 @@ export async function startStage(hasLogins: boolean): Promise<Stage> {
   const [admin, producer] = [new Admin(client), new Producer(client)];
   const headers = {
     'content-type': 'application/json',
+    // The node may close an idle connection just as it is used again.
+    connection: 'close',
     authorization: `Basic ${Buffer.from(`admin:${password}`).toString('base64')}`,
   };
   return {

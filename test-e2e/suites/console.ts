@@ -142,14 +142,19 @@ async function runTasks(browser: Browser, hasLogins: boolean): Promise<string[]>
     for (const [name, task] of Object.entries(hasLogins ? withLogins : withoutLogins)) {
       if (!RegExp(process.env['OTTLA_E2E_CONSOLE_TASK'] ?? '').test(name)) continue;
       const startedMs = performance.now();
-      await task(scene).catch(async (error: unknown) => {
-        const shown = (await visitor.page.locator('dialog[open], main').allInnerTexts()).at(-1) ?? '';
-        visitor.problems.push(
-          `${name}: ${(error as Error).stack ?? ''}\nThe page shows: ${shown.slice(0, 600).replace(/\s+/g, ' ')}`,
-        );
-        await visitor.page.goto('about:blank');
-      });
+      const hasFailed = await task(scene).then(
+        () => false,
+        async (error: unknown) => {
+          const shown = (await visitor.page.locator('dialog[open], main').allInnerTexts()).at(-1) ?? '';
+          visitor.problems.push(
+            `${name}: ${(error as Error).stack ?? ''}\nThe page shows: ${shown.slice(0, 600).replace(/\s+/g, ' ')}`,
+          );
+          return true;
+        },
+      );
       console.log(`  ${((performance.now() - startedMs) / 1000).toFixed(1)} s: ${name}`);
+      // Later tasks depend on earlier ones, and each would wait until its limit.
+      if (hasFailed) break;
     }
     return visitor.problems;
   } finally {

@@ -61,7 +61,8 @@ async function tryInstallation(project: string, source: string): Promise<string[
 /** The demo needs the console, the threads for schemas, streams and Connect of the installed package. */
 async function tryDemo(project: string): Promise<string[]> {
   const demo = await startDemo(join(project, 'node_modules/.bin/ottla'));
-  const answer = async (path: string): Promise<string> => (await fetch(demo.url + path)).text();
+  const answer = async (path: string): Promise<string> =>
+    (await fetch(demo.url + path, { headers: { connection: 'close' } })).text();
   await until('a decoded order', async () => (await answer('api/v1/topics/orders/browse')).includes('product'), true);
   const connector = await answer('connect/connectors');
   return [

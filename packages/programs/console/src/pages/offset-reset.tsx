@@ -1,5 +1,5 @@
 /** Resets the offsets of a group. It commits exactly the offsets of its preview, although the topic may have grown since. */
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useRef, useState } from 'react';
 import { path, send } from '../api.ts';
 import { count, counted, sumOf } from '../text/format.ts';
 import { FormDialog, Opener } from '../ui/dialog.tsx';
@@ -42,6 +42,7 @@ export function ResetOffsets(props: ResetProps): ReactNode {
 function ResetDialog({ group, topics, onClose }: ResetProps & { readonly onClose: () => void }): ReactNode {
   const [mode, setMode] = useState('earliest');
   const [plan, setPlan] = useState<Plan>();
+  const changes = useRef(0);
   const target = path`api/v1/groups/${group}/reset`;
   const run = async (values: Values): Promise<string | undefined> => {
     if (plan !== undefined) {
@@ -56,7 +57,10 @@ function ResetDialog({ group, topics, onClose }: ResetProps & { readonly onClose
           ? { [mode]: Number(values('at')) }
           : mode;
     const chosen = values('topic') === '' ? {} : { topics: [{ topic: values('topic') }] };
-    setPlan(await send<Plan>('POST', target, { body: { to, ...chosen, preview: true } }));
+    const asked = changes.current;
+    const preview = await send<Plan>('POST', target, { body: { to, ...chosen, preview: true } });
+    // A late answer must not stand below other values.
+    if (changes.current === asked) setPlan(preview);
     return undefined;
   };
   return (
@@ -66,7 +70,10 @@ function ResetDialog({ group, topics, onClose }: ResetProps & { readonly onClose
       submit={plan ? 'Reset' : 'Preview'}
       {...(plan && { loss: lossOf(plan) })}
       run={run}
-      onChange={() => setPlan(undefined)}
+      onChange={() => {
+        changes.current += 1;
+        setPlan(undefined);
+      }}
       onClose={onClose}
     >
       <Row>

@@ -177,6 +177,8 @@ async function merge(
       continue;
     }
     const queue = nextOf(queues, isBackward);
+    const isLate = found.length > 0 && clock.monotonicMs() - startedMs > searchMsMax;
+    if (isLate && queue?.held.at(-1)?.record === undefined) break;
     const next = queue?.held.pop();
     if (queue === undefined || next === undefined) break;
     const record = next.record ?? (await recordAt(reader, queue.place, next.offset, options));
