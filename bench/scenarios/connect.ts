@@ -51,7 +51,7 @@ export const connectScenario: Scenario = {
   run: async ({ options, progress }) => {
     const jars = await findDebezium(progress);
     if ('missing' in jars) return { ...nothing, skipped: [jars.missing] };
-    const rows = options.quick ? 20_000 : Number(process.env['OTTLA_BENCH_CONNECT_ROWS'] ?? 400_000);
+    const rows = options.quick ? 20_000 : Number(process.env['OTTLA_BENCH_CONNECT_ROWS'] ?? 300_000);
     const folder = makeFolder('connect');
     const measure = async (server: Server, node: BenchNode): Promise<Measure[]> => {
       const setup = { server, node, place: { node: node.process, folder } };
