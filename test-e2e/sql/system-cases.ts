@@ -2,6 +2,7 @@
 import { deepStrictEqual, match, ok, rejects, strictEqual } from 'node:assert';
 import { chownSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import pg from 'pg';
 import { createAuthority, issueCertificate } from '../../packages/programs/node/src/security/certificates.ts';
 import { waitUntil } from '../lib/processes.ts';
 import { type Cases, eventsOf, type Trial } from './trial.ts';
@@ -115,6 +116,24 @@ export const postgresCases: Cases = {
       const events = eventsOf(await source.readUntil(3)).map(({ op, after }) => `${op} ${String(after?.['id'])}`);
       deepStrictEqual(events, ['c 1', 'r 2', 'r 3']);
     } finally {
+      await trial.run('drop publication FROM');
+    }
+  },
+
+  'a table that is filled while the slot waits for its transaction is copied': async (trial) => {
+    const source = trial.source({ 'publication.name': trial.from });
+    await trial.run('create publication FROM for all tables');
+    const client = new pg.Client({ host: '127.0.0.1', port: trial.server.process.port, user: 'postgres' });
+    await client.connect();
+    try {
+      await client.query(`begin; create table ${trial.from}.items as select 1 as id`);
+      const started = source.start();
+      await trial.until('the slot waits', "select 1 from pg_stat_activity where wait_event = 'transactionid'");
+      await client.query('commit');
+      await started;
+      await rejects(source.readUntil(1), /items has joined/);
+    } finally {
+      await client.end();
       await trial.run('drop publication FROM');
     }
   },

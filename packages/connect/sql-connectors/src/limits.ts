@@ -18,6 +18,8 @@ export const slotWaitMsMax = 5_000;
 export const lockWaitSecondsMax = 10;
 /** A source looks for tables that have come into its patterns at most this often, unless one of them changes. */
 export const tableLookMsMin = 1_000;
+/** A running source waits this long for the lock that adds a table to its publication. Then it tries again later. */
+export const publishLockMsMax = 200;
 /** A cache of table shapes or plans is emptied at this size. */
 export const cachedShapesMax = 2_000;
 /** A row without a schema is compared with this many recent shapes. Then its shape is looked up. */

@@ -215,7 +215,7 @@ export const sinkSettings = {
   'truncate.enabled': {
     type: 'boolean',
     default: false,
-    doc: 'Whether the event of a `TRUNCATE` deletes all rows. Its topic must have one partition, or later rows may be deleted too.',
+    doc: 'Whether the event of a `TRUNCATE` deletes all rows. Each topic must have one partition.',
   },
   'auto.create': { type: 'boolean', default: true, doc: 'Whether a missing table is created.' },
   'auto.evolve': {

@@ -252,7 +252,10 @@ class SourceFlow {
       run.spec.events.moved(count, queue.payloadBytes);
       for (const acknowledge of queue.acknowledgements) acknowledgements.push(acknowledge);
       if (!continues || run.context.clock.monotonicMs() > endMs) return acknowledgements;
-      if (this.#queue.bytes === 0 && this.#continues && this.#isReading) await this.#change();
+      if (this.#queue.bytes > 0 || !this.#continues || !this.#isReading) continue;
+      const timer = run.context.timers.after(endMs - run.context.clock.monotonicMs(), () => this.#changed());
+      await this.#change();
+      timer.cancel();
     }
   }
 

@@ -48,6 +48,10 @@ export function consumerGroupOf(group: string, { name, common }: Pipeline): stri
 export async function offsetScopeOf({ admin, group }: Runtime, pipeline: Pipeline): Promise<OffsetScope> {
   return {
     reader: `${(await admin.describeCluster()).clusterId}/${consumerGroupOf(group, pipeline)}`,
-    topicIdOf: async (topic) => (await admin.describeTopics([topic], { sizes: false }))[0]?.topicId ?? '',
+    topicIdOf: async (topic) => {
+      const [described] = await admin.describeTopics([topic], { sizes: false });
+      if (described === undefined) throw new Error(`The cluster has not described the topic ${topic}.`);
+      return described.topicId;
+    },
   };
 }

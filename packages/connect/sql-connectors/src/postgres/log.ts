@@ -78,12 +78,13 @@ export class PostgresLog implements ChangeLog {
     }
     // The slot cannot decode changes that are older than the publication.
     const tables = await publish(database, this.#options, filter);
+    if (offset === undefined)
+      this.position = { at: slot ? parseLsn(slot.confirmedLsn) : await this.#createSlot(name, ''), changes: 0 };
+    // After the slot, which has waited for transactions that may have created and filled tables.
     if (await hasAllTables(database, this.#options.publication)) {
       const ids = await database.query("select oid from pg_class where relkind in ('r', 'p')");
       this.#olderIds = new Set(ids.map(([id]) => Number(id)));
     }
-    if (offset === undefined)
-      this.position = { at: slot ? parseLsn(slot.confirmedLsn) : await this.#createSlot(name, ''), changes: 0 };
     return tables;
   }
 

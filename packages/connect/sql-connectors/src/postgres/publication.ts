@@ -1,6 +1,7 @@
 /** The settings, the publication and the slot that logical replication needs on the server. */
 import { ConnectConfigError, type Finding } from '@ottla/connect';
-import { fullName, quoteTable, type TableName } from '../database.ts';
+import { codeOf, fullName, quoteTable, type TableName } from '../database.ts';
+import { publishLockMsMax } from '../limits.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Postgres } from './database.ts';
 
@@ -82,7 +83,7 @@ export async function checkServer(database: Postgres, names: Names, filter: Filt
 export async function publish(database: Postgres, names: Names, filter: Filter): Promise<TableName[]> {
   const published = await publishedTables(database, names.publication);
   const missing = await missingTables(database, filter, published);
-  const list = missing.map((table) => `only ${quoteTable(database, table)}`).join();
+  const list = listOf(database, missing);
   const publication = database.quote(names.publication);
   if (published === undefined) {
     const tables = names.autocreate === 'all_tables' ? 'all tables' : `table ${list}`;
@@ -108,11 +109,22 @@ export async function republish(
 ): Promise<{ tables: TableName[]; problems: string }> {
   const published = (await publishedTables(database, names.publication)) ?? [];
   const tables = published.filter((table) => filter.hasTable(table));
-  if (names.autocreate !== 'filtered' || (await missingTables(database, filter, tables)).length === 0)
-    return { tables, problems: '' };
+  const missing = names.autocreate === 'filtered' ? await missingTables(database, filter, tables) : [];
+  if (missing.length === 0) return { tables, problems: '' };
   const findings = await checkTables(database, names, filter, published);
   const problems = findings.flatMap(({ level, message }) => (level === 'error' ? message : [])).join('\n');
-  return { tables: problems === '' ? await publish(database, names, filter) : tables, problems };
+  if (problems !== '') return { tables, problems };
+  const add = `alter publication ${database.quote(names.publication)} add table ${listOf(database, missing)}`;
+  // A table that is locked or gone is looked at again later, so that the others do not wait.
+  await database.query(`set local lock_timeout = ${publishLockMsMax}; ${add}`).catch((error: unknown) => {
+    if (!['55P03', '42P01'].includes(codeOf(error))) throw error;
+  });
+  const now = (await publishedTables(database, names.publication)) ?? [];
+  return { tables: now.filter((table) => filter.hasTable(table)), problems };
+}
+
+function listOf(database: Postgres, tables: readonly TableName[]): string {
+  return tables.map((table) => `only ${quoteTable(database, table)}`).join();
 }
 
 async function missingTables(

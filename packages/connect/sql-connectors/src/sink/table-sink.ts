@@ -1,6 +1,7 @@
 /** A sink that writes each batch and its offsets in one transaction, so that each record takes effect once. */
 import { messageOf } from '@ottla/base';
 import {
+  ConnectConfigError,
   DataError,
   type Finding,
   type PartitionOffset,
@@ -22,11 +23,13 @@ export class TableSink implements SinkTask {
   readonly #offsets: Offsets;
   readonly #context: SinkContext;
   readonly #rows: Rows;
+  readonly #truncates: boolean;
   /** The transaction of the last batch. The server works on it while the next batch is decoded. */
   #writing: Promise<void> = Promise.resolve();
 
   constructor(config: SinkConfig, writer: Writer, offsets: Offsets, context: SinkContext) {
     this.batchRecordsMax = config['batch.size'];
+    this.#truncates = config['truncate.enabled'];
     this.#writer = writer;
     this.#offsets = offsets;
     this.#context = context;
@@ -34,6 +37,11 @@ export class TableSink implements SinkTask {
   }
 
   async open(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
+    const further = this.#truncates ? partitions.find(({ partition }) => partition > 0) : undefined;
+    if (further !== undefined)
+      throw new ConnectConfigError(
+        `${further.topic} has several partitions, so a TRUNCATE could delete later rows. Set truncate.enabled to false.`,
+      );
     await this.#writing;
     return this.#offsets.assign(partitions);
   }
