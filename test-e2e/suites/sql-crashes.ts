@@ -38,7 +38,7 @@ async function runOn(pipelines: readonly Pipeline[]): Promise<string[]> {
   const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true, envOf: () => env });
   const grpc = cluster.bootstrap();
   const registry = cluster.members.map(({ ports }) => `127.0.0.1:${ports.http}`).join();
-  const flags = ['--session-timeout', '2s', '--registry-url', registry];
+  const flags = ['--session-timeout', isLarge ? '10s' : '2s', '--registry-url', registry];
   const startWorker = (): Promise<ConnectWorker> => startConnectWorker({ grpc, flags });
   const workers: ConnectWorker[] = [];
   const all = (act: (pipeline: Pipeline) => Promise<void>): Promise<unknown> => Promise.all(pipelines.map(act));
