@@ -13,6 +13,7 @@ import { compactionScenario } from './scenarios/compaction.ts';
 import { connectScenario } from './scenarios/connect.ts';
 import { consoleScenario } from './scenarios/console.ts';
 import { consumeScenario } from './scenarios/consume.ts';
+import { failoverScenario } from './scenarios/failover.ts';
 import { groupsScenario } from './scenarios/groups.ts';
 import { latencyScenario } from './scenarios/latency.ts';
 import { limitsScenario } from './scenarios/limits.ts';
@@ -25,6 +26,7 @@ import { schemasScenario } from './scenarios/schemas.ts';
 import { sdkScenario } from './scenarios/sdk.ts';
 import { serializersScenario } from './scenarios/serializers.ts';
 import { sessionsScenario } from './scenarios/sessions.ts';
+import { sizingScenario } from './scenarios/sizing.ts';
 import { soakScenario } from './scenarios/soak.ts';
 import { startScenario } from './scenarios/start.ts';
 import { streamKeysScenario, streamsScenario } from './scenarios/streams.ts';
@@ -46,6 +48,8 @@ const scenarios: readonly Scenario[] = [
   sdkScenario,
   serializersScenario,
   partitionsScenario,
+  failoverScenario,
+  sizingScenario,
   metadataScenario,
   sessionsScenario,
   commitsScenario,
@@ -57,6 +61,8 @@ const scenarios: readonly Scenario[] = [
   consoleScenario,
   soakScenario,
 ];
+
+const byNameOnly: readonly Scenario[] = [failoverScenario, sizingScenario, streamsScenario, connectScenario];
 
 cleanUpAtEnd();
 process.exit(await main(process.argv.slice(2)));
@@ -83,8 +89,7 @@ function choose(options: BenchOptions): readonly Scenario[] {
   const known = offered.map(nameOf);
   const unknown = options.names.filter((name) => !known.includes(name));
   if (unknown.length > 0) throw new Error(`there is no ${unknown.join(', ')} here: one of ${known.join(', ')}`);
-  if (options.names.length === 0)
-    return offered.filter((scenario) => scenario !== streamsScenario && scenario !== connectScenario);
+  if (options.names.length === 0) return offered.filter((scenario) => !byNameOnly.includes(scenario));
   return offered.filter((scenario) => options.names.includes(nameOf(scenario)));
 }
 

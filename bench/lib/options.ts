@@ -88,16 +88,16 @@ export const usage = `npm run bench -- [options] [scenario …]
   --pairs N          pairs that count, after one that does not (default 5)
   --seconds N        seconds of one measurement (default 2)
   --in-flight N      requests in flight of a load generator (default 5)
-  --partitions N     for the scenario partitions (default 10000)
+  --partitions N     for the scenarios partitions and failover (default 10000)
   --minutes N        for the scenario soak (default 30)
   --gigabytes N      what kcat sends of records of 1 KiB, and 3 million records of 100 B each (default 1)
   --only TEXT        only cases whose line of progress contains this text
   --json FILE        writes everything that was measured
   --write-docs       stores the figures of this run in bench/figures and generates docs/performance
   --vs kafka         beside Apache Kafka, which is fetched from Maven Central; needs java, mvn and kcat; all of it, or the
-                     named parts: throughput, tls, latency, groups, start, transactions (memory is told with throughput)
+                     named parts: throughput, loads, tls, latency, groups, start, transactions (memory is told with throughput)
   --nodes 3          with --vs kafka: three nodes of each, three replicas, acks=all; all of it, or the named parts:
-                     throughput, latency, stall
+                     throughput, loads, latency, stall
   --vs-commit REV    beside another commit of Ottla, with default settings: 512 MB for each case, one node and three;
                      needs kcat, and takes about five minutes
   --vs etcd          the metadata quorum beside etcd (Debian package etcd-server; its own client where there is Go)

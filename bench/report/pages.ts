@@ -19,11 +19,13 @@ export interface Section {
 /** The scenarios whose figures stand on the first page, with their headings there. */
 const mainSections: Readonly<Record<string, string>> = {
   kafka: 'One node: throughput and memory',
+  'kafka-loads': 'One node: clients with their default settings',
   'kafka-tls': 'One node: throughput with TLS',
   'kafka-latency': 'One node: latency',
   'kafka-transactions': 'One node: transactions',
   'kafka-start': 'One node: start',
   'kafka-cluster': 'Three nodes: throughput',
+  'kafka-cluster-loads': 'Three nodes: clients with their default settings',
   'kafka-cluster-latency': 'Three nodes: latency',
   'kafka-cluster-stall': 'Three nodes: the leader of a partition is killed',
 };
@@ -41,7 +43,7 @@ export function mainPage(sections: readonly Section[]): string {
   return page([
     '# Performance',
     `${generated} [tables.md](tables.md) has the absolute figures and all other scenarios, and [bench/README.md](../../bench/README.md) the method.`,
-    'Ottla and Apache Kafka 4.3 run in turn on one machine, both warm, with the same clients (kcat, librdkafka, and Java for transactions). Ottla syncs every ' +
+    'Ottla and Apache Kafka 4.3 run in turn on one machine, both warm, with the same clients (kcat, librdkafka and Java). Ottla syncs every ' +
       'acknowledged record unless a row says `flush.policy=os`; Kafka keeps its default and does not sync. A figure is the median of ' +
       'the pairs, with the minimum and the maximum. Latency is compared only at rates that both sustain.',
     ...shown.flatMap(({ heading, section }) => [

@@ -1,4 +1,5 @@
 /** A compared server and its topics. Both servers use Kafka's protocol, so both are handled in the same way. */
+import { waitUntil } from '../../test-e2e/lib/processes.ts';
 import { createTopic, withAdmin } from '../../test-e2e/lib/topics.ts';
 import { sleep } from '../lib/pace.ts';
 import { cpuSecondsOf } from '../lib/process-stat.ts';
@@ -30,15 +31,24 @@ export interface KcatRun {
 
 const deleteDelayMs = 1_000;
 const settleMs = 1_500;
+const createdMsMax = 60_000;
 
-/** A topic with one partition whose files are deleted soon after it. */
+/** A topic whose files are deleted soon after it. */
 export async function makeTopic(
   { port }: Candidate,
   topic: string,
   configs: Readonly<Record<string, string>>,
+  partitions = 1,
 ): Promise<void> {
   const all = { 'file.delete.delay.ms': String(deleteDelayMs), ...configs };
-  await createTopic(`127.0.0.1:${port}`, topic, 1, all);
+  await createTopic(`127.0.0.1:${port}`, topic, partitions, all);
+  // If Kafka refuses the first batch of a partition and accepts the second one, its Java producer repeats the first one for two minutes.
+  await waitUntil(`all partitions of ${topic} have their logs`, createdMsMax, () =>
+    withAdmin(`127.0.0.1:${port}`, (admin) => admin.fetchTopicOffsets(topic)).then(
+      () => true,
+      () => false,
+    ),
+  );
 }
 
 /** Deletes a topic and waits until its files are deleted and the disk is idle. */

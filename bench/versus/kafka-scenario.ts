@@ -10,14 +10,17 @@ import type { BenchContext, Scenario } from '../scenarios/scenario.ts';
 import { measureStart, reportMemory, residentNow, residentPeak } from './footprint.ts';
 import { kafkaGroupsScenario } from './groups.ts';
 import { onInputs } from './inputs.ts';
+import { findJavaClient, withJavaClient } from './java-client.ts';
 import { measureLatency } from './latency.ts';
+import { measureLoads } from './loads.ts';
 import { findOpenLoop } from './open-loop-client.ts';
 import { measureStall } from './stall.ts';
 import { withClusters } from './three-nodes.ts';
 import { measureThroughput, type ThroughputPlan } from './throughput.ts';
 import { withTlsServers } from './tls-servers.ts';
-import { findTransactionLoad, measureTransactions } from './transactions.ts';
+import { measureTransactions } from './transactions.ts';
 import { withServers } from './two-servers.ts';
+import { loadsOfOneNode, loadsOfThreeNodes } from './usual-loads.ts';
 
 const idleMs = { usual: 10_000, quick: 500 };
 const stallRounds = { usual: 3, quick: 1 };
@@ -48,6 +51,9 @@ export const besideOneNode: readonly Scenario[] = [
       return merged([throughput, reportMemory(idle, residentPeak(match))]);
     }),
   ),
+  besideKafka({ name: 'kafka-loads', part: 'loads', findClient: findTools }, (context, kafka, classPath) =>
+    withServers(kafka, context, (match) => measureLoads(match, context, { classPath, loads: loadsOfOneNode })),
+  ),
   besideKafka({ name: 'kafka-tls', part: 'tls', findClient: findKcat }, (context, kafka) =>
     withTlsServers(kafka, context, (match) =>
       onInputs(context, (inputs) => measureThroughput(match, inputs, encrypted)),
@@ -59,9 +65,11 @@ export const besideOneNode: readonly Scenario[] = [
   besideKafka({ name: 'kafka-start', part: 'start' }, ({ options }, kafka) => measureStart(kafka, options.pairs)),
   kafkaGroupsScenario,
   besideKafka(
-    { name: 'kafka-transactions', part: 'transactions', findClient: findTransactionLoad },
+    { name: 'kafka-transactions', part: 'transactions', findClient: () => findJavaClient('TransactionLoad') },
     (context, kafka, load) =>
-      withServers(kafka, context, (match) => measureTransactions(match, load, context.options.seconds)),
+      withServers(kafka, context, (match) =>
+        withJavaClient(load, 'TransactionLoad', (java) => measureTransactions(match, java, context.options.seconds)),
+      ),
   ),
 ];
 
@@ -71,6 +79,9 @@ export const besideThreeNodes: readonly Scenario[] = [
     withClusters(kafka, context, (match) =>
       onInputs(context, (inputs) => measureThroughput(match, inputs, replicated)),
     ),
+  ),
+  besideKafka({ name: 'kafka-cluster-loads', part: 'loads', findClient: findTools }, (context, kafka, classPath) =>
+    withClusters(kafka, context, (match) => measureLoads(match, context, { classPath, loads: loadsOfThreeNodes })),
   ),
   besideKafka({ name: 'kafka-cluster-latency', part: 'latency', findClient: findOpenLoop }, (context, kafka, program) =>
     withClusters(kafka, context, (match) =>
@@ -83,6 +94,11 @@ export const besideThreeNodes: readonly Scenario[] = [
     ),
   ),
 ];
+
+async function findTools(): Promise<Found<string>> {
+  const kcat = await findKcat();
+  return 'missing' in kcat ? kcat : findJavaClient('PerformanceTools');
+}
 
 interface Part {
   readonly name: string;

@@ -19,6 +19,11 @@ export function kcatProduce(server: KcatServer, topic: string, input: Input, ack
   return timed(['-P', ...flagsFor(server), '-t', topic, '-p', '0', ...settings, '-l', input.file]);
 }
 
+/** Sends each line of a file as a record, with kcat's default settings, which choose the partitions. Returns the duration in seconds. */
+export function kcatSpread(server: KcatServer, topic: string, input: Input): Promise<number> {
+  return timed(['-P', ...flagsFor(server), '-t', topic, '-l', input.file]);
+}
+
 /** Reads this many records of partition 0 from its start and discards them. Returns the duration in seconds. */
 export function kcatConsume(server: KcatServer, topic: string, records: number): Promise<number> {
   return timed(['-C', ...flagsFor(server), '-t', topic, '-p', '0', '-o', 'beginning', '-c', String(records), '-u']);

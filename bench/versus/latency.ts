@@ -23,6 +23,12 @@ export interface LatencyPlan {
 
 type Load = Pick<OpenLoopRun, 'recordsPerSecond' | 'seconds' | 'warmupSeconds'>;
 
+/** A rate that a server has sustained. */
+interface Step {
+  readonly rate: number;
+  readonly latencies: OpenLoopLatencies;
+}
+
 const sizes = {
   usual: { warmSeconds: 80, run: { seconds: 10, warmupSeconds: 2 }, step: { seconds: 4, warmupSeconds: 1 }, steps: 7 },
   quick: {
@@ -65,18 +71,20 @@ export async function measureLatency(match: Match, { id, program, size }: Latenc
     () => measure(kafka, load),
     () => measure(ottla, load),
   );
-  const highestRate = async (to: Candidate): Promise<number> => {
-    let highest = 0;
+  const raiseRate = async (to: Candidate): Promise<Step[]> => {
+    const sustained: Step[] = [];
     for (let rate = firstStepPerSecond; rate < firstStepPerSecond * 2 ** steps; rate *= 2) {
       progress(`${to.name} at ${rate} records/s`);
       // The second attempt keeps a slow start at a new rate from ending the search.
-      const attempt = async (): Promise<boolean> => isSustained(await measure(to, { ...step, recordsPerSecond: rate }));
-      if (!(await attempt()) && !(await attempt())) break;
-      highest = rate;
+      let latencies = await measure(to, { ...step, recordsPerSecond: rate });
+      if (!isSustained(latencies)) latencies = await measure(to, { ...step, recordsPerSecond: rate });
+      if (!isSustained(latencies)) break;
+      sustained.push({ rate, latencies });
     }
-    return highest;
+    return sustained;
   };
-  const rates = { kafka: await highestRate(kafka), ottla: await highestRate(ottla) };
+  const raised = { Kafka: await raiseRate(kafka), Ottla: await raiseRate(ottla) };
+  const rates = { kafka: raised.Kafka.at(-1)?.rate ?? 0, ottla: raised.Ottla.at(-1)?.rate ?? 0 };
   const isComparable = [...runs.first, ...runs.second].every(isSustained);
   return {
     measures: [...(isComparable ? ratios(runs) : []), ...rateRatio(rates)],
@@ -92,7 +100,7 @@ export async function measureLatency(match: Match, { id, program, size }: Latenc
         ],
       },
     ],
-    figures: isComparable ? [curve(id, runs)] : [],
+    figures: [...(isComparable ? [curve(id, runs)] : []), curveOverRate(id, raised)],
     skipped: isComparable
       ? []
       : [`the ratios of latency, because a server did not sustain ${recordsPerSecond} records/s`],
@@ -130,6 +138,23 @@ function table(title: string, runs: Pairs<OpenLoopLatencies>, pick: (run: OpenLo
       [`Kafka, ${recordsPerSecond}/s`, ...cells(runs.first)],
       [`Ottla, ${recordsPerSecond}/s`, ...cells(runs.second)],
     ],
+  };
+}
+
+function curveOverRate(id: string, raised: Readonly<Record<Candidate['name'], readonly Step[]>>): Figure {
+  return {
+    kind: 'curve',
+    id: `${id}-latency-over-rate`,
+    title: 'Produce to consume, up to the highest sustained rate',
+    xTitle: 'offered records of 1 KiB a second',
+    yTitle: 'ms',
+    axes: 'linear',
+    lines: Object.entries(raised).flatMap(([name, steps]) =>
+      [50, 99].map((percentile) => ({
+        label: `${name}, p${percentile}`,
+        points: steps.map(({ rate, latencies }) => [rate, atPercentile(latencies.toConsume, percentile)] as const),
+      })),
+    ),
   };
 }
 

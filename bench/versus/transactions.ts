@@ -1,19 +1,13 @@
 /** The Java client with both servers, in turn: transactions that commit every 100 ms beside idempotent writes, and both isolation levels. */
-import { spawn } from 'node:child_process';
-import { createInterface } from 'node:readline';
 import { percentileOf } from '../../test-e2e/cluster/waits.ts';
-import { compileJava } from '../../test-e2e/lib/java.ts';
-import { findKafka } from '../../test-e2e/lib/kafka-distribution.ts';
-import { gatherOutput } from '../../test-e2e/lib/node-process.ts';
-import type { Found } from '../../test-e2e/lib/requirements.ts';
 import { withAdmin } from '../../test-e2e/lib/topics.ts';
-import { endWithUs } from '../lib/cleanup.ts';
 import { inTurn, type Pairs } from '../lib/pace.ts';
 import { cpuSecondsOf } from '../lib/process-stat.ts';
 import { ratiosOf, spreadOf } from '../lib/statistics.ts';
 import { nothing, type ScenarioResult } from '../report/result.ts';
 import { spreadText } from '../report/text.ts';
 import { type Candidate, dropTopic, makeTopic, sumOf } from './candidate.ts';
+import type { JavaClient } from './java-client.ts';
 import type { Match } from './throughput.ts';
 
 const modes = ['idempotent', 'transactional', 'read_uncommitted', 'read_committed'] as const;
@@ -31,24 +25,13 @@ type Run = Reported & { readonly cpuSeconds: number };
 type Round = Readonly<Record<Mode, Run>>;
 type Load = (mode: Mode | 'aborting', to: Candidate, topic: string) => Promise<Run>;
 
-/** The class path of the load. */
-export async function findTransactionLoad(): Promise<Found<string>> {
-  const kafka = await findKafka(console.log);
-  return 'missing' in kafka ? kafka : compileJava('bench/versus/TransactionLoad.java', kafka.found);
-}
-
 /** `seconds` is the duration of each write. */
-export async function measureTransactions(match: Match, classPath: string, seconds: number): Promise<ScenarioResult> {
-  const client = spawn('java', ['-Xmx1g', '-XX:+UseSerialGC', '-cp', classPath, 'TransactionLoad']);
-  endWithUs(client);
-  const printed = gatherOutput(client);
-  const lines = createInterface({ input: client.stdout })[Symbol.asyncIterator]();
+export async function measureTransactions(match: Match, client: JavaClient, seconds: number): Promise<ScenarioResult> {
   const load: Load = async (mode, { bootstrap, pids }, topic) => {
     const cpuBefore = sumOf(pids, cpuSecondsOf);
-    client.stdin.write(`${mode} ${bootstrap} ${topic} ${Math.round(seconds * 1_000)}\n`);
-    const line = await lines.next();
-    if (line.done === true) throw new Error(`the Java client has ended: ${printed().slice(-2_000)}`);
-    return { ...(JSON.parse(line.value) as Reported), cpuSeconds: sumOf(pids, cpuSecondsOf) - cpuBefore };
+    client.order(`${mode} ${bootstrap} ${topic} ${Math.round(seconds * 1_000)}`);
+    const reported = JSON.parse(await client.nextLine()) as Reported;
+    return { ...reported, cpuSeconds: sumOf(pids, cpuSecondsOf) - cpuBefore };
   };
   const round = (to: Candidate): (() => Promise<Round>) => {
     let isCommittedFirst = false;
@@ -59,12 +42,8 @@ export async function measureTransactions(match: Match, classPath: string, secon
       return runRound(load, to, isCommittedFirst);
     };
   };
-  try {
-    await inTurn(0, round(match.kafka), round(match.ottla));
-    return report(await inTurn(match.pairs, round(match.kafka), round(match.ottla)));
-  } finally {
-    client.kill();
-  }
+  await inTurn(0, round(match.kafka), round(match.ottla));
+  return report(await inTurn(match.pairs, round(match.kafka), round(match.ottla)));
 }
 
 /** Throws if a count is wrong. */
