@@ -1,5 +1,5 @@
 /**
- * The filter of a search: conditions that must all hold, such as `berlin value.total >= 100 header.source = web`. It has no loops and no
+ * The filter of a search: conditions that must all hold, such as `berlin value.total >= 100, header.source = web`. It has no loops and no
  * patterns, so each condition reads a record once.
  */
 import { parseExact } from '@ottla/schema-formats';
@@ -19,20 +19,34 @@ interface Texts {
 }
 
 const quoted = String.raw`"(?:[^"\\]|\\.)*"`;
+/** A comma ends a word, unless it stands inside of it, as in `1,5`. */
+const bare = String.raw`(?:[^\s,]|,(?!\s|$|(?:key|value|header)\b))`;
 const condition = new RegExp(
-  String.raw`((?:key|value)(?:\.[^\s=!<>~]+)?|header\.[^\s=!<>~]+)\s*(==?|!=|<=?|>=?|~)\s*(${quoted}|\S*)|${quoted}|\S+`,
+  String.raw`((?:key|value)(?:\.[^\s=!<>~]+)?|header\.[^\s=!<>~]+)\s*(==?|!=|<=?|>=?|~)\s*(${quoted}|${bare}*)|${quoted}|${bare}+`,
   'g',
 );
 
 /** Throws an `HttpError`. */
 export function parseFilter(filter: string): Filter {
-  const conditions = [...filter.matchAll(condition)].map(([whole, field, operator = '', operand = '']) => {
-    if (field === undefined) return containing(unquoted(whole).toLowerCase());
-    if (operand === '')
-      throw new HttpError(400, `the filter ends after "${whole.trim()}"; add a value, or "" for empty text`);
-    const holds = comparison(operator, operand);
-    return (texts: Texts): boolean => fieldsOf(texts, field).some(holds);
-  });
+  const parts = [...filter.matchAll(condition)];
+  const joining = (index: number): string | undefined =>
+    parts[index - 1]?.[1] === undefined && parts[index + 1]?.[1] === undefined
+      ? undefined
+      : parts[index]?.[0].toLowerCase();
+  if (parts.some((_, index) => joining(index) === 'or'))
+    throw new HttpError(
+      400,
+      'all conditions of a filter must hold; search twice instead of "or", or put that word in double quotes',
+    );
+  const conditions = parts
+    .filter((_, index) => joining(index) !== 'and')
+    .map(([whole, field, operator = '', operand = '']) => {
+      if (field === undefined) return containing(unquoted(whole).toLowerCase());
+      if (operand === '')
+        throw new HttpError(400, `the filter ends after "${whole.trim()}"; add a value, or "" for empty text`);
+      const holds = comparison(operator, operand);
+      return (texts: Texts): boolean => fieldsOf(texts, field).some(holds);
+    });
   if (conditions.length > filterConditionsMax)
     throw new HttpError(400, `a filter has at most ${filterConditionsMax} conditions; put a phrase in double quotes`);
   return ({ record, decodedKey, decodedValue }) => {

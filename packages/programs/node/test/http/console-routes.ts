@@ -39,6 +39,10 @@ export function describeConsoleRoutes(): void {
         'value != null': 'ab',
         'header.trace.id ~ x key != a': 'b',
         'value.constructor != 1': '',
+        'value.items.n > 10,': '',
+        'key = a, value.items.n > 9': 'a',
+        'value.items.n > 9,key = a AND paulo': 'a',
+        '2},{': 'a',
       };
 
       for (const [filter, keys] of Object.entries(found)) {
