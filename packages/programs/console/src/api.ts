@@ -69,7 +69,13 @@ export function useApi<Answer>(target: string | undefined, everyMs: number = ref
     queryFn: ({ signal }) => send<Answer>('GET', target ?? '', { signal }),
     enabled: target !== undefined,
     refetchInterval: ({ state }) =>
-      statusOf(state.error) === 401 ? false : statusOf(state.error) === 403 ? 60_000 : everyMs,
+      statusOf(state.error) === 401
+        ? false
+        : statusOf(state.error) === 403
+          ? 60_000
+          : state.error === null
+            ? everyMs
+            : Math.min(everyMs, refreshMs),
   });
   const { data, refetch, isFetching, isFetchedAfterMount, dataUpdatedAt } = query;
   // A query without data forgets its error while it is repeated, which would make the message flicker.

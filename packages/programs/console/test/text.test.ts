@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { base64Of, bytesOf, fromHex, hexDump, visible } from '../src/text/bytes.ts';
 import { diffLines } from '../src/text/diff.ts';
-import { indented } from '../src/text/json.ts';
+import { indented, withoutSchema } from '../src/text/json.ts';
 
 it('lays out JSON without changing a number, an escape or a repeated name', () => {
   const json = '{"a":9223372036854775807, "a":[1.10,{ }],"b\\"{":"x, \\u00e9"}';
@@ -36,4 +36,9 @@ it.each([
   const lines = diffLines(before.replaceAll(' ', '\n'), after.replaceAll(' ', '\n'));
 
   expect(lines.map(({ change, text }) => change + text).join()).toBe(expected);
+});
+
+it("a preview leaves out the schema of Connect's JSON", () => {
+  expect(withoutSchema('{"schema":{"type":"int32"},"payload":7}')).toBe('{… "payload":7}');
+  expect(withoutSchema('{"other":{},"payload":7}')).toBe('{"other":{},"payload":7}');
 });

@@ -1,7 +1,7 @@
 /** The programs of the demo's shop: a checkout that writes orders, a stream application, and a group that is too slow. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin } from '@ottla/admin';
-import { messageOf } from '@ottla/base';
+import { messageOf, silentLogger } from '@ottla/base';
 import { Consumer } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';
 import { avro, defineTopic, SchemaRegistry } from '@ottla/schemas';
@@ -115,7 +115,14 @@ async function startRevenue(client: Client, registry: string, defer: Defer): Pro
     .toStream()
     .to(jsonTopic<{ orders: number; revenue: number }>('revenue-by-customer'));
   const onError = { deadLetterTopic: 'orders-dead-letters' };
-  const streams = new Streams(topology, { ...client, applicationId: 'revenue', commitIntervalMs: 1_000, onError });
+  // The dead letters are intended, so they cause no warnings.
+  const streams = new Streams(topology, {
+    ...client,
+    applicationId: 'revenue',
+    commitIntervalMs: 1_000,
+    onError,
+    logger: silentLogger,
+  });
   defer(() => streams.close());
   await streams.start();
 }

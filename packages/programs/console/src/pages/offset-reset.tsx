@@ -42,11 +42,12 @@ export function ResetOffsets(props: ResetProps): ReactNode {
 function ResetDialog({ group, topics, onClose }: ResetProps & { readonly onClose: () => void }): ReactNode {
   const [mode, setMode] = useState('earliest');
   const [plan, setPlan] = useState<Plan>();
+  const ready = plan?.memberCount === 0 ? plan : undefined;
   const changes = useRef(0);
   const target = path`api/v1/groups/${group}/reset`;
   const run = async (values: Values): Promise<string | undefined> => {
-    if (plan !== undefined) {
-      const offsets = plan.offsets.map(({ topic, partition, newOffset }) => ({ topic, partition, offset: newOffset }));
+    if (ready !== undefined) {
+      const offsets = ready.offsets.map(({ topic, partition, newOffset }) => ({ topic, partition, offset: newOffset }));
       await send('POST', target, { body: { offsets } });
       return `Reset ${counted(offsets.length, 'offset')}.`;
     }
@@ -67,8 +68,8 @@ function ResetDialog({ group, topics, onClose }: ResetProps & { readonly onClose
     <FormDialog
       title={`Reset the offsets of ${group}`}
       kind="wide"
-      submit={plan ? 'Reset' : 'Preview'}
-      {...(plan && { loss: lossOf(plan) })}
+      submit={ready ? 'Reset' : 'Preview'}
+      {...(ready && { loss: lossOf(ready) })}
       run={run}
       onChange={() => {
         changes.current += 1;

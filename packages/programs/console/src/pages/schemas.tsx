@@ -14,6 +14,7 @@ import { Badge, Loaded, Notice } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 
 interface Schema {
+  readonly subject?: string;
   readonly version: number;
   readonly id: number;
   readonly schemaType?: string;
@@ -76,7 +77,11 @@ function Latest({
 
 export function SubjectPage({ name }: { readonly name: string }): ReactNode {
   const versions = useApi<readonly number[]>(path`subjects/${name}/versions`);
-  const latest = useSchema(name, versions.data?.at(-1)).data;
+  const newest = useSchema(name, versions.data?.at(-1)).data;
+  // An open dialog must stay while a version of somebody else loads.
+  const [kept, keep] = useState(newest);
+  if (newest !== undefined && newest !== kept) keep(newest);
+  const latest = newest ?? (kept?.subject === name ? kept : undefined);
   const level = useApi<{ readonly compatibilityLevel: string }>(path`config/${name}?defaultToGlobal=true`, slowMs).data
     ?.compatibilityLevel;
   const remove = async (): Promise<string> => {

@@ -37,3 +37,9 @@ export function indented(json: string): string {
 }
 
 export const indentedIfJson = (text: string): string => (isJson(text) ? indented(text) : text);
+
+/** Connect's JSON begins with a long schema, which would fill a preview. */
+export function withoutSchema(text: string): string {
+  const at = text.startsWith('{"schema":{"type":') ? text.indexOf('},"payload":') : -1;
+  return at < 0 ? text : `{… ${text.slice(at + 2)}`;
+}

@@ -3,7 +3,7 @@ import { type ReactNode, useMemo, useState } from 'react';
 import { shownCharsMax } from '../limits.ts';
 import { base64Of, bytesOf, type Data, hexDump, hexOf, visible } from '../text/bytes.ts';
 import { size } from '../text/format.ts';
-import { indented, isJson } from '../text/json.ts';
+import { indented, isJson, withoutSchema } from '../text/json.ts';
 import { Badge, Notice } from './states.tsx';
 import { toast } from './toast.tsx';
 
@@ -53,7 +53,7 @@ export function Preview({ data, decoded }: { readonly data: Data; readonly decod
   if (data.value === null) return <Badge>null</Badge>;
   if (data.value === '') return <Badge>empty</Badge>;
   const isBinary = data.valueEncoding === 'base64' && decoded?.json === undefined;
-  const start = (decoded?.json ?? data.value).slice(0, previewChars);
+  const start = withoutSchema(decoded?.json ?? data.value).slice(0, previewChars);
   return (
     <>
       {isBinary && <Badge>hex</Badge>}
