@@ -6,6 +6,7 @@ import {
   type CompatibilityLevel,
   type CompatibilityPolicy,
   checkCompatibility,
+  loadCodecs,
   type ParsedSchema,
   parseSchema,
   SchemaError,
@@ -21,7 +22,11 @@ type Result<Kind extends keyof SchemaJobs> = Promise<SchemaJobs[Kind]['result']>
 /** Loads the code of all formats, so that the time limit of a job does not include that. */
 export async function loadSchemaJobs(): Promise<typeof runJob> {
   const samples = { AVRO: '"int"', JSON: '{}', PROTOBUF: 'syntax = "proto3"; message A {}' };
-  await Promise.allSettled(Object.entries(samples).map(([type, text]) => parse({ type, text, references: [] })));
+  await Promise.allSettled(
+    Object.entries(samples).map(([type, text]) =>
+      parse({ type, text, references: [] }).then((schema) => loadCodecs(schema)),
+    ),
+  );
   return runJob;
 }
 
