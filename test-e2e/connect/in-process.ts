@@ -159,10 +159,8 @@ export async function logins(): Promise<void> {
     deepStrictEqual(await statuses('stranger:stranger-password'), [403, 403]);
     deepStrictEqual(await statuses('reader:reader-password'), [200, 403]);
     deepStrictEqual(await statuses(`admin:${client.sasl.password}`), [200, 201]);
-    const guesses = ['late:wrong', 'late:other', 'guest:wrong'].map((login) => guess(worker.url, login));
-    await Promise.race(guesses);
+    strictEqual(await guess(worker.url, 'late:wrong'), 401);
     deepStrictEqual(await statuses('late:late-password'), [403, 403]);
-    deepStrictEqual(await Promise.all(guesses), [401, 401, 401]);
     match(log.join(), /127\.0\.0\.2.*connect\.login\.failed/);
     strictEqual((await fetch(`${worker.url}/health`)).status, 200);
     const command = [

@@ -47,7 +47,10 @@ export async function storedSecrets({ grpc }: Place): Promise<void> {
     });
     await keys.delete('/connect-keys/sealed');
     await withWorker(first, (worker) => untilTask(worker, /RUNNING/));
-    await withWorker(undefined, (worker) => untilTask(worker, /FAILED.*--secret-key-file/));
+    await withWorker(undefined, async (worker) => {
+      await untilTask(worker, /FAILED.*--secret-key-file/);
+      strictEqual((await rest(worker, 'PUT', '/config', config)).status, 409);
+    });
     await withWorker(second, async (worker) => {
       await untilTask(worker, /FAILED.*--secret-key-file/);
       match((await rest(worker, 'PATCH', '/config', {})).body.message, /pin has only a mask/);

@@ -91,6 +91,11 @@ describe.each([
 });
 
 describe('CSV as spreadsheets save it', () => {
+  test('can read empty cells as null', async () => {
+    const harness = await readAll('a.csv', 'a,b,c\n1,,""\n', { 'csv.null.field.indicator': 'BOTH' });
+    expect(valuesOf(harness)).toEqual([{ a: '1', b: null, c: null }]);
+  });
+
   const plain = 'name,price\nZoë,"1,5"\n"a ""b""\nc",€2\n';
   const rows = [
     { name: 'Zoë', price: '1,5' },

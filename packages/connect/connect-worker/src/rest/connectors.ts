@@ -115,6 +115,11 @@ export class Connectors {
       const config = masked(raw, this.#runtime.plugins);
       const hidden = Object.entries(raw).filter(([key, text]) => config[key] !== text);
       const secrets = hidden.length === 0 ? undefined : await this.store.vault.seal(name, Object.fromEntries(hidden));
+      if (stored?.secrets?.by === 'workers' && secrets?.by === 'cluster')
+        throw new HttpError(
+          409,
+          `The secrets of ${name} are encrypted with a --secret-key-file, which this worker lacks. Start it with that file, or delete the connector first.`,
+        );
       if (stored !== undefined && !isChanged)
         return secrets?.by === stored.secrets?.by ? stored : { ...stored, config, secrets };
       const { taskCount, plugin } = pipeline;

@@ -31,7 +31,6 @@ export const directorySource: SourceConnector = defineSource({
   fixed: {
     'timestamp.mode': ['PROCESS_TIME'],
     'files.sort.attributes': ['NameAsc'],
-    'csv.null.field.indicator': ['NEITHER'],
     'csv.quote.char': ['34'],
     'input.path.walk.recursively': ['false'],
   },

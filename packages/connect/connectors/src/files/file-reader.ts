@@ -136,7 +136,9 @@ export class FileReader {
         `it has ${width} cells for ${csv.columns.length} columns. Quote cells that contain the separator, or set csv.separator.char or csv.skip.lines.`,
       );
     const value: Record<string, unknown> = {};
-    for (const [index, name] of csv.columns.entries()) setField(value, name, cells[index] ?? null);
+    const empty = this.#config['csv.null.field.indicator'] === 'BOTH' ? null : '';
+    for (const [index, name] of csv.columns.entries())
+      setField(value, name, cells[index] === '' ? empty : (cells[index] ?? null));
     this.#schema ??= { type: 'struct', fields: csv.columns.map((name) => ({ name, schema: cellSchema })) };
     return { topic, value, valueSchema: this.#schema };
   }

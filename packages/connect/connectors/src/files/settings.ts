@@ -27,6 +27,12 @@ const parseSettings = {
     default: true,
     doc: 'Whether a header names the fields. Otherwise they are `column1`, `column2` and so on. All values are text.',
   },
+  'csv.null.field.indicator': {
+    type: 'enum',
+    allowed: ['NEITHER', 'BOTH'],
+    default: 'NEITHER',
+    doc: 'With `BOTH`, an empty cell is null, with or without quotes. The transform `cast` needs that for empty numbers.',
+  },
   'csv.skip.lines': {
     type: 'int',
     min: 0,

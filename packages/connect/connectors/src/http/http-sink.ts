@@ -13,8 +13,8 @@ interface Batch {
   /** The failed attempts, and those of them that count for `max.retries`. */
   failures: number;
   counted: number;
-  /** Whether the worker has waited for this batch. */
-  hasWaited: boolean;
+  /** The end of the last pause of `Retry-After` that it has waited for. */
+  waitedUntilMs: number;
 }
 
 /** These statuses concern every request, so they must not turn the whole topic into dead letters. */
@@ -95,9 +95,10 @@ export class HttpSink implements DirectSink {
     const { clock, connector } = this.#context;
     const { origin } = new URL(request.url);
     const key = `${origin} ${connector}`;
-    const retryAfterMs = Math.ceil((pauseEnds.get(key) ?? -Infinity) - clock.monotonicMs());
-    if (retryAfterMs > 0 && !batch.hasWaited) {
-      batch.hasWaited = true;
+    const pauseEndMs = pauseEnds.get(key) ?? -Infinity;
+    const retryAfterMs = Math.ceil(pauseEndMs - clock.monotonicMs());
+    if (retryAfterMs > 0 && pauseEndMs > batch.waitedUntilMs) {
+      batch.waitedUntilMs = pauseEndMs;
       throw new RetriableError(`${origin} has asked for a pause with Retry-After.`, { retryAfterMs });
     }
     pauseEnds.delete(key);
@@ -105,7 +106,8 @@ export class HttpSink implements DirectSink {
     if (outcome.retryAfterMs !== undefined && this.#isRetriable(outcome.status ?? 0)) {
       const nowMs = clock.monotonicMs();
       for (const [other, endMs] of pauseEnds) if (endMs <= nowMs) pauseEnds.delete(other);
-      pauseEnds.set(key, nowMs + outcome.retryAfterMs);
+      batch.waitedUntilMs = nowMs + outcome.retryAfterMs;
+      pauseEnds.set(key, Math.max(batch.waitedUntilMs, pauseEnds.get(key) ?? -Infinity));
     }
     return outcome;
   }
@@ -114,7 +116,6 @@ export class HttpSink implements DirectSink {
     const { 'retry.backoff.ms': firstMs, 'max.retries': retriesMax = Infinity } = this.#config;
     const backoffMs = Math.max(firstMs, Math.min(firstMs * 2 ** batch.failures, httpSinkBackoffMsMax));
     batch.failures += 1;
-    batch.hasWaited = true;
     if (status !== 429) batch.counted += 1;
     if (batch.counted <= retriesMax)
       throw new RetriableError(`${text}.`, { retryAfterMs: Math.max(backoffMs, retryAfterMs) });
@@ -143,7 +144,7 @@ export class HttpSink implements DirectSink {
       const fits = last?.url === url && last.items.length < itemsMax && bodyBytes <= httpSinkBodyBytesMax;
       if (fits && !isDelete && !last.isDelete) last.items.push(item);
       else {
-        batches.push({ url, isDelete, items: [item], failures: 0, counted: 0, hasWaited: false });
+        batches.push({ url, isDelete, items: [item], failures: 0, counted: 0, waitedUntilMs: -Infinity });
         bodyBytes = item.bytes.length + 1;
       }
     }
