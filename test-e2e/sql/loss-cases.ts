@@ -137,11 +137,23 @@ export const lossCases: Cases = {
       await sink.flush();
       return tables.filter((_, index) => !sink.rejected.some(({ record }) => record.origin.offset === index));
     };
+    await rejects(written({ 'batch.size': '1' }, ['items']), /without schemas/);
+    await trial.run('create table TO.items (id int); create table TO.users (id int)');
     const offsets = { 'offsets.table': `${trial.to}.offsets` };
 
     deepStrictEqual(await written({}, ['items', 'users', 'shop', 'tems']), ['items']);
     deepStrictEqual(await written({ 'table.include.list': `${trial.to}.users` }, ['items', 'users']), ['users']);
     deepStrictEqual(await written({ 'table.include.list': '.*', ...offsets }, ['offsets']), []);
+  },
+
+  'check names each pattern that matches no table': async (trial) => {
+    await trial.run('create table FROM.items (id int primary key)');
+    const findings = await trial.check({ 'table.include.list': `${trial.from}.items,${trial.from}.itmes` });
+
+    const named = findings.filter(({ message }) => message.startsWith('No table matches'));
+    deepStrictEqual(named, [
+      { level: 'warning', message: `No table matches ${trial.from}.itmes in table.include.list.` },
+    ]);
   },
 
   'TRUNCATE is published once and applied, if both sides ask for it': async (trial) => {

@@ -11,7 +11,7 @@ import type {
   TopicPartition,
 } from '@ottla/connect';
 import { addressOfUrl, tlsModes } from './address.ts';
-import type { Address, Database, TypeModes } from './database.ts';
+import { type Address, type Database, fullName, type TypeModes } from './database.ts';
 import { MySql } from './mysql/database.ts';
 import { MySqlLog } from './mysql/log.ts';
 import { checkServer as checkMySqlServer } from './mysql/server-check.ts';
@@ -25,7 +25,7 @@ import { Offsets } from './sink/offsets.ts';
 import { checkSink, TableSink } from './sink/table-sink.ts';
 import type { Writer } from './sink/writer.ts';
 import { ChangeSource } from './source/change-source.ts';
-import { Filter } from './source/filter.ts';
+import { Filter, matcherOf } from './source/filter.ts';
 import { checkPolling, PollingSource } from './source/polling-source.ts';
 
 type LogConfig = ServerConfig & TypeConfig & ChangeConfig & { readonly 'database.port': number };
@@ -60,7 +60,7 @@ export async function checkPostgres(config: PostgresConfig, context: PluginConte
     const findings = await checkPostgresServer(database, namesOf(config, context), filter);
     // The server may have no free WAL sender.
     if (findings.every(({ level }) => level !== 'error')) await (await openPostgres(config, context, true)).close();
-    return findings;
+    return [...findings, ...(await unusedPatterns(config, database))];
   });
 }
 
@@ -75,7 +75,9 @@ export async function checkMySql(config: MySqlConfig, context: PluginContext): P
   const filter = new Filter(config);
   const database = await openMySql(config, context);
   return checked(database, async () =>
-    config['snapshot.mode'] === 'initial_only' ? [] : checkMySqlServer(database, filter),
+    config['snapshot.mode'] === 'initial_only'
+      ? []
+      : [...(await checkMySqlServer(database, filter)), ...(await unusedPatterns(config, database))],
   );
 }
 
@@ -132,6 +134,15 @@ async function checked(database: Database, check: () => Promise<Finding[]>): Pro
   } finally {
     await database.close();
   }
+}
+
+async function unusedPatterns(config: ChangeConfig, database: Database): Promise<Finding[]> {
+  const names = (await database.tables(false)).map(fullName);
+  return config['table.include.list'].flatMap((pattern): Finding[] => {
+    const matches = matcherOf('table.include.list', [pattern]);
+    if (matches === undefined || names.some(matches)) return [];
+    return [{ level: 'warning', message: `No table matches ${pattern} in table.include.list.` }];
+  });
 }
 
 function logOptions(config: LogConfig, filter: Filter) {

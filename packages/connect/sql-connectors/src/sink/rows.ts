@@ -88,7 +88,9 @@ export class Rows {
     };
     const plan = this.#plans.get(shape.table)?.get(shape.schema)?.get(keySchema);
     if (plan !== undefined) return this.#row(plan, record, key ?? {}, content);
-    return this.#plan(shape).then((made) => made && this.#row(made, record, key ?? {}, content));
+    return this.#plan(shape, content.op !== '' && record.valueSchema === undefined).then(
+      (made) => made && this.#row(made, record, key ?? {}, content),
+    );
   }
 
   #row(plan: Plan, record: SinkRecord, key: Struct, { op, row }: Content): Row {
@@ -149,13 +151,13 @@ export class Rows {
   }
 
   /** Undefined for a delete in a table that does not exist. */
-  async #plan(shape: Shape): Promise<Plan | undefined> {
+  async #plan(shape: Shape, hidesTypes: boolean): Promise<Plan | undefined> {
     const { database } = this.#writer;
     const name = shape.table;
     const [key, others] = this.#fieldsOf(shape, name);
     await this.#untilIdle();
     if (shape.schema === undefined && (await database.describe(name)) === undefined) return undefined;
-    const table = await this.#tables.withFields(name, key, others);
+    const table = await this.#tables.withFields(name, key, others, hidesTypes);
     const written = [...key, ...others].flatMap((field) => {
       const column = this.#tables.columnOf(table, field.name);
       if (column === undefined || (column.isGenerated && !key.includes(field))) return [];

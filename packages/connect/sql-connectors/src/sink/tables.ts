@@ -15,12 +15,21 @@ export class Tables {
   }
 
   /** Must not run in a transaction, which MySQL would commit. New columns allow null, unless they are in the key. */
-  async withFields(name: TableName, key: readonly Field[], others: readonly Field[]): Promise<CatalogTable> {
+  async withFields(
+    name: TableName,
+    key: readonly Field[],
+    others: readonly Field[],
+    hidesTypes: boolean,
+  ): Promise<CatalogTable> {
     const { database } = this.#writer;
     const fields = [...key, ...others.filter(({ schema }) => schema !== unknownSchema)];
     const missingIn = (table: CatalogTable): Field[] =>
       fields.filter((field) => this.columnOf(table, field.name) === undefined);
     let table = await database.describe(name);
+    if (hidesTypes && (table === undefined || missingIn(table).length > 0))
+      throw new ConnectConfigError(
+        `${fullName(name)} or one of its columns is missing, and change events without schemas do not tell dates from numbers or decimals from text. Set value.converter.schemas.enable to true in the source and the sink, or create it.`,
+      );
     if (table === undefined) {
       if (!this.#mayChange('auto.create'))
         throw new ConnectConfigError(`The table ${fullName(name)} is missing. Create it, or set auto.create to true.`);
