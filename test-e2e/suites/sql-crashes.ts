@@ -186,7 +186,12 @@ class Pipeline {
     const [from, to] = [`shop.${table}`, `copy.${table}`];
     const sizeOf = (name: string): Promise<number> => this.#count(`select count(*) as n from ${name}`);
     const size = await sizeOf(from);
-    const lacking = `select count(*) as n from (select * from ${from} except select * from ${to}) lacking`;
+    // MariaDB needs minutes for EXCEPT with a million rows of long text.
+    const isSame = ['note', 'amount', 'changed', 'added'].map((name) => `a.${name} <=> b.${name}`).join(' and ');
+    const lacking =
+      isLarge && table === 'orders' && !this.#server.isPostgres
+        ? `select count(*) as n from ${from} a left join ${to} b on a.id = b.id and ${isSame} where b.id is null`
+        : `select count(*) as n from (select * from ${from} except select * from ${to}) lacking`;
     await this.#until(`${to} equals ${from}`, async () => {
       const isQuiet = this.progress === (await this.#readProgress());
       return isQuiet && (await sizeOf(to)) === size && (await this.#count(lacking)) === 0;
