@@ -126,10 +126,11 @@ class Pipeline {
 
   async fill(grpc: string): Promise<void> {
     const server = this.#server;
+    const note = server.system === 'mysql' ? 'left(sha2(concat(n), 256), 32)' : 'md5(concat(n))';
     await server.run(`create schema shop; create schema copy; create table shop.logins (id bigint);
       create table shop.orders (id bigint primary key, note varchar(80), amount decimal(12,2), changed timestamp(6) null);
       ${server.isPostgres ? 'alter table shop.logins replica identity full;' : ''}
-      insert into shop.orders select n, md5(concat(n)), n / 7, now() from ${server.numbers(1, rows)};
+      insert into shop.orders select n, ${note}, n / 7, now() from ${server.numbers(1, rows)};
       insert into shop.logins select n from ${server.numbers(1, 500)}`);
     await createTopics(grpc, this.#topics);
   }
