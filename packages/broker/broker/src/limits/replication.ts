@@ -2,6 +2,8 @@
 
 /** Bytes of one read for a follower, unless a batch is larger. Other partitions get their turn in between. */
 export const replicaReadBytes: number = 1024 * 1024;
+/** Bytes of small reads for a follower from which their common message is sent. A larger read has its own. */
+export const replicaGatheredBytesMax: number = 256 * 1024;
 /** Bytes of a batch in one message to a follower. A larger batch is sent in pieces. */
 export const replicaPieceBytes: number = 4 * 1024 * 1024;
 /** Reads from files that run at the same time for one follower. The other partitions wait. */

@@ -1,4 +1,12 @@
-import { type BrokerEpoch, type BrokerId, ErrorCode, type Offset, type RpcStream, releaseAll } from '@ottla/base';
+import {
+  type BrokerEpoch,
+  type BrokerId,
+  type BufferRef,
+  ErrorCode,
+  type Offset,
+  type RpcStream,
+  releaseAll,
+} from '@ottla/base';
 import type { ReadOutcome } from '@ottla/log';
 import { isInternalTopic } from '@ottla/metadata-core';
 import type {
@@ -8,7 +16,13 @@ import type {
   ReplicateRequest,
   ReplicateResponse,
 } from '@ottla/rpc';
-import { replicaPieceBytes, replicaProgressMs, replicaReadBytes, replicaReadsMax } from '../limits.ts';
+import {
+  replicaGatheredBytesMax,
+  replicaPieceBytes,
+  replicaProgressMs,
+  replicaReadBytes,
+  replicaReadsMax,
+} from '../limits.ts';
 import type { Partition } from '../partitions/partition.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
 import type { ReplicaReader, ReplicaTracker } from '../partitions/replica-tracker.ts';
@@ -25,6 +39,13 @@ export interface FeedContext {
   readonly mayJoin: (partition: Partition) => void;
 }
 
+/** The reads for the next message. */
+interface Gathered {
+  readonly batches: ReplicaBatches[];
+  readonly bufferRefs: BufferRef[];
+  bytes: number;
+}
+
 /**
  * Sends the records of all partitions that one follower replicates from this broker, over one stream. Partitions with new records take
  * turns, one read each, so a large one does not delay the others. It sends no more than the follower has granted.
@@ -38,6 +59,7 @@ export class ReplicaFeed {
   #ready: FeedSubscription[] = [];
   /** Subscriptions whose high watermark or first offset has changed since it was sent. */
   readonly #progressed = new Set<FeedSubscription>();
+  #gathered: Gathered | undefined;
   #creditBytes = 0;
   #lacksSpace = false;
   #isFull = false;
@@ -219,12 +241,33 @@ export class ReplicaFeed {
     if (outcome.bytes > replicaPieceBytes) {
       this.#sendInPieces(subscription, outcome.chunks);
       releaseAll(outcome.bufferRefs);
-    } else {
-      const batches = [batchesOf(subscription, outcome.chunks, 0)];
-      this.#write({ batches, progress: this.#takeProgress() }, () => releaseAll(outcome.bufferRefs));
-    }
+    } else this.#gather(batchesOf(subscription, outcome.chunks, 0), outcome);
     subscription.nextOffset = outcome.nextOffset;
     subscription.written();
+  }
+
+  /** A message costs much more than its bytes, so the small reads of one turn share one. */
+  #gather(
+    batches: ReplicaBatches,
+    { bytes, bufferRefs }: Pick<Gathered, 'bytes'> & { bufferRefs: readonly BufferRef[] },
+  ): void {
+    if (bytes >= replicaGatheredBytesMax) this.#sendGathered();
+    if (this.#gathered === undefined) {
+      this.#gathered = { batches: [], bufferRefs: [], bytes: 0 };
+      if (bytes < replicaGatheredBytesMax) this.#context.timers.next(() => this.#sendGathered());
+    }
+    this.#gathered.batches.push(batches);
+    for (const bufferRef of bufferRefs) this.#gathered.bufferRefs.push(bufferRef);
+    this.#gathered.bytes += bytes;
+    if (this.#gathered.bytes >= replicaGatheredBytesMax) this.#sendGathered();
+  }
+
+  #sendGathered(): void {
+    if (this.#gathered === undefined) return;
+    const { batches, bufferRefs } = this.#gathered;
+    this.#gathered = undefined;
+    if (this.#isClosed) releaseAll(bufferRefs);
+    else this.#write({ batches, progress: this.#takeProgress() }, () => releaseAll(bufferRefs));
   }
 
   /** A batch that is larger than a message should be. Each piece is copied by the stream. */
@@ -249,6 +292,7 @@ export class ReplicaFeed {
   }
 
   #write(response: Partial<ReplicateResponse>, released?: () => void): void {
+    this.#sendGathered();
     const hasRoom = this.#stream.write({ ...nothing, ...response }, released);
     if (!hasRoom) this.#isFull = true;
   }
