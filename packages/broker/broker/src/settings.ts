@@ -69,6 +69,17 @@ const minFreeBytes: NumberSetting = {
   min: 0,
   applies: 'restart',
 };
+const journalBytes: NumberSetting = {
+  kind: 'size',
+  name: 'log.journal.bytes',
+  documentation:
+    'The size of the journal, in which small appends of all partitions share one sync. They are then written twice. 0: each partition syncs its own appends.',
+  default: 67_108_864,
+  min: 0,
+  max: 268_435_456,
+  boundReason: 'a start after a crash reads half of it into memory',
+  applies: 'restart',
+};
 const queuedBytesMax: NumberSetting = {
   kind: 'size',
   name: 'queued.max.request.bytes',
@@ -225,6 +236,7 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   requestBytesMax,
   memoryBytesMax,
   minFreeBytes,
+  journalBytes,
   queuedBytesMax,
   connectionsMax,
   connectionsPerIpMax,
@@ -255,6 +267,7 @@ export interface BrokerSettings {
   readonly advertisedPort: number | undefined;
   readonly requestBytesMax: number;
   readonly minFreeBytes: number;
+  readonly journalBytes: number;
   /** The memory of each part of the node. `queued.max.request.bytes` overrides the share for requests. */
   readonly memory: MemoryShares;
   readonly connectionsMax: number;
@@ -287,6 +300,7 @@ export function brokerSettings(resolved: ResolvedSettings): BrokerSettings {
     advertisedPort: port === 0 ? undefined : port,
     requestBytesMax: settingValue(resolved, requestBytesMax),
     minFreeBytes: settingValue(resolved, minFreeBytes),
+    journalBytes: settingValue(resolved, journalBytes),
     memory: queued > 0 ? { ...shares, requestBytes: Math.max(queued, queuedBytesMin) } : shares,
     connectionsMax: settingValue(resolved, connectionsMax),
     connectionsPerIpMax: settingValue(resolved, connectionsPerIpMax),

@@ -13,6 +13,9 @@ import {
 } from '@ottla/base';
 import { DiskPartitionLog } from './disk-partition-log.ts';
 import { IndexCache } from './indexes/index-cache.ts';
+import { Journal } from './journal/journal.ts';
+import { withJournal } from './journal/journaled-files.ts';
+import { replayJournal } from './journal/replay.ts';
 import {
   CLEAN_STOP_LINE_BYTES_MAX,
   CLOSE_PARALLEL_MAX,
@@ -47,6 +50,7 @@ import { withDirectorySyncs } from './writing/directory-syncs.ts';
 import { waitingForFiles } from './writing/file-shortage.ts';
 import { PendingTotal, type PendingWrites } from './writing/pending-total.ts';
 import { forEachParallel, SerialQueue } from './writing/serial-queue.ts';
+import { TurnEnd } from './writing/turn-end.ts';
 import { WriteFiles } from './writing/write-files.ts';
 
 /**
@@ -69,6 +73,7 @@ class DiskLogManager implements LogManager {
   readonly #options: LogManagerOptions;
   readonly #shared: LogShared;
   readonly #compactor: Compactor;
+  readonly #journal: Journal | undefined;
   /** Opening and deleting the same partition happen one after another. */
   readonly #queues = new Map<string, SerialQueue>();
   #timer: Timer | undefined;
@@ -79,19 +84,26 @@ class DiskLogManager implements LogManager {
   #closing: Promise<void> | undefined;
 
   constructor(options: LogManagerOptions) {
-    const files = withDirectorySyncs(options.ports.files);
     const { buffers, clock, timers, crc32c, compression, workerPool, logger } = options.ports;
+    const { directory, journal } = options;
+    const metrics = createLogMetrics(options.metrics);
+    const disk = withDirectorySyncs(options.ports.files);
+    this.#journal =
+      journal &&
+      new Journal({ ...journal, files: disk, directory, clock, timers, crc32c, logger, metrics: metrics.journal });
+    const files = this.#journal === undefined ? disk : withJournal(disk, this.#journal, directory);
     const ports = { files, buffers, clock, timers, crc32c, compression, workerPool, logger };
     this.#options = { ...options, ports };
     const tailBytesMax = options.tailCacheBytesMax ?? TAIL_CACHE_BYTES_MAX;
     this.#shared = {
       ports,
       writeFiles: new WriteFiles(ports, options.writeFilesMax ?? shareOf(files, WRITE_FILES_SHARE, WRITE_FILES_MAX)),
+      turnEnd: new TurnEnd(timers),
       filePool: new FilePool(files, options.openFilesMax ?? shareOf(files, OPEN_FILES_SHARE, OPEN_FILES_MAX)),
       indexCache: new IndexCache(options.indexCacheBytesMax ?? INDEX_CACHE_BYTES_MAX),
       tailBudget: new TailBudget(tailBytesMax),
       readAheadBudget: new ReadAheadBudget(options.readAheadBytesMax ?? READ_AHEAD_BYTES_MAX),
-      metrics: createLogMetrics(options.metrics),
+      metrics,
       cleanStopLineBytesMax: options.cleanStopLineBytesMax ?? CLEAN_STOP_LINE_BYTES_MAX,
       writeAheadBytes: options.writeAheadBytes ?? WRITE_AHEAD_BYTES,
       totals: { pending: new PendingTotal(ports.timers), failingCompactions: 0 },
@@ -128,6 +140,7 @@ class DiskLogManager implements LogManager {
     const { files } = ports;
     await files.makeDirectory(directory);
     await this.#waitingForFiles(() => files.syncDirectory(parentOf(directory)));
+    await this.#waitingForFiles(() => replayJournal(ports, directory));
     const cleanStop = await this.#waitingForFiles(() => takeCleanStop(ports, directory));
     this.#isComplete = cleanStop.isComplete;
     const found = await this.#waitingForFiles(() => this.#find());
@@ -202,6 +215,7 @@ class DiskLogManager implements LogManager {
     this.#timer?.cancel();
     await this.#compactor.stop();
     await this.#upkeep;
+    await this.#journal?.close();
     const entries: CleanStopEntry[] = [];
     const turns = this.#turns();
     let isComplete = (this.#isComplete || this.#isLossReported) && this.offline.length === 0;
@@ -212,6 +226,7 @@ class DiskLogManager implements LogManager {
       else entries.push(line);
     });
     await this.#shared.filePool.close();
+    await this.#journal?.abandon();
     this.logs.clear();
     await this.#noteCleanStop({ logs: entries, isComplete });
   }
@@ -242,6 +257,7 @@ class DiskLogManager implements LogManager {
   }
 
   async #runUpkeep(): Promise<void> {
+    this.#journal?.upkeep();
     const nowMs = this.#options.ports.clock.wallMs();
     const turns = this.#turns();
     await forEachParallel([...this.logs.values()], UPKEEP_PARALLEL_MAX, async (log) => {

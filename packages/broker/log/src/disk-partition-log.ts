@@ -259,6 +259,7 @@ export class DiskPartitionLog implements PartitionLog {
       core.tasks.run(async () => {
         if (core.settings.flushPolicy !== 'os') return;
         await writePartitionFile(core, core.checkpoint, core.startOffset);
+        while (this.#writer.journaling !== undefined) await this.#writer.flush();
         core.flushPolicy = 'os';
         core.advanceDurable();
       }),

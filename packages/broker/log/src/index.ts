@@ -1,4 +1,5 @@
 export * from './disk-log-manager.ts';
+export { JournalError } from './journal/replay.ts';
 export * from './limits.ts';
 export * from './log-manager.ts';
 export * from './partition-log.ts';

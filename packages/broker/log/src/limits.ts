@@ -21,6 +21,27 @@ export const WRITE_AHEAD_BYTES: number = 1024 * 1024;
 /** Chunks of one write, so that one `writev` call can take them. A group ends there. */
 export const GROUP_CHUNKS_MAX = 1000;
 
+/** Bytes of a group that goes through the journal. A larger one is written once, and has a sync of its own. */
+export const JOURNAL_GROUP_BYTES_MAX: number = 256 * 1024;
+
+/** The files of the journal are created when there has been one small group for this many of their bytes. */
+export const JOURNAL_BYTES_PER_GROUP: number = 64 * 1024;
+
+/** Free space, in sizes of the journal, below which it takes no groups. */
+export const JOURNAL_FREE_SIZES_MIN = 8;
+
+/** Milliseconds after which the segments of a journal file are synced, even if it is not full. */
+export const JOURNAL_AGE_MS = 10_000;
+
+/** Segments that are written or synced for the journal at the same time. So its own writes find a free thread. */
+export const JOURNAL_PARALLEL_MAX = 2;
+
+/** Bytes of one segment that wait in memory after the journal has them. Then they are written. */
+export const HELD_WRITE_BYTES: number = 1024 * 1024;
+
+/** What the objects of one waiting append count, in addition to its buffer. */
+export const HELD_CHUNK_OVERHEAD_BYTES = 512;
+
 /**
  * Bytes appended after a checkpoint that cause the next one. So this is what recovery has to read, plus at most one
  * group.
@@ -28,7 +49,7 @@ export const GROUP_CHUNKS_MAX = 1000;
 export const CHECKPOINT_BYTES: number = 32 * 1024 * 1024;
 
 /** Milliseconds after which maintenance makes a checkpoint even if fewer bytes were appended. */
-export const CHECKPOINT_INTERVAL_MS = 5000;
+export const CHECKPOINT_INTERVAL_MS = 30_000;
 
 /** Bytes after the last checkpoint below which maintenance makes none, because they are quickly read. */
 export const CHECKPOINT_BYTES_MIN: number = 1024 * 1024;

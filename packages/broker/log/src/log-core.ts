@@ -26,6 +26,7 @@ import type { LogMetrics } from './upkeep/log-metrics.ts';
 import type { RefusedAppend } from './writing/append-outcome.ts';
 import type { PendingTotal } from './writing/pending-total.ts';
 import { SerialQueue } from './writing/serial-queue.ts';
+import type { TurnEnd } from './writing/turn-end.ts';
 import type { WriteFiles } from './writing/write-files.ts';
 
 /** What all logs of a manager share. */
@@ -33,6 +34,7 @@ export interface LogShared {
   readonly ports: LogPorts;
   readonly filePool: FilePool;
   readonly writeFiles: WriteFiles;
+  readonly turnEnd: TurnEnd;
   readonly indexCache: IndexCache;
   readonly tailBudget: TailBudget;
   readonly readAheadBudget: ReadAheadBudget;

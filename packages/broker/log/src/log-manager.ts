@@ -1,4 +1,4 @@
-import type { Metrics, PartitionIndex, TopicId } from '@ottla/base';
+import type { Metrics, PartitionIndex, Randomness, TopicId } from '@ottla/base';
 import type { PartitionLog } from './partition-log.ts';
 import type { LogPorts, LogSettings } from './settings.ts';
 import type { PendingWrites } from './writing/pending-total.ts';
@@ -31,6 +31,19 @@ export interface LogManagerOptions {
   readonly writeFilesMax?: number;
   /** The maximum number of keys that compaction remembers at a time. */
   readonly compactionKeysMax?: number;
+  /** Without it, each log syncs its own groups. The journal of an earlier process is replayed in both cases. */
+  readonly journal?: JournalOptions | undefined;
+}
+
+/** The journal, in which small groups of all logs share one sync. */
+export interface JournalOptions {
+  /** The size of both files together. */
+  readonly bytes: number;
+  /** The memory for bytes that are in the journal, but not yet in their segments. At the limit, logs sync their own groups. */
+  readonly heldBytesMax: number;
+  readonly randomness: Randomness;
+  /** Whether the files may be created, because every version that can open the directory knows them. */
+  readonly isAllowed: () => boolean;
 }
 
 /** All partition logs of one data directory. Paths contain only ids, never names. */

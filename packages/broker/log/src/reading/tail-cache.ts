@@ -73,9 +73,8 @@ export class TailBudget {
     this.#chunks.push(chunk);
     this.#bytes += chunk.bytes.length;
     while (this.#bytes > this.#bytesMax) {
-      const [cache] = this.oversized;
-      if (cache === undefined) this.#dropOldest();
-      else cache.dropFirst();
+      if (this.oversized.size === 0) this.#dropOldest();
+      else this.oversized.values().next().value?.dropFirst();
     }
   }
 
@@ -125,7 +124,8 @@ export class TailCache {
    * followers still read them.
    */
   add(appended: AppendedBytes, committedEnd: number): void {
-    const chunk: TailChunk = { cache: this, ...appended, dropped: false };
+    const { bytes, bufferRef, startOffset, endOffset } = appended;
+    const chunk: TailChunk = { cache: this, bytes, bufferRef, startOffset, endOffset, dropped: false };
     this.#chunks.push(chunk);
     this.#bytes += chunk.bytes.length;
     if (this.#bytes > TAIL_CACHE_LOG_BYTES_MAX) this.#budget.oversized.add(this);

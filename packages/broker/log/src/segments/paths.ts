@@ -40,6 +40,13 @@ export function isPartitionName(name: string): boolean {
   return /^(0|[1-9][0-9]{0,9})$/.test(name);
 }
 
+/** Whether a path below the directory of the logs is that of a segment. */
+export function isSegmentPath(path: string): boolean {
+  const [topic = '', partition = '', name = '', ...rest] = path.split('/');
+  const isSegment = rest.length === 0 && segmentOfName(name, SegmentSuffix.log) !== undefined;
+  return isSegment && isTopicIdName(topic) && isPartitionName(partition);
+}
+
 /** The path of a file whose name is an offset. */
 export function offsetFile(directory: string, offset: number, suffix: string): string {
   return `${directory}/${String(offset).padStart(offsetDigits, '0')}${suffix}`;

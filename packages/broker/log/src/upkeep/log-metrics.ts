@@ -14,6 +14,11 @@ export interface LogMetrics {
   readonly readsFromTail: Count;
   readonly readsFromFiles: Count;
   readonly compaction: CompactionMetrics;
+  readonly journal: JournalMetrics;
+}
+
+export interface JournalMetrics {
+  readonly recordBytes: Distribution;
 }
 
 /** The metrics of compaction. */
@@ -55,6 +60,13 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
     readsFromTail: reads.with({ from: 'tail' }),
     readsFromFiles: reads.with({ from: 'files' }),
     compaction: createCompactionMetrics(metrics),
+    journal: {
+      recordBytes: histogram(
+        'ottla_log_journal_write_bytes',
+        'Bytes of one synced write to the journal, which has small groups of all logs.',
+        groupBytes,
+      ),
+    },
   };
 }
 

@@ -14,11 +14,12 @@ export class LogUpkeep {
   #checkpointWanted = false;
   #checkpointing: Promise<void> | undefined;
   #syncedAtMs = 0;
-  #checkpointedAtMs = 0;
+  #checkpointedAtMs: number;
 
   constructor(core: LogCore, writer: GroupWriter) {
     this.#core = core;
     this.#writer = writer;
+    this.#checkpointedAtMs = core.shared.ports.clock.monotonicMs();
   }
 
   /** The running checkpoint, if any. */

@@ -53,7 +53,8 @@ export function appendBatches(
     if (verdict.kind === 'refused' && options.origin === 'client') noteRefused(core, batches);
     return verdict;
   }
-  return take(core, writer, { ...ownBytes(core, batches, options), latest }, options);
+  const { bytes, bufferRef } = ownBytes(core, batches, options);
+  return take(core, writer, { bytes, bufferRef, latest }, options);
 }
 
 function check(

@@ -4,6 +4,7 @@
  * failure, all current and later calls for this directory fail until the process restarts.
  */
 import { type FileSystem, FileSystemError } from '@ottla/base';
+import { changedFiles } from './changed-files.ts';
 
 interface Syncing {
   readonly running: Promise<void>;
@@ -54,21 +55,7 @@ export class DirectorySyncs {
  */
 export function withDirectorySyncs(files: FileSystem): FileSystem {
   const syncs = new DirectorySyncs(files);
-  return {
-    ...(files.handlesMax === undefined ? {} : { handlesMax: files.handlesMax }),
-    open: (path, mode) => files.open(path, mode),
-    readFile: (path) => files.readFile(path),
-    list: (path) => files.list(path),
-    stat: (path) => files.stat(path),
-    makeDirectory: (path) => files.makeDirectory(path),
-    remove: (path) => files.remove(path),
-    removeDirectory: (path) => files.removeDirectory(path),
-    rename: (from, to) => files.rename(from, to),
-    syncDirectory: (path) => syncs.sync(path),
-    freeBytes: (path) => files.freeBytes(path),
-    volumeBytes: (path) => files.volumeBytes(path),
-    lock: (path) => files.lock(path),
-  };
+  return changedFiles(files, { syncDirectory: (path) => syncs.sync(path) });
 }
 
 /** Whether the directory could not even be opened. Then no sync was attempted, and nothing was lost. */

@@ -1,29 +1,20 @@
 /**
  * Writes appended bytes to the disk in groups (group commit). While one group is written and synced, the next one
- * collects. If that one is large, it is written during the sync, so that the disk is not idle. Reactions to failures
- * are in `failure.ts`.
+ * collects. If that one is large, it is written during the sync, so that the disk is not idle. A small group goes to
+ * the journal instead, which syncs the groups of all logs together. Reactions to failures are in `failure.ts`.
  *
  * INV-PLOG-2: with policy `group`, the written but unsynced bytes are in one segment, and are at most two groups: the
  * one that is being synced and the next one. So a crash leaves no more than that.
  */
-import { type BufferRef, type FileHandle, messageOf, releaseAll } from '@ottla/base';
-import { CHECKPOINT_BYTES, GROUP_BYTES_MAX, GROUP_CHUNKS_MAX } from '../limits.ts';
+import { releaseAll } from '@ottla/base';
+import { SegmentHandle } from '../journal/segment-handle.ts';
+import { CHECKPOINT_BYTES, GROUP_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
-import { gapsFileName } from '../segments/paths.ts';
 import type { Segment } from '../segments/segment.ts';
-import { isOutOfFiles } from './file-shortage.ts';
+import { openForWriting } from './open-segment.ts';
 import { SerialQueue } from './serial-queue.ts';
 import type { FileUser } from './write-files.ts';
-
-/** Appended bytes that are not written yet. */
-export interface PendingBytes {
-  readonly bytes: Uint8Array;
-  /** Retained until the bytes are written. */
-  readonly bufferRef: BufferRef | undefined;
-  readonly segment: Segment;
-  readonly endOffset: number;
-  readonly records: number;
-}
+import { type Group, type PendingBytes, WriteQueue } from './write-queue.ts';
 
 /** What the log does after events of the writer. */
 export interface WriterHooks {
@@ -35,15 +26,6 @@ export interface WriterHooks {
   wantCheckpoint(): void;
 }
 
-interface Group {
-  readonly segment: Segment;
-  readonly chunks: Uint8Array[];
-  readonly bufferRefs: BufferRef[];
-  bytes: number;
-  endOffset: number;
-  records: number;
-}
-
 /** Shared by all logs without written segments. This set always stays empty. */
 const noSegments = new Set<Segment>();
 
@@ -52,9 +34,9 @@ export class GroupWriter implements FileUser {
   readonly #hooks: WriterHooks;
   readonly #syncs = new SerialQueue();
   #unsynced = noSegments;
-  #queue: PendingBytes[] = [];
-  #first = 0;
-  #queuedBytes = 0;
+  readonly #queue = new WriteQueue();
+  /** The journal's write of the last group, while it runs. Until then, the operating system does not have the group. */
+  journaling: Promise<boolean> | undefined;
   #running: Promise<void> | undefined;
   /** With policy `group`: the current sync. */
   #syncing: Promise<void> | undefined;
@@ -78,15 +60,16 @@ export class GroupWriter implements FileUser {
   /** Queues bytes. They are written after this turn of the event loop, together with the other bytes of the turn. */
   enqueue(pending: PendingBytes): void {
     this.#queue.push(pending);
-    this.#queuedBytes += pending.bytes.length;
     this.#core.pendingBytes += pending.bytes.length;
     if (this.#notifyChange !== undefined && this.#mayWriteNext) this.#changed();
     if (this.#isScheduled || this.#running !== undefined) return;
     this.#isScheduled = true;
-    this.#core.shared.ports.timers.soon(() => {
-      this.#isScheduled = false;
-      this.#start();
-    });
+    this.#core.shared.turnEnd.add(this);
+  }
+
+  turnEnded(): void {
+    this.#isScheduled = false;
+    this.#start();
   }
 
   wantCheckpoint(): void {
@@ -119,7 +102,7 @@ export class GroupWriter implements FileUser {
     while (this.#core.syncedEndOffset < endOffset) {
       if (this.#drops !== drops) throw this.#core.fault ?? new Error('the bytes to flush were dropped');
       const before = this.#core.syncedEndOffset;
-      if (this.#core.writtenEndOffset < endOffset) await this.#afterStep();
+      if (this.#core.writtenEndOffset < endOffset || this.journaling !== undefined) await this.#afterStep();
       else await this.syncWritten();
       const isStuck = this.#core.syncedEndOffset === before && this.#running === undefined;
       if (isStuck && this.#core.writtenEndOffset < endOffset && this.#drops === drops)
@@ -150,9 +133,7 @@ export class GroupWriter implements FileUser {
 
   /** Drops the queued bytes. */
   drop(): void {
-    this.#queue = [];
-    this.#first = 0;
-    this.#queuedBytes = 0;
+    this.#queue.clear();
     this.#bytesAhead = 0;
     this.#drops += 1;
     this.#unsynced.clear();
@@ -161,7 +142,7 @@ export class GroupWriter implements FileUser {
   }
 
   get #isIdle(): boolean {
-    return this.#running === undefined && this.#first === this.#queue.length && !this.#core.rewinding;
+    return this.#running === undefined && this.#queue.isEmpty && !this.#core.rewinding;
   }
 
   get #isSynced(): boolean {
@@ -185,14 +166,18 @@ export class GroupWriter implements FileUser {
   }
 
   #start(): void {
-    if (this.#running !== undefined || this.#first === this.#queue.length) return;
+    if (this.#running !== undefined || this.#queue.isEmpty) return;
     this.#running = this.#run();
   }
 
   async #run(): Promise<void> {
-    while (this.#first < this.#queue.length || this.#syncing !== undefined) {
-      if (this.#mayWriteNext) await this.#writeGroup(this.#takeGroup());
-      else await this.#change();
+    while (!this.#queue.isEmpty || this.#syncing !== undefined) {
+      if (!this.#mayWriteNext) await this.#change();
+      else {
+        const group = this.#queue.take();
+        const journaled = this.#hold(group);
+        await (journaled === undefined ? this.#writeGroup(group) : this.#awaitJournal(group, journaled));
+      }
     }
     this.#running = undefined;
     this.#stepped();
@@ -201,11 +186,11 @@ export class GroupWriter implements FileUser {
 
   /** Whether the queue contains bytes that can be written during the current sync. */
   get #mayWriteNext(): boolean {
-    const head = this.#queue[this.#first];
+    const { head, bytes } = this.#queue;
     if (head === undefined) return false;
     if (this.#syncing === undefined) return true;
-    const isEnough = this.#queuedBytes >= this.#core.shared.writeAheadBytes;
-    const hasRoom = this.#bytesAhead === 0 || this.#bytesAhead + this.#queuedBytes <= GROUP_BYTES_MAX;
+    const isEnough = bytes >= this.#core.shared.writeAheadBytes;
+    const hasRoom = this.#bytesAhead === 0 || this.#bytesAhead + bytes <= GROUP_BYTES_MAX;
     return isEnough && hasRoom && head.segment === this.#writtenTo;
   }
 
@@ -221,33 +206,45 @@ export class GroupWriter implements FileUser {
     this.#notifyChange = undefined;
   }
 
-  /** Takes from the queue the next bytes for the same segment, up to the maximum size of a group. */
-  #takeGroup(): Group {
-    const head = this.#queue[this.#first];
-    if (head === undefined) throw new RangeError('the queue is empty, so there is no group to write');
-    const group: Group = { segment: head.segment, chunks: [], bufferRefs: [], bytes: 0, endOffset: 0, records: 0 };
-    for (; this.#first < this.#queue.length; this.#first += 1) {
-      const next = this.#queue[this.#first];
-      if (next === undefined || next.segment !== group.segment || group.chunks.length === GROUP_CHUNKS_MAX) break;
-      if (group.chunks.length > 0 && group.bytes + next.bytes.length > GROUP_BYTES_MAX) break;
-      group.chunks.push(next.bytes);
-      if (next.bufferRef !== undefined) group.bufferRefs.push(next.bufferRef);
-      group.bytes += next.bytes.length;
-      group.records += next.records;
-      group.endOffset = next.endOffset;
+  /** Gives a group to the journal, if everything before it is synced and its file is ready. See `SegmentHandle.hold`. */
+  #hold(group: Group): Promise<boolean> | undefined {
+    const core = this.#core;
+    const { file, nameIsDurable, hasGaps, writtenBytes } = group.segment;
+    if (core.flushPolicy !== 'group' || core.settings.flushPolicy !== 'group') return undefined;
+    if (this.#syncing !== undefined || core.syncedEndOffset < core.writtenEndOffset) return undefined;
+    if (!(file instanceof SegmentHandle) || !nameIsDurable || (hasGaps && !core.gapsAreNoted)) return undefined;
+    this.journaling = file.hold(group, writtenBytes);
+    return this.journaling;
+  }
+
+  async #awaitJournal(group: Group, journaled: Promise<boolean>): Promise<void> {
+    const { segment, endOffset } = group;
+    const { metrics, writeFiles } = this.#core.shared;
+    const drops = this.#drops;
+    const startMs = this.#nowMs();
+    writeFiles.used(this);
+    // The listener must not be called before `#start` has returned.
+    await Promise.resolve();
+    if (this.#drops === drops) this.#noteWritten(group);
+    const isStored = await journaled;
+    this.journaling = undefined;
+    if (this.#drops !== drops) return;
+    if (isStored) {
+      metrics.sync.observe((this.#nowMs() - startMs) / 1000);
+      this.#noteSynced({ segment, bytes: segment.writtenBytes, endOffset });
+    } else {
+      this.#noteUnsynced(segment);
+      await this.syncWritten();
     }
-    if (this.#first === this.#queue.length) this.#queue = [];
-    else this.#queue = this.#queue.slice(this.#first);
-    this.#first = 0;
-    this.#queuedBytes -= group.bytes;
-    return group;
+    if (this.#drops === drops) this.#settled(group.bytes);
+    this.#stepped();
   }
 
   async #writeGroup(group: Group): Promise<void> {
     const { segment } = group;
     const drops = this.#drops;
     try {
-      const file = await this.#openForWriting(segment);
+      const file = await openForWriting(this.#core, segment, this);
       const startMs = this.#nowMs();
       await file.write(group.chunks, segment.writtenBytes);
       releaseAll(group.bufferRefs);
@@ -260,6 +257,7 @@ export class GroupWriter implements FileUser {
     }
     // The log stopped meanwhile, so the result of this write does not matter.
     if (this.#drops !== drops) return;
+    this.#noteUnsynced(segment);
     this.#noteWritten(group);
     if (this.#core.flushPolicy === 'group') {
       this.#bytesAhead += group.bytes;
@@ -293,59 +291,21 @@ export class GroupWriter implements FileUser {
     if (this.#bytesSinceCheckpoint >= CHECKPOINT_BYTES) this.wantCheckpoint();
   }
 
+  #noteUnsynced(segment: Segment): void {
+    if (this.#unsynced === noSegments) this.#unsynced = new Set();
+    this.#unsynced.add(segment);
+  }
+
   #noteWritten(group: Group): void {
     const { segment } = group;
     segment.writtenBytes += group.bytes;
     segment.writtenEndOffset = group.endOffset;
     this.#writtenTo = segment;
-    if (this.#unsynced === noSegments) this.#unsynced = new Set();
-    this.#unsynced.add(segment);
     this.#core.shared.metrics.groupBytes.observe(group.bytes);
     this.#core.shared.metrics.groupRecords.observe(group.records);
     this.#recordsSinceSync += group.records;
     this.#core.advanceWritten(group.endOffset);
     this.#stepped();
-  }
-
-  /** The file of the segment. If no file descriptor is free, the queued bytes wait; nothing is lost. */
-  async #openForWriting(segment: Segment): Promise<FileHandle> {
-    const { place, shared } = this.#core;
-    for (let attempt = 0; ; attempt += 1) {
-      try {
-        return await this.#fileOf(segment);
-      } catch (error) {
-        if (!isOutOfFiles(error) || this.#core.state !== 'open') throw error;
-        const { topicId, partition } = place;
-        if (attempt === 0)
-          shared.ports.logger.warn('log.waits_for_file', { topicId, partition, reason: messageOf(error) });
-        await shared.writeFiles.wait();
-      }
-    }
-  }
-
-  /** Opens the file of the segment. Its name is made durable before any of its content counts as durable. */
-  async #fileOf(segment: Segment): Promise<FileHandle> {
-    const { place, shared } = this.#core;
-    if (segment.file === undefined) {
-      segment.file = await shared.writeFiles.open(this.#core.pathOf(segment), this);
-      if (!segment.nameIsDurable) await segment.file.truncate(0);
-    }
-    if (!segment.nameIsDurable) {
-      await shared.ports.files.syncDirectory(place.directory);
-      segment.nameIsDurable = true;
-    }
-    if (segment.hasGaps && !this.#core.gapsAreNoted) await this.#noteGaps();
-    shared.writeFiles.used(this);
-    return segment.file;
-  }
-
-  /** Creates the file durably, before a batch after a gap is written. */
-  async #noteGaps(): Promise<void> {
-    const { place, shared } = this.#core;
-    const file = await shared.ports.files.open(`${place.directory}/${gapsFileName}`, 'write');
-    await file.close();
-    await shared.ports.files.syncDirectory(place.directory);
-    this.#core.gapsAreNoted = true;
   }
 
   async #syncNow(): Promise<void> {
@@ -367,11 +327,13 @@ export class GroupWriter implements FileUser {
       return;
     }
     if (this.#drops !== drops) return;
-    for (const { segment, bytes, endOffset } of marks) {
-      segment.syncedBytes = bytes;
-      segment.syncedEndOffset = endOffset;
-      core.syncedEndOffset = Math.max(core.syncedEndOffset, endOffset);
-    }
+    for (const mark of marks) this.#noteSynced(mark);
     core.advanceDurable();
+  }
+
+  #noteSynced({ segment, bytes, endOffset }: { segment: Segment; bytes: number; endOffset: number }): void {
+    segment.syncedBytes = bytes;
+    segment.syncedEndOffset = endOffset;
+    this.#core.syncedEndOffset = Math.max(this.#core.syncedEndOffset, endOffset);
   }
 }

@@ -7,9 +7,12 @@
 export interface FileSystem {
   /** The maximum number of open files and connections of the process; undefined if it is unknown. */
   readonly handlesMax?: number;
+  /** The files exist only in memory, so a sync costs nothing. */
+  readonly isVolatile?: boolean;
   /**
    * Opens a file. `read`: it must exist. `write`: for reading and writing; it is created if it is missing. `create`:
-   * for reading and writing; it must not exist. A new name is durable only after `syncDirectory` of its directory.
+   * for reading and writing; it must not exist. `synced`: like `write`, for a caller that only writes, and syncs after each
+   * write; both may then be one call to the system. A new name is durable only after `syncDirectory` of its directory.
    */
   open(path: string, mode: FileMode): Promise<FileHandle>;
   /** The whole content of a file. */
@@ -39,7 +42,7 @@ export interface FileSystem {
   lock(path: string): Promise<DirectoryLock>;
 }
 
-export type FileMode = 'read' | 'write' | 'create';
+export type FileMode = 'read' | 'write' | 'create' | 'synced';
 
 export interface DirectoryEntry {
   readonly name: string;

@@ -14,12 +14,15 @@ export class NodeFileHandle implements FileHandle {
   readonly path: string;
   private readonly calls: SystemCalls;
   private readonly descriptor: number;
+  /** Whether the system has synced each write when it returns. */
+  private readonly syncsWrites: boolean;
   private underWay = 0;
   private closing: Promise<void> | undefined;
   private idle: (() => void) | undefined;
   private untrusted: FileSystemError | undefined;
 
-  constructor(calls: SystemCalls, path: string, descriptor: number) {
+  constructor(calls: SystemCalls, path: string, descriptor: number, syncsWrites = false) {
+    this.syncsWrites = syncsWrites;
     this.calls = calls;
     this.path = path;
     this.descriptor = descriptor;
@@ -40,6 +43,7 @@ export class NodeFileHandle implements FileHandle {
    */
   async sync(): Promise<void> {
     if (this.untrusted !== undefined) throw this.untrusted;
+    if (this.syncsWrites && this.closing === undefined) return;
     try {
       await this.run('sync', () => this.calls.syncData(this.descriptor));
     } catch (thrown) {

@@ -23,6 +23,7 @@ const flagsOf: Readonly<Record<FileMode, number>> = {
   read: constants.O_RDONLY,
   write: constants.O_RDWR | constants.O_CREAT,
   create: constants.O_RDWR | constants.O_CREAT | constants.O_EXCL,
+  synced: constants.O_RDWR | constants.O_CREAT,
 };
 
 /** Creates the file port. With `calls` and `system`, a test can simulate a failing or another system. */
@@ -46,8 +47,11 @@ class NodeFileSystem implements FileSystem {
   }
 
   async open(path: string, mode: FileMode): Promise<FileHandle> {
-    const descriptor = await this.calls.open(path, flagsOf[mode]).catch(explainFileError('open', path));
-    return new NodeFileHandle(this.calls, path, descriptor);
+    // On other systems, the flag does not empty the cache of the drive.
+    const syncsWrites = mode === 'synced' && this.system === 'linux';
+    const flags = flagsOf[mode] | (syncsWrites ? constants.O_DSYNC : 0);
+    const descriptor = await this.calls.open(path, flags).catch(explainFileError('open', path));
+    return new NodeFileHandle(this.calls, path, descriptor, syncsWrites);
   }
 
   async readFile(path: string): Promise<Uint8Array> {

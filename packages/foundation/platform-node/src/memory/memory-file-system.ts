@@ -34,6 +34,7 @@ export function createMemoryFileSystem(): FileSystem {
 }
 
 class MemoryFileSystem implements FileSystem {
+  readonly isVolatile = true;
   private readonly root: Directory = { kind: 'directory', entries: new Map() };
   private readonly locks = new Set<string>();
   private nextId = 0;

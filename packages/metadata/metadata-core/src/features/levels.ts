@@ -29,6 +29,7 @@ const capabilities = {
   copartitioning: { level: 5, words: 'Stream applications' },
   accessControl: { level: 5, words: 'Enforced ACLs' },
   schemas: { level: 5, words: 'Schemas and their validation' },
+  journal: { level: 6, words: 'Journals for small appends' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

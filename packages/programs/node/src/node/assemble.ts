@@ -11,16 +11,8 @@ import {
   ottlaVersion,
   type Platform,
 } from '@ottla/base';
-import {
-  type Broker,
-  type BrokerOptions,
-  brokerSettings,
-  createBroker,
-  logSettingsOf,
-  PeerCallServer,
-  ReplicationServer,
-} from '@ottla/broker';
-import { type LogManager, openLogManager } from '@ottla/log';
+import { type Broker, type BrokerOptions, createBroker, PeerCallServer, ReplicationServer } from '@ottla/broker';
+import type { LogManager } from '@ottla/log';
 import type { BrokerEndpoint, MetadataImage } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
@@ -37,6 +29,7 @@ import { openPorts } from '../settings/security.ts';
 import { advertisable, openClientListeners } from './client-listeners.ts';
 import { takeDataDirectory } from './data-directory.ts';
 import { type NodeIdentity, takeIdentity } from './identity.ts';
+import { openLogs } from './logs.ts';
 import {
   joinCluster,
   joiningReason,
@@ -150,16 +143,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
 
   const nodeId = identity.nodeId as BrokerId;
   const resolved = settings.resolved;
-  const { memory: shares } = brokerSettings(resolved);
-  const logs = await openLogManager({
-    ports: platform,
-    metrics: platform.metrics,
-    directory: `${directory}/logs`,
-    settingsOf: logSettingsOf(metadata, resolved, nodeId),
-    tailCacheBytesMax: shares.tailCacheBytes,
-    indexCacheBytesMax: shares.indexCacheBytes,
-    readAheadBytesMax: shares.fileReadAheadBytes,
-  });
+  const logs = await openLogs(platform, { directory: `${directory}/logs`, metadata, resolved, nodeId });
   undo.add(() => logs.close());
   undo.add(async () => options.schemaWorkers?.close());
   const broker = createBroker({

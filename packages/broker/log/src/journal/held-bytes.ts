@@ -1,0 +1,87 @@
+/** The end of a segment that is in the journal and in memory, but not yet in the segment's file. */
+import { type BufferRef, type FileHandle, releaseAll } from '@ottla/base';
+import { HELD_CHUNK_OVERHEAD_BYTES } from '../limits.ts';
+
+/** Appended bytes, with the references that keep their memory valid. */
+export interface Group {
+  readonly chunks: readonly Uint8Array[];
+  readonly bufferRefs: readonly BufferRef[];
+  readonly bytes: number;
+}
+
+export class HeldBytes {
+  /** The sum of `memoryBytes` over all segments. */
+  readonly #total: { memoryBytes: number };
+  #groups: Group[] = [];
+  #start = 0;
+  /** The position after the last byte. */
+  end = 0;
+  memoryBytes = 0;
+
+  constructor(total: { memoryBytes: number }) {
+    this.#total = total;
+  }
+
+  get isEmpty(): boolean {
+    return this.#groups.length === 0;
+  }
+
+  /** Takes over the references of the group, which continues the held bytes. */
+  add(group: Group, position: number): void {
+    if (this.isEmpty) this.#start = position;
+    this.#groups.push(group);
+    this.end = position + group.bytes;
+    this.#charge(memoryOf(group));
+  }
+
+  /** Writes what is held now, and releases it. One call at a time. After an error everything is still held. */
+  async writeTo(file: FileHandle): Promise<void> {
+    const count = this.#groups.length;
+    if (count === 0) return;
+    const chunks: Uint8Array[] = [];
+    for (const group of this.#groups) chunks.push(...group.chunks);
+    await file.write(chunks, this.#start);
+    this.drop(count);
+  }
+
+  /** Releases the first groups. */
+  drop(count: number = this.#groups.length): void {
+    for (const group of this.#groups.splice(0, count)) {
+      this.#start += group.bytes;
+      this.#charge(-memoryOf(group));
+      releaseAll(group.bufferRefs);
+    }
+  }
+
+  /** Reads like `file.read`, as if the held bytes were in the file. */
+  async read(file: FileHandle, target: Uint8Array, position: number): Promise<number> {
+    const fileBytes = Math.max(0, this.#start - position);
+    if (this.isEmpty || fileBytes >= target.length) return file.read(target, position);
+    const count = Math.max(0, Math.min(target.length, this.end - position));
+    // Before the first wait, because the bytes may be released during it.
+    this.#copy(target, position);
+    const read = fileBytes === 0 ? 0 : await file.read(target.subarray(0, fileBytes), position);
+    return read < fileBytes ? read : count;
+  }
+
+  #copy(target: Uint8Array, position: number): void {
+    let at = this.#start - position;
+    for (const { chunks } of this.#groups)
+      for (const chunk of chunks) {
+        if (at >= target.length) return;
+        if (at + chunk.length > 0) target.set(chunk.subarray(Math.max(0, -at), target.length - at), Math.max(0, at));
+        at += chunk.length;
+      }
+  }
+
+  #charge(bytes: number): void {
+    this.memoryBytes += bytes;
+    this.#total.memoryBytes += bytes;
+  }
+}
+
+function memoryOf({ bufferRefs }: Group): number {
+  let bytes = 0;
+  for (const { memoryBytes } of bufferRefs) bytes += memoryBytes + HELD_CHUNK_OVERHEAD_BYTES;
+  return bytes;
+}

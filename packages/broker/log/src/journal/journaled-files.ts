@@ -1,0 +1,36 @@
+/** The file system as the logs see it: a segment contains the bytes that so far only the journal has. */
+import type { FileHandle, FileSystem } from '@ottla/base';
+import { SegmentSuffix } from '../segments/paths.ts';
+import { changedFiles } from '../writing/changed-files.ts';
+import type { Journal } from './journal.ts';
+import { SegmentHandle } from './segment-handle.ts';
+
+export function withJournal(files: FileSystem, journal: Journal, directory: string): FileSystem {
+  return changedFiles(files, {
+    open: async (path, mode) => {
+      if (!path.endsWith(SegmentSuffix.log)) return files.open(path, mode);
+      if (mode === 'read') return reader(await files.open(path, mode), journal);
+      await journal.beforeOpen(path);
+      const name = new TextEncoder().encode(path.slice(directory.length + 1));
+      return new SegmentHandle(await files.open(path, mode), name, journal);
+    },
+    rename: async (from, to) => {
+      await journal.release(to, 0);
+      await files.rename(from, to);
+    },
+  });
+}
+
+function reader(file: FileHandle, journal: Journal): FileHandle {
+  const { path } = file;
+  return {
+    path,
+    read: (target, position) =>
+      journal.handleOf(path)?.held.read(file, target, position) ?? file.read(target, position),
+    write: (chunks, position) => file.write(chunks, position),
+    sync: () => file.sync(),
+    truncate: (size) => file.truncate(size),
+    size: () => file.size(),
+    close: () => file.close(),
+  };
+}

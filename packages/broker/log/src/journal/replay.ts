@@ -1,0 +1,118 @@
+/**
+ * After a crash: writes the entries of the journal to their segments, syncs these, and removes the journal. This comes
+ * before the recovery of the logs, which finds their files as if each group had been synced there. It may be repeated.
+ */
+import { type Crc32c, type FileHandle, type FileSystem, type Logger, messageOf } from '@ottla/base';
+import { OPEN_PARALLEL_MAX } from '../limits.ts';
+import { removeIfPresent } from '../recovery/side-file.ts';
+import { isSegmentPath, temporarySuffix } from '../segments/paths.ts';
+import { isOutOfFiles } from '../writing/file-shortage.ts';
+import { forEachParallel } from '../writing/serial-queue.ts';
+import { decodeHeader, decodeRecords, headerBytes, type JournalEntry, type JournalHeader } from './format.ts';
+import { journalPaths } from './journal-file.ts';
+
+export interface ReplayPorts {
+  readonly files: FileSystem;
+  readonly crc32c: Crc32c;
+  readonly logger: Logger;
+}
+
+/** The journal may have acknowledged records that cannot be restored, so no log is opened. */
+export class JournalError extends Error {
+  override readonly name = 'JournalError';
+}
+
+export async function replayJournal(ports: ReplayPorts, directory: string): Promise<void> {
+  const { files } = ports;
+  const found: (JournalHeader & { readonly path: string })[] = [];
+  for (const path of journalPaths(directory)) {
+    await removeIfPresent(files, path + temporarySuffix);
+    if ((await files.stat(path)) !== undefined) found.push({ ...(await readHeader(ports, path)), path });
+  }
+  for (const { path, ...header } of found.sort((left, right) => left.generation - right.generation)) {
+    const entries = decodeRecords(await files.readFile(path), header, ports.crc32c);
+    if (entries === undefined) throw damaged(path);
+    const segments = bySegment(entries);
+    if (![...segments.keys()].every(isSegmentPath)) throw damaged(path);
+    await forEachParallel(segments, OPEN_PARALLEL_MAX, ([name, own]) => restore(ports, `${directory}/${name}`, own));
+    await files.remove(path);
+    await files.syncDirectory(directory);
+    if (entries.length > 0) ports.logger.info('journal.replayed', { path, segments: segments.size });
+  }
+}
+
+async function readHeader({ files, crc32c }: ReplayPorts, path: string): Promise<JournalHeader> {
+  const bytes = new Uint8Array(headerBytes);
+  await using(files.open(path, 'read'), (file) => file.read(bytes, 0));
+  const header = decodeHeader(bytes, crc32c);
+  if (header === undefined) throw damaged(path);
+  return header;
+}
+
+function damaged(path: string): JournalError {
+  return new JournalError(
+    `${path} is damaged, and may contain the records of the last seconds before a crash; to start without them, move both files journal-0 and journal-1 away: partitions with other replicas copy them again`,
+  );
+}
+
+function bySegment(entries: readonly JournalEntry[]): Map<string, JournalEntry[]> {
+  const segments = new Map<string, JournalEntry[]>();
+  const decoder = new TextDecoder('latin1');
+  for (const entry of entries) {
+    const name = decoder.decode(entry.name);
+    const known = segments.get(name);
+    if (known === undefined) segments.set(name, [entry]);
+    else known.push(entry);
+  }
+  return segments;
+}
+
+/** A missing segment was deleted after its entries. */
+async function restore({ files, logger }: ReplayPorts, path: string, entries: readonly JournalEntry[]): Promise<void> {
+  const found = await files.stat(path);
+  if (found === undefined) return;
+  await using(files.open(path, 'write'), async (file) => {
+    let { size } = found;
+    for (const { position, chunks, end } of runsOf(entries)) {
+      // By INV-JOURNAL-1, somebody has replaced or shortened the file.
+      if (position > size) {
+        logger.error('journal.segment_short', { path, sizeBytes: size, expectedBytes: position });
+        break;
+      }
+      await file.write(chunks, position);
+      size = Math.max(size, end);
+    }
+    // After a failed sync, the system may take a size for durable that is not.
+    await file.truncate(size + 1);
+    await file.truncate(size);
+    await file.sync();
+  }).catch((error: unknown) => {
+    if (isOutOfFiles(error)) throw error;
+    const what = `the journal has acknowledged records of ${path}, and cannot write them there: ${messageOf(error)}`;
+    throw new JournalError(`${what}; mend that and start again, nothing is lost`, { cause: error });
+  });
+}
+
+/** Joins entries that follow each other in the segment. */
+function runsOf(entries: readonly JournalEntry[]): { position: number; end: number; chunks: Uint8Array[] }[] {
+  const runs: ReturnType<typeof runsOf> = [];
+  for (const { position, bytes, chunks } of entries) {
+    let run = runs.at(-1);
+    if (run?.end !== position) {
+      run = { position, end: position, chunks: [] };
+      runs.push(run);
+    }
+    run.chunks.push(...chunks);
+    run.end += bytes;
+  }
+  return runs;
+}
+
+async function using(opening: Promise<FileHandle>, work: (file: FileHandle) => Promise<unknown>): Promise<void> {
+  const file = await opening;
+  try {
+    await work(file);
+  } finally {
+    await file.close();
+  }
+}

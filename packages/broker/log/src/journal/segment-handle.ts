@@ -1,0 +1,140 @@
+/**
+ * A segment file that is open for writing. It keeps the promises of a `FileHandle`, and also has `hold`: a write whose
+ * sync is that of the journal. The bytes reach the file later, many groups at a time.
+ */
+import type { FileHandle } from '@ottla/base';
+import { SerialQueue } from '../writing/serial-queue.ts';
+import { type Group, HeldBytes } from './held-bytes.ts';
+
+/** The journal, as a segment uses it. */
+export interface SegmentJournal {
+  readonly held: { memoryBytes: number };
+  /** Undefined if the group is not taken. Otherwise resolves with true when it is durable, with false after a failure. */
+  add(handle: SegmentHandle, group: Group, position: number): Promise<boolean> | undefined;
+  /** Resolves when the journal has no bytes of this file from this position on. */
+  release(path: string, position: number): Promise<void>;
+}
+
+export class SegmentHandle implements FileHandle {
+  readonly path: string;
+  /** Its name in the journal. */
+  readonly name: Uint8Array;
+  readonly held: HeldBytes;
+  readonly #file: FileHandle;
+  readonly #journal: SegmentJournal;
+  readonly #writes = new SerialQueue();
+  /** The system reports a lost page to only one of two overlapping syncs. */
+  readonly #syncs = new SerialQueue();
+  /** The outcome of the last `hold`. */
+  #journaled: Promise<boolean> | undefined;
+  /** Changes that are not in the journal: how many there were, and how many of them are synced. */
+  #changes = 0;
+  #syncedChanges = 0;
+  /** Whether only the journal has some bytes durably. */
+  #needsJournal = false;
+  /** A sync has failed, so only the next start can restore the file from the journal. */
+  #failure: { readonly error: unknown } | undefined;
+  isClosed = false;
+
+  constructor(file: FileHandle, name: Uint8Array, journal: SegmentJournal) {
+    this.path = file.path;
+    this.name = name;
+    this.held = new HeldBytes(journal.held);
+    this.#file = file;
+    this.#journal = journal;
+  }
+
+  /**
+   * Appends the group through the journal, and takes over its references. Undefined if the caller has to `write` it.
+   * Otherwise resolves with true when it is durable, and with false if it still needs a `sync`.
+   * INV-JOURNAL-1: everything before the position of an entry is synced, or in an earlier entry.
+   */
+  hold(group: Group, position: number): Promise<boolean> | undefined {
+    if (this.#changes > this.#syncedChanges || this.#failure !== undefined || this.isClosed) return undefined;
+    const journaled = this.#journal.add(this, group, position);
+    if (journaled === undefined) return undefined;
+    this.held.add(group, position);
+    this.#journaled = journaled;
+    this.#needsJournal = true;
+    return journaled;
+  }
+
+  read(target: Uint8Array, position: number): Promise<number> {
+    return this.held.read(this.#file, target, position);
+  }
+
+  async write(chunks: readonly Uint8Array[], position: number): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    if (!this.held.isEmpty) await this.writeHeld();
+    try {
+      await this.#file.write(chunks, position);
+    } finally {
+      this.#changes += 1;
+    }
+  }
+
+  async sync(): Promise<void> {
+    const journaled = this.#journaled;
+    if (journaled !== undefined && !(await journaled)) await this.settle();
+    if (journaled === undefined || this.#changes > this.#syncedChanges) await this.#syncs.run(() => this.#syncFile());
+  }
+
+  async truncate(size: number): Promise<void> {
+    await this.#journal.release(this.path, size);
+    await this.#file.truncate(size);
+    this.#changes += 1;
+  }
+
+  async size(): Promise<number> {
+    const heldEnd = this.held.isEmpty ? 0 : this.held.end;
+    return Math.max(heldEnd, await this.#file.size());
+  }
+
+  /** If the file does not take the held bytes, it stays open, and the journal tries again and reports the error. */
+  async close(): Promise<void> {
+    this.isClosed = true;
+    if (this.#needsJournal) await this.settle().catch(() => undefined);
+    else await this.#file.close();
+  }
+
+  writeHeld(): Promise<void> {
+    return this.#writes.run(() => this.held.writeTo(this.#file));
+  }
+
+  /** Resolves when everything that was held before the call is synced in the file. */
+  async settle(): Promise<void> {
+    if (!this.#needsJournal) return;
+    await this.writeHeld();
+    await this.#syncs.run(async () => {
+      if (this.#needsJournal) await this.#syncFile();
+    });
+    if (this.isClosed) await this.#file.close();
+  }
+
+  /** The closed file was deleted, so its bytes are not needed any more. */
+  discard(): Promise<void> {
+    return this.#writes.run(async () => {
+      this.held.drop();
+      this.#needsJournal = false;
+      await this.#file.close().catch(() => undefined);
+    });
+  }
+
+  get needsJournal(): boolean {
+    return this.#needsJournal;
+  }
+
+  async #syncFile(): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    const changes = this.#changes;
+    const written = this.held.isEmpty ? this.#journaled : undefined;
+    try {
+      await this.#file.sync();
+    } catch (error) {
+      this.#failure = { error };
+      throw error;
+    }
+    this.#syncedChanges = changes;
+    if (written === this.#journaled && this.held.isEmpty) this.#needsJournal = false;
+  }
+}

@@ -1,0 +1,21 @@
+import type { FileSystem } from '@ottla/base';
+
+/** A file system with some replaced functions. */
+export function changedFiles(files: FileSystem, changes: Partial<FileSystem>): FileSystem {
+  return {
+    ...(files.handlesMax === undefined ? {} : { handlesMax: files.handlesMax }),
+    open: (path, mode) => files.open(path, mode),
+    readFile: (path) => files.readFile(path),
+    list: (path) => files.list(path),
+    stat: (path) => files.stat(path),
+    makeDirectory: (path) => files.makeDirectory(path),
+    remove: (path) => files.remove(path),
+    removeDirectory: (path) => files.removeDirectory(path),
+    rename: (from, to) => files.rename(from, to),
+    syncDirectory: (path) => files.syncDirectory(path),
+    freeBytes: (path) => files.freeBytes(path),
+    volumeBytes: (path) => files.volumeBytes(path),
+    lock: (path) => files.lock(path),
+    ...changes,
+  };
+}

@@ -1,0 +1,48 @@
+/** Makes the file of a segment ready for a write. */
+import { type FileHandle, messageOf } from '@ottla/base';
+import type { LogCore } from '../log-core.ts';
+import { gapsFileName } from '../segments/paths.ts';
+import type { Segment } from '../segments/segment.ts';
+import { isOutOfFiles } from './file-shortage.ts';
+import type { FileUser } from './write-files.ts';
+
+/** The file of the segment. If no file descriptor is free, the queued bytes wait; nothing is lost. */
+export async function openForWriting(core: LogCore, segment: Segment, user: FileUser): Promise<FileHandle> {
+  const { place, shared } = core;
+  for (let attempt = 0; ; attempt += 1) {
+    try {
+      return await fileOf(core, segment, user);
+    } catch (error) {
+      if (!isOutOfFiles(error) || core.state !== 'open') throw error;
+      const { topicId, partition } = place;
+      if (attempt === 0)
+        shared.ports.logger.warn('log.waits_for_file', { topicId, partition, reason: messageOf(error) });
+      await shared.writeFiles.wait();
+    }
+  }
+}
+
+/** Opens the file of the segment. Its name is made durable before any of its content counts as durable. */
+async function fileOf(core: LogCore, segment: Segment, user: FileUser): Promise<FileHandle> {
+  const { place, shared } = core;
+  if (segment.file === undefined) {
+    segment.file = await shared.writeFiles.open(core.pathOf(segment), user);
+    if (!segment.nameIsDurable) await segment.file.truncate(0);
+  }
+  if (!segment.nameIsDurable) {
+    await shared.ports.files.syncDirectory(place.directory);
+    segment.nameIsDurable = true;
+  }
+  if (segment.hasGaps && !core.gapsAreNoted) await noteGaps(core);
+  shared.writeFiles.used(user);
+  return segment.file;
+}
+
+/** Creates the file durably, before a batch after a gap is written. */
+async function noteGaps(core: LogCore): Promise<void> {
+  const { place, shared } = core;
+  const file = await shared.ports.files.open(`${place.directory}/${gapsFileName}`, 'write');
+  await file.close();
+  await shared.ports.files.syncDirectory(place.directory);
+  core.gapsAreNoted = true;
+}
