@@ -260,7 +260,8 @@ class DiskLogManager implements LogManager {
     this.#journal?.upkeep();
     const nowMs = this.#options.ports.clock.wallMs();
     const turns = this.#turns();
-    await forEachParallel([...this.logs.values()], UPKEEP_PARALLEL_MAX, async (log) => {
+    const due = [...this.logs.values()].filter((log) => log.needsUpkeep(nowMs));
+    await forEachParallel(due, UPKEEP_PARALLEL_MAX, async (log) => {
       await turns.next();
       if (!this.#isClosed) await log.upkeep(nowMs, () => this.#isClosed);
     });

@@ -234,6 +234,10 @@ export class DiskPartitionLog implements PartitionLog {
     };
   }
 
+  needsUpkeep(nowMs: number): boolean {
+    return this.#upkeep.isDue(nowMs);
+  }
+
   /** See `LogUpkeep.run`. */
   upkeep(nowMs: number, isStopped: () => boolean): Promise<void> {
     return this.#upkeep.run(nowMs, isStopped);

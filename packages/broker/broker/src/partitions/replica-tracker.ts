@@ -124,9 +124,9 @@ export class ReplicaTracker {
     return !this.#leader.isr.has(follower) && this.#rules.mayJoin(this.#leader, this.#isr, follower);
   }
 
-  /** Records which followers are caught up. Called periodically. */
-  noteCaughtUp(nowMs: number): void {
-    noteCaughtUp(this.#leader, this.#isr, nowMs);
+  /** Records which followers are caught up. Called periodically. Returns how many of them certainly stay in the ISR. */
+  noteCaughtUp(nowMs: number): number {
+    return noteCaughtUp(this.#leader, this.#isr, nowMs);
   }
 
   /** The ISR to propose; undefined if nothing has to change. */

@@ -107,9 +107,13 @@ export class IsrKeeper {
     this.#refused.clear();
     const nowMs = this.#options.nowMs();
     for (const partition of this.#options.partitions) {
-      if (partition.replicas === undefined) continue;
-      partition.replicas.noteCaughtUp(nowMs);
-      this.check(partition);
+      const { replicas, state } = partition;
+      if (replicas === undefined) continue;
+      // Nearly all partitions are complete and healthy, and there may be tens of thousands.
+      const isComplete =
+        replicas.noteCaughtUp(nowMs) === state.replicas.length - 1 && state.isr.length === state.replicas.length;
+      const isHealthy = partition.log.state === 'open' && !partition.isDamaged && !replicas.hasRefusedWrites;
+      if (!isComplete || !isHealthy || state.recovering) this.check(partition);
     }
     this.#offline.handOver();
   }

@@ -27,13 +27,16 @@ export class LogUpkeep {
     return this.#checkpointing;
   }
 
+  /** Whether `run` has anything to do. The manager asks every second. */
+  isDue(nowMs: number): boolean {
+    if (!this.#isQuiet(nowMs)) return true;
+    this.#syncedAtMs = nowMs;
+    return false;
+  }
+
   /** Periodic maintenance of the log. The manager calls it, one run at a time. It ends early if `isStopped` says so. */
   async run(nowMs: number, isStopped: () => boolean): Promise<void> {
     const core = this.#core;
-    if (this.#isQuiet(nowMs)) {
-      this.#syncedAtMs = nowMs;
-      return;
-    }
     await quietly(core, 'log.probe_failed', () => probeSpace(core));
     await quietly(core, 'log.file_not_removed', () => removeDue(core));
     if ((core.state !== 'open' && core.state !== 'noSpace') || core.rewinding) return;

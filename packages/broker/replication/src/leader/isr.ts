@@ -39,7 +39,7 @@ export interface IsrState {
   epochStart: Offset;
   readonly contacts: Map<BrokerId, FollowerContact>;
   /** The end of the log at the previous check. A follower that has reached it was caught up at that time. */
-  mark: { readonly atMs: number; readonly endOffset: Offset };
+  readonly mark: { atMs: number; endOffset: Offset };
 }
 
 export interface IsrLimits {
@@ -98,15 +98,22 @@ export function brokerEpochOf(state: IsrState, follower: BrokerId): BrokerEpoch 
 /**
  * Records which followers are caught up. Call it periodically, several times in `lagMsMax`. A follower that has everything that the disk of
  * the leader has confirmed is never behind: while that disk hangs, followers get no further records.
+ *
+ * Returns the number of members that certainly stay: they are connected, caught up, and have space.
  */
-export function noteCaughtUp(leader: LeaderState, state: IsrState, nowMs: number): void {
+export function noteCaughtUp(leader: LeaderState, state: IsrState, nowMs: number): number {
+  let staying = 0;
   for (const [follower, contact] of state.contacts) {
     const durable = contact.isSubscribed ? leader.followerDurable.get(follower) : undefined;
     if (durable === undefined) continue;
-    if (durable >= leader.ownDurable) contact.caughtUpMs = nowMs;
-    else if (durable >= state.mark.endOffset) contact.caughtUpMs = Math.max(contact.caughtUpMs, state.mark.atMs);
+    if (durable >= leader.ownDurable) {
+      contact.caughtUpMs = nowMs;
+      if (!contact.lacksSpace && leader.isr.has(follower)) staying += 1;
+    } else if (durable >= state.mark.endOffset) contact.caughtUpMs = Math.max(contact.caughtUpMs, state.mark.atMs);
   }
-  state.mark = { atMs: nowMs, endOffset: leader.logEnd };
+  state.mark.atMs = nowMs;
+  state.mark.endOffset = leader.logEnd;
+  return staying;
 }
 
 /**
