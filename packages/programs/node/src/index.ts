@@ -16,6 +16,7 @@ export {
 } from './security/security-directory.ts';
 export type { TestSecurity } from './security/test-security.ts';
 export { environmentWarnings } from './settings/environment-warnings.ts';
+export { hasDefaultMemory } from './settings/memory.ts';
 export * from './settings/node-settings.ts';
 export * from './settings/resolve.ts';
 export * from './settings/sources.ts';

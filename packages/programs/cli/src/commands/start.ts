@@ -9,6 +9,7 @@ import {
   environmentWarnings,
   fileSource,
   flagOf,
+  hasDefaultMemory,
   isSecurityFile,
   type NodeSettings,
   nodeSettings,
@@ -17,6 +18,7 @@ import {
   settingsFileBytesMax,
 } from '@ottla/node';
 import type { Command } from 'commander';
+import { leaveRoomForBuffers } from '../heap-growth.ts';
 import { homePath } from '../input/home-path.ts';
 import { nameAndRest } from '../input/pattern.ts';
 import { warnOfShortTime } from '../input/short-times.ts';
@@ -57,6 +59,7 @@ export function addStartCommand(program: Command): void {
   command.action(async (flags: StartFlags) => {
     const settings = await settingsFrom(flags);
     boundYoungGeneration();
+    if (hasDefaultMemory(settings)) leaveRoomForBuffers();
     process.exitCode = await runNode(settings, { json: flags.json === true });
   });
 }

@@ -1,6 +1,7 @@
 /** The memory limit of a node without the setting: the default, or less if the system grants less. */
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
+import { settingValue } from '@ottla/base';
 import { memoryBytesMax } from '@ottla/broker';
 import { grantedMemoryShare, heapMemoryFactor } from '../limits.ts';
 import type { NodeSettings } from './node-settings.ts';
@@ -31,6 +32,12 @@ export function withinGrantedMemory(settings: NodeSettings, granted: GrantedMemo
   const value = Math.max(memoryBytesMax.min ?? 0, Math.min(memoryBytesMax.default, memoryFor(granted)));
   const values = new Map(settings.resolved.values).set(name, { ...resolved, value });
   return { ...settings, resolved: { ...settings.resolved, values } };
+}
+
+/** Whether the node has at least the default memory. */
+export function hasDefaultMemory(settings: NodeSettings): boolean {
+  const { resolved } = withinGrantedMemory(settings, grantedMemory());
+  return settingValue(resolved, memoryBytesMax) >= memoryBytesMax.default;
 }
 
 function memoryFor({ containerBytes, machineBytes, heapBytes }: GrantedMemory): number {
