@@ -43,7 +43,7 @@ const searches = [
   'packages/broker/coordinators/test/consumer-model.test.ts',
   'packages/programs/node/test/http/every-route.test.ts',
   'packages/broker/coordinators/test/{groups.property,mixed.property,transactions/sequences}.test.ts',
-  'packages/broker/log/test/{model,*-model,crash,compaction-crash}.test.ts',
+  'packages/broker/log/test/{model,*-model,crash,*-crash}.test.ts',
   'packages/metadata/metadata-core/test/{properties,partitions/replicated-model,elections/elections-model}.test.ts',
   'packages/sdk/consumer/test/{model,groups/rebalance}.property.test.ts',
   'packages/programs/simulator/test/checkers/linearizability/property.test.ts',

@@ -16,7 +16,7 @@ import {
   type SeenRecord,
   storeAll,
 } from './compacted.ts';
-import { directory, Rig, readAll } from './rig.ts';
+import { directory, journalOfSeed, Rig, readAll } from './rig.ts';
 
 const deleteRetentionMs = 1000;
 const keys = ['a', 'b', 'c', 'd', 'e'];
@@ -53,6 +53,7 @@ class Pair {
       minCleanableDirtyRatio: this.random.pick([0, 0.3]),
       maxCompactionLagMs: 500,
     });
+    this.rig.journal = journalOfSeed(seed);
   }
 
   async start(): Promise<void> {

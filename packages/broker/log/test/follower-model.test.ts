@@ -7,7 +7,7 @@ import type { LeaderEpoch, Offset } from '@ottla/base';
 import { batchRecordCount } from '@ottla/record-batch';
 import { allLost, createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
-import type { AppendOutcome, LogManager, PartitionLog } from '../src/index.ts';
+import type { AppendOutcome, JournalOptions, LogManager, PartitionLog } from '../src/index.ts';
 import {
   committedRecords,
   compactedSettings,
@@ -17,7 +17,7 @@ import {
   latestValues,
 } from './compacted.ts';
 import { copyLog } from './replicas.ts';
-import { Rig, read } from './rig.ts';
+import { journalOfSeed, Rig, read } from './rig.ts';
 
 interface Producer {
   readonly id: number;
@@ -36,6 +36,7 @@ interface Side {
 class Pair {
   readonly random: SeededRandomness;
   readonly compacted: boolean;
+  readonly journal: JournalOptions | undefined;
   readonly producers: Producer[] = Array.from({ length: 4 }, (_, id) => ({
     id,
     epoch: 0,
@@ -51,6 +52,7 @@ class Pair {
   constructor(seed: number, compacted: boolean) {
     this.random = createSeededRandomness(seed);
     this.compacted = compacted;
+    this.journal = journalOfSeed(seed);
   }
 
   async open(): Promise<void> {
@@ -59,6 +61,7 @@ class Pair {
       : { segmentBytes: this.random.pick([300, 900]), indexIntervalBytes: 200, retentionMs: -1 };
     const leader = new Rig(undefined, settings);
     const follower = new Rig(undefined, settings);
+    leader.journal = follower.journal = this.journal;
     await follower.disk.makeDirectory('/data');
     await follower.disk.syncDirectory('/');
     this.leader = { rig: leader, ...(await leader.withManager()) };

@@ -6,7 +6,7 @@ import type { LeaderEpoch, Offset } from '@ottla/base';
 import { allLost, VirtualDisk } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
 import type { LogSettings } from '../src/index.ts';
-import { batch, partition, Rig, readAll, topicId } from './rig.ts';
+import { batch, partition, Rig, readAll, smallJournal, topicId } from './rig.ts';
 
 /** The disk after the process was killed at each step of a recording. */
 function* killedAtEveryStep(disk: VirtualDisk): Generator<{ readonly step: string; readonly disk: VirtualDisk }> {
@@ -72,10 +72,15 @@ describe('a kill at any step, then reads, then a power loss', () => {
     expect(await brokenSteps(rig)).toEqual([]);
   });
 
-  it.each(['group', 'os'] as const)(
-    'while segments are rolled, deleted and checkpointed, policy %s',
-    async (flushPolicy) => {
+  it.each([
+    ['group', 'no journal'],
+    ['group', 'a journal'],
+    ['os', 'no journal'],
+  ] as const)(
+    'while segments are rolled, deleted and checkpointed, policy %s with %s',
+    async (flushPolicy, journal) => {
       const rig = await recorded({ segmentBytes: 150, fileDeleteDelayMs: 0, flushPolicy });
+      if (journal === 'a journal') rig.journal = smallJournal();
       const { manager, log } = await rig.withManager();
       for (const value of ['a', 'b', 'c', 'd']) await rig.store(log, batch({ values: [value] }));
       await rig.run(log.deleteRecordsBefore(2 as Offset));

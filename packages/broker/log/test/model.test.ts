@@ -6,7 +6,7 @@ import type { LeaderEpoch, Offset } from '@ottla/base';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
 import type { LogManager, PartitionLog } from '../src/index.ts';
-import { baseOffsetsOf, batch, Rig, read, readAll, valuesOf } from './rig.ts';
+import { baseOffsetsOf, batch, journalOfSeed, Rig, read, readAll, valuesOf } from './rig.ts';
 
 interface ModelRecord {
   readonly offset: number;
@@ -75,6 +75,7 @@ class Pair {
       fileDeleteDelayMs: 0,
       messageTimestampAfterMaxMs: Number.MAX_SAFE_INTEGER,
     });
+    this.rig.journal = journalOfSeed(seed);
   }
 
   async open(): Promise<void> {

@@ -13,11 +13,12 @@ import {
 } from '@ottla/base';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { batchBaseOffset, forEachBatch, RecordBatchBuilder, readRecords } from '@ottla/record-batch';
-import { VirtualDisk, VirtualTime } from '@ottla/testing';
+import { createSeededRandomness, VirtualDisk, VirtualTime } from '@ottla/testing';
 import {
   type AppendOptions,
   type AppendOutcome,
   defaultLogSettings,
+  type JournalOptions,
   type LogManager,
   type LogManagerOptions,
   type LogSettings,
@@ -48,6 +49,7 @@ export class Rig {
   cleanStopLineBytesMax: number | undefined;
   /** 1: appends that arrive during a sync are written during it. */
   writeAheadBytes: number | undefined;
+  journal: JournalOptions | undefined;
 
   constructor(disk: VirtualDisk = new VirtualDisk(), settings: Partial<LogSettings> = {}) {
     this.disk = disk;
@@ -74,6 +76,7 @@ export class Rig {
       ports,
       directory: logsDirectory,
       settingsOf: () => this.settings,
+      journal: this.journal,
       ...(cleanStopLineBytesMax === undefined ? {} : { cleanStopLineBytesMax }),
       ...(writeAheadBytes === undefined ? {} : { writeAheadBytes }),
       ...overrides,
@@ -119,6 +122,7 @@ export class Rig {
     const rig = new Rig(disk, this.settings);
     rig.cleanStopLineBytesMax = this.cleanStopLineBytesMax;
     rig.writeAheadBytes = this.writeAheadBytes;
+    rig.journal = this.journal;
     return rig;
   }
 
@@ -127,6 +131,17 @@ export class Rig {
     const logger: Logger = { debug: note, info: note, warn: note, error: note, child: () => logger };
     return logger;
   }
+}
+
+/** A journal whose files are created after the first small group, and are full after a few more. */
+export function smallJournal(changes: Partial<JournalOptions> = {}): JournalOptions {
+  const randomness = createSeededRandomness(1);
+  return { bytes: 3072, heldBytesMax: 1 << 20, randomness, isAllowed: () => true, ...changes };
+}
+
+/** Every second seed of a model runs with a journal. */
+export function journalOfSeed(seed: number): JournalOptions | undefined {
+  return seed % 2 === 0 ? smallJournal() : undefined;
 }
 
 export interface BatchOptions {

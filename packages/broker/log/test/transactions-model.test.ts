@@ -5,10 +5,10 @@
 import { ErrorCode, type LeaderEpoch, type Offset } from '@ottla/base';
 import { allLost, createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { expect, it } from 'vitest';
-import type { LogManager, PartitionLog } from '../src/index.ts';
+import type { JournalOptions, LogManager, PartitionLog } from '../src/index.ts';
 import { CommittedReader, compactedSettings, endTransaction, keyedBatch } from './compacted.ts';
 import { copyLog } from './replicas.ts';
-import { Rig } from './rig.ts';
+import { journalOfSeed, Rig } from './rig.ts';
 
 /** One batch with one record. Its index in the model is its offset. */
 interface Entry {
@@ -28,6 +28,7 @@ interface Side {
 class Replicas {
   readonly random: SeededRandomness;
   readonly isCompacted: boolean;
+  readonly journal: JournalOptions | undefined;
   readonly entries: Entry[] = [];
   leader!: Side;
   follower!: Side;
@@ -39,6 +40,7 @@ class Replicas {
   constructor(seed: number, isCompacted: boolean) {
     this.random = createSeededRandomness(seed);
     this.isCompacted = isCompacted;
+    this.journal = journalOfSeed(seed);
   }
 
   async open(): Promise<void> {
@@ -46,6 +48,7 @@ class Replicas {
     const policy = this.isCompacted ? { ...compactedSettings, deleteRetentionMs: 0 } : { retentionBytes: 900 };
     const side = async (): Promise<Side> => {
       const rig = new Rig(undefined, { ...policy, segmentBytes, segmentMs: 1e9, retentionMs: -1 });
+      rig.journal = this.journal;
       await rig.disk.makeDirectory('/data');
       await rig.disk.syncDirectory('/');
       return { rig, ...(await rig.withManager()) };

@@ -17,6 +17,10 @@ export interface ReplayPorts {
   readonly logger: Logger;
 }
 
+interface FoundFile extends JournalHeader {
+  readonly path: string;
+}
+
 /** The journal may have acknowledged records that cannot be restored, so no log is opened. */
 export class JournalError extends Error {
   override readonly name = 'JournalError';
@@ -24,20 +28,23 @@ export class JournalError extends Error {
 
 export async function replayJournal(ports: ReplayPorts, directory: string): Promise<void> {
   const { files } = ports;
-  const found: (JournalHeader & { readonly path: string })[] = [];
+  const found: FoundFile[] = [];
   for (const path of journalPaths(directory)) {
     await removeIfPresent(files, path + temporarySuffix);
     if ((await files.stat(path)) !== undefined) found.push({ ...(await readHeader(ports, path)), path });
   }
-  for (const { path, ...header } of found.sort((left, right) => left.generation - right.generation)) {
-    const entries = decodeRecords(await files.readFile(path), header, ports.crc32c);
-    if (entries === undefined) throw damaged(path);
-    const segments = bySegment(entries);
+  found.sort((left, right) => left.generation - right.generation);
+  // An unused file is removed first, so that the segments get its space on a full volume.
+  const [, later] = found;
+  if (later !== undefined && (await readEntries(ports, later)).length === 0) found.reverse();
+  for (const file of found) {
+    const { path } = file;
+    const segments = bySegment(await readEntries(ports, file));
     if (![...segments.keys()].every(isSegmentPath)) throw damaged(path);
     await forEachParallel(segments, OPEN_PARALLEL_MAX, ([name, own]) => restore(ports, `${directory}/${name}`, own));
     await files.remove(path);
     await files.syncDirectory(directory);
-    if (entries.length > 0) ports.logger.info('journal.replayed', { path, segments: segments.size });
+    if (segments.size > 0) ports.logger.info('journal.replayed', { path, segments: segments.size });
   }
 }
 
@@ -47,6 +54,12 @@ async function readHeader({ files, crc32c }: ReplayPorts, path: string): Promise
   const header = decodeHeader(bytes, crc32c);
   if (header === undefined) throw damaged(path);
   return header;
+}
+
+async function readEntries({ files, crc32c }: ReplayPorts, file: FoundFile): Promise<JournalEntry[]> {
+  const entries = decodeRecords(await files.readFile(file.path), file, crc32c);
+  if (entries === undefined) throw damaged(file.path);
+  return entries;
 }
 
 function damaged(path: string): JournalError {

@@ -108,7 +108,8 @@ export class SegmentHandle implements FileHandle {
     await this.#syncs.run(async () => {
       if (this.#needsJournal) await this.#syncFile();
     });
-    if (this.isClosed) await this.#file.close();
+    // Bytes that were held during the sync need the file once more.
+    if (this.isClosed && !this.needsJournal) await this.#file.close();
   }
 
   /** The closed file was deleted, so its bytes are not needed any more. */

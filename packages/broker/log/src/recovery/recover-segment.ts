@@ -22,6 +22,12 @@ import type { SegmentName } from '../segments/paths.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { FlushPolicy } from '../settings.ts';
 
+/**
+ * `syncAnew` and the replay of the journal extend a file by one byte for a moment. Each crash in that moment leaves the
+ * byte. In a completed segment, such bytes are neither damage nor a reason to remove the later segments.
+ */
+const strayBytesMax = 8;
+
 /** What is known about the file. */
 export interface SegmentTail {
   readonly sizeBytes: number;
@@ -56,6 +62,7 @@ async function recoverFrom(
     const end = await scanBatches(file, { from: position, to: sizeBytes }, checkAndNote(core, segment));
     position = end.position;
     if (end.reason === 'end') break;
+    if (tail.laterSegments.length > 0 && sizeBytes - position <= strayBytesMax) break;
     const resume = await findSynced(core, segment, { file, position, tail });
     if (resume === undefined) {
       await cutTorn(core, segment, { file, position, sizeBytes });
