@@ -1,10 +1,13 @@
 /** The bounds of this package, each with its effect. */
 
 /**
- * Elements of all repeated fields in one message. A message with more is refused with `invalidArgument`, because a few
+ * Elements of all repeated fields in one request. A message with more is refused with `invalidArgument`, because a few
  * bytes could otherwise become very many objects.
  */
 export const messageElementsMax = 200_000;
+
+/** The same for a response. It may describe all partitions of a cluster, each with its replicas and in-sync replicas. */
+export const responseElementsMax = 8_000_000;
 
 /** The nesting of unknown groups that a decoder skips. Deeper ones are refused with `invalidArgument`. */
 export const skippedGroupDepthMax = 32;

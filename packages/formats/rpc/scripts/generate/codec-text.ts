@@ -11,7 +11,7 @@ export function codecText(type: protobuf.Type): string[] {
     `export const ${name}: MessageCodec<${name}> = {`,
     `  encode: (message) => encodeWith(message, write${name}, ${hint}),`,
     ...(hasBytes(type) ? [`  encodeInParts: (message) => partsWith(message, write${name}),`] : []),
-    `  decode: (bytes) => read${name}(new ProtoReader(bytes)),`,
+    `  decode: (bytes) => read${name}(${name.endsWith('Response') ? 'ProtoReader.ofResponse' : 'new ProtoReader'}(bytes)),`,
     '};',
     '',
     ...writeFunction(type, name),

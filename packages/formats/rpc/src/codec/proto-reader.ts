@@ -5,7 +5,7 @@
  * The generated decoders know the fields and use this reader.
  */
 import { RpcError } from '@ottla/base';
-import { messageElementsMax, shortTextBytesMax, skippedGroupDepthMax } from '../limits.ts';
+import { messageElementsMax, responseElementsMax, shortTextBytesMax, skippedGroupDepthMax } from '../limits.ts';
 import { int64FromHalves } from './int64.ts';
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -13,13 +13,19 @@ const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 /** A read position in the bytes of one message. */
 export class ProtoReader {
   readonly #bytes: Uint8Array;
+  readonly #elementsMax: number;
   #position = 0;
   #end: number;
   #elements = 0;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, elementsMax: number = messageElementsMax) {
+    this.#elementsMax = elementsMax;
     this.#bytes = bytes;
     this.#end = bytes.length;
+  }
+
+  static ofResponse(bytes: Uint8Array): ProtoReader {
+    return new ProtoReader(bytes, responseElementsMax);
   }
 
   /** Whether the current message has more fields. */
@@ -50,8 +56,8 @@ export class ProtoReader {
   /** Counts an element of a repeated field. */
   element(): void {
     this.#elements += 1;
-    if (this.#elements > messageElementsMax)
-      throw malformed(`it has more than ${messageElementsMax} elements; send several smaller messages`);
+    if (this.#elements > this.#elementsMax)
+      throw malformed(`it has more than ${this.#elementsMax} elements; send several smaller messages`);
   }
 
   int32(): number {

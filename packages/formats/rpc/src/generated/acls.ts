@@ -241,7 +241,7 @@ export interface CreateAclsResponse {
 /** Encodes and decodes {@link CreateAclsResponse}. */
 export const CreateAclsResponse: MessageCodec<CreateAclsResponse> = {
   encode: (message) => encodeWith(message, writeCreateAclsResponse, 0),
-  decode: (bytes) => readCreateAclsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readCreateAclsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeCreateAclsResponse(writer: ProtoWriter, message: CreateAclsResponse): void {
@@ -358,7 +358,7 @@ export interface DeleteAclsResponse {
 /** Encodes and decodes {@link DeleteAclsResponse}. */
 export const DeleteAclsResponse: MessageCodec<DeleteAclsResponse> = {
   encode: (message) => encodeWith(message, writeDeleteAclsResponse, 0),
-  decode: (bytes) => readDeleteAclsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDeleteAclsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDeleteAclsResponse(writer: ProtoWriter, message: DeleteAclsResponse): void {
@@ -501,7 +501,7 @@ export interface ListAclsResponse {
 /** Encodes and decodes {@link ListAclsResponse}. */
 export const ListAclsResponse: MessageCodec<ListAclsResponse> = {
   encode: (message) => encodeWith(message, writeListAclsResponse, 0),
-  decode: (bytes) => readListAclsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readListAclsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeListAclsResponse(writer: ProtoWriter, message: ListAclsResponse): void {
@@ -622,7 +622,7 @@ export interface CheckAccessResponse {
 /** Encodes and decodes {@link CheckAccessResponse}. */
 export const CheckAccessResponse: MessageCodec<CheckAccessResponse> = {
   encode: (message) => encodeWith(message, writeCheckAccessResponse, 0),
-  decode: (bytes) => readCheckAccessResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readCheckAccessResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeCheckAccessResponse(writer: ProtoWriter, message: CheckAccessResponse): void {

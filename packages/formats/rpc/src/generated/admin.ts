@@ -328,7 +328,7 @@ export interface CreateTopicsResponse {
 /** Encodes and decodes {@link CreateTopicsResponse}. */
 export const CreateTopicsResponse: MessageCodec<CreateTopicsResponse> = {
   encode: (message) => encodeWith(message, writeCreateTopicsResponse, 0),
-  decode: (bytes) => readCreateTopicsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readCreateTopicsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeCreateTopicsResponse(writer: ProtoWriter, message: CreateTopicsResponse): void {
@@ -536,7 +536,7 @@ export interface DeleteTopicsResponse {
 /** Encodes and decodes {@link DeleteTopicsResponse}. */
 export const DeleteTopicsResponse: MessageCodec<DeleteTopicsResponse> = {
   encode: (message) => encodeWith(message, writeDeleteTopicsResponse, 0),
-  decode: (bytes) => readDeleteTopicsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDeleteTopicsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDeleteTopicsResponse(writer: ProtoWriter, message: DeleteTopicsResponse): void {
@@ -666,7 +666,7 @@ export interface ListTopicsResponse {
 /** Encodes and decodes {@link ListTopicsResponse}. */
 export const ListTopicsResponse: MessageCodec<ListTopicsResponse> = {
   encode: (message) => encodeWith(message, writeListTopicsResponse, 0),
-  decode: (bytes) => readListTopicsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readListTopicsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeListTopicsResponse(writer: ProtoWriter, message: ListTopicsResponse): void {
@@ -815,7 +815,7 @@ export interface DescribeTopicsResponse {
 /** Encodes and decodes {@link DescribeTopicsResponse}. */
 export const DescribeTopicsResponse: MessageCodec<DescribeTopicsResponse> = {
   encode: (message) => encodeWith(message, writeDescribeTopicsResponse, 0),
-  decode: (bytes) => readDescribeTopicsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDescribeTopicsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDescribeTopicsResponse(writer: ProtoWriter, message: DescribeTopicsResponse): void {
@@ -1239,7 +1239,7 @@ export interface CreatePartitionsResponse {
 /** Encodes and decodes {@link CreatePartitionsResponse}. */
 export const CreatePartitionsResponse: MessageCodec<CreatePartitionsResponse> = {
   encode: (message) => encodeWith(message, writeCreatePartitionsResponse, 0),
-  decode: (bytes) => readCreatePartitionsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readCreatePartitionsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeCreatePartitionsResponse(writer: ProtoWriter, message: CreatePartitionsResponse): void {
@@ -1456,7 +1456,7 @@ export interface DescribeConfigsResponse {
 /** Encodes and decodes {@link DescribeConfigsResponse}. */
 export const DescribeConfigsResponse: MessageCodec<DescribeConfigsResponse> = {
   encode: (message) => encodeWith(message, writeDescribeConfigsResponse, 0),
-  decode: (bytes) => readDescribeConfigsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDescribeConfigsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDescribeConfigsResponse(writer: ProtoWriter, message: DescribeConfigsResponse): void {
@@ -1807,7 +1807,7 @@ export interface AlterConfigsResponse {
 /** Encodes and decodes {@link AlterConfigsResponse}. */
 export const AlterConfigsResponse: MessageCodec<AlterConfigsResponse> = {
   encode: (message) => encodeWith(message, writeAlterConfigsResponse, 0),
-  decode: (bytes) => readAlterConfigsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readAlterConfigsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeAlterConfigsResponse(writer: ProtoWriter, message: AlterConfigsResponse): void {
@@ -2007,7 +2007,7 @@ export interface DescribeQuotasResponse {
 /** Encodes and decodes {@link DescribeQuotasResponse}. */
 export const DescribeQuotasResponse: MessageCodec<DescribeQuotasResponse> = {
   encode: (message) => encodeWith(message, writeDescribeQuotasResponse, 0),
-  decode: (bytes) => readDescribeQuotasResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDescribeQuotasResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDescribeQuotasResponse(writer: ProtoWriter, message: DescribeQuotasResponse): void {
@@ -2259,7 +2259,7 @@ export interface AlterQuotasResponse {
 /** Encodes and decodes {@link AlterQuotasResponse}. */
 export const AlterQuotasResponse: MessageCodec<AlterQuotasResponse> = {
   encode: (message) => encodeWith(message, writeAlterQuotasResponse, 0),
-  decode: (bytes) => readAlterQuotasResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readAlterQuotasResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeAlterQuotasResponse(writer: ProtoWriter, message: AlterQuotasResponse): void {

@@ -145,7 +145,7 @@ export interface CarryResponse {
 export const CarryResponse: MessageCodec<CarryResponse> = {
   encode: (message) => encodeWith(message, writeCarryResponse, hintCarryResponse(message)),
   encodeInParts: (message) => partsWith(message, writeCarryResponse),
-  decode: (bytes) => readCarryResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readCarryResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeCarryResponse(writer: ProtoWriter, message: CarryResponse): void {
@@ -361,7 +361,7 @@ export interface EnlistPartitionsResponse {
 /** Encodes and decodes {@link EnlistPartitionsResponse}. */
 export const EnlistPartitionsResponse: MessageCodec<EnlistPartitionsResponse> = {
   encode: (message) => encodeWith(message, writeEnlistPartitionsResponse, 0),
-  decode: (bytes) => readEnlistPartitionsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readEnlistPartitionsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeEnlistPartitionsResponse(writer: ProtoWriter, message: EnlistPartitionsResponse): void {
@@ -553,7 +553,7 @@ export interface WriteMarkersResponse {
 /** Encodes and decodes {@link WriteMarkersResponse}. */
 export const WriteMarkersResponse: MessageCodec<WriteMarkersResponse> = {
   encode: (message) => encodeWith(message, writeWriteMarkersResponse, 0),
-  decode: (bytes) => readWriteMarkersResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readWriteMarkersResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeWriteMarkersResponse(writer: ProtoWriter, message: WriteMarkersResponse): void {
@@ -690,7 +690,7 @@ export interface MeasureLagsResponse {
 /** Encodes and decodes {@link MeasureLagsResponse}. */
 export const MeasureLagsResponse: MessageCodec<MeasureLagsResponse> = {
   encode: (message) => encodeWith(message, writeMeasureLagsResponse, 0),
-  decode: (bytes) => readMeasureLagsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readMeasureLagsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeMeasureLagsResponse(writer: ProtoWriter, message: MeasureLagsResponse): void {

@@ -72,7 +72,7 @@ export interface GetMetadataResponse {
 /** Encodes and decodes {@link GetMetadataResponse}. */
 export const GetMetadataResponse: MessageCodec<GetMetadataResponse> = {
   encode: (message) => encodeWith(message, writeGetMetadataResponse, 0),
-  decode: (bytes) => readGetMetadataResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readGetMetadataResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeGetMetadataResponse(writer: ProtoWriter, message: GetMetadataResponse): void {
@@ -393,7 +393,7 @@ export interface DescribeClusterResponse {
 /** Encodes and decodes {@link DescribeClusterResponse}. */
 export const DescribeClusterResponse: MessageCodec<DescribeClusterResponse> = {
   encode: (message) => encodeWith(message, writeDescribeClusterResponse, 0),
-  decode: (bytes) => readDescribeClusterResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDescribeClusterResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDescribeClusterResponse(writer: ProtoWriter, message: DescribeClusterResponse): void {

@@ -333,7 +333,7 @@ export interface CallResponse {
 /** Encodes and decodes {@link CallResponse}. */
 export const CallResponse: MessageCodec<CallResponse> = {
   encode: (message) => encodeWith(message, writeCallResponse, 0),
-  decode: (bytes) => readCallResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readCallResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeCallResponse(writer: ProtoWriter, message: CallResponse): void {
@@ -2672,7 +2672,7 @@ export interface WatchResponse {
 export const WatchResponse: MessageCodec<WatchResponse> = {
   encode: (message) => encodeWith(message, writeWatchResponse, hintWatchResponse(message)),
   encodeInParts: (message) => partsWith(message, writeWatchResponse),
-  decode: (bytes) => readWatchResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readWatchResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeWatchResponse(writer: ProtoWriter, message: WatchResponse): void {

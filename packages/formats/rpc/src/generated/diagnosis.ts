@@ -46,7 +46,7 @@ export interface ExamineNodeResponse {
 /** Encodes and decodes {@link ExamineNodeResponse}. */
 export const ExamineNodeResponse: MessageCodec<ExamineNodeResponse> = {
   encode: (message) => encodeWith(message, writeExamineNodeResponse, 0),
-  decode: (bytes) => readExamineNodeResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readExamineNodeResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeExamineNodeResponse(writer: ProtoWriter, message: ExamineNodeResponse): void {

@@ -153,7 +153,7 @@ export interface MeetResponse {
 /** Encodes and decodes {@link MeetResponse}. */
 export const MeetResponse: MessageCodec<MeetResponse> = {
   encode: (message) => encodeWith(message, writeMeetResponse, 0),
-  decode: (bytes) => readMeetResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readMeetResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeMeetResponse(writer: ProtoWriter, message: MeetResponse): void {

@@ -47,7 +47,7 @@ export interface FindCoordinatorsResponse {
 /** Encodes and decodes {@link FindCoordinatorsResponse}. */
 export const FindCoordinatorsResponse: MessageCodec<FindCoordinatorsResponse> = {
   encode: (message) => encodeWith(message, writeFindCoordinatorsResponse, 0),
-  decode: (bytes) => readFindCoordinatorsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readFindCoordinatorsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeFindCoordinatorsResponse(writer: ProtoWriter, message: FindCoordinatorsResponse): void {
@@ -174,7 +174,7 @@ export interface ListGroupsResponse {
 /** Encodes and decodes {@link ListGroupsResponse}. */
 export const ListGroupsResponse: MessageCodec<ListGroupsResponse> = {
   encode: (message) => encodeWith(message, writeListGroupsResponse, 0),
-  decode: (bytes) => readListGroupsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readListGroupsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeListGroupsResponse(writer: ProtoWriter, message: ListGroupsResponse): void {
@@ -304,7 +304,7 @@ export interface DescribeGroupsResponse {
 /** Encodes and decodes {@link DescribeGroupsResponse}. */
 export const DescribeGroupsResponse: MessageCodec<DescribeGroupsResponse> = {
   encode: (message) => encodeWith(message, writeDescribeGroupsResponse, 0),
-  decode: (bytes) => readDescribeGroupsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDescribeGroupsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDescribeGroupsResponse(writer: ProtoWriter, message: DescribeGroupsResponse): void {
@@ -676,7 +676,7 @@ export interface DeleteGroupsResponse {
 /** Encodes and decodes {@link DeleteGroupsResponse}. */
 export const DeleteGroupsResponse: MessageCodec<DeleteGroupsResponse> = {
   encode: (message) => encodeWith(message, writeDeleteGroupsResponse, 0),
-  decode: (bytes) => readDeleteGroupsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDeleteGroupsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDeleteGroupsResponse(writer: ProtoWriter, message: DeleteGroupsResponse): void {
@@ -811,7 +811,7 @@ export interface SetGroupOffsetsResponse {
 /** Encodes and decodes {@link SetGroupOffsetsResponse}. */
 export const SetGroupOffsetsResponse: MessageCodec<SetGroupOffsetsResponse> = {
   encode: (message) => encodeWith(message, writeSetGroupOffsetsResponse, 0),
-  decode: (bytes) => readSetGroupOffsetsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readSetGroupOffsetsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeSetGroupOffsetsResponse(writer: ProtoWriter, message: SetGroupOffsetsResponse): void {
@@ -899,7 +899,7 @@ export interface DeleteGroupOffsetsResponse {
 /** Encodes and decodes {@link DeleteGroupOffsetsResponse}. */
 export const DeleteGroupOffsetsResponse: MessageCodec<DeleteGroupOffsetsResponse> = {
   encode: (message) => encodeWith(message, writeDeleteGroupOffsetsResponse, 0),
-  decode: (bytes) => readDeleteGroupOffsetsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDeleteGroupOffsetsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDeleteGroupOffsetsResponse(writer: ProtoWriter, message: DeleteGroupOffsetsResponse): void {

@@ -61,7 +61,7 @@ export interface HealthCheckResponse {
 /** Encodes and decodes {@link HealthCheckResponse}. */
 export const HealthCheckResponse: MessageCodec<HealthCheckResponse> = {
   encode: (message) => encodeWith(message, writeHealthCheckResponse, 0),
-  decode: (bytes) => readHealthCheckResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readHealthCheckResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeHealthCheckResponse(writer: ProtoWriter, message: HealthCheckResponse): void {

@@ -72,7 +72,7 @@ export interface IntroduceResponse {
 /** Encodes and decodes {@link IntroduceResponse}. */
 export const IntroduceResponse: MessageCodec<IntroduceResponse> = {
   encode: (message) => encodeWith(message, writeIntroduceResponse, 0),
-  decode: (bytes) => readIntroduceResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readIntroduceResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeIntroduceResponse(writer: ProtoWriter, message: IntroduceResponse): void {

@@ -76,7 +76,7 @@ export interface JoinQuorumResponse {
 /** Encodes and decodes {@link JoinQuorumResponse}. */
 export const JoinQuorumResponse: MessageCodec<JoinQuorumResponse> = {
   encode: (message) => encodeWith(message, writeJoinQuorumResponse, 0),
-  decode: (bytes) => readJoinQuorumResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readJoinQuorumResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeJoinQuorumResponse(writer: ProtoWriter, message: JoinQuorumResponse): void {

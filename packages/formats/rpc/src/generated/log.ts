@@ -203,7 +203,7 @@ export interface ProduceResponse {
 /** Encodes and decodes {@link ProduceResponse}. */
 export const ProduceResponse: MessageCodec<ProduceResponse> = {
   encode: (message) => encodeWith(message, writeProduceResponse, 0),
-  decode: (bytes) => readProduceResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readProduceResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeProduceResponse(writer: ProtoWriter, message: ProduceResponse): void {
@@ -625,7 +625,7 @@ export interface FetchResponse {
 export const FetchResponse: MessageCodec<FetchResponse> = {
   encode: (message) => encodeWith(message, writeFetchResponse, hintFetchResponse(message)),
   encodeInParts: (message) => partsWith(message, writeFetchResponse),
-  decode: (bytes) => readFetchResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readFetchResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeFetchResponse(writer: ProtoWriter, message: FetchResponse): void {
@@ -1170,7 +1170,7 @@ export interface ListOffsetsResponse {
 /** Encodes and decodes {@link ListOffsetsResponse}. */
 export const ListOffsetsResponse: MessageCodec<ListOffsetsResponse> = {
   encode: (message) => encodeWith(message, writeListOffsetsResponse, 0),
-  decode: (bytes) => readListOffsetsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readListOffsetsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeListOffsetsResponse(writer: ProtoWriter, message: ListOffsetsResponse): void {
@@ -1397,7 +1397,7 @@ export interface OffsetForLeaderEpochResponse {
 /** Encodes and decodes {@link OffsetForLeaderEpochResponse}. */
 export const OffsetForLeaderEpochResponse: MessageCodec<OffsetForLeaderEpochResponse> = {
   encode: (message) => encodeWith(message, writeOffsetForLeaderEpochResponse, 0),
-  decode: (bytes) => readOffsetForLeaderEpochResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readOffsetForLeaderEpochResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeOffsetForLeaderEpochResponse(writer: ProtoWriter, message: OffsetForLeaderEpochResponse): void {
@@ -1577,7 +1577,7 @@ export interface InitProducerIdResponse {
 /** Encodes and decodes {@link InitProducerIdResponse}. */
 export const InitProducerIdResponse: MessageCodec<InitProducerIdResponse> = {
   encode: (message) => encodeWith(message, writeInitProducerIdResponse, 0),
-  decode: (bytes) => readInitProducerIdResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readInitProducerIdResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeInitProducerIdResponse(writer: ProtoWriter, message: InitProducerIdResponse): void {
@@ -1720,7 +1720,7 @@ export interface DeleteRecordsResponse {
 /** Encodes and decodes {@link DeleteRecordsResponse}. */
 export const DeleteRecordsResponse: MessageCodec<DeleteRecordsResponse> = {
   encode: (message) => encodeWith(message, writeDeleteRecordsResponse, 0),
-  decode: (bytes) => readDeleteRecordsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDeleteRecordsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDeleteRecordsResponse(writer: ProtoWriter, message: DeleteRecordsResponse): void {

@@ -286,7 +286,7 @@ export interface JoinResponse {
 /** Encodes and decodes {@link JoinResponse}. */
 export const JoinResponse: MessageCodec<JoinResponse> = {
   encode: (message) => encodeWith(message, writeJoinResponse, 0),
-  decode: (bytes) => readJoinResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readJoinResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeJoinResponse(writer: ProtoWriter, message: JoinResponse): void {
@@ -556,7 +556,7 @@ export interface CommitOffsetsResponse {
 /** Encodes and decodes {@link CommitOffsetsResponse}. */
 export const CommitOffsetsResponse: MessageCodec<CommitOffsetsResponse> = {
   encode: (message) => encodeWith(message, writeCommitOffsetsResponse, 0),
-  decode: (bytes) => readCommitOffsetsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readCommitOffsetsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeCommitOffsetsResponse(writer: ProtoWriter, message: CommitOffsetsResponse): void {
@@ -768,7 +768,7 @@ export interface FetchOffsetsResponse {
 /** Encodes and decodes {@link FetchOffsetsResponse}. */
 export const FetchOffsetsResponse: MessageCodec<FetchOffsetsResponse> = {
   encode: (message) => encodeWith(message, writeFetchOffsetsResponse, 0),
-  decode: (bytes) => readFetchOffsetsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readFetchOffsetsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeFetchOffsetsResponse(writer: ProtoWriter, message: FetchOffsetsResponse): void {

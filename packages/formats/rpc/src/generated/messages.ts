@@ -280,7 +280,7 @@ export interface PublishResponse {
 /** Encodes and decodes {@link PublishResponse}. */
 export const PublishResponse: MessageCodec<PublishResponse> = {
   encode: (message) => encodeWith(message, writePublishResponse, 0),
-  decode: (bytes) => readPublishResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readPublishResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writePublishResponse(writer: ProtoWriter, message: PublishResponse): void {
@@ -373,7 +373,7 @@ export interface PublishOneResponse {
 /** Encodes and decodes {@link PublishOneResponse}. */
 export const PublishOneResponse: MessageCodec<PublishOneResponse> = {
   encode: (message) => encodeWith(message, writePublishOneResponse, 0),
-  decode: (bytes) => readPublishOneResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readPublishOneResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writePublishOneResponse(writer: ProtoWriter, message: PublishOneResponse): void {
@@ -467,7 +467,7 @@ export interface PublishBatchResponse {
 /** Encodes and decodes {@link PublishBatchResponse}. */
 export const PublishBatchResponse: MessageCodec<PublishBatchResponse> = {
   encode: (message) => encodeWith(message, writePublishBatchResponse, 0),
-  decode: (bytes) => readPublishBatchResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readPublishBatchResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writePublishBatchResponse(writer: ProtoWriter, message: PublishBatchResponse): void {
@@ -808,7 +808,7 @@ export interface SubscribeResponse {
 export const SubscribeResponse: MessageCodec<SubscribeResponse> = {
   encode: (message) => encodeWith(message, writeSubscribeResponse, hintSubscribeResponse(message)),
   encodeInParts: (message) => partsWith(message, writeSubscribeResponse),
-  decode: (bytes) => readSubscribeResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readSubscribeResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeSubscribeResponse(writer: ProtoWriter, message: SubscribeResponse): void {

@@ -271,7 +271,7 @@ export interface ForwardResponse {
 /** Encodes and decodes {@link ForwardResponse}. */
 export const ForwardResponse: MessageCodec<ForwardResponse> = {
   encode: (message) => encodeWith(message, writeForwardResponse, 0),
-  decode: (bytes) => readForwardResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readForwardResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeForwardResponse(writer: ProtoWriter, message: ForwardResponse): void {

@@ -80,7 +80,7 @@ export interface DescribeQuorumResponse {
 /** Encodes and decodes {@link DescribeQuorumResponse}. */
 export const DescribeQuorumResponse: MessageCodec<DescribeQuorumResponse> = {
   encode: (message) => encodeWith(message, writeDescribeQuorumResponse, 0),
-  decode: (bytes) => readDescribeQuorumResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDescribeQuorumResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDescribeQuorumResponse(writer: ProtoWriter, message: DescribeQuorumResponse): void {
@@ -593,7 +593,7 @@ export interface ChangeMembersResponse {
 /** Encodes and decodes {@link ChangeMembersResponse}. */
 export const ChangeMembersResponse: MessageCodec<ChangeMembersResponse> = {
   encode: (message) => encodeWith(message, writeChangeMembersResponse, 0),
-  decode: (bytes) => readChangeMembersResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readChangeMembersResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeChangeMembersResponse(_writer: ProtoWriter, _message: ChangeMembersResponse): void {
@@ -648,7 +648,7 @@ export interface TransferLeaderResponse {
 /** Encodes and decodes {@link TransferLeaderResponse}. */
 export const TransferLeaderResponse: MessageCodec<TransferLeaderResponse> = {
   encode: (message) => encodeWith(message, writeTransferLeaderResponse, 0),
-  decode: (bytes) => readTransferLeaderResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readTransferLeaderResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeTransferLeaderResponse(_writer: ProtoWriter, _message: TransferLeaderResponse): void {
@@ -694,7 +694,7 @@ export interface TakeSnapshotResponse {
 /** Encodes and decodes {@link TakeSnapshotResponse}. */
 export const TakeSnapshotResponse: MessageCodec<TakeSnapshotResponse> = {
   encode: (message) => encodeWith(message, writeTakeSnapshotResponse, 0),
-  decode: (bytes) => readTakeSnapshotResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readTakeSnapshotResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeTakeSnapshotResponse(writer: ProtoWriter, message: TakeSnapshotResponse): void {
@@ -764,7 +764,7 @@ export interface SaveSnapshotResponse {
 export const SaveSnapshotResponse: MessageCodec<SaveSnapshotResponse> = {
   encode: (message) => encodeWith(message, writeSaveSnapshotResponse, hintSaveSnapshotResponse(message)),
   encodeInParts: (message) => partsWith(message, writeSaveSnapshotResponse),
-  decode: (bytes) => readSaveSnapshotResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readSaveSnapshotResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeSaveSnapshotResponse(writer: ProtoWriter, message: SaveSnapshotResponse): void {
@@ -867,7 +867,7 @@ export interface UnregisterBrokerResponse {
 /** Encodes and decodes {@link UnregisterBrokerResponse}. */
 export const UnregisterBrokerResponse: MessageCodec<UnregisterBrokerResponse> = {
   encode: (message) => encodeWith(message, writeUnregisterBrokerResponse, 0),
-  decode: (bytes) => readUnregisterBrokerResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readUnregisterBrokerResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeUnregisterBrokerResponse(_writer: ProtoWriter, _message: UnregisterBrokerResponse): void {
@@ -923,7 +923,7 @@ export interface RaiseFeatureLevelsResponse {
 /** Encodes and decodes {@link RaiseFeatureLevelsResponse}. */
 export const RaiseFeatureLevelsResponse: MessageCodec<RaiseFeatureLevelsResponse> = {
   encode: (message) => encodeWith(message, writeRaiseFeatureLevelsResponse, 0),
-  decode: (bytes) => readRaiseFeatureLevelsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readRaiseFeatureLevelsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeRaiseFeatureLevelsResponse(writer: ProtoWriter, message: RaiseFeatureLevelsResponse): void {

@@ -68,7 +68,7 @@ export interface DeliverResponse {
 /** Encodes and decodes {@link DeliverResponse}. */
 export const DeliverResponse: MessageCodec<DeliverResponse> = {
   encode: (message) => encodeWith(message, writeDeliverResponse, 0),
-  decode: (bytes) => readDeliverResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDeliverResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDeliverResponse(writer: ProtoWriter, message: DeliverResponse): void {

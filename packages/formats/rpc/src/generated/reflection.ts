@@ -146,7 +146,7 @@ export interface ServerReflectionResponse {
 /** Encodes and decodes {@link ServerReflectionResponse}. */
 export const ServerReflectionResponse: MessageCodec<ServerReflectionResponse> = {
   encode: (message) => encodeWith(message, writeServerReflectionResponse, 0),
-  decode: (bytes) => readServerReflectionResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readServerReflectionResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeServerReflectionResponse(writer: ProtoWriter, message: ServerReflectionResponse): void {
@@ -243,7 +243,7 @@ export interface FileDescriptorResponse {
 export const FileDescriptorResponse: MessageCodec<FileDescriptorResponse> = {
   encode: (message) => encodeWith(message, writeFileDescriptorResponse, hintFileDescriptorResponse(message)),
   encodeInParts: (message) => partsWith(message, writeFileDescriptorResponse),
-  decode: (bytes) => readFileDescriptorResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readFileDescriptorResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeFileDescriptorResponse(writer: ProtoWriter, message: FileDescriptorResponse): void {
@@ -284,7 +284,7 @@ export interface ExtensionNumberResponse {
 /** Encodes and decodes {@link ExtensionNumberResponse}. */
 export const ExtensionNumberResponse: MessageCodec<ExtensionNumberResponse> = {
   encode: (message) => encodeWith(message, writeExtensionNumberResponse, 0),
-  decode: (bytes) => readExtensionNumberResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readExtensionNumberResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeExtensionNumberResponse(writer: ProtoWriter, message: ExtensionNumberResponse): void {
@@ -338,7 +338,7 @@ export interface ListServiceResponse {
 /** Encodes and decodes {@link ListServiceResponse}. */
 export const ListServiceResponse: MessageCodec<ListServiceResponse> = {
   encode: (message) => encodeWith(message, writeListServiceResponse, 0),
-  decode: (bytes) => readListServiceResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readListServiceResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeListServiceResponse(writer: ProtoWriter, message: ListServiceResponse): void {
@@ -377,7 +377,7 @@ export interface ServiceResponse {
 /** Encodes and decodes {@link ServiceResponse}. */
 export const ServiceResponse: MessageCodec<ServiceResponse> = {
   encode: (message) => encodeWith(message, writeServiceResponse, 0),
-  decode: (bytes) => readServiceResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readServiceResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeServiceResponse(writer: ProtoWriter, message: ServiceResponse): void {
@@ -412,7 +412,7 @@ export interface ErrorResponse {
 /** Encodes and decodes {@link ErrorResponse}. */
 export const ErrorResponse: MessageCodec<ErrorResponse> = {
   encode: (message) => encodeWith(message, writeErrorResponse, 0),
-  decode: (bytes) => readErrorResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readErrorResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeErrorResponse(writer: ProtoWriter, message: ErrorResponse): void {

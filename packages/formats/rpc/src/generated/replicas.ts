@@ -130,7 +130,7 @@ export interface ElectLeadersResponse {
 /** Encodes and decodes {@link ElectLeadersResponse}. */
 export const ElectLeadersResponse: MessageCodec<ElectLeadersResponse> = {
   encode: (message) => encodeWith(message, writeElectLeadersResponse, 0),
-  decode: (bytes) => readElectLeadersResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readElectLeadersResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeElectLeadersResponse(writer: ProtoWriter, message: ElectLeadersResponse): void {
@@ -347,7 +347,7 @@ export interface ProposeMovesResponse {
 /** Encodes and decodes {@link ProposeMovesResponse}. */
 export const ProposeMovesResponse: MessageCodec<ProposeMovesResponse> = {
   encode: (message) => encodeWith(message, writeProposeMovesResponse, 0),
-  decode: (bytes) => readProposeMovesResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readProposeMovesResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeProposeMovesResponse(writer: ProtoWriter, message: ProposeMovesResponse): void {
@@ -570,7 +570,7 @@ export interface ReassignPartitionsResponse {
 /** Encodes and decodes {@link ReassignPartitionsResponse}. */
 export const ReassignPartitionsResponse: MessageCodec<ReassignPartitionsResponse> = {
   encode: (message) => encodeWith(message, writeReassignPartitionsResponse, 0),
-  decode: (bytes) => readReassignPartitionsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readReassignPartitionsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeReassignPartitionsResponse(writer: ProtoWriter, message: ReassignPartitionsResponse): void {
@@ -630,7 +630,7 @@ export interface ListReassignmentsResponse {
 /** Encodes and decodes {@link ListReassignmentsResponse}. */
 export const ListReassignmentsResponse: MessageCodec<ListReassignmentsResponse> = {
   encode: (message) => encodeWith(message, writeListReassignmentsResponse, 0),
-  decode: (bytes) => readListReassignmentsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readListReassignmentsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeListReassignmentsResponse(writer: ProtoWriter, message: ListReassignmentsResponse): void {

@@ -359,7 +359,7 @@ export interface ReplicateResponse {
 export const ReplicateResponse: MessageCodec<ReplicateResponse> = {
   encode: (message) => encodeWith(message, writeReplicateResponse, hintReplicateResponse(message)),
   encodeInParts: (message) => partsWith(message, writeReplicateResponse),
-  decode: (bytes) => readReplicateResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readReplicateResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeReplicateResponse(writer: ProtoWriter, message: ReplicateResponse): void {

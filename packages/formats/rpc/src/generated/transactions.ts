@@ -203,7 +203,7 @@ export interface TransactResponse {
 /** Encodes and decodes {@link TransactResponse}. */
 export const TransactResponse: MessageCodec<TransactResponse> = {
   encode: (message) => encodeWith(message, writeTransactResponse, 0),
-  decode: (bytes) => readTransactResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readTransactResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeTransactResponse(writer: ProtoWriter, message: TransactResponse): void {
@@ -327,7 +327,7 @@ export interface ListTransactionsResponse {
 /** Encodes and decodes {@link ListTransactionsResponse}. */
 export const ListTransactionsResponse: MessageCodec<ListTransactionsResponse> = {
   encode: (message) => encodeWith(message, writeListTransactionsResponse, 0),
-  decode: (bytes) => readListTransactionsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readListTransactionsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeListTransactionsResponse(writer: ProtoWriter, message: ListTransactionsResponse): void {
@@ -552,7 +552,7 @@ export interface DescribeTransactionResponse {
 /** Encodes and decodes {@link DescribeTransactionResponse}. */
 export const DescribeTransactionResponse: MessageCodec<DescribeTransactionResponse> = {
   encode: (message) => encodeWith(message, writeDescribeTransactionResponse, 0),
-  decode: (bytes) => readDescribeTransactionResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDescribeTransactionResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDescribeTransactionResponse(writer: ProtoWriter, message: DescribeTransactionResponse): void {
@@ -639,7 +639,7 @@ export interface AbortTransactionResponse {
 /** Encodes and decodes {@link AbortTransactionResponse}. */
 export const AbortTransactionResponse: MessageCodec<AbortTransactionResponse> = {
   encode: (message) => encodeWith(message, writeAbortTransactionResponse, 0),
-  decode: (bytes) => readAbortTransactionResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readAbortTransactionResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeAbortTransactionResponse(writer: ProtoWriter, message: AbortTransactionResponse): void {
@@ -707,7 +707,7 @@ export interface ListOpenTransactionsResponse {
 /** Encodes and decodes {@link ListOpenTransactionsResponse}. */
 export const ListOpenTransactionsResponse: MessageCodec<ListOpenTransactionsResponse> = {
   encode: (message) => encodeWith(message, writeListOpenTransactionsResponse, 0),
-  decode: (bytes) => readListOpenTransactionsResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readListOpenTransactionsResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeListOpenTransactionsResponse(writer: ProtoWriter, message: ListOpenTransactionsResponse): void {
@@ -877,7 +877,7 @@ export interface AbortOpenTransactionResponse {
 /** Encodes and decodes {@link AbortOpenTransactionResponse}. */
 export const AbortOpenTransactionResponse: MessageCodec<AbortOpenTransactionResponse> = {
   encode: (message) => encodeWith(message, writeAbortOpenTransactionResponse, 0),
-  decode: (bytes) => readAbortOpenTransactionResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readAbortOpenTransactionResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeAbortOpenTransactionResponse(_writer: ProtoWriter, _message: AbortOpenTransactionResponse): void {

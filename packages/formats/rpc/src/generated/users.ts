@@ -33,7 +33,7 @@ export interface ListUsersResponse {
 /** Encodes and decodes {@link ListUsersResponse}. */
 export const ListUsersResponse: MessageCodec<ListUsersResponse> = {
   encode: (message) => encodeWith(message, writeListUsersResponse, 0),
-  decode: (bytes) => readListUsersResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readListUsersResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeListUsersResponse(writer: ProtoWriter, message: ListUsersResponse): void {
@@ -168,7 +168,7 @@ export interface SetPasswordResponse {
 /** Encodes and decodes {@link SetPasswordResponse}. */
 export const SetPasswordResponse: MessageCodec<SetPasswordResponse> = {
   encode: (message) => encodeWith(message, writeSetPasswordResponse, 0),
-  decode: (bytes) => readSetPasswordResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readSetPasswordResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeSetPasswordResponse(writer: ProtoWriter, message: SetPasswordResponse): void {
@@ -239,7 +239,7 @@ export interface DeleteUserResponse {
 /** Encodes and decodes {@link DeleteUserResponse}. */
 export const DeleteUserResponse: MessageCodec<DeleteUserResponse> = {
   encode: (message) => encodeWith(message, writeDeleteUserResponse, 0),
-  decode: (bytes) => readDeleteUserResponse(new ProtoReader(bytes)),
+  decode: (bytes) => readDeleteUserResponse(ProtoReader.ofResponse(bytes)),
 };
 
 export function writeDeleteUserResponse(writer: ProtoWriter, message: DeleteUserResponse): void {

@@ -6,7 +6,14 @@ import { RpcError } from '@ottla/base';
 import { describe, expect, it } from 'vitest';
 import { ProtoReader } from '../../src/codec/proto-reader.ts';
 import { ProtoWriter } from '../../src/codec/proto-writer.ts';
-import { FetchRequest, IsolationLevel, PartitionOffset, ProduceRequest, SubscribeRequest } from '../../src/index.ts';
+import {
+  DescribeTopicsResponse,
+  FetchRequest,
+  IsolationLevel,
+  PartitionOffset,
+  ProduceRequest,
+  SubscribeRequest,
+} from '../../src/index.ts';
 import { messageElementsMax } from '../../src/limits.ts';
 
 const produce = { correlationId: 5, acks: -1, timeoutMs: 100, transactionalId: undefined, partitions: [] };
@@ -98,6 +105,12 @@ describe('a message', () => {
     const flood = new Uint8Array(2 * (messageElementsMax + 1));
     for (let index = 0; index < flood.length; index += 2) flood[index] = 0x2a;
     expect(() => ProduceRequest.decode(flood)).toThrow(/elements/);
+  });
+
+  it('of a response may describe more partitions than a request may name', () => {
+    const flood = new Uint8Array(2 * (messageElementsMax + 1));
+    for (let index = 0; index < flood.length; index += 2) flood[index] = 0x0a;
+    expect(DescribeTopicsResponse.decode(flood).topics).toHaveLength(messageElementsMax + 1);
   });
 
   it('with too deeply nested groups is refused', () => {
