@@ -73,7 +73,7 @@ class Simulation {
     this.#control = new RunControl(options);
     const { time, timeline } = this.#control;
     const chance = createSeededRandomness(seed);
-    this.#swarm = drawSwarm(chance.stream('swarm'));
+    this.#swarm = { ...drawSwarm(chance.stream('swarm')), ...options.plant?.swarm };
     const network = networkOf(time, this.#swarm, chance.stream('network'));
     const rpc = createMemoryRpc({ timers: time.timers });
     this.#machine = new Machine({

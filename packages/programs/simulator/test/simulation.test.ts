@@ -14,13 +14,11 @@ const seedsPerPlant = 20;
 
 /** Seeds that find a bug soon. They come first, because many other seeds take seconds and find nothing. */
 const quickSeeds: Readonly<Record<string, number>> = {
-  'skip-file-sync': 2,
   'unsynced-offsets': 4,
-  'skip-directory-sync': 2,
   'skip-truncate': 3,
-  'no-duplicate-suppression': 8,
-  'no-member-check': 9,
-  'reused-buffers': 3,
+  'no-duplicate-suppression': 4,
+  'no-member-check': 4,
+  'reused-buffers': 2,
 };
 
 describe('a simulation', () => {

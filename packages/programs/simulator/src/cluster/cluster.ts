@@ -197,6 +197,7 @@ function settingsOf(id: number, swarm: ClusterSwarm): ReadonlyMap<string, string
     ['log.segment.bytes', String(swarm.segmentBytes)],
     ['log.index.interval.bytes', '512'],
     ['log.flush.policy', swarm.flushPolicy],
+    ['log.journal.bytes', String(swarm.journalBytes)],
     ['broker.session.timeout.ms', String(swarm.sessionTimeoutMs)],
     ['broker.heartbeat.interval.ms', '500'],
     ['replica.lag.time.max.ms', String(swarm.replicaLagMs)],

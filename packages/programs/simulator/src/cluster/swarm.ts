@@ -1,6 +1,7 @@
 /** The parameters of a run of the cluster, drawn from its seed. A quarter of the runs has no faults. */
 import type { SeededRandomness } from '@ottla/testing';
 import type { WorkloadSwarm } from '../workload/surroundings.ts';
+import { drawJournalBytes } from '../world/swarm.ts';
 import type { Trap } from './steps.ts';
 
 export const clusterFaults = [
@@ -33,6 +34,7 @@ export interface ClusterSwarm extends WorkloadSwarm {
   readonly syncMs: readonly [number, number];
   readonly wireMs: readonly [number, number];
   readonly segmentBytes: number;
+  readonly journalBytes: number;
   readonly sessionTimeoutMs: number;
   readonly replicaLagMs: number;
   /**
@@ -91,6 +93,7 @@ function drawAll(chance: SeededRandomness): ClusterSwarm {
     thinkMs: chance.pick([60, 120, 200]),
     compacts: chance.chance(0.2),
     ...drawMembers(chance),
+    journalBytes: drawJournalBytes(chance),
   };
 }
 

@@ -13,10 +13,20 @@ export const skipFileSync: Plant = {
   files: (files) => changedFiles(files, { handle: ({ path }) => (isLog(path) ? { sync: async () => undefined } : {}) }),
 };
 
+/** Only the journal is not synced. */
+export const skipJournalSync: Plant = {
+  name: 'skip-journal-sync',
+  mistake: 'small appends are acknowledged before the journal is synced',
+  swarm: { journalBytes: 65_536 },
+  files: (files) =>
+    changedFiles(files, { handle: ({ path }) => (/\/journal-\d$/.test(path) ? { sync: async () => undefined } : {}) }),
+};
+
 /** Only the records of consumer groups are not synced. */
 export const unsyncedOffsets: Plant = {
   name: 'unsynced-offsets',
   mistake: 'offset commits are acknowledged before their records are synced',
+  swarm: { journalBytes: 0 },
   files: (files) =>
     changedFiles(files, {
       handle: (handle) => {
@@ -61,6 +71,7 @@ export const shortWrite: Plant = {
 export const skipTruncate: Plant = {
   name: 'skip-truncate',
   mistake: 'the torn end of a segment is not truncated',
+  swarm: { journalBytes: 0 },
   files: (files) =>
     changedFiles(files, { handle: ({ path }) => (isLog(path) ? { truncate: async () => undefined } : {}) }),
 };

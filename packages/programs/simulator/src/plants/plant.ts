@@ -11,6 +11,8 @@ export interface Plant {
   readonly name: string;
   /** The mistake that the bug represents. */
   readonly mistake: string;
+  /** Replaces the drawn size of the journal, if the bug needs a journal or shows only without one. */
+  readonly swarm?: { readonly journalBytes?: number };
   readonly files?: (files: FileSystem, randomness: SeededRandomness, host: string) => FileSystem;
   readonly keyValueStores?: (stores: KeyValueStores) => KeyValueStores;
   readonly buffers?: (buffers: BufferPool) => BufferPool;

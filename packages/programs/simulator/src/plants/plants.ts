@@ -6,6 +6,7 @@ import {
   shortWrite,
   skipDirectorySync,
   skipFileSync,
+  skipJournalSync,
   skipTruncate,
   unsyncedOffsets,
 } from './file-plants.ts';
@@ -17,6 +18,7 @@ import { unsyncedMetadata } from './store-plants.ts';
 /** In the order in which documents list them. */
 export const plants: readonly Plant[] = [
   skipFileSync,
+  skipJournalSync,
   unsyncedOffsets,
   skipDirectorySync,
   shortWrite,

@@ -14,6 +14,7 @@ export function nodeSettingsOf(swarm: Swarm): ReadonlyMap<string, string> {
     ['log.retention.bytes', String(swarm.retentionBytes)],
     ['log.index.interval.bytes', '512'],
     ['log.flush.policy', swarm.flushPolicy],
+    ['log.journal.bytes', String(swarm.journalBytes)],
     ['num.partitions', String(swarm.partitions)],
     ['offsets.topic.num.partitions', '1'],
     ['group.min.session.timeout.ms', String(groupSessionMs)],

@@ -42,6 +42,7 @@ export interface Swarm {
   readonly topics: number;
   readonly segmentBytes: number;
   readonly retentionBytes: number;
+  readonly journalBytes: number;
   readonly idempotentProducers: number;
   readonly plainProducers: number;
   readonly consumers: number;
@@ -93,7 +94,13 @@ export function drawSwarm(randomness: SeededRandomness): Swarm {
     thinkMs: randomness.pick([10, 40, 120]),
     compacts: randomness.chance(0.4),
     ...drawMembers(randomness),
+    journalBytes: drawJournalBytes(randomness),
   };
+}
+
+/** A third of the runs has no journal. The others have one so small that its files are created soon, and switched often. */
+export function drawJournalBytes(randomness: SeededRandomness): number {
+  return randomness.pick([0, 0, 8192, 16_384, 65_536, 262_144]);
 }
 
 /** Half of the runs have no group, which keeps them short. */

@@ -1,7 +1,7 @@
 /** Planted bugs in the comparison of logs, and in their files. */
 import type { Offset } from '@ottla/base';
 import { type EpochHistory, replicationRules } from '@ottla/replication';
-import { skipFileSync } from '../../plants/file-plants.ts';
+import { skipFileSync, skipJournalSync } from '../../plants/file-plants.ts';
 import { type ClusterPlant, changed, longOutages, quickChanges } from './cluster-plant.ts';
 
 /** Leaders whose last answer to a follower was that it must truncate its log. */
@@ -61,6 +61,11 @@ export const acknowledgementBeforeSync: ClusterPlant = {
   name: 'acknowledgement-before-sync',
   mistake: 'replicas confirm records before they are synced',
   swarm: powerLosses,
+};
+
+export const acknowledgementBeforeJournalSync: ClusterPlant = {
+  ...skipJournalSync,
+  swarm: { ...powerLosses, ...skipJournalSync.swarm },
 };
 
 export const acknowledgementBeforeFollowerSync: ClusterPlant = {

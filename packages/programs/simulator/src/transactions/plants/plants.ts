@@ -29,7 +29,7 @@ const planted: readonly (readonly [Plant, number])[] = [
   [isolationIgnored, 1],
   [timeoutIgnored, 1],
   [unstableOffsets, 1],
-  [lateEndAccepted, 1],
+  [lateEndAccepted, 2],
   [lateWriteAccepted, 1],
   [wrongMarker, 1],
   [abortedOffsetsCount, 1],
