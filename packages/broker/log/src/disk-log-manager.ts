@@ -89,8 +89,7 @@ class DiskLogManager implements LogManager {
     const metrics = createLogMetrics(options.metrics);
     const disk = withDirectorySyncs(options.ports.files);
     this.#journal =
-      journal &&
-      new Journal({ ...journal, files: disk, directory, clock, timers, crc32c, logger, metrics: metrics.journal });
+      journal && new Journal({ ...journal, files: disk, directory, clock, timers, crc32c, logger, metrics });
     const files = this.#journal === undefined ? disk : withJournal(disk, this.#journal, directory);
     const ports = { files, buffers, clock, timers, crc32c, compression, workerPool, logger };
     this.#options = { ...options, ports };
@@ -140,10 +139,10 @@ class DiskLogManager implements LogManager {
     const { files } = ports;
     await files.makeDirectory(directory);
     await this.#waitingForFiles(() => files.syncDirectory(parentOf(directory)));
-    await this.#waitingForFiles(() => replayJournal(ports, directory));
     const cleanStop = await this.#waitingForFiles(() => takeCleanStop(ports, directory));
     this.#isComplete = cleanStop.isComplete;
     const found = await this.#waitingForFiles(() => this.#find());
+    await this.#waitingForFiles(() => replayJournal(ports, directory));
     await this.#waitingForFiles(() => files.syncDirectory(directory));
     const turns = this.#turns();
     const topicSyncs = new Map<TopicId, Promise<void>>();
@@ -219,6 +218,7 @@ class DiskLogManager implements LogManager {
     const entries: CleanStopEntry[] = [];
     const turns = this.#turns();
     let isComplete = (this.#isComplete || this.#isLossReported) && this.offline.length === 0;
+    if (this.#journal?.isEmpty === false) isComplete = false;
     await forEachParallel([...this.logs.values()], CLOSE_PARALLEL_MAX, async (log) => {
       await turns.next();
       const line = await log.close();

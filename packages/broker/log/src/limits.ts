@@ -51,6 +51,9 @@ export const CHECKPOINT_BYTES: number = 32 * 1024 * 1024;
 /** Milliseconds after which maintenance makes a checkpoint even if fewer bytes were appended. */
 export const CHECKPOINT_INTERVAL_MS = 30_000;
 
+/** The same with policy `os`, where a checkpoint also bounds what a power loss removes. */
+export const CHECKPOINT_INTERVAL_OS_MS = 5000;
+
 /** Bytes after the last checkpoint below which maintenance makes none, because they are quickly read. */
 export const CHECKPOINT_BYTES_MIN: number = 1024 * 1024;
 

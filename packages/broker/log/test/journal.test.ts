@@ -211,9 +211,13 @@ describe('a volume that is full after the acknowledgement', () => {
   it('keeps the journal at a shutdown', async () => {
     const story = await stuck();
 
+    story.manager.noteLossReported();
     await story.rig.run(story.manager.close());
 
     expect(await story.afterPowerLoss()).toEqual(story.contents);
+    const disk = story.disk.crash(allLost);
+    disk.capacityBytes = Number.POSITIVE_INFINITY;
+    expect((await story.after(disk).open()).isComplete).toBe(false);
   });
 });
 
@@ -260,7 +264,7 @@ describe('a disk error', () => {
       story.disk.faults.add({ operation: 'sync', effect: ioError, on: (path) => path.startsWith(directory) });
       await story.rig.time.advance(JOURNAL_AGE_MS + 3000);
 
-      await expect(story.rig.store(story.log(), batch())).rejects.toThrow();
+      expect(story.log().state).toBe('failed');
       await story.store([1]);
       if (end === 'shutdown') await story.rig.run(story.manager.close());
 
@@ -270,6 +274,16 @@ describe('a disk error', () => {
       expect(await story.recover(disk.crash(allLost))).toEqual(story.contents);
     },
   );
+
+  it('in the sync of a segment is final even if its cause is a lack of space', async () => {
+    const story = await Story.begin();
+    await storeRounds(story, 2);
+    story.disk.faults.add({ operation: 'sync', effect: { kind: 'error', code: 'noSpace' }, on: isSegment });
+    await story.rig.time.advance(JOURNAL_AGE_MS + 3000);
+
+    expect(story.log().state).toBe('failed');
+    expect(story.events('log.waits_for_space')).toEqual([]);
+  });
 
   it('during the replay refuses the start, and the next start succeeds', async () => {
     const story = await Story.begin();

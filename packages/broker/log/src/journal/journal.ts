@@ -18,7 +18,7 @@ import {
   JOURNAL_PARALLEL_MAX,
 } from '../limits.ts';
 import type { JournalOptions } from '../log-manager.ts';
-import type { JournalMetrics } from '../upkeep/log-metrics.ts';
+import type { LogMetrics } from '../upkeep/log-metrics.ts';
 import { forEachParallel, SerialQueue } from '../writing/serial-queue.ts';
 import type { Group } from './held-bytes.ts';
 import { JournalFile, type JournalPlace } from './journal-file.ts';
@@ -29,7 +29,7 @@ export interface JournalParts extends JournalPlace, JournalOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  readonly metrics: JournalMetrics;
+  readonly metrics: LogMetrics;
 }
 
 export class Journal implements SegmentJournal {
@@ -56,7 +56,7 @@ export class Journal implements SegmentJournal {
     this.#other = new JournalFile(parts, 1, Math.floor(parts.bytes / 2));
     this.#writer = new JournalWriter({
       ...{ timers: parts.timers, crc32c: parts.crc32c, failed: (error) => this.#fail(error) },
-      stored: (bytes) => parts.metrics.recordBytes.observe(bytes),
+      stored: (bytes) => parts.metrics.journalWriteBytes.observe(bytes),
     });
   }
 
@@ -109,6 +109,11 @@ export class Journal implements SegmentJournal {
     const hasFiles = this.#state !== 'absent' || !this.#tasks.isIdle;
     this.#state = 'ended';
     if (hasFiles) await this.#tasks.run(() => this.#removeAll()).catch((error: unknown) => this.#noteStuck(error));
+  }
+
+  /** Whether all acknowledged bytes are synced in their segments. */
+  get isEmpty(): boolean {
+    return this.#active.isEmpty && this.#other.isEmpty;
   }
 
   /** After the logs are closed: closes the files that a failure has left open. */
@@ -224,9 +229,15 @@ export class Journal implements SegmentJournal {
   }
 
   async #writeHeld(handles: readonly SegmentHandle[]): Promise<void> {
+    const { clock, metrics } = this.#parts;
     this.#isWritingHeld = true;
     try {
-      await forEachParallel(handles, JOURNAL_PARALLEL_MAX, (handle) => handle.writeHeld());
+      await forEachParallel(handles, JOURNAL_PARALLEL_MAX, async (handle) => {
+        if (handle.held.isEmpty) return;
+        const startMs = clock.monotonicMs();
+        await handle.writeHeld();
+        metrics.write.observe((clock.monotonicMs() - startMs) / 1000);
+      });
     } catch (error) {
       this.#noteStuck(error);
     }

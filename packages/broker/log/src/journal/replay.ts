@@ -102,7 +102,10 @@ async function restore({ files, logger }: ReplayPorts, path: string, entries: re
   }).catch((error: unknown) => {
     if (isOutOfFiles(error)) throw error;
     const what = `the journal has acknowledged records of ${path}, and cannot write them there: ${messageOf(error)}`;
-    throw new JournalError(`${what}; mend that and start again, nothing is lost`, { cause: error });
+    throw new JournalError(
+      `${what}; mend that and start again, or move the directory of this partition away to start without it`,
+      { cause: error },
+    );
   });
 }
 

@@ -2,7 +2,7 @@
  * A segment file that is open for writing. It keeps the promises of a `FileHandle`, and also has `hold`: a write whose
  * sync is that of the journal. The bytes reach the file later, many groups at a time.
  */
-import type { FileHandle } from '@ottla/base';
+import { type FileHandle, FileSystemError, messageOf } from '@ottla/base';
 import { SerialQueue } from '../writing/serial-queue.ts';
 import { type Group, HeldBytes } from './held-bytes.ts';
 
@@ -33,7 +33,9 @@ export class SegmentHandle implements FileHandle {
   /** Whether only the journal has some bytes durably. */
   #needsJournal = false;
   /** A sync has failed, so only the next start can restore the file from the journal. */
-  #failure: { readonly error: unknown } | undefined;
+  #failure: Error | undefined;
+  /** Called if that happens to bytes that only the journal has. Their log may not be waiting for this sync. */
+  onLost: ((error: Error) => void) | undefined;
   isClosed = false;
 
   constructor(file: FileHandle, name: Uint8Array, journal: SegmentJournal) {
@@ -64,7 +66,7 @@ export class SegmentHandle implements FileHandle {
   }
 
   async write(chunks: readonly Uint8Array[], position: number): Promise<void> {
-    if (this.#failure !== undefined) throw this.#failure.error;
+    if (this.#failure !== undefined) throw this.#failure;
     if (!this.held.isEmpty) await this.writeHeld();
     try {
       await this.#file.write(chunks, position);
@@ -126,14 +128,16 @@ export class SegmentHandle implements FileHandle {
   }
 
   async #syncFile(): Promise<void> {
-    if (this.#failure !== undefined) throw this.#failure.error;
+    if (this.#failure !== undefined) throw this.#failure;
     const changes = this.#changes;
     const written = this.held.isEmpty ? this.#journaled : undefined;
     try {
       await this.#file.sync();
     } catch (error) {
-      this.#failure = { error };
-      throw error;
+      // Never as a lack of space, for which a log would wait.
+      this.#failure = new FileSystemError('io', this.path, messageOf(error), { cause: error });
+      if (this.#needsJournal) this.onLost?.(this.#failure);
+      throw this.#failure;
     }
     this.#syncedChanges = changes;
     if (written === this.#journaled && this.held.isEmpty) this.#needsJournal = false;

@@ -14,11 +14,7 @@ export interface LogMetrics {
   readonly readsFromTail: Count;
   readonly readsFromFiles: Count;
   readonly compaction: CompactionMetrics;
-  readonly journal: JournalMetrics;
-}
-
-export interface JournalMetrics {
-  readonly recordBytes: Distribution;
+  readonly journalWriteBytes: Distribution;
 }
 
 /** The metrics of compaction. */
@@ -43,7 +39,7 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
   return {
     write: histogram(
       'ottla_log_write_seconds',
-      'Time of one write: a group of appends to one segment file.',
+      'Time of one write: a group of appends to one segment file, or several that the journal has.',
       diskSeconds,
     ),
     sync: histogram(
@@ -60,13 +56,11 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
     readsFromTail: reads.with({ from: 'tail' }),
     readsFromFiles: reads.with({ from: 'files' }),
     compaction: createCompactionMetrics(metrics),
-    journal: {
-      recordBytes: histogram(
-        'ottla_log_journal_write_bytes',
-        'Bytes of one synced write to the journal, which has small groups of all logs.',
-        groupBytes,
-      ),
-    },
+    journalWriteBytes: histogram(
+      'ottla_log_journal_write_bytes',
+      'Bytes of one synced write to the journal, which has small groups of all logs.',
+      groupBytes,
+    ),
   };
 }
 

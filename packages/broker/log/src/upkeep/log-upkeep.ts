@@ -1,6 +1,6 @@
 /** The background work of one log: checkpoints, periodic syncs, retention and the expiry of producers. */
 import { FileSystemError, messageOf } from '@ottla/base';
-import { CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS } from '../limits.ts';
+import { CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS, CHECKPOINT_INTERVAL_OS_MS } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { makeCheckpoint } from '../recovery/checkpoint.ts';
 import { probeSpace } from '../writing/failure.ts';
@@ -79,9 +79,8 @@ export class LogUpkeep {
   /** A log that grows slowly also gets checkpoints. Otherwise many such logs together would need a long recovery. */
   #isCheckpointDue(): boolean {
     const now = this.#core.shared.ports.clock.monotonicMs();
-    return (
-      this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN && now - this.#checkpointedAtMs >= CHECKPOINT_INTERVAL_MS
-    );
+    const intervalMs = this.#core.flushPolicy === 'os' ? CHECKPOINT_INTERVAL_OS_MS : CHECKPOINT_INTERVAL_MS;
+    return this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN && now - this.#checkpointedAtMs >= intervalMs;
   }
 
   get #bytesBehindCheckpoint(): number {

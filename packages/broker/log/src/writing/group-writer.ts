@@ -213,6 +213,10 @@ export class GroupWriter implements FileUser {
     if (core.flushPolicy !== 'group' || core.settings.flushPolicy !== 'group') return undefined;
     if (this.#syncing !== undefined || core.syncedEndOffset < core.writtenEndOffset) return undefined;
     if (!(file instanceof SegmentHandle) || !nameIsDurable || (hasGaps && !core.gapsAreNoted)) return undefined;
+    file.onLost ??= (error) => {
+      // A truncation meets the error itself.
+      if (core.state !== 'closed' && !core.rewinding) this.#hooks.syncFailed(error);
+    };
     this.journaling = file.hold(group, writtenBytes);
     return this.journaling;
   }
