@@ -35,6 +35,8 @@ export interface FeedContext {
   readonly timers: ReplicationTimers;
   readonly nowMs: () => number;
   readonly throttle: ReplicationThrottle;
+  /** Whether several partitions may share a message. Earlier versions would keep its memory for each of them. */
+  readonly sharesMessages: () => boolean;
   /** A follower outside the ISR has everything that a member must have. */
   readonly mayJoin: (partition: Partition) => void;
 }
@@ -181,6 +183,11 @@ export class ReplicaFeed {
     if (this.#isPumping) return;
     this.#isPumping = true;
     while (!this.#isFull && !this.#isClosed && this.#creditBytes > 0 && this.#reads < replicaReadsMax) {
+      // The gathered reads may fill the stream, and a large one must not overfill it.
+      if (this.#gathered !== undefined && this.#ready[0]?.readsMuch === true) {
+        this.#sendGathered();
+        continue;
+      }
       const next = this.#ready.shift();
       if (next === undefined) break;
       if (next.isHeld) next.isQueued = false;
@@ -237,6 +244,7 @@ export class ReplicaFeed {
       return;
     }
     this.#creditBytes -= outcome.bytes;
+    subscription.readsMuch = outcome.bytes >= replicaGatheredBytesMax;
     this.#context.throttle.sent(subscription.partition, subscription.follower, outcome.bytes);
     if (outcome.bytes > replicaPieceBytes) {
       this.#sendInPieces(subscription, outcome.chunks);
@@ -251,15 +259,16 @@ export class ReplicaFeed {
     batches: ReplicaBatches,
     { bytes, bufferRefs }: Pick<Gathered, 'bytes'> & { bufferRefs: readonly BufferRef[] },
   ): void {
-    if (bytes >= replicaGatheredBytesMax) this.#sendGathered();
+    const isAlone = bytes >= replicaGatheredBytesMax || !this.#context.sharesMessages();
+    if (isAlone) this.#sendGathered();
     if (this.#gathered === undefined) {
       this.#gathered = { batches: [], bufferRefs: [], bytes: 0 };
-      if (bytes < replicaGatheredBytesMax) this.#context.timers.next(() => this.#sendGathered());
+      if (!isAlone) this.#context.timers.next(() => this.#sendGathered());
     }
     this.#gathered.batches.push(batches);
     for (const bufferRef of bufferRefs) this.#gathered.bufferRefs.push(bufferRef);
     this.#gathered.bytes += bytes;
-    if (this.#gathered.bytes >= replicaGatheredBytesMax) this.#sendGathered();
+    if (isAlone || this.#gathered.bytes >= replicaGatheredBytesMax) this.#sendGathered();
   }
 
   #sendGathered(): void {
@@ -331,6 +340,8 @@ class FeedSubscription implements ReplicaReader {
   readEnd: Offset = 0 as Offset;
   /** Whether it waits for its turn, or a read is running. */
   isQueued = false;
+  /** Whether its last read was too large to share a message. */
+  readsMuch = false;
   isOver = false;
   startOffset: Offset = 0 as Offset;
 

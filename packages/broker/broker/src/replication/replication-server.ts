@@ -8,7 +8,7 @@ import {
   type RpcStreamHandler,
   serve,
 } from '@ottla/base';
-import type { MetadataImage } from '@ottla/metadata-core';
+import { hasCapability, type MetadataImage } from '@ottla/metadata-core';
 import { type ReplicateRequest, type ReplicateResponse, type ReplicationHello, replicationService } from '@ottla/rpc';
 import { type FeedContext, ReplicaFeed } from './replica-feed.ts';
 
@@ -20,7 +20,7 @@ interface OpenStream {
 }
 
 /** What the server needs from its broker. */
-export interface ReplicationContext extends FeedContext {
+export interface ReplicationContext extends Omit<FeedContext, 'sharesMessages'> {
   readonly nodeId: BrokerId;
   readonly image: () => MetadataImage;
 }
@@ -125,6 +125,7 @@ export class ReplicationServer {
       refusals: [],
     });
     const follower = { id: hello.from as BrokerId, epoch: hello.fromEpoch as BrokerEpoch };
-    return { follower: hello.from, feed: new ReplicaFeed(stream, follower, context), stream };
+    const sharesMessages = (): boolean => hasCapability(context.image(), 'sharedMessages');
+    return { follower: hello.from, feed: new ReplicaFeed(stream, follower, { ...context, sharesMessages }), stream };
   }
 }

@@ -47,10 +47,11 @@ function append(partition: Partition, value: string): void {
 }
 
 /** A stream that has room for one message at a time. */
-function feedOf(): ReplicaFeed {
+function feedOf(sharesMessages = true, messages: number[][] = []): ReplicaFeed {
   const stream: RpcStream<ReplicateResponse> = {
     write: ({ batches, refusals }) => {
       for (const { subscription } of batches) sent.push(subscription - 1);
+      if (batches.length > 0) messages.push(batches.map(({ subscription }) => subscription - 1));
       for (const { subscription } of refusals) refused.push(subscription);
       return batches.length === 0;
     },
@@ -76,6 +77,7 @@ function feedOf(): ReplicaFeed {
     timers,
     nowMs,
     throttle,
+    sharesMessages: () => sharesMessages,
     mayJoin: (one) => void joining.push(one),
   });
 }
@@ -107,6 +109,23 @@ test('FAULT-60: a partition with much to copy and one with little take turns', a
   const turns = sent.join('');
   expect(turns).toContain('0101');
   expect(turns).not.toMatch(/000/);
+  feed.close();
+});
+
+test.each([
+  ['share a message', true, [[0, 1]]],
+  ['have a message each if the follower may have an earlier version', false, [[0], [1]]],
+])('the small reads of one turn %s', async (_, sharesMessages, expected) => {
+  await lead(0, ['a']);
+  await lead(1, ['b']);
+  const messages: number[][] = [];
+  const feed = feedOf(sharesMessages, messages);
+
+  feed.take({ ...request, subscribe: [subscription(0), subscription(1)] });
+  await node.time.advance(10);
+  feed.drained();
+
+  expect(messages).toEqual(expected);
   feed.close();
 });
 

@@ -30,6 +30,7 @@ const capabilities = {
   accessControl: { level: 5, words: 'Enforced ACLs' },
   schemas: { level: 5, words: 'Schemas and their validation' },
   journal: { level: 6, words: 'Journals for small appends' },
+  sharedMessages: { level: 6, words: 'Replication messages with several partitions' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */
