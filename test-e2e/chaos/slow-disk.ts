@@ -26,7 +26,8 @@ export const slowDisk: Scenario = {
 const pickDelay = (draw: Draw): number => delaysMs[draw(delaysMs.length)] ?? 0;
 
 async function slowSyncs(pid: number, delayMs: number): Promise<Heal> {
-  const calls = 'fsync,fdatasync';
+  // The journal syncs as part of its writes.
+  const calls = 'fsync,fdatasync,pwritev';
   const child = spawn('strace', [
     ...['-f', '-p', String(pid), '-o', '/dev/null', '-e', `trace=${calls}`],
     ...['-e', `inject=${calls}:delay_enter=${delayMs * 1_000}`],

@@ -14,6 +14,13 @@ const recordsMax = 20_000;
 
 /** FAULT-69, FAULT-175. Without a reserve, writes continue until the volume is full. */
 const fullDisk = diskScenario('full disk', ['--set', 'log.min.free.bytes=1']);
+/** The volume is too small for the default journal. */
+const fullWithJournal = diskScenario('full disk, with a journal', [
+  '--set',
+  'log.min.free.bytes=1',
+  '--set',
+  'log.journal.bytes=1MiB',
+]);
 /** The node refuses writes before. */
 const nearlyFullDisk = diskScenario('nearly full disk', []);
 
@@ -132,4 +139,4 @@ function flipByte(file: string): void {
 }
 
 /** The disk's faults. */
-export const diskFaults: readonly Scenario[] = [fullDisk, nearlyFullDisk, corruptSegment];
+export const diskFaults: readonly Scenario[] = [fullDisk, fullWithJournal, nearlyFullDisk, corruptSegment];

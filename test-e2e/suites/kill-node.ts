@@ -38,7 +38,9 @@ async function inFolder(run: (dataDir: string) => Promise<string[]>): Promise<st
 
 /** The first start finds free ports, and every later one must use the same. */
 async function nodeVictim(dataDir: string): Promise<Victim> {
-  const first = await startNodeProcess({ dataDir });
+  // A small journal is used from the first records on, and changes its file often.
+  const flags = ['--set', 'log.journal.bytes=2MiB'];
+  const first = await startNodeProcess({ dataDir, flags });
   const { ports } = first;
   await first.stop();
   let node: RunningNode | undefined;
@@ -46,7 +48,7 @@ async function nodeVictim(dataDir: string): Promise<Victim> {
     kafka: `127.0.0.1:${ports.kafka}`,
     grpc: `127.0.0.1:${ports.grpc}`,
     start: async () => {
-      node = await startNodeProcess({ dataDir, ports });
+      node = await startNodeProcess({ dataDir, ports, flags });
       return node.readyMs;
     },
     kill: async () => node?.kill(),
