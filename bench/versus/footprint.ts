@@ -43,7 +43,7 @@ export function reportMemory(idle: Footprint, load: Footprint): ScenarioResult {
     ...nothing,
     measures: [
       measure('resident memory, idle', idle, '<= 0.3'),
-      measure('resident memory, most under load', load, '<= 0.5'),
+      measure('resident memory, most under load', load, '<= 0.2'),
     ],
     tables: [
       {

@@ -28,7 +28,7 @@ const sizeOf = ({ options }: BenchContext): 'usual' | 'quick' => (options.quick 
 
 const replicated: ThroughputPlan = {
   id: 'kafka-cluster',
-  produce: [{ acks: 'all', wanted: '>= 0.8' }],
+  produce: [{ acks: 'all', wanted: '>= 1.2' }],
   consumes: false,
   topics: 'one partition with three replicas',
 };

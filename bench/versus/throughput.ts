@@ -19,6 +19,7 @@ export interface Match {
 interface Row {
   readonly label: string;
   readonly wanted: string;
+  readonly cpuWanted: string | undefined;
   readonly runs: Pairs<KcatRun>;
 }
 
@@ -31,6 +32,8 @@ export interface ThroughputPlan {
   readonly consumes: boolean;
   /** The target of consuming. Default: `>= 0.9`. */
   readonly consumeWanted?: string;
+  /** The targets of CPU for a GB. Default: `<= 1.3`. */
+  readonly cpuWanted?: { readonly produce: string; readonly consume: string };
   /** Describes the topics in titles. */
   readonly topics: string;
 }
@@ -39,14 +42,14 @@ export interface ThroughputPlan {
 export const singleServers: ThroughputPlan = {
   id: 'kafka',
   produce: [
-    { acks: '1', wanted: '>= 0.8' },
-    { acks: 'all', wanted: '>= 0.7' },
+    { acks: '1', wanted: '>= 1.3' },
+    { acks: 'all', wanted: '>= 1.2' },
   ],
   consumes: true,
+  cpuWanted: { produce: '<= 0.6', consume: '<= 0.9' },
   topics: 'one partition',
 };
 
-const cpuWanted = '<= 1.3';
 const unsynced = { 'flush.policy': 'os' };
 /** The settings of a topic that only has the defaults of Kafka. */
 const defaults = {};
@@ -71,7 +74,7 @@ export async function measureThroughput(
         () => measureOne(match.kafka),
         () => measureOne(match.ottla),
       );
-      rows.push({ label, wanted, runs });
+      rows.push({ label, wanted, cpuWanted: plan.cpuWanted?.produce, runs });
     }
   for (const input of plan.consumes ? inputs : []) {
     const label = `consume ${input.recordBytes} B`;
@@ -88,7 +91,7 @@ export async function measureThroughput(
       () => consumeAll(match.ottla, topic, input),
     );
     for (const to of [match.kafka, match.ottla]) await dropTopic(to, topic);
-    rows.push({ label, wanted: plan.consumeWanted ?? '>= 0.9', runs });
+    rows.push({ label, wanted: plan.consumeWanted ?? '>= 0.9', cpuWanted: plan.cpuWanted?.consume, runs });
   }
   return report(rows, plan);
 }
@@ -124,7 +127,7 @@ const cpuOf: Pick = ({ cpuSecondsPerGb }) => cpuSecondsPerGb;
 
 function report(rows: readonly Row[], { id, topics }: ThroughputPlan): ScenarioResult {
   return {
-    measures: rows.flatMap(({ label, wanted, runs }) => [
+    measures: rows.flatMap(({ label, wanted, cpuWanted = '<= 1.3', runs }) => [
       { name: label, unit: 'of Kafka', value: ratio(runs, rateOf), wanted },
       { name: `${label}: CPU s/GB`, unit: 'of Kafka', value: ratio(runs, cpuOf), wanted: cpuWanted },
     ]),
