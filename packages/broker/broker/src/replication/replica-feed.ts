@@ -1,12 +1,4 @@
-import {
-  type BrokerEpoch,
-  type BrokerId,
-  type BufferRef,
-  ErrorCode,
-  type Offset,
-  type RpcStream,
-  releaseAll,
-} from '@ottla/base';
+import { type BrokerEpoch, type BrokerId, ErrorCode, type Offset, type RpcStream, releaseAll } from '@ottla/base';
 import type { ReadOutcome } from '@ottla/log';
 import { isInternalTopic } from '@ottla/metadata-core';
 import type {
@@ -26,6 +18,7 @@ import {
 import type { Partition } from '../partitions/partition.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
 import type { ReplicaReader, ReplicaTracker } from '../partitions/replica-tracker.ts';
+import { GatheredReads } from './gathered-reads.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
 import type { FollowerIdentity, ReplicationTimers } from './replication-types.ts';
 
@@ -41,13 +34,6 @@ export interface FeedContext {
   readonly mayJoin: (partition: Partition) => void;
 }
 
-/** The reads for the next message. */
-interface Gathered {
-  readonly batches: ReplicaBatches[];
-  readonly bufferRefs: BufferRef[];
-  bytes: number;
-}
-
 /**
  * Sends the records of all partitions that one follower replicates from this broker, over one stream. Partitions with new records take
  * turns, one read each, so a large one does not delay the others. It sends no more than the follower has granted.
@@ -61,7 +47,7 @@ export class ReplicaFeed {
   #ready: FeedSubscription[] = [];
   /** Subscriptions whose high watermark or first offset has changed since it was sent. */
   readonly #progressed = new Set<FeedSubscription>();
-  #gathered: Gathered | undefined;
+  readonly #gathered: GatheredReads;
   #creditBytes = 0;
   #lacksSpace = false;
   #isFull = false;
@@ -74,6 +60,10 @@ export class ReplicaFeed {
     this.#stream = stream;
     this.#follower = follower;
     this.#context = context;
+    this.#gathered = new GatheredReads(context.timers, (batches, release) => {
+      if (this.#isClosed) release();
+      else this.#write({ batches, progress: this.#takeProgress() }, release);
+    });
   }
 
   take({ unsubscribe, subscribe, durable, creditBytes, lacksSpace }: ReplicateRequest): void {
@@ -184,8 +174,8 @@ export class ReplicaFeed {
     this.#isPumping = true;
     while (!this.#isFull && !this.#isClosed && this.#creditBytes > 0 && this.#reads < replicaReadsMax) {
       // The gathered reads may fill the stream, and a large one must not overfill it.
-      if (this.#gathered !== undefined && this.#ready[0]?.readsMuch === true) {
-        this.#sendGathered();
+      if (!this.#gathered.isEmpty && this.#ready[0]?.readsMuch === true) {
+        this.#gathered.send();
         continue;
       }
       const next = this.#ready.shift();
@@ -249,34 +239,12 @@ export class ReplicaFeed {
     if (outcome.bytes > replicaPieceBytes) {
       this.#sendInPieces(subscription, outcome.chunks);
       releaseAll(outcome.bufferRefs);
-    } else this.#gather(batchesOf(subscription, outcome.chunks, 0), outcome);
+    } else {
+      const isAlone = subscription.readsMuch || !this.#context.sharesMessages();
+      this.#gathered.add(batchesOf(subscription, outcome.chunks, 0), outcome, isAlone);
+    }
     subscription.nextOffset = outcome.nextOffset;
     subscription.written();
-  }
-
-  /** A message costs much more than its bytes, so the small reads of one turn share one. */
-  #gather(
-    batches: ReplicaBatches,
-    { bytes, bufferRefs }: Pick<Gathered, 'bytes'> & { bufferRefs: readonly BufferRef[] },
-  ): void {
-    const isAlone = bytes >= replicaGatheredBytesMax || !this.#context.sharesMessages();
-    if (isAlone) this.#sendGathered();
-    if (this.#gathered === undefined) {
-      this.#gathered = { batches: [], bufferRefs: [], bytes: 0 };
-      if (!isAlone) this.#context.timers.next(() => this.#sendGathered());
-    }
-    this.#gathered.batches.push(batches);
-    for (const bufferRef of bufferRefs) this.#gathered.bufferRefs.push(bufferRef);
-    this.#gathered.bytes += bytes;
-    if (isAlone || this.#gathered.bytes >= replicaGatheredBytesMax) this.#sendGathered();
-  }
-
-  #sendGathered(): void {
-    if (this.#gathered === undefined) return;
-    const { batches, bufferRefs } = this.#gathered;
-    this.#gathered = undefined;
-    if (this.#isClosed) releaseAll(bufferRefs);
-    else this.#write({ batches, progress: this.#takeProgress() }, () => releaseAll(bufferRefs));
   }
 
   /** A batch that is larger than a message should be. Each piece is copied by the stream. */
@@ -301,7 +269,7 @@ export class ReplicaFeed {
   }
 
   #write(response: Partial<ReplicateResponse>, released?: () => void): void {
-    this.#sendGathered();
+    this.#gathered.send();
     const hasRoom = this.#stream.write({ ...nothing, ...response }, released);
     if (!hasRoom) this.#isFull = true;
   }

@@ -190,7 +190,10 @@ export class Journal implements SegmentJournal {
     if (file.isEmpty) return;
     await this.#settleAll(file);
     try {
-      if (this.#state === 'open') return await file.clear();
+      if (this.#state === 'open') {
+        await file.clear();
+        return;
+      }
     } catch (error) {
       this.#fail(error);
     }
