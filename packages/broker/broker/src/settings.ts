@@ -73,7 +73,7 @@ const journalBytes: NumberSetting = {
   kind: 'size',
   name: 'log.journal.bytes',
   documentation:
-    'The size of the journal, in which small appends of all partitions share one sync. They are then written twice. 0: each partition syncs its own appends.',
+    'The size of the journal, in which small appends of all partitions share one sync. They are then written twice. Below 1 MiB it hardly helps. 0: each partition syncs its own appends.',
   default: 67_108_864,
   min: 0,
   max: 268_435_456,

@@ -324,6 +324,14 @@ describe('the start after a power loss', () => {
     await expect(story.after(disk).open()).rejects.toThrow(JournalError);
   });
 
+  it('is refused if a file was shortened', async () => {
+    const { story, disk } = await crashed();
+    const file = await story.rig.run(disk.open(`${logsDirectory}/journal-0`, 'write'));
+    await story.rig.run(file.truncate(600));
+
+    await expect(story.after(disk).open()).rejects.toThrow(JournalError);
+  });
+
   it('drops a torn last record', async () => {
     const { story, disk } = await crashed();
     const { path, position, bytes } = story.records()[2]!;

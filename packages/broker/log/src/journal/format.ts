@@ -1,7 +1,7 @@
 /**
  * The bytes of a journal file. All numbers have 32 bits and are big-endian.
  *
- *   header   "ottla-journal 1\n", generation, marker (8 bytes), CRC-32C; zeros up to 512 bytes
+ *   header   "ottla-journal 1\n", generation, size of the file, marker (8 bytes), CRC-32C; zeros up to 512 bytes
  *   record   marker, CRC-32C of the rest, bytes of the table, bytes of the data, table, data
  *   entry    of the table: position in the segment, bytes, length of the name (1 byte), name of the segment
  *
@@ -18,12 +18,13 @@ export const recordHeadBytes = 20;
 export const entryHeadBytes = 9;
 
 const magic = new TextEncoder().encode('ottla-journal 1\n');
-const markerAt = magic.length + 4;
+const markerAt = magic.length + 8;
 const headerCrcAt = markerAt + markerBytes;
 
 export interface JournalHeader {
   /** The file with the higher one has the later records. */
   readonly generation: number;
+  readonly sizeBytes: number;
   readonly marker: Uint8Array;
 }
 
@@ -38,10 +39,11 @@ export interface JournalEntry {
 
 const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
-export function encodeHeader({ generation, marker }: JournalHeader, crc32c: Crc32c): Uint8Array {
+export function encodeHeader({ generation, sizeBytes, marker }: JournalHeader, crc32c: Crc32c): Uint8Array {
   const bytes = new Uint8Array(headerBytes);
   bytes.set(magic);
   viewOf(bytes).setUint32(magic.length, generation);
+  viewOf(bytes).setUint32(magic.length + 4, sizeBytes);
   bytes.set(marker, markerAt);
   viewOf(bytes).setUint32(headerCrcAt, crc32c(bytes.subarray(0, headerCrcAt)));
   return bytes;
@@ -51,7 +53,8 @@ export function encodeHeader({ generation, marker }: JournalHeader, crc32c: Crc3
 export function decodeHeader(bytes: Uint8Array, crc32c: Crc32c): JournalHeader | undefined {
   if (bytes.length < headerBytes || !hasAt(bytes, 0, magic)) return undefined;
   if (viewOf(bytes).getUint32(headerCrcAt) !== crc32c(bytes.subarray(0, headerCrcAt))) return undefined;
-  return { generation: viewOf(bytes).getUint32(magic.length), marker: bytes.slice(markerAt, headerCrcAt) };
+  const [generation, sizeBytes] = [viewOf(bytes).getUint32(magic.length), viewOf(bytes).getUint32(magic.length + 4)];
+  return { generation, sizeBytes, marker: bytes.slice(markerAt, headerCrcAt) };
 }
 
 /** Encodes one record at a time, always into the same memory. */
@@ -103,8 +106,14 @@ export class RecordEncoder {
 /**
  * The entries of a whole file in their order, up to the first invalid record. Only the last record can be torn, because
  * the next one is written after its sync. So if a valid one follows, the file is damaged, and the result is undefined.
+ * The same holds for a file that was shortened.
  */
-export function decodeRecords(file: Uint8Array, { marker }: JournalHeader, crc32c: Crc32c): JournalEntry[] | undefined {
+export function decodeRecords(
+  file: Uint8Array,
+  { marker, sizeBytes }: JournalHeader,
+  crc32c: Crc32c,
+): JournalEntry[] | undefined {
+  if (file.length < sizeBytes) return undefined;
   const endOf = (at: number): number | undefined => recordEnd(file, at, marker, crc32c);
   const entries: JournalEntry[] = [];
   let at = headerBytes;

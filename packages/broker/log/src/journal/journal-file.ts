@@ -106,6 +106,9 @@ export class JournalFile {
     this.#place.randomness.fill(this.marker);
     // The search for damage looks for the first byte, and a new file consists of zeros.
     this.marker[0] = (this.marker[0] ?? 0) | 0x80;
-    return encodeHeader({ generation: this.#generation, marker: this.marker }, this.#place.crc32c);
+    return encodeHeader(
+      { generation: this.#generation, sizeBytes: this.#sizeBytes, marker: this.marker },
+      this.#place.crc32c,
+    );
   }
 }

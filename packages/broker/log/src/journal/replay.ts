@@ -64,7 +64,7 @@ async function readEntries({ files, crc32c }: ReplayPorts, file: FoundFile): Pro
 
 function damaged(path: string): JournalError {
   return new JournalError(
-    `${path} is damaged, and may contain the records of the last seconds before a crash; to start without them, move both files journal-0 and journal-1 away: partitions with other replicas copy them again`,
+    `${path} is damaged, and may have the only copy on this node of records that were acknowledged in the last seconds before a crash; restore the file, or start without these records: move journal-0 and journal-1 away and never put them back; partitions with other replicas then copy the records again, all others lose them and use their offsets again`,
   );
 }
 
