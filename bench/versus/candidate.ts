@@ -51,10 +51,10 @@ export async function makeTopic(
   );
 }
 
-/** Deletes a topic and waits until its files are deleted and the disk is idle. */
-export async function dropTopic({ port }: Candidate, topic: string): Promise<void> {
+/** Deletes a topic and waits until its files are deleted and the disk is idle. Only Kafka delays that deletion. */
+export async function dropTopic({ name, port }: Candidate, topic: string): Promise<void> {
   await withAdmin(`127.0.0.1:${port}`, (admin) => admin.deleteTopics({ topics: [topic] }));
-  await sleep(deleteDelayMs + settleMs);
+  await sleep((name === 'Kafka' ? deleteDelayMs : 0) + settleMs);
 }
 
 /** Produces a whole input to a topic. Throws if the topic does not have all of it afterwards. */
