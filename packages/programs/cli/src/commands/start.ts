@@ -59,7 +59,7 @@ export function addStartCommand(program: Command): void {
   command.action(async (flags: StartFlags) => {
     const settings = await settingsFrom(flags);
     boundYoungGeneration();
-    if (hasDefaultMemory(settings)) leaveRoomForBuffers();
+    if (settings.initialVoters.size > 0 && hasDefaultMemory(settings)) leaveRoomForBuffers();
     process.exitCode = await runNode(settings, { json: flags.json === true });
   });
 }
