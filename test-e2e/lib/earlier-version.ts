@@ -1,5 +1,5 @@
 /** An earlier version of Ottla, built once from the history of this repository with the installed npm packages. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { root, runToEnd } from './processes.ts';
@@ -11,8 +11,8 @@ export const releases = [
   { commit: 'b5347022', replicates: true },
 ] as const;
 
-/** The first release has no worker threads. */
-const workerModule = 'programs/node/src/workers/worker-main.ts';
+/** The file of the command `ottla`, which loads `dist/main.js`. */
+const launcher = 'packages/programs/cli/bin/ottla.js';
 
 /**
  * The file that Node runs as `ottla` of the last release, or the reason why there is none. `OTTLA_E2E_OLD_PROGRAM` can name another version. A shallow
@@ -36,8 +36,8 @@ export async function findVersion(revision: string): Promise<Found<string>> {
   if (parsed.code !== 0) return { missing: `the history of this clone has no commit ${revision}` };
   const id = parsed.stdout.trim();
   const folder = join(root, '.cache', 'versions', id.slice(0, 8));
-  // Bundled last.
-  const program = join(folder, 'dist', 'main.js');
+  // Written last.
+  const program = join(folder, launcher);
   if (existsSync(program)) return { found: program };
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
@@ -45,10 +45,10 @@ export async function findVersion(revision: string): Promise<Found<string>> {
   const { code, stderr } = await runToEnd(unpack);
   if (code !== 0) throw new Error(`the commit ${revision} could not be unpacked: ${stderr}`);
   await installMissing(folder);
-  if (existsSync(join(folder, 'packages', workerModule))) await bundle(folder, 'worker-main', workerModule);
-  await bundle(folder, 'main', 'programs/cli/src/main.ts');
+  await bundle(folder);
   // Linters would find the sources.
   rmSync(join(folder, 'packages'), { recursive: true });
+  cpSync(join(root, launcher), program);
   return { found: program };
 }
 
@@ -66,11 +66,22 @@ async function installMissing(folder: string): Promise<void> {
   if (code !== 0) throw new Error(`${missing.join(', ')} could not be installed: ${stderr}`);
 }
 
-async function bundle(folder: string, name: string, module: string): Promise<void> {
+/**
+ * Splits the program as `scripts/build.mjs` does, so that the bench can compare the two. A single file would load every lazily imported
+ * module and npm package at the start. Older versions lack some entry points.
+ */
+async function bundle(folder: string): Promise<void> {
+  const script = new URL('../../scripts/package-entries.mjs', import.meta.url);
+  const { entryPoints } = (await import(script.href)) as { entryPoints: Record<string, { module: string }> };
+  const entries = Object.entries(entryPoints).map(([out, { module }]) => ({
+    in: join(folder, 'packages', module.replace(/\/dist\/(.+)\.js$/, '/src/$1.ts')),
+    out,
+  }));
   await build({
-    entryPoints: { [name]: join(folder, 'packages', module) },
+    entryPoints: entries.filter((entry) => existsSync(entry.in)),
     outdir: join(folder, 'dist'),
     bundle: true,
+    splitting: true,
     platform: 'node',
     format: 'esm',
     target: 'node20',
