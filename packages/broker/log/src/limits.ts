@@ -139,11 +139,11 @@ export const EMPTY_BATCHES_SCAN_BYTES: number = 64 * 1024;
 /** Bytes that are read ahead for one reader of a log. A reader that requests more at a time waits for the rest. */
 export const READ_AHEAD_BYTES: number = 2 * 1024 * 1024;
 
-/**
- * Bytes that are read ahead over all logs. The oldest are dropped and read again when needed. A node uses a share of
- * `memory.max.bytes` instead.
- */
+/** Bytes that are read ahead over all logs. A node uses a share of `memory.max.bytes` instead. */
 export const READ_AHEAD_BYTES_MAX: number = 16 * 1024 * 1024;
+
+/** At that limit, one of this many reads replaces the oldest bytes, whose reader may be gone. The others do not read ahead. */
+export const READ_AHEAD_REPLACES_EVERY = 64;
 
 /** Readers of one log that read-ahead can follow. The one with the oldest last read is forgotten. */
 export const READ_AHEAD_ENDS = 16;

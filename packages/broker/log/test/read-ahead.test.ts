@@ -77,11 +77,13 @@ test('a follower far behind replaces neither recent records in memory nor what w
 /** Reads of one record each, whose memory is identified by its content. */
 class Reads {
   readonly held = new Set<BufferRef>();
+  count = 0;
   readonly #buffers = new BufferPool();
 
   readonly read = async (request: ReadRequest): Promise<ReadOutcome> => {
     const bufferRef = this.#buffers.take(8192);
     this.held.add(bufferRef);
+    this.count += 1;
     const release = bufferRef.release.bind(bufferRef);
     bufferRef.release = () => {
       this.held.delete(bufferRef);
@@ -92,14 +94,13 @@ class Reads {
   };
 }
 
-async function readInOrder(ahead: ReadAhead, reads: Reads, upTo: number, bounds: Partial<ReadRequest>): Promise<void> {
-  for (let offset = 0; offset < upTo; offset += 1) {
+async function readInOrder(ahead: ReadAhead, reads: Reads, upTo: number, { from = 0 }): Promise<void> {
+  for (let offset = from; offset < upTo; offset += 1) {
     const request: ReadRequest = {
       startOffset: offset as Offset,
       endOffsetMax: 1000 as Offset,
       bytesMax: 10_000,
       minOneBatch: true,
-      ...bounds,
     };
     const outcome = await (ahead.take(request) ?? reads.read(request));
     ahead.readOn(request, outcome, 1000);
@@ -107,7 +108,32 @@ async function readInOrder(ahead: ReadAhead, reads: Reads, upTo: number, bounds:
   }
 }
 
-test('above its limit, read-ahead drops its oldest bytes', async () => {
+test('a consumer of more logs than read-ahead has room for causes hardly any second read', async () => {
+  const reads = new Reads();
+  const budget = new ReadAheadBudget(100_000);
+  const logs = Array.from({ length: 40 }, () => new ReadAhead(budget, reads.read));
+
+  for (let offset = 0; offset < 20; offset += 1)
+    for (const log of logs) await readInOrder(log, reads, offset + 1, { from: offset });
+
+  expect(reads.count).toBeGreaterThan(800);
+  expect(reads.count).toBeLessThan(825);
+});
+
+test('the bytes of readers that are gone make room for another reader', async () => {
+  const reads = new Reads();
+  const budget = new ReadAheadBudget(30_000);
+  for (let gone = 0; gone < 3; gone += 1) await readInOrder(new ReadAhead(budget, reads.read), reads, 3, {});
+  const log = new ReadAhead(budget, reads.read);
+
+  await readInOrder(log, reads, 100, {});
+
+  const request = { startOffset: 100 as Offset, endOffsetMax: 1000 as Offset, bytesMax: 10_000, minOneBatch: true };
+  expect(await log.take(request)).toMatchObject({ nextOffset: 101 });
+  expect(budget.bytes).toBe(20_000);
+});
+
+test('read-ahead stays within its limit', async () => {
   const reads = new Reads();
   const budget = new ReadAheadBudget(30_000);
   const logs = Array.from({ length: 5 }, () => new ReadAhead(budget, reads.read));

@@ -22,7 +22,7 @@ export const readAheadMemoryShare: number = 1 / 32;
 export const responseMemoryShare: number = 1 / 8;
 /** The share of `memory.max.bytes` for the tail caches of all logs. Older batches are read from files. */
 export const tailCacheMemoryShare: number = 3 / 64;
-/** The share of `memory.max.bytes` for bytes that are read ahead from the files of all logs. The oldest are dropped. */
+/** The share of `memory.max.bytes` for bytes that are read ahead from the files of all logs. */
 export const fileReadAheadMemoryShare: number = 1 / 32;
 /** The share of `memory.max.bytes` for the loaded indexes of closed segments. Others are loaded again when needed. */
 export const indexCacheMemoryShare: number = 1 / 64;

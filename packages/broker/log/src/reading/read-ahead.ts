@@ -4,7 +4,7 @@
  * They are dropped when the log is truncated.
  */
 import { type Offset, releaseAll } from '@ottla/base';
-import { READ_AHEAD_BYTES, READ_AHEAD_ENDS } from '../limits.ts';
+import { READ_AHEAD_BYTES, READ_AHEAD_ENDS, READ_AHEAD_REPLACES_EVERY } from '../limits.ts';
 import type { ReadOutcome, ReadRequest } from './read-outcome.ts';
 
 /** Bytes that are read ahead, or are being read. */
@@ -19,11 +19,15 @@ interface Ahead {
   dropped: boolean;
 }
 
-/** The maximum number of bytes that all logs together may read ahead. The oldest ones are dropped first. */
+/**
+ * The maximum number of bytes that all logs together may read ahead. A consumer visits its partitions in turn, so the oldest bytes are
+ * needed next. If new ones always replaced them, everything would be read twice.
+ */
 export class ReadAheadBudget {
   readonly #bytesMax: number;
   readonly #entries = new Set<Ahead>();
   #bytes = 0;
+  #refusals = 0;
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
@@ -33,6 +37,14 @@ export class ReadAheadBudget {
     return this.#bytes;
   }
 
+  /** Whether this many more bytes may be read ahead. */
+  admits(bytes: number): boolean {
+    if (this.#bytes + bytes <= this.#bytesMax) return true;
+    this.#refusals = (this.#refusals + 1) % READ_AHEAD_REPLACES_EVERY;
+    return this.#refusals === 0;
+  }
+
+  /** Drops the oldest bytes above the limit. */
   add(entry: Ahead): void {
     this.#entries.add(entry);
     this.#bytes += entry.bytesMax;
@@ -104,7 +116,7 @@ export class ReadAhead {
   }
 
   #begin(request: ReadRequest): void {
-    if (request.startOffset >= request.endOffsetMax) return;
+    if (request.startOffset >= request.endOffsetMax || !this.#budget.admits(request.bytesMax)) return;
     const reading = this.#read(request);
     const entry: Ahead = {
       owner: this,
