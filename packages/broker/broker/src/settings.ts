@@ -118,7 +118,8 @@ const connectionsIdleMsMax: NumberSetting = {
 const fetchBytesMax: NumberSetting = {
   kind: 'size',
   name: 'fetch.max.bytes',
-  documentation: 'The maximum size of a fetch response in bytes, whatever the client requests.',
+  documentation:
+    'The maximum size of a fetch response in bytes, whatever the client requests. In a fetch session, a response with 16 MiB and the minimum of the client takes no further partition.',
   default: 57_671_680,
   min: 1024,
   max: 1_073_741_824,

@@ -20,6 +20,8 @@ export interface FetchRequest {
    * Default: true.
    */
   readonly mayUseReserve?: boolean;
+  /** Whether partitions without records in this response come first in the next request. Default: false. */
+  readonly takesTurns?: boolean;
   /** Whether the client supports zstd. If not, topics that are stored with zstd are refused. Default: true. */
   readonly knowsZstd?: boolean;
   /**

@@ -1,11 +1,11 @@
 import { type BufferRef, ErrorCode, releaseAll } from '@ottla/base';
 import type { Caller } from '../admission/principal.ts';
-import { fetchWaitMsMax, partitionsReadPerTurnMax } from '../limits.ts';
+import { fetchWaitMsMax, fullResponseBytesMax, fullResponseBytesMin, partitionsReadPerTurnMax } from '../limits.ts';
 import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
 import { findPartition, findPermitted } from '../partitions/lookup.ts';
 import { DelayedFetch } from '../waiting/delayed-fetch.ts';
 import type { Purgatory } from '../waiting/purgatory.ts';
-import { FetchMemory } from './fetch-memory.ts';
+import { FetchMemory, type ReadRoom } from './fetch-memory.ts';
 import { type ReadContext, readPartition } from './fetch-partition.ts';
 import { failedFetch, withoutLeader } from './fetch-results.ts';
 import type { FetchAnswer, FetchRequest, FetchResult } from './fetch-types.ts';
@@ -18,6 +18,7 @@ export interface OpenFetch {
   readonly answerNow: () => void;
 }
 
+const noRoom: ReadRoom = Object.freeze({ bytesMax: 0, minOneBatch: false });
 const answeredFetch: OpenFetch = Object.freeze({ cancel: nothingToCancel, answerNow: () => undefined });
 
 /** The collaborators and settings of the service. */
@@ -84,6 +85,8 @@ class Fetch {
   #hadNoRoom = false;
   #results: FetchResult[] = [];
   #bytes = 0;
+  /** The remaining partitions are not read. */
+  #isFull = false;
   /** The pooled memory of the batches, if any. */
   #bufferRefs: BufferRef[] = [];
 
@@ -119,6 +122,7 @@ class Fetch {
     this.#memory.take();
     this.#results = [];
     this.#bytes = 0;
+    this.#isFull = false;
     this.#last = last;
     this.#slow = false;
     this.#reading = true;
@@ -141,7 +145,8 @@ class Fetch {
       }
       const item = partitions[next];
       if (item === undefined) break;
-      const result = readPartition(this.#context, this.#call, item, this.#memory.roomAfter(this.#bytes));
+      const room = this.#isFull ? noRoom : this.#memory.roomAfter(this.#bytes);
+      const result = readPartition(this.#context, this.#call, item, room);
       if (result instanceof Promise) {
         this.#slow = true;
         void result.catch(() => failedFetch(ErrorCode.KAFKA_STORAGE_ERROR)).then((found) => this.#readOn(next, found));
@@ -165,8 +170,19 @@ class Fetch {
     this.#results[slot] = result;
     for (const bufferRef of result.bufferRefs) this.#bufferRefs.push(bufferRef);
     this.#bytes += result.bytes;
+    this.#isFull ||= this.#fills(slot, result);
     const { error, divergingEpoch, preferredReplica } = result;
     if (error !== ErrorCode.NONE || divergingEpoch !== undefined || preferredReplica !== undefined) this.#last = true;
+  }
+
+  /** Whether the response ends with this partition. If it had no room for all of it, each further one would be read in vain. */
+  #fills(slot: number, { messages, highWatermark, lastStableOffset }: FetchResult): boolean {
+    const { partitions, minBytes, isolation, takesTurns = false } = this.#request;
+    const item = partitions[slot];
+    if (item === undefined || this.#bytes < Math.max(minBytes, fullResponseBytesMin)) return false;
+    if (takesTurns && this.#bytes >= fullResponseBytesMax) return true;
+    const hasMore = item.fetchOffset + messages < (isolation === 'readCommitted' ? lastStableOffset : highWatermark);
+    return hasMore && this.#memory.roomAfter(this.#bytes).bytesMax < Math.min(item.bytesMax, fullResponseBytesMin);
   }
 
   #finish(): void {

@@ -79,6 +79,30 @@ test.each([[-1], [4], [1_000_000]])('offset %i, which is outside the log, is out
   await node.stop();
 });
 
+test.each([
+  ['a small response tries all partitions', { large: 3, bytesMax: 1_000_000, minBytes: 1 }, [0, 3]],
+  ['a large one ends where a partition does not fit', { large: 4, bytesMax: 2_000_000, minBytes: 1 }, [0, 1]],
+  ['it goes on until it has the minimum', { large: 4, bytesMax: 2_000_000, minBytes: 1_900_000 }, [0, 1, 4]],
+  ['in a session, it ends at 16 MiB', { large: 21, sessionEpoch: 0 }, [...Array(19).keys()]],
+  ['unless the client waits for more', { large: 21, sessionEpoch: 0, minBytes: 1 << 25 }, [...Array(22).keys()]],
+  ['without a session, the last ones may never come first', { large: 21 }, [...Array(22).keys()]],
+])('partitions with 900 KB, then a small one: %s', async (_, { large, ...bounds }, served) => {
+  const node = await startTestNode();
+  await node.createTopic('t', large + 1);
+  const client = await node.connect();
+  const asked = Array.from({ length: large + 1 }, (__, partition) => ({ topic: 't', partition, offset: 0 }));
+  for (const { partition } of asked)
+    await node.settle(client.produce('t', batchOf(['x'.repeat(partition < large ? 900_000 : 1)]), { partition }));
+
+  const { responses } = await node.settle(client.fetch(asked, bounds));
+
+  const partitions = responses.flatMap((topic) => topic.partitions);
+  expect(partitions.map(({ errorCode, highWatermark }) => [errorCode, highWatermark])).toEqual(asked.map(() => [0, 1]));
+  const withRecords = partitions.filter(({ records }) => storedBatches(records).length > 0);
+  expect(withRecords.map(({ partitionIndex }) => partitionIndex)).toEqual(served);
+  await node.stop();
+});
+
 test('a node with a small response limit serves clients with a large one', async () => {
   const node = await startTestNode({ settings: { 'fetch.max.bytes': '2048' } });
   const client = await node.connect();
