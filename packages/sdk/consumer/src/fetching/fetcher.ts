@@ -59,6 +59,7 @@ export class Fetcher {
   readonly #late: LateAnswers;
   /** The buffered bytes of all partitions that are not paused. */
   #heldBytes = 0;
+  #served = 0;
   #scheduled = false;
   #refreshing = false;
   #timer: Timer | undefined;
@@ -196,6 +197,7 @@ export class Fetcher {
   #fetch({ nodeId, address, placed: states }: NodePlan): void {
     const stream = this.#streamTo(address);
     if (stream.inFlight >= fetchesPerNodeMax || !stream.writable) return;
+    states.sort((one, other) => one.lastServed - other.lastServed);
     const requested = this.#requested(states);
     const { fetchMaxWaitMs } = this.#settings;
     // Partitions that are read from a follower do not show whether the node still leads.
@@ -283,7 +285,9 @@ export class Fetcher {
       // Partitions missing from the response have no new data.
       if (result === undefined) state.answered();
       else {
+        const { endOffset } = state.reader;
         const { refreshMetadata, truncation, isCutOff } = applyAnswer(state, result, known);
+        if (state.reader.endOffset > endOffset) state.lastServed = ++this.#served;
         refresh ||= refreshMetadata;
         if (isCutOff === true) this.#parts.connection.avoid(from);
         if (truncation !== undefined)

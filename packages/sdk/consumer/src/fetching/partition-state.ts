@@ -46,6 +46,8 @@ export class PartitionState {
   isTopicGone = false;
   /** The fetch or look-up in flight for the current position. Responses to other requests are ignored. */
   request: object | undefined;
+  /** Which of the consumer's results last brought it records. A node fills a response in order, so the lowest is requested first. */
+  lastServed = 0;
   paused = false;
   /** The topic was created again. Nothing is read until the group assigns the new one. */
   isHeld = false;
