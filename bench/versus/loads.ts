@@ -30,8 +30,8 @@ interface Row {
 /** With `--gigabytes 1`. */
 const recordsOfRun = 250_000;
 const quickRecords = 2_000;
-/** Runs of the first load with each server, until Java has compiled their code. */
-const warmRuns = 3;
+/** Runs of the first load with each server, until Java has compiled their code. Three nodes share the processors for that. */
+const warmRuns = { oneNode: 3, cluster: 10 };
 
 export async function measureLoads(
   match: Match,
@@ -51,7 +51,8 @@ export async function measureLoads(
         await writeBacklog(parties);
       }
       const both = [() => runOnce(load, kafka), () => runOnce(load, ottla)] as const;
-      if (rows.length === 0 && !options.quick) await inTurn(warmRuns - 1, ...both);
+      if (rows.length === 0 && !options.quick)
+        await inTurn(warmRuns[match.kafka.pids.length > 1 ? 'cluster' : 'oneNode'] - 1, ...both);
       rows.push({ load, runs: await inTurn(match.pairs, ...both) });
       for (const { to } of withBacklog) await dropTopic(to, 'backlog');
     }
