@@ -252,7 +252,10 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
       if (bytes >= subscriptionAnswerBytesMax) return bytes;
     }
     // Compaction can have removed the last records of the batch.
-    this.#positions.set(partition, Math.max(this.#positions.get(partition) ?? 0, batchEndOffset(batch, 0)));
+    const position = Math.max(this.#positions.get(partition) ?? 0, batchEndOffset(batch, 0));
+    // The partition moves to the end, so that its backlog does not keep the others waiting.
+    this.#positions.delete(partition);
+    this.#positions.set(partition, position);
     return bytes;
   }
 

@@ -42,6 +42,23 @@ test('2,000 gzip records of 10 KB arrive complete and in order, in messages belo
   await rig.node.stop();
 });
 
+test('partitions with a backlog are sent in turn', async () => {
+  const { node, channel } = await startGrpcRig();
+  await node.createTopic('t', 2);
+  const client = await node.connect();
+  for (const partition of [0, 0, 0, 1, 1, 1])
+    await node.settle(client.produce('t', batchOf(['x'.repeat(900_000)]), { partition }));
+
+  const { stream, answers } = openStream(channel, messagesService.subscribe);
+  const options = { partitions: [], maxInFlight: 0, stopAtEnd: true, readCommitted: false };
+  stream.write({ topic: 't', start: { at: { kind: 'earliest' } }, ...options });
+  stream.end();
+  await node.time.advance(5_000);
+
+  expect(answers.flatMap(({ messages }) => messages.map(({ partition }) => partition))).toEqual([0, 1, 0, 1, 0, 1]);
+  await node.stop();
+});
+
 test('a batch that is large after decompression is decompressed by the worker pool, not in the event loop', async () => {
   const opened: number[] = [];
   const plain = createNodeCompression();
