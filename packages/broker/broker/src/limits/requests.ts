@@ -9,13 +9,11 @@ export const largeRequestRestMsMax = 250;
 export const topicsDescribedPerTurnMax = 500;
 /** Topics that one metadata command deletes. A request with more topics needs several, and other work runs in between. */
 export const topicsDeletedPerCommandMax = 500;
-/** A fetch response of this size ends with the first partition that does not fit. A smaller one tries all partitions. */
-export const fullResponseBytesMin: number = 1024 * 1024;
 /**
  * In a fetch session, a response of this size takes no further partition, unless the client waits for more. The Java consumer allows 50 MiB, which is
  * more than the buffer pool keeps, and has nothing to do while they are read.
  */
-export const fullResponseBytesMax: number = 16 * 1024 * 1024;
+export const fullResponseBytes: number = 16 * 1024 * 1024;
 /** Partitions that one fetch or lookup reads before other work gets its turn. */
 export const partitionsReadPerTurnMax = 500;
 /** Topics and brokers whose configs one request describes before other work gets its turn. */

@@ -1,6 +1,6 @@
 import { type BufferRef, ErrorCode, releaseAll } from '@ottla/base';
 import type { Caller } from '../admission/principal.ts';
-import { fetchWaitMsMax, fullResponseBytesMax, fullResponseBytesMin, partitionsReadPerTurnMax } from '../limits.ts';
+import { fetchWaitMsMax, fullResponseBytes, partitionsReadPerTurnMax } from '../limits.ts';
 import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
 import { findPartition, findPermitted } from '../partitions/lookup.ts';
 import { DelayedFetch } from '../waiting/delayed-fetch.ts';
@@ -85,8 +85,6 @@ class Fetch {
   #hadNoRoom = false;
   #results: FetchResult[] = [];
   #bytes = 0;
-  /** The remaining partitions are not read. */
-  #isFull = false;
   /** The pooled memory of the batches, if any. */
   #bufferRefs: BufferRef[] = [];
 
@@ -122,7 +120,6 @@ class Fetch {
     this.#memory.take();
     this.#results = [];
     this.#bytes = 0;
-    this.#isFull = false;
     this.#last = last;
     this.#slow = false;
     this.#reading = true;
@@ -170,19 +167,14 @@ class Fetch {
     this.#results[slot] = result;
     for (const bufferRef of result.bufferRefs) this.#bufferRefs.push(bufferRef);
     this.#bytes += result.bytes;
-    this.#isFull ||= this.#fills(slot, result);
     const { error, divergingEpoch, preferredReplica } = result;
     if (error !== ErrorCode.NONE || divergingEpoch !== undefined || preferredReplica !== undefined) this.#last = true;
   }
 
-  /** Whether the response ends with this partition. If it had no room for all of it, each further one would be read in vain. */
-  #fills(slot: number, { messages, highWatermark, lastStableOffset }: FetchResult): boolean {
-    const { partitions, minBytes, isolation, takesTurns = false } = this.#request;
-    const item = partitions[slot];
-    if (item === undefined || this.#bytes < Math.max(minBytes, fullResponseBytesMin)) return false;
-    if (takesTurns && this.#bytes >= fullResponseBytesMax) return true;
-    const hasMore = item.fetchOffset + messages < (isolation === 'readCommitted' ? lastStableOffset : highWatermark);
-    return hasMore && this.#memory.roomAfter(this.#bytes).bytesMax < Math.min(item.bytesMax, fullResponseBytesMin);
+  /** Whether the remaining partitions are left for the next response. */
+  get #isFull(): boolean {
+    const { takesTurns, minBytes } = this.#request;
+    return takesTurns === true && this.#bytes >= Math.max(minBytes, fullResponseBytes);
   }
 
   #finish(): void {

@@ -79,27 +79,33 @@ test.each([[-1], [4], [1_000_000]])('offset %i, which is outside the log, is out
   await node.stop();
 });
 
+const all = [...Array(21).keys()];
+
 test.each([
-  ['a small response tries all partitions', { large: 3, bytesMax: 1_000_000, minBytes: 1 }, [0, 3]],
-  ['a large one ends where a partition does not fit', { large: 4, bytesMax: 2_000_000, minBytes: 1 }, [0, 1]],
-  ['it goes on until it has the minimum', { large: 4, bytesMax: 2_000_000, minBytes: 1_900_000 }, [0, 1, 4]],
-  ['in a session, it ends at 16 MiB', { large: 21, sessionEpoch: 0 }, [...Array(19).keys()]],
-  ['unless the client waits for more', { large: 21, sessionEpoch: 0, minBytes: 1 << 25 }, [...Array(22).keys()]],
-  ['without a session, the last ones may never come first', { large: 21 }, [...Array(22).keys()]],
-])('partitions with 900 KB, then a small one: %s', async (_, { large, ...bounds }, served) => {
+  [
+    'a session gets 16 MiB, and the other partitions first after that',
+    1,
+    1,
+    [all.slice(0, 19), [19, 20, ...all.slice(0, 17)]],
+  ],
+  ['a session that waits for more gets all', 1, 1 << 25, [all, all]],
+  ['a client that begins a session with each request gets all', 0, 1, [all, all]],
+])('21 partitions with 900 KB, fetched twice: %s', async (_, step, minBytes, expected) => {
   const node = await startTestNode();
-  await node.createTopic('t', large + 1);
+  await node.createTopic('t', all.length);
   const client = await node.connect();
-  const asked = Array.from({ length: large + 1 }, (__, partition) => ({ topic: 't', partition, offset: 0 }));
-  for (const { partition } of asked)
-    await node.settle(client.produce('t', batchOf(['x'.repeat(partition < large ? 900_000 : 1)]), { partition }));
+  const asked = all.map((partition) => ({ topic: 't', partition, offset: 0 }));
+  const { sessionId } = await node.settle(client.fetch(asked, { sessionEpoch: 0 }));
+  for (const partition of all) await node.settle(client.produce('t', batchOf(['x'.repeat(900_000)]), { partition }));
 
-  const { responses } = await node.settle(client.fetch(asked, bounds));
+  const served: number[][] = [];
+  for (const sessionEpoch of [step, 2 * step]) {
+    const { responses } = await node.settle(client.fetch(asked, { sessionId, sessionEpoch, minBytes }));
+    const partitions = responses.flatMap((topic) => topic.partitions);
+    served.push(partitions.filter(({ records }) => storedBatches(records).length > 0).map((one) => one.partitionIndex));
+  }
 
-  const partitions = responses.flatMap((topic) => topic.partitions);
-  expect(partitions.map(({ errorCode, highWatermark }) => [errorCode, highWatermark])).toEqual(asked.map(() => [0, 1]));
-  const withRecords = partitions.filter(({ records }) => storedBatches(records).length > 0);
-  expect(withRecords.map(({ partitionIndex }) => partitionIndex)).toEqual(served);
+  expect(served).toEqual(expected);
   await node.stop();
 });
 

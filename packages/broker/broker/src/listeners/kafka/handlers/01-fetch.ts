@@ -48,7 +48,8 @@ const handler: ApiHandler<FetchRequest, FetchResponseInput> = {
     const mayUseReserve = !call.holdsResponses;
     const knowsZstd = call.version >= zstdFromVersion;
     const { rackId: rack } = request;
-    const client = { mayUseReserve, knowsZstd, takesTurns: request.sessionEpoch >= 0 };
+    // Some clients send epoch 0 with each request, and always the same order.
+    const client = { mayUseReserve, knowsZstd, takesTurns: request.sessionEpoch > 0 };
     const requested = { maxWaitMs, ...bounds, isolation, rack, partitions, mayGive, ...client } as const;
     const open = fetch.fetch(call.caller, requested, (found) => {
       call.holdResponse(found.heldBytes, found.bufferRefs);
