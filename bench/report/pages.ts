@@ -45,7 +45,7 @@ export function mainPage(sections: readonly Section[]): string {
     `${generated} [tables.md](tables.md) has the absolute figures and all other scenarios, and [bench/README.md](../../bench/README.md) the method.`,
     'Ottla and Apache Kafka 4.3 run in turn on one machine, both warm, with the same clients (kcat, librdkafka and Java). Ottla syncs every ' +
       'acknowledged record unless a row says `flush.policy=os`; Kafka keeps its default and does not sync. A figure is the median of ' +
-      'the pairs, with the minimum and the maximum. Latency is compared only at rates that both sustain.',
+      'the pairs, with the minimum and the maximum. Latency is compared only at rates that both sustain. A target is an aim of the project, not a test. A machine is named with its number of cores.',
     ...shown.flatMap(({ heading, section }) => [
       `## ${heading}`,
       originOf(section),
