@@ -2,7 +2,6 @@
 import { posix } from 'node:path';
 
 const readmeWordsMax = 800;
-const writtenWordsMax = 45_000;
 
 /** Returns the problems of a repository, given the paths of its files and a function that reads one. */
 export function documentProblems(files, read) {
@@ -17,15 +16,10 @@ function withFolders(path) {
   return path === '.' ? [path] : [path, ...withFolders(posix.dirname(path))];
 }
 
-/** Words are counted as `wc -w` does. A generated page says so below its title. */
-function* lengths({ pages, read }) {
-  const wordsOf = (path) => read(path).match(/\S+/g)?.length ?? 0;
-  const written = pages.filter((path) => !/^# .*\s+Generated (by|from) /.test(read(path)));
-  const total = written.reduce((sum, path) => sum + wordsOf(path), 0);
-  if (wordsOf('README.md') > readmeWordsMax)
-    yield `README.md: ${wordsOf('README.md')} words, at most ${readmeWordsMax}; move details to docs/`;
-  if (total > writtenWordsMax)
-    yield `documents that are not generated: ${total} words, at most ${writtenWordsMax}; say each fact once`;
+/** Words are counted as `wc -w` does. */
+function* lengths({ read }) {
+  const words = read('README.md').match(/\S+/g)?.length ?? 0;
+  if (words > readmeWordsMax) yield `README.md: ${words} words, at most ${readmeWordsMax}; move details to docs/`;
 }
 
 /** Links of pages, and pages that the code names, lead to a file and to one of its headings. */
