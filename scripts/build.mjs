@@ -59,12 +59,13 @@ function errorsKeepTheirNames() {
 
 /** The npm packages that the program imports must be dependencies of the root, because `npm install` reads those. */
 function installsWhatItImports({ outputs }) {
-  const { dependencies, peerDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const declared = { ...manifest.dependencies, ...manifest.optionalDependencies, ...manifest.peerDependencies };
   const imported = Object.values(outputs)
     .flatMap(({ imports }) => imports.filter(({ external }) => external).map(({ path }) => path))
     .filter((path) => !isBuiltin(path) && !path.startsWith('.'))
     .map((path) => path.match(/^(@[^/]+\/)?[^/]+/)[0]);
-  const missing = [...new Set(imported)].filter((name) => !(name in dependencies || name in peerDependencies));
+  const missing = [...new Set(imported)].filter((name) => !(name in declared));
   if (missing.length > 0)
     console.error(`missing in the dependencies of the root's package.json: ${missing.join(', ')}`);
   return missing.length === 0;
