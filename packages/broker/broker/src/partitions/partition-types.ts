@@ -23,7 +23,7 @@ export interface ReadWaiter {
 }
 
 /** What the caller knows about a batch: its origin, its pooled memory, and its timestamps if they were read. */
-export type KnownOfBatch = Partial<Pick<AppendOptions, 'origin' | 'bufferRef' | 'recordTimes'>>;
+export type KnownOfBatch = Partial<Pick<AppendOptions, 'origin' | 'bufferRef' | 'recordTimes' | 'keepsSequence'>>;
 
 /** The parts of the broker that a partition uses. */
 export interface PartitionContext<Partition> {

@@ -203,7 +203,7 @@ export class ProduceService {
     return { result, outcome: undefined };
   }
 
-  #store({ bufferRef }: ProduceRequest, partition: Partition, { batches, checked }: ReadyBatch): StoredBatch {
+  #store(request: ProduceRequest, partition: Partition, { batches, checked }: ReadyBatch): StoredBatch {
     const { prepared, schemaFault } = checked;
     let refused = prepared === undefined ? undefined : faultOf(prepared);
     // A repeated batch is in the log already, even if its schema was deleted or the validation was turned on since then.
@@ -214,7 +214,8 @@ export class ProduceService {
       return { result: refused, outcome: undefined };
     }
     const recompressed = prepared?.recompressed;
-    const known = { recordTimes: prepared, bufferRef: recompressed === undefined ? bufferRef : undefined };
+    const bufferRef = recompressed === undefined ? request.bufferRef : undefined;
+    const known = { recordTimes: prepared, bufferRef, keepsSequence: request.addsPartitions };
     const outcome = partition.append(recompressed ?? batches, this.#context.clock.wallMs(), known);
     if (outcome.kind === 'refused')
       return { result: failure(safeCode(outcome.errorCode), outcome.message), outcome: undefined };

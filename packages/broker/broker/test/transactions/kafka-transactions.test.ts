@@ -355,3 +355,20 @@ test('the metric shows for how long a transaction has blocked readers, and 0 aft
 
   expect(await blocking()).toBe(0);
 });
+
+test.each([
+  ['old', ErrorCode.NONE],
+  // Its sequence numbers begin at 0 in each transaction, so a batch is missing.
+  ['new', ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER],
+])('in a topic that was created again, sequence 1 of the %s protocol gets the code %i', async (name, code) => {
+  await start();
+  const producer = await new Producer(name).init();
+  await producer.write();
+  await producer.end(true);
+  await ask(ApiKey.DeleteTopics, 4, { topicNames: ['t'], timeoutMs: 1000 });
+  await node.createTopic('t', 2);
+
+  await producer.add();
+
+  expect(await node.settle(producer.send(1))).toBe(code);
+});

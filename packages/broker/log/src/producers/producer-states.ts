@@ -89,10 +89,10 @@ export class ProducerStates {
     this.#open = noneOpen;
   }
 
-  /** Checks a client's batch. Changes nothing. */
-  check(batch: ProducerBatch): SequenceVerdict {
+  /** Checks a client's batch. Changes nothing. `keepsSequence` is that of `AppendOptions`. */
+  check(batch: ProducerBatch, keepsSequence = false): SequenceVerdict {
     const entry = this.#entries.get(batch.producerId);
-    if (entry === undefined) return this.#checkUnknown(batch);
+    if (entry === undefined) return this.#checkUnknown(batch, keepsSequence);
     return checkKnown(entry, batch);
   }
 
@@ -263,13 +263,13 @@ export class ProducerStates {
 
   /**
    * A producer without a state may begin with any sequence number, because the topic may have been recreated, or the
-   * state may have expired. Its first transaction here must start at 0.
+   * state may have expired. Only one that has a new epoch for each transaction must start at 0.
    */
-  #checkUnknown(batch: ProducerBatch): SequenceVerdict {
+  #checkUnknown(batch: ProducerBatch, keepsSequence: boolean): SequenceVerdict {
     const first = this.#refused?.get(batch.producerId);
     if (first?.producerEpoch === batch.producerEpoch && batch.baseSequence > first.baseSequence)
       return outOfOrder(batch, `${first.baseSequence} was refused and comes first`);
-    if (batch.baseSequence <= 0 || !batch.isTransactional || this.#hasForgotten) return next;
+    if (batch.baseSequence <= 0 || !batch.isTransactional || keepsSequence || this.#hasForgotten) return next;
     return outOfOrder(batch, 'the log has no state of this transactional producer, so its first sequence must be 0');
   }
 

@@ -21,6 +21,8 @@ export interface AppendOptions {
   readonly bufferRef?: BufferRef | undefined;
   /** The timestamps of a client's batch, if the caller has already read them. Default: the log reads them. */
   readonly recordTimes?: RecordTimes | undefined;
+  /** The producer keeps its epoch and its sequence numbers from one transaction to the next (before KIP-890). */
+  readonly keepsSequence?: boolean | undefined;
 }
 
 /** The result of an append. The batches are queued, not durable; `LogListener.onDurable` reports when they are. */

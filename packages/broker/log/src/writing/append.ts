@@ -176,7 +176,7 @@ function checkProducer(
     return evaluated.kind === 'refused' ? refused('invalid', evaluated.errorCode, evaluated.message) : undefined;
   }
   if (options.origin !== 'client') return undefined;
-  const verdict = core.producers.check(producerFields(bytes, at));
+  const verdict = core.producers.check(producerFields(bytes, at), options.keepsSequence);
   if (verdict.kind === 'next') return undefined;
   if (verdict.kind === 'refused') return refused('invalid', verdict.errorCode, verdict.message);
   return {

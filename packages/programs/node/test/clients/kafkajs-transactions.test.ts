@@ -61,3 +61,25 @@ test('committed records and offsets appear together, aborted ones never, also af
 
   expect(read).toEqual([0, 1, 2].map(() => ['1', '4']));
 }, 90_000);
+
+test('a producer goes on in a topic that was deleted and created again', async () => {
+  await using cluster = await startCluster({ brokers: 1, settings });
+  const kafka = new Kafka({ brokers: cluster.kafkaBootstrap.split(','), logLevel: logLevel.NOTHING });
+  const admin = kafka.admin();
+  const producer = kafka.producer({ transactionalId: 'id', createPartitioner: Partitioners.DefaultPartitioner });
+  await Promise.all([admin.connect(), producer.connect()]);
+  const offsets: unknown[] = [];
+
+  for (const value of ['first', 'second']) {
+    await admin.createTopics({ topics: [{ topic: 'out', numPartitions: 1 }] });
+    const transaction = await producer.transaction();
+    offsets.push((await transaction.send({ topic: 'out', messages: [{ value }] }))[0]?.baseOffset);
+    await transaction.commit();
+    // The marker has the second offset.
+    await expect.poll(async () => (await admin.fetchTopicOffsets('out'))[0]?.high).toBe('2');
+    await admin.deleteTopics({ topics: ['out'] });
+  }
+
+  await Promise.all([admin.disconnect(), producer.disconnect()]);
+  expect(offsets).toEqual(['0', '0']);
+});
