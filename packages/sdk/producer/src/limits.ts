@@ -24,3 +24,12 @@ export const recordOverheadBytesMax = 128;
 export const coordinatorAnswerMsMax = 3_000;
 /** Milliseconds for which a refusal in the metadata of a topic fails its records. Above: the cluster is asked again first. */
 export const topicProblemAgeMsMax = 100;
+
+/** Bytes of records without a key that go to one partition in a row. Then the next partition has its turn. */
+export const keylessTurnBytesMax: number = 64 * 1024;
+
+/**
+ * Milliseconds after which an idle producer renews its transactional id, if a quarter of
+ * `transactional.id.expiration.ms` is longer, or the coordinator does not tell that setting.
+ */
+export const idRenewalMsMax = 86_400_000;

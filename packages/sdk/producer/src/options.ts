@@ -25,7 +25,7 @@ export interface ProducerOptions<Key, Value> extends ClientOptions {
   /** Default: strings are encoded as UTF-8, bytes stay unchanged. */
   readonly valueSerializer?: Serializer<Value>;
   /**
-   * Default: like Kafka's Java client. Records with a key use its hash; the others stay with one partition for a batch.
+   * Default: like Kafka's Java client. Records with a key use its hash; the others visit the partitions in turn, at most 64 KiB at a time.
    */
   readonly partitioner?: Partitioner;
   /**

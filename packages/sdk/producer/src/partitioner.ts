@@ -1,6 +1,7 @@
 /** Chooses the partition of a record. */
 import type { Randomness } from '@ottla/base';
 import { partitionOfKey } from '@ottla/client-core';
+import { keylessTurnBytesMax } from './limits.ts';
 
 /** The information for a partitioner. */
 export interface PartitionInput {
@@ -12,6 +13,8 @@ export interface PartitionInput {
   readonly partitionCount: number;
   /** Partitions with a leader, in order. Prefer them for records without a key. */
   readonly led: readonly number[];
+  /** Whether the partition has a batch that is not sent yet and takes more records. */
+  readonly hasOpenBatch?: (topic: string, partition: number) => boolean;
 }
 
 /** Returns a partition from 0 to `partitionCount - 1`. */
@@ -21,28 +24,43 @@ export interface Partitioner {
   batchFull?(topic: string, partition: number): void;
 }
 
+/** The partition for the records of a topic that have no key. */
+interface Turn {
+  partition: number;
+  bytes: number;
+}
+
+/** Counted for each record besides its value, so that empty records move on too. */
+const recordBytesMin = 16;
+
 /**
- * Records with a key go to the same partition as with Kafka's Java client. Records without a key stay with one
- * partition for a batch, among those with a leader.
+ * Records with a key go to the same partition as with Kafka's Java client. Records without a key visit the partitions
+ * with a leader in turn, beginning with a random one. They move on after 64 KiB, and when their batch is full or sent.
  */
 export class DefaultPartitioner implements Partitioner {
   readonly #randomness: Randomness;
-  readonly #sticky = new Map<string, number>();
+  readonly #turns = new Map<string, Turn>();
 
   constructor(randomness: Randomness) {
     this.#randomness = randomness;
   }
 
-  partition({ topic, key, partitionCount, led }: PartitionInput): number {
+  partition({ topic, key, value, partitionCount, led, hasOpenBatch }: PartitionInput): number {
     if (key !== null) return partitionOfKey(key, partitionCount);
-    const known = this.#sticky.get(topic);
-    const chosen = nearest((known ?? this.#randomness.uint32()) % partitionCount, partitionCount, led);
-    if (chosen !== known) this.#sticky.set(topic, chosen);
-    return chosen;
+    let turn = this.#turns.get(topic);
+    if (turn === undefined) this.#turns.set(topic, (turn = { partition: this.#randomness.uint32(), bytes: 0 }));
+    else if (turn.bytes >= keylessTurnBytesMax || hasOpenBatch?.(topic, turn.partition) === false) {
+      turn.partition += 1;
+      turn.bytes = 0;
+    }
+    turn.partition = nearest(turn.partition % partitionCount, partitionCount, led);
+    turn.bytes += recordBytesMin + (value?.length ?? 0);
+    return turn.partition;
   }
 
   batchFull(topic: string, partition: number): void {
-    if (this.#sticky.has(topic)) this.#sticky.set(topic, partition + 1);
+    const turn = this.#turns.get(topic);
+    if (turn?.partition === partition) turn.bytes = keylessTurnBytesMax;
   }
 }
 

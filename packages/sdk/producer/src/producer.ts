@@ -276,8 +276,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     }
     const partitionCount = view.partitions.length;
     const { led } = view;
-    const chosen =
-      partition ?? this.#choose({ topic, key: record.key, value: record.value, partitionCount, led }, owner);
+    const { key, value } = record;
+    const { hasOpenBatch } = this.#accumulator;
+    const chosen = partition ?? this.#choose({ topic, key, value, partitionCount, led, hasOpenBatch }, owner);
     if (chosen === undefined) return undefined;
     if (chosen >= partitionCount && this.#mayBeNew(prepared)) return 'metadata';
     if (!Number.isInteger(chosen) || chosen < 0 || chosen >= partitionCount) {

@@ -176,6 +176,27 @@ describe('a producer', () => {
     expect(leader.logs.flat().sort()).toEqual(values(100).sort());
   });
 
+  it.each([
+    ['large records, one after the other', 100_000, 80, 1],
+    ['a trickle of small records', 10, 80, 1],
+    ['one burst below batchSize', 8_200, 96, 96],
+  ])('spreads records without a key evenly: %s', async (_, bytes, count, atOnce) => {
+    const { producer, time, leader } = await start({}, 4);
+    const records = Array.from({ length: atOnce }, () => ({ topic: 't', value: 'x'.repeat(bytes) }));
+    for (let sent = 0; sent < count; sent += atOnce) await time.settle(producer.sendMany(records));
+    expect(leader.logs.map(({ length }) => length)).toEqual([0, 1, 2, 3].map(() => count / 4));
+  });
+
+  it('keeps small records without a key in one batch, and each producer begins elsewhere', async () => {
+    const used: number[] = [];
+    for (let seed = 1; seed <= 20; seed += 1) {
+      const { producer, time, leader } = await start({}, 4, seed);
+      await time.settle(producer.sendMany(values(50).map((value) => ({ topic: 't', value }))));
+      used.push(leader.logs.findIndex(({ length }) => length === 50));
+    }
+    expect(new Set(used)).toEqual(new Set([0, 1, 2, 3]));
+  });
+
   it('waits for a topic that is being created', async () => {
     const { producer, time, leader } = await start();
     leader.missing = 3;

@@ -11,7 +11,7 @@ test('a transaction without writes commits without a call', () => {
 
 test.each([
   ['INVALID_TXN_STATE', 'abort', 'aborted', 'aborted'],
-  ['INVALID_PRODUCER_ID_MAPPING', 'init', 'aborted', 'unknown'],
+  ['INVALID_PRODUCER_ID_MAPPING', undefined, 'aborted', 'unknown'],
   ['PRODUCER_FENCED', undefined, 'aborted', 'unknown'],
   ['UNKNOWN_SERVER_ERROR', 'commit', 'unknown', 'unknown'],
 ])('after a commit with %s, %s is due; it is %s, and after a lost response %s', (kafkaError, due, first, repeated) => {
@@ -25,4 +25,11 @@ test('a fenced producer stays fenced', () => {
   const state = after(...committing, { kind: 'refused', kafkaError: 'PRODUCER_FENCED' }, { kind: 'ended' }, ...opened);
 
   expect(state.phase).toBe('fenced');
+});
+
+test('a commit that lacks a right is aborted, unless an earlier attempt got no response', () => {
+  const refused = { kind: 'refused', kafkaError: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED' } as const;
+
+  expect(after(...committing, refused, refused)).toMatchObject({ due: 'abort', outcome: 'aborted' });
+  expect(after(...committing, { kind: 'unanswered' }, refused)).toMatchObject({ due: 'commit', outcome: 'unknown' });
 });

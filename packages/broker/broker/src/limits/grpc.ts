@@ -38,6 +38,8 @@ export const watchPartsMax = 100;
  * begins.
  */
 export const publishBatchBytesMax: number = 512 * 1024;
+/** Bytes of published records without a key that go to one partition in a row. Then the next partition has its turn. */
+export const publishTurnBytesMax: number = 64 * 1024;
 /** Milliseconds that a published record waits for its acknowledgement. Then REQUEST_TIMED_OUT. */
 export const publishWaitMs = 30_000;
 /** Messages in one response of a subscription, if the request contains no number. */

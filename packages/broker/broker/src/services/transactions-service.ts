@@ -47,6 +47,11 @@ export class TransactionsService {
     this.#context = context;
   }
 
+  /** `transactional.id.expiration.ms` of this broker. */
+  get idExpirationMs(): number {
+    return this.#context.coordinators.idExpirationMs;
+  }
+
   /** The broker that coordinates a transactional id. The first call creates the topic, and waits until it is ready. */
   async findCoordinator(caller: Caller, transactionalId: string): Promise<GroupCoordinatorNode> {
     const { coordinators } = this.#context;

@@ -55,6 +55,7 @@ export const noMemoryMessage =
 /** The transaction coordinators of this node, and the way to those of other nodes. It checks no permissions. */
 export class TransactionCoordinators {
   readonly topic: InternalTopic;
+  readonly idExpirationMs: number;
   readonly #context: TransactionCoordinatorsContext;
   readonly #runtime: CoordinatorRuntime<TransactionInput, TransactionReply, TransactionMarkers>;
   readonly #memory: TransactionMemory;
@@ -65,6 +66,7 @@ export class TransactionCoordinators {
     this.#memory = { bytesMax: (context.heapBytesMax ?? Infinity) * transactionHeapShare, usedBytes: 0 };
     this.#problems = new ThrottledLog(context.logger, context.clock);
     const settings = transactionSettings(context.settings);
+    this.idExpirationMs = settings.idExpirationMs;
     const senderContext = { ...context, problems: this.#problems };
     this.#runtime = new CoordinatorRuntime({
       ...context,

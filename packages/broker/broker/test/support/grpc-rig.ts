@@ -14,6 +14,7 @@ import {
 } from '@ottla/base';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { createMemoryRpc } from '@ottla/rpc';
+import { createSeededRandomness } from '@ottla/testing';
 import { behindListener, grpcListener } from '../../src/index.ts';
 import { startTestNode, type TestNode, type TestNodeOptions, testCaller } from './test-node.ts';
 
@@ -55,6 +56,7 @@ export async function startGrpcRig(options: GrpcRigOptions = {}): Promise<GrpcRi
       timers: watched(timers, liveTimers),
       compression: options.compression ?? createNodeCompression(),
       crc32c: nodeCrc32c,
+      randomness: createSeededRandomness(1),
       workerPool: createSameThreadPool({ timers, compression: createNodeCompression(), crc32c: nodeCrc32c }),
       logger: node.logger,
       buffers: new BufferPool({ poison: true }),

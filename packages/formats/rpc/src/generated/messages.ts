@@ -26,7 +26,10 @@ export interface PublishRecord {
   /** Chosen by the client; the result has the same id. Any number that is unique among the records in flight. */
   readonly id: number;
   readonly topic: string;
-  /** Absent: chosen by the key, as in Kafka's Java client. Records without a key are distributed evenly. */
+  /**
+   * Absent: chosen by the key, as in Kafka's Java client. Records without a key are distributed evenly over the
+   * partitions that the called node leads.
+   */
   readonly partition?: number | undefined;
   /** Absent: no key (null), which is different from an empty one. */
   readonly key?: Uint8Array | undefined;

@@ -198,6 +198,8 @@ export interface TransactResponse {
   readonly producerEpoch: number;
   /** After `commit_offsets`: one result for each offset, in the same order. */
   readonly offsets: readonly CommitOffsetResult[];
+  /** After `init` and `end`: the time without a transaction after which the transactional id expires. 0: unknown. */
+  readonly idExpirationMs: number;
 }
 
 /** Encodes and decodes {@link TransactResponse}. */
@@ -207,6 +209,10 @@ export const TransactResponse: MessageCodec<TransactResponse> = {
 };
 
 export function writeTransactResponse(writer: ProtoWriter, message: TransactResponse): void {
+  if (message.idExpirationMs !== 0) {
+    writer.int64(message.idExpirationMs);
+    writer.tag(56);
+  }
   for (let index = message.offsets.length - 1; index >= 0; index -= 1) {
     const mark6 = writer.written;
     writeCommitOffsetResult(writer, message.offsets[index] as CommitOffsetResult);
@@ -246,6 +252,7 @@ export function readTransactResponse(reader: ProtoReader): TransactResponse {
   let producerId: number = 0;
   let producerEpoch: number = 0;
   const offsets: CommitOffsetResult[] = [];
+  let idExpirationMs: number = 0;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -277,11 +284,14 @@ export function readTransactResponse(reader: ProtoReader): TransactResponse {
         reader.leave(outer);
         break;
       }
+      case 56:
+        idExpirationMs = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { correlationId, error, coordinator, producerId, producerEpoch, offsets };
+  return { correlationId, error, coordinator, producerId, producerEpoch, offsets, idExpirationMs };
 }
 
 /** The message ListTransactionsRequest. */

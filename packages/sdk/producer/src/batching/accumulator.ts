@@ -58,6 +58,10 @@ export class Accumulator {
     for (const { topic } of this.active) yield topic;
   }
 
+  /** Whether the partition has a batch that takes more records. */
+  readonly hasOpenBatch = (topic: string, partition: number): boolean =>
+    this.#queues.get(topic)?.[partition]?.open !== undefined;
+
   append(topic: string, partition: number, record: NewRecord): Appended {
     const queue = this.#queue(topic, partition);
     const before = queue.open;

@@ -31,10 +31,10 @@ export class TransactionFailedError extends OttlaClientError<'transactionFailed'
   }
 }
 
-/** Another producer has the `transactionalId`. Close this one. `outcome` is `unknown` if its last commit may have succeeded. */
+/** Another producer has the `transactionalId`, or it has expired. Close this one. `outcome` is `unknown` if its last commit may have succeeded. */
 export class ProducerFencedError extends OttlaClientError<'producerFenced'> {
   constructor(transactionalId: string, outcome: FailureOutcome) {
-    const message = `another producer has taken the transactionalId ${transactionalId}; close this one, and give producers that run at the same time different ids`;
+    const message = `another producer has taken the transactionalId ${transactionalId}, or the id has expired (transactional.id.expiration.ms); close this one, and give producers that run at the same time different ids`;
     super('producerFenced', message, { kafkaError: 'PRODUCER_FENCED', outcome });
   }
 }

@@ -23,6 +23,8 @@ export type TransactionEvent =
   | { readonly kind: 'beginning' | 'opened' | 'wrote' | 'ending' | 'ended' }
   /** `commit`: the application commits, and all writes are acknowledged. */
   | { readonly kind: 'decided'; readonly commit: boolean }
+  /** The transactional id must not expire. */
+  | { readonly kind: 'renewing' }
   /** The due call has succeeded, or an attempt has ended without a final response. */
   | { readonly kind: 'answered' | 'unanswered' }
   /** The due call has failed, and is not repeated now. */
@@ -46,6 +48,9 @@ export function stepTransaction(state: TransactionState, event: TransactionEvent
       // The coordinator does not know a transaction without writes.
       if (!state.hasWrites) return { ...state, outcome: event.commit ? 'committed' : 'aborted' };
       return { ...state, due: event.commit ? 'commit' : 'abort', outcome: 'aborted' };
+    case 'renewing':
+      // Unlike `init`, an abort fails if the id has expired, and can be repeated at another coordinator.
+      return state.phase === 'idle' ? { ...state, due: state.due ?? 'abort' } : state;
     case 'answered':
       return { ...state, due: undefined, outcome: state.due === 'commit' ? 'committed' : state.outcome };
     case 'unanswered':
@@ -55,10 +60,21 @@ export function stepTransaction(state: TransactionState, event: TransactionEvent
   }
 }
 
+/** A node refuses a call with these errors before it changes anything. */
+const withoutEffect: ReadonlySet<string | undefined> = new Set([
+  'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+  'INVALID_REQUEST',
+  'POLICY_VIOLATION',
+  'UNSUPPORTED_VERSION',
+]);
+
 function refused(state: TransactionState, kafkaError: string | undefined): TransactionState {
-  if (kafkaError === 'PRODUCER_FENCED') return { ...state, phase: 'fenced', due: undefined };
-  // The transactional id has expired.
-  if (kafkaError === 'INVALID_PRODUCER_ID_MAPPING') return { ...state, due: 'init' };
+  // After the expiry of an id, nobody knows whether another producer had taken it. A new `init` would fence that one.
+  if (kafkaError === 'PRODUCER_FENCED' || kafkaError === 'INVALID_PRODUCER_ID_MAPPING')
+    return { ...state, phase: 'fenced', due: undefined };
+  // An earlier attempt without a response may have committed.
+  if (withoutEffect.has(kafkaError) && state.due === 'commit' && state.outcome !== 'unknown')
+    return { ...state, due: 'abort' };
   // The coordinator has aborted the transaction. The response to an abort has the next epoch.
   if (kafkaError === 'INVALID_TXN_STATE' && state.due === 'commit')
     return { ...state, due: 'abort', outcome: 'aborted' };

@@ -1,5 +1,5 @@
 /** The transactions of one producer, one at a time. It makes the calls that transaction-state.ts decides. */
-import type { ProducerId } from '@ottla/base';
+import type { ProducerId, Timer } from '@ottla/base';
 import {
   asClientError,
   type ChosenOffset,
@@ -11,6 +11,7 @@ import {
   placesArgument,
 } from '@ottla/client-core';
 import type { TransactRequest } from '@ottla/rpc';
+import { idRenewalMsMax } from '../limits.ts';
 import type { ProducerSettings } from '../options.ts';
 import type { HeldIdentity } from '../sending/identity.ts';
 import { ConsumerOffsets, commitRequestOf } from './consumer-offsets.ts';
@@ -59,6 +60,8 @@ export class Transactions<Key, Value> {
   #last: Begun | undefined;
   #calling: Promise<OttlaClientError | undefined> | undefined;
   #isClosing = false;
+  #renewal: Timer | undefined;
+  #renewalMs = idRenewalMsMax;
 
   constructor(parts: TransactionParts<Key, Value>) {
     this.#parts = parts;
@@ -126,6 +129,7 @@ export class Transactions<Key, Value> {
   }
 
   close(): void {
+    this.#renewal?.cancel();
     for (const link of [this.#coordinator, ...this.#groups.values()]) link.close();
   }
 
@@ -257,8 +261,21 @@ export class Transactions<Key, Value> {
     if (this.#state.due === undefined) return Promise.resolve(undefined);
     this.#calling ??= this.#makeDueCalls().finally(() => {
       this.#calling = undefined;
+      this.#renewLater();
     });
     return this.#calling;
+  }
+
+  /** An idle producer keeps its id from expiring, and learns in time that it is fenced. Only the application repeats a commit. */
+  #renewLater(): void {
+    this.#renewal?.cancel();
+    if (this.#isClosing || this.#state.phase === 'fenced' || this.#state.due === 'init') return;
+    this.#renewal = this.#parts.connection.platform.timers.after(this.#renewalMs, () => {
+      if (this.#isClosing) return;
+      this.#step({ kind: 'renewing' });
+      if (this.#state.due === 'abort') void this.#callCoordinator();
+      else this.#renewLater();
+    });
   }
 
   async #makeDueCalls(): Promise<OttlaClientError | undefined> {
@@ -271,6 +288,7 @@ export class Transactions<Key, Value> {
         const unanswered = (): void => this.#step({ kind: 'unanswered' });
         const response = await this.#coordinator.call({ about, request: () => request, unanswered });
         this.#identity = { producerId: response.producerId as ProducerId, producerEpoch: response.producerEpoch };
+        this.#renewalMs = Math.min(idRenewalMsMax, response.idExpirationMs / 4 || Infinity);
         this.#step({ kind: 'answered' });
       } catch (thrown) {
         error = asClientError(thrown, about);

@@ -19,7 +19,7 @@ export interface GrpcListenerParts {
   readonly metrics: CallMetrics;
   readonly platform: Pick<
     Platform,
-    'clock' | 'timers' | 'compression' | 'crc32c' | 'logger' | 'buffers' | 'workerPool'
+    'clock' | 'timers' | 'compression' | 'crc32c' | 'logger' | 'buffers' | 'workerPool' | 'randomness'
   >;
   /** The time since a revision was committed. */
   ageOf(revision: number): Age;

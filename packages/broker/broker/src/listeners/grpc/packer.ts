@@ -8,6 +8,7 @@ import type { PublishRecord } from '@ottla/rpc';
 import { publishBatchBytesMax } from '../../limits.ts';
 import type { ProducePartition } from '../../services/produce-types.ts';
 import { topicNamed } from '../../services/request-types.ts';
+import { KeylessPartitions } from './keyless-partitions.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 
 /** Records for one partition. */
@@ -38,25 +39,22 @@ interface OpenBatch {
   readonly places: PackedPlace[];
 }
 
-/**
- * Packs the records of one request. All records without a key and a partition go to the same partition:
- * `stickyPartition` modulo the number of partitions. Records for the topics of `refusals` get those errors.
- */
+/** Packs the records of one request. Records for the topics of `refusals` get those errors. */
 export function packRecords(
   parts: GrpcListenerParts,
   records: readonly PublishRecord[],
-  stickyPartition: number,
   refusals: ReadonlyMap<string, ProtocolOutcome>,
 ): { readonly batches: readonly PackedBatch[]; readonly unpacked: readonly Unpacked[] } {
   const open = new Map<string, OpenBatch>();
   const batches: PackedBatch[] = [];
   const unpacked: Unpacked[] = [];
+  const keyless = new KeylessPartitions(parts);
   const nowMs = parts.platform.clock.wallMs();
   for (const [slot, record] of records.entries()) {
     const refusal = refusals.get(record.topic);
     const partition =
       refusal === undefined
-        ? choosePartition(parts, record, stickyPartition)
+        ? choosePartition(parts, record, keyless)
         : { error: refusal.code, message: refusal.message };
     if (typeof partition !== 'number') {
       unpacked.push({ slot, partition: record.partition ?? -1, ...partition });
@@ -107,7 +105,7 @@ function closed(parts: GrpcListenerParts, batch: OpenBatch): PackedBatch {
 function choosePartition(
   parts: GrpcListenerParts,
   record: PublishRecord,
-  sticky: number,
+  keyless: KeylessPartitions,
 ): number | { readonly error: ErrorCode; readonly message: string } {
   const { timestampMs = 0 } = record;
   if (timestampMs < -1 || timestampMs > TIMESTAMP_MS_MAX) {
@@ -119,7 +117,8 @@ function choosePartition(
   const count = parts.partitionCount(record.topic);
   if (count === undefined) return { error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message: '' };
   const { partition, key } = record;
-  if (partition === undefined) return key === undefined ? sticky % count : partitionOfKey(key, count);
+  if (partition === undefined)
+    return key === undefined ? keyless.next(record.topic, record.value?.length ?? 0) : partitionOfKey(key, count);
   if (partition >= 0 && partition < count) return partition;
   return {
     error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,

@@ -23,7 +23,6 @@ export interface Publication {
 
 export class Publisher {
   readonly #parts: GrpcListenerParts;
-  #sticky = 0;
 
   constructor(parts: GrpcListenerParts) {
     this.#parts = parts;
@@ -42,8 +41,7 @@ export class Publisher {
    */
   publish(publication: Publication, done: (results: () => readonly PublishResult[]) => void): Cancel {
     const { caller, records, acks } = publication;
-    this.#sticky = (this.#sticky + 1) & 0x3fffffff;
-    const { batches, unpacked } = packRecords(this.#parts, records, this.#sticky, this.#refusals(publication));
+    const { batches, unpacked } = packRecords(this.#parts, records, this.#refusals(publication));
     const results: PublishResult[] = [];
     for (const item of unpacked) results[item.slot] = unpackedResult(publication, item);
     if (batches.length === 0) {

@@ -45,7 +45,7 @@ function bytesOf({ transactionalId, call }: TransactRequest): number {
   return offsets.reduce((sum, { topic, metadata }) => sum + topic.length + metadata.length, transactionalId.length);
 }
 
-const nothing: Result = { producerId: -1, producerEpoch: -1, offsets: [] };
+const nothing: Result = { producerId: -1, producerEpoch: -1, offsets: [], idExpirationMs: 0 };
 
 async function resultOf(call: TransactCall, request: TransactRequest): Promise<Result> {
   const { transactions } = call.parts.services;
@@ -60,7 +60,7 @@ async function resultOf(call: TransactCall, request: TransactRequest): Promise<R
     ? transactions.init(call.caller, { ...producer, timeoutMs: asked.value.timeoutMs })
     : transactions.end(call.caller, { ...producer, commit: asked.value.commit, raisesEpoch: true }));
   return result.code === ErrorCode.NONE
-    ? { ...nothing, ...identity }
+    ? { ...nothing, ...identity, idExpirationMs: transactions.idExpirationMs }
     : refusal(call, result, transactionalId, 'transactions');
 }
 
