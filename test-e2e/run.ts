@@ -45,6 +45,7 @@ import { runMoves } from './suites/moves.ts';
 import { runPostgresOffsets } from './suites/postgres-offsets.ts';
 import { runPythonGrpc } from './suites/python-grpc.ts';
 import { runReleased } from './suites/released.ts';
+import { runReleasedConnectors } from './suites/released-connectors.ts';
 import { runReplication } from './suites/replication.ts';
 import { runRoles } from './suites/roles.ts';
 import { runRunbook } from './suites/runbook.ts';
@@ -77,6 +78,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   start: runStart,
   install: runInstall,
   released: runReleased,
+  'released-connectors': () => runReleasedConnectors(process.env['OTTLA_E2E_SYSTEM'] ?? ''),
   clients: () => onNode(async (listeners) => counted(await runFullMatrix(listeners)), matrixFlags),
   'python-grpc': () => onNode(({ grpc }) => runPythonGrpc(grpc)),
   schemas: runSchemas,

@@ -9,6 +9,8 @@ export interface ConnectProcessOptions {
   /** Such as `--allow-dir`. `--session-timeout 2s` needs nodes with `shortSessionFlags`. */
   readonly flags?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  /** The program of another build. */
+  readonly program?: string | undefined;
   /** The header for the REST API. */
   readonly authorization?: string;
 }
@@ -95,8 +97,9 @@ export async function callRest(
   return { status: response.status, body: text === '' ? undefined : JSON.parse(text) };
 }
 
-function startConnect(command: readonly string[], { grpc, flags = [], env }: ConnectProcessOptions): ConnectProcess {
-  const child = spawn(process.execPath, [program, 'connect', ...command, '--bootstrap-server', grpc, ...flags], {
+function startConnect(command: readonly string[], options: ConnectProcessOptions): ConnectProcess {
+  const { grpc, flags = [], env, program: file = program } = options;
+  const child = spawn(process.execPath, [file, 'connect', ...command, '--bootstrap-server', grpc, ...flags], {
     cwd: root,
     env: { ...process.env, ...env },
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -5,10 +5,11 @@ import { build, type Plugin } from 'esbuild';
 import { root, runToEnd } from './processes.ts';
 import type { Found } from './requirements.ts';
 
-/** The releases, the oldest first, and whether their partitions can have several replicas. */
+/** The releases, the oldest first: whether their partitions can have several replicas, and whether they have Connect. */
 export const releases = [
-  { commit: 'bbe44b6b', replicates: false },
-  { commit: 'b5347022', replicates: true },
+  { commit: 'bbe44b6b', replicates: false, hasConnect: false },
+  { commit: 'b5347022', replicates: true, hasConnect: false },
+  { commit: 'cf3e4661', replicates: true, hasConnect: true },
 ] as const;
 
 /** The file of the command `ottla`, which loads `dist/main.js`. */
@@ -20,7 +21,7 @@ const launcher = 'packages/programs/cli/bin/ottla.js';
  */
 export async function findEarlierVersion(): Promise<Found<string>> {
   const given = process.env['OTTLA_E2E_OLD_PROGRAM'];
-  return given === undefined ? findVersion(releases[1].commit) : { found: given };
+  return given === undefined ? findVersion(releases.at(-1)!.commit) : { found: given };
 }
 
 /** The file that Node runs as `ottla` for a commit, a tag or a branch, or the reason why there is none. */

@@ -28,6 +28,12 @@ export function orFail<T>(found: Found<T>): Found<T> {
   return found;
 }
 
+/** Reports a part that cannot run on this machine. With `OTTLA_E2E_STRICT=1` it throws. */
+export function skip(reason: string): void {
+  orFail({ missing: reason });
+  console.log(`SKIPPED ${reason}`);
+}
+
 /** What the system tells about its processes. */
 export function findProcessFiles(): Found<string> {
   return orFail(existsSync('/proc/self/fd') ? { found: '/proc' } : { missing: 'this system has no /proc' });

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # check.sh: opens what earlier releases stored with the build of this repository, and compares everything that a user stored.
 # One line a directory; exit 1 when anything differs. `check.sh --write VERSION` makes the directories of a new format version.
+# The variables FORMAT and KIND choose directories, as in `FORMAT=3 KIND=streams check.sh`.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 write=; [ "${1:-}" = --write ] && write=$2
@@ -44,25 +45,46 @@ stop() { # stop SIGNAL
   pids=()
 }
 
+grpc() { echo "127.0.0.1:$(port "$1/n1" grpc)"; }
+apps() { # apps STEP DIR
+  node "$here/apps.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")" "http://127.0.0.1:$(port "$2/n1" http)" "$2/apps"
+}
+contents() { # contents KIND DIR: prints what must equal the stored JSON
+  if [ "$1" = streams ]; then node "$here/streams.mjs" continue "$(grpc "$2")" "$2/state"; else node "$here/read.mjs" "$(grpc "$2")"; fi
+}
+
 if [ -n "$write" ]; then
   mkdir -p "$here/$write"
-  for kind in clean killed cluster; do
-    dir=$work/$kind; mkdir -p "$dir"/n1 "$dir"/n2 "$dir"/n3
-    start_kind $kind "$dir"
-    node "$here/write.mjs" "127.0.0.1:$(port "$dir/n1" grpc)" "$([ $kind = cluster ] && echo 3 || echo 1)"
-    node "$here/read.mjs" "127.0.0.1:$(port "$dir/n1" grpc)" >"$here/$write/$kind.json"
-    [ $kind = killed ] && stop KILL || stop TERM
-    tar -C "$dir" --sort=name --exclude=ports.json -cJf "$here/$write/$kind.tar.xz" n1 $([ $kind = cluster ] && echo n2 n3)
+  for kind in ${KIND:-clean killed cluster streams}; do
+    dir=$work/$kind; mkdir -p "$dir"/n1
+    [ "$kind" != cluster ] || mkdir "$dir"/n2 "$dir"/n3
+    start_kind "$kind" "$dir"
+    if [ "$kind" = streams ]; then node "$here/streams.mjs" write "$(grpc "$dir")" "$dir/state"
+    else
+      node "$here/write.mjs" "$(grpc "$dir")" "$([ "$kind" = cluster ] && echo 3 || echo 1)"
+      contents "$kind" "$dir" >"$here/$write/$kind.json"
+      apps write "$dir"
+    fi
+    [ "$kind" = killed ] && stop KILL || stop TERM
+    (cd "$dir" && tar --sort=name --exclude=ports.json -cJf "$here/$write/$kind.tar.xz" -- */)
+    # Later builds must continue as the release itself does.
+    [ "$kind" != streams ] || { start_kind "$kind" "$dir"; contents "$kind" "$dir" >"$here/$write/$kind.json"; stop TERM; }
   done
   exit 0
 fi
 
 failed=0
-for archive in "$here"/*/*.tar.xz; do
-  kind=$(basename "$archive" .tar.xz); name=$(basename "$(dirname "$archive")")/$kind; dir=$work/${name/\//-}; mkdir -p "$dir"
-  tar -C "$dir" -xJf "$archive"
-  if start_kind "$kind" "$dir" && node "$here/read.mjs" "127.0.0.1:$(port "$dir/n1" grpc)" >"$dir.json" && diff "${archive%.tar.xz}.json" "$dir.json" >"$dir.diff"; then echo "$name: whole"
-  else echo "$name: DIFFERS: $(head -n 4 "$dir.diff" 2>/dev/null | tr '\n' ' ')"; failed=1; fi
+check() { # check ARCHIVE [FOLDER]: without this folder of the archive
+  local kind name dir; kind=$(basename "$1" .tar.xz); name="$(basename "$(dirname "$1")")/$kind${2:+ without $2}"; dir=$(mktemp -d -p "$work")
+  tar -C "$dir" ${2:+--exclude="$2"} -xJf "$1"
+  if start_kind "$kind" "$dir" && contents "$kind" "$dir" >"$dir.json" && diff -U 2 "${1%.tar.xz}.json" "$dir.json" >"$dir.diff" &&
+    { [ ! -d "$dir/apps" ] || apps continue "$dir"; }; then echo "$name: whole"
+  else echo "$name: DIFFERS"; head -n 30 "$dir.diff" 2>/dev/null || true; failed=1; fi
   stop TERM
+}
+for archive in "$here"/${FORMAT:-*}/${KIND:-*}.tar.xz; do
+  check "$archive"
+  # The stores are then restored from their changelogs.
+  [[ $archive != */streams.tar.xz ]] || check "$archive" state
 done
 exit $failed
