@@ -53,12 +53,16 @@ interface Placement {
   readonly reassignment: Reassignment | undefined;
 }
 
-/** A reassignment is complete when all replicas that remain are in the ISR. */
+/**
+ * A reassignment is complete when the new replicas are in the ISR. A replica that stays may be down, because the ISR gains at
+ * least as many members as it loses. If the number of replicas falls, that is not so, and all that remain must be in the ISR.
+ */
 function withoutFinishedReassignment(placed: Placement): Placement {
   const { replicas, isr, reassignment } = placed;
   if (reassignment === undefined) return placed;
   const target = replicas.filter((id) => !reassignment.removing.includes(id));
-  if (!target.every((id) => isr.includes(id))) return placed;
+  const awaited = reassignment.adding.length < reassignment.removing.length ? target : reassignment.adding;
+  if (!awaited.every((id) => isr.includes(id))) return placed;
   return { replicas: target, isr: isr.filter((id) => target.includes(id)), reassignment: undefined };
 }
 

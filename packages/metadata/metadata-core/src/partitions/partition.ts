@@ -27,7 +27,7 @@ export interface PartitionState {
   readonly reassignment?: Reassignment;
 }
 
-/** A change of a partition's replicas that ends when all remaining replicas are in the ISR. */
+/** A change of a partition's replicas that ends when the new ones are in the ISR, see `nextState`. */
 export interface Reassignment {
   /** The new replicas. */
   readonly adding: readonly BrokerId[];

@@ -173,3 +173,22 @@ test('a snapshot contains current reassignments', () => {
   expect(records.map(({ kind }) => kind)).toEqual(['partitionReassigning']);
   expect(partition(restored)).toEqual(partition(image));
 });
+
+test('a move ends without a replica that stays and is out of sync, when the new one is in sync', () => {
+  const begun = reassign(changeIsr(topicOn(1, 2, 3), 1, 2).image, [1, 4, 3]).image;
+
+  const ended = changeIsr(begun, 1, 2, 4).image;
+
+  expect(partition(begun).reassignment).toEqual({ adding: [4], removing: [2] });
+  expect(partition(ended)).toMatchObject({ replicas: [1, 4, 3], isr: [1, 4] });
+  expect(partition(ended).reassignment).toBeUndefined();
+});
+
+test('a move to fewer replicas waits for all that stay, so that it leaves no partition with a single copy', () => {
+  const begun = reassign(changeIsr(topicOn(1, 2, 3), 1, 2).image, [4, 3]).image;
+
+  const copied = changeIsr(begun, 1, 2, 4).image;
+
+  expect(partition(copied).isr).toEqual([1, 2, 4]);
+  expect(partition(changeIsr(copied, 1, 2, 4, 3).image).replicas).toEqual([4, 3]);
+});

@@ -54,7 +54,13 @@ function stalledText({ withoutSource, withoutTarget }: StalledMoves): string {
   return lines.join(' ');
 }
 
-/** The replicas that are to remain and have not all records yet. */
-function missingIn({ replicaIds, removingReplicaIds, inSyncReplicaIds }: OngoingReassignment): readonly number[] {
-  return replicaIds.filter((id) => !removingReplicaIds.includes(id) && !inSyncReplicaIds.includes(id));
+/**
+ * The replicas for which a move waits: the new ones that lack records. When there are none, it waits for replicas that stay, if the
+ * number of replicas falls or the metadata leader has an earlier version.
+ */
+function missingIn(move: OngoingReassignment): readonly number[] {
+  const { replicaIds, addingReplicaIds, removingReplicaIds, inSyncReplicaIds } = move;
+  const behind = replicaIds.filter((id) => !removingReplicaIds.includes(id) && !inSyncReplicaIds.includes(id));
+  const added = behind.filter((id) => addingReplicaIds.includes(id));
+  return added.length > 0 && addingReplicaIds.length >= removingReplicaIds.length ? added : behind;
 }
