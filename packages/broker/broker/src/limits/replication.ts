@@ -23,6 +23,11 @@ export const replicaRetryMsMin = 5;
 export const replicaRetryMsMax = 100;
 /** Refusals of a subscription in a row without a warning in the log of the follower. */
 export const replicaRefusalsUnloggedMax = 5;
+/**
+ * Milliseconds without a warning in which a leader may refuse subscriptions because it does not lead yet. It opens the logs of a large
+ * new topic one after another, and its metadata may be behind or ahead of the follower's.
+ */
+export const leaderUnreadyMsMax = 30_000;
 /** Milliseconds without any data from a leader. Then the follower opens a new connection. */
 export const replicationSilenceMsMax = 5_000;
 /** Milliseconds before a follower connects to a leader again. Each failure doubles them. */

@@ -2,7 +2,7 @@ import {
   assert,
   type BufferRef,
   describeError,
-  type ErrorCode,
+  ErrorCode,
   type LeaderEpoch,
   type Logger,
   messageOf,
@@ -11,7 +11,7 @@ import {
 } from '@ottla/base';
 import { type Divergence, replicaEndOf } from '@ottla/replication';
 import type { ReplicaBatches, ReplicaProgress, ReplicaSubscription } from '@ottla/rpc';
-import { replicaRefusalsUnloggedMax } from '../limits.ts';
+import { leaderUnreadyMsMax, replicaRefusalsUnloggedMax } from '../limits.ts';
 import type { Partition } from '../partitions/partition.ts';
 
 /** The stream to the leader, as its replicas use it. */
@@ -61,6 +61,7 @@ export class FollowedReplica {
   #isDeleting = false;
   /** Refused subscriptions since the last accepted one. */
   #refusals = 0;
+  #firstRefusalMs = 0;
 
   constructor(partition: Partition, link: ReplicaLink) {
     this.partition = partition;
@@ -107,7 +108,9 @@ export class FollowedReplica {
 
   /** The metadata of the partition has changed. A new leader epoch needs a new subscription. */
   roleChanged(): void {
-    if (this.partition.leaderEpoch !== this.#leaderEpoch) this.subscribe();
+    if (this.partition.leaderEpoch === this.#leaderEpoch) return;
+    this.#refusals = 0;
+    this.subscribe();
   }
 
   get #isClosed(): boolean {
@@ -118,6 +121,7 @@ export class FollowedReplica {
   disconnected(): void {
     this.#pending = [];
     this.#pieces = [];
+    this.#refusals = 0;
     if (this.#phase === 'subscribed') this.#phase = 'idle';
     this.partition.following.disconnected();
   }
@@ -191,7 +195,9 @@ export class FollowedReplica {
     this.#phase = 'idle';
     this.#dropPending();
     this.#link.retryLater(this);
+    if (this.#refusals === 0) this.#firstRefusalMs = this.#link.wallMs();
     this.#refusals += 1;
+    if (unreadyCodes.includes(code) && this.#link.wallMs() - this.#firstRefusalMs < leaderUnreadyMsMax) return;
     if (this.#refusals > replicaRefusalsUnloggedMax) this.#warn(`the leader refused: ${describeError(code).name}`);
   }
 
@@ -285,6 +291,14 @@ export class FollowedReplica {
     this.#link.problems.warn(`${topic}-${partition}`, 'replica.stalled', { topic, partition, reason });
   }
 }
+
+/** The refusals of a broker that does not lead the partition in the epoch of the subscription. */
+const unreadyCodes: readonly ErrorCode[] = [
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.UNKNOWN_LEADER_EPOCH,
+  ErrorCode.FENCED_LEADER_EPOCH,
+];
 
 const damagedReason =
   'a stored batch is damaged or unreadable; stop this node, delete the directory of the partition, and start the node, so that the replica is copied again';

@@ -160,3 +160,22 @@ test('a follower gets the records again that it has lost because its disk was fu
   expect(subscriptions.map(({ endOffset }) => endOffset)).toEqual([0, 0]);
   expect(durable.at(-1)).toBe(2);
 });
+
+test.each([
+  ['at once that its leader cannot read a batch', ErrorCode.CORRUPT_MESSAGE, [1, 1]],
+  ['only after a long time that its leader does not know the partition', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, [0, 1]],
+])('a follower warns %s', async (_, code, expected) => {
+  const { replica } = await follow();
+  const hasWarned: number[] = [];
+
+  for (const pauseMs of [100, 4000]) {
+    for (let refusals = 0; refusals < 10; refusals += 1) {
+      replica.refused(code);
+      await node.time.advance(pauseMs);
+      replica.retry();
+    }
+    hasWarned.push(Number(node.logger.events.some(({ event }) => event === 'replica.stalled')));
+  }
+
+  expect(hasWarned).toEqual(expected);
+});
