@@ -7,7 +7,7 @@ import { filesOf, page, read, root, sentencesOf, table } from './markdown.ts';
 const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Topics and records': {
     'metadata/metadata-core':
-      'topicNameCharsMax partitionsPerTopicMax partitionsPerClusterMax partitionsPerCommandMax itemsPerCommandMax replicasPerPartitionMax configValueCharsMax',
+      'topicNameCharsMax partitionsPerTopicMax partitionsPerClusterMax partitionsPerCommandMax itemsPerCommandMax replicasPerPartitionMax deletedTopicsKept configValueCharsMax',
     'formats/record-batch': 'DECOMPRESSION_LIMITS',
     'broker/log': 'SEGMENT_BYTES_MAX PRODUCERS_MAX COMPACTION_KEYS_MAX',
   },

@@ -69,7 +69,8 @@ interface Found {
 
 class DiskLogManager implements LogManager {
   readonly logs: Map<string, DiskPartitionLog> = new Map<string, DiskPartitionLog>();
-  readonly offline: OfflineLog[] = [];
+  readonly topicIds: Set<TopicId> = new Set<TopicId>();
+  offline: OfflineLog[] = [];
   readonly #options: LogManagerOptions;
   readonly #shared: LogShared;
   readonly #compactor: Compactor;
@@ -190,6 +191,8 @@ class DiskLogManager implements LogManager {
       if (key.startsWith(start)) partitions.add(Number(key.slice(start.length)) as PartitionIndex);
     for (const partition of partitions) await this.#inOrder(topicId, partition, () => this.#forget(topicId, partition));
     await this.#removeDirectory(directory, this.#options.directory);
+    this.topicIds.delete(topicId);
+    this.offline = this.offline.filter((log) => log.topicId !== topicId);
   }
 
   upkeep(): Promise<void> {
@@ -275,6 +278,7 @@ class DiskLogManager implements LogManager {
     for (const topic of await files.list(directory)) {
       if (topic.name.endsWith(deletedSuffix)) await files.removeDirectory(`${directory}/${topic.name}`);
       if (topic.kind !== 'directory' || !isTopicIdName(topic.name)) continue;
+      this.topicIds.add(topic.name as TopicId);
       for (const { name, kind } of await files.list(`${directory}/${topic.name}`)) {
         if (name.endsWith(deletedSuffix)) await files.removeDirectory(`${directory}/${topic.name}/${name}`);
         if (kind !== 'directory' || !isPartitionName(name)) continue;
@@ -320,6 +324,7 @@ class DiskLogManager implements LogManager {
   async #makeDirectory(topicId: TopicId, directory: string): Promise<boolean> {
     const { files } = this.#options.ports;
     const isNew = (await files.stat(directory)) === undefined;
+    this.topicIds.add(topicId);
     await files.makeDirectory(directory);
     await files.syncDirectory(topicDirectory(this.#options.directory, topicId));
     await files.syncDirectory(this.#options.directory);

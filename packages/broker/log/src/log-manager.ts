@@ -50,6 +50,8 @@ export interface JournalOptions {
 export interface LogManager {
   /** All open logs. */
   readonly logs: ReadonlyMap<string, PartitionLog>;
+  /** The topics with a directory, also if it has no open log. */
+  readonly topicIds: ReadonlySet<TopicId>;
   /** The open log of a partition. Undefined also while it is being created or deleted. */
   get(topicId: TopicId, partition: PartitionIndex): PartitionLog | undefined;
   /**

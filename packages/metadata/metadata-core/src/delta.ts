@@ -17,6 +17,7 @@ import type { PartitionState } from './partitions/partition.ts';
 import type { ClientQuota } from './quotas/quota-entity.ts';
 import type { RequestNames } from './requests/request-names.ts';
 import type { RegistryState } from './schemas/registry.ts';
+import type { DeletedTopics } from './topics/deleted-topics.ts';
 import type { TopicState } from './topics/topic.ts';
 import { foldTopicName } from './topics/topic-name.ts';
 
@@ -30,6 +31,8 @@ export interface MetadataDelta {
    * The last state of deleted topics. Handle them before the created ones, because a new topic may have the same name.
    */
   readonly topicsDeleted: readonly TopicState[];
+  /** The ids of all remembered deletions, also of topics that the old image lacks; undefined if there is no new one. */
+  readonly deletedTopics: DeletedTopics | undefined;
   /** Existing topics with changed or additional partitions. */
   readonly topicsChanged: readonly TopicState[];
   /** Every partition that was created, changed or deleted, also those of created and deleted topics. */
@@ -99,6 +102,7 @@ export function deltaBetween(
     brokers: before.brokers.changesTo(after.brokers).map(({ key, ...change }) => ({ id: key, ...change })),
     topicsCreated: topics.flatMap((change) => (change.before === undefined ? present(change.after) : [])),
     topicsDeleted: topics.flatMap((change) => (change.after === undefined ? present(change.before) : [])),
+    deletedTopics: before.deletedTopics === after.deletedTopics ? undefined : after.deletedTopics,
     topicsChanged: topics.flatMap((change) => (change.before === undefined ? [] : present(change.after))),
     partitions: topics.flatMap((change) => partitionChanges(change.before, change.after)),
     configs: before.configs
@@ -142,6 +146,7 @@ export function applyDelta(image: MetadataImage, delta: MetadataDelta): Metadata
     topics,
     topicIds,
     topicNamesFolded,
+    deletedTopics: delta.deletedTopics ?? image.deletedTopics,
     partitionCount,
     replicaCount,
     configs: applied(image.configs, delta.configs, ({ resource }) => configKey(resource)),
@@ -173,7 +178,7 @@ export function isEmptyDelta(delta: MetadataDelta): boolean {
   const { cluster, nextBrokerEpoch, nextProducerId, coordination, requests, generation } = delta;
   const single =
     cluster ?? nextBrokerEpoch ?? nextProducerId ?? coordination ?? requests ?? generation ?? delta.registry;
-  return single === undefined && lists.every((list) => list.length === 0);
+  return single === undefined && delta.deletedTopics === undefined && lists.every((list) => list.length === 0);
 }
 
 /** The methods of a map that `applyDelta` needs. */

@@ -17,6 +17,7 @@ import type { PartitionState } from './partitions/partition.ts';
 import type { ClientQuota } from './quotas/quota-entity.ts';
 import { noRequests, type RequestNames } from './requests/request-names.ts';
 import { emptyRegistry, type RegistryState } from './schemas/registry.ts';
+import { type DeletedTopics, noDeletedTopics } from './topics/deleted-topics.ts';
 import type { TopicState } from './topics/topic.ts';
 
 export interface MetadataImage {
@@ -29,6 +30,7 @@ export interface MetadataImage {
   readonly topicIds: PersistentMap<string, TopicId>;
   /** The topic for each name with `.` replaced by `_`. Two topics must not differ only in these characters. */
   readonly topicNamesFolded: PersistentMap<string, string>;
+  readonly deletedTopics: DeletedTopics;
   /** The number of partitions of all topics. */
   readonly partitionCount: number;
   /** The number of replicas of all partitions. */
@@ -60,6 +62,7 @@ export const emptyImage: MetadataImage = Object.freeze({
   topics: PersistentMap.empty<TopicId, TopicState>(),
   topicIds: PersistentMap.empty<string, TopicId>(),
   topicNamesFolded: PersistentMap.empty<string, string>(),
+  deletedTopics: noDeletedTopics,
   partitionCount: 0,
   replicaCount: 0,
   configs: PersistentMap.empty<string, ResourceConfig>(),

@@ -80,6 +80,7 @@ export * from './sessions/session.ts';
 export * from './sessions/session-map.ts';
 export * from './snapshot.ts';
 export * from './topics/commands.ts';
+export { type DeletedTopics, wasDeleted } from './topics/deleted-topics.ts';
 export { replicationUpgrade } from './topics/replication-upgrade.ts';
 export * from './topics/topic.ts';
 export * from './topics/topic-name.ts';

@@ -2,6 +2,11 @@
 
 /** Characters of a topic name, as in Kafka. Above: INVALID_TOPIC_EXCEPTION. */
 export const topicNameCharsMax = 249;
+/**
+ * Deleted topics that the metadata remembers at least, and half of the most. A node that was down during more deletions keeps the
+ * files of the earlier topics, and logs `log.orphaned`.
+ */
+export const deletedTopicsKept = 10_000;
 /** Partitions of one topic. Above: INVALID_PARTITIONS. */
 export const partitionsPerTopicMax = 10_000;
 /** Partitions of all topics together. Above: POLICY_VIOLATION. */

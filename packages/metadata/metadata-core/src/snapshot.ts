@@ -12,6 +12,7 @@ import { partitionRecord } from './partitions/partition-records.ts';
 import type { MetadataRecord } from './record.ts';
 import { requestRecords } from './requests/request-names.ts';
 import { registryRecords } from './schemas/replay.ts';
+import { deletedIds } from './topics/deleted-topics.ts';
 
 /**
  * The records that build this image from the empty one. They are generated lazily, so that a large image can be written
@@ -21,6 +22,8 @@ export function* snapshotRecords(image: MetadataImage): IterableIterator<Metadat
   const { clusterId, metadataLevel } = image.cluster;
   if (clusterId !== '') yield { kind: 'clusterInitialised', clusterId, metadataLevel };
   yield* brokerRecords(image);
+  // Earlier versions ignore the deletion of an unknown topic, so these records need no level.
+  for (const topicId of deletedIds(image.deletedTopics)) yield { kind: 'topicDeleted', topicId };
   for (const id of sorted(image.topics.keys())) yield* topicRecords(image, id);
   for (const key of sorted(image.configs.keys())) yield* configRecords(image, key);
   for (const key of sorted(image.quotas.keys())) yield* quotaRecords(image, key);

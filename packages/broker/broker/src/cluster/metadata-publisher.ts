@@ -8,6 +8,7 @@ import {
   type NodeDefaults,
   type PartitionChange,
   partitionOf,
+  wasDeleted,
 } from '@ottla/metadata-core';
 import type { TrafficMetrics } from '../measuring/topic-traffic.ts';
 import { Partition } from '../partitions/partition.ts';
@@ -49,6 +50,8 @@ export class MetadataPublisher {
   readonly #opening = new Map<TopicId, number>();
   readonly #settingsOf: ReturnType<typeof rememberedSettings>;
   readonly #missing = new MissingReplicas();
+  /** Topics on the disk that the first image does not contain. Their deletion may be in a later one. */
+  #unknownTopics: readonly TopicId[] = [];
   #hasImage = false;
 
   constructor(context: PublisherContext) {
@@ -59,8 +62,12 @@ export class MetadataPublisher {
 
   /** Applies one committed change. */
   publish(delta: MetadataDelta, image: MetadataImage): void {
-    if (!this.#hasImage) this.#findMissing(delta);
+    if (!this.#hasImage) {
+      this.#findMissing(delta);
+      this.#unknownTopics = [...this.#context.logManager.topicIds].filter((id) => !image.topics.has(id));
+    }
     this.#hasImage = true;
+    if (delta.deletedTopics !== undefined) this.#removeDeletedMeanwhile(image);
     this.#removeTopics(delta.topicsDeleted.map(({ id }) => id));
     for (const change of delta.partitions) this.#takeUp(change, image);
     this.#configure(delta, image);
@@ -142,13 +149,19 @@ export class MetadataPublisher {
     for (const missing of this.missingLogs ?? []) logger.warn('log.missing', { ...missing, hint: missingLogHint });
   }
 
+  /** Removes the topics that were deleted while this broker was stopped, or whose removal it did not complete. */
+  #removeDeletedMeanwhile({ topics, deletedTopics }: MetadataImage): void {
+    const isDeleted = (id: TopicId): boolean => wasDeleted(deletedTopics, id) && !topics.has(id);
+    for (const topicId of this.#unknownTopics.filter(isDeleted)) {
+      this.#context.logger.info('log.deleted_topic.removed', { topicId });
+      this.#removeLogs(topicId);
+    }
+    this.#unknownTopics = this.#unknownTopics.filter((id) => !isDeleted(id));
+  }
+
   #removeTopics(topicIds: readonly TopicId[]): void {
-    const unknown = topicIds.filter((topicId) => !this.#removeLocalTopic(topicId));
-    if (unknown.length === 0) return;
-    // Logs of topics that have no partitions here yet. There may be thousands, so they are searched once.
-    const stored = new Set<TopicId>();
-    for (const log of this.#context.logManager.logs.values()) stored.add(log.topicId);
-    for (const topicId of unknown) if (stored.has(topicId)) this.#removeLogs(topicId);
+    for (const topicId of topicIds)
+      if (!this.#removeLocalTopic(topicId) && this.#context.logManager.topicIds.has(topicId)) this.#removeLogs(topicId);
   }
 
   /** Returns false if this broker has no partition of the topic. */

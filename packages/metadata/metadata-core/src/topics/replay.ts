@@ -1,6 +1,7 @@
 import { ConfigResourceType, configKey } from '../configs/config-resource.ts';
 import type { MetadataImage } from '../image.ts';
 import type { TopicCreated, TopicDeleted } from '../record.ts';
+import { withDeleted } from './deleted-topics.ts';
 import { foldTopicName } from './topic-name.ts';
 
 /** Adds a topic. Ignored if its id or name exists. Plans never create such a record. */
@@ -15,12 +16,14 @@ export function replayTopicCreated(image: MetadataImage, record: TopicCreated): 
   };
 }
 
-/** Deletes a topic with its partitions and configs. */
+/** Deletes a topic with its partitions and configs, and remembers its id. In a snapshot, the topic does not exist. */
 export function replayTopicDeleted(image: MetadataImage, record: TopicDeleted): MetadataImage {
   const topic = image.topics.get(record.topicId);
-  if (topic === undefined) return image;
+  const deletedTopics = withDeleted(image.deletedTopics, record.topicId);
+  if (topic === undefined) return deletedTopics === image.deletedTopics ? image : { ...image, deletedTopics };
   return {
     ...image,
+    deletedTopics,
     topics: image.topics.delete(topic.id),
     topicIds: image.topicIds.delete(topic.name),
     topicNamesFolded: image.topicNamesFolded.delete(foldTopicName(topic.name)),

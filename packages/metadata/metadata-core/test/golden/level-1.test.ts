@@ -22,7 +22,8 @@ function fromLog(): MetadataImage {
 test('a log of level 1 is replayed to the same image as before', () => {
   const image = fromLog();
 
-  expect(imageHash(image)).toBe(hashOfLevel1);
+  // The version that wrote the log did not remember deleted topics.
+  expect(imageHash({ ...image, deletedTopics: emptyImage.deletedTopics })).toBe(hashOfLevel1);
   expect(topicByName(image, 'orders')?.partitions).toHaveLength(4);
   expect(image.cluster).toEqual({ clusterId: 'golden', metadataLevel: 1 });
 });

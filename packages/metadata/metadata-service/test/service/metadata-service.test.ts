@@ -268,7 +268,8 @@ test('the data directory of a node at level 1 is opened with its content, and wo
   const { service, failures } = await started(stores, true, silentLogger, 'golden');
   const open: OpenSession = { kind: 'openSession', owner: 'User:a', timeoutMs: 5_000 };
 
-  const hash = imageHash(service.image());
+  // The version that wrote the directory did not remember deleted topics.
+  const hash = imageHash({ ...service.image(), deletedTopics: emptyImage.deletedTopics });
   const early = await service.submit(open);
   const results = await Promise.all([
     service.submit({ ...register, incarnationId: '2'.repeat(32), features: supportedFeatures }),

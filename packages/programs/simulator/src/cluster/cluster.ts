@@ -24,6 +24,8 @@ export interface ClusterOptions {
   readonly onError: (message: string) => void;
   /** A node has taken one of the steps between which machines can crash. */
   readonly onStep: (member: Member, step: Step) => void;
+  /** Gets the events of normal operation in the logs of the nodes. */
+  readonly onInfo?: (member: Member, event: string) => void;
   readonly pause: (delayMs: number) => Promise<void>;
 }
 
@@ -163,7 +165,10 @@ export class Cluster {
       onError: ({ event, text }) => {
         if (event !== 'metadata.removed' || id !== this.leaving) onError(`${host}: ${event} ${text}`);
       },
-      onInfo: (event) => stepped(stepOfEvent(event)),
+      onInfo: (event) => {
+        options.onInfo?.(member, event);
+        stepped(stepOfEvent(event));
+      },
     });
     const clearFaults = (): void => {
       machine.disk.faults.clear();
