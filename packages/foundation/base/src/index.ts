@@ -29,6 +29,7 @@ export * from './ports/hashing.ts';
 export * from './ports/key-value-store.ts';
 export * from './ports/logger.ts';
 export * from './ports/metrics.ts';
+export * from './ports/page-cache.ts';
 export * from './ports/platform.ts';
 export * from './ports/randomness.ts';
 export * from './ports/rpc.ts';

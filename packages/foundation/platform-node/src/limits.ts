@@ -21,6 +21,12 @@ export const readBufferBytes: number = 64 * 1024;
  */
 export const connectionHighMarkBytes: number = 1024 * 1024;
 
+/** Bytes that one connection sends from files before other work gets its turn. */
+export const rangeBytesPerTurnMax: number = 4 * 1024 * 1024;
+
+/** Bytes of a range that are copied when the socket is full. The end of that write shows that the socket has room again. */
+export const fullSocketPieceBytes = 4096;
+
 /** Random bytes that are requested from the system at once. */
 export const randomPoolBytes = 4096;
 

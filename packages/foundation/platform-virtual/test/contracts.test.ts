@@ -2,6 +2,7 @@
 import {
   byteNetworkContract,
   clockContract,
+  fileRangeContract,
   fileSystemContract,
   keyValueStoreContract,
   randomnessContract,
@@ -61,5 +62,19 @@ describe.each([
       ...(randomness === undefined ? {} : { randomness: randomness.stream('cuts') }),
     });
     return { network: network.host('one'), host: '127.0.0.1', wait: (promise) => time.settle(promise) };
+  });
+});
+
+describe('the virtual disk and network', () => {
+  fileRangeContract(async () => {
+    const time = new VirtualTime();
+    const files = new VirtualDisk();
+    const network = new VirtualNetwork({ timers: time.timers }).host('one');
+    const evict = (path: string): boolean => {
+      files.evict(path);
+      return true;
+    };
+    await files.makeDirectory('/data');
+    return { files, root: '/data', evict, network, host: '127.0.0.1', wait: (promise) => time.settle(promise) };
   });
 });

@@ -2,6 +2,7 @@ export * from '@ottla/platform-virtual';
 export * from './contracts/byte-network.ts';
 export * from './contracts/clock.ts';
 export * from './contracts/compression.ts';
+export * from './contracts/file-ranges.ts';
 export * from './contracts/file-system.ts';
 export * from './contracts/key-value-store.ts';
 export * from './contracts/randomness.ts';

@@ -3,6 +3,7 @@
  * passed on without a copy, so a fetch response never copies record bytes. The result is a list of chunks for a
  * gathering write.
  */
+import { assert, isFileRange, type Sendable } from '@ottla/base';
 import { ProtocolError } from '../errors.ts';
 import { copiedBytesMax, stringBytesMax, writerBytesInitial, writerSlabBytes } from '../limits.ts';
 import { encodeText, isShortAscii } from './text.ts';
@@ -11,8 +12,8 @@ import { encodeUuid } from './uuid.ts';
 const twoTo32 = 0x1_0000_0000;
 const frameSizeMax = 0x7fff_ffff;
 
-/** Record batches to write: contiguous bytes, or several parts in order. */
-export type RecordBytes = Uint8Array | readonly Uint8Array[];
+/** Record batches to write: contiguous bytes, or several parts in order. With a range of a file, use `finishSendable`. */
+export type RecordBytes = Uint8Array | readonly Sendable[];
 
 /** The memory that new writers share, and the start of its free part. */
 let slab = new DataView(new ArrayBuffer(0));
@@ -28,7 +29,8 @@ export class Writer {
   /** The start of the buffer's part that is not in `#chunks` yet. */
   #open = 0;
   #at = 0;
-  #chunks: Uint8Array[] = [];
+  #chunks: Sendable[] = [];
+  #hasRanges = false;
   /** The number of bytes in `#chunks`. */
   #sealed = 0;
   /** Above 0 inside a tagged field. There everything is copied, because the size of the field is inserted later. */
@@ -58,22 +60,38 @@ export class Writer {
 
   /** The written bytes in order. Arrays that were passed without a copy must not change until they are sent. */
   finish(): readonly Uint8Array[] {
+    this.#finish();
+    return this.#onlyBytes();
+  }
+
+  #onlyBytes(): readonly Uint8Array[] {
+    assert(!this.#hasRanges, 'a message with a range of a file is finished for a connection');
+    return this.#chunks as Uint8Array[];
+  }
+
+  #finish(): void {
     this.#seal();
     if (this.#buffer === slabBytes && this.#end === slabAt) {
       // The next writer continues here.
       slabAt = this.#at;
       this.#end = this.#at;
     }
-    return this.#chunks;
   }
 
   /**
    * Like `finish`, for a frame. The first 4 bytes must be reserved with `int32(0)`; they become the size of the rest.
    */
   finishFrame(): readonly Uint8Array[] {
+    this.finishSendable();
+    return this.#onlyBytes();
+  }
+
+  /** Like `finishFrame`, for a frame that may contain ranges of files. */
+  finishSendable(): readonly Sendable[] {
     const size = this.size - 4;
     if (size > frameSizeMax) throw new ProtocolError('unrepresentable', `a frame of ${size} bytes is too large`);
-    const first = this.finish()[0];
+    this.#finish();
+    const first = this.#chunks[0] as Uint8Array | undefined;
     if (first !== undefined) for (let index = 0; index < 4; index++) first[index] = size >>> (24 - 8 * index);
     return this.#chunks;
   }
@@ -260,8 +278,9 @@ export class Writer {
     else this.int32(length);
   }
 
-  #append(bytes: Uint8Array): void {
-    if (bytes.byteLength <= copiedBytesMax || this.#tagDepth > 0) {
+  #append(bytes: Sendable): void {
+    if (isFileRange(bytes)) this.#hasRanges = true;
+    else if (bytes.byteLength <= copiedBytesMax || this.#tagDepth > 0) {
       const at = this.#reserve(bytes.byteLength);
       this.#buffer.set(bytes, at);
       return;

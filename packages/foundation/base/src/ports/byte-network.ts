@@ -1,3 +1,4 @@
+import type { Sendable } from './page-cache.ts';
 import type { ConnectionSecurity, TlsServer } from './tls.ts';
 
 /** Byte streams between two endpoints (TCP in production). */
@@ -59,9 +60,9 @@ export interface ByteConnection {
   /**
    * Queues chunks in order. False: the buffer is above the high-water mark; stop writing until `drained`. The chunks
    * must not be changed before `taken` is called. That happens once, when the operating system has them or will never
-   * get them.
+   * get them. If a range of a file cannot be read, or is not intact, the connection is closed with an error.
    */
-  write(chunks: readonly Uint8Array[], taken?: () => void): boolean;
+  write(chunks: readonly Sendable[], taken?: () => void): boolean;
   /** Queued bytes that the operating system does not have yet. */
   readonly bufferedBytes: number;
   /** Stops reading, which also slows the other side down. */

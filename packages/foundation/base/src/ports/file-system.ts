@@ -1,3 +1,5 @@
+import type { FilePages } from './page-cache.ts';
+
 /**
  * Files and directories, as far as the log needs them. Everything that `sync` or `syncDirectory` has not confirmed may
  * be missing, torn or reordered after a power loss. The virtual disk simulates exactly that.
@@ -9,6 +11,8 @@ export interface FileSystem {
   readonly handlesMax?: number;
   /** The files exist only in memory, so a sync costs nothing. */
   readonly isVolatile?: boolean;
+  /** Why open files have no `pages`, and what to do about it; undefined if they have them. Without this function, they have none. */
+  whyNoPages?(): string | undefined;
   /**
    * Opens a file. `read`: it must exist. `write`: for reading and writing; it is created if it is missing. `create`:
    * for reading and writing; it must not exist. `synced`: like `write`, for a caller that only writes, and syncs after each
@@ -68,6 +72,8 @@ export interface DirectoryLock {
 /** An open file. The caller must order overlapping operations on the same bytes. */
 export interface FileHandle {
   readonly path: string;
+  /** Undefined if the system offers no access to its page cache. */
+  readonly pages?: FilePages | undefined;
   /** Reads at `position` until `target` is full or the file ends. Returns the number of bytes. */
   read(target: Uint8Array, position: number): Promise<number>;
   /**

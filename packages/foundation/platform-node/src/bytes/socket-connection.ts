@@ -1,9 +1,17 @@
 /** A TCP connection, as the port defines it. */
 import type { Socket } from 'node:net';
-import type { ByteConnection, ConnectionHandler, ConnectionSecurity, NetworkAddress } from '@ottla/base';
+import {
+  type ByteConnection,
+  type ConnectionHandler,
+  type ConnectionSecurity,
+  isFileRange,
+  type NetworkAddress,
+  type Sendable,
+} from '@ottla/base';
 import { connectionHighMarkBytes } from '../limits.ts';
 import type { ReadSink } from './adopted-socket.ts';
 import { connectionError } from './network-errors.ts';
+import { RangeSender } from './range-sender.ts';
 
 /** Wraps a connected socket. Nothing is read before `start`. */
 export class SocketConnection implements ByteConnection {
@@ -13,6 +21,10 @@ export class SocketConnection implements ByteConnection {
   private readonly socket: Socket;
   private full = false;
   private failure: Error | undefined;
+  private handler: ConnectionHandler | undefined;
+  /** Created by the first range of a file. */
+  private ranges: RangeSender | undefined;
+  private isEnding = false;
   private readonly readInto: ((sink: ReadSink) => void) | undefined;
 
   /** `readInto` starts reading for sockets that emit no `data` events. */
@@ -24,11 +36,12 @@ export class SocketConnection implements ByteConnection {
   }
 
   get bufferedBytes(): number {
-    return this.socket.writableLength;
+    return this.socket.writableLength + (this.ranges?.queuedBytes ?? 0);
   }
 
   /** Starts passing events to the handler. Node never emits them during a call to the socket. */
   start(handler: ConnectionHandler): void {
+    this.handler = handler;
     if (this.readInto !== undefined) {
       this.readInto((bytes) => {
         handler.data(bytes);
@@ -40,9 +53,7 @@ export class SocketConnection implements ByteConnection {
       });
     }
     this.socket.on('drain', () => {
-      if (!this.full) return;
-      this.full = false;
-      handler.drained();
+      this.drained();
     });
     this.socket.on('end', () => {
       handler.ended();
@@ -59,15 +70,17 @@ export class SocketConnection implements ByteConnection {
    * Several chunks are sent in one system call. The high-water mark here is above Node's own, so `drain` always follows
    * when this returns false.
    */
-  write(chunks: readonly Uint8Array[], taken?: () => void): boolean {
-    if (this.socket.destroyed || this.socket.writableEnded) {
+  write(chunks: readonly Sendable[], taken?: () => void): boolean {
+    if (this.socket.destroyed || this.isEnding) {
       taken?.();
       return false;
     }
-    const [only] = chunks;
-    if (chunks.length === 1 && only !== undefined) this.socket.write(only, taken);
-    else this.writeTogether(chunks, taken);
-    this.full = this.socket.writableLength >= connectionHighMarkBytes;
+    if (this.ranges?.isEmpty !== false && hasNoRange(chunks)) this.writeTogether(chunks, taken);
+    else {
+      this.ranges ??= new RangeSender(this.socket, this.security === undefined, () => this.drained());
+      this.ranges.add(chunks, taken);
+    }
+    this.full = this.bufferedBytes >= connectionHighMarkBytes;
     return !this.full;
   }
 
@@ -80,14 +93,29 @@ export class SocketConnection implements ByteConnection {
   }
 
   end(): void {
-    this.socket.end();
+    this.isEnding = true;
+    if (this.ranges?.isEmpty !== false) this.socket.end();
   }
 
   destroy(): void {
     this.socket.destroy();
   }
 
+  /** The socket or the queue of ranges has become empty. */
+  private drained(): void {
+    if (this.socket.destroyed || this.ranges?.isEmpty === false) return;
+    const isBelowMark = this.full && this.bufferedBytes < connectionHighMarkBytes;
+    if (this.isEnding) this.socket.end();
+    if (!isBelowMark) return;
+    this.full = false;
+    this.handler?.drained();
+  }
+
   private writeTogether(chunks: readonly Uint8Array[], taken: (() => void) | undefined): void {
+    if (chunks.length === 1) {
+      this.socket.write(chunks[0] ?? nothing, taken);
+      return;
+    }
     this.socket.cork();
     for (let index = 0; index < chunks.length; index += 1)
       this.socket.write(chunks[index] ?? nothing, index === chunks.length - 1 ? taken : undefined);
@@ -100,6 +128,8 @@ export class SocketConnection implements ByteConnection {
 }
 
 const nothing = new Uint8Array(0);
+
+const hasNoRange = (chunks: readonly Sendable[]): chunks is readonly Uint8Array[] => !chunks.some(isFileRange);
 
 /** Returns the IPv4 address of a client that a dual-stack socket reports as IPv6 (`::ffff:127.0.0.1`). */
 export function plainHost(address: string | undefined): string {

@@ -3,6 +3,8 @@
  * immediately, so a late write would go to another file.
  */
 import { type FileHandle, FileSystemError, fileSystemError } from '@ottla/base';
+import { linuxCalls } from './linux-calls.ts';
+import { NodeFilePages } from './node-file-pages.ts';
 import type { SystemCalls } from './system-calls.ts';
 import { readFully, writeFully } from './transfer.ts';
 
@@ -17,6 +19,7 @@ export class NodeFileHandle implements FileHandle {
   /** Whether the system has synced each write when it returns. */
   private readonly syncsWrites: boolean;
   private underWay = 0;
+  private openPages: NodeFilePages | undefined;
   private closing: Promise<void> | undefined;
   private idle: (() => void) | undefined;
   private untrusted: FileSystemError | undefined;
@@ -26,6 +29,13 @@ export class NodeFileHandle implements FileHandle {
     this.calls = calls;
     this.path = path;
     this.descriptor = descriptor;
+  }
+
+  get pages(): NodeFilePages | undefined {
+    const calls = linuxCalls();
+    if (typeof calls !== 'string' && this.closing === undefined)
+      this.openPages ??= new NodeFilePages(calls, this.descriptor);
+    return this.openPages;
   }
 
   read(target: Uint8Array, position: number): Promise<number> {
@@ -62,6 +72,7 @@ export class NodeFileHandle implements FileHandle {
   }
 
   close(): Promise<void> {
+    this.openPages?.close();
     this.closing ??= this.closeWhenIdle();
     return this.closing;
   }

@@ -15,6 +15,7 @@ import {
   systemCodeOf,
 } from '@ottla/base';
 import { lockDirectory } from './directory-lock.ts';
+import { linuxCalls } from './linux-calls.ts';
 import { NodeFileHandle } from './node-file-handle.ts';
 import { openFilesLimit } from './open-files-limit.ts';
 import { nodeSystemCalls, type SystemCalls } from './system-calls.ts';
@@ -44,6 +45,11 @@ class NodeFileSystem implements FileSystem {
     this.system = system;
     const handlesMax = openFilesLimit();
     if (handlesMax !== undefined) this.handlesMax = handlesMax;
+  }
+
+  whyNoPages(): string | undefined {
+    const calls = linuxCalls();
+    return typeof calls === 'string' ? calls : undefined;
   }
 
   async open(path: string, mode: FileMode): Promise<FileHandle> {

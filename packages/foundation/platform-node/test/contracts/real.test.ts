@@ -1,16 +1,19 @@
 /** The real platform satisfies the contract of every port. */
+import { execFileSync } from 'node:child_process';
+import { statfsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   byteNetworkContract,
   clockContract,
+  fileRangeContract,
   fileSystemContract,
   keyValueStoreContract,
   randomnessContract,
   timersContract,
 } from '@ottla/testing';
-import { describe } from 'vitest';
+import { describe, onTestFinished } from 'vitest';
 import {
   createMemoryFileSystem,
   createMemoryKeyValueStores,
@@ -70,4 +73,17 @@ describe('key-value stores in memory', () => {
 
 describe('TCP', () => {
   byteNetworkContract(() => ({ network: nodeByteNetwork, host: '127.0.0.1', wait: asItComes }));
+});
+
+describe.runIf(process.platform === 'linux')('files and TCP of Linux', () => {
+  const tmpfs = 0x0102_1994;
+  fileRangeContract(async () => {
+    const { root, dispose } = await emptyDirectory();
+    onTestFinished(dispose);
+    const evict = (path: string): boolean => {
+      execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none']);
+      return statfsSync(path).type !== tmpfs;
+    };
+    return { files: createNodeFileSystem(), root, evict, network: nodeByteNetwork, host: '127.0.0.1', wait: asItComes };
+  });
 });

@@ -1,12 +1,15 @@
 /** The functions of a virtual disk that its open files use. */
 import type { DiskFaultEffect, DiskOperation } from './disk-faults.ts';
 import type { DiskState } from './disk-state.ts';
-import type { DiskStep } from './journal.ts';
+import type { DiskStep, InodeId } from './journal.ts';
 
 /** The internal interface of a virtual disk. */
 export interface DiskAccess {
   readonly boundary: number;
   readonly capacityBytes: number;
+  readonly isDead: boolean;
+  /** The files whose pages are not in memory. */
+  readonly coldFiles: Set<InodeId>;
   /** Waits for the duration of the operation, and applies the faults that a test has set. */
   begin(operation: DiskOperation, path: string, bytes?: number): Promise<DiskFaultEffect | undefined>;
   /** Performs a step, and records it if recording is enabled. */

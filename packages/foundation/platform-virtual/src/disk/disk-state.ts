@@ -2,7 +2,7 @@
  * The complete state of a virtual disk as a value. It changes only by steps, can be copied, and can compute the state
  * after a power loss.
  */
-import { assert } from '@ottla/base';
+import { assert, type FileVersion } from '@ottla/base';
 import { type FileCrash, FileState } from './file-state.ts';
 import type { DiskStep, InodeId, Place } from './journal.ts';
 import { NameTable } from './name-table.ts';
@@ -31,6 +31,8 @@ export class DiskState {
   private nextInode = rootInode + 1;
   /** The number of each inode's last change, counted over the whole life of the disk. */
   private lastChanges = new Map<InodeId, number>();
+  /** The same without changes of its name. */
+  private lastWrites = new Map<InodeId, number>();
   private changes = 0;
   private steps = 0;
 
@@ -47,6 +49,11 @@ export class DiskState {
   /** Differs between files, and changes with each change of a file. */
   identityOf(inode: InodeId): string {
     return `${inode}.${this.lastChanges.get(inode) ?? 0}`;
+  }
+
+  versionOf(inode: InodeId): FileVersion {
+    const [written, changed] = [this.lastWrites.get(inode) ?? 0, this.lastChanges.get(inode) ?? 0];
+    return { file: inode, written, changed, size: this.file(inode).size };
   }
 
   apply(step: DiskStep): void {
@@ -131,6 +138,7 @@ export class DiskState {
     after.directories = new Set(this.directories);
     after.nextInode = this.nextInode;
     after.lastChanges = new Map(this.lastChanges);
+    after.lastWrites = new Map(this.lastWrites);
     after.changes = this.changes;
     for (const inode of after.reachable()) {
       const file = this.files.get(inode);
@@ -146,6 +154,7 @@ export class DiskState {
     copy.names = this.names.clone();
     copy.nextInode = this.nextInode;
     copy.lastChanges = new Map(this.lastChanges);
+    copy.lastWrites = new Map(this.lastWrites);
     copy.changes = this.changes;
     copy.steps = this.steps;
     return copy;
@@ -156,6 +165,7 @@ export class DiskState {
       return;
     this.changes += 1;
     this.lastChanges.set(step.inode, this.changes);
+    if (step.kind !== 'rename') this.lastWrites.set(step.inode, this.changes);
   }
 
   private create(step: Extract<DiskStep, { readonly place: Place; readonly inode: InodeId }>, sequence: number): void {

@@ -52,6 +52,7 @@ export interface DiskRecording {
 /** The virtual disk. */
 export class VirtualDisk implements FileSystem, DiskAccess {
   readonly faults: DiskFaults = new DiskFaults();
+  readonly coldFiles: Set<InodeId> = new Set();
   /** The capacity in bytes. Increase it to simulate that space was freed. */
   capacityBytes: number;
   private readonly options: VirtualDiskOptions;
@@ -74,6 +75,10 @@ export class VirtualDisk implements FileSystem, DiskAccess {
    */
   get boundary(): number {
     return this.state.boundary;
+  }
+
+  get isDead(): boolean {
+    return this.dead;
   }
 
   /** The size of all files that have a name. */
@@ -105,6 +110,15 @@ export class VirtualDisk implements FileSystem, DiskAccess {
   /** Flips one bit of a file, on the medium and in memory. */
   flipBit(path: string, position: number, bit = 0): void {
     this.step({ kind: 'flipBit', inode: this.existingFile('flip a bit of', path), position, bit }, path);
+  }
+
+  /** Drops the pages of a file from memory. The next read of it brings all of them back. */
+  evict(path: string): void {
+    this.coldFiles.add(this.existingFile('evict', path));
+  }
+
+  whyNoPages(): undefined {
+    return undefined;
   }
 
   async open(path: string, mode: FileMode): Promise<FileHandle> {

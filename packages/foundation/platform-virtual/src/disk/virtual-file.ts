@@ -1,5 +1,5 @@
 /** An open file of a virtual disk. */
-import { type FileHandle, FileSystemError } from '@ottla/base';
+import { type FileHandle, type FilePages, FileSystemError } from '@ottla/base';
 import type { DiskAccess } from './disk-access.ts';
 import { injected } from './disk-errors.ts';
 import type { FileState } from './file-state.ts';
@@ -17,6 +17,11 @@ interface Opened {
  */
 export class VirtualFile implements FileHandle {
   readonly path: string;
+  readonly pages: FilePages = {
+    version: () => (this.isUsable ? this.disk.view(this.path).versionOf(this.inode) : undefined),
+    read: (target, position) =>
+      this.isUsable && !this.disk.coldFiles.has(this.inode) ? this.state().read(target, position) : 0,
+  };
   private readonly disk: DiskAccess;
   private readonly inode: InodeId;
   private readonly writable: boolean;
@@ -33,6 +38,7 @@ export class VirtualFile implements FileHandle {
   async read(target: Uint8Array, position: number): Promise<number> {
     this.check('read');
     const effect = await this.disk.begin('read', this.path, target.length);
+    this.disk.coldFiles.delete(this.inode);
     return effect?.kind === 'stale' ? this.state().readDurable(target, position) : this.state().read(target, position);
   }
 
@@ -85,6 +91,10 @@ export class VirtualFile implements FileHandle {
 
   async close(): Promise<void> {
     this.closed = true;
+  }
+
+  private get isUsable(): boolean {
+    return !this.closed && !this.disk.isDead;
   }
 
   private state(): FileState {

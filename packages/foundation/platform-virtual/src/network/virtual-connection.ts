@@ -9,8 +9,11 @@ import {
   assert,
   type ByteConnection,
   type ConnectionHandler,
+  type FileRange,
+  isFileRange,
   type NetworkAddress,
   NetworkError,
+  type Sendable,
   type Timers,
 } from '@ottla/base';
 import { virtualChunkBytesMax, virtualHighMarkBytes } from '../limits.ts';
@@ -33,7 +36,9 @@ export interface EndPoint {
 
 /** Bytes that wait to be sent. `taken` is called when the last of them was sent. */
 interface Queued {
-  readonly chunk: Uint8Array;
+  readonly chunk: Sendable;
+  /** Bytes of the chunk that were sent. */
+  doneBytes: number;
   taken: (() => void) | undefined;
 }
 
@@ -71,6 +76,8 @@ export class VirtualConnection implements ByteConnection {
   private full = false;
   private paused = false;
   private onTheWay = false;
+  /** The next bytes are on their way from the disk into the page cache. */
+  private isReading = false;
   private ending = false;
   private endSent = false;
   private endHeard = false;
@@ -103,15 +110,15 @@ export class VirtualConnection implements ByteConnection {
     return (this.host === one && this.peerHost === other) || (this.host === other && this.peerHost === one);
   }
 
-  write(chunks: readonly Uint8Array[], taken?: () => void): boolean {
+  write(chunks: readonly Sendable[], taken?: () => void): boolean {
     if (this.closed || this.ending) {
       taken?.();
       return false;
     }
     for (const chunk of chunks) {
-      if (chunk.length === 0) continue;
-      this.queue.push({ chunk, taken: undefined });
-      this.waitingBytes += chunk.length;
+      if (chunk.byteLength === 0) continue;
+      this.queue.push({ chunk, doneBytes: 0, taken: undefined });
+      this.waitingBytes += chunk.byteLength;
     }
     const last = this.queue.at(-1);
     if (last === undefined) taken?.();
@@ -136,8 +143,12 @@ export class VirtualConnection implements ByteConnection {
   }
 
   destroy(): void {
+    this.drop(undefined);
+  }
+
+  private drop(error: Error | undefined): void {
     if (this.closed) return;
-    this.close(undefined);
+    this.close(error);
     const { peer } = this;
     this.wire.timers.after(this.delayMs(), () => peer?.reset());
   }
@@ -149,7 +160,7 @@ export class VirtualConnection implements ByteConnection {
 
   /** Sends the next chunk or the end, if the connection is free and the other side is reading. */
   pump(): void {
-    if (this.onTheWay || this.closed || this.endSent || !this.canSend()) return;
+    if (this.onTheWay || this.isReading || this.closed || this.endSent || !this.canSend()) return;
     if (this.queue.length === 0 && !this.ending) return;
     this.onTheWay = true;
     this.wire.timers.after(this.delayMs(), () => {
@@ -174,6 +185,7 @@ export class VirtualConnection implements ByteConnection {
       this.closeWhenBothEnded();
       return;
     }
+    if (chunk.length === 0) return;
     this.waitingBytes -= chunk.length;
     this.peer?.handler?.data(chunk);
     // The chunk was valid only during the call. A reader that kept it finds invalid data.
@@ -192,7 +204,8 @@ export class VirtualConnection implements ByteConnection {
     const first = this.queue[0];
     if (first === undefined) return undefined;
     const { randomness } = this.wire;
-    if (randomness === undefined) return this.take(Math.min(first.chunk.length, virtualChunkBytesMax));
+    if (randomness === undefined)
+      return this.take(Math.min(first.chunk.byteLength - first.doneBytes, virtualChunkBytesMax));
     return this.take(randomness.between(1, Math.min(this.waitingBytes, virtualChunkBytesMax)));
   }
 
@@ -203,17 +216,39 @@ export class VirtualConnection implements ByteConnection {
     while (filled < length) {
       const first = this.queue[0];
       assert(first !== undefined, 'as many bytes wait as were counted');
-      const part = first.chunk.subarray(0, length - filled);
-      chunk.set(part, filled);
+      const part = chunk.subarray(filled, filled + first.chunk.byteLength - first.doneBytes);
+      if (!isFileRange(first.chunk)) part.set(first.chunk.subarray(first.doneBytes, first.doneBytes + part.length));
+      else if (!this.readRange(first.chunk, part, first.doneBytes)) return chunk.subarray(0, this.closed ? 0 : filled);
       filled += part.length;
-      if (part.length === first.chunk.length) {
-        this.queue.shift();
-        first.taken?.();
-      } else {
-        this.queue[0] = { chunk: first.chunk.subarray(part.length), taken: first.taken };
-      }
+      first.doneBytes += part.length;
+      if (first.doneBytes < first.chunk.byteLength) continue;
+      this.queue.shift();
+      first.taken?.();
     }
     return chunk;
+  }
+
+  /**
+   * A range is read when its bytes are sent, as late as a real socket may read them. False if that is not possible now:
+   * the connection then waits for the disk, or it is dropped.
+   */
+  private readRange(range: FileRange, target: Uint8Array, doneBytes: number): boolean {
+    const { file } = range;
+    const position = range.position + doneBytes;
+    const fail = (): void => this.drop(new NetworkError('io', `cannot send the rest of a response from ${file.path}`));
+    if (!range.isIntact()) fail();
+    else if (file.pages?.read(target, position) === target.length) {
+      range.sentDirectly(target.length);
+      return true;
+    } else {
+      this.isReading = true;
+      file.read(new Uint8Array(target.length), position).then((count) => {
+        this.isReading = false;
+        if (count < target.length) fail();
+        else this.pump();
+      }, fail);
+    }
+    return false;
   }
 
   private hearEnd(): void {

@@ -22,6 +22,7 @@ export interface ProcessRpc {
 export function livingFiles(files: FileSystem, life: Life): FileSystem {
   return {
     ...(files.handlesMax === undefined ? {} : { handlesMax: files.handlesMax }),
+    whyNoPages: () => (files.whyNoPages === undefined ? 'the files have no page cache' : files.whyNoPages()),
     open: (path, mode) => {
       const opening = files.open(path, mode);
       const close = life.owns(opening, (handle) => handle.close());
@@ -116,6 +117,7 @@ export function livingRpc(rpc: RpcNetwork): ProcessRpc {
 function livingHandle(handle: FileHandle, life: Life, close: () => Promise<void>): FileHandle {
   return {
     path: handle.path,
+    pages: handle.pages,
     read: (target, position) => life.guard(handle.read(target, position)),
     write: (chunks, position) => life.guard(handle.write(chunks, position)),
     sync: () => life.guard(handle.sync()),

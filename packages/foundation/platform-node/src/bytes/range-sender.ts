@@ -1,0 +1,176 @@
+/**
+ * Sends ranges of files, and the bytes between and behind them, to one socket in order. Cached pages go by `sendfile`.
+ * Everything else is copied in pieces: pages that must come from the disk, and all bytes for TLS.
+ *
+ * `sendfile` passes Node's stream by, so it is called only while that stream has nothing queued. Node does not report
+ * when a full socket has room again. So a small piece is written through the stream then, and its callback continues.
+ */
+import type { Socket } from 'node:net';
+import { type FileRange, isFileRange, messageOf, NetworkError, rangePieceBytes, type Sendable } from '@ottla/base';
+import { NodeFilePages } from '../files/node-file-pages.ts';
+import { fullSocketPieceBytes, rangeBytesPerTurnMax } from '../limits.ts';
+
+interface Queued {
+  readonly part: Sendable;
+  readonly taken: (() => void) | undefined;
+}
+
+/** The internal part of Node that is used. */
+interface Inside {
+  readonly _handle: { readonly fd?: number } | null;
+}
+
+export class RangeSender {
+  readonly #socket: Socket;
+  readonly #isPlain: boolean;
+  readonly #emptied: () => void;
+  #queue: Queued[] = [];
+  #first = 0;
+  /** Bytes of the first part that have left the queue. */
+  #doneBytes = 0;
+  #queuedBytes = 0;
+  /** Writes of the socket and reads of a file that have not ended, and the wait for the next turn. */
+  #waits = 0;
+  #isSending = false;
+  /** The memory for copies. It is dropped when the queue is empty. */
+  #piece: Uint8Array | undefined;
+
+  /** `isPlain` is false with TLS. `emptied` is called in a later turn, after the queue has become empty. */
+  constructor(socket: Socket, isPlain: boolean, emptied: () => void) {
+    this.#socket = socket;
+    this.#isPlain = isPlain;
+    this.#emptied = emptied;
+    socket.once('close', () => this.#drop());
+  }
+
+  get isEmpty(): boolean {
+    return this.#first === this.#queue.length;
+  }
+
+  /** Bytes that neither the socket nor the operating system has yet. */
+  get queuedBytes(): number {
+    return this.#queuedBytes;
+  }
+
+  /** Queues the parts, and sends as much as possible. */
+  add(parts: readonly Sendable[], taken: (() => void) | undefined): void {
+    for (const part of parts) {
+      if (part.byteLength > 0) this.#queue.push({ part, taken: undefined });
+      this.#queuedBytes += part.byteLength;
+    }
+    this.#queue.push({ part: nothing, taken });
+    this.#send();
+  }
+
+  #send(): void {
+    if (this.#isSending) return;
+    this.#isSending = true;
+    const turnEnd = this.#queuedBytes - rangeBytesPerTurnMax;
+    for (let next = this.#next(); next !== undefined; next = this.#next()) {
+      if (this.#queuedBytes <= turnEnd) setImmediate(this.#wait());
+      else if (isFileRange(next.part)) this.#sendRange(next.part);
+      else this.#write(next.part, next.taken);
+    }
+    this.#isSending = false;
+  }
+
+  #next(): Queued | undefined {
+    return this.#waits > 0 || this.#socket.destroyed ? undefined : this.#queue[this.#first];
+  }
+
+  #sendRange(range: FileRange): void {
+    if (this.#socket.writableLength > 0) {
+      this.#socket.write(nothing, this.#wait());
+      return;
+    }
+    if (!range.isIntact()) {
+      this.#fail(range, 'it was changed');
+      return;
+    }
+    const { pages } = range.file;
+    const descriptor = this.#isPlain ? ((this.#socket as unknown as Inside)._handle?.fd ?? -1) : -1;
+    const position = range.position + this.#doneBytes;
+    const length = Math.min(range.byteLength - this.#doneBytes, rangeBytesPerTurnMax);
+    const cached = descriptor >= 0 && pages instanceof NodeFilePages ? pages.cachedBytes(position, length) : 0;
+    if (cached === 0) {
+      this.#copy(range, position, Math.min(length, rangePieceBytes));
+      return;
+    }
+    const sent = (pages as NodeFilePages).sendTo(descriptor, position, cached);
+    range.sentDirectly(sent);
+    this.#advance(sent);
+    // If the socket has failed instead, this write reports the error.
+    if (sent < cached) this.#copy(range, position + sent, Math.min(cached - sent, fullSocketPieceBytes));
+  }
+
+  #copy(range: FileRange, position: number, length: number): void {
+    if (this.#piece === undefined || this.#piece.length < length) this.#piece = Buffer.allocUnsafeSlow(length);
+    const piece = this.#piece.subarray(0, length);
+    const cached = range.file.pages?.read(piece, position) ?? 0;
+    if (cached > 0) {
+      this.#write(piece.subarray(0, cached), undefined);
+      return;
+    }
+    const ended = this.#wait();
+    range.file
+      .read(piece, position)
+      .then((count) => {
+        if (count < length || !range.isIntact()) this.#fail(range, 'it was changed');
+        else if (!this.#socket.destroyed) this.#write(piece, undefined);
+      })
+      .catch((error: unknown) => this.#fail(range, messageOf(error)))
+      .finally(ended);
+  }
+
+  /** Nothing more is sent until the operating system has these bytes, so the piece can then be filled again. */
+  #write(bytes: Uint8Array, taken: (() => void) | undefined): void {
+    let ended: (() => void) | undefined;
+    if (bytes.length === 0 && this.#socket.writableLength === 0) taken?.();
+    else
+      this.#socket.write(bytes, () => {
+        taken?.();
+        ended?.();
+      });
+    if (this.#socket.writableLength > 0) ended = this.#wait();
+    this.#advance(bytes.length);
+  }
+
+  #advance(bytes: number): void {
+    this.#queuedBytes -= bytes;
+    this.#doneBytes += bytes;
+    if (this.#doneBytes < (this.#queue[this.#first]?.part.byteLength ?? 0)) return;
+    this.#doneBytes = 0;
+    this.#first += 1;
+    if (this.#first * 2 > this.#queue.length) {
+      this.#queue = this.#queue.slice(this.#first);
+      this.#first = 0;
+    }
+    if (!this.isEmpty) return;
+    this.#piece = undefined;
+    queueMicrotask(this.#emptied);
+  }
+
+  /** Stops sending until the returned function is called. */
+  #wait(): () => void {
+    this.#waits += 1;
+    return () => {
+      this.#waits -= 1;
+      this.#send();
+    };
+  }
+
+  /** The size of the response was sent already, so nothing else can take the place of these bytes. */
+  #fail({ file }: FileRange, reason: string): void {
+    this.#socket.destroy(new NetworkError('io', `cannot send the rest of a response from ${file.path}: ${reason}`));
+  }
+
+  #drop(): void {
+    const dropped = this.#queue.slice(this.#first);
+    this.#queue = [];
+    this.#first = 0;
+    this.#queuedBytes = 0;
+    for (const { taken } of dropped) taken?.();
+  }
+}
+
+const nothing = new Uint8Array(0);

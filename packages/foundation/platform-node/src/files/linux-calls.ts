@@ -1,0 +1,96 @@
+/**
+ * System calls of Linux that Node lacks, through the optional package `koffi`. It is loaded at the first use. The
+ * constants and the layout of `statx` are the same on all processors that are listed here.
+ */
+import { createRequire } from 'node:module';
+import { type FileVersion, messageOf } from '@ottla/base';
+import { lazily } from '../compression/native-module.ts';
+
+/** The calls take descriptors of open files, and never wait for a disk. */
+export interface LinuxCalls {
+  version(file: number): FileVersion | undefined;
+  /** How many bytes from `position` on are in the page cache without a gap; at most `length`. */
+  cachedBytes(file: number, position: number, length: number): number;
+  /** Returns the bytes that the socket took. 0: it is full, it has failed, or the file has ended. */
+  sendfile(socket: number, file: number, position: number, length: number): number;
+  /** Reads then leave the file's access time alone. An update of it may wait for the journal of the file system. */
+  keepAccessTime(file: number): void;
+}
+
+type Call = (...parameters: (number | Uint8Array | Uint32Array)[]) => number;
+
+interface Koffi {
+  load(name: string): { func(declaration: string): Call };
+}
+
+const processors = ['x64', 'arm64'];
+const protectNone = 0;
+const mapShared = 1;
+const setFlags = 4;
+const noAccessTime = 0o100_0000;
+/** `AT_EMPTY_PATH`, and `AT_STATX_DONT_SYNC`, without which a network file system would ask its server. */
+const statxFlags = 0x1000 | 0x4000;
+/** `STATX_MTIME`, `STATX_CTIME`, `STATX_INO` and `STATX_SIZE`. */
+const statxFields = 0x3c0;
+/** Positions in `struct statx`, in words of 32 bits. */
+const statxAt = { mask: 0, inode: 8, size: 10, ctime: 24, mtime: 28, end: 64 };
+/** Pages that one call of `cachedBytes` looks at. */
+const pagesMax = 1024;
+
+/** The calls, or the reason why this process has none. */
+export const linuxCalls: () => LinuxCalls | string = lazily(() => {
+  if (process.platform !== 'linux' || !processors.includes(process.arch))
+    return `sendfile is used only on Linux with ${processors.join(' or ')}`;
+  try {
+    return bind(createRequire(import.meta.url)('koffi') as Koffi);
+  } catch (error) {
+    const [reason] = messageOf(error).split('\n');
+    return `the optional package koffi cannot be loaded (${reason ?? ''}); install Ottla with its optional dependencies`;
+  }
+});
+
+function bind(koffi: Koffi): LinuxCalls {
+  // musl answers to this name too.
+  const libc = koffi.load('libc.so.6');
+  const statx = libc.func('int statx(int, const void *, int, unsigned int, void *)');
+  const mmap = libc.func('long mmap(long, size_t, int, int, int, long)');
+  const munmap = libc.func('int munmap(long, size_t)');
+  const mincore = libc.func('int mincore(long, size_t, void *)');
+  const sendfile = libc.func('long sendfile(int, int, void *, size_t)');
+  const fcntl = libc.func('int fcntl(int, int, long)');
+  const pageBytes = libc.func('int getpagesize()')();
+  const noPath = new Uint8Array(1);
+  const status = new Uint32Array(statxAt.end);
+  const pages = new Uint8Array(pagesMax);
+  const offset = new Uint32Array(2);
+  const word = (at: number): number => status[at] ?? 0;
+  // The seconds wrap after 48 days, so that the nanoseconds fit into a number.
+  const time = (at: number): number => (word(at) % 2 ** 22) * 1e9 + word(at + 2);
+  return {
+    version: (file) => {
+      if (statx(file, noPath, statxFlags, statxFields, status) !== 0) return undefined;
+      if ((word(statxAt.mask) & statxFields) !== statxFields) return undefined;
+      const size = word(statxAt.size) + word(statxAt.size + 1) * 2 ** 32;
+      return { file: word(statxAt.inode), written: time(statxAt.mtime), changed: time(statxAt.ctime), size };
+    },
+    // `mincore` works on every file system, also on the overlay of a container, where `cachestat` finds no page.
+    cachedBytes: (file, position, length) => {
+      const skipped = position % pageBytes;
+      const count = Math.min(Math.ceil((skipped + length) / pageBytes), pagesMax);
+      const address = mmap(0, count * pageBytes, protectNone, mapShared, file, position - skipped);
+      if (address === -1) return 0;
+      const isKnown = mincore(address, count * pageBytes, pages) === 0;
+      munmap(address, count * pageBytes);
+      let cached = 0;
+      while (isKnown && cached < count && ((pages[cached] ?? 0) & 1) === 1) cached += 1;
+      return Math.max(0, Math.min(length, cached * pageBytes - skipped));
+    },
+    sendfile: (socket, file, position, length) => {
+      offset[0] = position;
+      offset[1] = position / 2 ** 32;
+      return Math.max(0, sendfile(socket, file, offset, length));
+    },
+    // Only the owner of the file may do that. For others, the access time is updated as usual.
+    keepAccessTime: (file) => void fcntl(file, setFlags, noAccessTime),
+  };
+}
