@@ -9,7 +9,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/metadata-core':
       'topicNameCharsMax partitionsPerTopicMax partitionsPerClusterMax partitionsPerCommandMax itemsPerCommandMax replicasPerPartitionMax deletedTopicsKept configValueCharsMax',
     'formats/record-batch': 'DECOMPRESSION_LIMITS',
-    'broker/log': 'SEGMENT_BYTES_MAX PRODUCERS_MAX COMPACTION_KEYS_MAX',
+    'broker/log': 'SEGMENT_BYTES_MAX PRODUCERS_MAX COMPACTION_KEYS_MAX RANGES_PER_READER_MAX',
   },
   Schemas: {
     'formats/schema-formats':

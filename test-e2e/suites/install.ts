@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { until } from '../console/browser.ts';
 import { startDemo } from '../console/demo.ts';
+import { tryPackageIndex } from '../install/package-index.ts';
 import { run, tryTools } from '../install/tools.ts';
 import { root } from '../lib/processes.ts';
 
@@ -55,7 +56,9 @@ async function tryInstallation(project: string, source: string): Promise<string[
   const problems: string[] = [];
   if (JSON.stringify(found) !== JSON.stringify(expected)) problems.push(`the job answered ${JSON.stringify(found)}`);
   if (!String(topics).includes('greetings')) problems.push(`the command listed ${String(topics)}`);
-  return [...problems, ...(await tryDemo(project))];
+  problems.push(...(await tryDemo(project)), ...(await tryPackageIndex(project, 'sendfile')));
+  rmSync(join(project, 'node_modules/koffi'), { recursive: true });
+  return [...problems, ...(await tryPackageIndex(project, 'copy'))];
 }
 
 /** The demo needs the console, the threads for schemas, streams and Connect of the installed package. */

@@ -80,6 +80,15 @@ const journalBytes: NumberSetting = {
   boundReason: 'a start after a crash reads half of it into memory',
   applies: 'restart',
 };
+const readTrustMs: NumberSetting = {
+  kind: 'duration',
+  name: 'log.read.trust.ms',
+  documentation:
+    'For this time after the node has written or verified batches, it sends them to Kafka clients without checking them again, if nobody else has changed their file. On Linux they go by sendfile. 0: every read is checked and copied.',
+  default: 600_000,
+  min: 0,
+  applies: 'restart',
+};
 const queuedBytesMax: NumberSetting = {
   kind: 'size',
   name: 'queued.max.request.bytes',
@@ -238,6 +247,7 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   memoryBytesMax,
   minFreeBytes,
   journalBytes,
+  readTrustMs,
   queuedBytesMax,
   connectionsMax,
   connectionsPerIpMax,
@@ -269,6 +279,7 @@ export interface BrokerSettings {
   readonly requestBytesMax: number;
   readonly minFreeBytes: number;
   readonly journalBytes: number;
+  readonly readTrustMs: number;
   /** The memory of each part of the node. `queued.max.request.bytes` overrides the share for requests. */
   readonly memory: MemoryShares;
   readonly connectionsMax: number;
@@ -302,6 +313,7 @@ export function brokerSettings(resolved: ResolvedSettings): BrokerSettings {
     requestBytesMax: settingValue(resolved, requestBytesMax),
     minFreeBytes: settingValue(resolved, minFreeBytes),
     journalBytes: settingValue(resolved, journalBytes),
+    readTrustMs: settingValue(resolved, readTrustMs),
     memory: queued > 0 ? { ...shares, requestBytes: Math.max(queued, queuedBytesMin) } : shares,
     connectionsMax: settingValue(resolved, connectionsMax),
     connectionsPerIpMax: settingValue(resolved, connectionsPerIpMax),

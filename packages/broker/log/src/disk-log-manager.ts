@@ -25,6 +25,8 @@ import {
   OPEN_FILES_MAX,
   OPEN_FILES_SHARE,
   OPEN_PARALLEL_MAX,
+  RANGE_BYTES_MIN,
+  RANGE_IN_TAIL_BYTES_MIN,
   READ_AHEAD_BYTES_MAX,
   TAIL_CACHE_BYTES_MAX,
   UPKEEP_INTERVAL_MS,
@@ -39,6 +41,7 @@ import type { PartitionLog } from './partition-log.ts';
 import { FilePool } from './reading/file-pool.ts';
 import { ReadAheadBudget } from './reading/read-ahead.ts';
 import { TailBudget } from './reading/tail-cache.ts';
+import { TrustedBytes } from './reading/trusted-bytes.ts';
 import { takeCleanStop, writeCleanStop } from './recovery/clean-stop.ts';
 import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
 import { Turns } from './recovery/turns.ts';
@@ -88,7 +91,9 @@ class DiskLogManager implements LogManager {
     const { buffers, clock, timers, crc32c, compression, workerPool, logger } = options.ports;
     const { directory, journal } = options;
     const metrics = createLogMetrics(options.metrics);
-    const disk = withDirectorySyncs(options.ports.files);
+    const { trustMs = 0, rangeBytesMin } = options;
+    const trusted = trustMs > 0 ? new TrustedBytes(clock, trustMs) : undefined;
+    const disk = withDirectorySyncs(trusted?.watching(options.ports.files) ?? options.ports.files);
     this.#journal =
       journal && new Journal({ ...journal, files: disk, directory, clock, timers, crc32c, logger, metrics });
     const files = this.#journal === undefined ? disk : withJournal(disk, this.#journal, directory);
@@ -103,6 +108,8 @@ class DiskLogManager implements LogManager {
       indexCache: new IndexCache(options.indexCacheBytesMax ?? INDEX_CACHE_BYTES_MAX),
       tailBudget: new TailBudget(tailBytesMax),
       readAheadBudget: new ReadAheadBudget(options.readAheadBytesMax ?? READ_AHEAD_BYTES_MAX),
+      trusted,
+      rangeBytesMin: { inFiles: rangeBytesMin ?? RANGE_BYTES_MIN, inTail: rangeBytesMin ?? RANGE_IN_TAIL_BYTES_MIN },
       metrics,
       cleanStopLineBytesMax: options.cleanStopLineBytesMax ?? CLEAN_STOP_LINE_BYTES_MAX,
       writeAheadBytes: options.writeAheadBytes ?? WRITE_AHEAD_BYTES,

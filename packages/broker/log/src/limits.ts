@@ -148,6 +148,27 @@ export const READ_AHEAD_REPLACES_EVERY = 64;
 /** Readers of one log that read-ahead can follow. The one with the oldest last read is forgotten. */
 export const READ_AHEAD_ENDS = 16;
 
+/** The smallest read that is served as a range of its file, in bytes. A smaller one is cheaper to copy. */
+export const RANGE_BYTES_MIN: number = 32 * 1024;
+
+/** The same for batches that the tail cache has. */
+export const RANGE_IN_TAIL_BYTES_MIN: number = 256 * 1024;
+
+/** Ranges, and so open files, that one connection holds until it has sent them. Further batches are copied into memory. */
+export const RANGES_PER_READER_MAX = 64;
+
+/** Reads of 4 KiB that search the two ends of a range. If the index is too sparse for that, the batches are copied. */
+export const RANGE_HEADER_READS_MAX = 16;
+
+/** Segment files whose trusted bytes are remembered. Then the older half is verified again by the next reads. */
+export const TRUSTED_FILES_MAX = 20_000;
+
+/** Separate spans of trusted bytes in one file. The oldest is forgotten. */
+export const TRUSTED_SPANS_MAX = 32;
+
+/** For this share of the time of trust, a span grows by the bytes behind it. They lose their trust together with it. */
+export const TRUSTED_SPAN_SHARE: number = 1 / 16;
+
 /** Bytes of one read when a file is scanned. A larger batch is read whole. */
 export const SCAN_CHUNK_BYTES: number = 1024 * 1024;
 

@@ -18,6 +18,7 @@ import type { FilePool } from './reading/file-pool.ts';
 import type { ReadAhead, ReadAheadBudget } from './reading/read-ahead.ts';
 import type { TailBudget } from './reading/tail-cache.ts';
 import { TailCache } from './reading/tail-cache.ts';
+import type { TrustedBytes } from './reading/trusted-bytes.ts';
 import { EpochCache } from './segments/epoch-cache.ts';
 import { type SegmentName, SegmentSuffix, segmentFile } from './segments/paths.ts';
 import type { Segment } from './segments/segment.ts';
@@ -38,6 +39,10 @@ export interface LogShared {
   readonly indexCache: IndexCache;
   readonly tailBudget: TailBudget;
   readonly readAheadBudget: ReadAheadBudget;
+  /** Undefined if every read is verified. */
+  readonly trusted: TrustedBytes | undefined;
+  /** The smallest reads that are served as ranges, in bytes. */
+  readonly rangeBytesMin: { readonly inFiles: number; readonly inTail: number };
   readonly metrics: LogMetrics;
   /** The maximum size of one log's entry in `clean-stop`, in bytes. */
   readonly cleanStopLineBytesMax: number;

@@ -31,6 +31,13 @@ export interface LogManagerOptions {
   readonly writeFilesMax?: number;
   /** The maximum number of keys that compaction remembers at a time. */
   readonly compactionKeysMax?: number;
+  /**
+   * Milliseconds for which appended or verified batches are served as ranges of their files, without a check, if the
+   * files have `pages`. Default: 0, so every read is verified and copied.
+   */
+  readonly trustMs?: number;
+  /** The smallest read that is served as a range, in bytes. */
+  readonly rangeBytesMin?: number | undefined;
   /** Without it, each log syncs its own groups. The journal of an earlier process is replayed in both cases. */
   readonly journal?: JournalOptions | undefined;
 }

@@ -58,7 +58,7 @@ async function examineServer(connection: Connection, server: ServerAddress): Pro
 
 /** The node read its clock at some moment between the request and the response. */
 function examinationOf(
-  { version, timeMs, openFilesMax, disk, partitions, kafka, openPorts }: ExamineNodeResponse,
+  { version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, readPath }: ExamineNodeResponse,
   call: { readonly sentMs: number; readonly receivedMs: number; readonly host: string },
 ): NodeExamination {
   const clockErrorMs = (call.receivedMs - call.sentMs) / 2;
@@ -71,6 +71,7 @@ function examinationOf(
     disk: { directory, freeBytes, volumeBytes, minFreeBytes, syncMs: syncMicros.map((micros) => micros / 1000) },
     partitions: partitions ?? { withoutLeader: 0, leading: 0, underReplicated: 0, underMinIsr: 0, failed: 0 },
     ...(openPorts.length === 0 ? {} : { openPorts }),
+    ...(readPath === undefined ? {} : { readPath }),
     kafkaAddress:
       kafka === undefined ? undefined : addressText({ ...kafka, host: kafka.host === '' ? call.host : kafka.host }),
   };

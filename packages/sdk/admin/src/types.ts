@@ -278,6 +278,8 @@ export interface NodeExamination {
   readonly openFilesMax: number | undefined;
   /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. Missing if there are none. */
   readonly openPorts?: readonly string[];
+  /** Whether Kafka clients without TLS get stored batches by `sendfile`, or else why not. Missing for a node before 0.4.0. */
+  readonly readPath?: { readonly usesSendfile: boolean; readonly reason: string };
   readonly disk: {
     readonly directory: string;
     /** -1 if unknown. */

@@ -22,6 +22,7 @@ export interface DiagnosisContext {
   /** Measures some syncs in the log directory, in milliseconds. Undefined if the logs are in memory. */
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
   readonly openPorts?: readonly string[];
+  readonly whyReadsAreCopied?: () => string | undefined;
   readonly cluster: ClusterService;
   readonly logManager: { readonly offline: { readonly length: number } };
 }
@@ -48,6 +49,7 @@ export interface NodeExamination {
   readonly partitions: PartitionHealth;
   readonly kafka: Partial<NetworkAddress> | undefined;
   readonly openPorts: readonly string[];
+  readonly readPath: { readonly usesSendfile: boolean; readonly reason: string } | undefined;
 }
 
 /** Examines this node for `ottla doctor`. */
@@ -71,7 +73,24 @@ export class DiagnosisService {
     const self = cluster.describe('kafka', options).nodes.find(({ id }) => id === nodeId);
     const kafka = self?.port === undefined ? undefined : { host: self.host ?? '', port: self.port };
     const partitions = this.#partitionHealth();
-    return { nodeId, version, timeMs: clock.wallMs(), openFilesMax: handlesMax, disk, partitions, kafka, openPorts };
+    const readPath = this.#readPath();
+    return {
+      nodeId,
+      version,
+      timeMs: clock.wallMs(),
+      openFilesMax: handlesMax,
+      disk,
+      partitions,
+      kafka,
+      openPorts,
+      readPath,
+    };
+  }
+
+  #readPath(): NodeExamination['readPath'] {
+    if (this.#context.whyReadsAreCopied === undefined) return undefined;
+    const reason = this.#context.whyReadsAreCopied();
+    return { usesSendfile: reason === undefined, reason: reason ?? '' };
   }
 
   async #disk(): Promise<NodeExamination['disk']> {

@@ -1,3 +1,4 @@
+import { rangePieceBytes } from '@ottla/base';
 import type { Admission } from '../admission/admission.ts';
 import { fetchGrantBytesMin, reservedGrantShare } from '../limits.ts';
 import type { FetchRequest } from './fetch-types.ts';
@@ -5,8 +6,15 @@ import type { FetchRequest } from './fetch-types.ts';
 /** How much the next partition of a fetch may return. */
 export interface ReadRoom {
   readonly bytesMax: number;
+  /** The same for a range of a file, which needs hardly any memory. */
+  readonly rangeBytesMax: number;
   /** Whether the first batch is read even if it is larger. */
   readonly minOneBatch: boolean;
+}
+
+/** The memory of a response with `bytes` of batches, of which `rangeBytes` are in ranges of files. */
+export function memoryOfResponse(bytes: number, rangeBytes: number): number {
+  return bytes - rangeBytes + Math.min(rangeBytes, rangePieceBytes);
 }
 
 /** The response memory that one fetch holds or waits for. */
@@ -52,10 +60,13 @@ export class FetchMemory {
     this.#lacksReserve = this.#hasTooLittleMemory;
   }
 
-  /** The room that is left when `bytes` have been read. */
-  roomAfter(bytes: number): ReadRoom {
+  /** The room that is left when `bytes` have been read, `rangeBytes` of them as ranges. */
+  roomAfter(bytes: number, rangeBytes: number): ReadRoom {
     const minOneBatch = bytes === 0 && !this.#hasTooLittleMemory && !this.#fromReserve;
-    return { bytesMax: this.#heldBytes - bytes, minOneBatch };
+    const wantedBytes = this.#wantedBytes - bytes;
+    const bytesMax = Math.min(wantedBytes, this.#heldBytes - memoryOfResponse(bytes, rangeBytes));
+    const hasPiece = this.#heldBytes - (bytes - rangeBytes) >= rangePieceBytes;
+    return { bytesMax, rangeBytesMax: hasPiece ? wantedBytes : bytesMax, minOneBatch };
   }
 
   /**

@@ -1,6 +1,6 @@
 /** Reads one partition of a fetch. */
 import { CodecId, ErrorCode, releaseAll } from '@ottla/base';
-import type { ReadBatches, ReadOutcome } from '@ottla/log';
+import type { AbortedTransaction, ReadBatches, ReadOutcome } from '@ottla/log';
 import type { Admission } from '../admission/admission.ts';
 import type { Caller } from '../admission/principal.ts';
 import { findPermitted } from '../partitions/lookup.ts';
@@ -33,8 +33,10 @@ export function readPartition(
   if ('error' in reading) return reading;
   const bytesMax = Math.max(0, Math.min(item.bytesMax, room.bytesMax));
   const { minOneBatch } = room;
+  const reader = request.rangeReader;
+  const range = reader && { reader, bytesMax: Math.max(0, Math.min(item.bytesMax, room.rangeBytesMax)) };
   // With no memory left nothing is read, but an offset out of range is still reported.
-  const endOffsetMax = bytesMax === 0 && !minOneBatch ? reading.startOffset : reading.endOffsetMax;
+  const endOffsetMax = (range?.bytesMax ?? bytesMax) === 0 && !minOneBatch ? reading.startOffset : reading.endOffsetMax;
   const { abortRemovals } = partition.log;
   const resultOf = (outcome: ReadOutcome): FetchResult | Promise<FetchResult> => {
     if (outcome.kind !== 'batches') return unreadAt(partition, reading, outcome.errorCode as ErrorCode, context);
@@ -46,12 +48,25 @@ export function readPartition(
       return readPartition(context, { caller, request }, item, room);
     });
   };
-  const outcome = partition.log.read({ ...reading, endOffsetMax, bytesMax, minOneBatch, hidesEmptyBatches: true });
+  const outcome = partition.log.read({
+    ...reading,
+    endOffsetMax,
+    bytesMax,
+    minOneBatch,
+    range,
+    hidesEmptyBatches: true,
+  });
   return outcome instanceof Promise ? outcome.then(resultOf) : resultOf(outcome);
 }
 
 async function withAborts(partition: Partition, reading: Reading, outcome: ReadBatches): Promise<FetchResult> {
-  const aborted = await partition.log.abortedTransactions(reading.startOffset, outcome.nextOffset);
+  let aborted: readonly AbortedTransaction[];
+  try {
+    aborted = await partition.log.abortedTransactions(reading.startOffset, outcome.nextOffset);
+  } catch (error) {
+    releaseAll(outcome.bufferRefs);
+    throw error;
+  }
   const aborts: FetchedAbort[] = aborted.map((one) => ({ producerId: one.producerId, firstOffset: one.startOffset }));
   return foundFetch(partition, outcome, aborts, reading.startOffset);
 }

@@ -1,4 +1,5 @@
-import type { BrokerId, BufferRef, ErrorCode } from '@ottla/base';
+import type { BrokerId, BufferRef, ErrorCode, FileRange } from '@ottla/base';
+import type { RangeRequest } from '@ottla/log';
 import type { TopicReference } from '@ottla/metadata-core';
 import type { TopicTraffic } from '../measuring/topic-traffic.ts';
 import type { CurrentLeader, IsolationLevel } from './request-types.ts';
@@ -22,6 +23,8 @@ export interface FetchRequest {
   readonly mayUseReserve?: boolean;
   /** Whether partitions without records in this response come first in the next request. Default: false. */
   readonly takesTurns?: boolean;
+  /** Set if the listener can send ranges of files. It must then release the `bufferRefs` of the answer. */
+  readonly rangeReader?: RangeRequest['reader'];
   /** Whether the client supports zstd. If not, topics that are stored with zstd are refused. Default: true. */
   readonly knowsZstd?: boolean;
   /**
@@ -60,6 +63,8 @@ export interface FetchResult {
   readonly logStartOffset: number;
   /** Complete batches. The bytes must not be changed. */
   readonly chunks: readonly Uint8Array[];
+  /** The batches as a range of their file, instead of chunks. */
+  readonly range: FileRange | undefined;
   /** The pooled memory of the chunks, if any. */
   readonly bufferRefs: readonly BufferRef[];
   readonly bytes: number;

@@ -5,7 +5,7 @@ import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
 import { findPartition, findPermitted } from '../partitions/lookup.ts';
 import { DelayedFetch } from '../waiting/delayed-fetch.ts';
 import type { Purgatory } from '../waiting/purgatory.ts';
-import { FetchMemory, type ReadRoom } from './fetch-memory.ts';
+import { FetchMemory, memoryOfResponse, type ReadRoom } from './fetch-memory.ts';
 import { type ReadContext, readPartition } from './fetch-partition.ts';
 import { failedFetch, withoutLeader } from './fetch-results.ts';
 import type { FetchAnswer, FetchRequest, FetchResult } from './fetch-types.ts';
@@ -18,7 +18,7 @@ export interface OpenFetch {
   readonly answerNow: () => void;
 }
 
-const noRoom: ReadRoom = Object.freeze({ bytesMax: 0, minOneBatch: false });
+const noRoom: ReadRoom = Object.freeze({ bytesMax: 0, rangeBytesMax: 0, minOneBatch: false });
 const answeredFetch: OpenFetch = Object.freeze({ cancel: nothingToCancel, answerNow: () => undefined });
 
 /** The collaborators and settings of the service. */
@@ -85,6 +85,8 @@ class Fetch {
   #hadNoRoom = false;
   #results: FetchResult[] = [];
   #bytes = 0;
+  /** The part of them that is in ranges of files. */
+  #rangeBytes = 0;
   /** The pooled memory of the batches, if any. */
   #bufferRefs: BufferRef[] = [];
 
@@ -120,6 +122,7 @@ class Fetch {
     this.#memory.take();
     this.#results = [];
     this.#bytes = 0;
+    this.#rangeBytes = 0;
     this.#last = last;
     this.#slow = false;
     this.#reading = true;
@@ -142,7 +145,7 @@ class Fetch {
       }
       const item = partitions[next];
       if (item === undefined) break;
-      const room = this.#isFull ? noRoom : this.#memory.roomAfter(this.#bytes);
+      const room = this.#isFull ? noRoom : this.#memory.roomAfter(this.#bytes, this.#rangeBytes);
       const result = readPartition(this.#context, this.#call, item, room);
       if (result instanceof Promise) {
         this.#slow = true;
@@ -167,8 +170,13 @@ class Fetch {
     this.#results[slot] = result;
     for (const bufferRef of result.bufferRefs) this.#bufferRefs.push(bufferRef);
     this.#bytes += result.bytes;
+    if (result.range !== undefined) this.#rangeBytes += result.bytes;
     const { error, divergingEpoch, preferredReplica } = result;
     if (error !== ErrorCode.NONE || divergingEpoch !== undefined || preferredReplica !== undefined) this.#last = true;
+  }
+
+  get #memoryBytes(): number {
+    return memoryOfResponse(this.#bytes, this.#rangeBytes);
   }
 
   /** Whether the remaining partitions are left for the next response. */
@@ -182,7 +190,7 @@ class Fetch {
     const { minBytes, partitions } = this.#request;
     if (this.#slow && this.#hasLostRight()) this.#readAgain();
     else if (!this.#last && this.#bytes < minBytes && partitions.length > 0) this.#wait(minBytes - this.#bytes);
-    else if (this.#memory.holdAll(this.#bytes)) this.#complete();
+    else if (this.#memory.holdAll(this.#memoryBytes)) this.#complete();
     else if (this.#last) this.#withhold();
     else this.#wait(minBytes);
   }
@@ -211,7 +219,7 @@ class Fetch {
       this.#withhold();
       return;
     }
-    this.#memory.handOver(this.#bytes);
+    this.#memory.handOver(this.#memoryBytes);
     if (this.#context.isSilent()) this.#results = withoutLeader(this.#context, this.#request, this.#results);
     this.#measure();
     const bufferRefs = this.#bufferRefs;
@@ -221,7 +229,7 @@ class Fetch {
       hadNoRoom: this.#hadNoRoom,
       results: this.#results,
       bytes: this.#bytes,
-      heldBytes: this.#bytes,
+      heldBytes: this.#memoryBytes,
       bufferRefs,
     });
   }

@@ -21,6 +21,7 @@ import {
 import {
   type Broker,
   brokerSettingDeclarations,
+  brokerSettings,
   type Caller,
   createBroker,
   logSettingsOf,
@@ -129,6 +130,9 @@ export class TestNode {
       metrics: this.metrics,
       directory: `${directory}/logs`,
       settingsOf: logSettingsOf(this.#metadata, settings, nodeId),
+      trustMs: brokerSettings(settings).readTrustMs,
+      // The batches of tests are small.
+      rangeBytesMin: 200,
       ...(this.#options.tailCacheBytesMax === undefined ? {} : { tailCacheBytesMax: this.#options.tailCacheBytesMax }),
     });
     this.#broker = createBroker({

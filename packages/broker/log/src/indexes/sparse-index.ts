@@ -41,14 +41,12 @@ export class SparseIndex {
 
   /** The index of the entry with the greatest key that is at most `key`; -1 if there is none. */
   floor(key: number): number {
-    let low = 0;
-    let high = this.#count;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.key(middle) <= key) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return floorIn(this.#keys, this.#count, key);
+  }
+
+  /** The same for the greatest position. */
+  floorOfPosition(position: number): number {
+    return floorIn(this.#positions, this.#count, position);
   }
 
   /** Removes the entries at or after a position. */
@@ -72,4 +70,15 @@ export class SparseIndex {
     this.#keys = keys;
     this.#positions = positions;
   }
+}
+
+function floorIn(values: Float64Array | Uint32Array, count: number, most: number): number {
+  let low = 0;
+  let high = count;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((values[middle] ?? 0) <= most) low = middle + 1;
+    else high = middle;
+  }
+  return low - 1;
 }

@@ -25,6 +25,9 @@ function reader(file: FileHandle, journal: Journal): FileHandle {
   const { path } = file;
   return {
     path,
+    get pages() {
+      return file.pages;
+    },
     read: (target, position) =>
       journal.handleOf(path)?.held.read(file, target, position) ?? file.read(target, position),
     write: (chunks, position) => file.write(chunks, position),

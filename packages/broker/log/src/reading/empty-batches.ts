@@ -56,7 +56,13 @@ function joined(batches: readonly Uint8Array[]): ReadBatches {
 
 /** Searches the next batch to show, in steps that do not depend on the reader's limit, and repeats the request there. */
 async function readAfter(emptyEnd: Offset, request: ReadRequest, read: Read): Promise<ReadOutcome> {
-  const scan = { ...request, bytesMax: EMPTY_BATCHES_SCAN_BYTES, minOneBatch: true, readAhead: false };
+  const scan = {
+    ...request,
+    bytesMax: EMPTY_BATCHES_SCAN_BYTES,
+    minOneBatch: true,
+    readAhead: false,
+    range: undefined,
+  };
   for (let startOffset = emptyEnd; ; ) {
     const scanned = await read({ ...scan, startOffset });
     if (scanned.kind !== 'batches') return scanned;

@@ -1,13 +1,18 @@
 /**
  * Open files for reading, shared by all logs of a manager. At most `filesMax` stay open. The least recently used one is
- * closed first, and reopened when needed. A file is never closed while it is being read.
+ * closed first, and reopened when needed. A file is never closed while it is being read, or while a range of it
+ * waits for its reader. At most `filesMax` files have such ranges, including deleted ones.
  */
 import { type FileHandle, type FileSystem, FileSystemError } from '@ottla/base';
 import { isOutOfFiles } from '../writing/file-shortage.ts';
 
 interface PooledFile {
   readonly opening: Promise<FileHandle>;
+  /** Set when the file is open. */
+  file: FileHandle | undefined;
   users: number;
+  /** The users that are ranges. */
+  ranges: number;
   /** The file is closed when its last reader has finished. */
   forgotten: boolean;
 }
@@ -22,6 +27,7 @@ export class FilePool {
   readonly #filesMax: number;
   /** In order of last use. */
   readonly #open = new Map<string, PooledFile>();
+  #lentCount = 0;
 
   constructor(files: FileSystem, filesMax: number) {
     this.#files = files;
@@ -32,6 +38,11 @@ export class FilePool {
     return this.#open.size;
   }
 
+  /** The files that have ranges. */
+  get lentCount(): number {
+    return this.#lentCount;
+  }
+
   /** Runs `work` with the open file. */
   async use<Result>(path: string, work: (file: FileHandle) => Promise<Result>): Promise<Result> {
     const pooled = this.#take(path);
@@ -39,10 +50,34 @@ export class FilePool {
     try {
       return await work(await pooled.opening);
     } finally {
-      pooled.users -= 1;
-      if (pooled.forgotten && pooled.users === 0) await closeQuietly(pooled);
-      else await this.closeIdle(this.#filesMax);
+      await this.#leave(pooled);
     }
+  }
+
+  /** The file if `lend` may be called for it; a promise while it is being opened. The promise never rejects. */
+  lendable(path: string): FileHandle | Promise<void> | undefined {
+    const pooled = this.#open.get(path);
+    if (this.#lentCount >= this.#filesMax && (pooled?.ranges ?? 0) === 0) return undefined;
+    // The copying read that follows reports the error.
+    return pooled?.file ?? this.use(path, () => Promise.resolve()).catch(() => undefined);
+  }
+
+  /** Keeps a file open for a range, until the returned function is called. */
+  lend(path: string): () => void {
+    const pooled = this.#take(path);
+    pooled.users += 1;
+    pooled.ranges += 1;
+    if (pooled.ranges === 1) this.#lentCount += 1;
+    return () => {
+      pooled.ranges -= 1;
+      if (pooled.ranges === 0) this.#lentCount -= 1;
+      void this.#leave(pooled);
+    };
+  }
+
+  #leave(pooled: PooledFile): Promise<void> {
+    pooled.users -= 1;
+    return pooled.forgotten && pooled.users === 0 ? closeQuietly(pooled) : this.closeIdle(this.#filesMax);
   }
 
   /** Closes a renamed or removed file when its readers have finished. */
@@ -75,10 +110,21 @@ export class FilePool {
       this.#open.set(path, known);
       return known;
     }
-    const pooled: PooledFile = { opening: this.#openFile(path), users: 0, forgotten: false };
-    pooled.opening.catch(() => {
-      if (this.#open.get(path) === pooled) this.#open.delete(path);
-    });
+    const pooled: PooledFile = {
+      opening: this.#openFile(path),
+      file: undefined,
+      users: 0,
+      ranges: 0,
+      forgotten: false,
+    };
+    pooled.opening.then(
+      (file) => {
+        pooled.file = file;
+      },
+      () => {
+        if (this.#open.get(path) === pooled) this.#open.delete(path);
+      },
+    );
     this.#open.set(path, pooled);
     return pooled;
   }

@@ -73,6 +73,10 @@ export class ReadAhead {
     this.#read = read;
   }
 
+  has(startOffset: number): boolean {
+    return this.#entries.has(startOffset);
+  }
+
   /**
    * The bytes that were, or are being, read for this request; undefined if there are none. If they do not fit the
    * request, they are read again.

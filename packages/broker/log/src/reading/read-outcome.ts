@@ -1,4 +1,4 @@
-import type { BufferRef, LeaderEpoch, Offset } from '@ottla/base';
+import type { BufferRef, FileRange, LeaderEpoch, Offset } from '@ottla/base';
 
 /** What to read. */
 export interface ReadRequest {
@@ -22,6 +22,16 @@ export interface ReadRequest {
    * is true.
    */
   readonly hidesEmptyBatches?: boolean;
+  /** Set if the reader can send a range of a file instead of chunks. It must release every outcome then. */
+  readonly range?: RangeRequest | undefined;
+}
+
+/** The part of a request that applies to a range. */
+export interface RangeRequest {
+  /** Replaces `bytesMax` of the request, which may be lower because chunks need memory. */
+  readonly bytesMax: number;
+  /** Shared by all requests of one reader. The log counts the ranges there that the reader has not released. */
+  readonly reader: { ranges: number };
 }
 
 /** The result of a read. */
@@ -35,6 +45,8 @@ export interface ReadBatches {
   readonly kind: 'batches';
   /** Successive chunks, each with one or more complete batches. Empty if there is nothing to read yet. */
   readonly chunks: readonly Uint8Array[];
+  /** Only on request: the batches as a range of their file, without chunks. `bufferRefs` keep the file open. */
+  readonly range?: FileRange;
   /**
    * The pooled memory of the chunks, if any. The reader holds a reference to each buffer, and must not use any chunk
    * after its first release. A reader that never releases them leaves them to the garbage collector.

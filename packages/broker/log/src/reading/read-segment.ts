@@ -10,6 +10,7 @@ import {
   batchLeaderEpoch,
   batchMagic,
   batchMagic2,
+  batchRecordCount,
   batchSizeBytes,
   storedBatchRules,
   validateBatch,
@@ -30,6 +31,17 @@ interface Walk {
   exact: boolean;
 }
 
+/** The batches that were taken from a buffer. */
+interface Taken {
+  /** The position of the buffer in the file. `from` and `to` are positions in the buffer. */
+  readonly position: number;
+  from: number;
+  to: number;
+  /** Their end offset. */
+  end: number;
+  hasEmptyBatch: boolean;
+}
+
 type Found =
   | { readonly kind: 'batches'; readonly outcome: ReadOutcome }
   | { readonly kind: 'nothing' }
@@ -48,7 +60,9 @@ export async function readSegment(
   const { rewindsEnded } = core;
   const index = await indexOf(core, segment);
   const read = (from: SegmentIndex): Promise<Found> =>
-    core.shared.filePool.use(path, (file) => readFrom({ core, segment, file, request }, from));
+    core.shared.filePool.use(path, (file) =>
+      readFrom({ core, segment, file, request, verified: core.shared.trusted?.of(file).verifying() }, from),
+    );
   let found = await read(index);
   // The damage may be in the index, so the read is repeated with a new index.
   if (found.kind === 'damaged' && segment !== core.active) found = await read(await rebuildIndex(core, segment));
@@ -63,6 +77,8 @@ interface Reading {
   readonly segment: Segment;
   readonly file: FileHandle;
   readonly request: ReadRequest;
+  /** Notes the positions of batches that have passed all checks. */
+  readonly verified: ((from: number, to: number) => void) | undefined;
 }
 
 async function readFrom(reading: Reading, index: SegmentIndex): Promise<Found> {
@@ -99,30 +115,31 @@ function takeBatches(
 ): Found | { readonly kind: 'more'; readonly bytes: number } {
   const { request } = reading;
   const { bytes } = bufferRef;
-  const range = { from: -1, to: 0, end: 0 };
+  const range: Taken = { from: -1, to: 0, end: 0, position: walk.position, hasEmptyBatch: false };
   let at = 0;
   while (at + batchHeaderBytes <= bytes.length) {
     const size = batchSizeBytes(bytes, at);
     const why = headerFault(reading, bytes, at, walk);
-    if (why !== undefined) return range.from >= 0 ? batches(bufferRef, range) : damagedAt(walk, why);
+    if (why !== undefined) return range.from >= 0 ? batches(reading, bufferRef, range) : damagedAt(walk, why);
     const endOffset = batchEndOffset(bytes, at);
     const wanted = endOffset > request.startOffset;
     if (wanted && !fits(request, endOffset, { size, taken: range.to - Math.max(range.from, 0) }))
-      return range.from >= 0 ? batches(bufferRef, range) : noRoom(request);
+      return range.from >= 0 ? batches(reading, bufferRef, range) : noRoom(request);
     if (at + size > bytes.length) break;
     if (wanted) {
       const fault = contentFault(reading.core, bytes, at);
-      if (fault !== undefined) return range.from >= 0 ? batches(bufferRef, range) : damagedAt(walk, fault);
+      if (fault !== undefined) return range.from >= 0 ? batches(reading, bufferRef, range) : damagedAt(walk, fault);
       if (range.from < 0) range.from = at;
       range.to = at + size;
       range.end = endOffset;
+      range.hasEmptyBatch ||= batchRecordCount(bytes, at) === 0;
     }
     at += size;
     walk.position += size;
     walk.expected = endOffset;
     walk.exact = !mayHaveGaps(reading.core, reading.segment);
   }
-  if (range.from >= 0) return batches(bufferRef, range);
+  if (range.from >= 0) return batches(reading, bufferRef, range);
   return { kind: 'more', bytes: at + batchHeaderBytes <= bytes.length ? batchSizeBytes(bytes, at) : batchHeaderBytes };
 }
 
@@ -140,10 +157,8 @@ function fits(
 }
 
 /** Copies a small result, so that a slow reader does not keep a large buffer alive. */
-function batches(
-  bufferRef: BufferRef,
-  range: { readonly from: number; readonly to: number; readonly end: number },
-): Found {
+function batches({ verified }: Reading, bufferRef: BufferRef, range: Taken): Found {
+  if (!range.hasEmptyBatch) verified?.(range.position + range.from, range.position + range.to);
   const part = bufferRef.bytes.subarray(range.from, range.to);
   const keeps = part.length * 2 >= bufferRef.memoryBytes;
   if (keeps) bufferRef.retain();
@@ -203,6 +218,7 @@ function damaged(
   what: { readonly offset: number; readonly position: number; readonly why: string },
 ): ReadDamaged {
   const { topicId, partition } = core.place;
+  core.shared.trusted?.at(core.pathOf(segment))?.withdraw();
   core.shared.ports.logger.error('log.damaged', {
     topicId,
     partition,

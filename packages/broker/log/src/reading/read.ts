@@ -2,13 +2,14 @@
  * Reads complete batches: from the tail cache immediately, otherwise from a segment file. For batches from a file, the
  * position, the epoch and the CRC are checked. A damaged batch is never returned, but the others can still be read.
  */
-import { ErrorCode, FileSystemError, messageOf, type Offset } from '@ottla/base';
+import { ErrorCode, FileSystemError, messageOf, type Offset, releaseAll } from '@ottla/base';
 import { READ_ATTEMPTS_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { withoutEmptyBatches } from './empty-batches.ts';
 import { isGone } from './file-pool.ts';
 import { ReadAhead } from './read-ahead.ts';
 import type { ReadDamaged, ReadOutcome, ReadRequest } from './read-outcome.ts';
+import { readRange } from './read-range.ts';
 import { readSegment } from './read-segment.ts';
 
 /** Implements `PartitionLog.read`. */
@@ -22,12 +23,21 @@ export function readLog(core: LogCore, request: ReadRequest): ReadOutcome | Prom
   return outcome instanceof Promise ? outcome.then(hide) : hide(outcome);
 }
 
-function readStored(core: LogCore, request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
+function readStored(core: LogCore, request: ReadRequest, hasOpened = false): ReadOutcome | Promise<ReadOutcome> {
   const outOfRange = checkRange(core, request.startOffset);
   if (outOfRange !== undefined) return outOfRange;
   const endOffsetMax = Math.min(request.endOffsetMax, core.writtenEndOffset) as Offset;
   if (request.startOffset >= endOffsetMax) return nothing(request.startOffset);
   const bounded = { ...request, endOffsetMax };
+  const { range } = request;
+  // Taking what was read ahead starts the next such read, which verifies the following batches in the background.
+  const ranged = range && core.ahead?.has(request.startOffset) !== true ? readRange(core, bounded, range) : undefined;
+  if (ranged instanceof Promise) {
+    if (!hasOpened) return ranged.then(() => readStored(core, request, true));
+  } else if (ranged !== undefined) {
+    core.shared.metrics.readsFromFiles.add(1);
+    return ranged;
+  }
   const tail = core.tail.read(bounded);
   if (tail !== undefined) {
     core.shared.metrics.readsFromTail.add(1);
@@ -40,7 +50,20 @@ function readStored(core: LogCore, request: ReadRequest): ReadOutcome | Promise<
     };
   }
   core.shared.metrics.readsFromFiles.add(1);
-  return readInOrder(core, bounded);
+  const read = readInOrder(core, bounded);
+  if (range === undefined) return read;
+  return read instanceof Promise ? read.then((found) => asRange(core, bounded, found)) : asRange(core, bounded, read);
+}
+
+/** The batches are verified and in the page cache now. As a range they need no memory while they wait for the reader. */
+function asRange(core: LogCore, request: ReadRequest, outcome: ReadOutcome): ReadOutcome {
+  if (outcome.kind !== 'batches' || request.range === undefined || checkRange(core, request.startOffset) !== undefined)
+    return outcome;
+  const bounds = { ...request, endOffsetMax: outcome.nextOffset, minOneBatch: false };
+  const ranged = readRange(core, bounds, { ...request.range, bytesMax: outcome.bytes });
+  if (ranged === undefined || ranged instanceof Promise) return outcome;
+  releaseAll(outcome.bufferRefs);
+  return ranged;
 }
 
 /** Reads from files, and reads ahead if the request continues an earlier one. */

@@ -15,6 +15,8 @@ export class Segment implements SegmentName {
   writtenBytes = 0;
   /** Bytes that have been synced. */
   syncedBytes = 0;
+  /** The end of the bytes that were given to readers as ranges of the file. Sockets may still use their pages. */
+  lentBytes = 0;
   /** The end offsets that belong to `writtenBytes` and `syncedBytes`. */
   writtenEndOffset: number;
   syncedEndOffset: number;

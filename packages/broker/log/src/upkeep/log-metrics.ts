@@ -13,6 +13,7 @@ export interface LogMetrics {
   readonly groupRecords: Distribution;
   readonly readsFromTail: Count;
   readonly readsFromFiles: Count;
+  readonly sendfileBytes: Count;
   readonly compaction: CompactionMetrics;
   readonly journalWriteBytes: Distribution;
 }
@@ -55,6 +56,10 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
     groupRecords: histogram('ottla_log_group_records', 'Records that one write, and one sync, carries.', groupRecords),
     readsFromTail: reads.with({ from: 'tail' }),
     readsFromFiles: reads.with({ from: 'files' }),
+    sendfileBytes: metrics.counter({
+      name: 'ottla_log_sendfile_bytes_total',
+      help: 'Bytes of batches that went from segment files to the sockets of Kafka clients by sendfile, without a copy.',
+    }),
     compaction: createCompactionMetrics(metrics),
     journalWriteBytes: histogram(
       'ottla_log_journal_write_bytes',
@@ -90,6 +95,11 @@ export function declareCaches(metrics: Metrics, shared: MeasuredCaches, tailByte
   };
   single('ottla_tail_cache_bytes', 'Recently appended bytes kept for readers.', () => shared.tailBudget.bytes);
   single('ottla_tail_cache_max_bytes', 'The limit of ottla_tail_cache_bytes.', () => tailBytesMax);
+  single(
+    'ottla_log_sending_files',
+    'Segment files that stay open until clients have read their responses.',
+    () => shared.filePool.lentCount,
+  );
   single('ottla_index_cache_bytes', 'Loaded indexes of closed segments.', () => shared.indexCache.bytes);
   single(
     'ottla_log_compaction_failing_partitions',
@@ -101,5 +111,6 @@ export function declareCaches(metrics: Metrics, shared: MeasuredCaches, tailByte
 interface MeasuredCaches {
   readonly tailBudget: { readonly bytes: number };
   readonly indexCache: { readonly bytes: number };
+  readonly filePool: { readonly lentCount: number };
   readonly totals: { readonly failingCompactions: number };
 }

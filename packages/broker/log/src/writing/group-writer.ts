@@ -302,6 +302,10 @@ export class GroupWriter implements FileUser {
 
   #noteWritten(group: Group): void {
     const { segment } = group;
+    const { file, writtenBytes } = segment;
+    // A leader may send batches without records, which consumers must not get.
+    if (file !== undefined && segment.writtenEndOffset >= this.#core.appendedEmptyEnd)
+      this.#core.shared.trusted?.at(file.path)?.add(writtenBytes, writtenBytes + group.bytes);
     segment.writtenBytes += group.bytes;
     segment.writtenEndOffset = group.endOffset;
     this.#writtenTo = segment;

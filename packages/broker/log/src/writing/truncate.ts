@@ -10,6 +10,7 @@ import { scanBatches } from '../segments/batch-scan.ts';
 import { SegmentSuffix, segmentFile } from '../segments/paths.ts';
 import { type Segment, segmentRow } from '../segments/segment.ts';
 import { makingRoom } from '../upkeep/deletion.ts';
+import { replaceByStart } from './replace-by-start.ts';
 
 /**
  * Truncates files and state to `end`, which must not be below the start offset, nor inside a batch. Runs in the log's serial queue while appends
@@ -123,6 +124,7 @@ async function truncateCheckpoint(core: LogCore, last: Segment, { end, position 
 
 async function cutFile(core: LogCore, segment: Segment): Promise<void> {
   if (segment.file === undefined && !segment.nameIsDurable) return;
+  if (segment.lentBytes > segment.sizeBytes && (await replaceByStart(core, segment))) return;
   const file = segment.file ?? (await core.shared.ports.files.open(core.pathOf(segment), 'write'));
   try {
     await file.truncate(segment.sizeBytes);

@@ -41,6 +41,8 @@ export interface ExamineNodeResponse {
   readonly kafka?: KafkaAddress | undefined;
   /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. */
   readonly openPorts: readonly string[];
+  /** Missing if the node is of version 0.3.0 or earlier. */
+  readonly readPath?: ReadPath | undefined;
 }
 
 /** Encodes and decodes {@link ExamineNodeResponse}. */
@@ -50,6 +52,12 @@ export const ExamineNodeResponse: MessageCodec<ExamineNodeResponse> = {
 };
 
 export function writeExamineNodeResponse(writer: ProtoWriter, message: ExamineNodeResponse): void {
+  if (message.readPath !== undefined) {
+    const mark15 = writer.written;
+    writeReadPath(writer, message.readPath);
+    writer.lengthSince(mark15);
+    writer.tag(122);
+  }
   for (let index = message.openPorts.length - 1; index >= 0; index -= 1) {
     writer.string(message.openPorts[index] as string);
     writer.tag(66);
@@ -99,6 +107,7 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
   let partitions: PartitionHealth | undefined;
   let kafka: KafkaAddress | undefined;
   const openPorts: string[] = [];
+  let readPath: ReadPath | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -136,11 +145,60 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
         reader.element();
         openPorts.push(reader.string());
         break;
+      case 122: {
+        const outer = reader.enter();
+        readPath = readReadPath(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts };
+  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, readPath };
+}
+
+/** How Kafka clients without TLS get stored batches. */
+export interface ReadPath {
+  readonly usesSendfile: boolean;
+  /** Why the batches are copied instead. */
+  readonly reason: string;
+}
+
+/** Encodes and decodes {@link ReadPath}. */
+export const ReadPath: MessageCodec<ReadPath> = {
+  encode: (message) => encodeWith(message, writeReadPath, 0),
+  decode: (bytes) => readReadPath(new ProtoReader(bytes)),
+};
+
+export function writeReadPath(writer: ProtoWriter, message: ReadPath): void {
+  if (message.reason !== '') {
+    writer.string(message.reason);
+    writer.tag(18);
+  }
+  if (message.usesSendfile) {
+    writer.bool(message.usesSendfile);
+    writer.tag(8);
+  }
+}
+
+export function readReadPath(reader: ProtoReader): ReadPath {
+  let usesSendfile: boolean = false;
+  let reason: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        usesSendfile = reader.bool();
+        break;
+      case 18:
+        reason = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { usesSendfile, reason };
 }
 
 /** The volume with the records. */

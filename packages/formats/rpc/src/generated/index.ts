@@ -223,6 +223,7 @@ export {
   KafkaAddress,
   LogDisk,
   PartitionHealth,
+  ReadPath,
   diagnosisService,
 } from './diagnosis.ts';
 export {

@@ -122,6 +122,7 @@ function failedFetch(error: ErrorCode): FetchResult {
     lastStableOffset: -1,
     logStartOffset: -1,
     chunks: [],
+    range: undefined,
     bufferRefs: [],
     bytes: 0,
     messages: 0,

@@ -29,7 +29,7 @@ import { openPorts } from '../settings/security.ts';
 import { advertisable, openClientListeners } from './client-listeners.ts';
 import { takeDataDirectory } from './data-directory.ts';
 import { type NodeIdentity, takeIdentity } from './identity.ts';
-import { openLogs } from './logs.ts';
+import { openLogs, whyReadsAreCopied } from './logs.ts';
 import {
   joinCluster,
   joiningReason,
@@ -79,6 +79,8 @@ export interface AssembleOptions {
   readonly schemaWorkers?: SchemaThreads | undefined;
   /** For simulations with planted bugs. */
   readonly replicationRules?: BrokerOptions['replicationRules'];
+  /** The smallest read that is sent as a range of its file, in bytes. The batches of a simulation are small. */
+  readonly rangeBytesMin?: number;
 }
 
 /** Starts a node. After a failure it throws a `NodeError` and leaves nothing open. */
@@ -143,7 +145,13 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
 
   const nodeId = identity.nodeId as BrokerId;
   const resolved = settings.resolved;
-  const logs = await openLogs(platform, { directory: `${directory}/logs`, metadata, resolved, nodeId });
+  const logs = await openLogs(platform, {
+    directory: `${directory}/logs`,
+    metadata,
+    resolved,
+    nodeId,
+    rangeBytesMin: options.rangeBytesMin,
+  });
   undo.add(() => logs.close());
   undo.add(async () => options.schemaWorkers?.close());
   const broker = createBroker({
@@ -166,6 +174,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     volumeBytes: () => platform.files.volumeBytes(directory),
     measureSyncs: () => syncTimes(platform.files, platform.clock, directory),
     openPorts: openPorts(settings),
+    whyReadsAreCopied: () => whyReadsAreCopied(platform, resolved),
     version: ottlaVersion,
   });
   undo.add(() => broker.stop(stopGraceMs));

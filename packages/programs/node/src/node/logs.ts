@@ -10,19 +10,33 @@ interface LogsOptions {
   readonly metadata: MetadataAccess;
   readonly resolved: ResolvedSettings;
   readonly nodeId: BrokerId;
+  readonly rangeBytesMin: number | undefined;
+}
+
+/** Why Kafka clients get no batches by `sendfile`; undefined if they do. The first call may load a native module. */
+export function whyReadsAreCopied({ files }: Platform, resolved: ResolvedSettings): string | undefined {
+  if (brokerSettings(resolved).readTrustMs === 0) return 'log.read.trust.ms is 0';
+  return files.whyNoPages === undefined ? 'the records are in memory' : files.whyNoPages();
 }
 
 export function openLogs(
   platform: Platform,
-  { directory, metadata, resolved, nodeId }: LogsOptions,
+  { directory, metadata, resolved, nodeId, rangeBytesMin }: LogsOptions,
 ): Promise<LogManager> {
-  const { memory: shares, journalBytes } = brokerSettings(resolved);
+  const { memory: shares, journalBytes, readTrustMs } = brokerSettings(resolved);
   const journal = {
     bytes: journalBytes,
     heldBytesMax: shares.writeQueueBytes,
     randomness: platform.randomness.stream('journal'),
     isAllowed: () => hasCapability(metadata.image(), 'journal'),
   };
+  platform.metrics.reading(
+    {
+      name: 'ottla_log_sendfile_enabled',
+      help: '1 if Kafka clients without TLS get stored batches by sendfile, 0 if all batches are copied. `ottla doctor` gives the reason.',
+    },
+    (report) => report(whyReadsAreCopied(platform, resolved) === undefined ? 1 : 0),
+  );
   return openLogManager({
     ports: platform,
     metrics: platform.metrics,
@@ -31,6 +45,8 @@ export function openLogs(
     tailCacheBytesMax: shares.tailCacheBytes,
     indexCacheBytesMax: shares.indexCacheBytes,
     readAheadBytesMax: shares.fileReadAheadBytes,
+    trustMs: platform.files.whyNoPages === undefined ? 0 : readTrustMs,
+    rangeBytesMin,
     journal: journalBytes === 0 || platform.files.isVolatile === true ? undefined : journal,
   }).catch((error: unknown) => {
     throw error instanceof JournalError ? new NodeError('dataDirectory', error.message, { cause: error }) : error;

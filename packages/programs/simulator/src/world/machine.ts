@@ -223,6 +223,8 @@ export class Machine {
         settings: resolveNodeSettings([{ name: 'simulation', texts: new Map(settings) }]),
         directory,
         replicationRules: this.#options.rules ?? this.#options.plant?.rules,
+        // Most reads of Kafka clients are then ranges of files, and some are copies.
+        rangeBytesMin: 200,
         onFailure: life.call((error: Error) => {
           this.#note(`the node gave up: ${error.message}`);
           this.#gaveUp = error;

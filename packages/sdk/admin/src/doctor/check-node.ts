@@ -27,6 +27,7 @@ export async function checkNode(node: ExaminedNode, tryAddress: TryAddress): Pro
     checkSpace(id, examination),
     checkOpenFiles(id, examination),
     checkPartitions(id, examination),
+    ...checkReadPath(id, examination),
     ...checkLogins(id, examination),
   ];
 }
@@ -42,6 +43,13 @@ async function checkKafkaAddress(
   if (reason === undefined) return fine(check, node, kafkaAddress);
   const remedy = 'Kafka clients get this address from the cluster: set advertised.listeners to one that they can reach';
   return { level: 'problem', check, node, found: `${kafkaAddress}: ${reason}`, remedy };
+}
+
+/** Copying is slower but correct, so it is no warning. */
+function checkReadPath(node: number, { readPath }: NodeExamination): readonly Finding[] {
+  if (readPath === undefined) return [];
+  const found = readPath.usesSendfile ? 'by sendfile; copied for TLS and gRPC' : `copied: ${readPath.reason}`;
+  return [fine('reads', node, found)];
 }
 
 function checkLogins(node: number, { openPorts }: NodeExamination): readonly Finding[] {

@@ -246,7 +246,7 @@ class Dispatched implements KafkaCall {
     encode(writer, throttleMs);
     this.#answer.timing?.answered();
     this.#parts.metrics.sent(writer.size);
-    this.#answer.fill(writer.finishFrame());
+    this.#answer.fill(writer.finishSendable());
   }
 
   whenGone(cancel: () => void): void {
@@ -282,6 +282,10 @@ class Dispatched implements KafkaCall {
 
   pauseReading(ms: number): void {
     this.#connection.throttle(ms);
+  }
+
+  get rangeReader(): KafkaCall['rangeReader'] {
+    return this.#connection.rangeReader;
   }
 
   get holdsResponses(): boolean {

@@ -5,10 +5,12 @@ import { responseReserveShare } from '../../../src/limits.ts';
 import { batchOf } from '../../support/batches.ts';
 import { startTestNode } from '../../support/test-node.ts';
 
+/** Ranges of files need hardly any memory; `file-ranges.test.ts` has their slow readers. */
+const copying = { 'log.read.trust.ms': '0' };
 const { responseBytes: responseMemoryBytesMax } = memoryShares(512 * 1024 * 1024);
 
 test('200 clients that never read use at most the response memory, and others are still served', async () => {
-  const node = await startTestNode();
+  const node = await startTestNode({ settings: copying });
   await node.createTopic('t', 1, { 'max.message.bytes': '2000000' });
   const writer = await node.connect();
   for (let index = 0; index < 40; index += 1) await node.settle(writer.produce('t', batchOf(['x'.repeat(1_000_000)])));
@@ -45,7 +47,7 @@ test('200 clients that never read use at most the response memory, and others ar
 });
 
 test('slow readers of large batches do not block readers of small ones', async () => {
-  const node = await startTestNode();
+  const node = await startTestNode({ settings: copying });
   await node.createTopic('large', 1, { 'max.message.bytes': '11000000' });
   await node.createTopic('small');
   const writer = await node.connect();
@@ -77,7 +79,7 @@ test('slow readers of large batches do not block readers of small ones', async (
 
 test('concurrent reads from files do not exceed the response memory together', async () => {
   let reads = 0;
-  const node = await startTestNode({ tailCacheBytesMax: 0, syncMs: 0, readMs: () => (reads += 1) });
+  const node = await startTestNode({ settings: copying, tailCacheBytesMax: 0, syncMs: 0, readMs: () => (reads += 1) });
   await node.createTopic('large', 1, { 'max.message.bytes': '4000000' });
   const writer = await node.connect();
   for (let count = 0; count < 2; count += 1)
@@ -104,7 +106,7 @@ test('concurrent reads from files do not exceed the response memory together', a
 });
 
 test('a fetch that waits for the reserve is served when the reserve is free, although all other memory is in use', async () => {
-  const node = await startTestNode();
+  const node = await startTestNode({ settings: copying });
   await node.createTopic('small');
   const client = await node.connect();
   await node.settle(client.produce('small', batchOf(['x'.repeat(1000)])));

@@ -1,4 +1,4 @@
-import { type BufferRef, type ByteConnection, type Clock, releaseAll } from '@ottla/base';
+import { type BufferRef, type ByteConnection, type Clock, releaseAll, type Sendable } from '@ottla/base';
 import type { MemoryBudget } from '../../../admission/memory-budget.ts';
 import { gatheredAnswerBytesMax } from '../../../limits.ts';
 import type { Answer } from './answer.ts';
@@ -58,7 +58,7 @@ export class AnswerQueue {
    * Writes the completed responses at the front. False: the socket's send buffer is full; call again after `drained`.
    */
   write(): boolean {
-    let gathered: Uint8Array[] = [];
+    let gathered: Sendable[] = [];
     let gatheredBytes = 0;
     let heldBytes = 0;
     let bufferRefs: BufferRef[] = [];
@@ -67,7 +67,7 @@ export class AnswerQueue {
       if (first.chunks.length > 0) this.#untaken.push(first);
       for (const chunk of first.chunks) {
         gathered.push(chunk);
-        gatheredBytes += chunk.length;
+        gatheredBytes += chunk.byteLength;
       }
       heldBytes += first.heldResponseBytes;
       for (const bufferRef of first.bufferRefs) bufferRefs.push(bufferRef);
@@ -107,7 +107,7 @@ export class AnswerQueue {
     return requestBytes;
   }
 
-  #send(chunks: readonly Uint8Array[], heldBytes: number, bufferRefs: readonly BufferRef[]): boolean {
+  #send(chunks: readonly Sendable[], heldBytes: number, bufferRefs: readonly BufferRef[]): boolean {
     if (chunks.length === 0) return true;
     const taken =
       bufferRefs.length === 0

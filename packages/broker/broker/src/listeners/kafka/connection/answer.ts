@@ -1,4 +1,4 @@
-import type { BufferRef } from '@ottla/base';
+import type { BufferRef, Sendable } from '@ottla/base';
 import type { RequestTiming } from '../../../measuring/request-metrics.ts';
 
 /** The connection that an answer belongs to. */
@@ -44,7 +44,7 @@ export class Answer {
   bufferRefs: readonly BufferRef[] = noBufferRefs;
   /** Response memory in bytes, returned when the socket has sent the response. */
   heldResponseBytes = 0;
-  #chunks: readonly Uint8Array[] | undefined;
+  #chunks: readonly Sendable[] | undefined;
   #owner: AnswerOwner | undefined;
 
   constructor(arrivedMs: number, begunMs: number, owner: AnswerOwner) {
@@ -54,12 +54,12 @@ export class Answer {
   }
 
   /** The bytes to write; undefined until the answer is filled. */
-  get chunks(): readonly Uint8Array[] | undefined {
+  get chunks(): readonly Sendable[] | undefined {
     return this.#chunks;
   }
 
   /** Completes the answer. An empty list means that no response is sent. Only the first call has an effect. */
-  fill(chunks: readonly Uint8Array[]): void {
+  fill(chunks: readonly Sendable[]): void {
     if (this.#chunks !== undefined) return;
     this.#chunks = chunks;
     this.onGone = undefined;

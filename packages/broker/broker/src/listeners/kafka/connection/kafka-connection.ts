@@ -33,6 +33,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   readonly #ahead: ReadAhead;
   readonly #throttle: Throttle;
   readonly login: ConnectionLogin;
+  readonly rangeReader: { ranges: number } = { ranges: 0 };
   /** The client has closed its write side. */
   inputEnded = false;
   /** The sum of `heldRequestBytes`. */

@@ -49,7 +49,7 @@ const handler: ApiHandler<FetchRequest, FetchResponseInput> = {
     const knowsZstd = call.version >= zstdFromVersion;
     const { rackId: rack } = request;
     // Some clients send epoch 0 with each request, and always the same order.
-    const client = { mayUseReserve, knowsZstd, takesTurns: request.sessionEpoch > 0 };
+    const client = { mayUseReserve, knowsZstd, takesTurns: request.sessionEpoch > 0, rangeReader: call.rangeReader };
     const requested = { maxWaitMs, ...bounds, isolation, rack, partitions, mayGive, ...client } as const;
     const open = fetch.fetch(call.caller, requested, (found) => {
       call.holdResponse(found.heldBytes, found.bufferRefs);
@@ -146,7 +146,7 @@ const unknownCodes: ReadonlySet<ErrorCode> = new Set([
 const noOffsets = { highWatermark: -1, lastStableOffset: -1, logStartOffset: -1 };
 
 function partitionData(version: number, partitionIndex: number, result: FetchResult): FetchResponsePartitionDataInput {
-  const { error, chunks, abortedTransactions } = result;
+  const { error, chunks, range, abortedTransactions } = result;
   const { highWatermark, lastStableOffset, logStartOffset } = error === ErrorCode.NONE ? result : noOffsets;
   const base = {
     partitionIndex,
@@ -156,7 +156,7 @@ function partitionData(version: number, partitionIndex: number, result: FetchRes
     logStartOffset: version >= 5 ? logStartOffset : -1,
     abortedTransactions: abortedTransactions ?? (unknownCodes.has(error) ? [] : null),
     preferredReadReplica: result.preferredReplica ?? -1,
-    records: chunks,
+    records: range === undefined ? chunks : [range],
   };
   if (version < 12 || (result.divergingEpoch === undefined && result.currentLeader === undefined)) return base;
   const { divergingEpoch, currentLeader } = result;

@@ -66,6 +66,8 @@ export interface KafkaCall {
   holdResponse(bytes: number, bufferRefs: readonly BufferRef[]): void;
   /** Whether responses that the client has not read yet hold response memory. */
   readonly holdsResponses: boolean;
+  /** Counts the ranges of files in the responses of this connection. */
+  readonly rangeReader: { ranges: number };
   /** Stops reading from the client for this many milliseconds. */
   pauseReading(ms: number): void;
   /**

@@ -1,0 +1,158 @@
+/**
+ * Reads batches as a range of their segment file, which the reader's connection sends without a copy. Only the headers at
+ * both ends are read, from the page cache. The range has the same batches as a copying read. If anything is in doubt, there
+ * is no range, and the copying read finds out why.
+ */
+import { BufferRef, type FileHandle, type FilePages, type FileRange, type Offset } from '@ottla/base';
+import {
+  batchBaseOffset,
+  batchEndOffset,
+  batchHeaderBytes,
+  batchMagic,
+  batchMagic2,
+  batchSizeBytes,
+} from '@ottla/record-batch';
+import type { SparseIndex } from '../indexes/sparse-index.ts';
+import { RANGE_HEADER_READS_MAX, RANGES_PER_READER_MAX, READ_BYTES_MAX } from '../limits.ts';
+import type { LogCore } from '../log-core.ts';
+import type { Segment } from '../segments/segment.ts';
+import type { RangeRequest, ReadBatches, ReadRequest } from './read-outcome.ts';
+import type { TrustedFile } from './trusted-bytes.ts';
+
+/** The boundary before a batch. `offset` is the base offset of that batch, or lies in a gap before it. */
+interface Boundary {
+  position: number;
+  offset: number;
+}
+
+/** The batches of a request in one segment. */
+interface Found {
+  readonly from: number;
+  readonly end: Boundary;
+}
+
+/** Undefined if the batches must be copied. A promise means that the file is being opened; ask again afterwards. */
+export function readRange(
+  core: LogCore,
+  request: ReadRequest,
+  wanted: RangeRequest,
+): ReadBatches | Promise<void> | undefined {
+  const { trusted, filePool, rangeBytesMin } = core.shared;
+  if (trusted === undefined || core.rewinding) return undefined;
+  const isInTail = request.startOffset >= (core.tail.startOffset ?? Number.POSITIVE_INFINITY);
+  const bytesMin = isInTail ? rangeBytesMin.inTail : rangeBytesMin.inFiles;
+  const segment = core.segments[core.segmentIndexOf(request.startOffset)];
+  const offsets = segment?.index?.offsets;
+  if (segment === undefined || offsets === undefined || wanted.reader.ranges >= RANGES_PER_READER_MAX) return undefined;
+  // The tail cache continues with the next segment.
+  if (isInTail && segment.writtenEndOffset < request.endOffsetMax) return undefined;
+  const start = boundaryAt(offsets, offsets.floor(request.startOffset), segment);
+  const latestEnd = boundaryAt(offsets, offsets.floor(request.endOffsetMax - 1) + 1, segment);
+  if (Math.min(latestEnd.position, segment.writtenBytes) - start.position < bytesMin) return undefined;
+  if (wanted.bytesMax < bytesMin && !request.minOneBatch) return undefined;
+  const file = filePool.lendable(core.pathOf(segment));
+  if (file instanceof Promise || file?.pages === undefined) return file instanceof Promise ? file : undefined;
+  const trust = trusted.of(file);
+  const bounds = { ...request, bytesMax: Math.min(wanted.bytesMax, READ_BYTES_MAX) };
+  const found = findBatches(new Headers(file.pages, segment), offsets, start, bounds);
+  if (found === undefined || found.end.position - found.from < bytesMin) return undefined;
+  if (!trust.covers(found.from, found.end.position)) return undefined;
+  if (segment !== core.active) core.shared.indexCache.used(segment);
+  return lend(core, { segment, file, trust }, found, wanted.reader);
+}
+
+/** The boundary of an index entry; before the first entry it is the start of the segment, after the last one its end. */
+function boundaryAt(offsets: SparseIndex, entry: number, segment: Segment): Boundary {
+  if (entry < 0) return { position: 0, offset: segment.baseOffset };
+  if (entry >= offsets.count) return { position: segment.writtenBytes, offset: segment.writtenEndOffset };
+  return { position: offsets.position(entry), offset: offsets.key(entry) };
+}
+
+/** Skips to the wanted batch, jumps to the last index entry that fits, and takes the batches that fit behind it. */
+function findBatches(headers: Headers, offsets: SparseIndex, start: Boundary, request: ReadRequest): Found | undefined {
+  const { startOffset, endOffsetMax, bytesMax, minOneBatch } = request;
+  if (!headers.skip(start, (_, endOffset) => endOffset <= startOffset)) return undefined;
+  const from = start.position;
+  const limit = Math.min(from + bytesMax, headers.segment.writtenBytes);
+  const entry = Math.min(offsets.floorOfPosition(limit), offsets.floor(endOffsetMax));
+  const indexed = boundaryAt(offsets, entry, headers.segment);
+  const end = indexed.position > from ? indexed : start;
+  const fits = (position: number, endOffset: number): boolean =>
+    endOffset <= endOffsetMax && (position <= limit || (minOneBatch && end.position === from));
+  return headers.skip(end, fits) ? { from, end } : undefined;
+}
+
+/** Covers the usual distance between two index entries. All reads are synchronous, so they share it. */
+const window = new Uint8Array(4096 + batchHeaderBytes);
+
+/** Reads the batch headers of one segment from the page cache. */
+class Headers {
+  readonly segment: Segment;
+  readonly #pages: FilePages;
+  #windowStart = 0;
+  #windowBytes = 0;
+  #reads = 0;
+
+  constructor(pages: FilePages, segment: Segment) {
+    this.#pages = pages;
+    this.segment = segment;
+  }
+
+  /**
+   * Moves the boundary over the batches that `passes` accepts, given their end position and end offset. False if a header
+   * is not in memory, or is not the expected one.
+   */
+  skip(boundary: Boundary, passes: (position: number, endOffset: number) => boolean): boolean {
+    while (boundary.position < this.segment.writtenBytes) {
+      const at = this.#find(boundary.position);
+      if (at < 0 || batchMagic(window, at) !== batchMagic2) return false;
+      const [baseOffset, endOffset] = [batchBaseOffset(window, at), batchEndOffset(window, at)];
+      const size = batchSizeBytes(window, at);
+      const isExpected = this.segment.hasGaps ? baseOffset >= boundary.offset : baseOffset === boundary.offset;
+      if (!isExpected || endOffset <= baseOffset || size < batchHeaderBytes) return false;
+      if (!passes(boundary.position + size, endOffset)) break;
+      boundary.position += size;
+      boundary.offset = endOffset;
+    }
+    return true;
+  }
+
+  /** Where the window has the header at this position of the file; -1 if it cannot be read. */
+  #find(position: number): number {
+    const at = position - this.#windowStart;
+    if (at >= 0 && at + batchHeaderBytes <= this.#windowBytes) return at;
+    this.#reads += 1;
+    this.#windowStart = position;
+    this.#windowBytes = this.#reads > RANGE_HEADER_READS_MAX ? 0 : this.#pages.read(window, position);
+    return this.#windowBytes < batchHeaderBytes ? -1 : 0;
+  }
+}
+
+const noBytes = new Uint8Array(0);
+
+/** The file stays open, and counts for the reader, until the reader releases the outcome. */
+function lend(
+  { shared }: LogCore,
+  { segment, file, trust }: { readonly segment: Segment; readonly file: FileHandle; readonly trust: TrustedFile },
+  { from, end }: Found,
+  reader: RangeRequest['reader'],
+): ReadBatches {
+  const leaveFile = shared.filePool.lend(file.path);
+  const { isIntact, giveBack } = trust.lend(file);
+  reader.ranges += 1;
+  segment.lentBytes = Math.max(segment.lentBytes, end.position);
+  const range: FileRange = {
+    file,
+    position: from,
+    byteLength: end.position - from,
+    isIntact,
+    sentDirectly: (bytes) => shared.metrics.sendfileBytes.add(bytes),
+  };
+  const bufferRef = new BufferRef(noBytes, 0, () => {
+    reader.ranges -= 1;
+    giveBack();
+    leaveFile();
+  });
+  const nextOffset = end.offset as Offset;
+  return { kind: 'batches', chunks: [], range, bufferRefs: [bufferRef], bytes: range.byteLength, nextOffset };
+}

@@ -1,0 +1,49 @@
+/**
+ * Shortens a segment whose last bytes were sent to readers as ranges. Sockets may still use the pages of the file, and a
+ * truncation would change them there. So a copy of the remaining bytes takes the place of the file. Readers get only
+ * committed records, so this happens only after an unclean election or another loss of records.
+ */
+import { FileSystemError } from '@ottla/base';
+import { SCAN_CHUNK_BYTES } from '../limits.ts';
+import type { LogCore } from '../log-core.ts';
+import { removeIfPresent } from '../recovery/side-file.ts';
+import { temporarySuffix } from '../segments/paths.ts';
+import type { Segment } from '../segments/segment.ts';
+
+/** False if no copy could be made, for example on a full volume. The file is unchanged then, and its ranges are recalled. */
+export async function replaceByStart(core: LogCore, segment: Segment): Promise<boolean> {
+  const { ports, filePool, trusted } = core.shared;
+  const path = core.pathOf(segment);
+  try {
+    await copyStart(core, path, segment.sizeBytes);
+  } catch (error) {
+    if (!(error instanceof FileSystemError)) throw error;
+    await removeIfPresent(ports.files, path + temporarySuffix);
+    trusted?.at(path)?.recall();
+    return false;
+  }
+  await segment.file?.close();
+  segment.file = undefined;
+  await ports.files.rename(path + temporarySuffix, path);
+  await filePool.forget(path);
+  await ports.files.syncDirectory(core.place.directory);
+  segment.lentBytes = 0;
+  return true;
+}
+
+async function copyStart({ shared }: LogCore, path: string, sizeBytes: number): Promise<void> {
+  const copy = await shared.ports.files.open(path + temporarySuffix, 'write');
+  try {
+    await copy.truncate(0);
+    const buffer = new Uint8Array(Math.min(sizeBytes, SCAN_CHUNK_BYTES));
+    for (let position = 0; position < sizeBytes; position += buffer.length) {
+      const piece = buffer.subarray(0, sizeBytes - position);
+      const count = await shared.filePool.use(path, (file) => file.read(piece, position));
+      if (count < piece.length) throw new FileSystemError('io', path, `${path} is shorter than it was`);
+      await copy.write([piece], position);
+    }
+    await copy.sync();
+  } finally {
+    await copy.close();
+  }
+}
