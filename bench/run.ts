@@ -114,13 +114,13 @@ async function runAll(chosen: readonly Scenario[], options: BenchOptions): Promi
   );
   for (const scenario of chosen) {
     console.log(`\n== ${scenario.name}: ${scenario.about}`);
-    const { name, part } = scenario;
+    const { name, part, peer } = scenario;
     const source = sourceDigest(name);
     const started = performance.now();
     try {
       const result = await scenario.run({ options, progress: (line) => console.log(`  … ${line}`) });
       const seconds = (performance.now() - started) / 1_000;
-      found.push({ name, part, source, seconds, result });
+      found.push({ name, part, peer, source, seconds, result });
       console.log(`\n${resultText(result)}\n\n${scenario.name}: ${seconds.toFixed(0)} s`);
     } catch (error) {
       failed.push(scenario.name);

@@ -56,12 +56,16 @@ export function readRun(file: string): BenchRun {
   return run as BenchRun;
 }
 
-function sectionOf({ name, part, source, result }: Scenario, { machine, commit, options, quick }: BenchRun): Section {
+function sectionOf(
+  { name, part, peer, source, result }: Scenario,
+  { machine, commit, options, quick }: BenchRun,
+): Section {
   const figures = result.measures.length === 0 ? [] : [{ ...measuresTable(result.measures), title: '' }];
   return {
     name,
     command: commandOf(part ?? name, options as BenchOptions),
     machine: `${Object.values(machine).join(', ')}${quick ? '; sizes of --quick, so the figures mean nothing' : ''}`,
+    ...(peer === undefined ? {} : { peer }),
     commit,
     source,
     tables: [...figures, ...result.tables],

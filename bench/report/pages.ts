@@ -8,6 +8,8 @@ export interface Section {
   /** The command that repeats the measurement. */
   readonly command: string;
   readonly machine: string;
+  /** The compared server with its version. */
+  readonly peer?: string;
   readonly commit: string;
   /** The digest of the measured source, if it is known. */
   readonly source?: string;
@@ -19,6 +21,7 @@ export interface Section {
 /** The scenarios whose figures stand on the first page, with their headings there. */
 const mainSections: Readonly<Record<string, string>> = {
   kafka: 'One node: throughput and memory',
+  'kafka-reads': 'One node: readers that cost almost nothing',
   'kafka-loads': 'One node: clients with their default settings',
   'kafka-tls': 'One node: throughput with TLS',
   'kafka-latency': 'One node: latency',
@@ -43,7 +46,7 @@ export function mainPage(sections: readonly Section[]): string {
   return page([
     '# Performance',
     `${generated} [tables.md](tables.md) has the absolute figures and all other scenarios, and [bench/README.md](../../bench/README.md) the method.`,
-    'Ottla and Apache Kafka 4.3 run in turn on one machine, both warm, with the same clients (kcat, librdkafka and Java). Ottla syncs every ' +
+    'Ottla and Apache Kafka run in turn on one machine, both warm, with the same clients (kcat, librdkafka, Java, and readers of our own). Ottla syncs every ' +
       'acknowledged record unless a row says `flush.policy=os`; Kafka keeps its default and does not sync. A figure is the median of ' +
       'the pairs, with the minimum and the maximum. Latency is compared only at rates that both sustain. A target is an aim of the project, not a test. A machine is named with its number of cores.',
     ...shown.flatMap(({ heading, section }) => [
@@ -74,7 +77,8 @@ const page = (paragraphs: readonly string[]): string => `${paragraphs.join('\n\n
 
 function originOf(section: Section): string {
   const mark = isOutdated(section) ? ' **Older than the source that it measures.**' : '';
-  return `\`${section.command}\` at commit ${section.commit} on ${section.machine}.${mark}`;
+  const peer = section.peer === undefined ? '' : ` beside ${section.peer}`;
+  return `\`${section.command}\` at commit ${section.commit}${peer} on ${section.machine}.${mark}`;
 }
 
 function markdownTable({ title, note, columns, rows }: Table): string {

@@ -62,6 +62,7 @@ export interface BenchRun {
   readonly scenarios: ReadonlyArray<{
     readonly name: string;
     readonly part?: string | undefined;
+    readonly peer?: string | undefined;
     /** The digest of the measured source. */
     readonly source: string;
     readonly seconds: number;

@@ -15,5 +15,7 @@ export interface Scenario {
   /** Its name after `--vs kafka`. */
   readonly part?: string;
   readonly about: string;
+  /** The compared server with its version, which the pages name. */
+  readonly peer?: string;
   readonly run: (context: BenchContext) => Promise<ScenarioResult>;
 }

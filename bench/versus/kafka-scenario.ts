@@ -2,7 +2,7 @@
  * Ottla compared with Apache Kafka, on one node and on three: both are started and warmed up, and the same independent
  * clients use them in turn. Each part is a scenario of its own, so that its figures are stored with their own commit.
  */
-import { findKafka, kafkaVersion } from '../../test-e2e/lib/kafka-distribution.ts';
+import { findMeasuredKafka, measuredKafkaVersion } from '../../test-e2e/lib/kafka-distribution.ts';
 import { type Found, findKcat } from '../../test-e2e/lib/requirements.ts';
 import { sleep } from '../lib/pace.ts';
 import { merged, nothing, type ScenarioResult } from '../report/result.ts';
@@ -14,6 +14,7 @@ import { findJavaClient, withJavaClient } from './java-client.ts';
 import { measureLatency } from './latency.ts';
 import { measureLoads } from './loads.ts';
 import { findOpenLoop } from './open-loop-client.ts';
+import { measureReads } from './reads.ts';
 import { measureStall } from './stall.ts';
 import { withClusters } from './three-nodes.ts';
 import { measureThroughput, type ThroughputPlan } from './throughput.ts';
@@ -50,6 +51,9 @@ export const besideOneNode: readonly Scenario[] = [
       const throughput = await onInputs(context, (inputs) => measureThroughput(match, inputs));
       return merged([throughput, reportMemory(idle, residentPeak(match))]);
     }),
+  ),
+  besideKafka({ name: 'kafka-reads', part: 'reads' }, (context, kafka) =>
+    withServers(kafka, context, (match) => measureReads(match, context)),
   ),
   besideKafka({ name: 'kafka-loads', part: 'loads', findClient: findTools }, (context, kafka, classPath) =>
     withServers(kafka, context, (match) => measureLoads(match, context, { classPath, loads: loadsOfOneNode })),
@@ -114,9 +118,10 @@ function besideKafka(
   return {
     name,
     part,
-    about: `${part} beside Apache Kafka ${kafkaVersion}`,
+    about: `${part} beside Apache Kafka ${measuredKafkaVersion}`,
+    peer: `Apache Kafka ${measuredKafkaVersion}`,
     run: async (context) => {
-      const kafka = await findKafka(context.progress);
+      const kafka = await findMeasuredKafka(context.progress);
       if ('missing' in kafka) return { ...nothing, skipped: [kafka.missing] };
       const client = (await findClient?.()) ?? { found: '' };
       if ('missing' in client) return { ...nothing, skipped: [client.missing] };

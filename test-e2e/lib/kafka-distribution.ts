@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import { hasProgram, root, runToEnd } from './processes.ts';
 import type { Found } from './requirements.ts';
 
-/** The compared version. */
-export const kafkaVersion = '4.3.0';
+/** The version whose answers and tools the suites compare. */
+const kafkaVersion = '4.3.0';
+/** The version whose speed the benchmarks compare. */
+export const measuredKafkaVersion = '4.4.0';
 const kafkaFolder = join(root, '.cache', 'apache-kafka', kafkaVersion);
 const flinkVersion = '2.2.0';
 const flinkConnectorVersion = '5.0.0-2.2';
@@ -27,6 +29,13 @@ interface Download {
 export function findKafka(progress: (line: string) => void): Promise<Found<string>> {
   const artifacts = ['kafka_2.13', 'kafka-tools', 'connect-mirror'].map(ofKafka);
   return findJars({ name: 'Apache Kafka', folder: kafkaFolder, marker: 'complete-with-mirror', artifacts }, progress);
+}
+
+/** The class path of the Kafka of the benchmarks, or the reason why it is not available. */
+export function findMeasuredKafka(progress: (line: string) => void): Promise<Found<string>> {
+  const artifacts = ['kafka_2.13', 'kafka-tools'].map((name) => `org.apache.kafka:${name}:${measuredKafkaVersion}`);
+  const folder = join(root, '.cache', 'apache-kafka', measuredKafkaVersion);
+  return findJars({ name: 'Apache Kafka', folder, marker: 'complete', artifacts }, progress);
 }
 
 /** The class path of Kafka Streams with its test programs, or the reason why it is not available. */

@@ -1,0 +1,138 @@
+/** Four readers that cost almost nothing, so that the broker is the limit. Each reads the whole topic. Records have 1 KiB. */
+import { inTurn, type Pairs } from '../lib/pace.ts';
+import { prepareBatch } from '../lib/prepared-batches.ts';
+import { cpuSecondsOf } from '../lib/process-stat.ts';
+import { type Program, startProgram } from '../lib/programs.ts';
+import { median, ratiosOf, spreadOf } from '../lib/statistics.ts';
+import type { LoadOutcome, ProduceLoad } from '../loads/load.ts';
+import type { TopicLoad } from '../loads/read-topic.ts';
+import { nothing, type ScenarioResult } from '../report/result.ts';
+import { short, spreadText } from '../report/text.ts';
+import type { BenchContext } from '../scenarios/scenario.ts';
+import { type Candidate, dropTopic, makeTopic, sumOf } from './candidate.ts';
+import type { Match } from './throughput.ts';
+
+interface Load {
+  readonly label: string;
+  readonly batchBytes: number;
+  readonly partitions: number;
+  /** With a writer, the readers follow it from an empty topic on. The value is Ottla's `flush.policy`. */
+  readonly writer?: 'os' | 'group';
+}
+
+interface Clients {
+  readonly writer: Program;
+  readonly readers: readonly Program[];
+  /** The size of the topic. */
+  readonly bytes: number;
+}
+
+interface Run {
+  readonly mbPerSecond: number;
+  readonly serverSecondsPerGb: number;
+  readonly clientSecondsPerGb: number;
+}
+
+const loads: readonly Load[] = [
+  { label: 'batches of 16 KiB, 1 partition', batchBytes: 16_384, partitions: 1 },
+  { label: 'batches of 16 KiB, 100 partitions', batchBytes: 16_384, partitions: 100 },
+  { label: 'batches of 1 MB, 1 partition', batchBytes: 1_000_000, partitions: 1 },
+  { label: 'a writer beside the readers, flush.policy=os', batchBytes: 262_144, partitions: 4, writer: 'os' },
+  { label: 'a writer beside the readers, Ottla synced', batchBytes: 262_144, partitions: 4, writer: 'group' },
+];
+const readerCount = 4;
+const recordBytes = 1024;
+/** With `--gigabytes 1`. */
+const topicBytes = { usual: 500e6, quick: 4e6 };
+/** Runs of each load and server that do not count, until Java has compiled their code. */
+const warmRuns = 3;
+const topic = 'reads';
+
+export async function measureReads(match: Match, { options }: BenchContext): Promise<ScenarioResult> {
+  const clients: Clients = {
+    writer: startProgram('loads/produce-kafka.ts'),
+    readers: Array.from({ length: readerCount }, () => startProgram('loads/read-topic.ts')),
+    bytes: options.quick ? topicBytes.quick : topicBytes.usual * options.gigabytes,
+  };
+  const rows = new Map<string, Pairs<Run>>();
+  try {
+    for (const load of loads.filter(({ label }) => match.isChosen(label))) {
+      match.progress(load.label);
+      const withBacklog = load.writer === undefined ? [match.kafka, match.ottla] : [];
+      for (const to of withBacklog) {
+        await makeTopic(to, topic, {}, load.partitions);
+        await write(clients, load, to);
+      }
+      const both = [() => runOnce(clients, load, match.kafka), () => runOnce(clients, load, match.ottla)] as const;
+      if (!options.quick) await inTurn(warmRuns - 2, ...both);
+      rows.set(load.label, await inTurn(match.pairs, ...both));
+      for (const to of withBacklog) await dropTopic(to, topic);
+    }
+  } finally {
+    await Promise.all([clients.writer, ...clients.readers].map((program) => program.stop()));
+  }
+  return report(rows, clients.bytes);
+}
+
+function contentOf({ bytes }: Clients, { batchBytes }: Load): { batches: number; records: number; bytes: number } {
+  const batch = prepareBatch(batchBytes, recordBytes);
+  const batches = Math.ceil(bytes / batch.bytes.length);
+  return { batches, records: batches * batch.records, bytes: batches * batch.bytes.length };
+}
+
+function write(clients: Clients, load: Load, { port }: Candidate): Promise<LoadOutcome> {
+  const { batchBytes, partitions } = load;
+  const limits = { inFlight: 5, seconds: 600, requestsMax: contentOf(clients, load).batches };
+  const produce: ProduceLoad = { port, topic, partitions, acks: -1, batchBytes, recordBytes, ...limits };
+  return clients.writer.call(produce);
+}
+
+async function runOnce(clients: Clients, load: Load, to: Candidate): Promise<Run> {
+  const { partitions, writer } = load;
+  if (writer !== undefined)
+    await makeTopic(to, topic, to.name === 'Ottla' ? { 'flush.policy': writer } : {}, partitions);
+  const { records, bytes } = contentOf(clients, load);
+  const reading: TopicLoad = { port: to.port, topic, partitions, records };
+  const clientPids = [clients.writer, ...clients.readers].map(({ pid }) => pid);
+  const [serverBefore, clientBefore] = [sumOf(to.pids, cpuSecondsOf), sumOf(clientPids, cpuSecondsOf)];
+  const started = performance.now();
+  await Promise.all([
+    ...clients.readers.map((reader) => reader.call(reading)),
+    ...(writer === undefined ? [] : [write(clients, load, to)]),
+  ]);
+  const gigabytes = (readerCount * bytes) / 1e9;
+  const run = {
+    mbPerSecond: (gigabytes * 1e6) / (performance.now() - started),
+    serverSecondsPerGb: (sumOf(to.pids, cpuSecondsOf) - serverBefore) / gigabytes,
+    clientSecondsPerGb: (sumOf(clientPids, cpuSecondsOf) - clientBefore) / gigabytes,
+  };
+  if (writer !== undefined) await dropTopic(to, topic);
+  return run;
+}
+
+function report(rows: ReadonlyMap<string, Pairs<Run>>, bytes: number): ScenarioResult {
+  const all = (runs: readonly Run[], figure: keyof Run): number[] => runs.map((run) => run[figure]);
+  const measures = [...rows].map(([name, { first, second }]) => ({
+    ...{ name, unit: 'of Kafka', wanted: '>= 0.8' },
+    value: ratiosOf(all(second, 'mbPerSecond'), all(first, 'mbPerSecond')),
+  }));
+  const mean = measures.reduce((product, { value }) => product * value.median, 1) ** (1 / measures.length);
+  return {
+    ...nothing,
+    measures: [...measures, { name: 'geometric mean', unit: 'of Kafka', value: spreadOf([mean]), wanted: '>= 1.0' }],
+    tables: [
+      {
+        title: `Four readers of ${short(bytes / 1e6)} MB each, alternating runs`,
+        note: 'MB/s is what all readers receive. CPU is in seconds for a GB of that, with Kafka and with Ottla. The writer sends batches of 256 KiB to 4 partitions with acks=all, and the readers follow it',
+        columns: ['load', 'Kafka MB/s', 'Ottla MB/s', 'CPU of the server', 'CPU of the clients'],
+        rows: [...rows].map(([label, { first, second }]) => [
+          label,
+          ...[first, second].map((runs) => spreadText(spreadOf(all(runs, 'mbPerSecond')))),
+          ...(['serverSecondsPerGb', 'clientSecondsPerGb'] as const).map((figure) =>
+            [first, second].map((runs) => short(median(all(runs, figure)))).join(' / '),
+          ),
+        ]),
+      },
+    ],
+  };
+}
