@@ -13,7 +13,17 @@ import {
 } from '../src/index.ts';
 import { compact, compactedSettings, keyedBatch, storeAll } from './compacted.ts';
 import { copyLog } from './replicas.ts';
-import { baseOffsetsOf, batch, directory, journalOfSeed, partition, Rig, readAll, topicId } from './rig.ts';
+import {
+  baseOffsetsOf,
+  batch,
+  directory,
+  journalOfSeed,
+  partition,
+  Rig,
+  readAll,
+  smallJournal,
+  topicId,
+} from './rig.ts';
 
 const trustMs = 60_000;
 const options = { trustMs, rangeBytesMin: 1, tailCacheBytesMax: 0 };
@@ -24,7 +34,12 @@ const batchBytes = ofValue(0).length;
 function ask(rig: Rig, log: PartitionLog, from: number, more: Partial<ReadRequest> = {}): Promise<ReadOutcome> {
   const { bytesMax = 1 << 20 } = more;
   const bounds = { startOffset: from as Offset, endOffsetMax: log.endOffset, bytesMax, minOneBatch: true };
-  const request = { ...bounds, hidesEmptyBatches: true, range: { bytesMax, reader: { ranges: 0 } }, ...more };
+  const request = {
+    ...bounds,
+    hidesEmptyBatches: true,
+    range: { bytesMax, bytesEnough: bytesMax, reader: { ranges: 0 } },
+    ...more,
+  };
   return rig.run(Promise.resolve(log.read(request)));
 }
 
@@ -82,6 +97,21 @@ it.each([1, 2, 3, 4, 5, 6])('a range has the batches of a copying read, seed %i'
   }
 
   expect(ranges).toBeGreaterThan(100);
+});
+
+it('a range ends before the batches that only the journal has, if the reader is content with that', async () => {
+  const { rig, manager, log } = await filled(4, { journal: smallJournal({ bytes: 20_000 }) });
+  await rig.run(manager.upkeep());
+  await rig.time.advance(100);
+  for (let value = 4; value < 12; value += 1) await rig.store(log, ofValue(value));
+  const fileBytes = (await rig.disk.stat(firstSegment))?.size ?? 0;
+  const asking = (bytesEnough: number) => ({ range: { bytesMax: 1 << 20, bytesEnough, reader: { ranges: 0 } } });
+
+  const short = await batchesOf(rig, log, 0, asking(fileBytes));
+  const whole = await batchesOf(rig, log, 0, asking(fileBytes + 1));
+
+  expect([short.range?.byteLength, short.nextOffset]).toEqual([fileBytes, fileBytes / batchBytes]);
+  expect([whole.range, whole.nextOffset]).toEqual([undefined, 12]);
 });
 
 describe('trust', () => {
@@ -256,7 +286,7 @@ describe('open files', () => {
 
   it('one reader holds a bounded number of ranges, and gets copies until it releases one', async () => {
     const { rig, log } = await filled(1);
-    const range = { bytesMax: 1000, reader: { ranges: 0 } };
+    const range = { bytesMax: 1000, bytesEnough: 1, reader: { ranges: 0 } };
     const held: ReadBatches[] = [];
 
     while (held.length < RANGES_PER_READER_MAX + 5) held.push(await batchesOf(rig, log, 0, { range }));

@@ -34,7 +34,8 @@ export function readPartition(
   const bytesMax = Math.max(0, Math.min(item.bytesMax, room.bytesMax));
   const { minOneBatch } = room;
   const reader = request.rangeReader;
-  const range = reader && { reader, bytesMax: Math.max(0, Math.min(item.bytesMax, room.rangeBytesMax)) };
+  const bytesEnough = request.minBytes;
+  const range = reader && { reader, bytesEnough, bytesMax: Math.max(0, Math.min(item.bytesMax, room.rangeBytesMax)) };
   // With no memory left nothing is read, but an offset out of range is still reported.
   const endOffsetMax = (range?.bytesMax ?? bytesMax) === 0 && !minOneBatch ? reading.startOffset : reading.endOffsetMax;
   const { abortRemovals } = partition.log;

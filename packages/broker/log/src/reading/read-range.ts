@@ -1,7 +1,7 @@
 /**
  * Reads batches as a range of their segment file, which the reader's connection sends without a copy. Only the headers at
- * both ends are read, from the page cache. The range has the same batches as a copying read. If anything is in doubt, there
- * is no range, and the copying read finds out why.
+ * both ends are read, from the page cache. The range has the batches of a copying read, or the trusted first ones of them. If
+ * anything is in doubt, there is no range, and the copying read finds out why.
  */
 import { BufferRef, type FileHandle, type FilePages, type FileRange, type Offset } from '@ottla/base';
 import {
@@ -44,21 +44,26 @@ export function readRange(
   const segment = core.segments[core.segmentIndexOf(request.startOffset)];
   const offsets = segment?.index?.offsets;
   if (segment === undefined || offsets === undefined || wanted.reader.ranges >= RANGES_PER_READER_MAX) return undefined;
-  // The tail cache continues with the next segment.
-  if (isInTail && segment.writtenEndOffset < request.endOffsetMax) return undefined;
   const start = boundaryAt(offsets, offsets.floor(request.startOffset), segment);
-  const latestEnd = boundaryAt(offsets, offsets.floor(request.endOffsetMax - 1) + 1, segment);
-  if (Math.min(latestEnd.position, segment.writtenBytes) - start.position < bytesMin) return undefined;
-  if (wanted.bytesMax < bytesMin && !request.minOneBatch) return undefined;
+  const afterEnd = boundaryAt(offsets, offsets.floor(request.endOffsetMax - 1) + 1, segment);
+  const latestEnd = Math.min(afterEnd.position, segment.writtenBytes);
+  if (latestEnd - start.position < bytesMin || (wanted.bytesMax < bytesMin && !request.minOneBatch)) return undefined;
   const file = filePool.lendable(core.pathOf(segment));
   if (file instanceof Promise || file?.pages === undefined) return file instanceof Promise ? file : undefined;
   const trust = trusted.of(file);
-  const bounds = { ...request, bytesMax: Math.min(wanted.bytesMax, READ_BYTES_MAX) };
-  const found = findBatches(new Headers(file.pages, segment), offsets, start, bounds);
-  if (found === undefined || found.end.position - found.from < bytesMin) return undefined;
-  if (!trust.covers(found.from, found.end.position)) return undefined;
+  const headers = new Headers(file.pages, segment);
+  if (!headers.skip(start, latestEnd, (_, endOffset) => endOffset <= request.startOffset)) return undefined;
+  const from = start.position;
+  const trustedEnd = Math.min(trust.endFrom(from), latestEnd);
+  const limit = from + Math.min(wanted.bytesMax, READ_BYTES_MAX);
+  // Unlike a file, the tail cache continues with the next segment.
+  const isCut =
+    trustedEnd < Math.min(limit, latestEnd) || (isInTail && segment.writtenEndOffset < request.endOffsetMax);
+  const neededEnd = from + (isCut ? Math.max(bytesMin, wanted.bytesEnough) : bytesMin);
+  const end = trustedEnd < neededEnd ? undefined : findEnd(headers, offsets, start, { request, limit, trustedEnd });
+  if (end === undefined || end.position < neededEnd) return undefined;
   if (segment !== core.active) core.shared.indexCache.used(segment);
-  return lend(core, { segment, file, trust }, found, wanted.reader);
+  return lend(core, { segment, file, trust }, { from, end }, wanted.reader);
 }
 
 /** The boundary of an index entry; before the first entry it is the start of the segment, after the last one its end. */
@@ -68,18 +73,28 @@ function boundaryAt(offsets: SparseIndex, entry: number, segment: Segment): Boun
   return { position: offsets.position(entry), offset: offsets.key(entry) };
 }
 
-/** Skips to the wanted batch, jumps to the last index entry that fits, and takes the batches that fit behind it. */
-function findBatches(headers: Headers, offsets: SparseIndex, start: Boundary, request: ReadRequest): Found | undefined {
-  const { startOffset, endOffsetMax, bytesMax, minOneBatch } = request;
-  if (!headers.skip(start, (_, endOffset) => endOffset <= startOffset)) return undefined;
+/** Jumps to the last index entry that fits, and takes the batches that fit behind it. Only a first batch may pass `limit`. */
+function findEnd(
+  headers: Headers,
+  offsets: SparseIndex,
+  start: Boundary,
+  {
+    request,
+    limit,
+    trustedEnd,
+  }: { readonly request: ReadRequest; readonly limit: number; readonly trustedEnd: number },
+): Boundary | undefined {
+  const { endOffsetMax, minOneBatch } = request;
   const from = start.position;
-  const limit = Math.min(from + bytesMax, headers.segment.writtenBytes);
-  const entry = Math.min(offsets.floorOfPosition(limit), offsets.floor(endOffsetMax));
+  // The header of the entry must be readable, because an entry is only a hint.
+  const entry = Math.min(offsets.floorOfPosition(Math.min(limit, trustedEnd - 1)), offsets.floor(endOffsetMax));
   const indexed = boundaryAt(offsets, entry, headers.segment);
   const end = indexed.position > from ? indexed : start;
   const fits = (position: number, endOffset: number): boolean =>
-    endOffset <= endOffsetMax && (position <= limit || (minOneBatch && end.position === from));
-  return headers.skip(end, fits) ? { from, end } : undefined;
+    endOffset <= endOffsetMax &&
+    position <= trustedEnd &&
+    (position <= limit || (minOneBatch && end.position === from));
+  return headers.skip(end, trustedEnd, fits) ? end : undefined;
 }
 
 /** Covers the usual distance between two index entries. All reads are synchronous, so they share it. */
@@ -99,11 +114,11 @@ class Headers {
   }
 
   /**
-   * Moves the boundary over the batches that `passes` accepts, given their end position and end offset. False if a header
-   * is not in memory, or is not the expected one.
+   * Moves the boundary over the batches before the position `stop` that `passes` accepts, given their end position and end
+   * offset. False if a header is not in memory, or is not the expected one.
    */
-  skip(boundary: Boundary, passes: (position: number, endOffset: number) => boolean): boolean {
-    while (boundary.position < this.segment.writtenBytes) {
+  skip(boundary: Boundary, stop: number, passes: (position: number, endOffset: number) => boolean): boolean {
+    while (boundary.position < stop) {
       const at = this.#find(boundary.position);
       if (at < 0 || batchMagic(window, at) !== batchMagic2) return false;
       const [baseOffset, endOffset] = [batchBaseOffset(window, at), batchEndOffset(window, at)];

@@ -154,15 +154,15 @@ export class TrustedFile {
     };
   }
 
-  /** Whether all these bytes are trusted, and in the file. */
-  covers(from: number, to: number): boolean {
+  /** The end of the bytes from this position on that are trusted, and in the file. */
+  endFrom(from: number): number {
     const expiredMs = this.#clock.monotonicMs() - this.#trustMs;
     let end = from;
-    for (let before = -1; end > before && end < to; ) {
+    for (let before = -1; end > before; ) {
       before = end;
       for (const span of this.#spans) if (span.sinceMs > expiredMs && span.from <= end && span.to > end) end = span.to;
     }
-    return Math.min(end, this.#sizeBytes) >= to;
+    return Math.min(end, this.#sizeBytes);
   }
 
   withdraw(): void {
