@@ -152,7 +152,7 @@ export const READ_AHEAD_ENDS = 16;
 export const RANGE_BYTES_MIN: number = 32 * 1024;
 
 /** The same for batches that the tail cache has. */
-export const RANGE_IN_TAIL_BYTES_MIN: number = 256 * 1024;
+export const RANGE_IN_TAIL_BYTES_MIN: number = 128 * 1024;
 
 /** Ranges, and so open files, that one connection holds until it has sent them. Further batches are copied into memory. */
 export const RANGES_PER_READER_MAX = 64;

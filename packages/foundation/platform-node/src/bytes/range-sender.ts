@@ -7,6 +7,7 @@
  */
 import type { Socket } from 'node:net';
 import { type FileRange, isFileRange, messageOf, NetworkError, rangePieceBytes, type Sendable } from '@ottla/base';
+import { linuxCalls } from '../files/linux-calls.ts';
 import { NodeFilePages } from '../files/node-file-pages.ts';
 import { fullSocketPieceBytes, rangeBytesPerTurnMax } from '../limits.ts';
 
@@ -63,15 +64,28 @@ export class RangeSender {
   }
 
   #send(): void {
-    if (this.#isSending) return;
+    if (this.#isSending || this.#next() === undefined) return;
     this.#isSending = true;
+    // Otherwise the few bytes before and behind each range would be packets of their own, and each would wake the reader.
+    this.#cork(true);
     const turnEnd = this.#queuedBytes - rangeBytesPerTurnMax;
     for (let next = this.#next(); next !== undefined; next = this.#next()) {
       if (this.#queuedBytes <= turnEnd) setImmediate(this.#wait());
       else if (isFileRange(next.part)) this.#sendRange(next.part);
       else this.#write(next.part, next.taken);
     }
+    this.#cork(false);
     this.#isSending = false;
+  }
+
+  #cork(isCorked: boolean): void {
+    const calls = linuxCalls();
+    if (this.#descriptor >= 0 && typeof calls !== 'string') calls.cork(this.#descriptor, isCorked);
+  }
+
+  /** -1 with TLS, and after the socket was closed. */
+  get #descriptor(): number {
+    return this.#isPlain ? ((this.#socket as unknown as Inside)._handle?.fd ?? -1) : -1;
   }
 
   #next(): Queued | undefined {
@@ -88,7 +102,7 @@ export class RangeSender {
       return;
     }
     const { pages } = range.file;
-    const descriptor = this.#isPlain ? ((this.#socket as unknown as Inside)._handle?.fd ?? -1) : -1;
+    const descriptor = this.#descriptor;
     const position = range.position + this.#doneBytes;
     const length = Math.min(range.byteLength - this.#doneBytes, rangeBytesPerTurnMax);
     const cached = descriptor >= 0 && pages instanceof NodeFilePages ? pages.cachedBytes(position, length) : 0;

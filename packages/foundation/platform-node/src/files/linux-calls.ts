@@ -13,6 +13,8 @@ export interface LinuxCalls {
   cachedBytes(file: number, position: number, length: number): number;
   /** Returns the bytes that the socket took. 0: it is full, it has failed, or the file has ended. */
   sendfile(socket: number, file: number, position: number, length: number): number;
+  /** While a TCP socket is corked, it sends only full packets. */
+  cork(socket: number, isCorked: boolean): void;
   /** Reads then leave the file's access time alone. An update of it may wait for the journal of the file system. */
   keepAccessTime(file: number): void;
 }
@@ -26,6 +28,8 @@ interface Koffi {
 const processors = ['x64', 'arm64'];
 const protectNone = 0;
 const mapShared = 1;
+const tcpLevel = 6;
+const tcpCork = 3;
 const setFlags = 4;
 const noAccessTime = 0o100_0000;
 /** `AT_EMPTY_PATH`, and `AT_STATX_DONT_SYNC`, without which a network file system would ask its server. */
@@ -57,12 +61,14 @@ function bind(koffi: Koffi): LinuxCalls {
   const munmap = libc.func('int munmap(long, size_t)');
   const mincore = libc.func('int mincore(long, size_t, void *)');
   const sendfile = libc.func('long sendfile(int, int, void *, size_t)');
+  const setsockopt = libc.func('int setsockopt(int, int, int, const void *, unsigned int)');
   const fcntl = libc.func('int fcntl(int, int, long)');
   const pageBytes = libc.func('int getpagesize()')();
   const noPath = new Uint8Array(1);
   const status = new Uint32Array(statxAt.end);
   const pages = new Uint8Array(pagesMax);
   const offset = new Uint32Array(2);
+  const flag = new Uint32Array(1);
   const word = (at: number): number => status[at] ?? 0;
   // The seconds wrap after 48 days, so that the nanoseconds fit into a number.
   const time = (at: number): number => (word(at) % 2 ** 22) * 1e9 + word(at + 2);
@@ -89,6 +95,10 @@ function bind(koffi: Koffi): LinuxCalls {
       offset[0] = position;
       offset[1] = position / 2 ** 32;
       return Math.max(0, sendfile(socket, file, offset, length));
+    },
+    cork: (socket, isCorked) => {
+      flag[0] = Number(isCorked);
+      setsockopt(socket, tcpLevel, tcpCork, flag, flag.byteLength);
     },
     // Only the owner of the file may do that. For others, the access time is updated as usual.
     keepAccessTime: (file) => void fcntl(file, setFlags, noAccessTime),
