@@ -40,6 +40,7 @@ import type { LogManager, LogManagerOptions, OfflineLog } from './log-manager.ts
 import type { PartitionLog } from './partition-log.ts';
 import { FilePool } from './reading/file-pool.ts';
 import { ReadAheadBudget } from './reading/read-ahead.ts';
+import { ReadBuffers } from './reading/read-buffers.ts';
 import { TailBudget } from './reading/tail-cache.ts';
 import { TrustedBytes } from './reading/trusted-bytes.ts';
 import { takeCleanStop, writeCleanStop } from './recovery/clean-stop.ts';
@@ -108,6 +109,7 @@ class DiskLogManager implements LogManager {
       indexCache: new IndexCache(options.indexCacheBytesMax ?? INDEX_CACHE_BYTES_MAX),
       tailBudget: new TailBudget(tailBytesMax),
       readAheadBudget: new ReadAheadBudget(options.readAheadBytesMax ?? READ_AHEAD_BYTES_MAX),
+      readBuffers: new ReadBuffers(buffers, options.readBuffersBytes),
       trusted,
       rangeBytesMin: { inFiles: rangeBytesMin ?? RANGE_BYTES_MIN, inTail: rangeBytesMin ?? RANGE_IN_TAIL_BYTES_MIN },
       metrics,
@@ -268,6 +270,7 @@ class DiskLogManager implements LogManager {
 
   async #runUpkeep(): Promise<void> {
     this.#journal?.upkeep();
+    this.#shared.readBuffers.upkeep();
     const nowMs = this.#options.ports.clock.wallMs();
     const turns = this.#turns();
     const due = [...this.logs.values()].filter((log) => log.needsUpkeep(nowMs));

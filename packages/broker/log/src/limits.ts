@@ -148,6 +148,9 @@ export const READ_AHEAD_REPLACES_EVERY = 64;
 /** Readers of one log that read-ahead can follow. The one with the oldest last read is forgotten. */
 export const READ_AHEAD_ENDS = 16;
 
+/** Maintenance runs without a read from files, after which the buffer pool returns to its usual size. */
+export const READ_BUFFERS_IDLE_UPKEEPS = 5;
+
 /** The smallest read that is served as a range of its file, in bytes. A smaller one is cheaper to copy. */
 export const RANGE_BYTES_MIN: number = 32 * 1024;
 

@@ -16,6 +16,7 @@ import type { LogListener, LogState } from './partition-log.ts';
 import { ProducerStates } from './producers/producer-states.ts';
 import type { FilePool } from './reading/file-pool.ts';
 import type { ReadAhead, ReadAheadBudget } from './reading/read-ahead.ts';
+import type { ReadBuffers } from './reading/read-buffers.ts';
 import type { TailBudget } from './reading/tail-cache.ts';
 import { TailCache } from './reading/tail-cache.ts';
 import type { TrustedBytes } from './reading/trusted-bytes.ts';
@@ -39,6 +40,7 @@ export interface LogShared {
   readonly indexCache: IndexCache;
   readonly tailBudget: TailBudget;
   readonly readAheadBudget: ReadAheadBudget;
+  readonly readBuffers: ReadBuffers;
   /** Undefined if every read is verified. */
   readonly trusted: TrustedBytes | undefined;
   /** The smallest reads that are served as ranges, in bytes. */

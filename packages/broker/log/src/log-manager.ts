@@ -18,6 +18,8 @@ export interface LogManagerOptions {
   readonly indexCacheBytesMax?: number;
   /** The maximum number of bytes that are read ahead over all logs. */
   readonly readAheadBytesMax?: number;
+  /** Bytes of unused buffers that the pool may keep beyond its usual size while files are being read. Default: 0. */
+  readonly readBuffersBytes?: number;
   /** The maximum number of segment files that stay open for reading. */
   readonly openFilesMax?: number;
   /**

@@ -1,4 +1,11 @@
-import { BufferPool, type BufferRef, type Offset, type PartitionIndex } from '@ottla/base';
+import {
+  BufferPool,
+  type BufferRef,
+  type Offset,
+  type PartitionIndex,
+  poolKeptBytesMax,
+  releaseAll,
+} from '@ottla/base';
 import { expect, test } from 'vitest';
 import type { PartitionLog, ReadBatches, ReadOutcome, ReadRequest } from '../src/index.ts';
 import { ReadAhead, ReadAheadBudget } from '../src/reading/read-ahead.ts';
@@ -159,4 +166,22 @@ test('read-ahead data that no longer fits a request is read again, and its memor
   expect(outcome).toMatchObject({ kind: 'batches', nextOffset: 4 });
   expect(reads.held.size).toBe(1);
   expect(budget.bytes).toBe(0);
+});
+
+test('the pool keeps the buffers of large responses while files are read, and drops them afterwards', async () => {
+  const rig = new Rig();
+  const log = await rig.log({ tailCacheBytesMax: 0, readBuffersBytes: poolKeptBytesMax });
+  await rig.store(log, batch({ values: ['v'.repeat(1_000_000)] }));
+  const held: BufferRef[] = [];
+
+  for (let count = 0; count < 40; count += 1) {
+    const outcome = await read(rig, log, 0);
+    if (outcome.kind === 'batches') held.push(...outcome.bufferRefs);
+  }
+  releaseAll(held);
+  const keptBytes = rig.buffers.keptBytes;
+  await rig.time.advance(10_000);
+
+  expect(keptBytes).toBeGreaterThanOrEqual(40_000_000);
+  expect(rig.buffers.keptBytes).toBeLessThanOrEqual(poolKeptBytesMax);
 });

@@ -92,7 +92,7 @@ async function readFrom(reading: Reading, index: SegmentIndex): Promise<Found> {
   let want = Math.min(Math.max(request.bytesMax, batchHeaderBytes), READ_BYTES_MAX) + core.settings.indexIntervalBytes;
   while (walk.position < segment.writtenBytes) {
     const size = Math.min(want, segment.writtenBytes - walk.position);
-    const bufferRef = core.shared.ports.buffers.take(size);
+    const bufferRef = core.shared.readBuffers.take(size);
     const isWhole = (await reading.file.read(bufferRef.bytes, walk.position)) === size;
     const taken = isWhole ? takeBatches(reading, bufferRef, walk) : damagedAt(walk, 'the file is shorter than it was');
     bufferRef.release();

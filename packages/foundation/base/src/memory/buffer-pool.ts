@@ -38,18 +38,26 @@ interface SizeClass {
 export class BufferPool {
   readonly #classes = new Map<number, SizeClass>();
   readonly #poison: boolean;
-  readonly #keptBytesMax: number;
+  readonly #usualBytesMax: number;
+  #keptBytesMax: number;
   #keptBytes = 0;
   #uses = 0;
 
   constructor(options: BufferPoolOptions = {}) {
     this.#poison = options.poison ?? false;
-    this.#keptBytesMax = options.keptBytesMax ?? poolKeptBytesMax;
+    this.#usualBytesMax = options.keptBytesMax ?? poolKeptBytesMax;
+    this.#keptBytesMax = this.#usualBytesMax;
   }
 
   /** Bytes of unused buffers. */
   get keptBytes(): number {
     return this.#keptBytes;
+  }
+
+  /** From now on the pool keeps this many bytes more than usual. Buffers beyond that are dropped. */
+  keepExtra(bytes: number): void {
+    this.#keptBytesMax = this.#usualBytesMax + bytes;
+    while (this.#keptBytes > this.#keptBytesMax) this.#dropOne(0);
   }
 
   /** Returns a buffer of exactly this size with arbitrary content. The caller is its only holder. */

@@ -45,6 +45,7 @@ export function openLogs(
     tailCacheBytesMax: shares.tailCacheBytes,
     indexCacheBytesMax: shares.indexCacheBytes,
     readAheadBytesMax: shares.fileReadAheadBytes,
+    readBuffersBytes: shares.responseBytes,
     trustMs: platform.files.whyNoPages === undefined ? 0 : readTrustMs,
     rangeBytesMin,
     journal: journalBytes === 0 || platform.files.isVolatile === true ? undefined : journal,
