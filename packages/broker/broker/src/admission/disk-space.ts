@@ -65,7 +65,9 @@ export class DiskSpace {
     const { freeBytes, volumeBytes, minFreeBytes, logger, logDirectory } = this.#options;
     try {
       this.#minBytes =
-        minFreeBytes > 0 ? minFreeBytes : Math.min((await volumeBytes()) * freeBytesShare, freeBytesWantedMax);
+        minFreeBytes > 0
+          ? minFreeBytes
+          : Math.min(Math.ceil((await volumeBytes()) * freeBytesShare), freeBytesWantedMax);
       this.#freeBytes = await freeBytes();
     } catch (error) {
       // Without a figure, writes continue until the volume is full.

@@ -29,3 +29,12 @@ test.each([
   expect(await service.examine(testCaller)).toMatchObject({ disk: { freeBytes: 1, volumeBytes: 2, syncMs } });
   await node.stop();
 });
+
+test('the free space that writes need is a whole number, which the response can carry', async () => {
+  const node = await startTestNode();
+
+  const found = await node.settle(node.broker.services.diagnosis.examine(testCaller));
+
+  expect(found).toMatchObject({ disk: { volumeBytes: 2_999_999, minFreeBytes: 150_000 } });
+  await node.stop();
+});

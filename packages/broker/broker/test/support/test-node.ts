@@ -47,7 +47,8 @@ export interface TestNodeOptions {
 const nodeId = 1 as BrokerId;
 const kafkaPort = 9092;
 const directory = '/data';
-const volumeBytes = 3_000_000;
+/** Like most real sizes, it is no multiple of 20, so the share that must be free is a fraction. */
+const volumeBytes = 2_999_999;
 
 /** Starts a node. */
 export async function startTestNode(options: TestNodeOptions = {}): Promise<TestNode> {

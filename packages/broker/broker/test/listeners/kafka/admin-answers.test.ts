@@ -218,7 +218,7 @@ describe('logs', () => {
     const sizes = await ask<DescribeLogDirsResponse>(ApiKey.DescribeLogDirs, 4, { topics: null });
     const fetched = await node.settle(client.fetch([{ topic: 't', offset: 9 }]));
 
-    expect(sizes.results[0]).toMatchObject({ totalBytes: 3_000_000, usableBytes: 1_000_000 });
+    expect(sizes.results[0]).toMatchObject({ totalBytes: 2_999_999, usableBytes: 1_000_000 });
     const failed = { highWatermark: -1, lastStableOffset: -1, logStartOffset: -1 };
     expect(fetched.responses[0]?.partitions[0]).toMatchObject({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, ...failed });
     await node.stop();
