@@ -115,6 +115,9 @@ export class DiskPartitionLog implements PartitionLog {
   get firstUnstableOffset(): Offset | undefined {
     return this.#core.firstUnstableOffset as Offset | undefined;
   }
+  get firstOpenTransactionMs(): number | undefined {
+    return this.#core.producers.firstOpenTransactionMs;
+  }
   get abortRemovals(): number {
     return this.#core.abortRemovals + this.#core.rewindsBegun + this.#core.rewindsEnded;
   }

@@ -105,6 +105,8 @@ export interface PartitionLog {
    * undefined if there is none. `read_committed` readers stop there.
    */
   readonly firstUnstableOffset: Offset | undefined;
+  /** Wall time at which this replica appended the first batch of the oldest open transaction. It outlasts a restart. */
+  readonly firstOpenTransactionMs: number | undefined;
   /**
    * Grows when aborted transactions may have been removed from the log. A reader that sees it grow between the call of
    * `read` and the result of `abortedTransactions` must read again: its batches may belong to such a transaction.

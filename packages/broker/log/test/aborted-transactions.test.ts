@@ -148,3 +148,17 @@ it('a checkpoint that a power loss interrupts keeps the list of the previous one
   }
   expect(points).toBeGreaterThan(5);
 });
+
+it('a transaction that has been open for a minute keeps its age through a crash', async () => {
+  const rig = new Rig();
+  const log = await rig.log();
+  await begin(rig, log, 0);
+  const beganMs = log.firstOpenTransactionMs;
+  await rig.time.advance(60_000);
+
+  const again = rig.after(rig.disk.killProcess());
+  await again.time.advance(5000);
+
+  expect(beganMs).toBeGreaterThan(0);
+  expect((await again.log()).firstOpenTransactionMs).toBe(beganMs);
+});

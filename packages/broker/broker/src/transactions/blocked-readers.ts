@@ -20,11 +20,13 @@ interface Block {
 
 /**
  * Measures for how long open transactions keep `read_committed` readers at the same offset. Timestamps of records are
- * chosen by clients, so the time is that of this broker's own observations.
+ * chosen by clients, so the time is that of this broker's own observations. For a transaction that is open when the broker
+ * starts, it counts from the time that the log has stored.
  */
 export class BlockedReaders {
   readonly #context: BlockedReadersContext;
   #blocks = new Map<Partition, Block>();
+  readonly #observed = new WeakSet<Partition>();
   #phase: 'idle' | 'watching' | 'closed' = 'idle';
 
   constructor(context: BlockedReadersContext) {
@@ -72,13 +74,23 @@ export class BlockedReaders {
     const nowMs = this.#context.clock.monotonicMs();
     const blocks = new Map<Partition, Block>();
     for (const partition of this.#context.partitions) {
+      const isFirstLook = !this.#observed.has(partition);
+      if (isFirstLook) this.#observed.add(partition);
       const offset = partition.log.firstUnstableOffset;
       if (offset === undefined) continue;
       const known = this.#blocks.get(partition);
       const isSame = known !== undefined && Math.max(known.offset, partition.log.startOffset) === offset;
-      blocks.set(partition, { offset, sinceMs: isSame ? known.sinceMs : nowMs });
+      blocks.set(partition, {
+        offset,
+        sinceMs: isSame ? known.sinceMs : nowMs - (isFirstLook ? this.#openMs(partition) : 0),
+      });
     }
     this.#blocks = blocks;
     return nowMs;
+  }
+
+  #openMs({ log }: Partition): number {
+    const wallMs = this.#context.clock.wallMs();
+    return Math.max(0, wallMs - (log.firstOpenTransactionMs ?? wallMs));
   }
 }

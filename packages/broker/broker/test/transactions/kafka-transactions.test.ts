@@ -372,3 +372,16 @@ test.each([
 
   expect(await node.settle(producer.send(1))).toBe(code);
 });
+
+test('the time for which a transaction has blocked readers continues after a restart', async () => {
+  await start();
+  const producer = await new Producer('new').init();
+  await producer.write();
+  await node.time.advance(8000);
+  expect(await node.settle(producer.send(1))).toBe(ErrorCode.NONE);
+
+  await restart();
+  await node.settle(node.metrics.scrape());
+
+  expect(node.metrics.value('ottla_transaction_blocking_seconds')).toBeCloseTo(8, 0);
+});

@@ -76,6 +76,12 @@ export class ProducerStates {
     return undefined;
   }
 
+  /** Wall time of the first append of the oldest open transaction; undefined if there is none. */
+  get firstOpenTransactionMs(): number | undefined {
+    for (const producerId of this.#open.keys()) return this.#entries.get(producerId)?.transactionStartMs;
+    return undefined;
+  }
+
   /** The first offset of the oldest transaction that has no marker below the high watermark; undefined if there is none. */
   firstUnstableOffset(highWatermark: number): number | undefined {
     const open = this.firstOpenTransaction;
@@ -152,6 +158,7 @@ export class ProducerStates {
     const entry = this.#touch(batch.producerId, batch.producerEpoch, place.nowMs);
     if (batch.isTransactional && entry.transactionStart < 0) {
       entry.transactionStart = place.startOffset;
+      entry.transactionStartMs = place.nowMs;
       if (this.#open === noneOpen) this.#open = new Map();
       this.#open.set(batch.producerId, place.startOffset);
     }
@@ -217,6 +224,7 @@ export class ProducerStates {
   toSnapshot(): ProducerSnapshot {
     const producers = Array.from(this.#entries.values(), (entry) => ({
       of: [entry.producerId, entry.epoch, entry.coordinatorEpoch, entry.transactionStart, entry.lastSeenMs],
+      ...(entry.transactionStart >= 0 && { transactionStartMs: entry.transactionStartMs }),
       batches: entry.batches.map((batch) => [
         batch.baseSequence,
         batch.lastSequence,
@@ -235,7 +243,7 @@ export class ProducerStates {
     states.#open = new Map();
     states.#hasForgotten = snapshot.hasForgotten;
     if (snapshot.ending !== undefined) states.#ending = new EndingTransactions(snapshot.ending);
-    for (const { of, batches } of snapshot.producers) {
+    for (const { of, batches, transactionStartMs } of snapshot.producers) {
       const [producerId = -1, epoch = -1, coordinatorEpoch = -1, transactionStart = -1, lastSeenMs = -1] = of;
       const known = batches.map(
         ([baseSequence = -1, lastSequence = -1, startOffset = -1, endOffset = -1, time = -1]) => ({
@@ -251,6 +259,7 @@ export class ProducerStates {
         epoch,
         coordinatorEpoch,
         transactionStart,
+        transactionStartMs: transactionStartMs ?? lastSeenMs,
         lastSeenMs,
         batches: known,
       });
@@ -281,6 +290,7 @@ export class ProducerStates {
       epoch,
       coordinatorEpoch: -1,
       transactionStart: -1,
+      transactionStartMs: -1,
       lastSeenMs: nowMs,
       batches: [],
     };
@@ -314,6 +324,8 @@ export interface ProducerSnapshot {
   readonly ending?: readonly EndingRow[];
   readonly producers: readonly {
     readonly of: readonly number[];
+    /** Missing if no transaction is open, and in files of earlier releases. */
+    readonly transactionStartMs?: number;
     readonly batches: readonly (readonly number[])[];
   }[];
 }

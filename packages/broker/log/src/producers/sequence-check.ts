@@ -37,6 +37,8 @@ export interface ProducerEntry {
   coordinatorEpoch: number;
   /** -1 if no transaction is open. */
   transactionStart: number;
+  /** Wall time of the first append of the open transaction. It has no meaning if none is open. */
+  transactionStartMs: number;
   /** Wall time of the last append of records or of a marker. */
   lastSeenMs: number;
   batches: KnownBatch[];

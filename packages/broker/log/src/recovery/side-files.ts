@@ -116,13 +116,18 @@ export function parseSnapshot(value: unknown): ProducerSnapshot | undefined {
   const hasForgotten = fields?.get('hasForgotten');
   const producers = fields?.get('producers');
   if (typeof hasForgotten !== 'boolean' || !Array.isArray(producers)) return undefined;
-  const parsed: { of: readonly number[]; batches: readonly (readonly number[])[] }[] = [];
+  const parsed: ProducerSnapshot['producers'][number][] = [];
   for (const producer of producers as unknown[]) {
     const entry = asObject(producer);
     const of = entry?.get('of');
     const batches = entry?.get('batches');
     if (!isIntegerRows([of], 5) || !isIntegerRows(batches, 5)) return undefined;
-    parsed.push({ of: of as readonly number[], batches });
+    const transactionStartMs = entry?.get('transactionStartMs');
+    parsed.push({
+      of: of as readonly number[],
+      batches,
+      ...(isInteger(transactionStartMs, 0) && { transactionStartMs }),
+    });
   }
   const ending = fields?.get('ending');
   if (ending === undefined) return { hasForgotten, producers: parsed };

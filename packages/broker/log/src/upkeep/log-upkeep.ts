@@ -80,7 +80,15 @@ export class LogUpkeep {
   #isCheckpointDue(): boolean {
     const now = this.#core.shared.ports.clock.monotonicMs();
     const intervalMs = this.#core.flushPolicy === 'os' ? CHECKPOINT_INTERVAL_OS_MS : CHECKPOINT_INTERVAL_MS;
-    return this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN && now - this.#checkpointedAtMs >= intervalMs;
+    if (now - this.#checkpointedAtMs < intervalMs) return false;
+    return this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN || this.#hasOldUnsavedTransaction;
+  }
+
+  /** Only a checkpoint keeps the age of an open transaction through a crash, because batches have the times of clients. */
+  get #hasOldUnsavedTransaction(): boolean {
+    const { producers, checkpoint, shared } = this.#core;
+    if ((producers.firstOpenTransaction ?? -1) < checkpoint.offset) return false;
+    return shared.ports.clock.wallMs() - (producers.firstOpenTransactionMs ?? Infinity) >= CHECKPOINT_INTERVAL_MS;
   }
 
   get #bytesBehindCheckpoint(): number {
