@@ -1,7 +1,6 @@
 /** A Kafka client and the SDK with one topic of a running node: the same records through two listeners. */
-import { serdes } from '@ottla/client-core';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
-import { Consumer } from 'ottla/consumer';
+import { Consumer, serdes } from 'ottla/consumer';
 
 const [kafkaServer = '127.0.0.1:9092', grpcServer = '127.0.0.1:9093'] = process.argv.slice(2);
 const topic = 'example-listeners';

@@ -1,6 +1,5 @@
 /** The SDKs against a running node: JSON values, a header, and reading everything from the beginning. */
-import { serdes } from '@ottla/client-core';
-import { Consumer } from 'ottla/consumer';
+import { Consumer, serdes } from 'ottla/consumer';
 import { Producer } from 'ottla/producer';
 
 interface Order {

@@ -1,5 +1,6 @@
 /** Runs the examples without changes. */
 import { spawn } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { compiled } from '../test-e2e/lib/compiled.ts';
@@ -32,6 +33,15 @@ function run(file: URL): Promise<string> {
 }
 
 describe('an example', () => {
+  it('imports no inner package, because users have only the package ottla', () => {
+    const files = readdirSync(`${root}examples`, { recursive: true, encoding: 'utf8' }).filter((name) =>
+      name.endsWith('.ts'),
+    );
+
+    expect(files).toContain('embedded.ts');
+    expect(files.filter((name) => /from '@ottla\//.test(readFileSync(`${root}examples/${name}`, 'utf8')))).toEqual([]);
+  });
+
   it.each([
     ['embedded.ts', /^stored at greetings\/\d+\/0\nread hello\n$/],
     [
