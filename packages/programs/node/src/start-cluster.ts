@@ -44,13 +44,12 @@ async function startReal(
 ): Promise<Cluster> {
   const randomness = createNodeRandomness();
   const clusterId = (await clusterIdIn(options.dataDir)) ?? randomId(randomness);
-  const host = options.host ?? '127.0.0.1';
+  const { host = '127.0.0.1', httpPort = 0 } = options;
   return await withFreePorts({ host, count: size.nodes * listenersPerNode, randomness }, (ports, releasePorts) => {
-    const places = idsOf(size).map((id) => ({
-      name: nameOf(id),
-      host,
-      ports: portsOf(ports.slice((id - 1) * listenersPerNode)),
-    }));
+    const places = idsOf(size).map((id) => {
+      const free = portsOf(ports.slice((id - 1) * listenersPerNode));
+      return { name: nameOf(id), host, ports: id === 1 && httpPort !== 0 ? { ...free, http: httpPort } : free };
+    });
     return startOn(createRealMachines, options, { size, clusterId, places, defaults, releasePorts });
   });
 }
@@ -62,6 +61,8 @@ async function startVirtual(options: StartClusterOptions, size: ClusterSize): Pr
       'invalidSettings',
       'a cluster with a virtual clock is in memory, so it has neither dataDir nor host',
     );
+  if (options.httpPort !== undefined)
+    throw new NodeError('invalidSettings', "httpPort needs real connections: use clock: 'real'");
   const { createVirtualMachines } = await import('./embedded/virtual-machines.ts');
   const places = idsOf(size).map((id) => ({ name: nameOf(id), host: nameOf(id), ports: virtualPorts }));
   const clusterId = 'virtual-cluster';

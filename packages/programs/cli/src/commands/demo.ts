@@ -1,5 +1,5 @@
 /** `ottla demo`: a temporary cluster with a running shop, which the web console shows. */
-import type { Command } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import { printJson, printLines } from '../output/print.ts';
 
 /** Adds the command. */
@@ -7,16 +7,22 @@ export function addDemoCommand(program: Command): void {
   program
     .command('demo')
     .description("run a temporary cluster with a shop's orders until Ctrl-C, and print the address of its web console")
+    .option('--port <number>', 'the port of the console (default: a free one)', portNumber)
     .option('--json', 'print the addresses as JSON')
     .action(demo);
 }
 
-async function demo(flags: { readonly json?: boolean }): Promise<void> {
+function portNumber(text: string): number {
+  if (/^\d{1,5}$/.test(text) && Number(text) <= 65_535) return Number(text);
+  throw new InvalidArgumentError('it must be a whole number from 0 to 65535');
+}
+
+async function demo(flags: { readonly json?: boolean; readonly port?: number }): Promise<void> {
   const stop = new AbortController();
   // npm passes a signal on that its child has got already, so a repeated one must not cut the cleaning short.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop.abort());
   const { runDemo } = await import('../demo/run-demo.ts');
-  await runDemo(stop.signal, (addresses) => {
+  await runDemo(stop.signal, flags.port ?? 0, (addresses) => {
     if (flags.json === true) printJson(addresses);
     else
       printLines(

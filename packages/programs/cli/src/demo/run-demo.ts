@@ -4,8 +4,10 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { messageOf } from '@ottla/base';
 import { startWorker } from '@ottla/connect-worker';
 import { startCluster } from '@ottla/node';
+import { UsageError } from '../usage-error.ts';
 import { type Defer, openShop } from './shop.ts';
 
 export interface DemoAddresses {
@@ -17,11 +19,16 @@ export interface DemoAddresses {
 
 const host = '127.0.0.1';
 
-/** Resolves after the signal, when nothing is left of the demo. */
-export async function runDemo(signal: AbortSignal, ready: (addresses: DemoAddresses) => void): Promise<void> {
+/** Resolves after the signal, when nothing is left of the demo. The console's port 0 is a free one. */
+export async function runDemo(
+  signal: AbortSignal,
+  httpPort: number,
+  ready: (addresses: DemoAddresses) => void,
+): Promise<void> {
+  await requireFree(httpPort);
   const deferred: Parameters<Defer>[0][] = [];
   try {
-    const addresses = await start((undo) => deferred.push(undo));
+    const addresses = await start(httpPort, (undo) => deferred.push(undo));
     if (signal.aborted) return;
     const stopped = once(signal, 'abort');
     ready(addresses);
@@ -32,7 +39,17 @@ export async function runDemo(signal: AbortSignal, ready: (addresses: DemoAddres
   }
 }
 
-async function start(defer: Defer): Promise<DemoAddresses> {
+async function requireFree(port: number): Promise<void> {
+  const server = createServer().listen(port, host);
+  await once(server, 'listening').catch((error: unknown) => {
+    const reason =
+      (error as NodeJS.ErrnoException).code === 'EADDRINUSE' ? 'is in use' : `cannot be opened (${messageOf(error)})`;
+    throw new UsageError(`port ${port} of ${host} ${reason}; give another one with --port, or omit it for a free one`);
+  });
+  await once(server.close(), 'close');
+}
+
+async function start(httpPort: number, defer: Defer): Promise<DemoAddresses> {
   const directory = await mkdtemp(join(tmpdir(), 'ottla-demo-'));
   defer(() => rm(directory, { recursive: true, force: true }));
   // The nodes must know the worker's port, and the worker needs running nodes.
@@ -41,6 +58,7 @@ async function start(defer: Defer): Promise<DemoAddresses> {
   const { port } = reserved.address() as AddressInfo;
   const cluster = await startCluster({
     dataDir: join(directory, 'nodes'),
+    httpPort,
     settings: {
       'http.connect.urls': `http://${host}:${port}`,
       'offsets.topic.num.partitions': 3,

@@ -20,6 +20,8 @@ export interface StartClusterOptions {
   readonly seed?: number;
   /** Address to listen on. Default: 127.0.0.1. */
   readonly host?: string;
+  /** The HTTP port of the first node, which serves the console and the registry. Default: a free port, like all others. */
+  readonly httpPort?: number | undefined;
   /** Any other setting by its name, for all nodes: `{ 'log.retention.ms': 60_000 }`. */
   readonly settings?: Readonly<Record<string, SettingValue>>;
   /** Requires TLS and a login, with a new CA and the super user `admin`. `Cluster.security` has what clients need. */
@@ -34,7 +36,18 @@ export interface ClusterSize {
   readonly brokers: number;
 }
 
-const optionNames = ['metadataNodes', 'brokers', 'dataDir', 'clock', 'seed', 'host', 'settings', 'security', 'logger'];
+const optionNames = [
+  'metadataNodes',
+  'brokers',
+  'dataDir',
+  'clock',
+  'seed',
+  'host',
+  'httpPort',
+  'settings',
+  'security',
+  'logger',
+];
 
 /** Throws a `NodeError` (`invalidSettings`). */
 export function sizeOf(options: StartClusterOptions): ClusterSize {
