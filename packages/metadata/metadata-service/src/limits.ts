@@ -123,6 +123,8 @@ export const quorumJoinAnswerMsMax = 15_000;
 export const partitionsNamedMax = 5;
 /** Milliseconds between two checks of such a node whether its own log has it as a learner at its current address. */
 export const quorumJoinPollMs = 500;
+/** Milliseconds between two checks of a restored node whether the other voters were restored too. */
+export const generationCheckMs = 500;
 /** Milliseconds between two checks of a node whether it is still a member. */
 export const removalCheckPollMs = 500;
 /** Milliseconds until the next check after the node has asked other members. */

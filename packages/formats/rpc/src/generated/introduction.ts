@@ -67,6 +67,8 @@ export interface IntroduceResponse {
   readonly metadataLevelMax: number;
   /** The term of the entry at `commit`, if that is the current term of the node; otherwise -1. 0: its version does not report it. */
   readonly commitTerm: number;
+  /** The generation that the node has, or would begin as the leader. Missing: it has no metadata yet, or its version does not report it. */
+  readonly generation?: number | undefined;
 }
 
 /** Encodes and decodes {@link IntroduceResponse}. */
@@ -76,6 +78,10 @@ export const IntroduceResponse: MessageCodec<IntroduceResponse> = {
 };
 
 export function writeIntroduceResponse(writer: ProtoWriter, message: IntroduceResponse): void {
+  if (message.generation !== undefined) {
+    writer.int64(message.generation);
+    writer.tag(96);
+  }
   if (message.commitTerm !== 0) {
     writer.int64(message.commitTerm);
     writer.tag(88);
@@ -140,6 +146,7 @@ export function readIntroduceResponse(reader: ProtoReader): IntroduceResponse {
   let onlyBroker: boolean = false;
   let metadataLevelMax: number = 0;
   let commitTerm: number = 0;
+  let generation: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -196,11 +203,14 @@ export function readIntroduceResponse(reader: ProtoReader): IntroduceResponse {
       case 88:
         commitTerm = reader.int64();
         break;
+      case 96:
+        generation = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, nodeId, standing, voters, members, settled, commit, leaderId, onlyBroker, metadataLevelMax, commitTerm };
+  return { clusterId, nodeId, standing, voters, members, settled, commit, leaderId, onlyBroker, metadataLevelMax, commitTerm, generation };
 }
 
 /** The methods of the service ottla.peer.v1.Introduction. */

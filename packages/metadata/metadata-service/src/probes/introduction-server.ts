@@ -11,6 +11,8 @@ export interface IntroductionServerOptions {
   readonly status: () => RaftStatus | 'alone' | undefined;
   /** Whether the node has only the role `broker`. Default: false. */
   readonly onlyBroker?: boolean;
+  /** The generation that the node has, or would begin as the leader. Undefined: not known yet. */
+  readonly generation?: () => number | undefined;
 }
 
 /** The service for the peer port. */
@@ -20,7 +22,7 @@ export function introductionServer(options: IntroductionServerOptions): RpcRegis
 
 function introductionOf(options: IntroductionServerOptions): IntroduceResponse {
   const { clusterId, nodeId, status, onlyBroker = false } = options;
-  const node = { clusterId, nodeId, onlyBroker, metadataLevelMax: metadataLevel };
+  const node = { clusterId, nodeId, onlyBroker, metadataLevelMax: metadataLevel, generation: options.generation?.() };
   const known = status();
   if (known === undefined || known === 'alone') {
     const standing = known === 'alone' ? PeerStanding.alone : PeerStanding.starting;

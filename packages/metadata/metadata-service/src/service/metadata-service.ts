@@ -15,11 +15,9 @@ import {
   outcome,
   type ProtocolOutcome,
   type RpcRegistration,
-  succeeded,
   type TopicId,
 } from '@ottla/base';
 import type {
-  BeginGenerationReply,
   KeepAliveResult,
   MetadataAccess,
   MetadataCommand,
@@ -52,6 +50,7 @@ import { LeaderContact } from '../watch/leader-contact.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
 import { CommandGate, type Result } from './command-gate.ts';
 import { CommittedState } from './committed-state.ts';
+import { GenerationKeeper } from './generation-keeper.ts';
 import { LeaderElector } from './leader-elector.ts';
 import type { MetadataPeers, MetadataServiceOptions } from './service-options.ts';
 import { Snapshots } from './snapshots.ts';
@@ -70,6 +69,7 @@ export class MetadataService implements MetadataAccess {
   readonly #forwarder: Forwarder | undefined;
   readonly #sessions: SessionKeeper;
   readonly #elector: LeaderElector;
+  readonly #generations: GenerationKeeper;
   readonly #deadBrokers = new DeadBrokers();
   readonly #snapshots: Snapshots;
   #unfollow: () => void = () => undefined;
@@ -111,6 +111,12 @@ export class MetadataService implements MetadataAccess {
       node,
       log,
       submit: (command) => this.#gate.submit(command, undefined) as Promise<SubmitResult<ReplyTo<typeof command>>>,
+    });
+    this.#generations = new GenerationKeeper({
+      ...options,
+      logger: this.#logger,
+      image: () => this.image(),
+      submit: (command) => this.#gate.submit(command, undefined),
     });
     this.#snapshots = new Snapshots({
       log,
@@ -154,7 +160,7 @@ export class MetadataService implements MetadataAccess {
     if (!this.#isUp) throw new Error('the metadata service was stopped, or failed, while it started');
     this.#gate.refreshSpeculation();
     this.#phase = 'running';
-    this.#beginGeneration();
+    this.#generations.start();
     const hub = new WatchHub(this.image(), this.#options.watchHistoryBytesMax);
     this.#hub = hub;
     this.#committed.follow((delta, image) => hub.follow(delta, image));
@@ -176,6 +182,7 @@ export class MetadataService implements MetadataAccess {
     if (this.#phase === 'stopped') return;
     const wasRunning = this.#phase === 'running';
     this.#phase = 'stopped';
+    this.#generations.stop();
     this.#stopLeading();
     this.#leaderContact?.stop();
     if (wasRunning) await this.#atMost(stopGraceMs, this.#gate.finish());
@@ -280,7 +287,8 @@ export class MetadataService implements MetadataAccess {
 
   #probeServer({ clusterId, onlyBroker = false }: MetadataPeers): RpcRegistration {
     const { log, node } = this.#options;
-    return introductionServer({ clusterId, nodeId: node.brokerId, status: () => log.member?.status(), onlyBroker });
+    const [status, generation] = [() => log.member?.status(), () => this.#generations.wanted];
+    return introductionServer({ clusterId, nodeId: node.brokerId, status, onlyBroker, generation });
   }
 
   async #unregister(brokerId: BrokerId): Promise<ProtocolOutcome> {
@@ -319,7 +327,7 @@ export class MetadataService implements MetadataAccess {
     this.#logger.info('metadata.leadership', { ...leadership });
     this.#stopLeading();
     if (this.#isUp && leadership.kind === 'leader') this.#beginLeading();
-    this.#beginGeneration();
+    this.#generations.beginIfLeading();
     this.#forwarder?.leadershipChanged();
   }
 
@@ -344,23 +352,6 @@ export class MetadataService implements MetadataAccess {
     });
   }
 
-  /**
-   * After a restored backup, the leader begins a new generation before any other command. Otherwise it could assign
-   * session ids and revisions a second time.
-   */
-  #beginGeneration(): void {
-    const { log, platform, generation: requested = 0 } = this.#options;
-    const { number, due } = this.image().generation;
-    const generation = Math.max(requested, due);
-    if (this.#phase !== 'running' || log.leadership().kind !== 'leader' || generation <= number) return;
-    const nowMs = platform.clock.wallMs();
-    void this.#gate.submit({ kind: 'beginGeneration', generation, nowMs }, undefined).then((result) => {
-      const outcome = result.kind === 'committed' ? (result.reply as BeginGenerationReply).outcome : result.outcome;
-      if (succeeded(outcome)) this.#logger.info('metadata.generation', { generation });
-      else this.#logger.error('metadata.generation.failed', { generation, error: outcome.message });
-    });
-  }
-
   #stopLeading(): void {
     this.#unfollow();
     this.#sessions.end();
@@ -370,6 +361,7 @@ export class MetadataService implements MetadataAccess {
   #fail(error: unknown): void {
     if (this.#phase === 'failed' || this.#phase === 'stopped') return;
     this.#phase = 'failed';
+    this.#generations.stop();
     this.#stopLeading();
     this.#leaderContact?.stop();
     this.#forwarder?.stop();

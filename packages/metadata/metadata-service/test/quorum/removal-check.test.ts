@@ -101,6 +101,7 @@ test('the response of a node that may lag behind, or belongs to another cluster,
     onlyBroker: false,
     commitTerm: 1,
     metadataLevelMax: 4,
+    generation: 0,
   };
   const says = (change: Partial<IntroduceResponse>, of: Partial<RaftStatus> = {}): boolean =>
     provesRemoval({ ...own, ...of }, 'cluster-a', { ...word, ...change });

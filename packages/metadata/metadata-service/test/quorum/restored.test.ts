@@ -1,4 +1,5 @@
 /** Restored backups of the metadata: ids that were assigned after the backup are not valid any more. */
+import { silentLogger } from '@ottla/base';
 import type { OpenSession, SessionId, Transact, Watch, WatchBatch } from '@ottla/metadata-core';
 import { VirtualKeyValueStores } from '@ottla/testing';
 import { expect, test } from 'vitest';
@@ -65,4 +66,52 @@ test('after a restore, sessions that are newer than the backup have ended, and t
   const next = await cluster.leader(three.filter((id) => id !== leader));
   expect(await cluster.time.settle(cluster.service(next).keepAlive(kept))).toBe('alive');
   expect(cluster.service(next).image().coordination.revision).toBeGreaterThan(known);
+});
+
+test('one restored node of a healthy cluster ends no session when it becomes the leader', async () => {
+  const warnings: string[] = [];
+  const logger: typeof silentLogger = {
+    ...silentLogger,
+    warn: (event) => void warnings.push(event),
+    child: () => logger,
+  };
+  const electionTicks = (id: number): number => ({ 1: 10, 2: 200, 3: 40 })[id] ?? 0;
+  const options: ServiceClusterOptions = { initialVoters: three, electionTicks, logger: () => logger };
+  const cluster = await ServiceCluster.started(options);
+  await cluster.submit(await cluster.leader(), { kind: 'initialiseCluster', clusterId: 'cluster-a' });
+  const held = await session(cluster);
+  await cluster.stop(3);
+  options.generation = 1;
+  await cluster.start(3);
+  await cluster.submit(await cluster.leader(), put('/k/later'));
+  await cluster.agreed();
+  await cluster.time.advance(3000);
+
+  await cluster.time.settle(cluster.service(await cluster.leader()).quorum.transferLeadership(3 as never));
+  await cluster.leader([3]);
+  await cluster.submit(3, put('/k/led'));
+
+  expect(await cluster.time.settle(cluster.service(3).keepAlive(held))).toBe('alive');
+  expect(cluster.service(3).image().generation.number).toBe(0);
+  expect(warnings.filter((event) => event.startsWith('metadata.generation'))).toEqual(['metadata.generation.ignored']);
+});
+
+test('a restored node begins the generation if a node that is down may have changes that the others lack', async () => {
+  const electionTicks = (id: number): number => (id === 2 ? 10 : 40);
+  const options: ServiceClusterOptions = { initialVoters: three, electionTicks };
+  const cluster = await ServiceCluster.started(options);
+  await cluster.submit(await cluster.leader(), { kind: 'initialiseCluster', clusterId: 'cluster-a' });
+  const held = await session(cluster);
+  await cluster.agreed();
+  for (const id of [1, 3]) await cluster.stop(id);
+  options.generation = 1;
+  await cluster.start(3);
+  await cluster.time.advance(10_000);
+
+  if ((await cluster.leader([2, 3])) === 2)
+    await cluster.time.settle(cluster.service(2).quorum.transferLeadership(3 as never));
+  await cluster.leader([3]);
+  await cluster.submit(3, put('/k/led'));
+
+  expect(await cluster.time.settle(cluster.service(3).keepAlive(held))).toBe('gone');
 });
