@@ -34,7 +34,7 @@ describe.each(Object.entries(folders))('the files of the %s', (_name, folder) =>
   });
 
   test("R6 R7 buf's descriptor in base64 is the same schema as its text", async () => {
-    for (const [index, file] of files.slice(0, 4).entries()) {
+    for (const [index, file] of files.slice(0, 6).entries()) {
       const written = await parse(references[index]!.text);
 
       const sent = await parse(Buffer.from(toBinary(FileDescriptorProtoSchema, file)).toString('base64'));

@@ -168,3 +168,15 @@ test('a diff lists added, removed and changed fields', async () => {
     { change: 'added', path: 'M.c', after: 'map<string, E> = 3' },
   ]);
 });
+
+test('edition 2024 has the features of languages built in, and refuses the types of a file imported for its options', async () => {
+  const head = 'edition = "2024"; import option "google/protobuf/go_features.proto";';
+  const other = { 'other.proto': 'edition = "2024"; message Other {}' };
+
+  const { text } = await parsed('PROTOBUF', `${head} option features.(pb.go).api_level = API_OPAQUE; message A {}`);
+
+  expect(text).toContain('import option "google/protobuf/go_features.proto";');
+  expect(await refusal('PROTOBUF', `${head} import option "other.proto"; message A { Other o = 1; }`, other)).toMatch(
+    /'Other' is not a known message.*add import "other.proto"/,
+  );
+});

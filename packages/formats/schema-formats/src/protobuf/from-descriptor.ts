@@ -9,6 +9,7 @@ import {
   type ExtendNode,
   type FieldNode,
   type FileNode,
+  isEdition,
   jsonNameOf,
   type MessageNode,
   type OptionValue,
@@ -21,6 +22,10 @@ import {
 import { Tokens } from './tokens.ts';
 
 const { FieldDescriptorProto_Label: Label, FieldDescriptorProto_Type: Type } = wkt;
+const visibilities = new Map<wkt.SymbolVisibility | undefined, Declaration['visibility']>([
+  [wkt.SymbolVisibility.VISIBILITY_EXPORT, 'export'],
+  [wkt.SymbolVisibility.VISIBILITY_LOCAL, 'local'],
+]);
 
 /** Custom options need the registry of their extensions. */
 export function fromDescriptor(file: wkt.FileDescriptorProto, registry?: Registry): FileNode {
@@ -31,18 +36,21 @@ export function fromDescriptor(file: wkt.FileDescriptorProto, registry?: Registr
     syntax,
     package: file.package === '' ? undefined : typeName(file.package).text,
     options: optionNodesOf(wkt.FileOptionsSchema, file.options, registry),
-    imports: file.dependency.map((path, index) => {
-      return { path, modifier: publicOnes.has(index) ? 'public' : weakOnes.has(index) ? 'weak' : undefined, at: 0 };
-    }),
+    imports: [
+      ...file.dependency.map((path, index) => {
+        return { path, modifier: publicOnes.has(index) ? 'public' : weakOnes.has(index) ? 'weak' : undefined, at: 0 };
+      }),
+      ...file.optionDependency.map((path) => ({ path, modifier: 'option', at: 0 })),
+    ],
     services: file.service.map(serviceOf),
   };
 
   function declared(
-    { name, options }: { name: string; options?: Message | undefined },
+    { name, options, visibility }: { name: string; options?: Message | undefined; visibility?: wkt.SymbolVisibility },
     schema: DescMessage,
   ): Declaration {
     if (!/^[A-Za-z_]\w*$/.test(name)) refuse('descriptor', `'${excerpt(name)}' is not a valid name`);
-    return { name, at: 0, options: optionNodesOf(schema, options, registry) };
+    return { name, at: 0, options: optionNodesOf(schema, options, registry), visibility: visibilities.get(visibility) };
   }
 
   function scopeOf(
@@ -91,7 +99,7 @@ export function fromDescriptor(file: wkt.FileDescriptorProto, registry?: Registr
     const has = (name: 'oneofIndex' | 'defaultValue' | 'jsonName'): boolean =>
       isFieldSet(field, wkt.FieldDescriptorProtoSchema.field[name]);
     const oneof = has('oneofIndex') && !field.proto3Optional ? oneofs[field.oneofIndex] : undefined;
-    const isOptional = field.proto3Optional || (oneof === undefined && syntax !== 'proto3' && syntax !== '2023');
+    const isOptional = field.proto3Optional || (oneof === undefined && syntax !== 'proto3' && !isEdition(syntax));
     const singular = field.label === Label.REQUIRED ? 'required' : isOptional ? 'optional' : undefined;
     const group = field.type === Type.GROUP ? messages.get(field.typeName.replace(/^.*\./s, '')) : undefined;
     if (group !== undefined) messages.delete(group.name);
@@ -134,7 +142,8 @@ function syntaxOf({ syntax, edition }: wkt.FileDescriptorProto): FileNode['synta
   if (syntax === '') return undefined;
   if (syntax === 'proto2' || syntax === 'proto3') return syntax;
   if (syntax === 'editions' && edition === wkt.Edition.EDITION_2023) return '2023';
-  return refuse('descriptor', 'only proto2, proto3 and the edition 2023 are supported');
+  if (syntax === 'editions' && edition === wkt.Edition.EDITION_2024) return '2024';
+  return refuse('descriptor', 'only proto2, proto3 and the editions 2023 and 2024 are supported');
 }
 
 function typeName(text: string): TypeName {

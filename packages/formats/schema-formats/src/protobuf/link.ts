@@ -86,17 +86,24 @@ class Linker {
     const positionOf = (at: number): string => (printed ? 'descriptor' : positionIn(text, at));
     const tree = parseProto(text);
     for (const { path, at } of tree.imports) this.#table.budget.nested(() => this.#import(path, () => positionOf(at)));
-    const visible = new Set(tree.imports.map(({ path }) => path));
+    const types = this.#visibleThrough(tree.imports.filter(({ modifier }) => modifier !== 'option'));
+    const options = this.#visibleThrough(tree.imports.filter(({ modifier }) => modifier === 'option'));
+    const symbols = new FileSymbols(this.#table, name, { types, options }, positionOf);
+    const { proto, sites } = toDescriptor(tree, symbols, strict);
+    for (const site of sites) interpretOptions(site, symbols);
+    this.#files.set(name, proto);
+    return { tree, symbols, sites };
+  }
+
+  /** These files, and those that they import publicly. */
+  #visibleThrough(imports: FileNode['imports']): Set<string> {
+    const visible = new Set(imports.map(({ path }) => path));
     for (const path of visible) {
       const { dependency = [], publicDependency = [] } = this.#files.get(path) ?? {};
       this.#table.budget.spend(publicDependency.length);
       for (const index of publicDependency) visible.add(dependency[index] ?? path);
     }
-    const symbols = new FileSymbols(this.#table, name, visible, positionOf);
-    const { proto, sites } = toDescriptor(tree, symbols, strict);
-    for (const site of sites) interpretOptions(site, symbols);
-    this.#files.set(name, proto);
-    return { tree, symbols, sites };
+    return visible;
   }
 
   #import(path: string, position: () => string): void {

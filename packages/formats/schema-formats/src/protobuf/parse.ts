@@ -8,6 +8,7 @@ import {
   type FieldNode,
   type FileNode,
   fieldNumberMax,
+  isEdition,
   type MessageNode,
   type MethodType,
   type OptionNode,
@@ -34,7 +35,7 @@ class Parser extends Tokens {
       if (this.take(';') || this.#member(file)) continue;
       if (this.take('service')) file.services.push(this.#service());
       else if (this.take('import')) {
-        const modifier = this.next === 'public' || this.next === 'weak' ? this.advance() : undefined;
+        const modifier = ['public', file.syntax === '2024' ? 'option' : 'weak'].find((word) => this.take(word));
         file.imports.push({ path: this.bytes().toString(), modifier, at });
         this.expect(';');
       } else if (this.take('package')) {
@@ -49,7 +50,7 @@ class Parser extends Tokens {
   }
 
   #syntax(): void {
-    const allowed = this.advance() === 'syntax' ? (['proto2', 'proto3'] as const) : (['2023'] as const);
+    const allowed = this.advance() === 'syntax' ? (['proto2', 'proto3'] as const) : (['2023', '2024'] as const);
     this.expect('=');
     const { at } = this;
     const given = this.bytes().toString();
@@ -60,8 +61,11 @@ class Parser extends Tokens {
 
   /** Reads a statement that files and messages have in common, if one follows. */
   #member(scope: Scope): boolean {
-    if (this.take('message')) scope.messages.push(this.#message(this.#declaration()));
-    else if (this.take('enum')) scope.enums.push(this.#enum());
+    const visibility =
+      this.#file.syntax === '2024' ? (['export', 'local'] as const).find((word) => this.take(word)) : undefined;
+    if (this.take('message')) scope.messages.push(this.#message({ ...this.#declaration(), visibility }));
+    else if (this.take('enum')) scope.enums.push({ ...this.#enum(), visibility });
+    else if (visibility !== undefined) this.fail('message or enum');
     else if (this.take('extend')) {
       const [extendee, fields] = [this.#typeName(), [] as FieldNode[]];
       this.#block(undefined, () => fields.push(this.#field(undefined)));
@@ -157,7 +161,7 @@ class Parser extends Tokens {
         ? 'a field of proto2 begins with optional, required or repeated; for proto3, begin the file with syntax = "proto3";'
         : undefined;
     if (label === 'required') return 'only proto2 has required fields';
-    return label === 'optional' && this.#file.syntax === '2023' ? 'editions have no label optional' : undefined;
+    return label === 'optional' && isEdition(this.#file.syntax) ? 'editions have no label optional' : undefined;
   }
 
   #enum(): EnumNode {
@@ -198,7 +202,7 @@ class Parser extends Tokens {
   #reserved(min: number, max: number): (RangeNode | string)[] {
     const items = this.#separated(() => {
       const { at } = this;
-      if (this.atName && this.#file.syntax === '2023') return this.name();
+      if (this.atName && isEdition(this.#file.syntax)) return this.name();
       if (!this.atString) return this.#range(min, max);
       const name = this.bytes().toString();
       return /^[A-Za-z_]\w*$/.test(name) ? name : this.refuse('a reserved name must be a valid name', at);

@@ -9,6 +9,7 @@ import {
   type FieldNode,
   type FileNode,
   fieldNumberMax,
+  isEdition,
   isSet,
   jsonNameOf,
   type MessageNode,
@@ -53,6 +54,9 @@ export function printValue(value: OptionValue, normalize = false): string {
   );
 }
 
+const headOf = (keyword: string, { visibility, name }: Declaration): string =>
+  `${visibility === undefined ? '' : `${visibility} `}${keyword} ${name}`;
+
 class Printer {
   readonly #file: FileNode;
   readonly #normal: Normalizing | undefined;
@@ -65,13 +69,13 @@ class Printer {
   file(): string {
     const { syntax, package: name, imports, options, services } = this.#file;
     const omitted = syntax === undefined || (syntax === 'proto2' && this.#normal !== undefined);
-    const importLines = [undefined, 'public', 'weak'].flatMap((kind) => {
+    const importLines = [undefined, 'public', 'weak', 'option'].flatMap((kind) => {
       const paths = new Set(imports.filter(({ modifier }) => modifier === kind).map(({ path }) => path));
       const start = kind === undefined ? 'import' : `import ${kind}`;
       return this.#sorted([...paths], byText).map((path) => `${start} "${escaped(Buffer.from(path))}";\n`);
     });
     return (
-      (omitted ? '' : `${syntax === '2023' ? 'edition' : 'syntax'} = "${syntax}";\n`) +
+      (omitted ? '' : `${isEdition(syntax) ? 'edition' : 'syntax'} = "${syntax}";\n`) +
       (name === undefined ? '' : `package ${name};\n`) +
       sections([
         importLines,
@@ -95,7 +99,7 @@ class Printer {
     return [
       ...messages
         .filter(({ options }) => this.#normal === undefined || !isSet(options, 'map_entry'))
-        .map((message) => this.#message(`message ${message.name}`, message)),
+        .map((message) => this.#message(headOf('message', message), message)),
       ...enums.map((node) => this.#enum(node)),
     ];
   }
@@ -153,13 +157,14 @@ class Printer {
     return `map<${mapKey}, ${this.#name(item?.type ?? type)}> ${name} ${end};\n`;
   }
 
-  #enum({ name, reserved, options, values }: EnumNode): string {
+  #enum(node: EnumNode): string {
+    const { reserved, options, values } = node;
     // The first number is the default, so it stays in front.
     const rank = ({ number }: { number: number }): number => Number(number !== values[0]?.number);
     const lines = this.#sorted(values, (a, b) => rank(a) - rank(b) || byNumber(a, b) || byText(a.name, b.name)).map(
       (value) => `${value.name} = ${value.number}${this.#list(value.options)};\n`,
     );
-    return block(`enum ${name}`, [
+    return block(headOf('enum', node), [
       [...this.#reserved(reserved, enumNumberMax), ...this.#statements(options), ...lines],
     ]);
   }
@@ -195,7 +200,7 @@ class Printer {
 
   #ranges(items: readonly (RangeNode | string)[], max: number): string {
     const textOf = (item: RangeNode | string): string => {
-      if (typeof item === 'string') return this.#file.syntax === '2023' ? item : `"${item}"`;
+      if (typeof item === 'string') return isEdition(this.#file.syntax) ? item : `"${item}"`;
       const last = item.to === 'max' ? max : item.to;
       if (last === undefined || (last === item.from && this.#normal !== undefined)) return String(item.from);
       return `${item.from} to ${last === max ? 'max' : last}`;

@@ -17,17 +17,25 @@ export class SymbolTable {
   readonly names: Map<string, Declared> = new Map();
 }
 
+/** The files that a file imports. Those of `import option` give it only their extensions. */
+interface Imported {
+  readonly types: ReadonlySet<string>;
+  readonly options: ReadonlySet<string>;
+}
+
 /** The view of one file. */
 export class FileSymbols {
   readonly table: SymbolTable;
   readonly file: string;
   readonly #visible: ReadonlySet<string>;
+  readonly #optionFiles: ReadonlySet<string>;
   readonly #positionOf: (at: number) => string;
 
-  constructor(table: SymbolTable, file: string, imported: Iterable<string>, positionOf: (at: number) => string) {
+  constructor(table: SymbolTable, file: string, imported: Imported, positionOf: (at: number) => string) {
     this.table = table;
     this.file = file;
-    this.#visible = new Set([file, ...imported]);
+    this.#visible = new Set([file, ...imported.types]);
+    this.#optionFiles = imported.options;
     this.#positionOf = positionOf;
   }
 
@@ -59,10 +67,13 @@ export class FileSymbols {
       this.table.budget.spend(1 + (text.length >> 10));
       const name = joined(outer, isFull ? text.slice(1) : text);
       const found = this.table.names.get(name);
-      if (found !== undefined && kinds.includes(found.kind) && (anywhere || this.#visible.has(found.file)))
-        return [name, found];
+      if (found !== undefined && kinds.includes(found.kind) && (anywhere || this.#sees(found))) return [name, found];
       if (outer === '') return undefined;
     }
+  }
+
+  #sees({ kind, file }: Declared): boolean {
+    return this.#visible.has(file) || (kind === 'extension' && this.#optionFiles.has(file));
   }
 
   require(

@@ -2,7 +2,7 @@
 import { FieldDescriptorProto_Type as Type } from '@bufbuild/protobuf/wkt';
 
 export interface FileNode extends Scope {
-  syntax: 'proto2' | 'proto3' | '2023' | undefined;
+  syntax: 'proto2' | 'proto3' | '2023' | '2024' | undefined;
   package: string | undefined;
   readonly imports: { readonly path: string; readonly modifier: string | undefined; readonly at: number }[];
   readonly services: ServiceNode[];
@@ -20,6 +20,8 @@ export interface Declaration {
   readonly name: string;
   readonly at: number;
   readonly options: OptionNode[];
+  /** Of a message or an enum, from edition 2024 on. */
+  readonly visibility?: 'export' | 'local' | undefined;
 }
 
 export interface MessageNode extends Declaration, Scope {
@@ -111,6 +113,8 @@ export const scalarTypes: ReadonlyMap<string, Type> = new Map([
 
 /** The name of a scalar type in a `.proto` file. */
 export const scalarName = (type: number): string => (Type[type] ?? 'unknown').toLowerCase();
+
+export const isEdition = (syntax: FileNode['syntax']): boolean => syntax === '2023' || syntax === '2024';
 
 export const emptyScope = (): Scope => ({ options: [], messages: [], enums: [], extends: [] });
 

@@ -26,6 +26,7 @@ import {
 
 const { FieldDescriptorProto_Label: Label, FieldDescriptorProto_Type: Type } = wkt;
 const labels = { optional: Label.OPTIONAL, required: Label.REQUIRED, repeated: Label.REPEATED };
+const visibilities = { export: wkt.SymbolVisibility.VISIBILITY_EXPORT, local: wkt.SymbolVisibility.VISIBILITY_LOCAL };
 
 /** The options of the descriptor are not set yet; `sites` lists them. */
 export function toDescriptor(
@@ -51,7 +52,8 @@ class Builder {
 
   file(file: FileNode): wkt.FileDescriptorProto {
     const scope = file.package ?? '';
-    const imports = [...new Map(file.imports.map((node) => [node.path, node])).values()];
+    const all = [...new Map(file.imports.map((node) => [node.path, node])).values()];
+    const imports = all.filter(({ modifier }) => modifier !== 'option');
     const indexes = (wanted: string): number[] =>
       imports.flatMap(({ modifier }, index) => (modifier === wanted ? index : []));
     const { messages, enumType, extension } = this.#scope(file, [], scope);
@@ -60,6 +62,7 @@ class Builder {
       dependency: imports.map(({ path }) => path),
       publicDependency: indexes('public'),
       weakDependency: indexes('weak'),
+      optionDependency: all.filter(({ modifier }) => modifier === 'option').map(({ path }) => path),
       messageType: messages,
       enumType,
       extension,
@@ -67,7 +70,8 @@ class Builder {
     });
     if (file.package !== undefined) proto.package = file.package;
     if (file.syntax === 'proto3') proto.syntax = 'proto3';
-    if (file.syntax === '2023') [proto.syntax, proto.edition] = ['editions', wkt.Edition.EDITION_2023];
+    if (file.syntax === '2023' || file.syntax === '2024')
+      [proto.syntax, proto.edition] = ['editions', wkt.Edition[`EDITION_${file.syntax}`]];
     for (const resolve of this.#resolvers) resolve();
     return this.#withOptions(proto, wkt.FileOptionsSchema, file.options, scope);
   }
@@ -139,6 +143,7 @@ class Builder {
         }),
       ),
     });
+    if (node.visibility !== undefined) proto.visibility = visibilities[node.visibility];
     this.#addFields(proto, node, scope);
     return this.#withOptions(proto, wkt.MessageOptionsSchema, node.options, scope);
   }
@@ -211,6 +216,7 @@ class Builder {
         .filter((item) => typeof item !== 'string')
         .map((range) => ({ start: range.from, end: lastOf(range, enumNumberMax) })),
     });
+    if (node.visibility !== undefined) proto.visibility = visibilities[node.visibility];
     return this.#withOptions(proto, wkt.EnumOptionsSchema, node.options, outer);
   }
 
