@@ -38,7 +38,7 @@ interface BusyWorker {
   readonly worker: Worker;
   current: WaitingTask | undefined;
   deadline?: NodeJS.Timeout;
-  hasExceeded?: boolean;
+  exceeded?: 'time' | 'memory';
 }
 
 export function createNodeWorkerPool(options: NodeWorkerPoolOptions): WorkerPool {
@@ -90,11 +90,11 @@ class NodeWorkerPool implements WorkerPool {
     let reason = 'it ended by itself';
     started.worker.on('message', (answer: TaskAnswer | 'loaded') => {
       if (answer === 'loaded') this.#limitTime(started);
-      else if (started.hasExceeded !== true) this.#finish(started, answer);
+      else if (started.exceeded === undefined) this.#finish(started, answer);
     });
     started.worker.on('error', (thrown) => {
       reason = messageOf(thrown);
-      if (this.#limits !== undefined && reason.includes('memory limit')) started.hasExceeded = true;
+      if (this.#limits !== undefined && reason.includes('memory limit')) started.exceeded = 'memory';
     });
     started.worker.on('exit', () => this.#replace(started, reason));
     return started;
@@ -103,7 +103,7 @@ class NodeWorkerPool implements WorkerPool {
   #limitTime(busy: BusyWorker): void {
     if (this.#limits === undefined) return;
     busy.deadline = setTimeout(() => {
-      busy.hasExceeded = true;
+      busy.exceeded = 'time';
       void busy.worker.terminate();
     }, this.#limits.taskMsMax);
   }
@@ -126,8 +126,10 @@ class NodeWorkerPool implements WorkerPool {
     if (current === undefined) return;
     const { name } = current.task;
     const crashed =
-      ended.hasExceeded === true
-        ? new WorkerError('exceeded', `the task ${name} exceeded its limit of time or memory`)
+      ended.exceeded !== undefined
+        ? new WorkerError('exceeded', `the task ${name} exceeded its limit of ${ended.exceeded}`, {
+            cause: ended.exceeded,
+          })
         : new WorkerError('crashed', `the worker thread of the task ${name} ended: ${reason}; try again`);
     current.reject(this.#queue.isClosed ? poolClosed(name) : crashed);
     this.#assign();

@@ -14,8 +14,8 @@ export interface SchemaThreads extends SchemaWorkers {
   close(): Promise<void>;
 }
 
-export function createSchemaThreads(): SchemaThreads {
-  const limits = { taskMsMax: schemaJobMsMax, heapBytesMax: schemaJobHeapBytesMax };
+export function createSchemaThreads(taskMsMax: number = schemaJobMsMax): SchemaThreads {
+  const limits = { taskMsMax, heapBytesMax: schemaJobHeapBytesMax };
   const pool = (): WorkerPool => createNodeWorkerPool({ entry: workerEntry, workers: schemaThreadsMax, limits });
   const [registry, records] = [pool(), pool()];
   return {
@@ -41,8 +41,17 @@ const schemaTask: WorkerTask<SchemaTaskInput, SchemaTaskOutput> = {
   },
 };
 
+/** The work of a job is bounded in steps, so a job that runs out of time has met a busy machine, and may succeed later. */
 function exceeded(error: unknown): never {
   if (!(error instanceof WorkerError) || error.code !== 'exceeded') throw error;
-  const limits = `${schemaJobMsMax / 1000} s and ${schemaJobHeapBytesMax / 2 ** 20} MiB`;
-  throw new RegistryError(RegistryCode.tooLarge, `The check exceeded its limits of ${limits}; use a simpler schema.`);
+  if (error.cause === 'time')
+    throw new WorkerError(
+      'overloaded',
+      'The node is too busy to finish the schema check in time; try again. If this repeats, send smaller batches or use a simpler schema.',
+    );
+  const limit = `${schemaJobHeapBytesMax / 2 ** 20} MiB`;
+  throw new RegistryError(
+    RegistryCode.tooLarge,
+    `The check needs more than ${limit}; use smaller values or a simpler schema.`,
+  );
 }
