@@ -1,5 +1,4 @@
 /** Combines all ports for Node. */
-import { getHeapStatistics } from 'node:v8';
 import {
   BufferPool,
   createSameThreadPool,
@@ -13,6 +12,7 @@ import { nodeCrc32c } from './checksum/node-crc32c.ts';
 import { nodeClock } from './clock.ts';
 import { createNodeCompression } from './compression/node-compression.ts';
 import { createNodeFileSystem } from './files/node-file-system.ts';
+import { heapLimitBytes } from './heap-limit.ts';
 import { levelKeyValueStores } from './key-value/level-key-value-stores.ts';
 import { createPinoLogger } from './logs/pino-logger.ts';
 import { createPrometheusMetrics } from './metrics/prometheus-metrics.ts';
@@ -50,7 +50,7 @@ export function createNodePlatform(options: NodePlatformOptions): Platform {
         : createNodeWorkerPool({ entry: options.workerEntry }),
     logger: options.logger ?? createPinoLogger(),
     metrics: options.metrics ?? createPrometheusMetrics(),
-    heapBytesMax: getHeapStatistics().heap_size_limit,
+    heapBytesMax: heapLimitBytes(),
     ...options.overrides,
   };
   return { ...parts, rpc: options.rpc(parts) };

@@ -13,6 +13,7 @@ import { type ConfigResource, configKey, type ResourceConfig } from './configs/c
 import { type CoordinationState, noCoordination } from './coordination/coordination-state.ts';
 import type { ScramCredential } from './credentials/credential.ts';
 import { firstGeneration, type Generation } from './generation/generation.ts';
+import { weighAcl, weighConfig, weighCredential, weighQuota, weighTopic } from './heap/weights.ts';
 import type { PartitionState } from './partitions/partition.ts';
 import type { ClientQuota } from './quotas/quota-entity.ts';
 import { noRequests, type RequestNames } from './requests/request-names.ts';
@@ -60,18 +61,18 @@ export const emptyImage: MetadataImage = Object.freeze({
   brokers: PersistentMap.empty<BrokerId, BrokerRegistration>(),
   nextBrokerEpoch: 1 as BrokerEpoch,
   topics: PersistentMap.empty<TopicId, TopicState>(),
-  topicIds: PersistentMap.empty<string, TopicId>(),
+  topicIds: PersistentMap.empty<string, TopicId>(weighTopic),
   topicNamesFolded: PersistentMap.empty<string, string>(),
   deletedTopics: noDeletedTopics,
   partitionCount: 0,
   replicaCount: 0,
-  configs: PersistentMap.empty<string, ResourceConfig>(),
-  quotas: PersistentMap.empty<string, ClientQuota>(),
+  configs: PersistentMap.empty<string, ResourceConfig>(weighConfig),
+  quotas: PersistentMap.empty<string, ClientQuota>(weighQuota),
   nextProducerId: 0 as ProducerId,
   features: PersistentMap.empty<string, number>(),
   coordination: noCoordination,
-  acls: OrderedMap.empty<Acl>(),
-  credentials: PersistentMap.empty<string, ScramCredential>(),
+  acls: OrderedMap.empty<Acl>(weighAcl),
+  credentials: PersistentMap.empty<string, ScramCredential>(weighCredential),
   requests: noRequests,
   generation: firstGeneration,
   registry: emptyRegistry,

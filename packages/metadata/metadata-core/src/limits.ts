@@ -18,13 +18,15 @@ export const partitionsPerClusterMax = 1_000_000;
 export const partitionStateHeapBytes = 1024;
 /** Heap for each partition that a broker stores and that has records. */
 export const partitionLogHeapBytes = 5120;
-/** Heap that a node needs without partitions. */
+/** Heap that a node needs without metadata. */
 export const nodeHeapBytes: number = 64 * 1024 * 1024;
 /**
- * Share of the heap that nodes and partitions may need. Requests and the next start need the rest. Above:
- * POLICY_VIOLATION.
+ * Share of the heap for a node and all metadata together: partitions, configs, ACLs, users, quotas, keys, sessions, locks
+ * and schemas. Requests and the next start need the rest. Above: POLICY_VIOLATION, or error 42209 of the registry.
  */
 export const partitionsHeapShare = 0.75;
+/** Heap that each kind of metadata may take even if the others have used up the share, so that locks and settings still work. */
+export const metadataKindReservedBytes: number = 2 * 1024 * 1024;
 /**
  * New partitions of one command, as in Kafka. It limits the time for which planning blocks other requests. Above:
  * POLICY_VIOLATION.

@@ -1,24 +1,29 @@
 /** Plans the creation and deletion of ACLs. */
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
+import { HeapBudget } from '../heap/heap-budget.ts';
+import { weighAcl } from '../heap/weights.ts';
 import type { MetadataImage } from '../image.ts';
 import { aclFiltersPerCommandMax, aclsMax, aclTextCharsMax, itemsPerCommandMax } from '../limits.ts';
-import type { Plan } from '../plan-context.ts';
+import type { Plan, PlanContext } from '../plan-context.ts';
 import { type Acl, AclOperation, AclPattern, AclPermission, AclResourceType, aclKey } from './acl.ts';
 import type { CreateAcls, CreateAclsReply, DeleteAcls, DeleteAclsReply, NamedAcl } from './commands.ts';
 import { findAcls } from './filter.ts';
 import type { AclSet } from './records.ts';
 
-export function planCreateAcls(image: MetadataImage, command: CreateAcls): Plan<CreateAclsReply> {
+export function planCreateAcls(image: MetadataImage, command: CreateAcls, context: PlanContext): Plan<CreateAclsReply> {
   const records = new Map<string, AclSet>();
   const level = levelProblem(image, 'accessControl');
+  const budget = new HeapBudget(image, context);
   const acls = command.acls.map((named, index) => {
     const problem = level ?? aclProblem(named) ?? limitProblem(image, records.size, index);
     if (problem !== undefined) return { outcome: problem };
     const acl = named as Acl;
     const key = aclKey(acl);
-    if (!image.acls.has(key)) records.set(key, { kind: 'aclSet', acl: copyOf(acl), present: true });
-    return { outcome: success };
+    if (image.acls.has(key) || records.has(key)) return { outcome: success };
+    const full = budget.take('ACLs', weighAcl(key));
+    if (full === undefined) records.set(key, { kind: 'aclSet', acl: copyOf(acl), present: true });
+    return { outcome: full ?? success };
   });
   return { records: [...records.values()], reply: { acls } };
 }

@@ -6,7 +6,7 @@
  * Keys are ordered by their UTF-16 code units, which is the same on every node. The shape of the tree depends on its
  * history, and is not visible to callers.
  */
-import type { MapChange } from './persistent-map.ts';
+import type { MapChange, Weigh } from './persistent-map.ts';
 
 type Entry<V> = readonly [key: string, value: V];
 interface Leaf<V> {
@@ -29,15 +29,20 @@ const itemsMin = 16;
 
 /** An immutable ordered map, as described at the top of this file. Values are never undefined. */
 export class OrderedMap<V> {
+  /** The sum of the weights of all entries. */
+  readonly weight: number;
   readonly #root: Node<V> | undefined;
+  readonly #weigh: Weigh<string, V> | undefined;
 
-  private constructor(root: Node<V> | undefined) {
+  private constructor(root: Node<V> | undefined, weight: number, weigh: Weigh<string, V> | undefined) {
+    this.weight = weight;
+    this.#weigh = weigh;
     this.#root = root;
   }
 
   /** The map without entries. */
-  static empty<V>(): OrderedMap<V> {
-    return new OrderedMap<V>(undefined);
+  static empty<V>(weigh?: Weigh<string, V>): OrderedMap<V> {
+    return new OrderedMap<V>(undefined, 0, weigh);
   }
 
   get size(): number {
@@ -57,11 +62,12 @@ export class OrderedMap<V> {
 
   /** A new map with this entry added or replaced. */
   set(key: string, value: V): OrderedMap<V> {
-    if (this.#root === undefined) return new OrderedMap(leafOf([[key, value]]));
+    const weight = this.#weightWithout(key) + (this.#weigh?.(key, value) ?? 0);
+    if (this.#root === undefined) return new OrderedMap(leafOf([[key, value]]), weight, this.#weigh);
     const nodes = withEntry(this.#root, [key, value]);
     const [root] = nodes;
     if (nodes.length === 1 && root === this.#root) return this;
-    return new OrderedMap(nodes.length === 1 ? root : branchOf(nodes));
+    return new OrderedMap(nodes.length === 1 ? root : branchOf(nodes), weight, this.#weigh);
   }
 
   /** A new map without this key. */
@@ -69,7 +75,13 @@ export class OrderedMap<V> {
     if (this.#root === undefined || !this.has(key)) return this;
     let root = withoutEntry(this.#root, key);
     while (root !== undefined && isBranch(root) && root.items.length === 1) root = root.items[0];
-    return new OrderedMap(root);
+    return new OrderedMap(root, this.#weightWithout(key), this.#weigh);
+  }
+
+  #weightWithout(key: string): number {
+    if (this.#weigh === undefined) return 0;
+    const value = this.get(key);
+    return value === undefined ? this.weight : this.weight - this.#weigh(key, value);
   }
 
   /** The number of keys that are less than this one. */

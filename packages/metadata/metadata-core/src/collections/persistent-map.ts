@@ -21,19 +21,27 @@ export interface MapChange<K, V> {
   readonly after: V | undefined;
 }
 
+/** The weight of an entry, such as its bytes. It must be a whole number that depends only on the entry. */
+export type Weigh<K, V> = (key: K, value: V) => number;
+
 /** An immutable map, as described at the top of this file. Values are never undefined. */
 export class PersistentMap<K extends Key, V> {
   readonly size: number;
+  /** The sum of the weights of all entries. */
+  readonly weight: number;
   readonly #root: readonly (Branch<K, V> | undefined)[];
+  readonly #weigh: Weigh<K, V> | undefined;
 
-  private constructor(root: readonly (Branch<K, V> | undefined)[], size: number) {
+  private constructor(root: readonly (Branch<K, V> | undefined)[], size: number, weight: number, weigh?: Weigh<K, V>) {
+    this.weight = weight;
+    this.#weigh = weigh;
     this.#root = root;
     this.size = size;
   }
 
   /** The map without entries. */
-  static empty<K extends Key, V>(): PersistentMap<K, V> {
-    return new PersistentMap<K, V>(new Array<undefined>(fanout).fill(undefined), 0);
+  static empty<K extends Key, V>(weigh?: Weigh<K, V>): PersistentMap<K, V> {
+    return new PersistentMap<K, V>(new Array<undefined>(fanout).fill(undefined), 0, 0, weigh);
   }
 
   get(key: K): V | undefined {
@@ -58,7 +66,8 @@ export class PersistentMap<K extends Key, V> {
     const next = leaf.slice();
     if (found) next[at] = [key, value];
     else next.splice(at < 0 ? leaf.length : at, 0, [key, value]);
-    return this.#with(hash, next, this.size + (found ? 0 : 1));
+    const weight = this.weight + this.#weightOf(key, value) - this.#weightOf(key, found ? leaf[at]?.[1] : undefined);
+    return this.#with(hash, next, this.size + (found ? 0 : 1), weight);
   }
 
   /** A new map without this key. */
@@ -67,7 +76,8 @@ export class PersistentMap<K extends Key, V> {
     const leaf = this.#root[hash & mask]?.[(hash >>> 6) & mask];
     const next = leaf?.filter((entry) => entry[0] !== key);
     if (leaf === undefined || next === undefined || next.length === leaf.length) return this;
-    return this.#with(hash, next.length === 0 ? undefined : next, this.size - 1);
+    const weight = this.weight - this.#weightOf(key, this.get(key));
+    return this.#with(hash, next.length === 0 ? undefined : next, this.size - 1, weight);
   }
 
   *[Symbol.iterator](): IterableIterator<readonly [key: K, value: V]> {
@@ -98,12 +108,16 @@ export class PersistentMap<K extends Key, V> {
     return changes;
   }
 
-  #with(hash: number, leaf: Leaf<K, V> | undefined, size: number): PersistentMap<K, V> {
+  #weightOf(key: K, value: V | undefined): number {
+    return value === undefined ? 0 : (this.#weigh?.(key, value) ?? 0);
+  }
+
+  #with(hash: number, leaf: Leaf<K, V> | undefined, size: number, weight: number): PersistentMap<K, V> {
     const root = this.#root.slice();
     const branch = root[hash & mask]?.slice() ?? new Array<undefined>(fanout).fill(undefined);
     branch[(hash >>> 6) & mask] = leaf;
     root[hash & mask] = branch;
-    return new PersistentMap(root, size);
+    return new PersistentMap(root, size, weight, this.#weigh);
   }
 }
 

@@ -1,4 +1,5 @@
 /** Plans config changes: of single values, or of all values of a resource. */
+
 import {
   type BrokerId,
   ErrorCode,
@@ -10,6 +11,8 @@ import {
   success,
 } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
+import { HeapBudget } from '../heap/heap-budget.ts';
+import { weighConfig } from '../heap/weights.ts';
 import { configOf, type MetadataImage } from '../image.ts';
 import { configuredGroupsMax, itemsPerCommandMax } from '../limits.ts';
 import { eligibilityRecords } from '../partitions/elect.ts';
@@ -27,7 +30,13 @@ import {
   repeatedResources,
   resourceKey,
 } from './commands.ts';
-import { type ConfigResource, ConfigResourceType, type ResourceConfig, resourceOfKey } from './config-resource.ts';
+import {
+  type ConfigResource,
+  ConfigResourceType,
+  configKey,
+  type ResourceConfig,
+  resourceOfKey,
+} from './config-resource.ts';
 import { schemaConfigProblem } from './schema-configs.ts';
 
 type Values = Map<string, string>;
@@ -83,6 +92,7 @@ function planResources<Item extends NamedResource>(
   const records: MetadataRecord[] = [];
   const repeated = repeatedResources(command.resources);
   const groupProblem = groupChecker(image, work.context);
+  const budget = new HeapBudget(image, work.context);
   const resources = command.resources.map((item, index) => {
     const { type, name } = item;
     const refusal = refusedUnread(item, index, repeated) ?? work.malformation(item);
@@ -97,10 +107,17 @@ function planResources<Item extends NamedResource>(
     const problem =
       conflict ?? (isGroup ? groupProblem(named.resource, worked.values) : absence(image, named.resource));
     if (problem !== undefined) return { type, name, outcome: problem };
+    const full = worked.ok ? budget.take('configs', growthBytes(image, named.resource, worked.values)) : undefined;
+    if (full !== undefined) return { type, name, outcome: full };
     if (worked.ok && !command.validateOnly) records.push(...changes(image, named.resource, worked.values));
     return { type, name, outcome: success };
   });
   return { records: [...records, ...eligibilityRecords(image, records, work.context)], reply: { resources } };
+}
+
+function growthBytes(image: MetadataImage, resource: ConfigResource, values: Values): number {
+  const key = configKey(resource);
+  return weighConfig(key, values) - weighConfig(key, configOf(image, resource));
 }
 
 /** Returns a check of the new values of a group. It counts the groups that get their first config in this command. */

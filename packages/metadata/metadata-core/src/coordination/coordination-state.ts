@@ -12,6 +12,7 @@
 import { OrderedMap } from '../collections/ordered-map.ts';
 import { PersistentMap } from '../collections/persistent-map.ts';
 import { type Candidate, candidateKey } from '../elections/candidate.ts';
+import { weighCandidate, weighKey } from '../heap/weights.ts';
 import { type KeyState, sizeOfKey } from '../keys/key.ts';
 import { parentOf } from '../keys/path.ts';
 import type { SessionId } from '../sessions/session.ts';
@@ -42,10 +43,10 @@ export type Holding =
 export const noCoordination: CoordinationState = Object.freeze({
   revision: 0 as Revision,
   sessions: SessionMap.empty,
-  keys: OrderedMap.empty<KeyState>(),
+  keys: OrderedMap.empty<KeyState>(weighKey),
   keyBytes: 0,
   childCounts: PersistentMap.empty<string, number>(),
-  candidates: OrderedMap.empty<Candidate>(),
+  candidates: OrderedMap.empty<Candidate>((_key, candidate) => weighCandidate(candidate)),
   holdings: OrderedMap.empty<Holding>(),
 });
 

@@ -1,6 +1,8 @@
 /** Plans changes of SCRAM credentials. */
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
+import { HeapBudget } from '../heap/heap-budget.ts';
+import { weighCredential } from '../heap/weights.ts';
 import type { MetadataImage } from '../image.ts';
 import {
   credentialsMax,
@@ -28,13 +30,15 @@ export function planAlterCredentials(
   const level = levelProblem(image, 'credentials');
   let count = image.credentials.size;
   const isTooLong = command.changes.length > itemsPerCommandMax;
+  const budget = new HeapBudget(image, context);
   const users = [...byUser(command.changes)].map(([user, changes]) => {
     const added = changes.filter((change) => change.kind === 'set' && !image.credentials.has(keyOf(change))).length;
     const problem =
       level ??
       conditionProblem(image, user, command.condition) ??
       userProblem(image, changes) ??
-      limitProblem(count + added, isTooLong);
+      limitProblem(count + added, isTooLong) ??
+      budget.take('users', added * weighCredential(credentialKey({ user, mechanism: ScramMechanism.sha256 })));
     if (problem !== undefined) return { user, outcome: problem };
     count += added;
     const userId = userIdOf(image, user) ?? context.randomTopicId();

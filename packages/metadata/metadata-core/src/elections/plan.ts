@@ -4,6 +4,8 @@ import { holdingCount } from '../coordination/coordination-state.ts';
 import { nextRevision, type Revision, sortable } from '../coordination/revision.ts';
 import { sameBytes } from '../coordination/same-bytes.ts';
 import { levelProblem } from '../features/levels.ts';
+import { HeapBudget } from '../heap/heap-budget.ts';
+import { weighCandidate } from '../heap/weights.ts';
 import type { MetadataImage } from '../image.ts';
 import {
   candidatesMax,
@@ -12,7 +14,7 @@ import {
   electionNameCharsMax,
   holdingsPerSessionMax,
 } from '../limits.ts';
-import type { Plan } from '../plan-context.ts';
+import type { Plan, PlanContext } from '../plan-context.ts';
 import { sessionGone } from '../sessions/session-gone.ts';
 import { type Candidate, candidateKey, type ElectionId, electionPrefix } from './candidate.ts';
 import type { Campaign, CampaignReply, Resign, ResignReply } from './commands.ts';
@@ -20,13 +22,14 @@ import { candidateOf, leaderOf } from './read.ts';
 
 const never = 0 as Revision;
 
-export function planCampaign(image: MetadataImage, command: Campaign): Plan<CampaignReply> {
+export function planCampaign(image: MetadataImage, command: Campaign, context: PlanContext): Plan<CampaignReply> {
   const leader = leaderOf(image, command);
   const problem = levelProblem(image, 'elections') ?? requestProblem(image, command);
   if (problem !== undefined) return refused(problem, leader);
   const present = candidateOf(image, command, command.sessionId);
   if (present !== undefined) return planAgain(image, command, present);
-  const limit = limitProblem(image, command, leader);
+  const limit =
+    limitProblem(image, command, leader) ?? new HeapBudget(image, context).take('locks', weighCandidate(command));
   if (limit !== undefined) return refused(limit, leader);
   const { purpose, name, sessionId: session, value } = command;
   const revision = nextRevision(image.coordination.revision);

@@ -31,6 +31,7 @@ const capabilities = {
   schemas: { level: 5, words: 'Schemas and their validation' },
   journal: { level: 6, words: 'Journals for small appends' },
   sharedMessages: { level: 6, words: 'Replication messages with several partitions' },
+  schemaValidationConfig: { level: 7, words: 'Registry configs with validateNewSchemas' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

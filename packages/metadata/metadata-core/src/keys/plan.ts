@@ -3,6 +3,8 @@ import { type ProtocolOutcome, success } from '@ottla/base';
 import type { CoordinationState } from '../coordination/coordination-state.ts';
 import { nextRevision, type Revision } from '../coordination/revision.ts';
 import { levelProblem } from '../features/levels.ts';
+import { HeapBudget } from '../heap/heap-budget.ts';
+import { weighKey } from '../heap/weights.ts';
 import type { MetadataImage } from '../image.ts';
 import { keyBytesMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
@@ -25,6 +27,8 @@ export function planTransact(image: MetadataImage, command: Transact, context: P
   const done = carryOut(image.coordination, operations, { revision, bytesMax });
   if ('problem' in done) return refused(image, done.problem);
   const { records, results } = done;
+  const full = new HeapBudget(image, context).take('keys', growthBytes(image.coordination, records));
+  if (full !== undefined) return refused(image, full);
   return {
     records,
     reply: {
@@ -34,6 +38,18 @@ export function planTransact(image: MetadataImage, command: Transact, context: P
       results,
     },
   };
+}
+
+/** The heap that the keys need more after these records. Negative if they need less. */
+function growthBytes({ keys }: CoordinationState, records: readonly (KeySet | KeyDeleted)[]): number {
+  let bytes = 0;
+  for (const record of records) {
+    const path = record.kind === 'keySet' ? record.key.path : record.path;
+    const before = keys.get(path);
+    if (before !== undefined) bytes -= weighKey(path, before);
+    if (record.kind === 'keySet') bytes += weighKey(path, record.key);
+  }
+  return bytes;
 }
 
 type Done =

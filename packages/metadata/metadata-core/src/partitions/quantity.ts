@@ -1,14 +1,7 @@
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import { HeapBudget, partitionsHeapBytes } from '../heap/heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
-import {
-  nodeHeapBytes,
-  partitionLogHeapBytes,
-  partitionStateHeapBytes,
-  partitionsHeapShare,
-  partitionsPerClusterMax,
-  partitionsPerCommandMax,
-  partitionsPerTopicMax,
-} from '../limits.ts';
+import { partitionsPerClusterMax, partitionsPerCommandMax, partitionsPerTopicMax } from '../limits.ts';
 import type { PartitionState } from './partition.ts';
 
 /** The reason to refuse a topic with `count` partitions, or undefined. */
@@ -25,6 +18,8 @@ export interface Growth {
   readonly inCommand: number;
   /** The replicas of the added partitions. */
   readonly addedReplicas: number;
+  /** The heap for the name and the configs of a new topic. */
+  readonly topicBytes?: number;
   /** See `PlanContext`. */
   readonly heapBytesMax: number | undefined;
 }
@@ -50,28 +45,9 @@ export function clusterSizeProblem(image: MetadataImage, growth: Growth): Protoc
   return heapProblem(image, growth);
 }
 
-/**
- * Refuses partitions that need more heap than a node has. Such a node would crash, and crash again at each start. The
- * calculation assumes that the replicas are distributed evenly.
- */
-function heapProblem(
-  image: MetadataImage,
-  { added, addedReplicas, heapBytesMax }: Growth,
-): ProtocolOutcome | undefined {
-  const count = image.partitionCount + added;
-  const held = Math.ceil((image.replicaCount + addedReplicas) / Math.max(1, image.brokers.size));
-  const needed = (nodeHeapBytes + count * partitionStateHeapBytes + held * partitionLogHeapBytes) / partitionsHeapShare;
-  if (heapBytesMax === undefined || needed <= heapBytesMax) return undefined;
-  return outcome(
-    ErrorCode.POLICY_VIOLATION,
-    `The cluster has ${image.partitionCount} partitions; with ${added} more each node needs a heap of ${inMebibytes(needed)} MiB and ` +
-      `this one has ${Math.floor(heapBytesMax / mebibyte)} MiB. Start the nodes with NODE_OPTIONS=--max-old-space-size=${inMebibytes(needed)}, ` +
-      'or create fewer partitions.',
-  );
-}
-
-const mebibyte = 1024 * 1024;
-
-function inMebibytes(bytes: number): number {
-  return Math.ceil(bytes / mebibyte);
+function heapProblem(image: MetadataImage, growth: Growth): ProtocolOutcome | undefined {
+  const { added, addedReplicas, topicBytes = 0 } = growth;
+  const change = `The cluster has ${image.partitionCount} partitions; with ${added} more`;
+  const bytes = topicBytes + partitionsHeapBytes(image, added, addedReplicas);
+  return new HeapBudget(image, growth).take('partitions', bytes, change);
 }

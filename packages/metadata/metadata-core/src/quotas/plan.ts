@@ -1,8 +1,10 @@
 /** Plans changes of client quotas. */
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
+import { HeapBudget } from '../heap/heap-budget.ts';
+import { weighQuota } from '../heap/weights.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax, quotaEntitiesMax, quotaNameCharsMax } from '../limits.ts';
-import type { Plan } from '../plan-context.ts';
+import type { Plan, PlanContext } from '../plan-context.ts';
 import type { QuotaSet } from '../record.ts';
 import type { AlterQuotas, AlterQuotasReply, NamedQuotaPart, QuotaChangeAsked } from './commands.ts';
 import { type QuotaEntity, type QuotaPart, quotaKey } from './quota-entity.ts';
@@ -10,9 +12,14 @@ import { quotaValueProblem } from './quota-names.ts';
 
 type Named = { readonly entity: QuotaEntity } | { readonly problem: string };
 
-export function planAlterQuotas(image: MetadataImage, command: AlterQuotas): Plan<AlterQuotasReply> {
+export function planAlterQuotas(
+  image: MetadataImage,
+  command: AlterQuotas,
+  context: PlanContext,
+): Plan<AlterQuotasReply> {
   const records: QuotaSet[] = [];
   const repeated = repeatedEntities(command);
+  const budget = new HeapBudget(image, context);
   let entities = image.quotas.size;
   const entries = command.entries.map(({ parts, changes }, index) => {
     const named = entityOf(parts);
@@ -26,6 +33,8 @@ export function planAlterQuotas(image: MetadataImage, command: AlterQuotas): Pla
         ErrorCode.POLICY_VIOLATION,
         `A cluster has at most ${quotaEntitiesMax} entities with quotas, and a request at most ${itemsPerCommandMax}; delete some first.`,
       );
+    const full = isNew ? budget.take('quotas', weighQuota(key)) : undefined;
+    if (full !== undefined) return { outcome: full };
     if (isNew) entities += 1;
     if (!command.validateOnly) records.push(...recordsOf(image, named.entity, changes));
     return { outcome: success };

@@ -1,5 +1,7 @@
 /** Plans the changes of the schema registry. The leader alone assigns ids and versions, so they are unique. */
 import { levelProblem } from '../features/levels.ts';
+import { HeapBudget } from '../heap/heap-budget.ts';
+import { weighSchemas } from '../heap/weights.ts';
 import type { MetadataImage } from '../image.ts';
 import { registryBytesMax, registryHeapShare } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
@@ -34,12 +36,13 @@ export function planChangeRegistry(
   const planned = problemOf(image, command) ?? planChange(image, command);
   if ('code' in planned) return { records: [], reply: planned };
   // The mode of the registry can always be changed, because a read-only registry could otherwise never be emptied.
-  const full = command.subject === wholeRegistry ? undefined : budgetProblem(image.registry, planned.records, context);
+  const full = command.subject === wholeRegistry ? undefined : budgetProblem(image, planned.records, context);
   return full === undefined ? planned : { records: [], reply: full };
 }
 
 function problemOf(image: MetadataImage, { subject, change }: ChangeRegistry): RegistryRefusal | undefined {
-  const level = levelProblem(image, 'schemas');
+  const setsValidation = change.kind === 'setConfig' && change.config.validateNewSchemas !== undefined;
+  const level = levelProblem(image, setsValidation ? 'schemaValidationConfig' : 'schemas');
   if (level !== undefined) return registryRefusal(RegistryCode.notPermitted, level.message);
   const isSetting = change.kind === 'setConfig' || change.kind === 'setMode';
   return isSetting && subject === wholeRegistry ? undefined : subjectNameProblem(subject);
@@ -75,6 +78,7 @@ function configured(
     compatibility: value('compatibility'),
     compatibilityPolicy: value('compatibilityPolicy'),
     normalize: value('normalize'),
+    validateNewSchemas: value('validateNewSchemas'),
     mode: settings.mode,
   };
 }
@@ -96,14 +100,18 @@ function importProblem(registry: RegistryState, subject: Subject): RegistryRefus
 }
 
 function budgetProblem(
-  registry: RegistryState,
+  image: MetadataImage,
   records: readonly RegistryRecord[],
   { heapBytesMax = Number.POSITIVE_INFINITY }: PlanContext,
 ): RegistryRefusal | undefined {
   if (records[0]?.kind === 'versionsDeleted') return undefined;
+  const { registry } = image;
   const budget = Math.min(registryBytesMax, Math.floor(heapBytesMax * registryHeapShare));
   const { bytes } = records.reduce(replayRegistry, registry);
-  if (bytes <= Math.max(budget, registry.bytes)) return undefined;
+  if (bytes <= Math.max(budget, registry.bytes)) {
+    const full = new HeapBudget(image, { heapBytesMax }).take('schemas', weighSchemas(bytes - registry.bytes));
+    return full && registryRefusal(RegistryCode.tooLarge, full.message);
+  }
   return registryRefusal(
     RegistryCode.tooLarge,
     `The registry is full: it has ${registry.bytes} of ${budget} bytes. Delete unused versions permanently.`,

@@ -41,6 +41,7 @@ export interface SubjectSettings {
   readonly compatibility?: string | undefined;
   readonly compatibilityPolicy?: string | undefined;
   readonly normalize?: boolean | undefined;
+  readonly validateNewSchemas?: boolean | undefined;
   readonly mode?: string | undefined;
 }
 
@@ -115,6 +116,7 @@ export function settingsInEffect(
     compatibility: own.compatibility ?? common.compatibility ?? 'BACKWARD',
     compatibilityPolicy: own.compatibilityPolicy ?? common.compatibilityPolicy,
     normalize: own.normalize ?? common.normalize,
+    validateNewSchemas: own.validateNewSchemas ?? common.validateNewSchemas,
     mode: common.mode === 'READONLY_OVERRIDE' ? common.mode : (own.mode ?? common.mode ?? 'READWRITE'),
   };
 }

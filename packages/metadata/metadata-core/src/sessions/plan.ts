@@ -4,6 +4,8 @@ import { fencingRecords } from '../brokers/fence.ts';
 import { holdingCount } from '../coordination/coordination-state.ts';
 import { nextRevision, type Revision } from '../coordination/revision.ts';
 import { hasCapability, levelProblem } from '../features/levels.ts';
+import { HeapBudget } from '../heap/heap-budget.ts';
+import { weighSession } from '../heap/weights.ts';
 import type { MetadataImage } from '../image.ts';
 import {
   holdingsPerCommandMax,
@@ -16,11 +18,16 @@ import {
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { EndSessions, EndSessionsReply, OpenSession, OpenSessionReply } from './commands.ts';
 import type { SessionEnded } from './records.ts';
-import type { SessionId } from './session.ts';
+import { brokerOwnerStart, type SessionId } from './session.ts';
 import { sessionGone } from './session-gone.ts';
 
-export function planOpenSession(image: MetadataImage, command: OpenSession): Plan<OpenSessionReply> {
-  const problem = levelProblem(image, 'sessions') ?? openingProblem(image, command);
+export function planOpenSession(
+  image: MetadataImage,
+  command: OpenSession,
+  context: PlanContext,
+): Plan<OpenSessionReply> {
+  const problem =
+    levelProblem(image, 'sessions') ?? openingProblem(image, command) ?? heapProblem(image, command, context);
   if (problem !== undefined) return { records: [], reply: { outcome: problem, sessionId: 0 as SessionId } };
   const id = nextRevision(image.coordination.revision) as number as SessionId;
   const { owner, timeoutMs, user = '' } = command;
@@ -29,6 +36,12 @@ export function planOpenSession(image: MetadataImage, command: OpenSession): Pla
     records: [{ kind: 'sessionOpened', session: { id, owner, timeoutMs, ...ofUser } }],
     reply: { outcome: success, sessionId: id },
   };
+}
+
+/** A broker needs a session to serve at all, also to delete what has filled the heap. */
+function heapProblem(image: MetadataImage, command: OpenSession, context: PlanContext): ProtocolOutcome | undefined {
+  if (command.owner.startsWith(brokerOwnerStart)) return undefined;
+  return new HeapBudget(image, context).take('sessions', weighSession(command));
 }
 
 function openingProblem(image: MetadataImage, { owner, timeoutMs }: OpenSession): ProtocolOutcome | undefined {

@@ -1,11 +1,14 @@
 import { OrderedMap } from '../collections/ordered-map.ts';
 import type { MapChange } from '../collections/persistent-map.ts';
 import { sortable } from '../coordination/revision.ts';
+import { weighSession } from '../heap/weights.ts';
 import type { SessionId, SessionState } from './session.ts';
 
 /** The open sessions in the order of their ids. Immutable. A changed map shares structure with the earlier one. */
 export class SessionMap {
-  static readonly empty: SessionMap = new SessionMap(OrderedMap.empty<SessionState>());
+  static readonly empty: SessionMap = new SessionMap(
+    OrderedMap.empty<SessionState>((_id, session) => weighSession(session)),
+  );
   readonly #sessions: OrderedMap<SessionState>;
 
   private constructor(sessions: OrderedMap<SessionState>) {
@@ -14,6 +17,11 @@ export class SessionMap {
 
   get size(): number {
     return this.#sessions.size;
+  }
+
+  /** The heap of all sessions, in bytes. */
+  get weight(): number {
+    return this.#sessions.weight;
   }
 
   get(id: SessionId): SessionState | undefined {

@@ -26,3 +26,6 @@ export type SessionEnd = 'closed' | 'expired';
  * `notLeader`: no leader answered.
  */
 export type KeepAliveResult = 'alive' | 'gone' | 'notLeader';
+
+/** The owner of a broker's session begins with this. Clients cannot choose such an owner. */
+export const brokerOwnerStart = 'broker ';

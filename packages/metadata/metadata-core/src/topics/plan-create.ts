@@ -15,6 +15,7 @@ import { configConflict, configValueProblem } from '../configs/check-config.ts';
 import { ConfigResourceType } from '../configs/config-resource.ts';
 import { brokerConfigValue } from '../configs/effective-config.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
+import { weighConfig, weighTopic } from '../heap/weights.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax } from '../limits.ts';
 import { type Assigned, assignByHand, assignByPlacement } from '../partitions/assign.ts';
@@ -46,6 +47,7 @@ export function planCreateTopics(
           added: planned.partitions.length,
           inCommand: working.partitionCount - image.partitionCount,
           addedReplicas: replicasOf(planned.partitions),
+          topicBytes: weighTopic(topic.name) + weighConfig(topic.name, topic.configs),
           heapBytesMax: context.heapBytesMax,
         })
       : undefined;

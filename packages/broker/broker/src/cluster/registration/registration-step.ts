@@ -13,6 +13,7 @@
 import type { BrokerEpoch, BrokerId } from '@ottla/base';
 import {
   type BrokerRegistration,
+  brokerOwnerStart,
   hasCapability,
   isActive,
   type MetadataImage,
@@ -46,9 +47,6 @@ export type RegistrationStep =
   | { readonly kind: 'unfence'; readonly brokerEpoch: BrokerEpoch }
   | { readonly kind: 'announce'; readonly brokerEpoch: BrokerEpoch }
   | { readonly kind: 'idle' };
-
-/** The prefix of the session owner of every broker. Clients may not use it. */
-const brokerOwnerStart = 'broker ';
 
 const idle: RegistrationStep = { kind: 'idle' };
 
