@@ -75,3 +75,20 @@ test('the types of a JSON Schema follow references, combinations and tuples', as
 export type V_labels = { [key: string]: boolean };
 `);
 });
+
+test('an integer of a JSON Schema may be a bigint, unless its bounds or its format exclude that', async () => {
+  const properties = {
+    any: { type: 'integer', minimum: 0 },
+    bounded: { type: 'integer', minimum: 0, exclusiveMaximum: 100 },
+    short: { type: 'integer', format: 'int32' },
+    mass: { type: 'number' },
+  };
+
+  expect(await typeScriptOf(await parsed('JSON', { properties }), 'V')).toBe(`export type V = {
+  any?: number | bigint;
+  bounded?: number;
+  short?: number;
+  mass?: number;
+};
+`);
+});

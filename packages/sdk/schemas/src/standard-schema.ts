@@ -2,9 +2,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@ottla/base';
 import { type Deserializer, InvalidOptionError, type Serializer, serdes } from '@ottla/client-core';
-import { CodecError, parseExact, readFrame, stringifyExact } from '@ottla/schema-formats';
+import { CodecError, exactNumberOf, parseExact, readFrame, refuseLossy, stringifyExact } from '@ottla/schema-formats';
 import { jsonSchema } from './formats.ts';
 import type { SchemaRegistry } from './schema-registry.ts';
+import { explainOpenObject, omitFlaggedPatterns } from './zod.ts';
 
 interface Issue {
   readonly message: string;
@@ -16,9 +17,15 @@ type Result<Output> = { readonly value: Output; readonly issues?: undefined } | 
 /** The part of the standard that is used here. */
 export interface StandardSchema<Input = unknown, Output = Input> {
   readonly '~standard': {
+    readonly vendor?: string;
     readonly validate: (value: unknown) => Result<Output> | Promise<Result<Output>>;
     readonly types?: { readonly input: Input; readonly output: Output } | undefined;
-    readonly jsonSchema?: { readonly input: (options: { readonly target: 'draft-07' }) => object };
+    readonly jsonSchema?: {
+      readonly input: (options: {
+        readonly target: 'draft-07';
+        readonly libraryOptions?: Record<string, unknown> | undefined;
+      }) => object;
+    };
   };
 }
 
@@ -30,7 +37,7 @@ export function standardSerde(
   const deserialize = (bytes: Uint8Array | null, topic: string): unknown => {
     if (bytes === null) return null;
     const payload = bytes[0] === 0 || bytes[0] === 1 ? bytes.subarray(readFrame(bytes).start) : bytes;
-    return checked(schema, parseExact(serdes.string.deserialize(payload, topic) ?? ''));
+    return valueIn(schema, serdes.string.deserialize(payload, topic) ?? '');
   };
   const textOf = (value: unknown): string | null => (value === null ? null : jsonFor(schema, value));
   if (registry === undefined)
@@ -40,13 +47,17 @@ export function standardSerde(
     deserialize,
     serialize: (value, topic) => framing.serialize(textOf(value), topic),
     serializeWith: (value, topic, context) => framing.serializeWith(textOf(value), topic, context),
-    loadToSerialize: (topic, part) => framing.loadToSerialize(topic, part),
+    loadToSerialize: (topic, part = 'value') =>
+      framing
+        .loadToSerialize(topic, part)
+        ?.catch((thrown: unknown) => explainOpenObject(thrown, `${topic}-${part}`, schema['~standard'].vendor)),
   };
 }
 
 function jsonSchemaOf({ '~standard': standard }: StandardSchema): object {
+  const libraryOptions = standard.vendor === 'zod' ? { override: omitFlaggedPatterns } : undefined;
   try {
-    if (standard.jsonSchema !== undefined) return standard.jsonSchema.input({ target: 'draft-07' });
+    if (standard.jsonSchema !== undefined) return standard.jsonSchema.input({ target: 'draft-07', libraryOptions });
     throw new Error('its library does not offer Standard JSON Schema');
   } catch (thrown) {
     throw new InvalidOptionError(
@@ -66,8 +77,9 @@ function jsonFor(schema: StandardSchema, input: unknown): string {
   for (const candidate of [output, input]) {
     try {
       const text = stringifyExact(candidate);
-      const read = checked(schema, parseExact(text));
+      const read = valueIn(schema, text);
       if (isDeepStrictEqual(read, output)) return text;
+      refuseLossy(candidate);
       // JSON drops properties that are undefined.
       if (stringifyExact(read) === stringifyExact(output)) similar ??= text;
     } catch (thrown) {
@@ -78,6 +90,18 @@ function jsonFor(schema: StandardSchema, input: unknown): string {
   throw new CodecError(
     `a consumer could not read it from JSON (${problem}); let the schema convert such values, as z.coerce.date() does`,
   );
+}
+
+/** JSON writes the number 1e20 like an integer. So if the schema refuses bigints, it gets numbers where they round nothing. */
+function valueIn(schema: StandardSchema, text: string): unknown {
+  const value = parseExact(text);
+  try {
+    return checked(schema, value);
+  } catch (thrown) {
+    const withNumbers = parseExact(text, (digits) => exactNumberOf(BigInt(digits)) ?? BigInt(digits));
+    if (isDeepStrictEqual(withNumbers, value)) throw thrown;
+    return checked(schema, withNumbers);
+  }
 }
 
 function checked({ '~standard': standard }: StandardSchema, value: unknown): unknown {

@@ -56,3 +56,11 @@ test('a transform is applied once, and a value that JSON would change is refused
   expect(cents.deserialize(cents.serialize(2, 't'), 't')).toBe(200);
   expect(() => dates.serialize(new Date(0), 't')).toThrow(/a consumer could not read it from JSON/);
 });
+
+test('a large number stays a number, and a Map is not written as an empty object', () => {
+  const { value } = defineTopic('t', { value: z.object({ mass: z.number(), more: z.unknown().optional() }) });
+
+  expect(value.deserialize(value.serialize({ mass: 1e20 }, 't'), 't')).toEqual({ mass: 1e20 });
+  expect(() => value.deserialize(Buffer.from('{"mass":9007199254740993}'), 't')).toThrow(/^mass: /);
+  expect(() => value.serialize({ mass: 1, more: new Map([['a', 1]]) }, 't')).toThrow(/more: .*Map/);
+});

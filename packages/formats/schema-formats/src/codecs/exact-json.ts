@@ -1,7 +1,7 @@
 /** JSON whose integers beyond 2^53 are bigints. */
 import { messageOf } from '@ottla/base';
 import { isList, isObject, type Json, JsonNumber, parseJson } from '../json-text.ts';
-import { fail } from './codec.ts';
+import { fail, inside, isDate, isFields, mismatch } from './codec.ts';
 import { digitsMax, plainDepthMax } from './limits.ts';
 
 /** Strict JSON with the digits of its numbers. */
@@ -14,8 +14,18 @@ export function jsonTree(text: string): Json {
   }
 }
 
-export function parseExact(text: string): unknown {
-  if (/\d{16}/.test(text)) return plainOf(jsonTree(text), BigInt);
+/** False if the text certainly has no integer beyond 2^53. */
+export const mayHaveBigints = (text: string): boolean => /\d{16}/.test(text);
+
+/** The number that has this value, or that JSON writes with these digits. Undefined if there is none. */
+export function exactNumberOf(value: bigint): number | undefined {
+  const number = Number(value);
+  return Number.isFinite(number) && (BigInt(number) === value || String(number) === String(value)) ? number : undefined;
+}
+
+/** `large` converts the digits of an integer beyond 2^53. */
+export function parseExact(text: string, large: (digits: string) => unknown = BigInt): unknown {
+  if (mayHaveBigints(text)) return plainOf(jsonTree(text), large);
   try {
     return JSON.parse(text);
   } catch (thrown) {
@@ -46,6 +56,26 @@ export function isPlainJson(value: unknown, depth = 0): boolean {
     members.length === Object.getOwnPropertyNames(value).length &&
     members.every((member) => isPlainJson(member, depth + 1))
   );
+}
+
+/**
+ * Refuses what JSON would write as `{}` or `null`, such as a `Map` or NaN. A value with `toJSON` chooses its own form.
+ * Call it after `stringifyExact`, which refuses cycles.
+ */
+export function refuseLossy(value: unknown): void {
+  const isInvalid =
+    typeof value === 'number' ? !Number.isFinite(value) : isDate(value) && Number.isNaN(value.getTime());
+  if (isInvalid) mismatch(value, 'a value that JSON can hold');
+  if (typeof value !== 'object' || value === null || 'toJSON' in value) return;
+  if (!Array.isArray(value) && !isFields(value))
+    mismatch(value, 'a value that JSON can hold, such as an object or an array');
+  for (const [step, member] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
+    try {
+      refuseLossy(member);
+    } catch (thrown) {
+      throw inside(step, thrown);
+    }
+  }
 }
 
 export function stringifyExact(value: unknown): string {

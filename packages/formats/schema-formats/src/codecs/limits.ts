@@ -17,5 +17,9 @@ export const encoderKeptBytesMax: number = 1024 * 1024;
 
 /** The characters of a pattern in a JSON Schema that RE2 compiles. */
 export const patternLengthMax = 2_000;
+/** The Unicode properties in a pattern that RE2 cannot run, because each becomes a large table. */
+export const patternPropertiesMax = 1_000;
+/** The numbers that the match of such a pattern keeps in order to go back. */
+export const backtrackingEntriesMax = 8_000_000;
 /** Levels of a JSON value that is checked as it is. Above: its text is parsed and checked. */
 export const plainDepthMax = 16;

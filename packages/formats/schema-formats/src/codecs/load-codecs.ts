@@ -7,7 +7,7 @@ import { readFrame, readIndexes } from './framing.ts';
 export interface CodecOptions {
   /** Decoded values have the shape of this schema. */
   readonly reader?: ParsedSchema | undefined;
-  /** Lets JavaScript's engine run the patterns that RE2 refuses. It can take exponential time, so a node never sets this. */
+  /** Lets JavaScript's engine run the patterns that RE2 refuses. It can take exponential time, so a node uses a matcher that counts its steps. */
   readonly allowsBacktracking?: boolean;
 }
 

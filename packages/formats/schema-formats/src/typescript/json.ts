@@ -1,3 +1,4 @@
+import { holdsBigints } from '../json/large-numbers.ts';
 import { type ArrayNode, followed, type JsonNode, keywordOf, type ObjectNode } from '../json/types.ts';
 import { isList, isObject, type Json, JsonNumber, printJson } from '../json-text.ts';
 import { arrayType, Declarations, objectType, unionType } from './declarations.ts';
@@ -15,10 +16,8 @@ export function jsonTypeScript(root: JsonNode, name: string): string {
         return node.kind;
       case 'nothing':
         return 'never';
-      case 'number': {
-        const isLarge = [...node.bounds.values()].some((bound) => Math.abs(bound) > Number.MAX_SAFE_INTEGER);
-        return isLarge || keywordOf(node, 'format') === 'int64' ? 'number | bigint' : 'number';
-      }
+      case 'number':
+        return holdsBigints(node) ? 'number | bigint' : 'number';
       case 'enum':
       case 'const':
         return unionType(node.values.map(valueType));

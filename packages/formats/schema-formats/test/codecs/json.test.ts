@@ -97,7 +97,8 @@ test('no schema makes a check take long', async () => {
 
   expect(await problemOf({ $ref: '#/definitions/0', definitions }, '1')).toMatch(/too many steps/);
   expect(await problemOf({ pattern: '^(a+)+$' }, `"${'a'.repeat(100)}!"`)).toMatch(/expected the pattern/);
-  expect(await problemOf({ pattern: '^(?!a)' }, '"b"')).toMatch(/cannot be checked; use the syntax of RE2/);
+  expect(await problemOf({ pattern: '^(?!a)' }, '"b"')).toBeUndefined();
+  expect(await problemOf({ pattern: '^(?=(a+)+$)' }, `"${'a'.repeat(100)}!"`)).toMatch(/too many steps/);
   expect(await problemOf({ items: { $ref: '#' } }, `${'['.repeat(999)}${']'.repeat(999)}`)).toMatch(
     /nested too deeply/,
   );
@@ -116,3 +117,80 @@ test.each([
   expect(() => codec.encode({ a: [1] })).not.toThrow();
   expect(() => codec.encode(value)).toThrow(/missing|expected/);
 });
+
+test.each<[string, string[]]>([
+  [String.raw`^\p{Letter}+\p{Script=Greek}?$`, ['Grüße', '𝒜λ', 'a1', '']],
+  [
+    String.raw`^(?=.*[a-z])(?=.*\d)(?!.*\s).{8,}$`,
+    ['passw0rd', 'password', 'pass w0rd', 'a1', `${'x'.repeat(50_000)}1`],
+  ],
+  [String.raw`(?<![\d.])\d+(?<!0)px\b`, ['12px', '10px', '1.2px', 'a 7px b', '7pxs']],
+  [String.raw`^(?<quote>['"]).*?\k<quote>(.)\2$`, ['"a"bb', `'a"bb`, `''bc`]],
+  [String.raw`^(?!\.)[\w\-\_]{2}a{,2}]\8\1\c$`, ['_-a{,2}]8\x01\\c', '.-a{,2}]8\x01\\c']],
+  [String.raw`(?<=\u{1F600}|\uD83D\uDE01).(?!.)`, ['😀😀', '😁a', 'a😀', '😀ab']],
+])('the pattern %s, which RE2 lacks, has the verdicts of JavaScript', async (pattern, texts) => {
+  const native = new RegExp(pattern, pattern.includes('\\_') ? '' : 'u');
+  const codecs = await codecsOf('JSON', { pattern });
+
+  const verdicts = texts.map((text) => codecs.problemOf(record(JSON.stringify(text)))?.slice(0, 20));
+
+  expect(verdicts).toEqual(texts.map((text) => (native.test(text) ? undefined : 'expected the pattern')));
+  expect(verdicts).toContain(undefined);
+});
+
+test('generated patterns with lookaround and backreferences have the verdicts of JavaScript', async () => {
+  const quantifier = fc.constantFrom('', '', '*', '+', '?', '*?', '+?', '{2}', '{1,2}', '{0,2}?');
+  const { sequence } = fc.letrec<{ sequence: string; term: string }>((tie) => ({
+    sequence: fc.array(tie('term'), { maxLength: 3 }).map((terms) => terms.join('')),
+    term: fc.oneof(
+      { maxDepth: 2 },
+      fc.tuple(fc.constantFrom('a', 'b', '.', '[^a]', '\\1', '\\2'), quantifier).map((parts) => parts.join('')),
+      fc.constantFrom('^', '$', '\\b', '|'),
+      fc
+        .tuple(fc.constantFrom('(', '(?:'), tie('sequence'), fc.constant(')'), quantifier)
+        .map((parts) => parts.join('')),
+      fc
+        .tuple(fc.constantFrom('(?=', '(?!', '(?<=', '(?<!'), tie('sequence'), fc.constant(')'))
+        .map((parts) => parts.join('')),
+    ),
+  }));
+  const texts = fc.sample(fc.string({ unit: fc.constantFrom('a', 'b', ' '), maxLength: 5 }), { numRuns: 30, seed: 1 });
+
+  for (const [first, second] of fc.sample(fc.tuple(sequence, sequence), { numRuns: 500, seed: 1 })) {
+    const pattern = `(?=)(${first})${second}()$`;
+    const codecs = await codecsOf('JSON', { pattern });
+
+    const accepted = texts.filter((text) => codecs.problemOf(record(JSON.stringify(text))) === undefined);
+
+    expect(accepted, pattern).toEqual(texts.filter((text) => new RegExp(pattern, 'u').test(text)));
+  }
+});
+
+test('a large value comes back as the type of its schema says, or is refused', async () => {
+  const schema = {
+    properties: {
+      mass: { type: 'number' },
+      id: { type: 'integer' },
+      parts: { type: 'array', items: { anyOf: [{ type: 'null' }, { $ref: '#' }] } },
+    },
+    additionalProperties: { type: ['number', 'string'] },
+  };
+  const [typed, untyped] = [(await codecsOf('JSON', schema, schema)).codec(), (await codecsOf('JSON', schema)).codec()];
+  const value = { mass: 1e20, id: 10n ** 20n, parts: [null, { mass: -1.2345678901234568e20, other: 2 ** 60 }] };
+  const inexact = Buffer.from('{"parts":[{"mass":9007199254740993}]}');
+
+  for (const codec of [typed, untyped]) expect(codec.decode(codec.encode(value))).toEqual(value);
+  expect(() => typed.encode({ mass: 2n ** 53n + 1n })).toThrow(/^mass: .*would round 9007199254740993.*"integer"/);
+  expect(() => typed.decode(inexact)).toThrow(/^parts\[0\]\.mass: .*would round/);
+  expect(untyped.decode(inexact)).toEqual({ parts: [{ mass: 2n ** 53n + 1n }] });
+});
+
+test.each([new Map([['a', 1]]), new Set([1]), /a/, new Error('a'), Uint8Array.of(1), Infinity, new Date(Number.NaN)])(
+  '%s is refused, because JSON would lose its content',
+  async (value) => {
+    const codec = (await codecsOf('JSON', {})).codec();
+
+    expect(() => codec.encode({ list: [{ at: new Date(0), gone: undefined }] })).not.toThrow();
+    expect(() => codec.encode({ list: [{ value }] })).toThrow(/^list\[0\]\.value: expected a value that JSON can hold/);
+  },
+);

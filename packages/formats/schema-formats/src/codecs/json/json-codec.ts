@@ -4,9 +4,11 @@ import type { JsonSchema } from '../../json/types.ts';
 import { printJson } from '../../json-text.ts';
 import { ByteReader } from '../bytes.ts';
 import { type Codec, fail, shortened } from '../codec.ts';
-import { isPlainJson, jsonTree, parseExact, stringifyExact } from '../exact-json.ts';
+import { isPlainJson, jsonTree, mayHaveBigints, parseExact, refuseLossy, stringifyExact } from '../exact-json.ts';
 import { patternLengthMax } from '../limits.ts';
+import { boundedPattern } from './backtracking.ts';
 import type { Compiler } from './check.ts';
+import { withTypedNumbers } from './typed-numbers.ts';
 import { validatorOf } from './validator.ts';
 
 /** Writing checks the schema. Reading checks only a reader's schema, so that the records of a lax producer can still be inspected. */
@@ -17,9 +19,7 @@ export async function jsonCodec(
 ): Promise<Codec> {
   const check = await loadValidator(schema, allowsBacktracking);
   const checkRead = reader && (await loadValidator(reader, allowsBacktracking));
-  const encodeText = (text: string, value: unknown, prefix: Uint8Array = new Uint8Array(0)): Uint8Array => {
-    // What a reader gets is checked: `toJSON`, `undefined` and NaN change on the way.
-    check(isPlainJson(value) ? value : parseExact(text), text.length);
+  const encodeText = (text: string, prefix: Uint8Array = new Uint8Array(0)): Uint8Array => {
     const bytes = Buffer.allocUnsafe(prefix.length + Buffer.byteLength(text));
     bytes.set(prefix);
     bytes.write(text, prefix.length);
@@ -27,12 +27,28 @@ export async function jsonCodec(
   };
   const textOf = (bytes: Uint8Array, start = 0): string => new ByteReader(bytes, start).text(bytes.length - start);
   return {
-    encode: (value, prefix) => encodeText(stringifyExact(value), value, prefix),
-    encodeJson: (text, prefix) => encodeText(printJson(jsonTree(text)), undefined, prefix),
+    encode: (value, prefix) => {
+      const text = stringifyExact(value);
+      if (isPlainJson(value)) check(value, text.length);
+      else {
+        refuseLossy(value);
+        // What a reader gets is checked: `toJSON` and `undefined` change on the way.
+        const read = parseExact(text);
+        check(read, text.length);
+        if (mayHaveBigints(text)) withTypedNumbers(read, [schema.root], false);
+      }
+      return encodeText(text, prefix);
+    },
+    encodeJson: (given, prefix) => {
+      const text = printJson(jsonTree(given));
+      check(parseExact(text), text.length);
+      return encodeText(text, prefix);
+    },
     decode: (bytes, start) => {
-      const value = parseExact(textOf(bytes, start));
+      const text = textOf(bytes, start);
+      const value = parseExact(text);
       checkRead?.(value, bytes.length);
-      return value;
+      return mayHaveBigints(text) ? withTypedNumbers(value, [(reader ?? schema).root], reader === undefined) : value;
     },
     decodeJson: (bytes, start) => printJson(jsonTree(textOf(bytes, start))),
     validate: (bytes, start) => check(parseExact(textOf(bytes, start)), bytes.length),
@@ -47,7 +63,7 @@ async function loadValidator(schema: JsonSchema, allowsBacktracking: boolean): P
   return validatorOf(schema, (source) => patternOf(source, engine, allowsBacktracking));
 }
 
-/** RE2 takes linear time. It has no lookaround and no backreferences. */
+/** RE2 takes linear time. It has no lookaround, no backreferences, and few names of Unicode properties. */
 function patternOf(
   source: string,
   engine: typeof RE2JS | undefined,
@@ -65,11 +81,11 @@ function patternOf(
   const native = allowsBacktracking
     ? (attempt(() => new RegExp(source, 'u')) ?? attempt(() => new RegExp(source)))
     : undefined;
-  return (text) =>
-    native?.test(text) ??
-    fail(
-      `the pattern ${shortened(source)} cannot be checked; use the syntax of RE2, without lookaround, in at most ${patternLengthMax} characters`,
-    );
+  if (native !== undefined) return (text) => native.test(text);
+  return (
+    attempt(() => boundedPattern(source)) ??
+    (() => fail(`the pattern ${shortened(source)} cannot be checked; simplify it, and use the syntax of JavaScript`))
+  );
 }
 
 function attempt<Result>(compile: () => Result): Result | undefined {
