@@ -1,7 +1,7 @@
 /** Copies subjects from one registry to another with their ids and versions, so that existing records stay readable. */
 import { messageOf } from '@ottla/base';
 import { RequestFailedError } from '@ottla/client-core';
-import { ifMissing, type SchemaRegistry } from './schema-registry.ts';
+import { ifMissing, type RegistryConfig, type SchemaRegistry } from './schema-registry.ts';
 
 export interface ImportedVersion {
   readonly subject: string;
@@ -11,18 +11,31 @@ export interface ImportedVersion {
   readonly deleted: boolean;
 }
 
+export interface ImportOptions {
+  /** Default: all. */
+  readonly subjects?: readonly string[] | undefined;
+  readonly signal?: AbortSignal;
+  /** Called when global configs of the source were set at the target: on one subject, or without one for the whole registry. */
+  readonly onGlobalConfig?: (config: RegistryConfig, subject: string | undefined) => void;
+}
+
 /**
- * Copies these subjects (default: all), the subjects that they reference, and their own configurations. It can be repeated, and it stops
- * at an id or version that means another schema at the target. After `signal`, it stops and restores the modes.
+ * Copies subjects, the subjects that they reference, and their configs. It can be repeated, and it stops at an id or version that means
+ * another schema at the target. After `signal`, it stops and restores the modes.
+ *
+ * Global configs become those of the target if all subjects are copied and the target has no others. Otherwise they are set on each
+ * copied subject, so that it keeps its rules and no other subject changes.
  */
 export async function importSchemas(
   source: SchemaRegistry,
   target: SchemaRegistry,
-  options: { readonly subjects?: readonly string[] | undefined; readonly signal?: AbortSignal } = {},
+  options: ImportOptions = {},
 ): Promise<ImportedVersion[]> {
   const subjects = new Map<string, { all: number[]; live: number[]; mode: string | undefined }>();
   const imported: ImportedVersion[] = [];
   const toDelete: ImportedVersion[] = [];
+  const wanted = options.subjects ?? (await source.subjects({ deleted: true }));
+  const inherited = await copyGlobalConfig(source, target, wanted, options);
 
   /** Copies the versions in their order, each after those that it references. */
   async function copyUpTo(subject: string, last: number): Promise<void> {
@@ -56,19 +69,44 @@ export async function importSchemas(
     // An import that was killed has left its mode.
     subjects.set(subject, { all, live, mode: mode === 'IMPORT' ? undefined : mode });
     await target.setMode(subject, 'IMPORT');
+    const own = differences(await source.config(subject), {});
+    const pinned = Object.fromEntries(Object.entries(inherited).filter(([name]) => !(name in own)));
+    if (!isEmpty(own) || !isEmpty(pinned)) await target.setConfig(subject, { ...pinned, ...own });
+    if (!isEmpty(pinned)) options.onGlobalConfig?.(pinned, subject);
     return { all, live };
   }
 
   try {
-    for (const subject of options.subjects ?? (await source.subjects({ deleted: true })))
-      await copyUpTo(subject, Infinity);
+    for (const subject of wanted) await copyUpTo(subject, Infinity);
     for (const { subject, version } of toDelete) await target.delete(subject, { version }).catch(ifMissing([]));
-    for (const subject of subjects.keys()) {
-      const config = await source.config(subject);
-      if (Object.values(config).some((value) => value !== undefined)) await target.setConfig(subject, config);
-    }
   } finally {
     for (const [subject, { mode }] of subjects) await target.setMode(subject, mode).catch(ifMissing(undefined));
   }
   return imported;
 }
+
+/** Returns the global configs that each subject must get as its own. */
+async function copyGlobalConfig(
+  source: SchemaRegistry,
+  target: SchemaRegistry,
+  subjects: readonly string[],
+  options: ImportOptions,
+): Promise<RegistryConfig> {
+  const [theirs, ours] = [await source.config(), await target.config()];
+  const defaults: RegistryConfig = { compatibilityPolicy: 'STRICT', normalize: false };
+  const config = differences({ ...defaults, ...differences(theirs, {}) }, { ...defaults, ...differences(ours, {}) });
+  if (isEmpty(config) || options.subjects !== undefined) return config;
+  const copied = new Set(subjects);
+  if ((await target.subjects()).some((subject) => !copied.has(subject))) return config;
+  await target.setConfig(undefined, config);
+  options.onGlobalConfig?.(config, undefined);
+  return {};
+}
+
+/** The values that are set in `config`, and are different in `other`. */
+function differences(config: RegistryConfig, other: RegistryConfig): RegistryConfig {
+  const entries = Object.entries(config) as [keyof RegistryConfig, unknown][];
+  return Object.fromEntries(entries.filter(([name, value]) => value !== undefined && value !== other[name]));
+}
+
+const isEmpty = (config: RegistryConfig): boolean => Object.keys(config).length === 0;

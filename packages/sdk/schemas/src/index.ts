@@ -2,7 +2,7 @@
 export { ConnectionFailedError, OttlaClientError, serdes } from '@ottla/client-core';
 export { CodecError, type CompatibilityLevel, SchemaError, type SchemaType } from '@ottla/schema-formats';
 export * from './formats.ts';
-export { type ImportedVersion, importSchemas } from './import-schemas.ts';
+export { type ImportedVersion, type ImportOptions, importSchemas } from './import-schemas.ts';
 export { type RegistryOptions, registryUrlDefault } from './registry-calls.ts';
 export { type RegistryConfig, SchemaRegistry } from './schema-registry.ts';
 export type { SchemaSerde } from './schema-serde.ts';

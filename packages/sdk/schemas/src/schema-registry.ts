@@ -17,6 +17,8 @@ export interface RegistryConfig {
   readonly normalize?: boolean | undefined;
   /** `LENIENT` lets an open JSON object gain and lose optional properties. */
   readonly compatibilityPolicy?: 'STRICT' | 'LENIENT' | undefined;
+  /** False accepts Avro names and defaults that break the specification. Default: only after a version that has such. */
+  readonly validateNewSchemas?: boolean | undefined;
 }
 
 type Stored = Omit<SubjectVersion, 'type'> & { readonly schemaType?: SchemaType };
@@ -118,6 +120,7 @@ export class SchemaRegistry {
       compatibility: read.compatibilityLevel,
       normalize: read.normalize,
       compatibilityPolicy: read.compatibilityPolicy,
+      validateNewSchemas: read.validateNewSchemas,
     };
   }
 

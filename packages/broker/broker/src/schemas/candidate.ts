@@ -92,10 +92,16 @@ export class Candidate {
 
   /** Why the level of the subject forbids the schema after these versions; empty if it allows it. */
   async incompatibilities(versions: readonly RegisteredSchema[]): Promise<string[]> {
-    const { compatibility: level, compatibilityPolicy: policy } = this.#settings;
-    const compared = level === 'NONE' ? [] : versions.slice(level.endsWith('TRANSITIVE') ? 0 : -1);
+    const { compatibility: level, compatibilityPolicy: policy, validateNewSchemas } = this.#settings;
+    const compared = versions.slice(level.endsWith('TRANSITIVE') ? 0 : -1);
     const earlier = compared.map((one) => this.#resolver.resolve(one));
-    const problems = await this.#workers.run('compare', { schema: this.#resolved, earlier, level, policy });
+    const problems = await this.#workers.run('compare', {
+      schema: this.#resolved,
+      earlier,
+      level,
+      policy,
+      validateNewSchemas,
+    });
     return problems.map((one) => `${level} with version ${compared[one.earlier]?.version ?? 0}: ${one.message}`);
   }
 

@@ -31,6 +31,8 @@ export interface CompareJob {
   readonly earlier: readonly ResolvedSchema[];
   readonly level: string;
   readonly policy: string | undefined;
+  /** The config of the subject. Undefined: the stricter rules apply unless the last of `earlier` breaks them. */
+  readonly validateNewSchemas?: boolean | undefined;
 }
 
 export interface ValidateJob {
@@ -77,8 +79,8 @@ export interface SchemaJobs {
 
 export interface SchemaWorkers {
   /**
-   * Rejects with a `RegistryError` if a schema is invalid or exceeds a limit, also that of time or memory. Rejects with
-   * a `WorkerError` if the job may succeed later. Only `validate` has a batch.
+   * Rejects with a `RegistryError` if a schema is invalid or exceeds a limit, also that of memory. Rejects with
+   * a `WorkerError` if the job may succeed later, also after its time limit. Only `validate` has a batch.
    */
   run<Kind extends keyof SchemaJobs>(
     kind: Kind,

@@ -87,7 +87,8 @@ export class AvroDocument {
   }
 
   #checkName(name: string, path: string): void {
-    if (!(this.#strict ? /^[A-Za-z_]\w*$/ : /^[\p{L}_][\p{L}\p{Nd}_]*$/u).test(name))
+    // Older registries and libraries have accepted any name, and records with such schemas exist.
+    if (this.#strict ? !/^[A-Za-z_]\w*$/.test(name) : name === '')
       refuse(path, `'${excerpt(name)}' is not a valid name; use letters, digits and "_", and no digit first`);
   }
 

@@ -61,6 +61,7 @@ export const registryFormats: RecordFormats<RegistryRecord['kind']> = {
       fields.text(1, subject).number(2, revision).optionalText(3, settings.mode);
       fields.optionalText(4, settings.compatibility).optionalText(5, settings.compatibilityPolicy);
       fields.orNone(6, settings.normalize === undefined ? -1 : Number(settings.normalize));
+      fields.orNone(7, settings.validateNewSchemas === undefined ? -1 : Number(settings.validateNewSchemas));
     },
     read: (fields) => ({
       kind: 'subjectSettingsSet',
@@ -71,6 +72,7 @@ export const registryFormats: RecordFormats<RegistryRecord['kind']> = {
         compatibility: fields.optionalText(4),
         compatibilityPolicy: fields.optionalText(5),
         normalize: fields.orNone(6) < 0 ? undefined : fields.orNone(6) === 1,
+        validateNewSchemas: fields.orNone(7) < 0 ? undefined : fields.orNone(7) === 1,
       },
     }),
   },

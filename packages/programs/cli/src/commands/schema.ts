@@ -3,6 +3,7 @@ import { compatibilityLevels, diffSchemas } from '@ottla/schema-formats';
 import {
   type CompatibilityLevel,
   importSchemas,
+  type RegistryConfig,
   RegistryError,
   SchemaRegistry,
   type SubjectVersion,
@@ -239,6 +240,16 @@ async function compatibility(
   say(flags, `${subject}: ${result.compatibility ?? 'BACKWARD'}, ${result.policy}`, result);
 }
 
+function globalConfigsText(
+  configs: readonly { readonly subject: string | undefined; readonly config: RegistryConfig }[],
+): string {
+  if (configs.length === 0) return '';
+  const values = new Set(configs.flatMap(({ config }) => Object.entries(config).map((entry) => entry.join('='))));
+  const where =
+    configs[0]?.subject === undefined ? 'for the whole registry' : `on ${counted(configs.length, 'subject')}`;
+  return `, and set ${[...values].join(', ')} ${where}, as in the global config of the source`;
+}
+
 async function importFrom(
   subjects: string[],
   flags: RegistryFlags & { readonly from: string; readonly fromCaFile?: string },
@@ -252,13 +263,16 @@ async function importFrom(
   const stopping = new AbortController();
   const stop = (): void => stopping.abort();
   process.once('SIGINT', stop);
+  const configs: { readonly subject: string | undefined; readonly config: RegistryConfig }[] = [];
   try {
     const imported = await importSchemas(source, target, {
       subjects: subjects.length > 0 ? subjects : undefined,
       signal: stopping.signal,
+      onGlobalConfig: (config, subject) => configs.push({ subject, config }),
     });
     const names = new Set(imported.map(({ subject }) => subject));
-    say(flags, `imported ${counted(imported.length, 'version')} of ${counted(names.size, 'subject')}`, { imported });
+    const text = `imported ${counted(imported.length, 'version')} of ${counted(names.size, 'subject')}`;
+    say(flags, text + globalConfigsText(configs), { imported, globalConfigs: configs });
   } catch (error) {
     if (!stopping.signal.aborted) throw error;
     noticeInterruption('repeat the command to import the rest');

@@ -8,6 +8,7 @@ import {
   type SubjectSettings,
   settingsInEffect,
   subjectNotFound,
+  subjectOf,
   wholeRegistry,
 } from '@ottla/metadata-core';
 import { compatibilityLevels } from '@ottla/schema-formats';
@@ -16,7 +17,7 @@ import type { HttpEnv } from '../context.ts';
 import { bodyOf, type Call, flag, isUnused, withoutContext } from './requests.ts';
 import { respond, viewOf } from './responses.ts';
 
-const configNames = ['compatibility', 'compatibilityPolicy', 'normalize'] as const;
+const configNames = ['compatibility', 'compatibilityPolicy', 'normalize', 'validateNewSchemas'] as const;
 const modes = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'];
 const defaults = settingsInEffect(emptyRegistry, wholeRegistry);
 
@@ -31,7 +32,10 @@ export function addSettingsRoutes(app: Hono<HttpEnv>): void {
     return respond(c, config);
   });
   app.delete('/config/:subject?', async (c) => {
-    const { before } = await change(c, { kind: 'setConfig', config: {}, unset: configNames });
+    // A leader of an earlier version refuses a name that it does not know.
+    const { validateNewSchemas } = subjectOf((await viewOf(c)).state, subjectIn(c)).settings;
+    const unset = configNames.filter((name) => name !== 'validateNewSchemas' || validateNewSchemas !== undefined);
+    const { before } = await change(c, { kind: 'setConfig', config: {}, unset });
     if (!hasConfig(before)) mustBeRegistry(c);
     return respond(c, configFields(hasConfig(before) ? before : defaults));
   });
@@ -82,21 +86,28 @@ function hasConfig(settings: SubjectSettings): boolean {
   return configNames.some((name) => settings[name] !== undefined);
 }
 
-function configFields({ compatibility, compatibilityPolicy, normalize }: SubjectSettings): object {
-  return { compatibilityLevel: compatibility, compatibilityPolicy, normalize };
+function configFields({ compatibility, compatibilityPolicy, normalize, validateNewSchemas }: SubjectSettings): object {
+  return { compatibilityLevel: compatibility, compatibilityPolicy, normalize, validateNewSchemas };
 }
 
 /** `null` deletes a value. A field that Ottla would ignore is refused, because its sender relies on it. */
 function configIn(c: Call): { readonly config: SubjectConfig; readonly unset: (keyof SubjectConfig)[] } {
-  const { compatibility, compatibilityLevel, compatibilityPolicy, normalize, ...others } = bodyOf(c);
+  const { compatibility, compatibilityLevel, compatibilityPolicy, normalize, validateNewSchemas, ...others } =
+    bodyOf(c);
   const other = Object.keys(others).find((name) => !isUnused(others[name]));
   if (other !== undefined) {
     const message = `Ottla has no config "${other.slice(0, 100)}"; it has ${configNames.join(', ')}.`;
     throw new RegistryError(RegistryCode.notPermitted, message);
   }
   const code = RegistryCode.invalidCompatibility;
-  if (typeof (normalize ?? false) !== 'boolean') throw new RegistryError(code, '"normalize" must be true or false.');
-  const given = { compatibility: compatibilityLevel ?? compatibility, compatibilityPolicy, normalize };
+  for (const [name, value] of Object.entries({ normalize, validateNewSchemas }))
+    if (typeof (value ?? false) !== 'boolean') throw new RegistryError(code, `"${name}" must be true or false.`);
+  const given = {
+    compatibility: compatibilityLevel ?? compatibility,
+    compatibilityPolicy,
+    normalize,
+    validateNewSchemas,
+  };
   const unset = configNames.filter((name) => given[name] === null);
   const optional = (name: keyof SubjectConfig, allowed: readonly string[]): string | undefined =>
     given[name] === undefined || given[name] === null ? undefined : oneOf(given[name], allowed, name, code);
@@ -104,6 +115,7 @@ function configIn(c: Call): { readonly config: SubjectConfig; readonly unset: (k
     compatibility: optional('compatibility', compatibilityLevels),
     compatibilityPolicy: optional('compatibilityPolicy', ['STRICT', 'LENIENT']),
     normalize: typeof normalize === 'boolean' ? normalize : undefined,
+    validateNewSchemas: typeof validateNewSchemas === 'boolean' ? validateNewSchemas : undefined,
   };
   return { config, unset };
 }

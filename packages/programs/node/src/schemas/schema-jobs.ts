@@ -101,8 +101,26 @@ function asUuid(digits: string): string {
   return digits.slice(0, 32).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
 
-async function compare({ schema, earlier, level, policy }: Input<'compare'>): Result<'compare'> {
-  const parsed = await parse(schema, true);
+/** A subject whose latest version breaks the rules for new schemas, as imported ones may, could otherwise never evolve. */
+async function parseNew({ schema, earlier, validateNewSchemas }: Input<'compare'>): Promise<ParsedSchema> {
+  try {
+    return await parse(schema, validateNewSchemas !== false);
+  } catch (error) {
+    if (!(error instanceof SchemaError) || validateNewSchemas === false) throw error;
+    const parsed = await parse(schema);
+    const latest = validateNewSchemas === true ? undefined : earlier.at(-1);
+    if (latest !== undefined && (await parse(latest, true).catch(() => undefined)) === undefined) return parsed;
+    throw new SchemaError(
+      error.code,
+      `${error.message}; to accept it as it is, set the subject's validateNewSchemas to false`,
+    );
+  }
+}
+
+async function compare(job: Input<'compare'>): Result<'compare'> {
+  const { earlier, level, policy } = job;
+  const parsed = await parseNew(job);
+  if (level === 'NONE') return [];
   // One earlier version at a time, the newest first, so that a long history needs little memory.
   for (const [index, old] of [...earlier.entries()].reverse()) {
     const versions = [await parse(old)];

@@ -35,8 +35,9 @@ const change = kinds<RegistryChange>({
       compatibility: maybe(text),
       compatibilityPolicy: maybe(text),
       normalize: maybe(flag),
+      validateNewSchemas: maybe(flag),
     }),
-    unset: list(one('compatibility', 'compatibilityPolicy', 'normalize')),
+    unset: list(one('compatibility', 'compatibilityPolicy', 'normalize', 'validateNewSchemas')),
   }),
   setMode: fields({ kind: one('setMode'), mode: maybe(text), force: flag }),
 });
