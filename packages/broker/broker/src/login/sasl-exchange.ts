@@ -1,4 +1,5 @@
 /** The server's side of the SASL mechanisms: PLAIN (RFC 4616), SCRAM (RFC 5802) and OAUTHBEARER (RFC 7628). */
+import { isUtf8 } from 'node:buffer';
 import { type ScramCredential, ScramMechanism } from '@ottla/metadata-core';
 import type { SaslMechanism } from '../admission/principal.ts';
 import { credentialCharsMax } from '../limits.ts';
@@ -24,6 +25,10 @@ interface ScramStart {
 
 const clientFirst = /^([ny],(?:a=([^,]+))?,)(n=([^,]+),r=([!-+\--~]+)(?:,.*)?)$/s;
 const clientFinal = /^(c=([^,]+),r=([^,]+)(?:,[^,]+)*),p=([A-Za-z0-9+/=]+)$/;
+/** Only `=2C` and `=3D` are escapes in a name. */
+const wrongEscape = /=(?!2C|3D)/;
+/** A NUL, or the attribute that announces an extension which the server must understand (RFC 5802, 5.1). */
+const forbiddenInScram = /\0|,m=/;
 
 /** One login. It must not be used after its result. */
 export class SaslExchange {
@@ -40,10 +45,11 @@ export class SaslExchange {
 
   /** `bytes` are read before this returns. */
   async step(bytes: Uint8Array): Promise<SaslStep> {
-    if (bytes.length > credentialCharsMax) return this.#malformed();
+    if (bytes.length > credentialCharsMax || !isUtf8(bytes)) return this.#malformed();
     const message = Buffer.from(bytes).toString();
     if (this.#mechanism === 'PLAIN') return this.#plain(message);
     if (this.#mechanism === 'OAUTHBEARER') return this.#bearer(message);
+    if (forbiddenInScram.test(message)) return this.#malformed();
     return this.#start === undefined ? this.#scramFirst(message) : this.#scramFinal(message, this.#start);
   }
 
@@ -58,14 +64,21 @@ export class SaslExchange {
   async #bearer(message: string): Promise<SaslStep> {
     const [header = '', ...pairs] = message.split('\x01');
     const start = /^[ny],(?:a=([^,]*))?,$/.exec(header);
-    const token = pairs.map((pair) => /^auth=bearer +(\S+)$/i.exec(pair)?.[1]).find((one) => one !== undefined);
-    if (start === null || token === undefined) return this.#malformed();
+    const [auth = '', second] = pairs.filter((pair) => /^auth=/i.test(pair));
+    const token = /^auth=bearer +(\S+)$/i.exec(auth)?.[1];
+    if (start === null || wrongEscape.test(start[1] ?? '') || token === undefined || second !== undefined)
+      return this.#malformed();
     return { reply: '', result: await this.#authenticator.checkToken(this.#client, token, nameOf(start[1] ?? '')) };
   }
 
   async #scramFirst(message: string): Promise<SaslStep> {
     const [, header, actsAs, bare, name = '', clientNonce = ''] = clientFirst.exec(message) ?? [];
-    if (header === undefined || bare === undefined) return this.#malformed();
+    if (header === undefined || bare === undefined || wrongEscape.test(name)) return this.#malformed();
+    // Kafka's extension: the name is the id of a token, and no user.
+    if (/,tokenauth=true(,|$)/i.test(bare))
+      return this.#refuse(
+        'Authentication failed: there are no delegation tokens; log in as a user, without tokenauth.',
+      );
     if (actsAs !== undefined && actsAs !== name) return this.#refuse(impersonation);
     const { passwords } = this.#authenticator;
     await passwords.catchUp();

@@ -92,6 +92,42 @@ test('FAULT-146 SCRAM refuses another nonce, a changed header, channel binding a
     expect(await (await connect()).scram(256, 'alice', 'pässword', changes)).toMatchObject(failed);
 });
 
+test.each([
+  ['SCRAM-SHA-256', 'n,,n=a=2Cb=c,r=x', 'is not valid'],
+  ['SCRAM-SHA-256', 'n,,n=alice,r=x,m=required', 'is not valid'],
+  ['SCRAM-SHA-256', 'n,,n=al\0ice,r=x', 'is not valid'],
+  ['SCRAM-SHA-256', 'n,,n=alice,r=x,tokenauth=true', 'no delegation tokens'],
+  ['OAUTHBEARER', 'n,,\x01auth=Bearer a@9e15\x01auth=Bearer b@9e15\x01\x01', 'is not valid'],
+  ['OAUTHBEARER', 'n,a=a=b,\x01auth=Bearer a=b@9e15\x01\x01', 'is not valid'],
+])('%s refuses the message %j', async (mechanism, message, reason) => {
+  const client = await connect();
+  await client.handshake(mechanism);
+
+  expect(await client.send(message)).toMatchObject({ ...failed, errorMessage: expect.stringContaining(reason) });
+});
+
+test.each([
+  ['SCRAM-SHA-256', 'y,,n=alice,r=x,x=optional'],
+  ['OAUTHBEARER', 'n,a=a=3Db,\x01host=node\x01port=1\x01auth=Bearer a=b@9e15\x01traceId=1\x01\x01'],
+])('%s ignores optional parts: %j', async (mechanism, message) => {
+  const client = await connect();
+  await client.handshake(mechanism);
+
+  expect(await client.send(message)).toMatchObject(accepted);
+});
+
+test('a password that is not UTF-8 does not match one with the replacement character', async () => {
+  await createUser(node, 'dora', 'p\ufffd');
+  const client = await connect();
+  await client.handshake('PLAIN');
+  const authBytes = Buffer.from('\0dora\0p\xe4', 'latin1');
+
+  const response = await node.settle(client.kafka.send(ApiKey.SaslAuthenticate, 2, { authBytes }));
+
+  await node.settle(node.broker.services.users.delete(testCaller, 'dora'));
+  expect(response).toMatchObject(failed);
+});
+
 test('SCRAM accepts the doubled client nonce of older versions of librdkafka', async () => {
   const changes = { nonce: (nonce: string) => clientNonce + nonce };
 
