@@ -61,10 +61,12 @@ export const heapMemoryFactor = 2;
 export const tokenClockSkewSeconds = 30;
 /** Milliseconds after which the keys of the issuer are loaded again. A removed key is accepted for this long. */
 export const tokenKeysAgeMsMax = 600_000;
-/** Milliseconds after loading the keys in which a token with an unknown key does not load them again. */
+/** Milliseconds between two loads of the keys. A token that no known key has signed waits for the next one. */
 export const tokenKeysPauseMs = 1000;
 /** Milliseconds for loading the keys. Then the earlier ones are used, if there are any. */
 export const tokenKeysTimeoutMs = 5000;
+/** Bytes of the issuer's response. A longer one counts as a failed load. */
+export const tokenKeysBytesMax: number = 1024 * 1024;
 /** Milliseconds between two attempts to create the first user while the metadata has no leader. */
 export const firstUserRetryMs = 200;
 /** Days for which the CA of `ottla security init` is valid. No certificate is valid for longer. */

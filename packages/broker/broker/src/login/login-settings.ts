@@ -33,6 +33,10 @@ const keysUrl = text(
   'sasl.oauthbearer.jwks.endpoint.url',
   'The public keys (JWKS) of the issuer of tokens, as an `https:`, `http:` or `file:` URL. Empty: tokens are refused.',
 );
+const keysTruststore = text(
+  'sasl.oauthbearer.jwks.truststore.location',
+  'The PEM file with the CAs that are trusted for an `https:` URL of the keys. Empty: the public CAs that Node knows.',
+);
 const issuer = text('sasl.oauthbearer.expected.issuer', 'The claim `iss` that a token must have.');
 const audiences: ListSetting = {
   kind: 'list',
@@ -66,6 +70,7 @@ export const loginSettingDeclarations: readonly SettingDeclaration[] = [
   mechanisms,
   adminPasswordFile,
   keysUrl,
+  keysTruststore,
   issuer,
   audiences,
   userClaim,
@@ -76,6 +81,8 @@ export const loginSettingDeclarations: readonly SettingDeclaration[] = [
 /** What a token must be like. */
 export interface TokenSettings {
   readonly keysUrl: string;
+  /** Empty for the CAs of Node. */
+  readonly keysTruststore: string;
   readonly issuer: string;
   readonly audiences: readonly string[];
   readonly userClaim: string;
@@ -94,6 +101,7 @@ export interface LoginSettings {
 export function loginSettings(resolved: ResolvedSettings): LoginSettings {
   const tokens = {
     keysUrl: settingValue(resolved, keysUrl),
+    keysTruststore: settingValue(resolved, keysTruststore),
     issuer: settingValue(resolved, issuer),
     audiences: settingValue(resolved, audiences),
     userClaim: settingValue(resolved, userClaim),
@@ -122,6 +130,9 @@ export function loginSettingProblems(resolved: ResolvedSettings): string[] {
     `${keysUrl.name} needs ${name}; without it, tokens ${whose} would be accepted.`;
   return [
     ...(isUsable ? [] : [`${keysUrl.name} must begin with https://, http:// or file://, and contain no password.`]),
+    ...(tokens.keysTruststore === '' || url?.protocol === 'https:'
+      ? []
+      : [`${keysTruststore.name} needs an https:// URL in ${keysUrl.name}.`]),
     ...(tokens.issuer === '' ? [needed(issuer.name, 'of all issuers with these keys')] : []),
     ...(tokens.audiences.length === 0 ? [needed(audiences.name, 'for other services')] : []),
   ];

@@ -5,7 +5,10 @@ import type { NodeSettings } from '../settings/node-settings.ts';
 import { createTokenVerifier } from './token-verifier.ts';
 
 /** What the broker of a node needs for logins. */
-export function loginOptions(settings: NodeSettings, platform: Pick<Platform, 'clock' | 'logger'>): LoginOptions {
+export function loginOptions(
+  settings: NodeSettings,
+  platform: Pick<Platform, 'clock' | 'timers' | 'logger'>,
+): LoginOptions {
   const { tokens } = loginSettings(settings.resolved);
   return {
     hashing: nodeHashing,

@@ -1,91 +1,67 @@
 /** Verifies JSON Web Tokens against the public keys of their issuer. The library is loaded with the first token. */
-import { readFile } from 'node:fs/promises';
-import { isError, messageOf, type Platform, ThrottledLog } from '@ottla/base';
 import { refused, type TokenSettings, type VerifyToken } from '@ottla/broker';
 import { credentialUserCharsMax } from '@ottla/metadata-core';
 import type * as Jose from 'jose';
-import { tokenClockSkewSeconds, tokenKeysAgeMsMax, tokenKeysPauseMs, tokenKeysTimeoutMs } from '../limits.ts';
+import { tokenClockSkewSeconds } from '../limits.ts';
+import { IssuerKeys, type KeysPlatform } from './issuer-keys.ts';
 
 /** Only signatures with a private key. With a shared secret, everyone who knows the public keys could sign. */
 const algorithms = ['RS', 'PS', 'ES'].flatMap((family) => [256, 384, 512].map((bits) => `${family}${bits}`));
 
-class KeysUnavailableError extends Error {}
+type Verdict = Awaited<ReturnType<VerifyToken>>;
 
-export function createTokenVerifier(
-  settings: TokenSettings,
-  platform: Pick<Platform, 'clock' | 'logger'>,
-): VerifyToken {
-  const { issuer, audiences, userClaim } = settings;
-  let loaded: Promise<{ readonly jose: typeof Jose; readonly keys: Jose.JWTVerifyGetKey }> | undefined;
+const keysUnavailable: Verdict = {
+  refusal: { message: 'The node cannot load the keys of the issuer; its log has the cause.', isRetriable: true },
+};
+
+/** The faults that newer keys may remove. An issuer can also replace a key and keep its `kid`. */
+const faultsOfKeys: ReadonlySet<unknown> = new Set([
+  'ERR_JWKS_NO_MATCHING_KEY',
+  'ERR_JWKS_MULTIPLE_MATCHING_KEYS',
+  'ERR_JWS_SIGNATURE_VERIFICATION_FAILED',
+]);
+
+/** A token is refused for its key only after the keys were loaded for it. Throws a `NodeError` for a wrong trust store. */
+export function createTokenVerifier(settings: TokenSettings, platform: KeysPlatform): VerifyToken {
+  const keys = new IssuerKeys(settings, platform);
   return async (token) => {
-    loaded ??= import('jose').then((jose) => ({ jose, keys: keysOf(jose, settings.keysUrl, platform) }));
-    const { jose, keys } = await loaded;
-    const nowMs = platform.clock.wallMs();
+    const jose = await import('jose');
+    const verify = (key: Jose.JWTVerifyGetKey): Promise<Verdict> =>
+      verified(jose, { token, key, nowMs: platform.clock.wallMs() }, settings);
+    const loaded = keys.isOutdated ? keys.load() : undefined;
+    await loaded;
     try {
-      const { payload } = await jose.jwtVerify(token, keys, {
-        issuer,
-        audience: [...audiences],
-        algorithms: [...algorithms, 'EdDSA', 'Ed25519'],
-        requiredClaims: ['exp'],
-        currentDate: new Date(nowMs),
-        clockTolerance: tokenClockSkewSeconds,
-      });
-      const user = payload[userClaim];
-      const expiresAtMs = Math.min((payload.exp ?? 0) * 1000, Number.MAX_SAFE_INTEGER);
-      if (expiresAtMs <= nowMs) return refusedToken('has expired');
-      if (typeof user === 'string' && user !== '' && user.length <= credentialUserCharsMax)
-        return { user, expiresAtMs };
-      return refusedToken(`has no user name in its claim "${userClaim}"`);
+      // The library asks for a key only if the token is well-formed.
+      return await verify(keys.known ?? jose.createLocalJWKSet({ keys: [] }));
     } catch (error) {
-      if (!(error instanceof KeysUnavailableError)) return refusedToken(faultOf(error));
-      return {
-        refusal: { message: 'The node cannot load the keys of the issuer; its log has the cause.', isRetriable: true },
-      };
+      if (!faultsOfKeys.has((error as { readonly code?: unknown }).code)) return refusedToken(faultOf(error));
     }
+    const newest = await (loaded ?? keys.load());
+    return newest === undefined
+      ? keysUnavailable
+      : verify(newest).catch((error: unknown) => refusedToken(faultOf(error)));
   };
 }
 
-/** If the keys cannot be loaded again, the earlier ones stay in use: an outage of the issuer must not stop all logins. */
-function keysOf(jose: typeof Jose, url: string, platform: Pick<Platform, 'clock' | 'logger'>): Jose.JWTVerifyGetKey {
-  const log = new ThrottledLog(platform.logger, platform.clock);
-  let known: string | undefined;
-  const load = async (_url: string, options: RequestInit): Promise<Response> => {
-    try {
-      const text = await download(url, options);
-      // Throws if the text is no key set.
-      jose.createLocalJWKSet(parsed(text));
-      known = text;
-      log.over('keys', 'login.keys_loaded');
-    } catch (error) {
-      const reason = messageOf(isError(error) && error.cause !== undefined ? error.cause : error);
-      log.warn('keys', 'login.keys_unavailable', { setting: 'sasl.oauthbearer.jwks.endpoint.url', reason });
-    }
-    if (known === undefined) throw new KeysUnavailableError();
-    return new Response(known);
-  };
-  return jose.createRemoteJWKSet(new URL(url), {
-    timeoutDuration: tokenKeysTimeoutMs,
-    cooldownDuration: tokenKeysPauseMs,
-    cacheMaxAge: tokenKeysAgeMsMax,
-    [jose.customFetch]: load,
+/** Rejects with an error of the library. */
+async function verified(
+  jose: typeof Jose,
+  { token, key, nowMs }: { readonly token: string; readonly key: Jose.JWTVerifyGetKey; readonly nowMs: number },
+  { issuer, audiences, userClaim }: TokenSettings,
+): Promise<Verdict> {
+  const { payload } = await jose.jwtVerify(token, key, {
+    issuer,
+    audience: [...audiences],
+    algorithms: [...algorithms, 'EdDSA', 'Ed25519'],
+    requiredClaims: ['exp'],
+    currentDate: new Date(nowMs),
+    clockTolerance: tokenClockSkewSeconds,
   });
-}
-
-async function download(url: string, options: RequestInit): Promise<string> {
-  if (new URL(url).protocol === 'file:') return new TextDecoder().decode(await readFile(new URL(url)));
-  const response = await fetch(url, options);
-  const text = await response.text();
-  if (response.status !== 200) throw new Error(`the response has the status ${response.status}`);
-  return text;
-}
-
-/** The error of `JSON.parse` would quote the text, which may be a private key. */
-function parsed(text: string): Jose.JSONWebKeySet {
-  try {
-    return JSON.parse(text) as Jose.JSONWebKeySet;
-  } catch {
-    throw new Error('the content is not JSON');
-  }
+  const user = payload[userClaim];
+  const expiresAtMs = Math.min((payload.exp ?? 0) * 1000, Number.MAX_SAFE_INTEGER);
+  if (expiresAtMs <= nowMs) return refusedToken('has expired');
+  if (typeof user === 'string' && user !== '' && user.length <= credentialUserCharsMax) return { user, expiresAtMs };
+  return refusedToken(`has no user name in its claim "${userClaim}"`);
 }
 
 const claimFaults = new Map<unknown, string>([
