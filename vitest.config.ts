@@ -28,6 +28,7 @@ const include = ['packages/*/*/test/**/*.test.ts', 'fuzz/test/**/*.test.ts', 'ex
 const loadingPatches = [
   'packages/programs/node/test/clients/compacted-topic.test.ts',
   'packages/programs/node/test/clients/platformatic-groups.test.ts',
+  'packages/programs/node/test/clients/two-passwords.test.ts',
   'packages/programs/node/test/clients/protocol-change.test.ts',
   'packages/formats/rpc/test/codec/codecs.test.ts',
   'packages/formats/rpc/test/grpc/standard-services.test.ts',

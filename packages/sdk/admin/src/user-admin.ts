@@ -7,7 +7,7 @@ import { isNotHere } from './not-here.ts';
 /** A user that logs in with a password. */
 export interface UserListing {
   readonly name: string;
-  /** `SCRAM-SHA-256`, `SCRAM-SHA-512` or both. Each of them also serves PLAIN and the SDKs. */
+  /** `SCRAM-SHA-256`, `SCRAM-SHA-512` or both. Each of them also serves PLAIN and the SDKs, unless only the other one is enabled. */
   readonly mechanisms: readonly string[];
 }
 
@@ -22,6 +22,11 @@ export class UserAdmin {
   /** All users, by name. */
   async list(): Promise<readonly UserListing[]> {
     return (await this.#call(usersService.listUsers, {}, 'list the users')).users;
+  }
+
+  /** The users who may have two valid passwords, one for each SCRAM mechanism. `changePassword` leaves them with one. */
+  async listUnpaired(): Promise<readonly string[]> {
+    return (await this.#call(usersService.listUsers, {}, 'list the users')).unpaired;
   }
 
   /** Creates a user without rights. Rejects if it exists. */

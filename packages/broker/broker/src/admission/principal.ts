@@ -7,6 +7,8 @@ export type SaslMechanism = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' | 'OAUTH
 export interface Principal {
   readonly kind: 'anonymous' | 'user';
   readonly name: string;
+  /** Of a certificate whose subject version 0.3 spelled otherwise. ACLs, super users, quotas and sessions match either name. */
+  readonly formerName?: string | undefined;
   /** How the user has logged in. Basic counts as PLAIN, and Bearer as OAUTHBEARER. */
   readonly mechanism?: SaslMechanism | 'certificate' | undefined;
   /** Of a user with a password. A later user of the same name has another one. */

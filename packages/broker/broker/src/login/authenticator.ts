@@ -17,7 +17,7 @@ import {
   type LoginResult,
   refused,
 } from './login-types.ts';
-import type { Passwords } from './passwords.ts';
+import { type Passwords, scramMechanisms } from './passwords.ts';
 import { RecentMap } from './recent-map.ts';
 
 export interface AuthenticatorParts extends Pick<Platform, 'clock' | 'timers' | 'randomness'>, LoginOptions {
@@ -54,6 +54,8 @@ export class Authenticator {
   readonly hashing: Hashing;
   /** The accepted schemes, as values of the header WWW-Authenticate. */
   readonly challenges: readonly string[];
+  /** The credentials that open a port, also by PLAIN and Basic: those of the enabled SCRAM mechanisms, or all if none is enabled. */
+  readonly credentialsInUse: readonly ScramMechanism[];
   readonly #parts: AuthenticatorParts;
   readonly #throttle: LoginThrottle;
   readonly #schemes: readonly string[];
@@ -68,6 +70,8 @@ export class Authenticator {
     this.settings = parts.settings;
     this.passwords = parts.passwords;
     this.hashing = parts.hashing;
+    const enabled = parts.settings.mechanisms.flatMap((name) => scramByName.get(name) ?? []);
+    this.credentialsInUse = enabled.length > 0 ? enabled : scramMechanisms;
     this.#throttle = new LoginThrottle(parts, parts.settings.failureDelayMs);
     this.#schemes = [
       ...new Set(parts.settings.mechanisms.map((name) => (name === 'OAUTHBEARER' ? 'Bearer' : 'Basic'))),
@@ -79,10 +83,10 @@ export class Authenticator {
 
   /** The user of a connection; undefined if its listener requires a login. */
   identify(client: Client): Principal | undefined {
-    const { protocol, principal: name } = client.security;
+    const { protocol, principal: name, formerPrincipal: formerName } = client.security;
     if (protocol !== 'PLAINTEXT' && protocol !== 'SSL') return undefined;
     if (protocol === 'PLAINTEXT' || name === undefined) return anonymous;
-    const principal: Principal = { kind: 'user', name, mechanism: 'certificate' };
+    const principal: Principal = { kind: 'user', name, formerName, mechanism: 'certificate' };
     this.#parts.audit.loggedIn(client, principal);
     return principal;
   }
@@ -109,14 +113,15 @@ export class Authenticator {
     if (expiresAtMs !== undefined && this.#parts.clock.wallMs() >= expiresAtMs)
       return new RpcError('unauthenticated', 'The token has expired; log in with a new one.');
     const scram = scramByName.get(mechanism);
-    const isDeleted =
-      scram === undefined ? mechanism === 'PLAIN' && !this.passwords.exists(name) : !this.passwords.stored(name, scram);
+    const proofs = scram === undefined ? (mechanism === 'PLAIN' ? this.credentialsInUse : []) : [scram];
+    const isDeleted = proofs.length > 0 && proofs.every((one) => !this.passwords.stored(name, one));
     // A node that lags can get the deletion and a new user of that name in one step.
     const isReplaced = userId !== undefined && userId !== this.passwords.idOf(name);
-    const kafkaCode = ErrorCode.SASL_AUTHENTICATION_FAILED;
-    return isDeleted || isReplaced
-      ? new RpcError('unauthenticated', 'The user was deleted.', { kafkaCode })
-      : undefined;
+    if (!isDeleted && !isReplaced) return undefined;
+    const what = isReplaced || !this.passwords.exists(name) ? 'user' : 'credential of this login';
+    return new RpcError('unauthenticated', `The ${what} was deleted.`, {
+      kafkaCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
+    });
   }
 
   /** `accepted` gets the credential that has matched. */
@@ -128,7 +133,7 @@ export class Authenticator {
   ): Promise<LoginResult> {
     return this.attempt({ client, mechanism: 'PLAIN', user }, async () => {
       await this.passwords.catchUp();
-      const credential = await this.passwords.check(user, password, client.host);
+      const credential = await this.passwords.check(user, password, client.host, this.credentialsInUse);
       if (credential === undefined || !this.passwords.isCurrent(credential)) return wrongPassword;
       accepted?.(credential);
       return { principal: this.passwords.principalOf(user, 'PLAIN') };

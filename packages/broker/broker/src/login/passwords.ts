@@ -87,8 +87,13 @@ export class Passwords {
   }
 
   /** The credential that the password matches. A failure takes the same hashes whether or not the user exists. */
-  async check(user: string, password: string, host: string): Promise<ScramCredential | undefined> {
-    for (const mechanism of scramMechanisms) {
+  async check(
+    user: string,
+    password: string,
+    host: string,
+    mechanisms: readonly ScramMechanism[],
+  ): Promise<ScramCredential | undefined> {
+    for (const mechanism of mechanisms) {
       const credential = this.storedOrDecoy(user, mechanism);
       const { storedKey } = this.keysOf(mechanism, await this.#salted(password, credential, host));
       if (this.isCurrent({ user, mechanism, storedKey })) return credential;
@@ -102,13 +107,13 @@ export class Passwords {
     return stored !== undefined && this.#parts.hashing.isEqual(stored.storedKey, storedKey);
   }
 
-  /** New credentials of all mechanisms. */
+  /** New credentials of all mechanisms, as a pair. */
   make(user: string, password: string): Promise<ScramCredential[]> {
     return Promise.all(
       scramMechanisms.map(async (mechanism) => {
         const salt = new Uint8Array(saltBytes);
         this.#parts.randomness.fill(salt);
-        const settings = { user, mechanism, salt, iterations: passwordIterations };
+        const settings = { user, mechanism, salt, iterations: passwordIterations, isPaired: true as const };
         return { ...settings, ...this.keysOf(mechanism, await this.#salted(password, settings, '')) };
       }),
     );

@@ -252,7 +252,8 @@ export class CoordinationService {
 const heldKinds = ['key', 'lock', 'election'] as const;
 
 function isOwn({ principal }: Caller, { user, owner }: SessionState): boolean {
-  return principal.kind === 'anonymous' ? user === undefined && !isBrokerOwner(owner) : user === principal.name;
+  if (principal.kind === 'anonymous') return user === undefined && !isBrokerOwner(owner);
+  return user !== undefined && (user === principal.name || user === principal.formerName);
 }
 
 /** A repeated request gets the stored reply, so users must not share request ids. */

@@ -55,6 +55,13 @@ export class UsersService {
     return new Map([...names].sort().map((user) => [user, this.#credentialsOf(user).map(visible)]));
   }
 
+  /** Whether the user has two credentials that open ports and are not known to come from one password. */
+  isUnpaired(user: string): boolean {
+    const { credentialsInUse } = this.#context.admission.authenticator;
+    const credentials = credentialsInUse.flatMap((mechanism) => this.#passwords.stored(user, mechanism) ?? []);
+    return credentials.length > 1 && credentials.some(({ isPaired }) => isPaired !== true);
+  }
+
   /** Sets the credentials of all mechanisms, of a user that is `new` or `existing`. */
   async setPassword(
     caller: Caller,
@@ -83,12 +90,17 @@ export class UsersService {
     return changes.length === 0 ? unknownUser(user) : this.#changeUser(caller, 'user.delete', { changes });
   }
 
-  /** Sets and deletes single credentials, as Kafka's clients do. Returns the result of each user. */
+  /** Sets and deletes single credentials, as Kafka's clients do. That ends a paired one. Returns the result of each user. */
   async alter(caller: Caller, changes: readonly SaltedChange[]): Promise<ReadonlyMap<string, ProtocolOutcome>> {
     const refusal = this.#refusal(caller) ?? (changes.length > itemsPerCommandMax ? tooMany : undefined);
     if (refusal !== undefined) return new Map(changes.map(({ user }) => [user, refusal]));
+    const paired = changes.flatMap(({ user }) => this.#credentialsOf(user)).filter(({ isPaired }) => isPaired);
     const results = await this.#submit({ changes: changes.map((change) => this.#withKeys(change)) });
-    for (const { kind, user, mechanism } of changes)
+    const named = new Set(changes.map(({ user, mechanism }) => `${mechanism}:${user}`));
+    const ended = paired
+      .filter(({ user, mechanism }) => !named.has(`${mechanism}:${user}`))
+      .map(({ user, mechanism }) => ({ kind: 'delete', user, mechanism }));
+    for (const { kind, user, mechanism } of [...changes, ...ended])
       if (results.get(user)?.code === ErrorCode.NONE)
         this.#context.admission.audit.changed(caller, `credential.${kind}`, { target: user, mechanism });
     return results;

@@ -28,6 +28,8 @@ export function readListUsersRequest(reader: ProtoReader): ListUsersRequest {
 /** The message ListUsersResponse. */
 export interface ListUsersResponse {
   readonly users: readonly UserListing[];
+  /** The users who may have two valid passwords, because their credentials are not known to come from one. */
+  readonly unpaired: readonly string[];
 }
 
 /** Encodes and decodes {@link ListUsersResponse}. */
@@ -37,6 +39,10 @@ export const ListUsersResponse: MessageCodec<ListUsersResponse> = {
 };
 
 export function writeListUsersResponse(writer: ProtoWriter, message: ListUsersResponse): void {
+  for (let index = message.unpaired.length - 1; index >= 0; index -= 1) {
+    writer.string(message.unpaired[index] as string);
+    writer.tag(18);
+  }
   for (let index = message.users.length - 1; index >= 0; index -= 1) {
     const mark1 = writer.written;
     writeUserListing(writer, message.users[index] as UserListing);
@@ -47,6 +53,7 @@ export function writeListUsersResponse(writer: ProtoWriter, message: ListUsersRe
 
 export function readListUsersResponse(reader: ProtoReader): ListUsersResponse {
   const users: UserListing[] = [];
+  const unpaired: string[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -57,17 +64,21 @@ export function readListUsersResponse(reader: ProtoReader): ListUsersResponse {
         reader.leave(outer);
         break;
       }
+      case 18:
+        reader.element();
+        unpaired.push(reader.string());
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { users };
+  return { users, unpaired };
 }
 
 /** The message UserListing. */
 export interface UserListing {
   readonly name: string;
-  /** SCRAM-SHA-256, SCRAM-SHA-512 or both. Each of them also serves PLAIN and Basic. */
+  /** SCRAM-SHA-256, SCRAM-SHA-512 or both. Each of them also serves PLAIN and Basic, unless only the other one is enabled. */
   readonly mechanisms: readonly string[];
 }
 

@@ -20,6 +20,8 @@ export interface ConnectionSecurity {
   readonly protocol: SecurityProtocol;
   /** The user name of the client's verified certificate, after the mapping rules. */
   readonly principal?: string;
+  /** The user name that the subject gives in the spelling of version 0.3, if it is another one. */
+  readonly formerPrincipal?: string;
   /** The DNS names in that certificate. */
   readonly certificateNames?: readonly string[];
 }

@@ -56,7 +56,9 @@ export function materialOf(set: PemSet, defaults: SecureContextOptions = {}): Tl
 }
 
 function contentOf({ certificate, key, passphrase, authorities }: PemSet): Omit<TlsMaterial, 'context'> {
-  const trust = authorities === undefined ? {} : { ca: certificatesIn(authorities).map(String) };
+  // As in Java, an intermediate CA is trusted without its root, which would admit its sibling CAs too.
+  const trust =
+    authorities === undefined ? {} : { ca: certificatesIn(authorities).map(String), allowPartialTrustChain: true };
   if (certificate === undefined) return { options: trust, certificate: undefined };
   const chain = certificatesIn(certificate);
   const privateKey = keyIn(key ?? certificate, passphrase);
@@ -69,16 +71,6 @@ function contentOf({ certificate, key, passphrase, authorities }: PemSet): Omit<
   return { options: { ...trust, ...own }, certificate: chain[0] };
 }
 
-/** The subject as Kafka writes it (RFC 2253): the most specific part first, and an email address by its number. */
-export function subjectOf(certificate: X509Certificate): string {
-  // Node has no subject for a certificate that has only alternative names.
-  const parts = ((certificate.subject as string | undefined) ?? '').split('\n').reverse();
-  return parts
-    .map((part) => part.replaceAll(' + ', '+').replace(/^street=/, 'STREET='))
-    .map((part) => part.replace(/^emailAddress=(.{1,127})$/, (_, address: string) => emailPart(address)))
-    .join();
-}
-
 /** The DNS names of a certificate, in lower case. Node quotes a name with unusual characters, and escapes its commas. */
 export function dnsNamesOf({ subjectAltName = '' }: X509Certificate): readonly string[] {
   return subjectAltName.split(', ').flatMap((name) => (name.startsWith('DNS:') ? [name.slice(4).toLowerCase()] : []));
@@ -88,11 +80,6 @@ export function dnsNamesOf({ subjectAltName = '' }: X509Certificate): readonly s
 export function validityProblem({ validFrom, validTo }: X509Certificate): string | undefined {
   if (Date.parse(validTo) < Date.now()) return `expired on ${new Date(validTo).toISOString()}`;
   return Date.parse(validFrom) > Date.now() ? `is not valid before ${new Date(validFrom).toISOString()}` : undefined;
-}
-
-function emailPart(address: string): string {
-  const bytes = Buffer.from(address);
-  return `1.2.840.113549.1.9.1=#${Buffer.from([0x16, bytes.length, ...bytes]).toString('hex')}`;
 }
 
 function certificatesIn(pem: Pem): readonly [X509Certificate, ...X509Certificate[]] {

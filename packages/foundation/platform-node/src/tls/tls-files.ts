@@ -8,16 +8,8 @@ import type { SecureVersion } from 'node:tls';
 import { type Logger, messageOf, ThrottledLog } from '@ottla/base';
 import { nodeClock } from '../clock.ts';
 import { certificateWarningMs, pemCheckIntervalMs } from '../limits.ts';
-import {
-  dnsNamesOf,
-  materialOf,
-  type Pem,
-  PemError,
-  readPem,
-  subjectOf,
-  type TlsMaterial,
-  validityProblem,
-} from './pem.ts';
+import { dnsNamesOf, materialOf, type Pem, PemError, readPem, type TlsMaterial, validityProblem } from './pem.ts';
+import { subjectOf } from './subject.ts';
 
 /** A path, and the setting that names it. */
 export interface PemFile {

@@ -3,7 +3,7 @@
  * port can take both while a cluster is being secured.
  */
 import type { Server, Socket } from 'node:net';
-import { createServer, type Server as HandshakeServer, type TLSSocket } from 'node:tls';
+import { createSecureContext, createServer, type Server as HandshakeServer, type TLSSocket } from 'node:tls';
 import {
   type ConnectionSecurity,
   hostAndPort,
@@ -16,7 +16,8 @@ import { plainHost } from '../bytes/socket-connection.ts';
 import { nodeClock } from '../clock.ts';
 import { plainRefusalMsMax, tlsHandshakeMsMax, tlsHandshakesMax } from '../limits.ts';
 import { serverFault } from './handshake-faults.ts';
-import { dnsNamesOf, subjectOf } from './pem.ts';
+import { dnsNamesOf } from './pem.ts';
+import { formerSubjectOf, subjectOf } from './subject.ts';
 import type { LoadedTls, TlsFiles } from './tls-files.ts';
 
 export interface TlsServerOptions {
@@ -26,7 +27,11 @@ export interface TlsServerOptions {
   readonly clientAuth: 'none' | 'requested' | 'required';
   readonly allowsPlaintext: boolean;
   /** The user of a verified certificate, or why it is refused, as the end of a sentence. */
-  readonly identify: (subject: string, names: readonly string[]) => { principal: string } | { refusal: string };
+  readonly identify: (
+    subject: string,
+    names: readonly string[],
+    formerSubject: string,
+  ) => { principal: string; formerPrincipal?: string } | { refusal: string };
   readonly logger: Logger;
 }
 
@@ -131,12 +136,14 @@ class Acceptor {
     const loaded = files.current;
     if (this.#handshakes?.loaded === loaded) return this.#handshakes.server;
     const server = createServer({
-      ...loaded.options,
-      ciphers,
       requestCert: clientAuth !== 'none',
       rejectUnauthorized: clientAuth === 'required',
       ...(port === 'kafka' ? {} : { ALPNProtocols: [port === 'http' ? 'http/1.1' : 'h2'] }),
     });
+    // `createServer` takes no context, and drops `allowPartialTrustChain`. If Node kept its context elsewhere, the server would have no
+    // certificate, and all tests of TLS fail.
+    const options = { ...loaded.options, ciphers, honorCipherOrder: true, sessionIdContext: 'ottla' };
+    Object.assign(server, { _sharedCreds: createSecureContext(options) });
     server.on('secureConnection', (socket) => this.#secured(socket, loaded));
     server.on('tlsClientError', (error, socket) => this.#failed(socket, loaded, error));
     this.#handshakes = { loaded, server };
@@ -155,12 +162,12 @@ class Acceptor {
     if (certificate === undefined) socket[securityKey] = { protocol };
     else {
       const [subject, certificateNames] = [subjectOf(certificate), dnsNamesOf(certificate)];
-      const identity = identify(subject, certificateNames);
+      const identity = identify(subject, certificateNames, formerSubjectOf(certificate));
       if ('refusal' in identity) {
         this.#warn(remoteOf(socket), `the client's certificate (${subject}) ${identity.refusal}`);
         return void socket.destroy();
       }
-      socket[securityKey] = { protocol, principal: identity.principal, certificateNames };
+      socket[securityKey] = { protocol, ...identity, certificateNames };
     }
     socket.allowHalfOpen = port === 'kafka' || port === 'http';
     this.#settle(rawOf(socket));

@@ -19,6 +19,7 @@ export type CredentialChange =
       readonly iterations: number;
       readonly storedKey: Uint8Array;
       readonly serverKey: Uint8Array;
+      readonly isPaired?: true;
     };
 
 /** The result for each user, in the order in which the command first contains them. */

@@ -18,6 +18,8 @@ export interface ScramCredential {
   readonly serverKey: Uint8Array;
   /** Random, and the same from the creation of the user to its deletion. Absent in records of earlier versions. */
   readonly userId?: string;
+  /** A node has derived it from a password, together with the user's other credential. It ends when that one changes. */
+  readonly isPaired?: true;
 }
 
 /** The key of a credential in the image. Only credentials with the same user and mechanism have the same key. */

@@ -42,10 +42,21 @@ export function planAlterCredentials(
     if (problem !== undefined) return { user, outcome: problem };
     count += added;
     const userId = userIdOf(image, user) ?? context.randomTopicId();
-    records.push(...changes.map((change) => recordOf(change as Change, userId)));
+    records.push(
+      ...changes.map((change) => recordOf(change as Change, userId)),
+      ...endedPartners(image, user, changes),
+    );
     return { user, outcome: success };
   });
   return { records, reply: { users } };
+}
+
+/** A password that is replaced or deleted for one mechanism must not stay valid for the other one. */
+function endedPartners(image: MetadataImage, user: string, changes: readonly CredentialChange[]): CredentialDeleted[] {
+  return Object.values(ScramMechanism)
+    .filter((mechanism) => changes.every((change) => change.mechanism !== mechanism))
+    .filter((mechanism) => image.credentials.get(credentialKey({ user, mechanism }))?.isPaired === true)
+    .map((mechanism) => ({ kind: 'credentialDeleted', user, mechanism }));
 }
 
 function byUser(changes: readonly CredentialChange[]): Map<string, CredentialChange[]> {
@@ -124,8 +135,9 @@ function valueProblem(change: Extract<CredentialChange, { kind: 'set' }>): strin
 function recordOf(change: Change, userId: string): CredentialSet | CredentialDeleted {
   const { user, mechanism } = change;
   if (change.kind === 'delete') return { kind: 'credentialDeleted', user, mechanism };
-  const { salt, iterations, storedKey, serverKey } = change;
-  return { kind: 'credentialSet', credential: { user, mechanism, salt, iterations, storedKey, serverKey, userId } };
+  const { salt, iterations, storedKey, serverKey, isPaired } = change;
+  const credential = { user, mechanism, salt, iterations, storedKey, serverKey, userId };
+  return { kind: 'credentialSet', credential: isPaired === true ? { ...credential, isPaired } : credential };
 }
 
 function unacceptable(sentence: string): ProtocolOutcome {

@@ -19,7 +19,7 @@ export const securityFormats: RecordFormats<'aclSet' | 'credentialSet' | 'creden
     write({ credential }, fields) {
       fields.text(1, credential.user).number(2, credential.mechanism).bytes(3, credential.salt);
       fields.number(4, credential.iterations).bytes(5, credential.storedKey).bytes(6, credential.serverKey);
-      fields.text(7, credential.userId ?? '');
+      fields.text(7, credential.userId ?? '').flag(8, credential.isPaired === true);
     },
     read: (fields) => ({
       kind: 'credentialSet',
@@ -31,6 +31,7 @@ export const securityFormats: RecordFormats<'aclSet' | 'credentialSet' | 'creden
         storedKey: fields.bytes(5),
         serverKey: fields.bytes(6),
         ...(fields.text(7) === '' ? {} : { userId: fields.text(7) }),
+        ...(fields.flag(8) ? { isPaired: true } : {}),
       },
     }),
   },

@@ -22,16 +22,19 @@ const precedence: readonly (readonly [user: 'named' | 'default' | 'none', client
   ['none', 'default'],
 ];
 
-/** The quota with this name for a client, or undefined. */
+/** The quota with this name for a client, or undefined. `formerUser` is another spelling of the user's name. */
 export function effectiveQuota(
   quotas: MetadataImage['quotas'],
   name: string,
-  client: { readonly user: string; readonly clientId: string },
+  client: { readonly user: string; readonly formerUser?: string | undefined; readonly clientId: string },
 ): EffectiveQuota | undefined {
   if (quotas.size === 0) return undefined;
   for (const [user, clientId] of precedence) {
-    const entity: QuotaEntity = { user: partOf(user, client.user), clientId: partOf(clientId, client.clientId) };
-    const limit = quotas.get(quotaKey(entity))?.limits.get(name);
+    const limitOf = (spelling: string): number | undefined => {
+      const entity: QuotaEntity = { user: partOf(user, spelling), clientId: partOf(clientId, client.clientId) };
+      return quotas.get(quotaKey(entity))?.limits.get(name);
+    };
+    const limit = limitOf(client.user) ?? (client.formerUser === undefined ? undefined : limitOf(client.formerUser));
     if (limit === undefined) continue;
     const sharedBy = {
       user: user === 'none' ? undefined : client.user,

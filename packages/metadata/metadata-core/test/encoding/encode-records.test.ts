@@ -219,7 +219,7 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
   ],
   credentialSet: [
     { kind: 'credentialSet', credential },
-    { kind: 'credentialSet', credential: { ...credential, userId: 'id' } },
+    { kind: 'credentialSet', credential: { ...credential, userId: 'id', isPaired: true } },
   ],
   credentialDeleted: [{ kind: 'credentialDeleted', user: 'alice', mechanism: ScramMechanism.sha512 }],
   requestDone: [

@@ -150,3 +150,10 @@ test('names of object properties are valid names (FAULT-159)', () => {
     }),
   );
 });
+
+test('the quota of another spelling of the user comes before the default', () => {
+  const { image } = run(run(emptyImage, alter([user(null)])).image, alter([user('old')], rate(2)));
+  const asking = { user: 'new', formerUser: 'old', clientId: 'c' };
+
+  expect(effectiveQuota(image.quotas, 'producer_byte_rate', asking)?.limit).toBe(2);
+});

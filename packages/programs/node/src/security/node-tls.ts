@@ -106,11 +106,11 @@ function clientChecks(
   return {
     // Probes have no certificate. The HTTP listener requires it for the other paths.
     clientAuth: port === 'http' && wanted === 'required' ? 'requested' : wanted,
-    identify: (subject) => {
-      const principal = typeof rules === 'string' ? undefined : rules(subject);
-      return principal === undefined
-        ? { refusal: `matches no rule of ${tlsSettings.mappingRules.name}` }
-        : { principal };
+    identify: (subject, _names, formerSubject) => {
+      const mapped = typeof rules === 'string' ? [] : [rules(subject), rules(formerSubject)];
+      const [principal, formerPrincipal] = new Set(mapped.filter((name) => name !== undefined));
+      if (principal === undefined) return { refusal: `matches no rule of ${tlsSettings.mappingRules.name}` };
+      return formerPrincipal === undefined ? { principal } : { principal, formerPrincipal };
     },
   };
 }

@@ -78,8 +78,11 @@ export class Authorizer {
   /** Whether the caller may perform the operation on at least one resource of a kind. A refusal is not reported. */
   permitsAny(requester: Requester, operation: Operation, kind: Resource['kind']): boolean {
     if (this.permits(requester, operation, { kind, name: '' })) return true;
-    const question = { principal: principalOf(requester), host: requester.host, operation: AclOperation[operation] };
-    return this.#acls.allowsAny({ ...question, resourceType: AclResourceType[kind] });
+    const { name, formerName = name } = requester.principal;
+    const question = { host: requester.host, operation: AclOperation[operation], resourceType: AclResourceType[kind] };
+    return [...new Set([name, formerName])].some((one) =>
+      this.#acls.allowsAny({ ...question, principal: `User:${one}` }),
+    );
   }
 
   /** Whether the caller may perform the operation. A refusal is reported. */
@@ -107,10 +110,18 @@ export class Authorizer {
   groundOf(requester: Requester, operation: Operation, resource: Resource): Ground {
     const { principal, host } = requester;
     if (!this.isEnforced) return 'notEnforced';
-    if (principal === nodeCaller.principal || this.#options.superUsers.has(principal.name)) return 'superUser';
+    if (principal === nodeCaller.principal) return 'superUser';
+    const ground = this.#groundOf(principal.name, host, operation, resource);
+    if (principal.formerName === undefined) return ground;
+    const former = this.#groundOf(principal.formerName, host, operation, resource);
+    return weightOf(former) > weightOf(ground) ? former : ground;
+  }
+
+  #groundOf(user: string, host: string, operation: Operation, resource: Resource): Ground {
+    if (this.#options.superUsers.has(user)) return 'superUser';
     if (this.#image.cluster.clusterId === '') return 'noMetadata';
     return this.#acls.decide({
-      principal: principalOf(requester),
+      principal: `User:${user}`,
       host,
       operation: AclOperation[operation],
       resourceType: AclResourceType[resource.kind],
@@ -122,6 +133,12 @@ export class Authorizer {
     if (typeof ground !== 'string') return isAllowing(ground);
     return ground === 'noAcls' ? this.#options.allowsWithoutAcls : ground === 'notEnforced' || ground === 'superUser';
   }
+}
+
+/** A super user comes before a rule that denies, and that before one that allows. */
+function weightOf(ground: Ground): number {
+  if (typeof ground === 'string') return ground === 'superUser' ? 3 : 0;
+  return isAllowing(ground) ? 1 : 2;
 }
 
 /** The name of a caller in ACLs. */

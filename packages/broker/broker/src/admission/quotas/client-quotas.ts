@@ -121,16 +121,16 @@ export class ClientQuotas {
 
   #limitsOf(caller: Caller): LimitsOfClient | undefined {
     if (this.#quotas === undefined) return undefined;
-    const user = caller.principal.name;
+    const { name: user, formerName: formerUser } = caller.principal;
     const clientId = (caller.clientId ?? '').slice(0, quotaClientIdCharsMax);
-    const key = `${user.length}:${user}${clientId}`;
+    const key = `${user.length}:${formerUser?.length ?? ''}:${user}${formerUser ?? ''}${clientId}`;
     const known = this.#clients.get(key);
     if (known !== undefined) {
       this.#clients.delete(key);
       this.#clients.set(key, known);
       return known;
     }
-    const found = this.#find(this.#quotas, { user, clientId });
+    const found = this.#find(this.#quotas, { user, formerUser, clientId });
     if (this.#clients.size >= quotaClientsMax) {
       const [oldest] = this.#clients.keys();
       if (oldest !== undefined) this.#clients.delete(oldest);
@@ -139,7 +139,7 @@ export class ClientQuotas {
     return found;
   }
 
-  #find(quotas: MetadataImage['quotas'], client: { readonly user: string; readonly clientId: string }): LimitsOfClient {
+  #find(quotas: MetadataImage['quotas'], client: Parameters<typeof effectiveQuota>[2]): LimitsOfClient {
     const limited = (quota: KnownQuota): Limited | undefined => {
       const found = effectiveQuota(quotas, quota, client);
       if (found === undefined) return undefined;

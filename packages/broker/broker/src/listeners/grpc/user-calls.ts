@@ -12,7 +12,10 @@ export function userRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
     unary(parts, usersService.listUsers, async (_, caller) => {
       const found = await users.list(caller);
       if ('code' in found) throw failureOf(found.code, found.message);
-      return { users: [...found].map(([name, credentials]) => ({ name, mechanisms: credentials.map(nameOf) })) };
+      return {
+        users: [...found].map(([name, credentials]) => ({ name, mechanisms: credentials.map(nameOf) })),
+        unpaired: [...found.keys()].filter((name) => users.isUnpaired(name)),
+      };
     }),
     unary(parts, usersService.setPassword, async (_, caller, { user, password, create }) => {
       const { code, message } = await users.setPassword(caller, user, password, create ? 'new' : 'existing');
