@@ -1,5 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
+import type { Reporter } from 'vitest/node';
 
 /**
  * `npm test` and `npm run verify` build first, and set this. Node then loads the compiled packages itself. That saves their translation, and the
@@ -56,12 +57,22 @@ const searches = [
 
 const frozen = ['scripts/frozen-prototype.mjs', 'scripts/fixed-seeds.mjs'];
 
+/** In strict mode a skipped test fails the run. Node's own zstd is tested by the part of CI that runs the newest Node. */
+const noSkips: Reporter = {
+  onTestCaseResult: (test) => {
+    if (test.result().state !== 'skipped' || test.fullName.includes("with Node's own zstd")) return;
+    console.error(`SKIPPED ${test.module.relativeModuleId}: ${test.fullName}`);
+    process.exitCode = 1;
+  },
+};
+
 export default defineConfig({
   plugins: isBuilt ? [compiledSources] : [],
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
     pool: 'forks',
+    ...(process.env['OTTLA_E2E_STRICT'] === '1' && { reporters: ['default', noSkips] }),
     server: { deps: { external: isBuilt ? [/\/dist\//] : [] } },
     // Only a test that hangs takes that long, also on a busy machine.
     testTimeout: 120_000,

@@ -1,6 +1,6 @@
 /**
  * Runs buf from its prebuilt package: `node scripts/buf.mjs lint`. If there is no build for this machine, prints that
- * and succeeds.
+ * and succeeds, except in strict mode.
  */
 import { createRequire } from 'node:module';
 import { run } from './run.mjs';
@@ -12,6 +12,6 @@ try {
   binary = require.resolve(`${name}/bin/buf${process.platform === 'win32' ? '.exe' : ''}`);
 } catch {
   console.log(`skipped: ${name} is not installed, so the proto files were not linted`);
-  process.exit(0);
+  process.exit(process.env.OTTLA_E2E_STRICT === '1' ? 1 : 0);
 }
 process.exit(await run(binary, [...process.argv.slice(2), 'proto']));

@@ -1,6 +1,7 @@
-/** `npm run verify`: all checks of the repository except those of `npm test`. Writes nothing to it. */
+/** `npm run verify [-- static|seeds|searches]`: all checks of the repository except those of `npm test`. Writes nothing to it. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { compiler, root, runSteps, tool } from './run.mjs';
 
 const generators = [
@@ -62,9 +63,7 @@ const simulationSteps = [
   },
 ];
 
-const steps = [
-  ...typeSteps,
-  { sideBySide: [staticSteps, simulationSteps] },
+const searchSteps = [
   {
     name: 'simulation tests and planted bugs',
     command: tool('vitest'),
@@ -73,4 +72,15 @@ const steps = [
   },
 ];
 
-process.exit((await runSteps(steps, { keepGoing: process.argv.includes('--keep-going') })) ? 0 : 1);
+const groups = { static: [...typeSteps, ...staticSteps], seeds: simulationSteps, searches: searchSteps };
+const all = [...typeSteps, { sideBySide: [staticSteps, simulationSteps] }, ...searchSteps];
+
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { 'keep-going': { type: 'boolean' } } });
+const unknown = positionals.find((name) => !Object.hasOwn(groups, name));
+if (unknown !== undefined) {
+  console.error(`No group of checks is named ${unknown}. Name ${Object.keys(groups).join(', ')}, or none for all.`);
+  process.exit(2);
+}
+const steps = positionals.length === 0 ? all : positionals.flatMap((name) => groups[name]);
+
+process.exit((await runSteps(steps, { keepGoing: values['keep-going'] })) ? 0 : 1);

@@ -1,13 +1,13 @@
 /**
- * Runs end-to-end suites by name: `run.ts [suite …]` or `run.ts --except suite …`. Without names, runs most of them. The exit code is 1 if a
- * problem was found.
+ * Runs end-to-end suites by name: `run.ts [suite …]` or `run.ts --except suite …`. Without names, runs most of them. `--all-except`
+ * also runs those that otherwise run only by name. The exit code is 1 if a problem was found.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { shortSessionFlags } from './lib/connect-worker.ts';
 import { startNodeProcess } from './lib/node-process.ts';
-import { type Found, findProcessFiles, findProgram, findSpace } from './lib/requirements.ts';
+import { type Found, findProcessFiles, findProgram, findSpace, skip } from './lib/requirements.ts';
 import { summaryOf, type Verdict } from './lib/verdict.ts';
 import { aclToolFlags, runAclTool } from './suites/acl-tool.ts';
 import { runAvroVerdicts } from './suites/avro-verdicts.ts';
@@ -172,14 +172,18 @@ const runByNameOnly: readonly string[] = [
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 process.exit((await runSuites(process.argv.slice(2))) ? 0 : 1);
 
-/** With the names, or with `--except` and the names that are left out. */
+function chosenBy(parameters: readonly string[]): readonly string[] {
+  const [first = '--except', ...others] = parameters;
+  if (first !== '--except' && first !== '--all-except') return parameters;
+  const unknown = others.filter((name) => !(name in suites));
+  if (unknown.length > 0)
+    throw new Error(`${first} has no suite ${unknown.join(', ')}: ${Object.keys(suites).join(', ')}`);
+  const leftOut = first === '--except' ? [...others, ...runByNameOnly] : others;
+  return Object.keys(suites).filter((name) => !leftOut.includes(name));
+}
+
 async function runSuites(parameters: readonly string[]): Promise<boolean> {
-  const usual = Object.keys(suites).filter((name) => !runByNameOnly.includes(name));
-  const [first, ...others] = parameters;
-  const unknown = first === '--except' ? others.filter((name) => !(name in suites)) : [];
-  if (unknown.length > 0) throw new Error(`--except has no suite ${unknown.join(', ')}: ${usual.join(', ')}`);
-  const chosen =
-    first === undefined ? usual : first === '--except' ? usual.filter((name) => !others.includes(name)) : parameters;
+  const chosen = chosenBy(parameters);
   const results: string[] = [];
   let passed = true;
   for (const name of chosen) {
@@ -210,7 +214,7 @@ async function runSuite(name: string): Promise<Verdict> {
 /** Runs a suite, or prints why it cannot run on this machine. */
 function ifFound(required: Found<string>, run: () => Promise<string[] | Verdict>): Promise<string[] | Verdict> {
   if ('found' in required) return run();
-  console.log(`SKIPPED ${required.missing}`);
+  skip(required.missing);
   return Promise.resolve([]);
 }
 

@@ -84,10 +84,9 @@ export function nodeParticipants(): Participants {
     // The protocol of a group does not depend on the codec.
     participant('mixed', nodeDriver('mixed'), { ...group, listener: 'both', writes: [], reads: ['none'] }),
   ];
-  const skipped = platformaticCodecs.includes('zstd')
-    ? []
-    : [`platformatic neither writes nor reads zstd: Node ${process.version} has no zstd`];
-  return { present, skipped };
+  if (!platformaticCodecs.includes('zstd'))
+    console.log(`UNSUPPORTED platformatic neither writes nor reads zstd: Node ${process.version} has no zstd`);
+  return { present, skipped: [] };
 }
 
 /** The command line client, and the clients that do not run on Node. */

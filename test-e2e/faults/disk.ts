@@ -3,6 +3,7 @@ import { closeSync, mkdirSync, openSync, readSync, rmSync, statSync, writeFileSy
 import { join } from 'node:path';
 import { filesBelow, NodeDidNotStart, startNodeProcess } from '../lib/node-process.ts';
 import { runToEnd, sleep } from '../lib/processes.ts';
+import { skip } from '../lib/requirements.ts';
 import { createTopic, readPartition } from '../lib/topics.ts';
 import { kafkaOf, mustHold, type Scenario, writeUntilFailure } from './scenario.ts';
 
@@ -31,7 +32,7 @@ function diskScenario(name: string, flags: readonly string[]): Scenario {
 async function onSmallVolume(folder: string, flags: readonly string[]): Promise<string[]> {
   const mounted = await runToEnd(['mount', '-t', 'tmpfs', '-o', `size=${diskBytes}`, 'tmpfs', folder]);
   if (mounted.code !== 0) {
-    console.log(`SKIPPED full disk: no right to mount (${mounted.stderr.trim()})`);
+    skip(`full disk: no right to mount (${mounted.stderr.trim()})`);
     return [];
   }
   try {

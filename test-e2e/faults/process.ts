@@ -2,6 +2,7 @@
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { startNodeProcess } from '../lib/node-process.ts';
 import { runToEnd, sleep } from '../lib/processes.ts';
+import { skip } from '../lib/requirements.ts';
 import { createTopic } from '../lib/topics.ts';
 import { kafkaOf, mustHold, type Scenario, writeUntilFailure } from './scenario.ts';
 
@@ -26,8 +27,8 @@ const fewDescriptors: Scenario = {
       `--nofile=${Number(open) + descriptorsLeft}:`,
     ]);
     if (limited.code !== 0) {
-      console.log(`SKIPPED no file descriptors left: prlimit failed (${limited.stderr.trim()})`);
       await node.stop();
+      skip(`no file descriptors left: prlimit failed (${limited.stderr.trim()})`);
       return [];
     }
     const refused = await openMany(kafkaOf(node));
@@ -67,7 +68,7 @@ const fullStandardError: Scenario = {
   name: 'standard error on a full volume',
   run: async (dataDir) => {
     if (!existsSync('/dev/full')) {
-      console.log('SKIPPED standard error on a full volume: there is no /dev/full');
+      skip('standard error on a full volume: there is no /dev/full');
       return [];
     }
     const standardError = openSync('/dev/full', 'w');

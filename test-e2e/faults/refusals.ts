@@ -6,6 +6,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { startNodeProcess } from '../lib/node-process.ts';
 import { runToEnd } from '../lib/processes.ts';
+import { skip } from '../lib/requirements.ts';
 import { createTopic } from '../lib/topics.ts';
 import { kafkaOf, mustHold, mustRefuse, type Place, type Scenario, writeUntilFailure } from './scenario.ts';
 
@@ -88,7 +89,7 @@ const readOnlyDirectory: Scenario = {
       const remounted = bound.code === 0 ? await runToEnd(['mount', '-o', 'remount,ro,bind', dataDir]) : bound;
       if (remounted.code !== 0) {
         if (bound.code === 0) await runToEnd(['umount', dataDir]);
-        console.log(`SKIPPED read-only directory: no right to mount (${remounted.stderr.trim()})`);
+        skip(`read-only directory: no right to mount (${remounted.stderr.trim()})`);
         return [];
       }
       try {

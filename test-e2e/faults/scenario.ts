@@ -6,7 +6,7 @@ import kafkajs from 'kafkajs';
 import { NodeDidNotStart, type NodeOptions, startNodeProcess } from '../lib/node-process.ts';
 import { quietKafka, readPartition } from '../lib/topics.ts';
 
-/** One fault. It returns the found problems. A text that begins with SKIPPED has the reason why it could not run. */
+/** One fault. It returns the found problems. It calls `skip` if it cannot run on this machine. */
 export interface Scenario {
   readonly name: string;
   run(folder: string): Promise<string[]>;

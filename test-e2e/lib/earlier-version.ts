@@ -17,7 +17,7 @@ const launcher = 'packages/programs/cli/bin/ottla.js';
 
 /**
  * The file that Node runs as `ottla` of the last release, or the reason why there is none. `OTTLA_E2E_OLD_PROGRAM` can name another version. A shallow
- * clone has no earlier version, which is no failure with `OTTLA_E2E_STRICT` either.
+ * clone has no earlier version.
  */
 export async function findEarlierVersion(): Promise<Found<string>> {
   const given = process.env['OTTLA_E2E_OLD_PROGRAM'];

@@ -2,6 +2,7 @@
 import { Admin } from '@ottla/admin';
 import { findKafka } from '../lib/kafka-distribution.ts';
 import { runToEnd } from '../lib/processes.ts';
+import { skip } from '../lib/requirements.ts';
 
 export const aclToolFlags: readonly string[] = ['--set', 'super.users=User:ANONYMOUS'];
 
@@ -32,7 +33,7 @@ const steps: readonly { readonly call: readonly string[]; readonly prints: RegEx
 export async function runAclTool(listeners: { readonly kafka: string; readonly grpc: string }): Promise<string[]> {
   const kafka = await findKafka((line) => console.log(line));
   if ('missing' in kafka) {
-    console.log(`SKIPPED acl-tool: ${kafka.missing}`);
+    skip(`acl-tool: ${kafka.missing}`);
     return [];
   }
   const admin = new Admin({ bootstrapServers: listeners.grpc });

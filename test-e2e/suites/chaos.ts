@@ -11,6 +11,7 @@ import { runScenario } from '../chaos/run-scenario.ts';
 import type { Scenario } from '../chaos/scenario.ts';
 import { scenarios } from '../chaos/scenarios.ts';
 import { Summary } from '../chaos/summary.ts';
+import { skip } from '../lib/requirements.ts';
 
 const names = process.env['OTTLA_E2E_CHAOS_SCENARIOS']?.split(',');
 const seconds = Number(process.env['OTTLA_E2E_CHAOS_SECONDS'] ?? 60);
@@ -18,7 +19,6 @@ const minutes = Number(process.env['OTTLA_E2E_CHAOS_MINUTES'] ?? 0);
 const firstSeed = Number(process.env['OTTLA_E2E_SEED'] ?? 1);
 /** `processes` also where an engine runs. */
 const wanted = process.env['OTTLA_E2E_CHAOS_CLUSTER'];
-const isStrict = process.env['OTTLA_E2E_STRICT'] === '1';
 
 interface Stage {
   readonly kind: ChaosCluster['kind'];
@@ -53,7 +53,7 @@ async function findStage(): Promise<Stage> {
   const image = await findImage();
   if ('missing' in image) {
     if (wanted === 'containers') throw new Error(image.missing);
-    console.log(`  on plain processes, not in containers: ${image.missing}`);
+    skip(`containers, so the nodes are plain processes: ${image.missing}`);
     return processes;
   }
   const { ContainerCluster } = await import('../chaos/container-cluster.ts');
@@ -65,8 +65,8 @@ async function run(scenario: Scenario, seed: number, { kind, start }: Stage, sum
   const { name } = scenario;
   const prepared = (await scenario.prepare?.(kind)) ?? {};
   if ('missing' in prepared) {
-    console.log(`SKIPPED ${name}: ${prepared.missing}`);
-    return isStrict ? [`${name} was skipped: ${prepared.missing}`] : [];
+    skip(`${name}: ${prepared.missing}`);
+    return [];
   }
   try {
     const result = await runScenario({ scenario, seed, seconds, start }, prepared);

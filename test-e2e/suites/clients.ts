@@ -48,7 +48,7 @@ async function matrix(
   const participants = present.filter((each) => isChosen(each.name));
   for (const { cannotRead } of participants) {
     const met = [...cannotRead].filter(([topic]) => participants.some((writer) => topic.startsWith(`${writer.name} `)));
-    for (const [topic, why] of met) console.log(`SKIPPED reading ${topic}: ${why}`);
+    for (const [topic, why] of met) console.log(`UNSUPPORTED reading ${topic}: ${why}`);
   }
   const rows = await runMatrix(listeners, { participants, records, partitions, workers });
   const groups = participants.filter(({ isGroup }) => isGroup).map((each) => each.name);

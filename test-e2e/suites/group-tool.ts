@@ -3,6 +3,7 @@ import { Admin } from '@ottla/admin';
 import { Producer } from '@ottla/producer';
 import { findKafka } from '../lib/kafka-distribution.ts';
 import { runToEnd } from '../lib/processes.ts';
+import { skip } from '../lib/requirements.ts';
 
 const topic = 'group-tool';
 const group = 'group-tool-jobs';
@@ -24,7 +25,7 @@ const steps: readonly { readonly call: readonly string[]; readonly prints: RegEx
 export async function runGroupTool(listeners: { readonly kafka: string; readonly grpc: string }): Promise<string[]> {
   const kafka = await findKafka((line) => console.log(line));
   if ('missing' in kafka) {
-    console.log(`SKIPPED group-tool: ${kafka.missing}`);
+    skip(`group-tool: ${kafka.missing}`);
     return [];
   }
   await prepare(listeners.grpc);

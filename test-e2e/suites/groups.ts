@@ -1,8 +1,10 @@
 /** Consumer groups of Kafka clients whose members join, leave, crash and freeze while records are written. */
+
 import { type GroupAddresses, type GroupPlan, GroupRun, sessionMs } from '../groups/group-run.ts';
 import { memberPrograms } from '../groups/member-programs.ts';
 import { isChosen } from '../lib/chosen.ts';
 import { slowness } from '../lib/machine-speed.ts';
+import { skip } from '../lib/requirements.ts';
 
 /** With server-side assignment, the node determines the session timeout. */
 export const groupFlags: readonly string[] = [
@@ -14,7 +16,7 @@ export const groupFlags: readonly string[] = [
 export async function runGroups(addresses: GroupAddresses): Promise<string[]> {
   const programs = await memberPrograms();
   if (typeof programs === 'string') {
-    console.log(`SKIPPED groups: ${programs}`);
+    skip(`groups: ${programs}`);
     return [];
   }
   const { librdkafka, librdkafkaServer, kafkaPython, kcat, java, javaServer, sdk } = programs;

@@ -16,7 +16,7 @@ import { findControlPlane } from '../kubernetes/programs.ts';
 import { runSecureOverlay } from '../kubernetes/secure.ts';
 import { serviceMonitorDefinition } from '../kubernetes/service-monitor.ts';
 import { runSmall } from '../kubernetes/small.ts';
-import type { Found } from '../lib/requirements.ts';
+import { type Found, orFail } from '../lib/requirements.ts';
 
 /** Returns the problems. */
 export async function runKubernetes(): Promise<string[]> {
@@ -80,5 +80,5 @@ async function imageOfPods(): Promise<Found<string>> {
   if (process.env['OTTLA_E2E_PODS'] === 'processes') return { missing: 'OTTLA_E2E_PODS says so' };
   // Loads the client of the engine, which other suites do not need.
   const { findImage } = await import('../chaos/images.ts');
-  return await findImage();
+  return orFail(await findImage());
 }

@@ -9,15 +9,16 @@ import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { ReplicatedLoad } from '../cluster/replicated-load.ts';
 import { findVersion, releases } from '../lib/earlier-version.ts';
 import { runToEnd } from '../lib/processes.ts';
+import { skip } from '../lib/requirements.ts';
 import { mustBeHealthy, mustEqual, read, untilNone, withAdmin } from '../runbook/healthy.ts';
 
-/** The problems that were found. */
+/** Returns the problems. With `OTTLA_E2E_RELEASES=last` it starts only from the last release. */
 export async function runUpgrade(): Promise<string[]> {
   const problems: string[] = [];
-  for (const { commit, replicates } of releases) {
+  for (const { commit, replicates } of releases.slice(process.env['OTTLA_E2E_RELEASES'] === 'last' ? -1 : 0)) {
     const release = await findVersion(commit);
     if ('missing' in release) {
-      console.log(`SKIPPED ${release.missing}`);
+      skip(release.missing);
       continue;
     }
     console.log(`  from ${commit}`);

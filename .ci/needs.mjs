@@ -1,0 +1,130 @@
+/** What parts of CI need beside Node and npm, and how it is installed. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { root } from '../scripts/run.mjs';
+import { shell } from './shell.mjs';
+
+/** The version of Kafka whose message definitions the protocol follows. */
+const definitionsVersion = '4.3.0';
+const image = 'ottla-ci';
+
+const has = (program) => spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
+const fetched = (name) => `node_modules/.bin/tsx --conditions=@ottla/source test-e2e/fetch.ts ${name}`;
+const java = has('mvn') && has('javac') ? [] : ['default-jdk-headless', 'maven'];
+
+/** A program of the machine, or else that of conda-forge. */
+function program(name, packageName) {
+  const folder = join(root, '.cache', packageName.split('=')[0]);
+  if (has(name)) return {};
+  return {
+    install: `[ -x '${folder}/bin/${name}' ] || micromamba create -y -q -p '${folder}' -c conda-forge ${packageName}`,
+    path: `${folder}/bin`,
+  };
+}
+
+/**
+ * `debian` has packages of the system, which are installed before the first part. `install` is a line of bash, which runs before the
+ * first part with this need. Such parts get the variables `env` and the folder `path`.
+ */
+const needs = {
+  tools: { debian: ['curl', 'xz-utils'] },
+  kcat: { debian: ['kcat'] },
+  faults: { debian: ['iptables', 'strace', 'faketime', 'gcc', 'libc6-dev'] },
+  databases: { debian: ['postgresql', 'mariadb-server'] },
+  browser: { debian: ['chromium', 'fonts-dejavu-core'] },
+  testssl: { debian: ['testssl.sh'] },
+  java: { debian: java },
+  python: { debian: ['python3', 'python3-venv'], install: fetched('python') },
+  kafka: { debian: java, install: fetched('kafka') },
+  'kafka-streams': { debian: java, install: fetched('kafka-streams') },
+  'kafka-connect': { debian: java, install: fetched('kafka-connect') },
+  mongodb: { install: fetched('mongodb') },
+  seaweedfs: { install: fetched('seaweedfs') },
+  releases: { install: fetched('releases') },
+  // The Go clients need a newer Go than Debian's.
+  go: program('go', 'go-nocgo'),
+  kubectl: program('kubectl', 'kubernetes-client=1.34'),
+  definitions: definitions(),
+  'newest-node': {
+    install: `npm install --prefix .cache/newest-node --no-save --no-audit --no-fund node-linux-${process.arch}@26`,
+  },
+  image: { debian: has('dockerd') ? [] : ['docker.io', 'iptables'], prepare: buildImage },
+};
+
+/** Kafka's jars have the definitions with which a test compares the schemas of requests and of the coordinators' records. */
+function definitions() {
+  const folder = join(root, '.cache', 'kafka-definitions', definitionsVersion);
+  const unpack = (name, to) => `mvn -q -B dependency:copy -Dartifact=org.apache.kafka:${name}:${definitionsVersion} -DoutputDirectory=.
+    jar xf ${name}-${definitionsVersion}.jar common/message; mv common/message/*.json ${to}`;
+  const steps = [
+    unpack('kafka-clients', '.'),
+    unpack('kafka-group-coordinator', 'coordinator-records'),
+    unpack('kafka-transaction-coordinator', 'coordinator-records'),
+  ];
+  return {
+    debian: java,
+    install: `mkdir -p '${folder}/coordinator-records'; cd '${folder}'; if [ ! -e complete ]; then ${steps.join('; ')}; touch complete; fi`,
+    env: { OTTLA_KAFKA_SCHEMAS: folder },
+  };
+}
+
+/** The command that installs the missing packages of the system. Only root on Debian can; elsewhere a part names what it misses. */
+export function systemInstallation(names) {
+  const packages = [...new Set(names.flatMap((name) => needOf(name).debian ?? []))];
+  if (packages.length === 0 || !has('apt-get') || process.getuid() !== 0) return 'true';
+  // The lists are also the input of the client matrix, and the source of the base image.
+  return `export DEBIAN_FRONTEND=noninteractive; apt-get update -qq
+    apt-get install -y -qq --no-install-recommends --no-upgrade ${packages.join(' ')} >/dev/null`;
+}
+
+const prepared = new Map();
+
+/** Installs each need once. Returns the variables for the part, or throws. */
+export async function provide(names, log) {
+  const env = { PATH: process.env.PATH };
+  for (const name of names) {
+    const { install, prepare, path, env: variables } = needOf(name);
+    if (!prepared.has(name)) prepared.set(name, prepare?.(log) ?? (install && must(install, log)));
+    Object.assign(env, variables, await prepared.get(name));
+    if (path !== undefined) env.PATH += `:${path}`;
+  }
+  return env;
+}
+
+function needOf(name) {
+  if (!Object.hasOwn(needs, name)) throw new Error(`no need is named ${name}: one of ${Object.keys(needs).join(', ')}`);
+  return needs[name];
+}
+
+async function must(line, log, env) {
+  if (!(await shell(line, log, env)).passed) throw new Error(`this installation failed, see ${log}: ${line}`);
+}
+
+/** The folder of the Docker engine that this run has started. */
+let engine;
+
+/** With the engine of the machine if it runs. Otherwise with one that needs no image registry. */
+async function buildImage(log) {
+  const env = { OTTLA_E2E_IMAGE: image };
+  const build = `docker build --quiet -f deploy/docker/Dockerfile -t ${image} .`;
+  if (spawnSync('docker', ['info']).status === 0) await must(build, log);
+  else {
+    engine = mkdtempSync(join(tmpdir(), 'ottla-engine-'));
+    env.DOCKER_HOST = `unix://${engine}/socket`;
+    await must(`deploy/docker/offline.sh engine '${engine}'; deploy/docker/offline.sh base`, log, env);
+    await must(`${build} --network host --build-arg BASE_IMAGE=ottla-base`, log, env);
+  }
+  return env;
+}
+
+export function endEngine() {
+  if (engine === undefined || !existsSync(engine)) return;
+  // An interrupted suite leaves containers, whose bridges would outlast the engine. The engine leaves the network of its first container mounted.
+  const script = `export DOCKER_HOST=unix://$0/socket
+    { docker ps -aq | xargs -r docker rm -f; docker network prune -f; } >/dev/null 2>&1
+    process=$(cat "$0/pid") && kill "$process" && timeout 60 tail --pid="$process" -f /dev/null
+    umount "$0"/run/netns/* 2>/dev/null; rm -rf --one-file-system "$0"`;
+  spawnSync('bash', ['-c', script, engine], { stdio: 'inherit' });
+}

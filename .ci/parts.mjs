@@ -1,0 +1,134 @@
+/**
+ * The parts of both tiers, in the order in which they start. Seeds are fixed, and no measured time fails a part. So suites, which
+ * mostly wait, run beside each other and beside a part that computes.
+ */
+
+/** How much can be in use at a time. */
+export const capacity = { computing: 1, suites: 2, engine: 1 };
+
+const alone = { computing: 1, suites: 2 };
+const computing = { computing: 1 };
+
+/** The suites that some part runs with all their cases. */
+const whole = new Set();
+
+const e2e = 'node_modules/.bin/tsx --conditions=@ottla/source test-e2e/run.ts';
+const words = (text) => text.split(' ').filter((word) => word !== '');
+
+/** `needs` has names of needs.mjs. */
+function part(name, command, { needs = '', uses = { suites: 1 } } = {}) {
+  return { name, command, needs: words(needs), uses: words(needs).includes('image') ? { ...uses, engine: 1 } : uses };
+}
+
+/** Runs a small sample of suites. Each word of `size` is a variable of test-e2e/README.md without `OTTLA_E2E_`. */
+function sample(name, names, { size = '', ...options } = {}) {
+  return part(name, [...words(size).map((variable) => `OTTLA_E2E_${variable}`), e2e, names].join(' '), options);
+}
+
+/** Like `sample`, with all cases of the suites. */
+function suites(name, names, options) {
+  for (const suite of words(names)) whole.add(suite);
+  return sample(name, names, options);
+}
+
+function simulation(scenario, seeds) {
+  const simulate = `nice npm run -s simulate -- --scenario ${scenario}`;
+  return part(`simulate-${scenario}`, `${simulate} --seeds ${seeds}; ${simulate} --plant all`, { uses: computing });
+}
+
+/** The short tier must end within 30 minutes on two cores, from a fresh clone. */
+export const shortParts = [
+  part('test', 'npm test', { needs: 'kubectl definitions', uses: alone }),
+  part('static', 'nice npm run -s verify -- --keep-going static', { uses: computing }),
+  part('seeds', 'nice npm run -s verify -- --keep-going seeds', { uses: computing }),
+  // The stored clusters have fixed ports, which a connection of another suite could take.
+  suites('released', 'released', { needs: 'tools', uses: { suites: 2 } }),
+  sample('small-chaos', 'chaos', {
+    size: 'CHAOS_CLUSTER=containers CHAOS_SCENARIOS=kill,disconnect,full-disk CHAOS_SECONDS=10',
+    needs: 'faults image',
+  }),
+  suites('install', 'install'),
+  suites('released-connectors', 'released-connectors', { needs: 'releases databases mongodb seaweedfs' }),
+  sample('small-clients', 'clients', {
+    size: 'RECORDS=500 CLIENTS=kcat,confluent-kafka,sarama',
+    needs: 'kcat python go',
+  }),
+  sample('small-groups', 'groups', { size: 'CLIENTS=protocols', needs: 'kcat python kafka' }),
+  sample('small-transactions', 'transactions', { size: 'TRANSACTION_RECORDS=2000', needs: 'kcat python kafka' }),
+  sample('small-upgrade', 'upgrade', { size: 'RELEASES=last', needs: 'releases' }),
+  sample('small-kafka', 'beside-kafka', { size: 'KAFKA_REQUESTS=300', needs: 'kafka' }),
+  suites('logins', 'logins', { needs: 'kcat python kafka' }),
+  suites('schemas', 'schemas python-grpc', { needs: 'python go' }),
+  sample('small-streams', 'stream-operators', { size: 'STREAM_INPUTS=50', needs: 'kafka-streams' }),
+  sample('small-console', 'console', { size: 'CONSOLE_PART=demo', needs: 'browser' }),
+  sample('small-kill', 'kill', { size: 'KILL_ROUNDS=3', needs: 'python' }),
+  suites('faults', 'faults'),
+];
+
+const chaos = (name, scenarios) =>
+  suites(name, 'chaos', {
+    size: `CHAOS_CLUSTER=containers CHAOS_SCENARIOS=${scenarios} CHAOS_SECONDS=30`,
+    needs: 'faults image',
+  });
+
+/** What `--full` adds. */
+export const furtherParts = [
+  part('searches', 'npm run -s verify -- searches', { uses: alone }),
+  simulation('cluster', '1-16'),
+  simulation('transactions', '1-4'),
+  simulation('schemas', '1-4'),
+  part('model', 'nice npm run -s model', { uses: computing }),
+  // The tests of the packages that call Node, with its newest long-term version.
+  part(
+    'newest-node',
+    'OTTLA_TEST_BUILT=1 .cache/newest-node/node_modules/node-linux-*/bin/node node_modules/vitest/vitest.mjs run ' +
+      'packages/foundation/platform-node packages/formats/rpc packages/programs/node',
+    { needs: 'newest-node kubectl', uses: computing },
+  ),
+  // Shows that the scenarios of the bench run and count right. No figure fails them.
+  part('bench', 'npm run -s bench -- --quick', { needs: 'kcat python kafka browser', uses: computing }),
+  part('bench-commit', 'npm run -s bench -- --quick --vs-commit HEAD', { needs: 'kcat', uses: computing }),
+  chaos('chaos-nodes', 'none,kill,pause,majority,restart-storm'),
+  suites('clients', 'clients', { size: 'RECORDS=5000', needs: 'kcat python go' }),
+  suites('groups', 'groups group-tool mirror-maker', { needs: 'kcat python kafka' }),
+  suites('beside-kafka', 'beside-kafka', { size: 'KAFKA_REQUESTS=3000', needs: 'kafka' }),
+  suites('acls', 'beside-kafka-acls acl-tool', { needs: 'kafka' }),
+  chaos('chaos-machines', 'disconnect,one-way,slow-disk,full-disk,clock-skew'),
+  suites('upgrade', 'upgrade', { needs: 'releases' }),
+  sample('chaos-upgrade', 'chaos', {
+    size: 'CHAOS_CLUSTER=processes CHAOS_SCENARIOS=upgrade CHAOS_SECONDS=30',
+    needs: 'releases',
+    // All runs of this suite write the same files.
+    uses: { suites: 1, engine: 1 },
+  }),
+  suites('runbook', 'runbook'),
+  suites('cluster', 'cluster frozen histories', { size: 'CLUSTER_ROUNDS=3 FROZEN_SECONDS=12' }),
+  suites('replication', 'replication', { needs: 'faults python' }),
+  suites('roles', 'roles moves', { needs: 'faults python' }),
+  suites('kubernetes', 'kubernetes', { needs: 'kubectl image' }),
+  suites('stops', 'stops', { size: 'STOPS=10' }),
+  suites('secure', 'secure secure-compose tls-scan', { needs: 'testssl' }),
+  suites('transactions', 'transactions', { needs: 'kcat python kafka' }),
+  suites('streams', 'stream-operators stream-crashes', { size: 'STREAM_INPUTS=300', needs: 'kafka-streams' }),
+  suites('connect', 'connect connect-files'),
+  suites('connect-s3', 'connect-s3', { needs: 'python seaweedfs' }),
+  suites('mongodb', 'mongodb', { needs: 'mongodb' }),
+  suites('sql-connectors', 'sql-connectors postgres-offsets', { needs: 'databases' }),
+  suites('sql-crashes', 'sql-crashes', { needs: 'databases' }),
+  sample('mysql', 'sql-connectors', { size: 'DATABASES=mysql' }),
+  suites('beside-debezium', 'beside-debezium', { needs: 'databases java' }),
+  suites('formats', 'avro-verdicts converters', { size: 'AVRO_PAIRS=500', needs: 'java' }),
+  suites('connect-rest', 'connect-rest', { needs: 'kafka-connect' }),
+  suites('kafka-connect', 'kafka-connect', { needs: 'kafka-connect' }),
+  suites('kafka-streams', 'kafka-streams', { needs: 'kafka-streams' }),
+  suites('flink', 'flink', { needs: 'java' }),
+  suites('console', 'console foreign-pages', { size: 'CONSOLE_PART=open,logins,demo', needs: 'browser' }),
+  suites('kill', 'kill start', { size: 'KILL_ROUNDS=10', needs: 'python' }),
+  suites('hostile', 'hostile hostile-bytes', { size: 'HOSTILE_FRAMES=20000' }),
+  suites('limits', 'limits big-log', { size: 'BIG_GB=1', needs: 'kcat' }),
+  // It makes the machine busy, and no broker may be fenced.
+  suites('stalls', 'stalls', { needs: 'python', uses: alone }),
+];
+
+// A new suite runs here until a part above names it. `npm test` runs node-clients.
+furtherParts.push(part('other-suites', `${e2e} --all-except node-clients ${[...whole].join(' ')}`));

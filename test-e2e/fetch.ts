@@ -1,0 +1,26 @@
+/**
+ * `fetch.ts NAME` installs something that several suites share. A suite does that itself at its first use, but suites that run side by side
+ * would write the same folder.
+ */
+import { findVersion, releases } from './lib/earlier-version.ts';
+import { findKafka, findKafkaConnect, findKafkaStreams } from './lib/kafka-distribution.ts';
+import { type Found, findPython } from './lib/requirements.ts';
+import { findSeaweedFs } from './lib/seaweedfs.ts';
+import { findMongodb } from './mongodb/server.ts';
+
+const finders: Readonly<Record<string, readonly (() => Promise<Found<string>>)[]>> = {
+  python: [findPython],
+  kafka: [() => findKafka(console.log)],
+  'kafka-streams': [() => findKafkaStreams(console.log)],
+  'kafka-connect': [() => findKafkaConnect(console.log)],
+  mongodb: [findMongodb],
+  seaweedfs: [findSeaweedFs],
+  releases: releases.map((release) => () => findVersion(release.commit)),
+};
+
+const chosen = finders[process.argv[2] ?? ''];
+if (chosen === undefined) throw new Error(`name one of ${Object.keys(finders).join(', ')}`);
+for (const find of chosen) {
+  const result = await find();
+  if ('missing' in result) throw new Error(result.missing);
+}
