@@ -56,7 +56,10 @@ const needs = {
 /** Kafka's jars have the definitions with which a test compares the schemas of requests and of the coordinators' records. */
 function definitions() {
   const folder = join(root, '.cache', 'kafka-definitions', definitionsVersion);
-  const unpack = (name, to) => `mvn -q -B dependency:copy -Dartifact=org.apache.kafka:${name}:${definitionsVersion} -DoutputDirectory=.
+  const unpack = (
+    name,
+    to,
+  ) => `mvn -q -B dependency:copy -Dartifact=org.apache.kafka:${name}:${definitionsVersion} -DoutputDirectory=.
     jar xf ${name}-${definitionsVersion}.jar common/message; mv common/message/*.json ${to}`;
   const steps = [
     unpack('kafka-clients', '.'),

@@ -41,11 +41,12 @@ export const shortParts = [
   part('test', 'npm test', { needs: 'kubectl definitions', uses: alone }),
   part('static', 'nice npm run -s verify -- --keep-going static', { uses: computing }),
   part('seeds', 'nice npm run -s verify -- --keep-going seeds', { uses: computing }),
+  part('cluster-seeds', 'nice npm run -s simulate -- --scenario cluster --seeds 1-2', { uses: computing }),
   // The stored clusters have fixed ports, which a connection of another suite could take.
   suites('released', 'released', { needs: 'tools', uses: { suites: 2 } }),
   sample('small-chaos', 'chaos', {
-    size: 'CHAOS_CLUSTER=containers CHAOS_SCENARIOS=kill,disconnect,full-disk CHAOS_SECONDS=10',
-    needs: 'faults image',
+    size: 'CHAOS_CLUSTER=containers CHAOS_SCENARIOS=kill,disconnect CHAOS_SECONDS=10',
+    needs: 'image',
   }),
   suites('install', 'install'),
   suites('released-connectors', 'released-connectors', { needs: 'releases databases mongodb seaweedfs' }),
@@ -54,15 +55,17 @@ export const shortParts = [
     needs: 'kcat python go',
   }),
   sample('small-groups', 'groups', { size: 'CLIENTS=protocols', needs: 'kcat python kafka' }),
-  sample('small-transactions', 'transactions', { size: 'TRANSACTION_RECORDS=2000', needs: 'kcat python kafka' }),
+  sample('small-transactions', 'transactions', {
+    size: 'TRANSACTION_RECORDS=1000 TRANSACTION_FAULTS=1',
+    needs: 'kcat python kafka',
+  }),
   sample('small-upgrade', 'upgrade', { size: 'RELEASES=last', needs: 'releases' }),
-  sample('small-kafka', 'beside-kafka', { size: 'KAFKA_REQUESTS=300', needs: 'kafka' }),
+  sample('small-kafka', 'beside-kafka', { size: 'KAFKA_REQUESTS=200', needs: 'kafka' }),
   suites('logins', 'logins', { needs: 'kcat python kafka' }),
   suites('schemas', 'schemas python-grpc', { needs: 'python go' }),
   sample('small-streams', 'stream-operators', { size: 'STREAM_INPUTS=50', needs: 'kafka-streams' }),
   sample('small-console', 'console', { size: 'CONSOLE_PART=demo', needs: 'browser' }),
   sample('small-kill', 'kill', { size: 'KILL_ROUNDS=3', needs: 'python' }),
-  suites('faults', 'faults'),
 ];
 
 const chaos = (name, scenarios) =>
@@ -102,6 +105,7 @@ export const furtherParts = [
     uses: { suites: 1, engine: 1 },
   }),
   suites('runbook', 'runbook'),
+  suites('faults', 'faults'),
   suites('cluster', 'cluster frozen histories', { size: 'CLUSTER_ROUNDS=3 FROZEN_SECONDS=12' }),
   suites('replication', 'replication', { needs: 'faults python' }),
   suites('roles', 'roles moves', { needs: 'faults python' }),

@@ -5,11 +5,11 @@ import { build, type Plugin } from 'esbuild';
 import { root, runToEnd } from './processes.ts';
 import type { Found } from './requirements.ts';
 
-/** The releases, the oldest first: whether their partitions can have several replicas, and whether they have Connect. */
+/** The releases, the oldest first: their highest feature level, whether their partitions can have several replicas, and whether they have Connect. */
 export const releases = [
-  { commit: 'bbe44b6b', replicates: false, hasConnect: false },
-  { commit: 'b5347022', replicates: true, hasConnect: false },
-  { commit: 'cf3e4661', replicates: true, hasConnect: true },
+  { commit: 'bbe44b6b', level: 1, replicates: false, hasConnect: false },
+  { commit: 'b5347022', level: 4, replicates: true, hasConnect: false },
+  { commit: 'cf3e4661', level: 6, replicates: true, hasConnect: true },
 ] as const;
 
 /** The file of the command `ottla`, which loads `dist/main.js`. */

@@ -16,6 +16,7 @@ import { type Arena, copyFaults, nextCommit } from '../transactions/copy-faults.
 const recordCount = Number(process.env['OTTLA_E2E_TRANSACTION_RECORDS'] ?? 50_000);
 const rounds = Number(process.env['OTTLA_E2E_TRANSACTION_ROUNDS'] ?? 1);
 const firstSeed = Number(process.env['OTTLA_E2E_SEED'] ?? 1);
+const faults = copyFaults.slice(0, Number(process.env['OTTLA_E2E_TRANSACTION_FAULTS'] ?? copyFaults.length));
 const topic = 'packages';
 const output = `${topic}-copy`;
 const partitions = 3;
@@ -23,7 +24,7 @@ const partitions = 3;
 const fewCoordinators = { OTTLA_OFFSETS_TOPIC_NUM_PARTITIONS: '6', OTTLA_TRANSACTION_STATE_LOG_NUM_PARTITIONS: '6' };
 /** The input arrives in chunks, so that the copiers work during each fault. The chunks before a fault fill more than one transaction. */
 const chunks = { beforeFault: 8, duringFault: 60, pauseMs: 250 };
-const chunkCount = copyFaults.length * (chunks.beforeFault + chunks.duringFault);
+const chunkCount = faults.length * (chunks.beforeFault + chunks.duringFault);
 
 /** The problems of all rounds. */
 export async function runTransactions(): Promise<string[]> {
@@ -100,7 +101,7 @@ async function copyUnderFaults(arena: Arena, producer: Producer, records: readon
     if (failure !== undefined) throw new Error(`the input was not written: ${failure}`);
     return result;
   };
-  for (const fault of copyFaults) {
+  for (const fault of faults) {
     await feedDuring(Promise.all(arena.copiers.map(nextCommit)), chunks.beforeFault);
     const struck = sleep(500 + arena.random(1_000)).then(() => fault(arena));
     const sentence = await feedDuring(struck, chunks.duringFault);

@@ -1,10 +1,11 @@
 /**
  * Three nodes of each release are stopped one after another and started with the current version, the metadata leader
  * last. One node also returns to the release, as in an upgrade that is cancelled. `ottla cluster upgrade --execute` names
- * exactly the nodes that run the release, and succeeds when none does. If the release replicates partitions, clients write
+ * exactly the nodes that lack the current feature level, and succeeds when none does. If the release replicates partitions, clients write
  * and a group reads all the time.
  */
 import { messageOf } from '@ottla/base';
+import { metadataLevel } from '@ottla/metadata-core';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { ReplicatedLoad } from '../cluster/replicated-load.ts';
 import { findVersion, releases } from '../lib/earlier-version.ts';
@@ -12,28 +13,36 @@ import { runToEnd } from '../lib/processes.ts';
 import { skip } from '../lib/requirements.ts';
 import { mustBeHealthy, mustEqual, read, untilNone, withAdmin } from '../runbook/healthy.ts';
 
+interface Release {
+  readonly program: string;
+  readonly level: number;
+  readonly replicates: boolean;
+}
+
 /** Returns the problems. With `OTTLA_E2E_RELEASES=last` it starts only from the last release. */
 export async function runUpgrade(): Promise<string[]> {
   const problems: string[] = [];
-  for (const { commit, replicates } of releases.slice(process.env['OTTLA_E2E_RELEASES'] === 'last' ? -1 : 0)) {
+  for (const { commit, ...traits } of releases.slice(process.env['OTTLA_E2E_RELEASES'] === 'last' ? -1 : 0)) {
     const release = await findVersion(commit);
     if ('missing' in release) {
       skip(release.missing);
       continue;
     }
     console.log(`  from ${commit}`);
-    const found = await upgradeFrom(release.found, replicates).catch((error: unknown) => [messageOf(error)]);
+    const found = await upgradeFrom({ program: release.found, ...traits }).catch((error: unknown) => [
+      messageOf(error),
+    ]);
     problems.push(...found.map((problem) => `from ${commit}: ${problem}`));
   }
   return problems;
 }
 
-async function upgradeFrom(release: string, replicates: boolean): Promise<readonly string[]> {
-  const cluster = await RealCluster.started(undefined, release, { withoutProxies: true });
+async function upgradeFrom(release: Release): Promise<readonly string[]> {
+  const cluster = await RealCluster.started(undefined, release.program, { withoutProxies: true });
   try {
-    await writeWith(release, cluster, 'before');
+    await writeWith(release.program, cluster, 'before');
     const choice = { rate: 100, hasGroup: true };
-    const load = replicates ? await ReplicatedLoad.started('upgraded', cluster.members, choice) : undefined;
+    const load = release.replicates ? await ReplicatedLoad.started('upgraded', cluster.members, choice) : undefined;
     await replaceNodes(cluster, release, load);
     console.log((await cluster.mustCli('cluster', 'upgrade', '--execute')).trim().replaceAll(/^/gm, '  | '));
     const levels = await withAdmin(cluster, (admin) => admin.raiseFeatureLevels({ validateOnly: true }));
@@ -54,7 +63,7 @@ async function upgradeFrom(release: string, replicates: boolean): Promise<readon
   }
 }
 
-async function replaceNodes(cluster: RealCluster, release: string, load: ReplicatedLoad | undefined): Promise<void> {
+async function replaceNodes(cluster: RealCluster, release: Release, load: ReplicatedLoad | undefined): Promise<void> {
   const restartWith = async (program: string | undefined, member: Member): Promise<void> => {
     mustEqual(`the exit code of node ${member.id}`, await cluster.stop(member), 0);
     member.program = program;
@@ -66,12 +75,12 @@ async function replaceNodes(cluster: RealCluster, release: string, load: Replica
   const [first, second] = cluster.members.filter((member) => member !== leader) as [Member, Member];
   await restartWith(undefined, first);
   await restartWith(undefined, second);
-  await mustNameOnly(leader, cluster, second);
-  await writeWith(release, cluster, 'between');
+  await mustNameOnly(leader, release, cluster, second);
+  await writeWith(release.program, cluster, 'between');
   await restartWith(undefined, leader);
   // This node registers with a leader of the current version.
-  await restartWith(release, first);
-  await mustNameOnly(first, cluster, second);
+  await restartWith(release.program, first);
+  await mustNameOnly(first, release, cluster, second);
   await untilNone(async () => {
     const { code, stderr } = await cluster.cli('cluster', 'transfer-leader', String(first.id));
     return code === 0 ? [] : [stderr];
@@ -79,14 +88,14 @@ async function replaceNodes(cluster: RealCluster, release: string, load: Replica
   await restartWith(undefined, first);
 }
 
-/** The command fails, names this node, and raises no level. */
-async function mustNameOnly(older: Member, cluster: RealCluster, asked: Member): Promise<void> {
+/** The command raises no level. It fails and names this node, unless its release has the current level. */
+async function mustNameOnly(older: Member, { level }: Release, cluster: RealCluster, asked: Member): Promise<void> {
   const { code, stdout } = await cluster.cliAt(asked, 'cluster', 'upgrade', '--execute', '--json');
   const [found] = JSON.parse(stdout) as readonly { level: number; highest: number; olderBrokerIds: number[] }[];
   mustEqual(
     'exit code, older nodes and level of the upgrade',
     [code, found?.olderBrokerIds, found?.highest],
-    [1, [older.id], found?.level],
+    level < metadataLevel ? [1, [older.id], found?.level] : [0, [], level],
   );
 }
 
