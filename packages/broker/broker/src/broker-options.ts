@@ -63,8 +63,8 @@ export interface BrokerOptions {
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
   /** The ports that other machines can use without a login, for `ottla doctor`. */
   readonly openPorts?: readonly string[];
-  /** Why batches are not sent by `sendfile`, for `ottla doctor`; undefined if they are. */
-  readonly whyReadsAreCopied?: () => string | undefined;
+  /** Whether batches are sent by `sendfile`, or else why not, for `ottla doctor`. */
+  readonly readPath?: { readonly usesSendfile: boolean; readonly reason: string };
   /** The version of the program, as clients see it. */
   readonly version: string;
 }

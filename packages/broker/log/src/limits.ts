@@ -160,6 +160,12 @@ export const RANGE_IN_TAIL_BYTES_MIN: number = 128 * 1024;
 /** Ranges, and so open files, that one connection holds until it has sent them. Further batches are copied into memory. */
 export const RANGES_PER_READER_MAX = 64;
 
+/** The share of the files for reading that the ranges of all connections may hold. Batches of further files are copied. */
+export const LENT_FILES_SHARE = 0.75;
+
+/** Free bytes that must remain beside the copy that a truncation makes of a segment with ranges. Otherwise it makes none. */
+export const COPY_FREE_BYTES_MIN: number = 256 * 1024 * 1024;
+
 /** Reads of 4 KiB that search the two ends of a range. If the index is too sparse for that, the batches are copied. */
 export const RANGE_HEADER_READS_MAX = 16;
 

@@ -161,10 +161,33 @@ describe('trust', () => {
 
   it('batches that have left the memory are verified when they come from the disk', async () => {
     const { rig, log } = await filled(8);
-    rig.disk.evict(firstSegment);
+    rig.disk.evict(firstSegment, 3 * batchBytes + 90);
     rig.disk.flipBit(firstSegment, 3 * batchBytes + 100);
 
     expect((await ask(rig, log, 3)).kind).toBe('damaged');
+  });
+
+  it('after a connection has failed to read a range, its batches are verified', async () => {
+    const { rig, log } = await filled(8);
+    rig.disk.flipBit(firstSegment, 3 * batchBytes + 100);
+
+    (await batchesOf(rig, log, 3)).range?.failed();
+
+    expect((await ask(rig, log, 3)).kind).toBe('damaged');
+  });
+
+  it('a reader that comes from old batches to trusted ones causes no further read', async () => {
+    const { rig, log } = await filled(8, {}, { indexIntervalBytes: 0 });
+    await rig.time.advance(trustMs);
+    for (let value = 8; value < 16; value += 1) await rig.store(log, ofValue(value));
+    for (let offset = 0; offset < 8; offset += 1) await batchesOf(rig, log, offset, { bytesMax: batchBytes });
+
+    const outcomes = [8, 9, 10].map((offset) => {
+      const bounds = { startOffset: offset as Offset, endOffsetMax: log.endOffset, bytesMax: batchBytes };
+      return log.read({ ...bounds, minOneBatch: true, range: { ...bounds, bytesEnough: 1, reader: { ranges: 0 } } });
+    });
+
+    expect(outcomes.filter((outcome) => outcome instanceof Promise)).toEqual([]);
   });
 
   it('without a time of trust every read is verified and copied', async () => {
@@ -223,22 +246,33 @@ describe('a range that waits for its reader', () => {
     expect([waiting.range?.isIntact(), (await readAll(rig, log)).length]).toEqual([false, 3]);
   });
 
-  it('a crash during such a truncation leaves the old records or the remaining ones', async () => {
-    const { rig, log } = await waitingRange();
-    const from = rig.disk.boundary;
-    await rig.run(log.truncateTo(3 as Offset));
-    const done = rig.disk.boundary;
-    const seen = new Set<number>();
+  it.each([
+    ['synced groups', {}, undefined],
+    ['policy os', { flushPolicy: 'os' }, undefined],
+    ['records in the journal', {}, smallJournal({ bytes: 20_000 })],
+  ] as const)(
+    'with %s, a crash during such a truncation leaves the old records or the remaining ones',
+    async (_, settings, journal) => {
+      const { rig, log } = await filled(4, { journal }, settings);
+      // The journal writes its records to the segment, and then takes the next ones.
+      await rig.time.advance(15_000);
+      expect((await batchesOf(rig, log, 0)).range).toBeDefined();
+      for (let value = 4; value < 8; value += 1) await rig.store(log, ofValue(value));
+      const from = rig.disk.boundary;
+      await rig.run(log.truncateTo(3 as Offset));
+      const done = rig.disk.boundary;
+      const seen = new Set<number>();
 
-    for (const point of enumerateCrashes(rig.disk, { unitsMax: 6, samples: 4, seed: 3, at: (at) => at >= from })) {
-      const again = rig.after(point.disk());
-      const { length } = await readAll(again, await again.log());
-      expect(point.boundary >= done ? [3] : [3, 8], point.description).toContain(length);
-      seen.add(length);
-    }
+      for (const point of enumerateCrashes(rig.disk, { unitsMax: 6, samples: 4, seed: 3, at: (at) => at >= from })) {
+        const again = rig.after(point.disk());
+        const { length } = await readAll(again, await again.log());
+        expect(point.boundary >= done ? [3] : [3, 8], point.description).toContain(length);
+        seen.add(length);
+      }
 
-    expect(seen.size).toBe(2);
-  });
+      expect(seen.size).toBe(2);
+    },
+  );
 
   it('stays whole if retention removes its segment', async () => {
     const { rig, manager, log, waiting, bytes } = await waitingRange({ retentionBytes: 1, segmentBytes: 1000 });
@@ -296,8 +330,8 @@ describe('open files', () => {
     expect((await batchesOf(rig, log, 0, { range })).range).toBeDefined();
   });
 
-  it('all readers together hold at most as many files as the pool has', async () => {
-    const { rig, log } = await filled(8, { openFilesMax: 3 }, { segmentBytes: batchBytes });
+  it('all readers together hold at most three quarters of the pool', async () => {
+    const { rig, log } = await filled(8, { openFilesMax: 4 }, { segmentBytes: batchBytes });
     const held: ReadBatches[] = [];
 
     for (let offset = 0; offset < 8; offset += 1) held.push(await batchesOf(rig, log, offset));

@@ -22,7 +22,7 @@ export interface DiagnosisContext {
   /** Measures some syncs in the log directory, in milliseconds. Undefined if the logs are in memory. */
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
   readonly openPorts?: readonly string[];
-  readonly whyReadsAreCopied?: () => string | undefined;
+  readonly readPath?: NodeExamination['readPath'];
   readonly cluster: ClusterService;
   readonly logManager: { readonly offline: { readonly length: number } };
 }
@@ -73,7 +73,7 @@ export class DiagnosisService {
     const self = cluster.describe('kafka', options).nodes.find(({ id }) => id === nodeId);
     const kafka = self?.port === undefined ? undefined : { host: self.host ?? '', port: self.port };
     const partitions = this.#partitionHealth();
-    const readPath = this.#readPath();
+    const { readPath } = this.#context;
     return {
       nodeId,
       version,
@@ -85,12 +85,6 @@ export class DiagnosisService {
       openPorts,
       readPath,
     };
-  }
-
-  #readPath(): NodeExamination['readPath'] {
-    if (this.#context.whyReadsAreCopied === undefined) return undefined;
-    const reason = this.#context.whyReadsAreCopied();
-    return { usesSendfile: reason === undefined, reason: reason ?? '' };
   }
 
   async #disk(): Promise<NodeExamination['disk']> {

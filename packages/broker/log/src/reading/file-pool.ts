@@ -1,9 +1,10 @@
 /**
  * Open files for reading, shared by all logs of a manager. At most `filesMax` stay open. The least recently used one is
  * closed first, and reopened when needed. A file is never closed while it is being read, or while a range of it
- * waits for its reader. At most `filesMax` files have such ranges, including deleted ones.
+ * waits for its reader. Only a share of `filesMax` may have such ranges, so that slow readers leave room for others.
  */
 import { type FileHandle, type FileSystem, FileSystemError } from '@ottla/base';
+import { LENT_FILES_SHARE } from '../limits.ts';
 import { isOutOfFiles } from '../writing/file-shortage.ts';
 
 interface PooledFile {
@@ -57,7 +58,7 @@ export class FilePool {
   /** The file if `lend` may be called for it; a promise while it is being opened. The promise never rejects. */
   lendable(path: string): FileHandle | Promise<void> | undefined {
     const pooled = this.#open.get(path);
-    if (this.#lentCount >= this.#filesMax && (pooled?.ranges ?? 0) === 0) return undefined;
+    if (this.#lentCount >= this.#filesMax * LENT_FILES_SHARE && (pooled?.ranges ?? 0) === 0) return undefined;
     // The copying read that follows reports the error.
     return pooled?.file ?? this.use(path, () => Promise.resolve()).catch(() => undefined);
   }

@@ -51,11 +51,20 @@ export function readRange(
   const file = filePool.lendable(core.pathOf(segment));
   if (file instanceof Promise || file?.pages === undefined) return file instanceof Promise ? file : undefined;
   const trust = trusted.of(file);
-  const headers = new Headers(file.pages, segment);
+  const bytesMax = Math.min(wanted.bytesMax, READ_BYTES_MAX);
+  const behindLimit = boundaryAt(
+    offsets,
+    offsets.floorOfPosition(start.position + bytesMax + window.length) + 1,
+    segment,
+  );
+  const usefulEnd = Math.min(behindLimit.position, latestEnd);
+  // Pages that must come from the disk are verified on their way.
+  const cachedEnd = start.position + file.pages.cachedBytes(start.position, usefulEnd - start.position);
+  const headers = new Headers(file.pages, segment, cachedEnd);
   if (!headers.skip(start, latestEnd, (_, endOffset) => endOffset <= request.startOffset)) return undefined;
   const from = start.position;
-  const trustedEnd = Math.min(trust.endFrom(from), latestEnd);
-  const limit = from + Math.min(wanted.bytesMax, READ_BYTES_MAX);
+  const trustedEnd = Math.min(trust.endFrom(from), cachedEnd);
+  const limit = from + bytesMax;
   // Unlike a file, the tail cache continues with the next segment.
   const isCut =
     trustedEnd < Math.min(limit, latestEnd) || (isInTail && segment.writtenEndOffset < request.endOffsetMax);
@@ -64,6 +73,15 @@ export function readRange(
   if (end === undefined || end.position < neededEnd) return undefined;
   if (segment !== core.active) core.shared.indexCache.used(segment);
   return lend(core, { segment, file, trust }, { from, end }, wanted.reader);
+}
+
+/** Whether the batches at this offset are probably trusted, so that nothing is gained by reading them ahead. */
+export function seemsTrusted(core: LogCore, offset: number): boolean {
+  const segment = core.segments[core.segmentIndexOf(offset)];
+  const offsets = segment?.index?.offsets;
+  if (segment === undefined || offsets === undefined) return false;
+  const { position } = boundaryAt(offsets, offsets.floor(offset) + 1, segment);
+  return (core.shared.trusted?.at(core.pathOf(segment))?.endFrom(position - 1) ?? 0) >= position;
 }
 
 /** The boundary of an index entry; before the first entry it is the start of the segment, after the last one its end. */
@@ -104,11 +122,13 @@ const window = new Uint8Array(4096 + batchHeaderBytes);
 class Headers {
   readonly segment: Segment;
   readonly #pages: FilePages;
+  readonly #cachedEnd: number;
   #windowStart = 0;
   #windowBytes = 0;
   #reads = 0;
 
-  constructor(pages: FilePages, segment: Segment) {
+  constructor(pages: FilePages, segment: Segment, cachedEnd: number) {
+    this.#cachedEnd = cachedEnd;
     this.#pages = pages;
     this.segment = segment;
   }
@@ -138,7 +158,8 @@ class Headers {
     if (at >= 0 && at + batchHeaderBytes <= this.#windowBytes) return at;
     this.#reads += 1;
     this.#windowStart = position;
-    this.#windowBytes = this.#reads > RANGE_HEADER_READS_MAX ? 0 : this.#pages.read(window, position);
+    const cached = window.subarray(0, Math.max(0, this.#cachedEnd - position));
+    this.#windowBytes = this.#reads > RANGE_HEADER_READS_MAX ? 0 : this.#pages.read(cached, position);
     return this.#windowBytes < batchHeaderBytes ? -1 : 0;
   }
 }
@@ -161,6 +182,8 @@ function lend(
     position: from,
     byteLength: end.position - from,
     isIntact,
+    // The next read is then a copying one, which reports the damage.
+    failed: () => trust.withdraw(),
     sentDirectly: (bytes) => shared.metrics.sendfileBytes.add(bytes),
   };
   const bufferRef = new BufferRef(noBytes, 0, () => {

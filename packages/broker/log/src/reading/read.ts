@@ -9,7 +9,7 @@ import { withoutEmptyBatches } from './empty-batches.ts';
 import { isGone } from './file-pool.ts';
 import { ReadAhead } from './read-ahead.ts';
 import type { ReadDamaged, ReadOutcome, ReadRequest } from './read-outcome.ts';
-import { readRange } from './read-range.ts';
+import { readRange, seemsTrusted } from './read-range.ts';
 import { readSegment } from './read-segment.ts';
 
 /** Implements `PartitionLog.read`. */
@@ -76,6 +76,8 @@ function readInOrder(core: LogCore, request: ReadRequest): ReadOutcome | Promise
 }
 
 function readOn(core: LogCore, request: ReadRequest, outcome: ReadOutcome): ReadOutcome {
+  if (request.range !== undefined && outcome.kind === 'batches' && seemsTrusted(core, outcome.nextOffset))
+    return outcome;
   const filesEnd = Math.min(core.writtenEndOffset, core.tail.startOffset ?? core.writtenEndOffset);
   core.ahead?.readOn(request, outcome, filesEnd);
   return outcome;

@@ -4,21 +4,18 @@
  * committed records, so this happens only after an unclean election or another loss of records.
  */
 import { FileSystemError } from '@ottla/base';
-import { SCAN_CHUNK_BYTES } from '../limits.ts';
+import { COPY_FREE_BYTES_MIN, SCAN_CHUNK_BYTES } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { removeIfPresent } from '../recovery/side-file.ts';
 import { temporarySuffix } from '../segments/paths.ts';
 import type { Segment } from '../segments/segment.ts';
+import { isNoSpace } from './file-shortage.ts';
 
-/** False if no copy could be made, for example on a full volume. The file is unchanged then, and its ranges are recalled. */
+/** False if the volume has no room for the copy. The file is unchanged then, and its unsent ranges are recalled. */
 export async function replaceByStart(core: LogCore, segment: Segment): Promise<boolean> {
   const { ports, filePool, trusted } = core.shared;
   const path = core.pathOf(segment);
-  try {
-    await copyStart(core, path, segment.sizeBytes);
-  } catch (error) {
-    if (!(error instanceof FileSystemError)) throw error;
-    await removeIfPresent(ports.files, path + temporarySuffix);
+  if (!(await isCopied(core, path, segment.sizeBytes))) {
     trusted?.at(path)?.recall();
     return false;
   }
@@ -29,6 +26,19 @@ export async function replaceByStart(core: LogCore, segment: Segment): Promise<b
   await ports.files.syncDirectory(core.place.directory);
   segment.lentBytes = 0;
   return true;
+}
+
+async function isCopied(core: LogCore, path: string, sizeBytes: number): Promise<boolean> {
+  const { files } = core.shared.ports;
+  if ((await files.freeBytes(core.place.directory)) < sizeBytes + COPY_FREE_BYTES_MIN) return false;
+  try {
+    await copyStart(core, path, sizeBytes);
+    return true;
+  } catch (error) {
+    await removeIfPresent(files, path + temporarySuffix);
+    if (!isNoSpace(error)) throw error;
+    return false;
+  }
 }
 
 async function copyStart({ shared }: LogCore, path: string, sizeBytes: number): Promise<void> {

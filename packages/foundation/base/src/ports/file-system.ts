@@ -11,8 +11,8 @@ export interface FileSystem {
   readonly handlesMax?: number;
   /** The files exist only in memory, so a sync costs nothing. */
   readonly isVolatile?: boolean;
-  /** Why open files have no `pages`, and what to do about it; undefined if they have them. Without this function, they have none. */
-  whyNoPages?(): string | undefined;
+  /** Why the `pages` of files in this directory must not be used; undefined if they can. Without this function, files have none. */
+  whyNoPages?(directory: string): Promise<string | undefined>;
   /**
    * Opens a file. `read`: it must exist. `write`: for reading and writing; it is created if it is missing. `create`:
    * for reading and writing; it must not exist. `synced`: like `write`, for a caller that only writes, and syncs after each

@@ -5,7 +5,9 @@ import type { FileHandle } from './file-system.ts';
 export interface FilePages {
   /** Undefined if the file is closed, or if the system does not answer. */
   version(): FileVersion | undefined;
-  /** Reads at `position` until `target` is full, the file ends, or a page is not in memory. Returns the number of bytes. */
+  /** How many bytes from `position` on can be read now without a wait; at most `length`, and possibly fewer than there are. */
+  cachedBytes(position: number, length: number): number;
+  /** Reads bytes that `cachedBytes` has reported in this turn. Returns their number, which is lower after an error. */
   read(target: Uint8Array, position: number): number;
 }
 
@@ -34,6 +36,8 @@ export interface FileRange {
   readonly byteLength: number;
   /** Asked before each part is sent. False: the file has other bytes by now, so the connection is dropped. */
   isIntact(): boolean;
+  /** Reports that the file could not be read, so the connection is dropped. */
+  failed(): void;
   /** Reports bytes of the range that went from the file to the socket without a copy. */
   sentDirectly(bytes: number): void;
 }

@@ -102,29 +102,39 @@ export class RangeSender {
       return;
     }
     const { pages } = range.file;
-    const descriptor = this.#descriptor;
+    const socket = this.#descriptor;
+    const isDirect = socket >= 0 && pages instanceof NodeFilePages;
     const position = range.position + this.#doneBytes;
-    const length = Math.min(range.byteLength - this.#doneBytes, rangeBytesPerTurnMax);
-    const cached = descriptor >= 0 && pages instanceof NodeFilePages ? pages.cachedBytes(position, length) : 0;
+    const length = Math.min(range.byteLength - this.#doneBytes, isDirect ? rangeBytesPerTurnMax : rangePieceBytes);
+    const cached = pages?.cachedBytes(position, length) ?? 0;
     if (cached === 0) {
-      this.#copy(range, position, Math.min(length, rangePieceBytes));
+      this.#readAndWrite(range, position, Math.min(length, rangePieceBytes));
       return;
     }
-    const sent = (pages as NodeFilePages).sendTo(descriptor, position, cached);
-    range.sentDirectly(sent);
-    this.#advance(sent);
-    // If the socket has failed instead, this write reports the error.
-    if (sent < cached) this.#copy(range, position + sent, Math.min(cached - sent, fullSocketPieceBytes));
+    const result = isDirect ? pages.sendTo(socket, position, cached) : -1;
+    const sent = Math.max(result, 0);
+    if (sent > 0) {
+      range.sentDirectly(sent);
+      this.#advance(sent);
+    }
+    // If the socket has failed, this write reports the error.
+    const pieceBytes = result < 0 ? rangePieceBytes : fullSocketPieceBytes;
+    if (sent < cached) this.#copyCached(range, position + sent, Math.min(cached - sent, pieceBytes));
   }
 
-  #copy(range: FileRange, position: number, length: number): void {
+  #copyCached(range: FileRange, position: number, length: number): void {
+    const piece = this.#pieceOf(length);
+    if (range.file.pages?.read(piece, position) === length) this.#write(piece, undefined);
+    else this.#readAndWrite(range, position, length);
+  }
+
+  #pieceOf(length: number): Uint8Array {
     if (this.#piece === undefined || this.#piece.length < length) this.#piece = Buffer.allocUnsafeSlow(length);
-    const piece = this.#piece.subarray(0, length);
-    const cached = range.file.pages?.read(piece, position) ?? 0;
-    if (cached > 0) {
-      this.#write(piece.subarray(0, cached), undefined);
-      return;
-    }
+    return this.#piece.subarray(0, length);
+  }
+
+  #readAndWrite(range: FileRange, position: number, length: number): void {
+    const piece = this.#pieceOf(length);
     const ended = this.#wait();
     range.file
       .read(piece, position)
@@ -174,7 +184,10 @@ export class RangeSender {
   }
 
   /** The size of the response was sent already, so nothing else can take the place of these bytes. */
-  #fail({ file }: FileRange, reason: string): void {
+  #fail(range: FileRange, reason: string): void {
+    const { file } = range;
+    // A read also fails if the file was closed after the connection.
+    if (!this.#socket.destroyed) range.failed();
     this.#socket.destroy(new NetworkError('io', `cannot send the rest of a response from ${file.path}: ${reason}`));
   }
 

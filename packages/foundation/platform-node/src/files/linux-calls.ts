@@ -11,7 +11,9 @@ export interface LinuxCalls {
   version(file: number): FileVersion | undefined;
   /** How many bytes from `position` on are in the page cache without a gap; at most `length`. */
   cachedBytes(file: number, position: number, length: number): number;
-  /** Returns the bytes that the socket took. 0: it is full, it has failed, or the file has ended. */
+  /** The magic number of the file's file system. */
+  fileSystemOf(file: number): number;
+  /** Returns the bytes that the socket took: 0 if it is full, -1 after an error or at the end of the file. */
   sendfile(socket: number, file: number, position: number, length: number): number;
   /** While a TCP socket is corked, it sends only full packets. */
   cork(socket: number, isCorked: boolean): void;
@@ -23,11 +25,15 @@ type Call = (...parameters: (number | Uint8Array | Uint32Array)[]) => number;
 
 interface Koffi {
   load(name: string): { func(declaration: string): Call };
+  errno(): number;
 }
 
 const processors = ['x64', 'arm64'];
 const protectNone = 0;
 const mapShared = 1;
+const mapPrivateAnonymous = 0x22;
+const currentDirectory = -100;
+const tryAgain = 11;
 const tcpLevel = 6;
 const tcpCork = 3;
 const setFlags = 4;
@@ -39,7 +45,7 @@ const statxFields = 0x3c0;
 /** Positions in `struct statx`, in words of 32 bits. */
 const statxAt = { mask: 0, inode: 8, size: 10, ctime: 24, mtime: 28, end: 64 };
 /** Pages that one call of `cachedBytes` looks at. */
-const pagesMax = 1024;
+const pagesMax = 4096;
 
 /** The calls, or the reason why this process has none. */
 export const linuxCalls: () => LinuxCalls | string = lazily(() => {
@@ -53,7 +59,7 @@ export const linuxCalls: () => LinuxCalls | string = lazily(() => {
   }
 });
 
-function bind(koffi: Koffi): LinuxCalls {
+function bind(koffi: Koffi): LinuxCalls | string {
   // musl answers to this name too.
   const libc = koffi.load('libc.so.6');
   const statx = libc.func('int statx(int, const void *, int, unsigned int, void *)');
@@ -62,6 +68,7 @@ function bind(koffi: Koffi): LinuxCalls {
   const mincore = libc.func('int mincore(long, size_t, void *)');
   const sendfile = libc.func('long sendfile(int, int, void *, size_t)');
   const setsockopt = libc.func('int setsockopt(int, int, int, const void *, unsigned int)');
+  const fstatfs = libc.func('int fstatfs(int, void *)');
   const fcntl = libc.func('int fcntl(int, int, long)');
   const pageBytes = libc.func('int getpagesize()')();
   const noPath = new Uint8Array(1);
@@ -72,7 +79,13 @@ function bind(koffi: Koffi): LinuxCalls {
   const word = (at: number): number => status[at] ?? 0;
   // The seconds wrap after 48 days, so that the nanoseconds fit into a number.
   const time = (at: number): number => (word(at) % 2 ** 22) * 1e9 + word(at + 2);
+  const probe = mmap(0, pageBytes, protectNone, mapPrivateAnonymous, -1, 0);
+  const isAllowed =
+    mincore(probe, pageBytes, pages) === 0 && statx(currentDirectory, noPath, statxFlags, statxFields, status) === 0;
+  munmap(probe, pageBytes);
+  if (!isAllowed) return 'the system refuses the calls statx or mincore; allow them for this process';
   return {
+    fileSystemOf: (file) => (fstatfs(file, status) === 0 ? word(0) : 0),
     version: (file) => {
       if (statx(file, noPath, statxFlags, statxFields, status) !== 0) return undefined;
       if ((word(statxAt.mask) & statxFields) !== statxFields) return undefined;
@@ -94,7 +107,9 @@ function bind(koffi: Koffi): LinuxCalls {
     sendfile: (socket, file, position, length) => {
       offset[0] = position;
       offset[1] = position / 2 ** 32;
-      return Math.max(0, sendfile(socket, file, offset, length));
+      const sent = sendfile(socket, file, offset, length);
+      if (sent > 0) return sent;
+      return sent < 0 && koffi.errno() === tryAgain ? 0 : -1;
     },
     cork: (socket, isCorked) => {
       flag[0] = Number(isCorked);

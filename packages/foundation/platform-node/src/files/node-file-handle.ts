@@ -44,7 +44,8 @@ export class NodeFileHandle implements FileHandle {
 
   write(chunks: readonly Uint8Array[], position: number): Promise<void> {
     if (this.untrusted !== undefined) return Promise.reject(this.untrusted);
-    return this.run('write to', () => writeFully(this.calls, this.descriptor, chunks, position));
+    const writing = this.run('write to', () => writeFully(this.calls, this.descriptor, chunks, position));
+    return this.openPages?.changing(writing) ?? writing;
   }
 
   /**
@@ -64,7 +65,8 @@ export class NodeFileHandle implements FileHandle {
   }
 
   truncate(size: number): Promise<void> {
-    return this.run('truncate', () => this.calls.truncate(this.descriptor, size));
+    const truncating = this.run('truncate', () => this.calls.truncate(this.descriptor, size));
+    return this.openPages?.changing(truncating) ?? truncating;
   }
 
   size(): Promise<number> {

@@ -1,16 +1,44 @@
 /** The cached pages of an open file, as the port defines them, and their way to a socket. */
 import fs from 'node:fs';
 import type { FilePages, FileVersion } from '@ottla/base';
-import type { LinuxCalls } from './linux-calls.ts';
+import { type LinuxCalls, linuxCalls } from './linux-calls.ts';
+
+/**
+ * The file systems that use the page cache and keep the times of files on this machine, by their magic numbers. On XFS, even
+ * a read of cached pages waits for a running write of the file. An overlay may lie on XFS.
+ */
+const fileSystems: ReadonlyMap<number, { readonly name: string; readonly readsWaitForWrites: boolean }> = new Map([
+  [0xef53, { name: 'ext4', readsWaitForWrites: false }],
+  [0x5846_5342, { name: 'XFS', readsWaitForWrites: true }],
+  [0x9123_683e, { name: 'Btrfs', readsWaitForWrites: false }],
+  [0x0102_1994, { name: 'tmpfs', readsWaitForWrites: false }],
+  [0x794c_7630, { name: 'overlayfs', readsWaitForWrites: true }],
+]);
+
+/** The running writes and truncations of this process that reads would wait for, by the number of the file. */
+const changes = new Map<number, number>();
+
+/** Implements `FileSystem.whyNoPages`. */
+export async function whyNoPages(directory: string): Promise<string | undefined> {
+  const calls = linuxCalls();
+  if (typeof calls === 'string') return calls;
+  const { type } = await fs.promises.statfs(directory).catch(() => ({ type: 0 }));
+  if (fileSystems.has(type >>> 0)) return undefined;
+  return `the file system of ${directory} is none of ${Array.from(fileSystems.values(), ({ name }) => name).join(', ')}`;
+}
 
 export class NodeFilePages implements FilePages {
   readonly #calls: LinuxCalls;
+  /** The key in `changes`, if reads wait for writes. */
+  readonly #lockedFile: number | undefined;
   /** Undefined when the file is closed, because the next opened file gets the same number. */
   #descriptor: number | undefined;
 
   constructor(calls: LinuxCalls, descriptor: number) {
     this.#calls = calls;
     this.#descriptor = descriptor;
+    const waits = fileSystems.get(calls.fileSystemOf(descriptor))?.readsWaitForWrites ?? true;
+    this.#lockedFile = waits ? calls.version(descriptor)?.file : undefined;
     calls.keepAccessTime(descriptor);
   }
 
@@ -18,25 +46,35 @@ export class NodeFilePages implements FilePages {
     return this.#descriptor === undefined ? undefined : this.#calls.version(this.#descriptor);
   }
 
+  cachedBytes(position: number, length: number): number {
+    if (this.#descriptor === undefined || (this.#lockedFile !== undefined && changes.has(this.#lockedFile))) return 0;
+    return this.#calls.cachedBytes(this.#descriptor, position, length);
+  }
+
   read(target: Uint8Array, position: number): number {
-    const length = this.cachedBytes(position, target.length);
-    if (this.#descriptor === undefined || length === 0) return 0;
     try {
-      return fs.readSync(this.#descriptor, target, 0, length, position);
+      return this.#descriptor === undefined ? 0 : fs.readSync(this.#descriptor, target, 0, target.length, position);
     } catch {
       // The caller then reads through the file, which reports the error.
       return 0;
     }
   }
 
-  /** How many bytes from `position` on are in memory without a gap; at most `length`. */
-  cachedBytes(position: number, length: number): number {
-    return this.#descriptor === undefined ? 0 : this.#calls.cachedBytes(this.#descriptor, position, length);
+  /** Like `LinuxCalls.sendfile`, for bytes that `cachedBytes` has just reported and a socket that does not block. */
+  sendTo(socket: number, position: number, length: number): number {
+    return this.#descriptor === undefined ? -1 : this.#calls.sendfile(socket, this.#descriptor, position, length);
   }
 
-  /** Sends bytes that `cachedBytes` has just reported to a socket that does not block. Returns how many it took. */
-  sendTo(socket: number, position: number, length: number): number {
-    return this.#descriptor === undefined ? 0 : this.#calls.sendfile(socket, this.#descriptor, position, length);
+  /** A write or truncation of this file has begun. */
+  changing(change: Promise<void>): Promise<void> {
+    const file = this.#lockedFile;
+    if (file === undefined) return change;
+    changes.set(file, (changes.get(file) ?? 0) + 1);
+    return change.finally(() => {
+      const left = (changes.get(file) ?? 1) - 1;
+      if (left === 0) changes.delete(file);
+      else changes.set(file, left);
+    });
   }
 
   close(): void {

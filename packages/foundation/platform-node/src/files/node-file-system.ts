@@ -15,8 +15,8 @@ import {
   systemCodeOf,
 } from '@ottla/base';
 import { lockDirectory } from './directory-lock.ts';
-import { linuxCalls } from './linux-calls.ts';
 import { NodeFileHandle } from './node-file-handle.ts';
+import { whyNoPages } from './node-file-pages.ts';
 import { openFilesLimit } from './open-files-limit.ts';
 import { nodeSystemCalls, type SystemCalls } from './system-calls.ts';
 
@@ -47,9 +47,8 @@ class NodeFileSystem implements FileSystem {
     if (handlesMax !== undefined) this.handlesMax = handlesMax;
   }
 
-  whyNoPages(): string | undefined {
-    const calls = linuxCalls();
-    return typeof calls === 'string' ? calls : undefined;
+  whyNoPages(directory: string): Promise<string | undefined> {
+    return whyNoPages(directory);
   }
 
   async open(path: string, mode: FileMode): Promise<FileHandle> {

@@ -8,8 +8,8 @@ export interface DiskAccess {
   readonly boundary: number;
   readonly capacityBytes: number;
   readonly isDead: boolean;
-  /** The files whose pages are not in memory. */
-  readonly coldFiles: Set<InodeId>;
+  /** The files whose pages are not in memory from a position on. */
+  readonly coldFiles: Map<InodeId, number>;
   /** Waits for the duration of the operation, and applies the faults that a test has set. */
   begin(operation: DiskOperation, path: string, bytes?: number): Promise<DiskFaultEffect | undefined>;
   /** Performs a step, and records it if recording is enabled. */

@@ -52,7 +52,7 @@ export interface DiskRecording {
 /** The virtual disk. */
 export class VirtualDisk implements FileSystem, DiskAccess {
   readonly faults: DiskFaults = new DiskFaults();
-  readonly coldFiles: Set<InodeId> = new Set();
+  readonly coldFiles: Map<InodeId, number> = new Map();
   /** The capacity in bytes. Increase it to simulate that space was freed. */
   capacityBytes: number;
   private readonly options: VirtualDiskOptions;
@@ -112,13 +112,13 @@ export class VirtualDisk implements FileSystem, DiskAccess {
     this.step({ kind: 'flipBit', inode: this.existingFile('flip a bit of', path), position, bit }, path);
   }
 
-  /** Drops the pages of a file from memory. The next read of it brings all of them back. */
-  evict(path: string): void {
-    this.coldFiles.add(this.existingFile('evict', path));
+  /** Drops the pages of a file from a position on. The next read of it brings all of them back. */
+  evict(path: string, position = 0): void {
+    this.coldFiles.set(this.existingFile('evict', path), position);
   }
 
-  whyNoPages(): undefined {
-    return undefined;
+  whyNoPages(): Promise<undefined> {
+    return Promise.resolve(undefined);
   }
 
   async open(path: string, mode: FileMode): Promise<FileHandle> {

@@ -19,8 +19,11 @@ export class VirtualFile implements FileHandle {
   readonly path: string;
   readonly pages: FilePages = {
     version: () => (this.isUsable ? this.disk.view(this.path).versionOf(this.inode) : undefined),
-    read: (target, position) =>
-      this.isUsable && !this.disk.coldFiles.has(this.inode) ? this.state().read(target, position) : 0,
+    cachedBytes: (position, length) => {
+      const end = this.isUsable ? Math.min(this.state().size, this.disk.coldFiles.get(this.inode) ?? Infinity) : 0;
+      return Math.max(0, Math.min(length, end - position));
+    },
+    read: (target, position) => (this.isUsable ? this.state().read(target, position) : 0),
   };
   private readonly disk: DiskAccess;
   private readonly inode: InodeId;

@@ -235,9 +235,13 @@ export class VirtualConnection implements ByteConnection {
   private readRange(range: FileRange, target: Uint8Array, doneBytes: number): boolean {
     const { file } = range;
     const position = range.position + doneBytes;
-    const fail = (): void => this.drop(new NetworkError('io', `cannot send the rest of a response from ${file.path}`));
+    const fail = (): void => {
+      if (!this.closed) range.failed();
+      this.drop(new NetworkError('io', `cannot send the rest of a response from ${file.path}`));
+    };
     if (!range.isIntact()) fail();
-    else if (file.pages?.read(target, position) === target.length) {
+    else if (file.pages?.cachedBytes(position, target.length) === target.length) {
+      file.pages.read(target, position);
       range.sentDirectly(target.length);
       return true;
     } else {

@@ -22,7 +22,7 @@ export interface ProcessRpc {
 export function livingFiles(files: FileSystem, life: Life): FileSystem {
   return {
     ...(files.handlesMax === undefined ? {} : { handlesMax: files.handlesMax }),
-    whyNoPages: () => (files.whyNoPages === undefined ? 'the files have no page cache' : files.whyNoPages()),
+    whyNoPages: (directory) => files.whyNoPages?.(directory) ?? Promise.resolve('the files have no page cache'),
     open: (path, mode) => {
       const opening = files.open(path, mode);
       const close = life.owns(opening, (handle) => handle.close());

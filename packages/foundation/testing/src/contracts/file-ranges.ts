@@ -40,13 +40,13 @@ export function fileRangeContract(create: () => Promise<FileRangeSubject>): void
       await wait(file.close());
     });
 
-    it('pages that are not in memory are not read synchronously, and still arrive', async ({ skip }) => {
+    it('pages that are not in memory are reported, and still arrive', async ({ skip }) => {
       const subject = await create();
       const { sender, reader, file, content, wait, rangeOf } = await staged(subject, 3_000_000);
-      const cached = file.pages?.read(new Uint8Array(100), 2_000_000);
+      const cached = file.pages?.cachedBytes(2_000_000, 100);
       if (!subject.evict(file.path)) skip('the temporary directory is in memory');
 
-      const evicted = file.pages?.read(new Uint8Array(100), 2_000_000);
+      const evicted = file.pages?.cachedBytes(2_000_000, 100);
       sender.connection.write([rangeOf(1, content.length - 1)]);
       sender.connection.end();
       await wait(reader.done);
@@ -74,13 +74,16 @@ export function fileRangeContract(create: () => Promise<FileRangeSubject>): void
       ['lies behind the end of its file', { position: 1_000_000 }],
     ])('nothing follows a range that %s, and the connection ends with an error', async (_, changes) => {
       const { sender, reader, file, wait, rangeOf } = await staged(await create(), 1000);
-      let taken = 0;
+      let [taken, failures] = [0, 0];
 
-      sender.connection.write([{ ...rangeOf(0, 1000), ...changes }, text('tail')], () => (taken += 1));
+      sender.connection.write(
+        [{ ...rangeOf(0, 1000), ...changes, failed: () => (failures += 1) }, text('tail')],
+        () => (taken += 1),
+      );
       const [error] = await wait(Promise.all([sender.closing, reader.done]));
 
       expect(error?.message).toContain(file.path);
-      expect([Buffer.concat(reader.chunks).length, taken]).toEqual([0, 1]);
+      expect([Buffer.concat(reader.chunks).length, taken, failures]).toEqual([0, 1, 1]);
       await wait(file.close());
     });
 
@@ -112,7 +115,7 @@ export function fileRangeContract(create: () => Promise<FileRangeSubject>): void
       expect(renamed).toMatchObject({ file: written?.file, written: written?.written });
       expect(other.pages?.version()?.file).not.toBe(written?.file);
       await wait(Promise.all([file.close(), other.close()]));
-      expect([file.pages?.version(), file.pages?.read(new Uint8Array(1), 0)]).toEqual([undefined, 0]);
+      expect([file.pages?.version(), file.pages?.cachedBytes(0, 1)]).toEqual([undefined, 0]);
     });
   });
 }
@@ -185,7 +188,7 @@ async function staged({ files, root, network, host, wait }: FileRangeSubject, by
   await wait(listener.close());
   const direct = { bytes: 0 };
   const rangeOf = (position: number, byteLength: number): FileRange => ({
-    ...{ file, position, byteLength, isIntact: () => true },
+    ...{ file, position, byteLength, isIntact: () => true, failed: () => undefined },
     sentDirectly: (count) => (direct.bytes += count),
   });
   return { sender, reader, file, content, direct, rangeOf, wait };

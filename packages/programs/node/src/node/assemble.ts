@@ -145,11 +145,14 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
 
   const nodeId = identity.nodeId as BrokerId;
   const resolved = settings.resolved;
+  const reason = await whyReadsAreCopied(platform, resolved, directory);
+  const usesSendfile = reason === undefined;
   const logs = await openLogs(platform, {
     directory: `${directory}/logs`,
     metadata,
     resolved,
     nodeId,
+    usesSendfile,
     rangeBytesMin: options.rangeBytesMin,
   });
   undo.add(() => logs.close());
@@ -174,7 +177,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     volumeBytes: () => platform.files.volumeBytes(directory),
     measureSyncs: () => syncTimes(platform.files, platform.clock, directory),
     openPorts: openPorts(settings),
-    whyReadsAreCopied: () => whyReadsAreCopied(platform, resolved),
+    readPath: { usesSendfile, reason: reason ?? '' },
     version: ottlaVersion,
   });
   undo.add(() => broker.stop(stopGraceMs));

@@ -10,18 +10,23 @@ interface LogsOptions {
   readonly metadata: MetadataAccess;
   readonly resolved: ResolvedSettings;
   readonly nodeId: BrokerId;
+  readonly usesSendfile: boolean;
   readonly rangeBytesMin: number | undefined;
 }
 
-/** Why Kafka clients get no batches by `sendfile`; undefined if they do. The first call may load a native module. */
-export function whyReadsAreCopied({ files }: Platform, resolved: ResolvedSettings): string | undefined {
+/** Why Kafka clients get no batches by `sendfile` from this data directory; undefined if they do. */
+export async function whyReadsAreCopied(
+  { files }: Platform,
+  resolved: ResolvedSettings,
+  directory: string,
+): Promise<string | undefined> {
   if (brokerSettings(resolved).readTrustMs === 0) return 'log.read.trust.ms is 0';
-  return files.whyNoPages === undefined ? 'the records are in memory' : files.whyNoPages();
+  return files.whyNoPages === undefined ? 'the records are in memory' : await files.whyNoPages(directory);
 }
 
 export function openLogs(
   platform: Platform,
-  { directory, metadata, resolved, nodeId, rangeBytesMin }: LogsOptions,
+  { directory, metadata, resolved, nodeId, rangeBytesMin, usesSendfile }: LogsOptions,
 ): Promise<LogManager> {
   const { memory: shares, journalBytes, readTrustMs } = brokerSettings(resolved);
   const journal = {
@@ -35,7 +40,7 @@ export function openLogs(
       name: 'ottla_log_sendfile_enabled',
       help: '1 if Kafka clients without TLS get stored batches by sendfile, 0 if all batches are copied. `ottla doctor` gives the reason.',
     },
-    (report) => report(whyReadsAreCopied(platform, resolved) === undefined ? 1 : 0),
+    (report) => report(Number(usesSendfile)),
   );
   return openLogManager({
     ports: platform,
@@ -46,7 +51,7 @@ export function openLogs(
     indexCacheBytesMax: shares.indexCacheBytes,
     readAheadBytesMax: shares.fileReadAheadBytes,
     readBuffersBytes: shares.responseBytes,
-    trustMs: platform.files.whyNoPages === undefined ? 0 : readTrustMs,
+    trustMs: usesSendfile ? readTrustMs : 0,
     rangeBytesMin,
     journal: journalBytes === 0 || platform.files.isVolatile === true ? undefined : journal,
   }).catch((error: unknown) => {

@@ -1,9 +1,18 @@
 /** A connection with TLS keeps the promises of the byte network. */
 import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { type AddressInfo, connect as connectPlain, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { silentLogger } from '@ottla/base';
-import { createTlsServer, type LoadedTls, materialOf, nodeByteNetwork } from '@ottla/platform-node';
+import {
+  createNodeFileSystem,
+  createTlsServer,
+  type LoadedTls,
+  materialOf,
+  nodeByteNetwork,
+} from '@ottla/platform-node';
 import { expect, onTestFinished, test } from 'vitest';
 import { Authority } from './tls-rig.ts';
 
@@ -64,4 +73,40 @@ test('a paused connection gets nothing, and then all bytes in their order before
 
   expect((await socket.toArray()).join('')).toBe('true');
   expect(whilePaused).toBe(0);
+});
+
+test('ranges of a file are encrypted like other bytes, in their order, and never go by sendfile', async () => {
+  const content = Buffer.from(Uint32Array.from({ length: 3_000_000 }, (_, index) => index).buffer);
+  const folder = await mkdtemp(join(tmpdir(), 'ottla-'));
+  await writeFile(join(folder, 'segment'), content);
+  const file = await createNodeFileSystem().open(join(folder, 'segment'), 'read');
+  const events: string[] = [];
+  const note = (event: string) => (): void => void events.push(event);
+  const range = { file, position: 0, byteLength: content.length, isIntact: () => true };
+  const reports = { failed: note('failed'), sentDirectly: note('sent directly') };
+  const parts = [
+    Buffer.from('head'),
+    { ...range, ...reports },
+    { ...range, ...reports, byteLength: 9 },
+    Buffer.from('tail'),
+  ];
+  const listener = await nodeByteNetwork.listen({ host: '127.0.0.1', port: 0, tls }, (connection) => ({
+    data: () => void connection.write(parts, note('taken')),
+    drained: () => connection.end(),
+    ended: () => undefined,
+    closed: () => undefined,
+  }));
+  onTestFinished(async () => {
+    await Promise.all([listener.close(), file.close()]);
+    await rm(folder, { recursive: true });
+  });
+
+  const socket = connect({ ...listener.address, ca: authority.pem });
+  socket.write('go');
+  const received = Buffer.concat((await socket.toArray()) as Buffer[]);
+
+  expect(
+    received.equals(Buffer.concat([Buffer.from('head'), content, content.subarray(0, 9), Buffer.from('tail')])),
+  ).toBe(true);
+  expect(events).toEqual(['taken']);
 });
