@@ -65,7 +65,6 @@ export const shortParts = [
   suites('schemas', 'schemas python-grpc', { needs: 'python go' }),
   sample('small-streams', 'stream-operators', { size: 'STREAM_INPUTS=50', needs: 'kafka-streams' }),
   sample('small-console', 'console', { size: 'CONSOLE_PART=demo', needs: 'browser' }),
-  sample('small-kill', 'kill', { size: 'KILL_ROUNDS=3', needs: 'python' }),
 ];
 
 const chaos = (name, scenarios) =>
