@@ -61,8 +61,6 @@ export class SingleOwner implements RecordOwner, BatchWaiter {
 export class GroupOwner implements RecordOwner {
   readonly #settled: (outcome: SentMany) => void;
   readonly #ranges: SentRange[] = [];
-  #open: GroupRange | undefined;
-  #openWaiters: BatchWaiter[] | undefined;
   #left: number;
   #error: OttlaClientError | undefined;
 
@@ -72,13 +70,10 @@ export class GroupOwner implements RecordOwner {
   }
 
   appended(waiters: BatchWaiter[], index: number): void {
-    if (this.#openWaiters === waiters && this.#open !== undefined && index === this.#open.index + this.#open.count) {
-      this.#open.count += 1;
-      return;
-    }
-    this.#open = new GroupRange(this, index);
-    this.#openWaiters = waiters;
-    waiters.push(this.#open);
+    // Records with keys take turns between batches, so the range to extend is the last one of this batch.
+    const last = waiters.at(-1);
+    if (last instanceof GroupRange && last.group === this && index === last.index + last.count) last.count += 1;
+    else waiters.push(new GroupRange(this, index));
   }
 
   failed(error: OttlaClientError): void {
@@ -97,28 +92,28 @@ export class GroupOwner implements RecordOwner {
 /** Successive records of a group in the same batch. */
 class GroupRange implements BatchWaiter {
   readonly index: number;
-  readonly #group: GroupOwner;
+  readonly group: GroupOwner;
   count = 1;
 
   constructor(group: GroupOwner, index: number) {
-    this.#group = group;
+    this.group = group;
     this.index = index;
   }
 
   stored(result: BatchResult): void {
     const { topic, partition } = result;
     const baseOffset = offsetOf(result, this.index);
-    this.#group.settled(this.count, { topic, partition, baseOffset, recordCount: this.count }, undefined);
+    this.group.settled(this.count, { topic, partition, baseOffset, recordCount: this.count }, undefined);
   }
 
   cut(index: number): GroupRange {
-    const rest = new GroupRange(this.#group, index);
+    const rest = new GroupRange(this.group, index);
     rest.count = this.index + this.count - index;
     this.count -= rest.count;
     return rest;
   }
 
   failed(error: OttlaClientError): void {
-    this.#group.settled(this.count, undefined, error);
+    this.group.settled(this.count, undefined, error);
   }
 }
