@@ -34,6 +34,8 @@ export interface ChosenOffset {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
+  /** Any text. It is stored and returned with the offset. */
+  readonly metadata?: string;
 }
 
 export interface TransactionalPositions {
@@ -44,6 +46,7 @@ export interface TransactionalPositions {
     readonly partition: number;
     readonly offset: number;
     readonly leaderEpoch?: number | undefined;
+    readonly metadata?: string;
   }[];
   /** The member for the next attempt, because its epoch changes. Throws like `positions` if one of the partitions has moved since. */
   member(): {

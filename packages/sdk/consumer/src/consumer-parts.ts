@@ -55,7 +55,8 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value>):
   };
   const assigned = () => assignment.owners.filter(({ phase }) => phase === 'reading').map(({ state }) => state);
   const arrived = (): void => source.arrived();
-  const fetcher = new Fetcher({ connection, metadata, offsets, arrived, assigned, lookedUp }, settings);
+  const missed = options.onMissed ?? ((gap) => logger.warn('consumer.records.missed', { ...gap }));
+  const fetcher = new Fetcher({ connection, metadata, offsets, arrived, assigned, lookedUp, missed }, settings);
   const source: RecordSource<Key, Value> = new RecordSource({
     platform: connection.platform,
     assignment,

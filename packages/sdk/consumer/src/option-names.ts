@@ -10,6 +10,7 @@ export const consumerOptionNames: KnownOptions<ConsumerOptions<never, never>> = 
     keyDeserializer: true,
     valueDeserializer: true,
     autoOffsetReset: true,
+    onMissed: true,
     rack: true,
     fetchMinBytes: true,
     fetchMaxWaitMs: true,

@@ -4,14 +4,17 @@ import {
   type ClientSettings,
   type Deserializer,
   flagOption,
+  InvalidOptionError,
   integerOption,
   objectOption,
   resolveClientOptions,
+  shown,
   textArgument,
   wordArgument,
 } from '@ottla/client-core';
 import { DECOMPRESSION_LIMITS } from '@ottla/record-batch';
 import { fetchBytesMax } from './limits.ts';
+import type { MissedOffsets } from './record.ts';
 
 export interface ConsumerOptions<Key, Value> extends ClientOptions {
   /** Default: returns the bytes. */
@@ -23,6 +26,8 @@ export interface ConsumerOptions<Key, Value> extends ClientOptions {
    * `latest`. Partitions that are added while a group reads the topic always begin with their first record.
    */
   readonly autoOffsetReset?: 'earliest' | 'latest' | 'none';
+  /** Called when `autoOffsetReset` skips records that were deleted before they were read. It must not throw. Default: a warning. */
+  readonly onMissed?: (missed: MissedOffsets) => void;
   /**
    * The rack or zone of this consumer. It then reads from an in-sync replica with the same `broker.rack`, if the brokers have
    * `replica.selector.class`. Default: it reads from the leaders.
@@ -118,6 +123,8 @@ export function resolveConsumerOptions(options: ConsumerOptions<unknown, unknown
   const client = resolveClientOptions(options);
   objectOption('keyDeserializer', options.keyDeserializer, ['deserialize']);
   objectOption('valueDeserializer', options.valueDeserializer, ['deserialize']);
+  if (options.onMissed !== undefined && typeof options.onMissed !== 'function')
+    throw new InvalidOptionError(`onMissed is ${shown(options.onMissed)}; it must be a function`);
   const reset = options.autoOffsetReset ?? 'latest';
   const isolation = options.isolationLevel ?? 'read_uncommitted';
   wordArgument('isolationLevel', isolation, ['read_uncommitted', 'read_committed']);

@@ -30,6 +30,11 @@ export interface PartitionPosition extends TopicPartition {
   readonly offset: number;
 }
 
+/** The offsets from `offset` up to `continuesAt`, which a consumer has skipped because the log did not have `offset` any more. */
+export interface MissedOffsets extends PartitionPosition {
+  readonly continuesAt: number;
+}
+
 /** A position behind a record. */
 export interface ReadPosition extends PartitionPosition {
   /** The leader epoch of that record, if it is known. With it, the next reader notices a truncated log. */

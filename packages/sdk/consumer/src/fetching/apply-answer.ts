@@ -119,7 +119,9 @@ function diverged(
 
 /** The log does not contain the position (any more). A change of the leader never changes the position. */
 function outOfRange(state: PartitionState, policy: ConsumerSettings['autoOffsetReset']): void {
-  reset(state, policy, `${state.topic}-${state.partition} has no offset ${state.reader.position}`);
+  const { position } = state.reader;
+  reset(state, policy, `${state.topic}-${state.partition} has no offset ${position}`);
+  if (state.startAt === 'policy') state.missedFrom = position;
 }
 
 /**

@@ -27,6 +27,7 @@ import {
 } from '@ottla/rpc';
 import { fetchesPerNodeMax, fetchGraceMs } from '../limits.ts';
 import type { ConsumerSettings } from '../options.ts';
+import type { MissedOffsets } from '../record.ts';
 import { partitionKey } from '../record.ts';
 import { applyAnswer, applyNewTopic } from './apply-answer.ts';
 import { FetchPlan, type NodePlan } from './fetch-plan.ts';
@@ -50,6 +51,7 @@ export interface FetcherParts {
   readonly arrived: () => void;
   /** The position of this partition was looked up, by this rule. */
   readonly lookedUp: (state: PartitionState, rule: StartAt) => void;
+  readonly missed: (missed: MissedOffsets) => void;
 }
 
 export class Fetcher {
@@ -352,8 +354,11 @@ export class Fetcher {
       state.answered();
       const rule = state.startAt ?? 'policy';
       const { offset, leaderEpoch } = said.answer;
+      const { topic, partition, missedFrom = offset } = state;
+      state.missedFrom = undefined;
       state.place(offset, topicId, leaderEpoch);
       this.#parts.lookedUp(state, rule);
+      if (missedFrom < offset) this.#parts.missed({ topic, partition, offset: missedFrom, continuesAt: offset });
       return;
     }
     const { error } = said;

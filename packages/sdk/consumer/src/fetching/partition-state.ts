@@ -37,6 +37,8 @@ export class PartitionState {
   readonly reader: PartitionReader;
   /** Set while the position is unknown. */
   startAt: StartAt | undefined = 'policy';
+  /** The position that the log no longer had, while the next one is looked up. */
+  missedFrom: number | undefined;
   /**
    * The id of the topic to which the position belongs. A recreated topic has another id. Undefined until a leader has
    * answered.
@@ -133,6 +135,7 @@ export class PartitionState {
     this.request = undefined;
     this.unreadableEndOffset = undefined;
     this.startAt = startAt;
+    this.missedFrom = undefined;
     this.topicId = undefined;
     this.isTopicGone = false;
     this.problem = undefined;

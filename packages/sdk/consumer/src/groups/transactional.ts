@@ -29,10 +29,10 @@ export function transactionalReader(
       // A lost partition may be assigned again by now. Its records would be committed twice: with these offsets, and when they return.
       if (chosen === undefined ? assignment.hasLostRecords : assignment.hasLostWithoutNotice)
         throw group.commits.lossError();
-      const named = chosen?.map(({ topic, partition, offset }) => {
+      const named = chosen?.map(({ topic, partition, offset, metadata = '' }) => {
         const owner = assignment.find({ topic, partition });
         if (owner === undefined) throw group.commits.lossError();
-        return { owner, position: { topic, partition, offset: integerArgument('offset', offset, 0) } };
+        return { owner, position: { topic, partition, offset: integerArgument('offset', offset, 0), metadata } };
       });
       const entries =
         named ??

@@ -46,8 +46,10 @@ export class ConsumerOffsets {
 /** The request for one attempt. Throws if one of the partitions has moved to another member. */
 export function commitRequestOf(positions: TransactionalPositions): CommitOffsetsRequest {
   const { groupId, memberId, generationId, groupInstanceId = '' } = positions.member();
-  const offsets = positions.offsets.map(({ topic, topicId = '', partition, offset, leaderEpoch = -1 }) => {
-    return { topic, topicId, partition, offset, leaderEpoch, metadata: '' };
-  });
+  const offsets = positions.offsets.map(
+    ({ topic, topicId = '', partition, offset, leaderEpoch = -1, metadata = '' }) => {
+      return { topic, topicId, partition, offset, leaderEpoch, metadata };
+    },
+  );
   return { groupId, memberId, memberEpoch: generationId, instanceId: groupInstanceId, offsets };
 }
