@@ -109,7 +109,12 @@ function measuresOf(ours: readonly Run[], theirs: readonly Run[]): Measure[] {
     ...Object.keys(inputsOf).flatMap((query, index) => [
       { name: `${query}: Ottla`, unit: 'events/CPU s', value: spreadOf([ours[index]!.eventsPerCpuSecond]) },
       { name: `${query}: Kafka Streams`, unit: 'events/CPU s', value: spreadOf([theirs[index]!.eventsPerCpuSecond]) },
-      { name: `${query}: ratio`, unit: 'times', value: spreadOf([ratios[index]!]), wanted: '>= 0.7' },
+      {
+        name: `${query}: ratio`,
+        unit: 'times',
+        value: spreadOf([ratios[index]!]),
+        wanted: query === 'q1' ? '>= 1' : '>= 0.7',
+      },
     ]),
     { name: 'geometric mean of the ratios', unit: 'times', value: spreadOf([mean]), wanted: '>= 1.2' },
     { name: 'peak memory: Ottla', unit: 'MiB', value: spreadOf([ourPeak]) },

@@ -79,7 +79,8 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'SDKs and tests': {
     'sdk/producer': 'idempotentInFlightMax closeTimeoutMsDefault',
-    'sdk/streams': 'eventTimeMsMax windowKeyBytesMax windowsPerRecordMax uncommittedEntriesMax deletionsKeptMs',
+    'sdk/streams':
+      'eventTimeMsMax windowKeyBytesMax windowsPerRecordMax uncommittedEntriesMax deletionsKeptMs leadRecordsMax repartitionLagMax',
     'sdk/consumer': 'fetchBytesMax leaveTimeoutMsMax',
     'programs/node': 'clusterNodesMax clusterBrokersMax virtualSettleMsMax',
   },

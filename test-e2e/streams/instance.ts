@@ -9,7 +9,7 @@ const events = topology.stream(`events${round}`).dropNulls();
 const words = events.groupBy((_key, word) => word);
 words.count('counts').toStream().to(`counts${round}`);
 words
-  .windowedBy({ sizeMs: 1_000, graceMs: 3_600_000 })
+  .windowedBy({ sizeMs: 1_000, graceMs: 10_000 })
   .count('seconds')
   .toStream()
   .selectKey(({ key, start }) => `${key}@${start}`)

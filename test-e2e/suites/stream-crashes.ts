@@ -1,5 +1,5 @@
 /**
- * Three instances of a stream application on three nodes. While records come, instances are killed, frozen, wiped and added, and a node is
+ * Three instances of a stream application on three nodes start with a backlog. While records come, instances are killed, frozen, wiped and added, and a node is
  * killed or frozen. The committed results must equal those of a batch computation, and each count must occur exactly once.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -31,6 +31,8 @@ const nodeSettings = {
   OTTLA_GROUP_CONSUMER_SESSION_TIMEOUT_MS: '5000',
   OTTLA_GROUP_CONSUMER_HEARTBEAT_INTERVAL_MS: '1000',
 };
+/** One in 200 ms, so they span sixty times the grace of the windows. */
+const backlogRecords = 3_000;
 const words = Array.from({ length: 40 }, (_, index) => `w${index}`);
 
 /** The problems that were found. */
@@ -69,16 +71,20 @@ async function runRound(cluster: RealCluster, admin: Admin, instances: Instances
   await producer.sendMany(
     words.slice(5).map((word) => ({ topic: `names${round}`, key: word, value: word.toUpperCase() })),
   );
-  const events: Event[] = [];
   const state = { isWriting: true, random: round + 1 };
   const below = (bound: number): number => (state.random = (state.random * 48_271) % 2_147_483_647) % bound;
+  const eventAt = (timeMs: number): Event => ({
+    ...{ topic: `events${round}`, key: `k${below(200)}`, value: words[below(words.length)]! },
+    timestamp: timeMs - below(3_000),
+  });
+  const events = Array.from({ length: backlogRecords }, (_, index) =>
+    eventAt(startMs - 200 * (backlogRecords - index)),
+  );
+  await producer.sendMany(events);
   const writing = (async () => {
     while (state.isWriting) {
       await sleep(250);
-      const more = Array.from({ length: 20 }, () => ({
-        ...{ topic: `events${round}`, key: `k${below(200)}`, value: words[below(words.length)]! },
-        timestamp: Date.now() - below(3_000),
-      }));
+      const more = Array.from({ length: 20 }, () => eventAt(Date.now()));
       events.push(...more);
       await producer.sendMany(more);
     }

@@ -5,10 +5,12 @@ import { OttlaError } from '@ottla/base';
  * - `invalidTopology`: the program describes something that cannot run.
  * - `incompatibleTopology`: it does not fit the topics or the state in the cluster.
  * - `recordFailed`: a record could not be processed; `cause` has the error.
+ * - `inputMissed`: input was deleted before it was read, and `onMissedInput` is `stop`.
  * - `notHere`: this instance does not have the state now; see `locate`.
  * - `stateInUse`: another instance uses the state directory or the application.
  */
-export type StreamsErrorCode = 'invalidTopology' | 'incompatibleTopology' | 'recordFailed' | 'notHere' | 'stateInUse';
+export type StreamsErrorCode =
+  'invalidTopology' | 'incompatibleTopology' | 'recordFailed' | 'inputMissed' | 'notHere' | 'stateInUse';
 
 export class StreamsError extends OttlaError<StreamsErrorCode> {}
 

@@ -15,7 +15,10 @@ export const uncommittedEntriesMax = 100_000;
 /** The size of the unsent records of an instance. With more, it commits before `commitIntervalMs` is over. */
 export const unsentBytesMax: number = 16 * 2 ** 20;
 
-/** The records of one poll. A partition with as many waiting records is paused. */
+/** The records of one poll. With more, their objects outlive the young generation of the heap, which costs more than further polls. */
+export const roundRecordsMax = 500;
+
+/** A partition with as many waiting records is paused. */
 export const pollRecordsMax = 2_000;
 
 /** The longest wait for records. Ticks and idle timeouts are checked at least so often. */
@@ -68,3 +71,30 @@ export const markerPollMs = 10;
 
 /** The pause between two log lines about the progress of a restore. */
 export const restoreReportMs = 5_000;
+
+/** The records by which a partition may be ahead of the slowest one whose records they meet in a window. It then waits for that one. */
+export const leadRecordsMax = 100_000;
+
+/** The lead of a partition is measured in steps of this many records. */
+export const leadStepRecords = 1_000;
+
+/** The unprocessed records in a partition of a repartition topic before windows or timers. With more, its writers wait. */
+export const repartitionLagMax = 500_000;
+
+/** The times of its writers that the reader of a repartition topic keeps while it catches up. With more, the last one is replaced. */
+export const waitingTimesMax = 1_000;
+
+/** The pause between two looks at the times that the tasks of the application have committed. */
+export const timeCheckMs = 100;
+
+/** The pause between two log lines about late, dropped or other such records of one kind and cause. */
+export const noticeIntervalMs = 60_000;
+
+/** The length of a key in a message. A longer one is cut. */
+export const shownKeyCharsMax = 100;
+
+/** The depth to which a value is taken for JSON. A deeper or cyclic one is stored in the format of `structuredClone`, and refused as a key. */
+export const jsonDepthMax = 500;
+
+/** The memory that encoded texts share. A text that could take more than an eighth of it gets its own. */
+export const slabBytes = 65_536;

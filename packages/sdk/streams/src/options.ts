@@ -27,15 +27,26 @@ export interface StreamsOptions extends ClientOptions {
   /** The time from a record to the commit that makes its results visible. Default: 100, and up to 500 while a backlog delays the results anyway. */
   readonly commitIntervalMs?: number;
   /**
-   * What happens to a record whose decoding, function or encoding throws: `'stop'`, `'skip'` or `{ deadLetterTopic }`. With the last two,
+   * What happens to a record whose decoding, function or encoding throws, or whose result its topic refuses: `'stop'`, `'skip'` or `{ deadLetterTopic }`. With the last two,
    * its changes of state and its results are taken back. Default: `'stop'`.
    */
   readonly onError?: ErrorPolicy;
+  /**
+   * Event time waits for the slowest input partition. A partition stops holding it back when it is processed to its end and has had no
+   * record for this wall-clock time. Default: 5 000.
+   */
+  readonly partitionIdleMs?: number;
+  /** A record whose time is further ahead of the clock does not advance event time. `Infinity` lifts the limit. Default: 3 600 000. */
+  readonly maxAheadMs?: number;
+  /** Whether such a record is processed nevertheless, or fails so that `onError` applies. It is counted in both cases. Default: `process`. */
+  readonly onAhead?: 'process' | 'fail';
+  /** What happens if input was deleted before it was read, for example by retention. Default: `warn`. */
+  readonly onMissedInput?: 'warn' | 'stop';
   /** The number of other instances that keep a copy of each store, so that they take over quickly. Default: 0. */
   readonly standbys?: number;
   /** How other instances reach this one, for example its URL. `locate` returns it. Default: none. */
   readonly address?: string;
-  /** Names of stores and repartition topics that an earlier topology had, and whose contents may be abandoned. Default: none. */
+  /** Stores that an earlier topology had and this one replaces, or `NAME-repartition` for a topic whose unprocessed records may be left. Default: none. */
   readonly retired?: readonly string[];
   /** Makes the instance a static member, which keeps its tasks over a restart within the session timeout. Default: none. */
   readonly groupInstanceId?: string;
@@ -73,7 +84,8 @@ export const streamsOptionNames: KnownOptions<StreamsOptions> = {
     ...{ applicationId: true, guarantee: true, stateDirectory: true, cacheBytes: true, commitIntervalMs: true },
     ...{ onError: true, standbys: true, address: true, retired: true, groupInstanceId: true },
     ...{ sessionTimeoutMs: true, transactionTimeoutMs: true, replicationFactor: true, compressionType: true },
-    ...{ maxRequestSize: true, stateCleanupDelayMs: true },
+    ...{ maxRequestSize: true, stateCleanupDelayMs: true, onMissedInput: true },
+    ...{ partitionIdleMs: true, maxAheadMs: true, onAhead: true },
   },
   renamed: {
     ...clientOptionNames.renamed,
@@ -107,12 +119,35 @@ export function resolveStreamsOptions(options: StreamsOptions): StreamsSettings 
     commitIntervalMs: integerOption('commitIntervalMs', options.commitIntervalMs ?? 100, 0, transactionTimeoutMs >> 1),
     backlogCommitIntervalMs: options.commitIntervalMs ?? Math.min(500, transactionTimeoutMs >> 3),
     onError: checkedPolicy(options.onError),
+    ...timeOptionsOf({
+      ...options,
+      partitionIdleMs: options.partitionIdleMs ?? 5_000,
+      maxAheadMs: options.maxAheadMs ?? 3_600_000,
+    }),
+    onMissedInput: wordArgument('onMissedInput', options.onMissedInput ?? 'warn', ['warn', 'stop']),
     standbys: integerOption('standbys', options.standbys ?? 0, 0),
     retired: [options.retired ?? []].flat(),
     sessionTimeoutMs: integerOption('sessionTimeoutMs', options.sessionTimeoutMs ?? 10_000, 1),
     transactionTimeoutMs,
     compressionType: options.compressionType ?? 'none',
     maxRequestSize: integerOption('maxRequestSize', options.maxRequestSize ?? 1_048_576, 1_024, 33_554_432),
+  };
+}
+
+type TimeOptions = Pick<StreamsOptions, 'partitionIdleMs' | 'maxAheadMs' | 'onAhead'>;
+
+/** With the defaults of `TestDriver`. */
+export function timeOptionsOf({
+  partitionIdleMs = 0,
+  maxAheadMs = Infinity,
+  onAhead = 'process',
+}: TimeOptions): Required<TimeOptions> {
+  const duration = (name: string, value: number): number =>
+    value === Infinity ? value : integerOption(name, value, 0, Number.MAX_SAFE_INTEGER);
+  return {
+    partitionIdleMs: duration('partitionIdleMs', partitionIdleMs),
+    maxAheadMs: duration('maxAheadMs', maxAheadMs),
+    onAhead: wordArgument('onAhead', onAhead, ['process', 'fail']),
   };
 }
 

@@ -21,8 +21,10 @@ import { prometheusText, type StreamsMetrics, type TaskStatus } from './metrics.
 import { resolveStreamsOptions, type StreamsOptions, streamsOptionNames } from './options.ts';
 import { Instance, type InstanceInput } from './runtime/instance.ts';
 import { addressMark } from './runtime/member.ts';
+import type { Layout } from './runtime/topics.ts';
 import type { Shelf } from './state/storage.ts';
 import { specOf, type View, viewOf, type WindowView } from './state/views.ts';
+import { newCounts } from './task/task.ts';
 
 /** The instance that has a key. */
 export interface KeyLocation {
@@ -30,6 +32,12 @@ export interface KeyLocation {
   readonly isLocal: boolean;
   /** Its option `address`. Undefined without one, and while the partition moves. */
   readonly address: string | undefined;
+}
+
+/** The second argument of `waitFor`. */
+export interface WaitOptions {
+  /** Ends the wait with its reason, for example `AbortSignal.timeout(5_000)`. Default: it waits until the application is closed. */
+  readonly signal?: AbortSignal;
 }
 
 /**
@@ -55,7 +63,7 @@ export class Streams {
     const settings = resolveStreamsOptions(options);
     const platform = platformOf(options);
     warnOfUnknownOptions(platform.logger, options, streamsOptionNames);
-    const counts = { processed: 0, late: 0, dropped: 0, failed: 0, written: 0, restored: 0, commits: 0, rejoins: 0 };
+    const counts = { ...newCounts(), written: 0, restored: 0, commits: 0, rejoins: 0 };
     this.#input = { plan: new Plan(graph, settings.applicationId), settings, platform, counts };
   }
 
@@ -110,14 +118,15 @@ export class Streams {
 
   /**
    * Resolves when the results of a record are committed, also behind repartition topics, and the views of this instance contain them. Pass
-   * the result of `producer.send`. Without it: for all records that the inputs of streams and tables have now.
+   * the result of `producer.send`. Without it: for all records that the inputs of streams and tables have now, and for the windows and
+   * timers that their times make due, which can take `partitionIdleMs`.
    */
-  async waitFor(written?: PartitionPosition, { signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
+  async waitFor(written?: PartitionPosition, { signal }: WaitOptions = {}): Promise<void> {
     const { plan } = this.#input;
     const instance = this.#started();
-    const layout = instance.layout ?? { taskCounts: [], topics: new Map() };
+    const layout = instance.layout as Layout;
     const work = async (): Promise<void> => {
-      if (written === undefined) await instance.progress.drained(layout, signal);
+      if (written === undefined) await instance.progress.settled(layout, signal);
       else {
         const { topic, partition } = written;
         const offset = integerArgument('offset', written.offset, 0) + 1;

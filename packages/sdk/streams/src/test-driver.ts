@@ -6,16 +6,21 @@ import type { Queryable } from './dsl/processor.ts';
 import { graphOf, type Topology } from './dsl/topology.ts';
 import type { WindowedTable } from './dsl/types.ts';
 import type { Header } from './encoding/codec.ts';
+import { bufferOf } from './encoding/ids.ts';
 import { invalidTopology } from './errors.ts';
 import { checkedNumber, type StoreSpec } from './graph/graph.ts';
 import { Plan } from './graph/plan.ts';
-import { checkedPolicy } from './options.ts';
+import { checkedPolicy, timeOptionsOf } from './options.ts';
 import { memoryStorage, type Shelf } from './state/storage.ts';
 import { specOf, type View, viewOf, type WindowView } from './state/views.ts';
 import { CallRunner } from './task/call-runner.ts';
 import { globalChange } from './task/global-rows.ts';
 import type { InputRecord } from './task/input.ts';
-import { type Counts, type ErrorPolicy, type OutputRecord, Task, type TaskSetup } from './task/task.ts';
+import { Notices } from './task/notices.ts';
+import type { OutputRecord } from './task/records.ts';
+import { type Counts, type ErrorPolicy, newCounts, Task, type TaskSetup } from './task/task.ts';
+import { type PartitionProgress, TimeBoard } from './time/time-board.ts';
+import { TimePlan } from './time/time-plan.ts';
 
 export interface TestDriverOptions {
   /** The partitions of each topic. Default: 1. */
@@ -24,6 +29,12 @@ export interface TestDriverOptions {
   readonly onError?: ErrorPolicy;
   /** The wall-clock time at the start, which is also the default timestamp of records. Default: 0. */
   readonly wallMs?: number;
+  /** As in `StreamsOptions`. Default: 0, so that no partition holds back the time of the one to which you write. */
+  readonly partitionIdleMs?: number;
+  /** As in `StreamsOptions`. Default: no limit, because the clock starts at 0. */
+  readonly maxAheadMs?: number;
+  /** As in `StreamsOptions`. Default: `process`. */
+  readonly onAhead?: 'process' | 'fail';
 }
 
 /** A record that the topology has written. */
@@ -42,11 +53,14 @@ type Written = InputRecord & { readonly partition: number };
  * before `write` returns. Cached objects are dropped then, so a value that does not survive its store fails here too.
  */
 export class TestDriver {
-  /** Processed, late, dropped and failed records. */
+  /** Processed, late, dropped and failed records, and so on. */
   readonly counts: Readonly<Counts>;
   readonly #setup: TaskSetup;
   readonly #partitions: number;
-  readonly #taskCounts: readonly number[];
+  readonly #times: TimePlan;
+  readonly #board: TimeBoard;
+  /** The committed times of each input partition. */
+  readonly #metadata = new Map<string, string>();
   readonly #calls = new CallRunner();
   readonly #unread = new Map<string, Written[]>();
   readonly #endOffsets = new Map<string, number>();
@@ -56,18 +70,23 @@ export class TestDriver {
 
   constructor(topology: Topology, options: TestDriverOptions = {}) {
     const storage = memoryStorage('test');
-    const counts = { processed: 0, late: 0, dropped: 0, failed: 0 };
+    const counts = newCounts();
     this.counts = counts;
     this.#setup = {
       plan: new Plan(graphOf(topology), 'test'),
       onError: checkedPolicy(options.onError),
       recordBytesMax: 2 ** 20,
-      counts,
+      ...{ counts, notices: new Notices(counts), rules: new Map(), ...timeOptionsOf(options) },
+      wallMs: () => this.#wallMs,
       shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
       skipped: () => undefined,
     };
     this.#partitions = checkedNumber('partitions', options.partitions ?? 1, 1);
-    this.#taskCounts = this.#setup.plan.taskCounts(() => this.#partitions);
+    this.#times = new TimePlan(
+      this.#setup.plan,
+      this.#setup.plan.taskCounts(() => this.#partitions),
+    );
+    this.#board = new TimeBoard(this.#times, this.#setup.partitionIdleMs);
     this.#wallMs = options.wallMs ?? 0;
     this.#lastWriteMs = this.#wallMs;
     this.restart();
@@ -118,11 +137,12 @@ export class TestDriver {
     }
   }
 
-  /** Lets wall-clock time pass, for ticks and idle timeouts. */
+  /** Lets wall-clock time pass, for ticks, wall-clock timers and idle timeouts. */
   advanceTime(delayMs: number): void {
     this.#wallMs += delayMs;
+    this.#run();
     for (const task of this.#tasks) {
-      task.tick(this.#wallMs);
+      task.tick();
       task.idle(this.#wallMs - this.#lastWriteMs);
       this.#run();
     }
@@ -131,11 +151,17 @@ export class TestDriver {
   /** Forgets everything but the committed state, as a new process does. */
   restart(): void {
     this.#tasks = this.#setup.plan.stages.flatMap((stage) =>
-      Array.from({ length: this.#taskCounts[stage.index] ?? 0 }, (_, partition) => {
-        return new Task(this.#setup, stage, partition, (topic) => partition < this.#partitionsOf(topic));
+      Array.from({ length: this.#times.taskCounts[stage.index] ?? 0 }, (_, partition) => {
+        return new Task(this.#setup, this.#times, { stage, partition }, (topic) => this.#partitionsOf(topic));
       }),
     );
-    for (const task of this.#tasks) task.tick(this.#wallMs);
+    for (const { inputs, partition, time } of this.#tasks)
+      for (const input of inputs) {
+        input.position = this.#endOffsets.get(`${input.topic}/${partition}`) ?? 0;
+        time.resume(input, this.#metadata.get(`${input.topic}/${partition}`) ?? '');
+      }
+    for (const task of this.#tasks) task.tick();
+    this.#run();
   }
 
   /** Reads a table or store. */
@@ -160,6 +186,7 @@ export class TestDriver {
     for (let isBusy = true; isBusy; ) {
       isBusy = false;
       this.#calls.step(this.#tasks);
+      this.#spreadTime();
       for (const task of this.#tasks) {
         const calls = task.calls.length;
         const processed = task.run(() => false);
@@ -170,8 +197,26 @@ export class TestDriver {
           store.trim(0);
         }
         for (const output of task.outputs.splice(0)) this.#deliver(output, true);
+        for (const input of task.inputs) {
+          const [id, metadata] = [`${input.topic}/${task.partition}`, task.time.metadataOf(input)];
+          isBusy ||= metadata !== (this.#metadata.get(id) ?? '');
+          this.#metadata.set(id, metadata);
+        }
       }
     }
+  }
+
+  #spreadTime(): void {
+    const inputs = this.#tasks
+      .flatMap(({ inputs: own, partition }) => own.map((input) => ({ input, partition })))
+      .filter(({ input }) => this.#times.tracked.has(input.source));
+    const snapshot = new Map([...this.#times.tracked].map((source) => [source, [] as PartitionProgress[]]));
+    for (const { input, partition } of inputs) {
+      const metadata = this.#metadata.get(`${input.topic}/${partition}`) ?? '';
+      snapshot.get(input.source)?.push({ offset: input.nextOffset, endOffset: input.position, metadata });
+    }
+    const verdictOf = this.#board.judge(snapshot, this.#wallMs);
+    for (const { input, partition } of inputs) input.clock.hear(verdictOf(input.source, partition));
   }
 
   #deliver(output: OutputRecord, isReadable: boolean): void {
@@ -182,7 +227,15 @@ export class TestDriver {
     const offset = this.#endOffsets.get(`${topic}/${partition}`) ?? 0;
     this.#endOffsets.set(`${topic}/${partition}`, offset + 1);
     const headers = (output.headers ?? []).map(([name, data]) => headerOf(name, data));
-    const record = { topic, partition, offset, key, value, timestamp, headers };
+    const record = {
+      topic,
+      partition,
+      offset,
+      key: key && bufferOf(key),
+      value: value && bufferOf(value),
+      timestamp,
+      headers,
+    };
     const { plan, shelfOf } = this.#setup;
     if (isReadable && !plan.inputs('internal').includes(topic)) {
       if (!this.#unread.has(topic)) this.#unread.set(topic, []);
@@ -192,12 +245,15 @@ export class TestDriver {
       const change = spec.name === topic ? globalChange(spec, record, this.#setup) : undefined;
       if (change !== undefined) shelfOf(spec, 0).write([change], undefined);
     }
-    for (const task of this.#tasks)
-      if (task.partition === partition) task.inputs.find((input) => input.topic === topic)?.add([record]);
+    for (const input of this.#tasks.flatMap((task) => (task.partition === partition ? task.inputs : []))) {
+      if (input.topic !== topic) continue;
+      input.add([record]);
+      input.position = offset + 1;
+    }
   }
 
   #partitionsOf(topic: string): number {
-    return this.#setup.plan.internalPartitions(topic, this.#taskCounts) ?? this.#partitions;
+    return this.#setup.plan.internalPartitions(topic, this.#times.taskCounts) ?? this.#partitions;
   }
 }
 

@@ -261,3 +261,29 @@ test('the dead letter of a record that is too large says where its bytes are', (
     'ottla.streams.omitted=true',
   ]);
 });
+
+test('a wall-clock timer of a key fires once on a quiet topic, also after a restart', () => {
+  const topology = new Topology();
+  topology
+    .stream('in')
+    .process<string, string>({
+      name: 'timeouts',
+      record: (key, value, context) => {
+        if (value === 'paid') context.cancelWallTimer(key!, 1_000);
+        else context.setWallTimer(key!, context.wallMs + 1_000);
+      },
+      wallTimer: (key, context) => context.forward(key, `unpaid at ${context.wallMs}`),
+    })
+    .to('out');
+  const driver = new TestDriver(topology, { partitions: 2 });
+  for (const key of ['a', 'b']) driver.write('in', { key, value: 'new' });
+  driver.write('in', { key: 'a', value: 'paid' });
+
+  const results = [999, 1, 5_000].map((delayMs) => {
+    driver.restart();
+    driver.advanceTime(delayMs);
+    return textsOf(driver);
+  });
+
+  expect(results).toEqual([[], ['b=unpaid at 1000'], []]);
+});

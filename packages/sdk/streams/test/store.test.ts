@@ -22,7 +22,13 @@ test.each(['memory', 'disk'])(
     const storage = kind === 'disk' ? await openDiskStorage(newDirectory(), 'app', 'one') : memoryStorage('one');
     const [shelf, other] = [storage.shelf('a'), storage.shelf('b')];
     storage.transaction(() => other.write([['', 'other']], undefined));
-    const store = new Store(shelf, anyValue, { undo: undefined, recordBytesMax: 10_000, changed: 0, unsentBytes: 0 });
+    const store = new Store(shelf, anyValue, {
+      undo: undefined,
+      recordBytesMax: 10_000,
+      horizonMs: 0,
+      changed: 0,
+      unsentBytes: 0,
+    });
     const model = new Map<string, number>();
     const idOf = (number: number): string =>
       number === 0

@@ -176,3 +176,45 @@ test('overlapping windows do not share the parts of a record that their results 
   const windows = driver.view(tags).windows('a');
   expect(windows.map(([, all]) => all.join(''))).toEqual(['xy', 'xy']);
 });
+
+test('a record far ahead of the clock makes no other record late and expires no row, if the driver has a limit', () => {
+  const topology = windowCounts({ sizeMs: 10 });
+  const last = topology.stream('in').toTable({ name: 'last', ttlMs: 100 });
+  const run = (options: object): TestDriver => {
+    const driver = new TestDriver(topology, options);
+    for (const [key, timestamp] of [
+      ['a', 1],
+      ['b', 9e11],
+      ['c', 2],
+      ['c', 10],
+    ] as const) {
+      driver.write('in', { key, value: 'x', timestamp });
+      driver.restart();
+    }
+    return driver;
+  };
+
+  const [limited, failing] = [
+    run({ maxAheadMs: 50 }),
+    run({ maxAheadMs: 50, onAhead: 'fail', onError: { deadLetterTopic: 'dead' } }),
+  ];
+
+  expect([textsOf(limited), limited.view(last).get('a')]).toEqual([['a@0-10=1', 'c@0-10=1'], 'x']);
+  expect(limited.counts).toMatchObject({ ahead: 1, late: 0 });
+  expect([textsOf(failing, 'dead'), failing.view(last).get('b')]).toEqual([['b=x'], undefined]);
+  expect(run({}).counts).toMatchObject({ ahead: 0, late: 2 });
+});
+
+test('a row has expired for a record beyond its time to live, although another partition holds the time back', () => {
+  const topology = new Topology();
+  const counts = topology
+    .stream('in')
+    .groupBy((_key, word) => word)
+    .count({ name: 'counts', ttlMs: 10 });
+  counts.toStream().to('out');
+  const driver = new TestDriver(topology, { partitions: 2, partitionIdleMs: 1_000 });
+
+  for (const timestamp of [1, 5, 50]) driver.write('in', { value: 'a', timestamp });
+
+  expect(textsOf(driver)).toEqual(['a=1', 'a=2', 'a=null', 'a=1']);
+});

@@ -1,6 +1,5 @@
 /** The objects behind the interfaces of types.ts. They check arguments and call the operators, which know no types. */
 import { shown } from '@ottla/client-core';
-import { anyKey } from '../encoding/codec.ts';
 import { invalidTopology } from '../errors.ts';
 import { checkedName, checkedNumber, type Flow } from '../graph/graph.ts';
 import { coalescing } from '../operators/coalescing.ts';
@@ -63,7 +62,7 @@ export function streamOf(flow: Flow): Untyped<Stream<unknown, unknown>> {
     },
     groupByKey: () => groupedStreamOf(flow),
     groupBy: (select: unknown, options: unknown) =>
-      groupedStreamOf({ ...step(flow, 'selectKey', select), key: groupKeyOf(options) }),
+      groupedStreamOf({ ...step(flow, 'selectKey', select), key: groupKeyOf(flow, options) }),
     join: joinOf('inner'),
     leftJoin: joinOf('left'),
     outerJoin: joinOf('outer'),
@@ -102,14 +101,14 @@ function tableOf(table: Changes): Untyped<Table<unknown, unknown>> {
       return tableOf(mappedRows(table, (key, value) => map(value, key), false));
     },
     groupBy: (select: unknown, options: unknown) =>
-      groupedTableOf(regrouped(table, functionOf('groupBy', select), groupKeyOf(options))),
+      groupedTableOf(regrouped(table, functionOf('groupBy', select), groupKeyOf(table, options))),
     join: joinOf('inner'),
     leftJoin: joinOf('left'),
     outerJoin: joinOf('outer'),
     toStream: (options: unknown) => {
       const coalesces = optionsOf('toStream', options, ['coalesce'])['coalesce'] === true;
       // The partition of a window is that of its inner key.
-      const keys = table.origins[0]?.windows === undefined ? {} : { key: anyKey, isPartitioned: false };
+      const keys = table.origins[0]?.windows === undefined ? {} : { key: table.graph.keys, isPartitioned: false };
       const flow = through(table, 'toStream', coalesces ? coalescing(table) : (_task, forward) => forward, keys);
       flow.node.handling = coalesces ? 'keeps' : 'passes';
       return streamOf(flow);
@@ -198,8 +197,8 @@ function flowOf(other: unknown, kind: 'stream' | 'table', own: Flow): Flow {
   throw invalidTopology(`the other side must be a ${kind} of the same topology, and is ${shown(other)}`);
 }
 
-function groupKeyOf(options: unknown): Flow['key'] {
-  return optionalCodec(optionsOf('groupBy', options, ['key'])['key'], 'groupBy', 'key') ?? anyKey;
+function groupKeyOf({ graph }: Flow, options: unknown): Flow['key'] {
+  return optionalCodec(optionsOf('groupBy', options, ['key'])['key'], 'groupBy', 'key') ?? graph.keys;
 }
 
 /** The results of `reduce` have the serde of the records. */

@@ -66,7 +66,18 @@ export type WindowShape =
   /** Sessions, which end at a pause longer than this. */
   | { readonly gapMs: number };
 
-export interface WindowResults {
+export type WindowResults = Pick<WindowOptions, 'emit' | 'retentionMs'>;
+
+/** The argument of `windowedBy`, together with `LatenessOptions`. It needs one of `sizeMs`, `slidingMs` and `gapMs`. */
+export interface WindowOptions {
+  /** The length of tumbling or hopping windows. They are aligned to 1970, and exclude their end. */
+  readonly sizeMs?: number;
+  /** Hopping windows begin so often. Default: `sizeMs`, for tumbling windows. */
+  readonly advanceMs?: number;
+  /** A window for each distinct set of records whose times differ by at most this. */
+  readonly slidingMs?: number;
+  /** Sessions, which end at a pause longer than this. */
+  readonly gapMs?: number;
   /** `updates`: a result after each record. `final`: one result when the window closes. Default: `updates`. */
   readonly emit?: 'updates' | 'final';
   /** How long queries can still read a closed window. Default: 0. */
@@ -103,6 +114,6 @@ export interface GlobalJoinOptions<Key, Value, RowKey> {
 }
 
 export interface ForeignKeyOptions<Key, Value, RowKey, Result> extends StoreOptions<Result> {
-  /** The key of the row of the other table. */
+  /** Returns the key of the row of the other table, or null for none. The join also takes the `StoreOptions` of its result. */
   readonly foreignKey: (value: Value, key: Key) => RowKey | null | undefined;
 }

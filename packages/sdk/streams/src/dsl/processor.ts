@@ -15,7 +15,7 @@ export interface StoreDefinition<Key, Value> extends Queryable<Key, Value> {
   readonly kind: 'store';
 }
 
-/** Both bounds are included. Keys are in the order of their bytes. */
+/** Both bounds are included. Keys are in the order of their bytes, and numbers without a serde in that of their values. */
 export interface KeyRange<Key> {
   readonly from?: Key;
   readonly to?: Key;
@@ -33,8 +33,10 @@ export interface KeyValueStore<Key, Value> {
 
 export interface ProcessorContext<Key, KeyOut, ValueOut> {
   readonly partition: number;
-  /** The event time of the record or timer. In `tick`, the latest event time so far, or the time of day if there is none. */
+  /** The event time of the record or timer. In `tick` and `wallTimer`, the latest event time so far, or the time of day if there is none. */
   readonly timestamp: number;
+  /** The time of day, in milliseconds since 1970. `TestDriver` has its own. */
+  readonly wallMs: number;
   /** Those of the input record. */
   readonly headers: readonly Header[];
   /** One of the `stores` of the processor. */
@@ -44,6 +46,9 @@ export interface ProcessorContext<Key, KeyOut, ValueOut> {
   /** Calls `timer` when the event time reaches `atMs`. Timers survive restarts. A key has one timer for each time. */
   setTimer(key: NonNullable<Key>, atMs: number): void;
   cancelTimer(key: NonNullable<Key>, atMs: number): void;
+  /** Calls `wallTimer` when the time of day reaches `atMs`, even if no record comes. It survives restarts too. */
+  setWallTimer(key: NonNullable<Key>, atMs: number): void;
+  cancelWallTimer(key: NonNullable<Key>, atMs: number): void;
 }
 
 /** Its functions are synchronous. It gets all records of a key, and keeps its state only in stores. */
@@ -55,6 +60,8 @@ export interface Processor<Key, Value, KeyOut, ValueOut> {
   readonly keepsKeys?: boolean;
   readonly record: (key: Key, value: Value, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
   readonly timer?: (key: NonNullable<Key>, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
+  /** Called for a timer of `setWallTimer`. */
+  readonly wallTimer?: (key: NonNullable<Key>, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
   /** Called for each partition every `tickMs` of wall-clock time. */
   readonly tick?: (wallMs: number, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
   readonly tickMs?: number;

@@ -1,13 +1,13 @@
 /** The methods of a stream that need no state, on flows. */
 import { shown } from '@ottla/client-core';
-import { anyKey, type Codec, partitionsAlike, plainOutput } from '../encoding/codec.ts';
+import { type Codec, partitionsAlike, plainOutput } from '../encoding/codec.ts';
 import { invalidTopology } from '../errors.ts';
 import type { Flow, Node, Receiver } from '../graph/graph.ts';
 import { resultOf, sideOf, sink, through } from '../operators/flows.ts';
 import { functionOf, optionalCodec, optionalNumber, optionsOf, topicOf, type UserFunction } from './checks.ts';
 
 const newValues: Partial<Flow> = { value: undefined };
-const newKeys: Partial<Flow> = { key: anyKey, isPartitioned: false };
+const newKeys: Partial<Flow> = { isPartitioned: false };
 
 type Step = (apply: UserFunction, forward: Receiver) => Receiver;
 
@@ -50,7 +50,8 @@ export type StepName = 'filter' | 'peek' | 'selectKey' | 'mapValues' | 'map' | '
 export function step(flow: Flow, name: StepName, given: unknown): Flow {
   const apply = functionOf(name, given);
   const [changes, create] = steps[name];
-  return through(flow, name, (_task, forward) => create(apply, forward), changes);
+  const key = changes.isPartitioned === false ? flow.graph.keys : flow.key;
+  return through(flow, name, (_task, forward) => create(apply, forward), { ...changes, key });
 }
 
 export function mapAsync(flow: Flow, given: unknown, options: unknown): Flow {
@@ -88,7 +89,7 @@ export function merge(one: Flow, other: Flow): Flow {
   return {
     graph: one.graph,
     node: one.graph.add('merge', [one.node, other.node]),
-    key: isAlike && (one.key.serde === other.key.serde || one.key.format === 'custom') ? one.key : anyKey,
+    key: isAlike && (one.key.serde === other.key.serde || one.key.format === 'custom') ? one.key : one.graph.keys,
     value: one.value?.serde === other.value?.serde ? one.value : undefined,
     isPartitioned: isAlike && one.isPartitioned && other.isPartitioned,
   };

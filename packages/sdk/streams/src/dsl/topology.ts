@@ -1,6 +1,6 @@
 /** The start of the DSL. */
 import { type Serde, serdes, shown } from '@ottla/client-core';
-import { anyKey, anyValue } from '../encoding/codec.ts';
+import { anyValue } from '../encoding/codec.ts';
 import { invalidTopology } from '../errors.ts';
 import { describeGraph } from '../graph/describe.ts';
 import { checkedName, type Flow, Graph, type Source } from '../graph/graph.ts';
@@ -64,8 +64,10 @@ export class Topology {
     store: string | (ExpiringStoreOptions<Value> & GroupOptions<Key>),
   ): StoreDefinition<Key, Value> {
     const { name, ttlMs, value = anyValue, options } = storingOf('store', store, ['key', 'ttlMs']);
-    const key = optionalCodec(options['key'], name, 'key') ?? anyKey;
-    this.#graph.addStore({ name, shape: ttlMs === undefined ? 'store' : 'store with expiry', key, value, ttlMs });
+    const key = optionalCodec(options['key'], name, 'key') ?? this.#graph.keys;
+    const expiry =
+      ttlMs === undefined ? { shape: 'store' } : ({ shape: 'store with expiry', time: 'follows' } as const);
+    this.#graph.addStore({ name, key, value, ttlMs, ...expiry });
     return { kind: 'store', name };
   }
 

@@ -1,7 +1,18 @@
 /** Codecs: serdes as the operators use them, and the defaults for data without a serde. */
 import { deserialize, serialize } from 'node:v8';
 import { isBytes, type Serde, serdes, shown } from '@ottla/client-core';
-import { binaryOf, binaryOfText, bufferOf, bytesOf, bytesOfText, isAscii, shortChars, textOfBinary } from './ids.ts';
+import {
+  binaryOf,
+  binaryOfText,
+  bufferOf,
+  bytesOf,
+  bytesOfText,
+  isAscii,
+  shortChars,
+  textOfBinary,
+  textOfBytes,
+} from './ids.ts';
+import { checkCloneable, checkWritable, isJson } from './values.ts';
 
 export interface Header {
   readonly key: string;
@@ -51,33 +62,34 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
       loadToDecode: (bytes, headers) => serde.loadToDeserialize?.(bytes, topic, { part, headers }),
     }),
   };
-  // `Buffer.from` takes its memory from a pool, and is several times faster than the `TextEncoder` of these serdes.
-  if (format === 'json') return { ...general, encode: (value) => Buffer.from(jsonOf(value)) };
+  // These serdes use `TextEncoder` and `TextDecoder`, which are several times slower. They still report invalid bytes.
+  if (format === 'json')
+    return {
+      ...general,
+      encode: (value) => bytesOfText(jsonOf(value)),
+      decode: (bytes): unknown => {
+        const text = bytes === null ? undefined : textOfBytes(bytes);
+        return text === undefined ? decode(bytes) : JSON.parse(text);
+      },
+    };
   if (format !== 'string') return general;
   return {
     ...general,
     encode: (value) => (typeof value === 'string' ? bytesOfText(value) : encode(value)),
     decode: (bytes) => {
-      const binary = bytes === null || bytes.length > shortChars ? undefined : binaryOf(bytes);
-      return binary !== undefined && isAscii(binary) ? binary : decode(bytes);
+      if (bytes === null) return null;
+      const binary = bytes.length > shortChars ? undefined : binaryOf(bytes);
+      return binary !== undefined && isAscii(binary) ? binary : (textOfBytes(bytes) ?? decode(bytes));
     },
     pack: (value) => (typeof value === 'string' ? binaryOfText(value) : general.pack(value)),
     unpack: textOfBinary,
   };
 }
 
-/** Internal keys. Text has the bytes of `serdes.string`; other keys begin with a byte that UTF-8 does not use. */
-export const anyKey: Codec = packing('any', packKey, (packed) => {
-  const tag = packed.charCodeAt(0);
-  if (tag === 0xfe) return JSON.parse(textOfBinary(packed.slice(1)));
-  if (tag === 0xfd) return BigInt(packed.slice(1));
-  return tag === 0xfc ? new Uint8Array(bytesOf(packed.slice(1))) : textOfBinary(packed);
-});
-
 /** Internal values: JSON if that loses nothing, else the format of `structuredClone`, which begins with the byte 0xff. */
 export const anyValue: Codec = {
   ...packing('any', packValue, unpackValue),
-  encode: (value) => (isJson(value) ? bytesOfText(JSON.stringify(value)) : serialize(value)),
+  encode: (value) => (isJson(value) ? bytesOfText(JSON.stringify(value)) : cloneBytes(value)),
   decode: (bytes): unknown => {
     if (bytes === null) return null;
     const isLongJson = bytes.length > shortChars && bytes[0] !== 0xff;
@@ -87,10 +99,13 @@ export const anyValue: Codec = {
 
 /** Output without a serde: text and bytes as they are, all else as JSON. */
 export const plainOutput: Codec = {
-  ...anyKey,
+  ...anyValue,
   encode: (value) => {
     if (typeof value === 'string') return bytesOfText(value);
-    return isBytes(value) ? value : bytesOfText(typeof value === 'bigint' ? String(value) : jsonOf(value));
+    if (isBytes(value)) return value;
+    if (typeof value === 'bigint') return bytesOfText(String(value));
+    checkWritable(value);
+    return bytesOfText(jsonOf(value));
   },
 };
 
@@ -108,17 +123,9 @@ function packing(format: string, pack: Codec['pack'], unpack: Codec['unpack']): 
   };
 }
 
-function packKey(key: unknown): string {
-  if (typeof key === 'string') return binaryOfText(key);
-  if (typeof key === 'bigint') return `\xfd${key}`;
-  if (isBytes(key)) return `\xfc${binaryOf(key)}`;
-  if (isJson(key)) return `\xfe${binaryOfText(JSON.stringify(key))}`;
-  throw new TypeError(`a key is ${shown(key)}; without a serde it must be text, bytes, a bigint or plain JSON data`);
-}
-
 function packValue(value: unknown): string {
-  if (Number.isFinite(value)) return String(value);
-  return isJson(value) ? binaryOfText(JSON.stringify(value)) : serialize(value).toString('latin1');
+  if (Number.isFinite(value) && !Object.is(value, -0)) return String(value);
+  return isJson(value) ? binaryOfText(JSON.stringify(value)) : cloneBytes(value).toString('latin1');
 }
 
 /** `JSON.parse` is slow to start, so numbers and plain text avoid it. */
@@ -135,11 +142,7 @@ function jsonOf(value: unknown): string {
   return text;
 }
 
-function isJson(value: unknown): boolean {
-  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true;
-  if (typeof value !== 'object') return Number.isFinite(value);
-  if (Array.isArray(value)) return value.every(isJson);
-  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
-  for (const name in value) if (!isJson((value as Record<string, unknown>)[name])) return false;
-  return true;
+function cloneBytes(value: unknown): Buffer {
+  checkCloneable(value);
+  return serialize(value);
 }

@@ -2,7 +2,7 @@
  * Stores keep keys and values as binary strings, with one character for each byte. Such a string is the key of a `Map`, sorts like its
  * bytes, and needs less memory than a `Uint8Array`. ASCII text is its own binary string.
  */
-import { eventTimeMsMax, windowKeyBytesMax } from '../limits.ts';
+import { eventTimeMsMax, slabBytes, windowKeyBytesMax } from '../limits.ts';
 
 /** The length of `timeId`. */
 export const timeChars = 6;
@@ -23,7 +23,7 @@ export function bufferOf(bytes: Uint8Array): Buffer {
 export function binaryOf(bytes: Uint8Array): string {
   if (bytes.length > shortChars) return bufferOf(bytes).toString('latin1');
   let binary = '';
-  for (const byte of bytes) binary += String.fromCharCode(byte);
+  for (let index = 0; index < bytes.length; index += 1) binary += String.fromCharCode(bytes[index] as number);
   return binary;
 }
 
@@ -33,6 +33,23 @@ export function bytesOf(binary: string): Buffer {
   writeBinary(binary, bytes, 0);
   return bytes;
 }
+
+/** The native methods behind `toString` and `write`, which spend more time on their arguments than on a short text. */
+const native = Buffer.prototype as {
+  utf8Slice(this: Uint8Array, start: number, end: number): string;
+  utf8Write(this: Uint8Array, text: string, start: number, length: number): number;
+};
+
+/** Undefined if the bytes may be no valid UTF-8. */
+export function textOfBytes(bytes: Uint8Array): string | undefined {
+  const text = native.utf8Slice.call(bytes, 0, bytes.length);
+  return text.includes('\ufffd') ? undefined : text;
+}
+
+/** Texts are encoded one behind the other into a slab, and a full one is left to the garbage collector. */
+let slabMemory = new ArrayBuffer(0);
+let slab = new Uint8Array(slabMemory);
+let slabEnd = 0;
 
 /** Returns the index behind the written bytes. */
 export function writeBinary(binary: string, target: Uint8Array, start: number): number {
@@ -50,8 +67,18 @@ export function textOfBinary(binary: string): string {
   return isAscii(binary) ? binary : bytesOf(binary).toString();
 }
 
-export function bytesOfText(text: string): Buffer {
-  return text.length <= copiedChars && isAscii(text) ? bytesOf(text) : Buffer.from(text);
+export function bytesOfText(text: string): Uint8Array {
+  const bytesMax = 3 * text.length;
+  if (bytesMax > slabBytes / 8) return Buffer.from(text);
+  if (slabEnd + bytesMax >= slab.length) {
+    slabMemory = new ArrayBuffer(slabBytes);
+    slab = new Uint8Array(slabMemory);
+    slabEnd = 0;
+  }
+  const start = slabEnd;
+  if (text.length <= shortChars && isAscii(text)) slabEnd = writeBinary(text, slab, start);
+  else slabEnd += native.utf8Write.call(slab, text, start, bytesMax);
+  return new Uint8Array(slabMemory, start, slabEnd - start);
 }
 
 export function isAscii(text: string): boolean {

@@ -1,6 +1,7 @@
 /** The graph of operators that the DSL builds, and what an operator can ask of its task. */
 import { shown } from '@ottla/client-core';
 import type { Codec, Header } from '../encoding/codec.ts';
+import { InternalKeys } from '../encoding/keys.ts';
 import { invalidTopology } from '../errors.ts';
 import type { Shelf } from '../state/storage.ts';
 import type { Store } from '../state/store.ts';
@@ -33,6 +34,8 @@ export interface TopicRef {
   /** The wanted number, for an internal topic. */
   readonly partitions?: number | undefined;
   readonly dropsNullKeys?: boolean;
+  /** Whether its writers choose the partition, regardless of the key. */
+  readonly isAddressed?: boolean;
 }
 
 export interface Source {
@@ -51,6 +54,8 @@ export interface StoreSpec {
   readonly value: Codec;
   /** How queries find windows: by their fixed size, or in a timeline. */
   readonly windows?: { readonly kind: 'fixed' | 'sliding' | 'session'; readonly sizeMs: number };
+  /** Set if its operator acts on event time. `delays`: it emits results that are older than its time. */
+  readonly time?: 'follows' | 'delays' | undefined;
   /** The option of its operator. */
   readonly idleTimeoutMs?: number | undefined;
   /** Of a store for processors. */
@@ -69,13 +74,33 @@ export interface AsyncCall {
   readonly finish: (result: unknown) => void;
 }
 
+/** How an operator takes part in event time. */
+export interface Timing {
+  /** The time of its stores may have advanced without a record. */
+  readonly catchUp?: () => void;
+  /** Passes on what it has held back for the commit. */
+  readonly flush?: () => void;
+  /** The earliest time of its further results, if its input has reached this time. */
+  readonly resultsFrom?: (timeMs: number, isIdle: boolean) => number;
+  /** Whether it will emit results even if no record comes. */
+  readonly isBusy?: () => boolean;
+  /** Whether records are on their way through it. */
+  readonly hasCalls?: () => boolean;
+}
+
 export interface TaskContext {
   readonly partition: number;
   /** Those of the current input record. */
   readonly headers: readonly Header[];
-  readonly counts: { late: number; dropped: number };
+  readonly wallMs: number;
+  /** A later time is too far ahead of the clock to advance event time. */
+  readonly horizonMs: number;
   /** The steps that take back the current record, if failed records are skipped. */
   readonly undo: (() => void)[] | undefined;
+  /** Counts and logs a record that lacks the key or value that an operator needs. */
+  drop(operator: string, part: 'key' | 'value'): void;
+  /** Counts and logs a record whose windows have closed. */
+  late(spec: StoreSpec, timestamp: number): void;
   store(spec: StoreSpec): Store;
   globalShelf(spec: StoreSpec): Shelf;
   receiverOf(node: Node): Receiver;
@@ -93,8 +118,10 @@ export interface TaskContext {
   /** Has no effect if the store has no idle timeout. */
   onIdle(spec: StoreSpec, close: () => void): void;
   onTick(intervalMs: number, tick: (wallMs: number) => void): void;
-  /** `flush` passes on what the operator has held back. */
-  onCommit(flush: () => void): void;
+  /** `fire` is called often, and runs the work that is due by the time of day. */
+  onWallTime(fire: (wallMs: number) => void): void;
+  /** Only while the operator is created. */
+  onTime(timing: Timing): void;
   defer(call: AsyncCall): void;
 }
 
@@ -116,6 +143,8 @@ export class Graph {
   readonly stores: Map<string, StoreSpec> = new Map();
   /** The codecs that write. */
   readonly encoders: Set<Codec> = new Set();
+  /** The codec of keys without a serde. */
+  readonly keys: InternalKeys = new InternalKeys();
   hasAsyncCalls = false;
 
   add(label: string, parents: readonly Node[], create: Node['create'] = (_task, forward) => forward): Node {

@@ -17,13 +17,14 @@ export function coalescing(table: Changes): Node['create'] {
   const windowIdOf = ({ key, start, end }: WindowKey): string => timeId(start) + timeId(end) + table.key.pack(key);
   return (task, forward) => {
     const held = new Map<string, Held>();
-    task.onCommit(() => {
+    const flush = (): void => {
       // Windows behind this operator need the order of time.
       const all = [...held.values()].sort((one, other) => one.timestamp - other.timestamp);
       held.clear();
       for (const { key, value, timestamp } of all)
         task.emitDue(forward, key, lends === undefined ? value : copyOf(lends, value), timestamp);
-    });
+    };
+    task.onTime({ flush });
     return (key, value, timestamp) => {
       const id = isWindowed ? windowIdOf(key as WindowKey) : table.key.pack(key);
       const known = held.get(id);

@@ -1,6 +1,14 @@
 /** Operators without state, and the topics between stages. */
 import { anyValue, type Codec } from '../encoding/codec.ts';
-import { checkedName, type Flow, type Graph, type Node, type Receiver, type TopicRef } from '../graph/graph.ts';
+import {
+  checkedName,
+  type Flow,
+  type Graph,
+  type Node,
+  type Receiver,
+  type StoreSpec,
+  type TopicRef,
+} from '../graph/graph.ts';
 import { copyOf } from '../state/store.ts';
 
 /** The flow behind one more operator. */
@@ -21,7 +29,7 @@ export function sink(flow: Flow, topic: TopicRef, key: Codec, value: Codec): voi
     const write = task.writerTo(topic, key, value);
     const dropsNullKeys = topic.dropsNullKeys === true;
     return (recordKey, recordValue, timestamp) => {
-      if (recordKey === null && dropsNullKeys) task.counts.dropped += 1;
+      if (recordKey === null && dropsNullKeys) task.drop(topic.name, 'key');
       else write(recordKey, recordValue, timestamp);
     };
   });
@@ -51,10 +59,12 @@ export function byKey(flow: Flow, name: string): Flow {
 
 /** For an operator whose store keeps its results: functions of the user get copies, because they may change them. */
 export function lending(node: Node, codec: Codec, forward: Receiver): Receiver {
-  const isHarmless = ({ handling, children }: Node): boolean =>
-    handling === 'keeps' || (handling === 'passes' && children.every(isHarmless));
   if (node.children.every(isHarmless)) return forward;
   return (key, value, timestamp, old) => forward(key, copyOf(codec, value), timestamp, old);
+}
+
+function isHarmless({ handling, children }: Node): boolean {
+  return handling === 'keeps' || (handling === 'passes' && children.every(isHarmless));
 }
 
 /** Offers late records to a side flow. Call it before `create` runs. */
@@ -68,10 +78,10 @@ export class LateRecords {
     listener(side);
   }
 
-  receiverIn(task: Parameters<Node['create']>[0]): Receiver {
+  receiverIn(task: Parameters<Node['create']>[0], spec: StoreSpec): Receiver {
     const side = this.#side && task.receiverOf(this.#side);
     return (key, value, timestamp) => {
-      task.counts.late += 1;
+      task.late(spec, timestamp);
       side?.(key, value, timestamp);
     };
   }

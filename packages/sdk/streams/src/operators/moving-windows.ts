@@ -32,6 +32,7 @@ export const slidingWindows: WindowKind = {
     const timeline = new Timeline(store, segmentMsOf(windows));
     return {
       closedAt: (timestamp) => timestamp + sizeMs + graceMs + 1,
+      resultsFrom: isFinal ? (timeMs) => timeMs - graceMs - sizeMs : undefined,
       close: closer(parts, timeline, 3 * sizeMs + 1),
       add: (key, value, timestamp) => {
         const openFrom = store.timeMs - graceMs - sizeMs;
@@ -85,19 +86,29 @@ export const sessionWindows: WindowKind = {
     const { sizeMs: gapMs, graceMs, isFinal } = windows;
     const timeline = new Timeline(store, segmentMsOf(windows));
     const closedAt = (end: number): number => end + gapMs + graceMs + 1;
+    // No session is longer than `longestMs`, except those that end by `restoredMs`. That bounds the search for later ones.
+    const restoredMs = store.recordTimeMs;
+    let longestMs = 0;
     return {
       closedAt,
+      // An update deletes the sessions that it merges, each at its own end.
+      resultsFrom: (timeMs) => timeMs - gapMs - (isFinal ? graceMs : 0),
       close: closer(parts, timeline, gapMs),
       add: (key, value, timestamp) => {
         const openFrom = store.timeMs - graceMs - gapMs;
         const packedKey = spec.key.pack(key);
         const joined = timeline
-          .between(packedKey, Math.max(timestamp - gapMs, openFrom), store.recordTimeMs)
+          .between(
+            packedKey,
+            Math.max(timestamp - gapMs, openFrom),
+            Math.max(restoredMs, timestamp + gapMs + longestMs),
+          )
           .map((entry) => ({ ...windowOf(entry.id, 'session', gapMs), id: entry.id, entry }))
           .filter(({ start }) => start <= timestamp + gapMs);
         const start = Math.min(timestamp, joined[0]?.start ?? Infinity);
         const end = Math.max(timestamp, joined.at(-1)?.end ?? -1);
         if (end < openFrom) return false;
+        longestMs = Math.max(longestMs, end - start);
         let merged: unknown;
         let replaced: unknown = null;
         for (const session of joined) {

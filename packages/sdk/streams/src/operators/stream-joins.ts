@@ -2,7 +2,7 @@
 import { anyValue, type Codec, partitionsAlike } from '../encoding/codec.ts';
 import { entryId, sizedId, sizedKeyAt, timeChars, timeId } from '../encoding/ids.ts';
 import { invalidTopology } from '../errors.ts';
-import type { Flow, Node, Receiver, StoreSpec, TaskContext } from '../graph/graph.ts';
+import type { Flow, Node, Receiver, StoreSpec, TaskContext, Timing } from '../graph/graph.ts';
 import { segmentMsMin } from '../limits.ts';
 import type { Entry, Store } from '../state/store.ts';
 import { Timeline } from '../state/timeline.ts';
@@ -36,7 +36,15 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
   const { graph } = left;
   const key = left.isPartitioned || !right.isPartitioned ? left.key : right.key;
   const shape = `${kind} join of streams, ${window.beforeMs} ms before to ${window.afterMs} ms after`;
-  const spec = graph.addStore({ name, shape: `${shape}, ${graceMs} ms grace`, key, value: anyValue, idleTimeoutMs });
+  const time = kind === 'inner' ? 'follows' : 'delays';
+  const spec = graph.addStore({
+    name,
+    shape: `${shape}, ${graceMs} ms grace`,
+    key,
+    value: anyValue,
+    time,
+    idleTimeoutMs,
+  });
   const sides = [
     { tag: 'l', other: 'r', backMs: window.beforeMs, aheadMs: window.afterMs, isOuter: kind !== 'inner' },
     { tag: 'r', other: 'l', backMs: window.afterMs, aheadMs: window.beforeMs, isOuter: kind === 'outer' },
@@ -50,20 +58,26 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
     const { node } = through(input, `${name}: ${shape}`, (task, forward) => {
       const store = task.store(spec);
       const [own, others] = [new JoinSide(store, tag, spanMs, graceMs), new JoinSide(store, other, spanMs, graceMs)];
-      const late = lateRecords.receiverIn(task);
+      const late = lateRecords.receiverIn(task, spec);
       const emitMiss = missEmitter({ task, store, forward }, key, join);
+      const catchUp = (): void => {
+        store.takeDue(emitMiss);
+        own.expire();
+      };
+      const waitMs = Math.max(backMs, aheadMs) + graceMs;
+      task.onTime({ catchUp, ...(time === 'delays' && queueTiming(store, waitMs, idleTimeoutMs)) });
       if (index === 0)
         task.onIdle(spec, () => {
-          store.advance(store.recordTimeMs + Math.max(backMs, aheadMs) + graceMs + 1);
+          store.advance(store.recordTimeMs + waitMs + 1);
           store.takeDue(emitMiss);
         });
       return (recordKey, value, timestamp) => {
-        store.observe(timestamp);
+        const isTimely = store.observe(timestamp);
         store.takeDue(emitMiss);
-        if (recordKey !== null) own.observe(timestamp);
+        if (recordKey !== null && isTimely) own.observe(timestamp);
         if (recordKey === null || value === null) {
           if (isOuter && value !== null) forward(null, resultOf(pair(value, null, null)), timestamp);
-          else task.counts.dropped += 1;
+          else task.drop(name, value === null ? 'value' : 'key');
           return;
         }
         if (timestamp + aheadMs + graceMs < store.timeMs) late(recordKey, value, timestamp);
@@ -103,6 +117,7 @@ class JoinSide {
   readonly #store: Store;
   readonly #timeId: string;
   readonly #keptMs: number;
+  #expiredMs = -Infinity;
 
   constructor(store: Store, tag: string, spanMs: number, graceMs: number) {
     this.timeline = new Timeline(store, Math.max(2 * spanMs, segmentMsMin), tag);
@@ -115,23 +130,35 @@ class JoinSide {
     return this.#store.get(this.#timeId)?.timestamp ?? -1;
   }
 
-  /** Earlier records have expired. */
+  /** Earlier records have expired. The side may be ahead of the store, whose time waits for the slowest input. */
   get oldestMs(): number {
-    return this.#timeMs - this.#keptMs;
+    return Math.min(this.#timeMs, this.#store.timeMs) - this.#keptMs;
   }
 
   observe(timestamp: number): void {
-    const previousMs = this.#timeMs;
-    if (timestamp <= previousMs) return;
+    if (timestamp <= this.#timeMs) return;
     this.#store.keep(this.#timeId, 0, timestamp);
-    this.timeline.expire(previousMs - this.#keptMs, timestamp - this.#keptMs);
+    this.expire();
+  }
+
+  expire(): void {
+    const { oldestMs } = this;
+    this.timeline.expire(this.#expiredMs, oldestMs);
+    this.#expiredMs = oldestMs;
   }
 
   between(packedKey: string, fromMs: number, toMs: number): Entry[] {
-    const timeMs = this.#timeMs;
-    const [firstMs, lastMs] = [Math.max(fromMs, timeMs - this.#keptMs), Math.min(toMs, timeMs)];
+    const [firstMs, lastMs] = [Math.max(fromMs, this.oldestMs), Math.min(toMs, this.#timeMs)];
     return firstMs > lastMs ? [] : this.timeline.between(packedKey, firstMs, lastMs);
   }
+}
+
+/** For an operator whose results wait in the queue of its store, for at most `waitMs`. */
+function queueTiming(store: Store, waitMs: number, idleTimeoutMs: number | undefined): Timing {
+  return {
+    resultsFrom: (timeMs) => Math.min(timeMs, store.dueMs - 1) - waitMs,
+    isBusy: () => idleTimeoutMs !== undefined && store.dueMs < Infinity && store.timeMs <= store.recordTimeMs + waitMs,
+  };
 }
 
 /** Emits a record whose window has closed without a partner. */
@@ -175,7 +202,7 @@ export function joinGlobal(
 ): Flow {
   const create: Node['create'] = (task, forward) => {
     const shelf = task.globalShelf(spec);
-    return lookUp(task, forward, joining, (key, value) => {
+    return lookUp(task, forward, { ...joining, name: `the join with ${spec.name}` }, (key, value) => {
       const wanted = resultOf(keyOf(key, value));
       if (wanted === null) return undefined;
       const stored = shelf.get(entryId(spec.key.pack(wanted)));
@@ -189,12 +216,12 @@ export function joinGlobal(
 function lookUp(
   task: TaskContext,
   forward: Receiver,
-  { kind, join }: Pick<Joining, 'kind' | 'join'>,
+  { kind, join, name }: Pick<Joining, 'kind' | 'join' | 'name'>,
   find: (key: unknown, value: unknown, timestamp: number) => unknown,
 ): Receiver {
   return (key, value, timestamp) => {
     const row = value === null ? undefined : find(key, value, timestamp);
-    if (value === null || (row === undefined && kind === 'inner')) task.counts.dropped += 1;
+    if (value === null || (row === undefined && kind === 'inner')) task.drop(name, value === null ? 'value' : 'key');
     else if (row !== null || kind === 'left') forward(key, resultOf(join(value, row ?? null, key)), timestamp);
   };
 }
@@ -207,7 +234,7 @@ function joinTableHistory(stream: Flow, table: Changes, joining: Joining): Flow 
   const { name, graceMs, idleTimeoutMs } = joining;
   const { graph, key } = stream;
   const shape = `join with a table, ${graceMs} ms grace`;
-  const spec = graph.addStore({ name, shape, key, value: anyValue, idleTimeoutMs });
+  const spec = graph.addStore({ name, shape, key, value: anyValue, time: 'delays', idleTimeoutMs });
   const lateRecords = new LateRecords();
   const partsIn = (task: TaskContext, forward: Receiver): { store: Store; meet: Receiver; release: () => void } => {
     const store = task.store(spec);
@@ -228,7 +255,9 @@ function joinTableHistory(stream: Flow, table: Changes, joining: Joining): Flow 
       if ((outdated.at(-1)?.value as unknown[] | undefined)?.[0] !== null) outdated.pop();
       for (const { id } of outdated) store.delete(id);
     };
-    return { store, meet, release: () => store.takeDue(handle) };
+    const release = (): void => store.takeDue(handle);
+    task.onTime({ catchUp: release, ...queueTiming(store, graceMs, idleTimeoutMs) });
+    return { store, meet, release };
   };
   const rows = through(table, `${name}: versions`, (task, forward) => {
     const { store, release } = partsIn(task, forward);
@@ -242,7 +271,7 @@ function joinTableHistory(stream: Flow, table: Changes, joining: Joining): Flow 
   });
   const records = through(stream, `${name}: ${shape}`, (task, forward) => {
     const { store, meet, release } = partsIn(task, forward);
-    const late = lateRecords.receiverIn(task);
+    const late = lateRecords.receiverIn(task, spec);
     task.onIdle(spec, () => {
       store.advance(store.recordTimeMs + graceMs + 1);
       release();

@@ -87,7 +87,7 @@ export function joinByForeignKey(left: Changes, right: Changes, joining: Foreign
   const { kind, join, storing } = joining;
   const { graph } = left;
   const requests: TopicRef = { name: `${storing.name}-subscriptions`, isInternal: true };
-  const responses: TopicRef = { name: `${storing.name}-responses`, isInternal: true };
+  const responses: TopicRef = { name: `${storing.name}-responses`, isInternal: true, isAddressed: true };
   const foreignKeyOf = (key: unknown, value: unknown): unknown =>
     value === null || value === undefined ? null : resultOf(joining.foreignKey(value, key));
   const packed = (foreignKey: unknown): string | null => (foreignKey === null ? null : right.key.pack(foreignKey));

@@ -1,5 +1,5 @@
 /** Tables: flows of changes whose current rows can be read. Here are those with a store, and their views without one. */
-import { anyKey, anyValue, type Codec } from '../encoding/codec.ts';
+import { anyValue, type Codec } from '../encoding/codec.ts';
 import { entryId, packedKeyOf } from '../encoding/ids.ts';
 import type { Flow, Node, Receiver, StoreSpec, TaskContext } from '../graph/graph.ts';
 import type { Store, Timed } from '../state/store.ts';
@@ -32,18 +32,20 @@ export class Rows {
   readonly store: Store;
   readonly #key: Codec;
   readonly #ttlMs: number | undefined;
-  readonly #expire: (id: string) => void;
+  readonly #task: TaskContext;
+  readonly #expire: (id: string, timeMs: number) => void;
 
   constructor(task: TaskContext, spec: StoreSpec, ttlMs: number | undefined, expired?: Receiver) {
     const store = task.store(spec);
     this.store = store;
     this.#key = spec.key;
     this.#ttlMs = ttlMs;
-    this.#expire = (id) => {
+    this.#task = task;
+    this.#expire = (id, timeMs) => {
       const row = store.get(id);
       if (row === undefined) return;
       const dueMs = row.timestamp + (ttlMs ?? 0);
-      if (dueMs > store.timeMs) {
+      if (dueMs > timeMs) {
         store.schedule(dueMs, id);
         return;
       }
@@ -61,7 +63,26 @@ export class Rows {
   observe(timestamp: number): void {
     if (this.#ttlMs === undefined) return;
     this.store.observe(timestamp);
-    this.store.takeDue(this.#expire);
+    this.expire();
+  }
+
+  expire(): void {
+    if (this.#ttlMs !== undefined) this.store.takeDue((id) => this.#expire(id, this.store.timeMs));
+  }
+
+  /** The id of a key for a record. Its row has expired by the time of that record, even if the store waits for a slower input. */
+  idAt(key: unknown, timestamp: number): string {
+    const id = this.idOf(key);
+    if (this.#ttlMs === undefined || timestamp <= this.store.timeMs || timestamp > this.#task.horizonMs) return id;
+    if ((this.store.get(id)?.timestamp ?? Infinity) + this.#ttlMs <= timestamp) this.#expire(id, timestamp);
+    return id;
+  }
+
+  /** The time of a result: the later one of row and record. One record far ahead must not move all further results there. */
+  timeOf(row: Timed | undefined, timestamp: number): number {
+    return row === undefined || row.timestamp < timestamp || row.timestamp > this.#task.horizonMs
+      ? timestamp
+      : row.timestamp;
   }
 
   /** Null deletes the row. `isOwn`: nobody else has the object. */
@@ -94,11 +115,20 @@ export function storedTable(
 ): Changes {
   const { name, ttlMs, value = anyValue } = storing;
   const shape = `${kind}${ttlMs === undefined ? '' : ' with expiry'}`;
-  const spec = flow.graph.addStore({ name, shape, key: flow.key, value });
+  const spec = flow.graph.addStore({
+    name,
+    shape,
+    key: flow.key,
+    value,
+    time: ttlMs === undefined ? undefined : 'follows',
+  });
   let sendsOld = false;
   const result: Flow = through(flow, `${kind} ${name}`, (task, forward) => {
     const lend = lending(result.node, value, forward);
-    return create({ task, forward, lend, sendsOld, rows: new Rows(task, spec, ttlMs, forward) });
+    const rows = new Rows(task, spec, ttlMs, forward);
+    if (ttlMs !== undefined)
+      task.onTime({ catchUp: () => rows.expire(), resultsFrom: (timeMs) => Math.min(timeMs, rows.store.dueMs) });
+    return create({ task, forward, lend, sendsOld, rows });
   });
   result.node.stores.push(spec);
   return {
@@ -121,11 +151,11 @@ export function latest(flow: Flow, storing: Storing): Changes {
   const table = storedTable(byKey(flow, storing.name), 'table', storing, ({ task, rows, forward, sendsOld }) => {
     return (key, value, timestamp) => {
       if (key === null) {
-        task.counts.dropped += 1;
+        task.drop(storing.name, 'key');
         return;
       }
       rows.observe(timestamp);
-      const id = rows.idOf(key);
+      const id = rows.idAt(key, timestamp);
       const old = sendsOld ? (rows.store.get(id)?.value ?? null) : null;
       rows.set(id, value, timestamp, false);
       forward(key, value, timestamp, old);
@@ -139,13 +169,13 @@ export function aggregated(flow: Flow, kind: string, storing: Storing, add: Adde
     const { store } = rows;
     return (key, value, timestamp) => {
       if (key === null || value === null) {
-        task.counts.dropped += 1;
+        task.drop(storing.name, key === null ? 'key' : 'value');
         return;
       }
       rows.observe(timestamp);
-      const id = rows.idOf(key);
+      const id = rows.idAt(key, timestamp);
       const row = store.get(id);
-      const time = row === undefined || row.timestamp < timestamp ? timestamp : row.timestamp;
+      const time = rows.timeOf(row, timestamp);
       const old = sendsOld && row !== undefined ? row.value : null;
       const result = resultOf(add(key, value, row?.own));
       rows.set(id, result, time, result !== value);
@@ -155,11 +185,7 @@ export function aggregated(flow: Flow, kind: string, storing: Storing, add: Adde
 }
 
 /** A flow of `[new value, old value]` by group. A row that stays in its group is one record, so no total lacks it (S8). */
-export function regrouped(
-  table: Changes,
-  select: (key: unknown, value: unknown) => unknown,
-  key: Codec = anyKey,
-): Flow {
+export function regrouped(table: Changes, select: (key: unknown, value: unknown) => unknown, key: Codec): Flow {
   table.needOld();
   const pairOf = (rowKey: unknown, value: unknown): readonly [unknown, unknown] | undefined => {
     if (value === null || value === undefined) return undefined;
@@ -190,7 +216,7 @@ export function reaggregated(
     const [added, removed] = pair as readonly [unknown, unknown];
     const id = rows.idOf(key);
     const row = rows.store.get(id);
-    const time = Math.max(timestamp, row?.timestamp ?? -1);
+    const time = rows.timeOf(row, timestamp);
     let result: unknown = row?.own ?? null;
     const old = sendsOld ? rows.store.copy(result) : null;
     if (removed !== null && result !== null) result = resultOf(steps.subtract(key, removed, result));

@@ -52,6 +52,8 @@ export interface WindowOperator {
   close(previousMs: number): void;
   /** The time at which all windows of a record are closed. */
   closedAt(timestamp: number): number;
+  /** The earliest time of a further result, if the operator has this time. Undefined if results are never older than their records. */
+  readonly resultsFrom: ((timeMs: number) => number) | undefined;
 }
 
 export interface WindowKind {
@@ -71,7 +73,16 @@ export function windowed(
   const final = isFinal ? `, final after ${graceMs} ms` : '';
   const shape = `${aggregation.kind} in ${kind} windows of ${sizeMs} ms${step}${final}`;
   const input = byKey(flow, name);
-  const spec = flow.graph.addStore({ name, shape, key: flow.key, value, idleTimeoutMs, windows: { kind, sizeMs } });
+  const time = isFinal || kind === 'session' ? 'delays' : 'follows';
+  const spec = flow.graph.addStore({
+    name,
+    shape,
+    key: flow.key,
+    value,
+    time,
+    idleTimeoutMs,
+    windows: { kind, sizeMs },
+  });
   const lateRecords = new LateRecords();
   let needsOld = false;
   const result: Flow = through(input, `${name}: ${shape}`, (task, toChildren) => {
@@ -79,21 +90,34 @@ export function windowed(
     const store = task.store(spec);
     const sendsOld = needsOld && !isFinal;
     const operator = windowKind.create({ task, spec, store, windows, aggregation, forward, sendsOld });
-    const late = lateRecords.receiverIn(task);
+    const late = lateRecords.receiverIn(task, spec);
+    let closedMs = store.timeMs;
+    const catchUp = (): void => {
+      const previousMs = closedMs;
+      if (store.timeMs <= previousMs) return;
+      task.undo?.push(() => (closedMs = previousMs));
+      closedMs = store.timeMs;
+      operator.close(previousMs);
+    };
+    const isOpen = (): boolean => store.recordTimeMs >= 0 && store.timeMs < operator.closedAt(store.recordTimeMs);
+    const { resultsFrom } = operator;
+    task.onTime({
+      catchUp,
+      isBusy: () => idleTimeoutMs !== undefined && isOpen(),
+      ...(resultsFrom && { resultsFrom: (timeMs) => resultsFrom(isOpen() ? Math.min(timeMs, store.timeMs) : timeMs) }),
+    });
     task.onIdle(spec, () => {
-      const previousMs = store.timeMs;
       store.advance(operator.closedAt(store.recordTimeMs));
-      if (store.timeMs > previousMs) operator.close(previousMs);
+      catchUp();
     });
     return (key, recordValue, timestamp) => {
       if (key === null || (recordValue === null && kind === 'sliding')) {
-        task.counts.dropped += 1;
+        task.drop(name, key === null ? 'key' : 'value');
         return;
       }
-      const previousMs = store.timeMs;
       store.observe(timestamp);
       if (!operator.add(key, recordValue, timestamp)) late(key, recordValue, timestamp);
-      if (store.timeMs > previousMs) operator.close(previousMs);
+      catchUp();
     };
   });
   result.node.stores.push(spec);
@@ -135,6 +159,7 @@ export const fixedWindows: WindowKind = {
       Math.max(0, (Math.floor((timeMs - sizeMs) / advanceMs) + 1) * advanceMs);
     return {
       closedAt: (timestamp) => timestamp - (timestamp % advanceMs) + sizeMs + graceMs,
+      resultsFrom: isFinal ? (timeMs) => firstEndingAfter(timeMs - graceMs) : undefined,
       add: (key, value, timestamp) => {
         const first = firstEndingAfter(Math.max(timestamp, store.timeMs - graceMs));
         const packedKey = spec.key.pack(key);

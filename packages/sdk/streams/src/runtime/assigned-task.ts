@@ -3,22 +3,21 @@
  *
  * restoring (partitions paused) → running → released
  */
-import type { Consumer, PartitionPosition, TopicPartition } from '@ottla/consumer';
+import type { Consumer, OffsetToCommit, PartitionPosition, TopicPartition } from '@ottla/consumer';
 import type { Stage } from '../graph/plan.ts';
 import { pollRecordsMax } from '../limits.ts';
 import type { Input } from '../task/input.ts';
 import { Task } from '../task/task.ts';
 import type { Restore } from './local-state.ts';
 import type { InstanceParts } from './parts.ts';
+import type { Layout } from './topics.ts';
 
 /** One partition of the task. */
 interface Feed extends TopicPartition {
   readonly input: Input;
   /** The end of the partition when the task started. The consumer knows no end before its first response. */
   readonly firstEndOffset: number;
-  /** Behind the records that the input has got. */
-  position: number;
-  /** The offsets from `position` to the known end. */
+  /** The offsets from the position of the input to the known end. */
   unread: number;
   committedOffset: number;
   isPaused: boolean;
@@ -37,7 +36,7 @@ export class AssignedTask {
   idleMs = 0;
   readonly #consumer: Consumer;
   #feeds: Feed[] = [];
-  #bounds: { readonly starts: readonly number[]; readonly ends: readonly PartitionPosition[] } | undefined;
+  #bounds: readonly { readonly start: number; readonly end: number; readonly metadata: string }[] | undefined;
 
   constructor(consumer: Consumer, stage: Stage, places: readonly TopicPartition[], restore: Restore) {
     this.#consumer = consumer;
@@ -51,28 +50,49 @@ export class AssignedTask {
   async prepare(): Promise<void> {
     await this.restore.done;
     const starts = await Promise.all(this.places.map((place) => this.#consumer.position(place)));
-    this.#bounds = { starts, ends: await this.#consumer.endOffsets(this.places) };
+    const [ends, committed] = await Promise.all([
+      this.#consumer.endOffsets(this.places),
+      this.#consumer.committed(this.places),
+    ]);
+    this.#bounds = starts.map((start, index) => ({
+      start,
+      end: ends[index]?.offset ?? 0,
+      metadata: committed[index]?.metadata ?? '',
+    }));
   }
 
-  start({ setup, platform }: InstanceParts): void {
+  start({ setup, platform }: InstanceParts, { times, topics }: Layout): void {
     const bounds = this.#bounds;
     if (bounds === undefined) return;
-    const indexOf = (name: string): number => this.places.findIndex(({ topic }) => topic === name);
-    this.task = new Task(setup, this.stage, this.partition, (topic) => indexOf(topic) >= 0);
+    const task = new Task(setup, times, this, (topic) => topics.get(topic)?.partitions ?? 0);
+    this.task = task;
     this.lastRecordMs = platform.clock.monotonicMs();
-    this.#feeds = this.task.inputs.map((input) => ({
-      ...{ input, topic: input.topic, partition: this.partition, committedOffset: -1, unread: 0, isPaused: true },
-      firstEndOffset: bounds.ends[indexOf(input.topic)]?.offset ?? 0,
-      position: bounds.starts[indexOf(input.topic)] ?? 0,
-    }));
+    this.#feeds = task.inputs.map((input) => {
+      const {
+        start = 0,
+        end = 0,
+        metadata = '',
+      } = bounds[this.places.findIndex(({ topic }) => topic === input.topic)] ?? {};
+      input.position = start;
+      task.time.resume(input, metadata);
+      return {
+        input,
+        topic: input.topic,
+        partition: this.partition,
+        committedOffset: -1,
+        unread: 0,
+        isPaused: true,
+        firstEndOffset: end,
+      };
+    });
     this.regulate();
   }
 
   /** Call it when the inputs have all records of a poll. */
   polled(): void {
     for (const feed of this.#feeds) {
-      feed.position = this.#consumer.positionNow(feed) ?? feed.position;
-      feed.unread = Math.max(feed.firstEndOffset - feed.position, this.#consumer.currentLag(feed) ?? 0);
+      feed.input.position = this.#consumer.positionNow(feed) ?? feed.input.position;
+      feed.unread = Math.max(feed.firstEndOffset - feed.input.position, this.#consumer.currentLag(feed) ?? 0);
       feed.input.hasBacklog = feed.unread > 0;
     }
   }
@@ -93,7 +113,7 @@ export class AssignedTask {
 
   /** Whether a commit would change anything. */
   get hasProgress(): boolean {
-    return this.#feeds.some((feed) => nextOffsetOf(feed) !== feed.committedOffset);
+    return this.#feeds.some((feed) => feed.input.nextOffset !== feed.committedOffset);
   }
 
   /** The offsets between the processed records and the known ends. */
@@ -101,14 +121,19 @@ export class AssignedTask {
     return this.#feeds.reduce((sum, feed) => sum + feed.input.size + feed.unread, 0);
   }
 
-  /** The offset of the next record to process, for each partition. */
-  positions(): PartitionPosition[] {
-    return this.#feeds.map((feed) => ({ topic: feed.topic, partition: feed.partition, offset: nextOffsetOf(feed) }));
+  /** The offset of the next record to process for each partition, with the times of the task. */
+  positions(): OffsetToCommit[] {
+    return this.#feeds.map(({ topic, partition, input }) => ({
+      topic,
+      partition,
+      offset: input.nextOffset,
+      metadata: this.task?.time.metadataOf(input) ?? '',
+    }));
   }
 
   /** `positions` are committed. */
   committed(): void {
-    for (const feed of this.#feeds) feed.committedOffset = nextOffsetOf(feed);
+    for (const feed of this.#feeds) feed.committedOffset = feed.input.nextOffset;
   }
 
   committedPositions(): PartitionPosition[] {
@@ -118,10 +143,6 @@ export class AssignedTask {
   /** After the last commit. A partition that stays assigned must return the records that were not processed. */
   rewind(): void {
     this.#consumer.pause(this.places);
-    for (const { offset, ...place } of this.positions()) this.#consumer.seek(place, offset);
+    for (const { topic, partition, input } of this.#feeds) this.#consumer.seek({ topic, partition }, input.nextOffset);
   }
-}
-
-function nextOffsetOf({ input, position }: Feed): number {
-  return input.offset ?? position;
 }

@@ -1,6 +1,6 @@
-/** The work of a member beside its loop: idle timeouts, standbys, progress reports, and the deletion of processed internal records. */
+/** The work of a member beside its loop: event time, idle timeouts, standbys, progress reports, and the deletion of processed internal records. */
 import { messageOf, type Timer } from '@ottla/base';
-import { pollMsMax, purgeIntervalMs, restoreReportMs, standbyCheckMs } from '../limits.ts';
+import { pollMsMax, purgeIntervalMs, restoreReportMs, standbyCheckMs, timeCheckMs } from '../limits.ts';
 import type { AssignedTask } from './assigned-task.ts';
 import type { LocalState } from './local-state.ts';
 import type { Member } from './member.ts';
@@ -33,7 +33,9 @@ export function repeat(
 
 /** Returns a function that stops them. */
 export function startChores(parts: InstanceParts, member: Member, state: LocalState, progress: Progress): () => void {
+  const { times } = member.layout;
   const stops = [
+    ...(times.tracked.size === 0 ? [] : [repeat(parts, timeCheckMs, () => spreadTime(parts, member, progress))]),
     repeat(parts, pollMsMax, () => closeIdle(parts, member, progress)),
     repeat(parts, standbyCheckMs, async () => {
       if (!state.needsArranging) return;
@@ -61,6 +63,20 @@ export function startChores(parts: InstanceParts, member: Member, state: LocalSt
   return () => {
     for (const stop of stops) stop();
   };
+}
+
+/** Tells each task how far the tasks before and beside it have come. The next round of the member acts on it. */
+async function spreadTime({ platform }: InstanceParts, member: Member, progress: Progress): Promise<void> {
+  const tasks = member.assigned.flatMap(({ task }) => task ?? []);
+  if (tasks.length === 0) return;
+  // The ends are at least as new as this moment, so a slow response makes no partition idle.
+  const askedMs = platform.clock.monotonicMs();
+  const snapshot = await progress.snapshot(member.layout);
+  const verdictOf = progress.boardOf(member.layout).judge(snapshot, askedMs);
+  member.request(() => {
+    for (const { inputs, partition } of tasks)
+      for (const { source, clock } of inputs) if (snapshot.has(source)) clock.hear(verdictOf(source, partition));
+  });
 }
 
 /**

@@ -3,16 +3,19 @@ import { Admin } from '@ottla/admin';
 import { messageOf, randomUuid, type Timer } from '@ottla/base';
 import { type ClientPlatform, OttlaClientError, wait } from '@ottla/client-core';
 import type { Plan } from '../graph/plan.ts';
-import { purgeIntervalMs, recordReserveBytes, rejoinPauseMs } from '../limits.ts';
+import { noticeIntervalMs, purgeIntervalMs, recordReserveBytes, rejoinPauseMs } from '../limits.ts';
 import { openDiskStorage } from '../main.ts';
 import type { StreamsSettings } from '../options.ts';
 import { memoryStorage } from '../state/storage.ts';
+import { Notices } from '../task/notices.ts';
+import type { TopicRules } from '../task/records.ts';
 import type { TaskSetup } from '../task/task.ts';
 import { repeat, startChores } from './chores.ts';
 import { GlobalTables } from './global-tables.ts';
 import { LocalState } from './local-state.ts';
 import { Member } from './member.ts';
 import { checkOffsets } from './offsets-check.ts';
+import { isRefusal, refreshRules } from './output-rules.ts';
 import { type InstanceParts, isPassing, persistently, type StreamsCounts } from './parts.ts';
 import { Progress } from './progress.ts';
 import { loadToEncode } from './schemas.ts';
@@ -51,12 +54,23 @@ export class Instance {
 
   private constructor(input: InstanceInput, storage: InstanceParts['storage']) {
     const { plan, settings, platform, counts } = input;
+    const { maxAheadMs, onAhead, partitionIdleMs } = settings;
+    const rules = new Map<string, TopicRules>();
     const setup: TaskSetup = {
+      ...{ maxAheadMs, onAhead, partitionIdleMs, rules, notices: new Notices(counts, platform.logger) },
+      wallMs: () => platform.clock.wallMs(),
       ...{ plan, counts, onError: settings.onError, recordBytesMax: settings.maxRequestSize - recordReserveBytes },
       shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
       skipped: ({ message }) => platform.logger.warn('streams.record.skipped', { reason: message }),
     };
-    this.parts = { ...input, storage, setup, admin: new Admin(settings.client), isClosing: () => this.#isClosing };
+    this.parts = {
+      ...input,
+      storage,
+      setup,
+      rules,
+      admin: new Admin(settings.client),
+      isClosing: () => this.#isClosing,
+    };
     const failed = (error: unknown): void => {
       this.#failure ??= { error };
       this.stop();
@@ -75,15 +89,19 @@ export class Instance {
 
   /** Ends after `stop`, or with an error. It releases everything in both cases. */
   async run(): Promise<void> {
-    const { plan, admin, storage } = this.parts;
+    const { plan, admin, storage, setup } = this.parts;
     const stopRefresh = repeat(this.parts, purgeIntervalMs, async () => {
       if (plan.globals.length > 0 && this.layout !== undefined) await this.globals.refresh();
+      if (this.layout !== undefined) await refreshRules(this.parts);
     });
+    const stopSummaries = repeat(this.parts, noticeIntervalMs, async () => setup.notices.summarize());
     try {
       await this.#serve();
     } finally {
       this.stop();
       stopRefresh();
+      stopSummaries();
+      setup.notices.summarize();
       await Promise.all([this.state.close(), this.globals.close(), this.progress.close(), admin.close()]);
       await storage.close();
     }
@@ -115,7 +133,10 @@ export class Instance {
         await member.run();
         return;
       } catch (thrown) {
-        if (!isPassing(thrown) && (limit === undefined || !(thrown instanceof OttlaClientError))) throw thrown;
+        // With the present rules of the topic, the task finds the record that was refused.
+        const isKnownNow = isRefusal(thrown) && (await refreshRules(this.parts).catch(() => false));
+        if (!isKnownNow && !isPassing(thrown) && (limit === undefined || !(thrown instanceof OttlaClientError)))
+          throw thrown;
         platform.logger.warn('streams.work.discarded', { reason: messageOf(thrown) });
       } finally {
         stopChores();
@@ -130,9 +151,9 @@ export class Instance {
   }
 
   async #prepare(isFirst: boolean): Promise<Layout> {
-    const { admin, plan, settings } = this.parts;
-    const layout = await persistently(this.parts, () => prepareTopics(admin, plan, settings, isFirst));
+    const layout = await persistently(this.parts, () => prepareTopics(this.parts, isFirst));
     if (isFirst) await persistently(this.parts, () => checkOffsets(this.parts, layout, this.progress));
+    await persistently(this.parts, () => refreshRules(this.parts));
     await loadToEncode(this.parts);
     await this.globals.load(layout);
     return layout;

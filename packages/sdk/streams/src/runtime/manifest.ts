@@ -5,10 +5,23 @@ import { Producer } from '@ottla/producer';
 import { StreamsError } from '../errors.ts';
 import type { Plan } from '../graph/plan.ts';
 
-/** By the name of the internal topic. */
-export type Manifest = Readonly<Record<string, { readonly name: string; readonly shape: string }>>;
+/** By the name of the internal topic. A topic that the topology has stopped using has the shape `retired`, and its last one as `was`. */
+export type Manifest = Readonly<
+  Record<string, { readonly name: string; readonly shape: string; readonly was?: string }>
+>;
+
+/** A new topology beside the stored one. */
+export interface ManifestChange {
+  readonly manifest: Manifest;
+  readonly keyVersion: 1 | 2;
+  /** The repartition topics that it stops reading, and that the option `retired` does not name. */
+  readonly unread: readonly string[];
+  readonly warnings: readonly string[];
+}
 
 const retiredShape = 'retired';
+/** It is no topic. Version 0.3.0 takes it for a missing store, and so refuses keys that it would misread. */
+const keysEntry = { 'key format': { name: 'key-format', shape: 'keys of version 2, which need Ottla 0.4.0' } };
 
 export function manifestTopicOf(applicationId: string): string {
   return `${applicationId}-topology`;
@@ -29,27 +42,49 @@ export function manifestOf(plan: Plan): Manifest {
   ]);
 }
 
-/** The manifest to store. Throws if the new topology would misread or silently abandon state. */
-export function nextManifest(stored: Manifest, wanted: Manifest, retired: readonly string[]): Manifest {
-  const problems: string[] = [];
-  const next = { ...stored, ...wanted };
-  for (const [topic, { name, shape }] of Object.entries(stored)) {
+/** Throws if the new topology would misread state, or seems to lose it by a new name. */
+export function nextManifest(stored: Manifest, wanted: Manifest, retired: readonly string[]): ManifestChange {
+  const isNew = Object.keys(stored).length === 0;
+  const keyVersion = isNew || 'key format' in stored ? 2 : 1;
+  const next: Record<string, Manifest[string]> = {
+    ...stored,
+    ...wanted,
+    ...(isNew && Object.keys(wanted).length > 0 && keysEntry),
+  };
+  const [problems, warnings, unread]: [string[], string[], string[]] = [[], [], []];
+  const isStore = (topic: string): boolean => topic.endsWith('-changelog');
+  const added = Object.entries(wanted).flatMap(([topic, { name }]) =>
+    isStore(topic) && !(topic in stored) && !name.endsWith('-wall-timers') ? [name] : [],
+  );
+  for (const [topic, { name, shape, was }] of Object.entries(stored)) {
     const now = wanted[topic]?.shape;
-    if (now !== undefined && now !== shape)
+    if (now === shape || topic in keysEntry || (now === undefined && shape === retiredShape)) continue;
+    if (now === undefined) {
+      next[topic] = { name, shape: retiredShape, was: shape };
+      if (retired.includes(name) || (!isStore(topic) && retired.includes(`${name}-repartition`))) continue;
+      if (!isStore(topic)) unread.push(topic);
+      else if (added.length === 0)
+        warnings.push(`the topology has no store ${name} any more; its contents stay in topic ${topic}`);
+      else
+        problems.push(
+          `store ${name}, "${shape}", is missing, and ${added.join(', ')} would start empty: keep the name to keep the state, or add ${name} to the option retired if that is intended`,
+        );
+    } else if (now === was) {
+      if (isStore(topic))
+        warnings.push(
+          `store ${name} is back and continues with its contents, which lack the records that were processed without it`,
+        );
+    } else if (shape === retiredShape && was === undefined)
+      problems.push(`${name} was retired by version 0.3.0, which has not kept its kind: give it a new name`);
+    else
       problems.push(
-        `${name} was "${shape}" and is now "${now}": give it a new name, and add ${name} to the option retired`,
-      );
-    if (now !== undefined || shape === retiredShape) continue;
-    next[topic] = { name, shape: retiredShape };
-    if (!retired.includes(name))
-      problems.push(
-        `${name}, "${shape}", is missing: keep its name, or add it to the option retired to abandon its contents`,
+        `${name} was "${was ?? shape}" and is now "${now}": give it a new name, and add ${name} to the option retired`,
       );
   }
-  if (problems.length === 0) return next;
+  if (problems.length === 0) return { manifest: next, keyVersion, unread, warnings };
   throw new StreamsError(
     'incompatibleTopology',
-    `the topology does not fit the state of the application. ${problems.join('. ')}. To start from the beginning, run "ottla streams reset"`,
+    `the topology does not fit the state of the application, which is unchanged. ${[...new Set(problems)].join('. ')}. To compute everything again instead, run "ottla streams reset"`,
   );
 }
 

@@ -2,12 +2,15 @@
  * One membership of an instance in its group: the loop that polls, runs tasks and commits. Only this loop uses the tasks; rebalances wait
  * for it. After any failure the membership ends with all uncommitted work, and the instance makes a new one.
  */
+import { counted } from '@ottla/base';
 import { InvalidStateError, RequestFailedError } from '@ottla/client-core';
-import { Consumer, partitionKey, type TopicPartition, WakeupError } from '@ottla/consumer';
+import { Consumer, type MissedOffsets, partitionKey, type TopicPartition, WakeupError } from '@ottla/consumer';
+import { StreamsError } from '../errors.ts';
 import {
   markerPollMs,
   pollMsMax,
   pollRecordsMax,
+  roundRecordsMax,
   sliceMsMax,
   uncommittedEntriesMax,
   unsentBytesMax,
@@ -41,6 +44,8 @@ export class Member {
   readonly #requests: (() => Promise<void> | void)[] = [];
   /** The callers that wait for a request. The end of the membership releases them too. */
   readonly #waiting = new Set<() => void>();
+  /** The gaps that the consumer has found since the last poll. */
+  readonly #missed: MissedOffsets[] = [];
   #hasEnded = false;
   #tasks: Task[] = [];
   /** On the monotonic clock; undefined while there is nothing to commit. */
@@ -55,7 +60,8 @@ export class Member {
     this.consumer = new Consumer({
       ...{ ...client, sessionTimeoutMs, groupId: applicationId, assignor: 'copartitioned', enableAutoCommit: false },
       ...{ isolationLevel: 'read_committed', autoOffsetReset: 'earliest' },
-      ...{ maxPollRecords: pollRecordsMax, fetchMaxWaitMs: pollMsMax },
+      ...{ maxPollRecords: roundRecordsMax, fetchMaxWaitMs: pollMsMax },
+      onMissed: (missed) => this.#missed.push(missed),
       ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
       // The description of the group shows client ids, so the other instances find the address there.
       ...(address === undefined ? {} : { clientId: `${client.clientId ?? ''}${addressMark}${encodeURI(address)}` }),
@@ -166,7 +172,7 @@ export class Member {
       () =>
         ifAssigned(() => {
           this.#checkOwned();
-          assigned.start(this.#parts);
+          assigned.start(this.#parts, this.layout);
           this.#tasks = this.assigned.flatMap(({ task }) => task ?? []);
         }),
       (thrown: unknown) =>
@@ -209,6 +215,7 @@ export class Member {
     const loading = this.#load(records);
     if (loading !== undefined) await loading;
     this.#checkOwned();
+    for (const missed of this.#missed.splice(0)) reportMissed(this.#parts, missed);
     const nowMs = this.#parts.platform.clock.monotonicMs();
     for (let from = 0, to = 0; from < records.length; from = to) {
       const { topic, partition } = records[from] as RawRecord;
@@ -237,7 +244,7 @@ export class Member {
         count += 1;
         return count % 8 === 0 && (clock.monotonicMs() > endMs || isFull([task]));
       });
-      task.tick(clock.wallMs());
+      task.tick();
     }
     for (const assigned of this.assigned) assigned.regulate();
     const hasCalls = this.#calls.step(tasks);
@@ -280,6 +287,17 @@ function isFull(tasks: readonly Task[]): boolean {
     bytes += task.unsentBytes;
   }
   return entries >= uncommittedEntriesMax || bytes >= unsentBytesMax;
+}
+
+function reportMissed(
+  { settings, setup }: InstanceParts,
+  { topic, partition, offset, continuesAt }: MissedOffsets,
+): void {
+  const count = continuesAt - offset;
+  const reason = `${counted(count, 'record')} of ${topic}-${partition}, from offset ${offset} on, had been deleted before the application read them`;
+  if (settings.onMissedInput === 'stop')
+    throw new StreamsError('inputMissed', `${reason}; to go on without them, start it once with onMissedInput: 'warn'`);
+  setup.notices.missed(reason, count);
 }
 
 function lossError(): RequestFailedError {

@@ -5,6 +5,7 @@ import type { Plan } from '../graph/plan.ts';
 import { rejoinPauseMs } from '../limits.ts';
 import type { StreamsSettings } from '../options.ts';
 import type { Storage } from '../state/storage.ts';
+import type { TopicRules } from '../task/records.ts';
 import type { Counts, TaskSetup } from '../task/task.ts';
 
 /** Totals since the start of an instance. Records of aborted transactions count again when they are repeated. */
@@ -25,6 +26,8 @@ export interface InstanceParts {
   readonly admin: Admin;
   readonly storage: Storage;
   readonly setup: TaskSetup;
+  /** Those of `setup`, which the instance keeps current. */
+  readonly rules: Map<string, TopicRules>;
   readonly counts: StreamsCounts;
   readonly isClosing: () => boolean;
 }

@@ -1,7 +1,8 @@
 /** Waits until the application, with all its instances, has committed the results of some records. */
 import { ClosedError, wait } from '@ottla/client-core';
-import { Consumer, type PartitionPosition } from '@ottla/consumer';
+import { Consumer, type PartitionPosition, partitionKey } from '@ottla/consumer';
 import { progressCheckMs } from '../limits.ts';
+import { type Snapshot, TimeBoard } from '../time/time-board.ts';
 import { type InstanceParts, persistently } from './parts.ts';
 import { type Layout, partitionsOf } from './topics.ts';
 
@@ -9,6 +10,7 @@ export class Progress {
   readonly #parts: InstanceParts;
   /** It only reads committed offsets, and is no member. */
   readonly #consumer: Consumer;
+  readonly #boards = new WeakMap<Layout, TimeBoard>();
 
   constructor(parts: InstanceParts) {
     this.#parts = parts;
@@ -36,6 +38,57 @@ export class Progress {
   /** For all records that the input topics have now. */
   async drained(layout: Layout, signal?: AbortSignal): Promise<void> {
     await this.passed(await this.#ends(this.#parts.plan.inputs('external'), layout), layout, signal);
+  }
+
+  /** Like `drained`, and for the results that the times of those records make due. It stops waiting for them when more input comes. */
+  async settled(layout: Layout, signal?: AbortSignal): Promise<void> {
+    const { platform, settings, isClosing } = this.#parts;
+    await this.drained(layout, signal);
+    if (!layout.times.hasDueResults || settings.partitionIdleMs === Infinity) return;
+    for (let firstEnds: string | undefined; ; await wait(platform.timers, progressCheckMs)) {
+      signal?.throwIfAborted();
+      if (isClosing()) throw new ClosedError('the application was closed while a call waited for its progress');
+      const askedMs = platform.clock.monotonicMs();
+      const snapshot = await persistently(this.#parts, () => this.snapshot(layout));
+      const ends = [...snapshot]
+        .flatMap(([{ topic }, all]) => (topic.isInternal ? [] : all.map(({ endOffset }) => endOffset)))
+        .join();
+      firstEnds ??= ends;
+      if (ends !== firstEnds) return;
+      if (this.boardOf(layout).isSettled(snapshot, askedMs)) break;
+    }
+    await this.drained(layout, signal);
+  }
+
+  /** It remembers since when each partition is quiet. */
+  boardOf(layout: Layout): TimeBoard {
+    const board = this.#boards.get(layout) ?? new TimeBoard(layout.times, this.#parts.settings.partitionIdleMs);
+    this.#boards.set(layout, board);
+    return board;
+  }
+
+  /** The committed offsets of the inputs that decide event time, and after them their ends. It waits for no open transaction. */
+  async snapshot(layout: Layout): Promise<Snapshot> {
+    const { plan, admin } = this.#parts;
+    const sources = [...layout.times.tracked];
+    const [group] = await admin.describeGroups([plan.applicationId], { lag: false });
+    const committed = new Map(group?.offsets.map((offset) => [partitionKey(offset), offset]));
+    const ends = await this.#ends(
+      sources.map(({ topic }) => plan.topicOf(topic)),
+      layout,
+    );
+    const endOffsets = new Map(ends.map((end) => [partitionKey(end), end.offset]));
+    return new Map(
+      sources.map((source) => [
+        source,
+        partitionsOf([plan.topicOf(source.topic)], layout)
+          .map(partitionKey)
+          .map((key) => {
+            const { offset = 0, metadata = '' } = committed.get(key) ?? {};
+            return { offset, metadata, endOffset: endOffsets.get(key) ?? Infinity };
+          }),
+      ]),
+    );
   }
 
   /** Whether any input has a committed offset. */

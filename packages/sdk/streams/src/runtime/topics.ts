@@ -6,12 +6,16 @@ import { StreamsError } from '../errors.ts';
 import type { Plan } from '../graph/plan.ts';
 import { deletionsKeptMs } from '../limits.ts';
 import type { StreamsSettings } from '../options.ts';
-import { manifestOf, manifestTopicOf, nextManifest, readManifest, writeManifest } from './manifest.ts';
+import { TimePlan } from '../time/time-plan.ts';
+import { countCommitted } from './committed-records.ts';
+import { type Manifest, manifestOf, manifestTopicOf, nextManifest, readManifest, writeManifest } from './manifest.ts';
+import type { InstanceParts } from './parts.ts';
 
 /** The topics of an application, as they were when it joined its group. */
 export interface Layout {
   readonly taskCounts: readonly number[];
   readonly topics: ReadonlyMap<string, TopicListing>;
+  readonly times: TimePlan;
 }
 
 /** Compaction and deletion work on closed segments, so these are small. */
@@ -29,12 +33,8 @@ const repartitioning = {
 };
 
 /** `isFirst`: the topology is compared with the stored one. Later, a newer version of the program may have replaced that. */
-export async function prepareTopics(
-  admin: Admin,
-  plan: Plan,
-  settings: StreamsSettings,
-  isFirst: boolean,
-): Promise<Layout> {
+export async function prepareTopics(parts: InstanceParts, isFirst: boolean): Promise<Layout> {
+  const { admin, plan, settings } = parts;
   const { applicationId, client } = settings;
   let topics = await listTopics(admin);
   const absent = [...plan.inputs('external'), ...plan.globals.map(({ name }) => name)].filter(
@@ -43,9 +43,10 @@ export async function prepareTopics(
   if (absent.length > 0)
     throw incompatible(`the input topic ${absent.join(', ')} does not exist; create it with "ottla topic create"`);
   const taskCounts = plan.taskCounts((name) => topics.get(name)?.partitions ?? 0);
-  if (plan.stages.length === 0) return { taskCounts, topics };
+  const times = new TimePlan(plan, taskCounts);
+  if (plan.stages.length === 0) return { taskCounts, topics, times };
   const stored = topics.has(manifestTopicOf(applicationId)) ? await readManifest(client, applicationId) : {};
-  const manifest = isFirst ? nextManifest(stored, manifestOf(plan), settings.retired) : stored;
+  const manifest = isFirst ? await adopt(parts, stored, topics) : stored;
   const wanted = internalTopics(plan, taskCounts, settings);
   // Another instance may have created topics and stored its manifest since the first list.
   topics = await listTopics(admin);
@@ -62,10 +63,37 @@ export async function prepareTopics(
     throw new RequestFailedError('a node does not know the internal topics yet', { retriable: true });
   await checkTopics(admin, wanted, applicationId);
   if (JSON.stringify(manifest) !== JSON.stringify(stored)) await writeManifest(client, applicationId, manifest);
-  return { taskCounts, topics };
+  return { taskCounts, topics, times };
 }
 
-export function partitionsOf(topics: readonly string[], layout: Layout): TopicPartition[] {
+/** The manifest to store, if the topology may replace the stored one. */
+async function adopt(parts: InstanceParts, stored: Manifest, topics: Layout['topics']): Promise<Manifest> {
+  const { admin, plan, settings, platform } = parts;
+  const { manifest, keyVersion, unread, warnings } = nextManifest(stored, manifestOf(plan), settings.retired);
+  for (const topic of unread.filter((name) => topics.has(name))) {
+    const groups = await admin.describeGroups([plan.applicationId], { lag: false }).catch((error: unknown) => {
+      if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return [];
+      throw error;
+    });
+    const ends = (await admin.listOffsets(partitionsOf([topic], { topics }), 'latest')).map((end) => {
+      const committed = groups[0]?.offsets.find((one) => one.topic === topic && one.partition === end.partition);
+      return { ...end, startOffset: committed?.offset ?? -1 };
+    });
+    if ((await countCommitted(parts, ends, 1)) > 0)
+      throw incompatible(
+        `the topology no longer reads topic ${topic}, which has unprocessed records. Let the previous release process them first, or add ${stored[topic]?.name ?? ''}-repartition to the option retired to leave them out. The stores keep their state in both cases`,
+      );
+  }
+  const { keys } = plan.graph;
+  if ((keys.version ??= keyVersion) !== keyVersion)
+    throw incompatible(
+      'this Topology also runs in an application with another format of keys; build one for each application',
+    );
+  for (const reason of warnings) platform.logger.warn('streams.topology.changed', { reason });
+  return manifest;
+}
+
+export function partitionsOf(topics: readonly string[], layout: Pick<Layout, 'topics'>): TopicPartition[] {
   return topics.flatMap((topic) =>
     Array.from({ length: layout.topics.get(topic)?.partitions ?? 0 }, (_, partition) => ({ topic, partition })),
   );
@@ -102,6 +130,10 @@ async function checkTopics(admin: Admin, wanted: readonly NewTopic[], applicatio
     const policy = topic.configs?.['cleanup.policy'] ?? '';
     if ((configs.get('cleanup.policy') ?? 'delete') !== policy)
       throw incompatible(`the internal topic ${name} would lose records; set its cleanup.policy to ${policy}`);
+    // The option maxRequestSize may have been raised.
+    const value = topic.configs?.['max.message.bytes'];
+    if (value !== undefined && Number(configs.get('max.message.bytes') ?? 0) < Number(value))
+      await admin.alterConfigs({ type: 'topic', name }, [{ name: 'max.message.bytes', operation: 'set', value }]);
   }
 }
 

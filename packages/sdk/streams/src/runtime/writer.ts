@@ -5,7 +5,8 @@
 import type { Consumer } from '@ottla/consumer';
 import { Producer, type SentRange, type Transaction } from '@ottla/producer';
 import { bytesOf } from '../encoding/ids.ts';
-import type { OutputRecord, Task } from '../task/task.ts';
+import type { OutputRecord } from '../task/records.ts';
+import type { Task } from '../task/task.ts';
 import type { AssignedTask } from './assigned-task.ts';
 import { advance, offsetOf } from './follower.ts';
 import type { LocalState } from './local-state.ts';

@@ -2,9 +2,12 @@
  * The state of one operator in one task: cached objects and uncommitted changes in front of a shelf. A stored value is the time of the
  * entry, followed by the packed value. Beside its entries, a store has the event time of its operator and a queue of due items.
  */
+import { messageOf } from '@ottla/base';
 import type { Codec } from '../encoding/codec.ts';
 import { entriesEnd, timeAt, timeChars, timeId } from '../encoding/ids.ts';
+import { StreamsError } from '../errors.ts';
 import { cachedEntryBytes, pageEntriesMax } from '../limits.ts';
+import type { Clock } from '../time/clocks.ts';
 import { SortedIds } from './sorted-ids.ts';
 import type { Change, Shelf } from './storage.ts';
 
@@ -25,6 +28,8 @@ export interface Journal {
   /** The steps that take back the current record. Undefined if a failed record stops the application. */
   readonly undo: (() => void)[] | undefined;
   readonly recordBytesMax: number;
+  /** A later time is too far ahead of the clock to advance event time. */
+  readonly horizonMs: number;
   /** The entries that were changed since the last commit. */
   changed: number;
   /** The size of what was packed since the last commit. */
@@ -71,6 +76,10 @@ const dueEnd = '\xff\x02';
 const clockId = '\xff\x02';
 
 export class Store {
+  /** The time does not advance beyond this clock. Undefined if the records come in order. */
+  limit: Clock | undefined;
+  /** Names an entry in a message. */
+  nameOf: (id: string) => string = () => 'an entry of a store';
   readonly #shelf: Shelf;
   readonly #codec: Codec;
   readonly #journal: Journal;
@@ -103,16 +112,30 @@ export class Store {
     return this.#timeMs;
   }
 
-  /** The highest time of a record. `timeMs` is later after an idle timeout. */
+  /** The highest time of a record. `timeMs` is earlier while another input is behind, and may be later without records. */
   get recordTimeMs(): number {
     return this.#recordTimeMs;
   }
 
-  observe(timestamp: number): void {
-    if (timestamp <= this.#recordTimeMs) return;
+  /** No item of the queue is due before this time. */
+  get dueMs(): number {
+    return this.#dueMs;
+  }
+
+  /** False for a time that is too far ahead of the clock, which is ignored. */
+  observe(timestamp: number): boolean {
+    if (timestamp > this.#journal.horizonMs) return false;
+    if (timestamp <= this.#recordTimeMs && timestamp <= this.#timeMs) return true;
     if (this.#journal.undo !== undefined) this.#noteClock();
-    this.#recordTimeMs = timestamp;
-    if (timestamp > this.#timeMs) this.#timeMs = timestamp;
+    if (timestamp > this.#recordTimeMs) this.#recordTimeMs = timestamp;
+    this.follow(-1);
+    return true;
+  }
+
+  /** Advances to its latest record or to the time that other partitions have reached, as far as the limit allows. */
+  follow(reachedMs: number): void {
+    const timeMs = Math.min(Math.max(this.#recordTimeMs, reachedMs), this.limit?.timeMs ?? Infinity);
+    if (timeMs > this.#timeMs) this.#timeMs = timeMs;
   }
 
   /** Advances the time without a record. */
@@ -150,7 +173,7 @@ export class Store {
 
   /** Packs the value at once. */
   put(id: string, value: unknown, timestamp: number): void {
-    this.#putPacked(id, this.#codec.pack(value), timestamp);
+    this.#putPacked(id, this.#pack(id, value), timestamp);
   }
 
   delete(id: string): void {
@@ -196,13 +219,13 @@ export class Store {
   }
 
   /** Removes the items that are due at `timeMs`, in order, and hands each to `handle`, which may schedule more. */
-  takeDue(handle: (name: string, item: Timed) => void): void {
-    if (this.#dueMs > this.#timeMs) return;
+  takeDue(handle: (name: string, item: Timed) => void, timeMs: number = this.#timeMs): void {
+    if (this.#dueMs > timeMs) return;
     this.#journal.undo?.push(() => this.#dueAt(dueStart, -Infinity));
-    while (this.#dueMs <= this.#timeMs) {
+    while (this.#dueMs <= timeMs) {
       const item = this.scan(this.#dueFrom, dueEnd).next().value as Slot | undefined;
       this.#dueAt(item?.id ?? dueEnd, item?.timestamp ?? Infinity);
-      if (item === undefined || item.timestamp > this.#timeMs) return;
+      if (item === undefined || item.timestamp > timeMs) return;
       const taken = new Slot(item.id, this.#codec, item.stored);
       this.delete(item.id);
       handle(item.id.slice(dueStart.length + timeChars), taken);
@@ -213,8 +236,7 @@ export class Store {
   takeChanges(): Change[] {
     const changes: Change[] = [];
     for (const slot of this.#changed) {
-      if (slot.stored === undefined && slot.object !== undefined)
-        slot.stored = this.#stored(slot.id, this.#codec.pack(slot.object), slot.timestamp);
+      if (slot.stored === undefined && slot.object !== undefined) slot.stored = this.#storedAtCommit(slot);
       if (slot.stored !== undefined || slot.mayBeShelved) changes.push([slot.id, slot.stored]);
       slot.isChanged = false;
       slot.mayBeShelved = slot.stored !== undefined;
@@ -275,7 +297,24 @@ export class Store {
   #stored(id: string, packed: string, timestamp: number): string {
     const bytes = id.length + packed.length;
     if (bytes <= this.#journal.recordBytesMax) return timeId(timestamp) + packed;
-    throw new RangeError(`an entry of a store has ${bytes} bytes; keep it smaller, or raise maxRequestSize`);
+    throw new RangeError(`${this.nameOf(id)} has ${bytes} bytes; keep it smaller, or raise the option maxRequestSize`);
+  }
+
+  #pack(id: string, value: unknown): string {
+    try {
+      return this.#codec.pack(value);
+    } catch (cause) {
+      throw new TypeError(`${this.nameOf(id)} cannot be stored: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  /** The record that has caused the value is not known here. */
+  #storedAtCommit({ id, object, timestamp }: Slot): string {
+    try {
+      return this.#stored(id, this.#pack(id, object), timestamp);
+    } catch (cause) {
+      throw new StreamsError('recordFailed', messageOf(cause), { cause });
+    }
   }
 
   #changing(id: string): Slot {

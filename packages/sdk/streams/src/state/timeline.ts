@@ -29,6 +29,7 @@ export class Timeline {
       const prefix = this.#prefix + timeId(segment) + key;
       const entries = this.#store.list(prefix + timeId(fromMs), prefix + timeId(toMs + 1));
       found = found.length === 0 ? entries : found.concat(entries);
+      if (toMs - segment > 2 * this.#segmentMs) segment = this.#segmentAfter(segment, toMs) - this.#segmentMs;
     }
     return found;
   }
@@ -39,6 +40,12 @@ export class Timeline {
     if (segment <= this.#segmentOf(previousMs)) return;
 
     for (const { id } of this.#store.scan(this.#prefix, this.#prefix + timeId(segment))) this.#store.delete(id);
+  }
+
+  /** The next segment with entries. Most are empty if one input is far ahead of another. */
+  #segmentAfter(segment: number, toMs: number): number {
+    const first = this.#store.scan(this.#prefix + timeId(segment + 1), this.#prefix + timeId(toMs + 1)).next().value;
+    return first === undefined ? Infinity : timeAt(first.id, this.#prefix.length);
   }
 
   #segmentOf(timeMs: number): number {

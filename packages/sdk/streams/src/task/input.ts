@@ -3,6 +3,7 @@ import { shown } from '@ottla/client-core';
 import type { Header } from '../encoding/codec.ts';
 import type { Receiver, Source } from '../graph/graph.ts';
 import { eventTimeMsMax } from '../limits.ts';
+import { InputClock } from '../time/clocks.ts';
 
 export interface InputRecord {
   readonly topic: string;
@@ -17,12 +18,17 @@ export class Input {
   readonly source: Source;
   readonly topic: string;
   readonly receiver: Receiver;
+  readonly clock: InputClock = new InputClock();
+  /** Behind the records that were added. The driver of the task sets it. */
+  position = 0;
   /** Whether the log has records behind the waiting ones. */
   hasBacklog = false;
   /** Of the first record, after `peek`. */
   key: unknown = null;
   value: unknown = null;
   timestamp = -1;
+  /** Whether the first record is too far ahead of the clock. */
+  isAhead = false;
   failure: { readonly thrown: unknown } | undefined;
   #records: InputRecord[] = [];
   #next = 0;
@@ -43,14 +49,25 @@ export class Input {
     return this.#records[this.#next]?.offset;
   }
 
+  /** The offset to commit. */
+  get nextOffset(): number {
+    return this.offset ?? this.position;
+  }
+
+  /** Decides the order of inputs. A record that fails or is far ahead is handled next, so that it does not block those behind it. */
+  get rank(): number {
+    return this.isAhead ? -1 : this.timestamp;
+  }
+
   /** Keeps the array. */
   add(records: InputRecord[]): void {
+    this.clock.wake();
     this.#records = this.size === 0 ? records : this.#records.slice(this.#next).concat(records);
     this.#next = 0;
   }
 
-  /** Decodes the first record; false if there is none. A record that cannot be decoded has the time -1, so it is handled next. */
-  peek(): boolean {
+  /** Decodes the first record; false if there is none. A record that cannot be decoded has the time -1. */
+  peek(horizonMs: number): boolean {
     if (this.#isDecoded) return true;
     if (this.#next === this.#records.length) return false;
     const { key, value, timestamp, headers } = this.#records[this.#next] as InputRecord;
@@ -66,12 +83,15 @@ export class Input {
       this.failure = { thrown };
       this.timestamp = -1;
     }
+    this.isAhead = this.timestamp > horizonMs;
+    if (!source.topic.isInternal) this.clock.observe(this.rank);
     return true;
   }
 
   take(): InputRecord {
     this.#isDecoded = false;
     this.#next += 1;
+    this.clock.took();
     return this.#records[this.#next - 1] as InputRecord;
   }
 }

@@ -4,35 +4,38 @@
  *
  * 1. Add records to `inputs`, and call `run`, `tick` and `idle`.
  * 2. Start the `calls` of `mapAsync`, and `resume` each in their order.
- * 3. To commit, `flush` until no call is left. Write `outputs`, the changes of `stores` and the positions of `inputs` together. Then write the changes to the shelves.
+ * 3. To commit, `flush` until no call is left. Write `outputs`, the changes of `stores` and the positions of `inputs` with
+ *    the metadata of `time` together. Then write the changes to the shelves.
+ * 4. Give the verdicts of a `TimeBoard` to the clocks of the `inputs`.
  */
 import { messageOf } from '@ottla/base';
-import { type Codec, type Header, plainOutput } from '../encoding/codec.ts';
+import type { Codec, Header } from '../encoding/codec.ts';
 import { StreamsError } from '../errors.ts';
-import type { AsyncCall, Node, Receiver, StoreSpec, TaskContext, TopicRef } from '../graph/graph.ts';
+import type { AsyncCall, Node, Receiver, StoreSpec, TaskContext, Timing, TopicRef } from '../graph/graph.ts';
 import type { Plan, Stage } from '../graph/plan.ts';
-import { errorTextCharsMax, waitingCallsFactorMax } from '../limits.ts';
+import { waitingCallsFactorMax } from '../limits.ts';
 import type { Shelf } from '../state/storage.ts';
 import { type Journal, Store } from '../state/store.ts';
+import { TaskTime } from '../time/task-time.ts';
+import type { TimePlan } from '../time/time-plan.ts';
+import { toBranches } from './branches.ts';
 import { Input, type InputRecord } from './input.ts';
+import { InputChecks } from './input-checks.ts';
+import { entryName, type NoticeCounts, type Notices } from './notices.ts';
+import { checkRules, deadLetter, type OutputRecord, pairsOf, type TopicRules } from './records.ts';
 
 /** What happens to a record that fails: the application stops, the record is skipped, or it goes to a topic. */
 export type ErrorPolicy = 'stop' | 'skip' | { readonly deadLetterTopic: string };
 
-export interface OutputRecord {
-  readonly topic: string;
-  readonly key: Uint8Array | null;
-  readonly value: Uint8Array | null;
-  readonly timestamp?: number;
-  readonly partition?: number;
-  readonly headers?: readonly (readonly [string, string | Uint8Array | null])[];
+export interface Counts extends NoticeCounts {
+  /** Records read from input and repartition topics. */
+  processed: number;
+  /** Records whose decoding, function or encoding has thrown. */
+  failed: number;
 }
 
-export interface Counts {
-  processed: number;
-  late: number;
-  dropped: number;
-  failed: number;
+export function newCounts(): Counts {
+  return { processed: 0, late: 0, dropped: 0, failed: 0, ahead: 0, misplaced: 0, missed: 0 };
 }
 
 export interface TaskSetup {
@@ -40,6 +43,13 @@ export interface TaskSetup {
   readonly onError: ErrorPolicy;
   readonly recordBytesMax: number;
   readonly counts: Counts;
+  readonly notices: Notices;
+  readonly maxAheadMs: number;
+  readonly onAhead: 'process' | 'fail';
+  readonly partitionIdleMs: number;
+  readonly wallMs: () => number;
+  /** By the name of the output topic. */
+  readonly rules: ReadonlyMap<string, TopicRules>;
   readonly shelfOf: (spec: StoreSpec, partition: number) => Shelf;
   /** A record has failed, and the task goes on. */
   readonly skipped: (error: StreamsError) => void;
@@ -59,7 +69,7 @@ export class Task implements TaskContext, Journal {
   readonly partition: number;
   readonly inputs: readonly Input[];
   readonly stores: Map<StoreSpec, Store> = new Map();
-  readonly counts: Counts;
+  readonly time: TaskTime;
   readonly undo: (() => void)[] | undefined;
   readonly recordBytesMax: number;
   /** The calls that are not resumed, oldest first. */
@@ -67,6 +77,8 @@ export class Task implements TaskContext, Journal {
   /** In the order of the operators. */
   readonly idleHooks: { readonly timeoutMs: number; readonly close: () => void }[] = [];
   outputs: OutputRecord[] = [];
+  wallMs = 0;
+  horizonMs = 0;
   unsentBytes = 0;
   changed = 0;
   /** With as many calls, the task takes no record. */
@@ -74,35 +86,53 @@ export class Task implements TaskContext, Journal {
   readonly #setup: TaskSetup;
   readonly #receivers = new Map<Node, Receiver>();
   readonly #ticks: { readonly intervalMs: number; readonly tick: (wallMs: number) => void; dueMs?: number }[] = [];
-  readonly #flushes: (() => void)[] = [];
+  readonly #wallHooks: ((wallMs: number) => void)[] = [];
+  readonly #timings = new Map<Node, Timing>();
+  readonly #times: TimePlan;
+  readonly #checks: InputChecks;
+  #building: Node | undefined;
   #record: InputRecord | undefined;
   #hasResults = false;
 
-  /** `hasPartition`: whether a topic has the partition of this task. */
-  constructor(setup: TaskSetup, stage: Stage, partition: number, hasPartition: (topic: string) => boolean) {
+  /** `partitionsOf`: the number of partitions of an input. */
+  constructor(
+    setup: TaskSetup,
+    times: TimePlan,
+    { stage, partition }: Pick<Task, 'stage' | 'partition'>,
+    partitionsOf: (topic: string) => number,
+  ) {
+    this.#times = times;
     this.#setup = setup;
     this.stage = stage;
     this.partition = partition;
-    this.counts = setup.counts;
     this.recordBytesMax = setup.recordBytesMax;
     this.undo = setup.onError === 'stop' ? undefined : [];
+    this.#readClock();
     for (const node of stage.nodes.toReversed()) this.receiverOf(node);
     this.inputs = stage.sources
       .map((source) => new Input(source, setup.plan.topicOf(source.topic), this.receiverOf(source.node)))
-      .filter(({ topic }) => hasPartition(topic));
+      .filter(({ topic }) => partition < partitionsOf(topic));
+    this.#checks = new InputChecks(setup, times, { stage, partition }, partitionsOf);
+    this.time = new TaskTime(times, this.inputs);
+    this.time.connect(stage, this.#timings, this.stores);
   }
 
   get headers(): readonly Header[] {
     return this.#record?.headers ?? noHeaders;
   }
 
-  /** Whether records were written or stores were changed since the last commit. */
+  /** Whether records were written, or stores or times have changed since the last commit. */
   get hasChanges(): boolean {
-    return this.#hasResults || this.changed > 0;
+    return (
+      this.#hasResults ||
+      this.changed > 0 ||
+      this.inputs.some(({ clock, source }) => clock.hasChanged && this.#times.tracked.has(source))
+    );
   }
 
   committed(): void {
     this.#hasResults = false;
+    for (const { clock } of this.inputs) clock.hasChanged = false;
     this.changed = 0;
     this.unsentBytes = 0;
   }
@@ -113,15 +143,18 @@ export class Task implements TaskContext, Journal {
    */
   run(isFull: () => boolean): number {
     let count = 0;
+    this.#readClock();
     while (this.calls.length < this.callsMax && !isFull()) {
       const input = this.#earliest();
       if (input === undefined || (this.calls.length > 0 && this.stage.overtaking.includes(input.source))) break;
+      if (this.#checks.mustWait(input)) break;
       const { key, value, timestamp } = input;
       this.#record = input.take();
       const outputs = this.outputs.length;
       const calls = this.calls.length;
       try {
         if (input.failure !== undefined) throw input.failure.thrown;
+        this.#checks.check(input, this.#record);
         input.receiver(key, value, timestamp);
       } catch (thrown) {
         this.#fail(thrown, { undo: 0, outputs, calls });
@@ -130,7 +163,8 @@ export class Task implements TaskContext, Journal {
       count += 1;
     }
     this.#record = undefined;
-    this.counts.processed += count;
+    for (const input of this.inputs) input.clock.reach(input.nextOffset, input.position);
+    this.#setup.counts.processed += count;
     this.#hasResults ||= count > 0;
     return count;
   }
@@ -146,8 +180,10 @@ export class Task implements TaskContext, Journal {
     this.#record = undefined;
   }
 
-  /** Calls the processors whose interval is over. */
-  tick(wallMs: number): void {
+  /** Calls the processors whose interval is over, or whose timers are due. */
+  tick(): void {
+    const wallMs = this.#readClock();
+    for (const fire of this.#wallHooks) this.#alone(() => fire(wallMs));
     for (const entry of this.#ticks) {
       entry.dueMs ??= wallMs + entry.intervalMs;
       if (wallMs < entry.dueMs) continue;
@@ -156,9 +192,9 @@ export class Task implements TaskContext, Journal {
     }
   }
 
-  /** Makes operators pass on what they have held back. That may cause calls. */
+  /** Advances the time of the operators, and makes them pass on what they have held back. That may cause calls. */
   flush(): void {
-    for (const flush of this.#flushes) this.#alone(flush);
+    this.time.settle();
   }
 
   /** No record has come for this time, and none is on its way. */
@@ -172,8 +208,17 @@ export class Task implements TaskContext, Journal {
     this.#hasResults = true;
   }
 
+  drop(operator: string, part: 'key' | 'value'): void {
+    this.#setup.notices.dropped(operator, part, this.#origin);
+  }
+
+  late(spec: StoreSpec, timestamp: number): void {
+    this.#setup.notices.late(spec.name, { timestamp, timeMs: this.store(spec).timeMs }, this.#origin);
+  }
+
   store(spec: StoreSpec): Store {
     const store = this.stores.get(spec) ?? new Store(this.#setup.shelfOf(spec, this.partition), spec.value, this);
+    store.nameOf = (id) => entryName(spec, id);
     this.stores.set(spec, store);
     return store;
   }
@@ -183,8 +228,12 @@ export class Task implements TaskContext, Journal {
   }
 
   receiverOf(node: Node): Receiver {
-    const receiver =
-      this.#receivers.get(node) ?? node.create(this, toAll(node.children.map((child) => this.receiverOf(child))));
+    const known = this.#receivers.get(node);
+    if (known !== undefined) return known;
+    const forward = toBranches(node.children, (child) => this.receiverOf(child));
+    this.#building = node;
+    if (node.isAsync === true) this.onTime({ hasCalls: () => this.calls.length > 0 });
+    const receiver = node.create(this, forward);
     this.#receivers.set(node, receiver);
     return receiver;
   }
@@ -204,6 +253,14 @@ export class Task implements TaskContext, Journal {
       this.unsentBytes += bytes;
       let record: OutputRecord = { topic, key: keyBytes, value: valueBytes, timestamp };
       if (partition !== undefined) record = { ...record, partition };
+      if (ref.isInternal) {
+        const results = this.time.resultsIn(ref);
+        if (results !== undefined && timestamp > results.writtenMs && timestamp <= this.horizonMs)
+          results.writtenMs = timestamp;
+      } else {
+        const rules = this.#setup.rules.get(topic);
+        if (rules !== undefined) checkRules(rules, record, bytes, this.wallMs);
+      }
       this.outputs.push(headers.length === 0 ? record : { ...record, headers: pairsOf(headers) });
     };
   }
@@ -223,15 +280,27 @@ export class Task implements TaskContext, Journal {
 
   onIdle(spec: StoreSpec, close: () => void): void {
     const timeoutMs = this.#setup.plan.idleTimeoutOf(spec);
-    if (timeoutMs !== undefined) this.idleHooks.unshift({ timeoutMs, close });
+    // Results of an earlier operator may be waiting for a partition to become idle.
+    const waitMs =
+      this.#times.isBehindDelay(spec) && Math.max(...this.#times.taskCounts) > 1 ? this.#setup.partitionIdleMs : 0;
+    if (timeoutMs !== undefined) this.idleHooks.unshift({ timeoutMs: timeoutMs + waitMs, close });
   }
 
   onTick(intervalMs: number, tick: (wallMs: number) => void): void {
     this.#ticks.unshift({ intervalMs, tick });
   }
 
-  onCommit(flush: () => void): void {
-    this.#flushes.unshift(flush);
+  onWallTime(fire: (wallMs: number) => void): void {
+    this.#wallHooks.unshift(fire);
+  }
+
+  onTime(timing: Timing): void {
+    const { catchUp, flush } = timing;
+    this.#timings.set(this.#building as Node, {
+      ...timing,
+      ...(catchUp && { catchUp: () => this.#alone(catchUp) }),
+      ...(flush && { flush: () => this.#alone(flush) }),
+    });
   }
 
   defer(call: AsyncCall): void {
@@ -239,11 +308,22 @@ export class Task implements TaskContext, Journal {
     this.calls.push({ ...call, record: this.#record });
   }
 
+  #readClock(): number {
+    this.wallMs = this.#setup.wallMs();
+    this.horizonMs = this.wallMs + this.#setup.maxAheadMs;
+    return this.wallMs;
+  }
+
+  readonly #origin = (): string =>
+    this.#record === undefined
+      ? `a timer or a closed window in partition ${this.partition}`
+      : `the record at offset ${this.#record.offset} of ${this.#record.topic}-${this.partition}`;
+
   #earliest(): Input | undefined {
     let earliest: Input | undefined;
     for (const input of this.inputs) {
-      if (input.peek()) {
-        if (earliest === undefined || input.timestamp < earliest.timestamp) earliest = input;
+      if (input.peek(this.horizonMs)) {
+        if (earliest === undefined || input.rank < earliest.rank) earliest = input;
       } else if (input.hasBacklog) return undefined;
     }
     return earliest;
@@ -269,37 +349,19 @@ export class Task implements TaskContext, Journal {
     const record = this.#record;
     const { onError, skipped } = this.#setup;
     if (onError === 'stop' && thrown instanceof StreamsError && thrown.code === 'recordFailed') throw thrown;
-    const what =
-      record === undefined
-        ? `a timer or a closed window in partition ${this.partition}`
-        : `the record at offset ${record.offset} of ${record.topic}-${this.partition}`;
     const advice = onError === 'stop' ? '; correct the program, or set onError to go on behind such records' : '';
-    const error = new StreamsError('recordFailed', `${what} has failed: ${messageOf(thrown)}${advice}`, {
+    const error = new StreamsError('recordFailed', `${this.#origin()} has failed: ${messageOf(thrown)}${advice}`, {
       cause: thrown,
     });
-    this.counts.failed += 1;
+    this.#setup.counts.failed += 1;
     if (onError === 'stop') throw error;
     for (const step of this.undo?.splice(mark.undo).reverse() ?? []) step();
     this.outputs.length = mark.outputs;
     this.calls.length = mark.calls;
     skipped(error);
     if (onError === 'skip') return;
-    const origin = record && { topic: record.topic, partition: this.partition, offset: record.offset };
-    const facts = { error: messageOf(thrown).slice(0, errorTextCharsMax), ...origin };
-    const own = Object.entries(facts).map(([name, fact]) => [`ottla.streams.${name}`, String(fact)] as const);
-    const letter = {
-      topic: onError.deadLetterTopic,
-      key: record === undefined ? shownBytes(result?.key) : record.key,
-      value: record === undefined ? shownBytes(result?.value) : record.value,
-      headers: [...pairsOf(this.headers), ...own],
-    };
-    // A letter that the producer refuses would stop the application. The headers say where the bytes are.
-    const isTooLarge = sizeOf(letter) > this.recordBytesMax;
-    const omitted = [
-      ...own.map(([name, fact]) => [name, fact.slice(0, 128)] as const),
-      ['ottla.streams.omitted', 'true'] as const,
-    ];
-    this.outputs.push(isTooLarge ? { ...letter, key: null, value: null, headers: omitted } : letter);
+    const failure = { thrown, partition: this.partition, record, result };
+    this.outputs.push(deadLetter(onError.deadLetterTopic, failure, this.recordBytesMax));
   }
 }
 
@@ -308,32 +370,4 @@ interface Mark {
   readonly undo: number;
   readonly outputs: number;
   readonly calls: number;
-}
-
-function toAll(receivers: readonly Receiver[]): Receiver {
-  const [only] = receivers;
-  if (only !== undefined && receivers.length === 1) return only;
-  return (key, value, timestamp, old) => {
-    for (const receiver of receivers) receiver(key, value, timestamp, old);
-  };
-}
-
-function pairsOf(headers: readonly Header[]): (readonly [string, Uint8Array | null])[] {
-  return headers.map(({ key, value }) => [key, value]);
-}
-
-function sizeOf({ key, value, headers = [] }: OutputRecord): number {
-  const parts = [key, value, ...headers.flat()];
-  return parts.reduce((sum, part) => sum + (part === null ? 0 : Buffer.byteLength(part)) + 4, 0);
-}
-
-/** The dead letter of a result has no original bytes. */
-function shownBytes(data: unknown): Uint8Array | null {
-  if (data === undefined || data === null) return null;
-  try {
-    return plainOutput.encode(data);
-  } catch {
-    // Its encoding may be the failure that the letter reports.
-    return null;
-  }
 }

@@ -1,0 +1,101 @@
+/** Which values survive JSON or `structuredClone`, and where the others would lose content. */
+import { types } from 'node:util';
+import { jsonDepthMax } from '../limits.ts';
+
+/** Whether JSON gives an equal value back. */
+export function isJson(value: unknown, depth = 0): boolean {
+  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true;
+  if (typeof value !== 'object') return Number.isFinite(value) && !Object.is(value, -0);
+  if (depth > jsonDepthMax || Object.getOwnPropertySymbols(value).length > 0) return false;
+  if (Array.isArray(value)) {
+    for (const member of value) if (!isJson(member, depth + 1)) return false;
+    return Object.keys(value).length === value.length;
+  }
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  for (const name in value) if (!isJson((value as Record<string, unknown>)[name], depth + 1)) return false;
+  return true;
+}
+
+/** Throws if a part of the value would not come back from the format of `structuredClone`. */
+export function checkCloneable(value: unknown, path = 'value', seen: Set<object> = new Set()): void {
+  if (typeof value === 'function' || typeof value === 'symbol') throw refusal(path, `a ${typeof value}`, storeAdvice);
+  if (typeof value !== 'object' || value === null || seen.has(value)) return;
+  seen.add(value);
+  if (ArrayBuffer.isView(value)) return;
+  const kind = kindOf(value);
+  if (hasSymbolKey(value)) throw refusal(path, 'an object with a symbol as key', storeAdvice);
+  if (kind === 'Object' || kind === 'Array') {
+    for (const [name, member] of Object.entries(value)) checkCloneable(member, pathOf(path, value, name), seen);
+    return;
+  }
+  if (!cloned.has(kind)) throw refusal(path, `an instance of ${kind}`, storeAdvice);
+  const [lost] = kind === 'String' ? [] : Object.keys(value);
+  if (lost !== undefined) throw refusal(pathOf(path, value, lost), `a property of an instance of ${kind}`, storeAdvice);
+  if (types.isNativeError(value)) checkCloneable(value.cause, `${path}.cause`, seen);
+  if (types.isSet(value) || types.isMap(value))
+    for (const [index, member] of [...value].entries()) checkCloneable(member, `[...${path}][${index}]`, seen);
+}
+
+/** Throws if JSON would turn a part of an output into null or an empty object. Dates become text, and undefined fields are left out. */
+export function checkWritable(value: unknown): void {
+  const problem = isFlat(value) ? undefined : unwritable(value, 0);
+  if (problem !== undefined)
+    throw refusal(`value${problem.path}`, problem.what, 'convert it, or give the topic a serde');
+}
+
+export function refusal(path: string, what: string, advice: string): TypeError {
+  return new TypeError(`${path} is ${what}, which would not come back without a serde; ${advice}`);
+}
+
+export function pathOf(path: string, parent: object, name: string): string {
+  if (Array.isArray(parent) && /^\d+$/.test(name)) return `${path}[${name}]`;
+  return /^[a-z_$][\w$]*$/i.test(name) ? `${path}.${name}` : `${path}[${JSON.stringify(name)}]`;
+}
+
+/** `Object` also for instances of classes, but not for built-in ones such as `URL`, whose content is hidden. */
+export function kindOf(value: object): string {
+  return Object.prototype.toString.call(value).slice(8, -1);
+}
+
+export function hasSymbolKey(value: object): boolean {
+  return Object.getOwnPropertySymbols(value).some((symbol) =>
+    Object.prototype.propertyIsEnumerable.call(value, symbol),
+  );
+}
+
+const storeAdvice = 'convert it, or give the store a serde';
+const cloned: ReadonlySet<string> = new Set(
+  'Date Map Set RegExp Error ArrayBuffer Boolean Number String BigInt'.split(' '),
+);
+
+/** Whether it is a plain object with only text and finite numbers, as most outputs are. */
+function isFlat(value: unknown): boolean {
+  if (typeof value !== 'object' || value?.constructor !== Object) return false;
+  for (const name in value) {
+    const member = (value as Record<string, unknown>)[name];
+    if (typeof member !== 'string' && !Number.isFinite(member)) return false;
+  }
+  return true;
+}
+
+/** It builds a path only for a problem. */
+function unwritable(value: unknown, depth: number): { readonly path: string; readonly what: string } | undefined {
+  if (typeof value === 'string' || typeof value === 'boolean' || value === null || value === undefined)
+    return undefined;
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : { path: '', what: String(value) };
+  if (typeof value !== 'object') return { path: '', what: `a ${typeof value}` };
+  if (depth > jsonDepthMax) throw new TypeError('the value contains itself, which JSON cannot hold');
+  if (Object.getPrototypeOf(value) !== Object.prototype && !Array.isArray(value)) {
+    if (types.isDate(value) && Number.isNaN(value.getTime())) return { path: '', what: 'an invalid Date' };
+    if (!('toJSON' in value) && kindOf(value) !== 'Object')
+      return { path: '', what: `an instance of ${kindOf(value)}` };
+  }
+  if ('toJSON' in value && typeof value.toJSON === 'function') return undefined;
+  for (const name in value) {
+    const member = (value as Record<string, unknown>)[name];
+    const isHandled = typeof member === 'bigint' && 'toJSON' in BigInt.prototype;
+    const problem = isHandled || !Object.hasOwn(value, name) ? undefined : unwritable(member, depth + 1);
+    if (problem !== undefined) return { path: pathOf('', value, name) + problem.path, what: problem.what };
+  }
+  return undefined;
+}

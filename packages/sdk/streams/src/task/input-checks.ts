@@ -1,0 +1,64 @@
+/** What a task checks before it processes the first record of an input. */
+import { partitionOfKey } from '@ottla/client-core';
+import type { Source } from '../graph/graph.ts';
+import type { Stage } from '../graph/plan.ts';
+import type { TimePlan } from '../time/time-plan.ts';
+import type { Input, InputRecord } from './input.ts';
+import type { Notices } from './notices.ts';
+
+interface Setup {
+  readonly notices: Notices;
+  readonly onAhead: 'process' | 'fail';
+}
+
+export class InputChecks {
+  readonly #setup: Setup;
+  readonly #partition: number;
+  /** The inputs whose keys must meet those of another input, with their numbers of partitions. */
+  readonly #joined = new Map<Source, number>();
+  /** The inputs that wait while they are far ahead. A repartition topic beside other inputs could make those wait for themselves. */
+  readonly #aligned: ReadonlySet<Source>;
+
+  constructor(
+    setup: Setup,
+    times: TimePlan,
+    { stage, partition }: { readonly stage: Stage; readonly partition: number },
+    partitionsOf: (topic: string) => number,
+  ) {
+    this.#setup = setup;
+    this.#partition = partition;
+    const keyed = times
+      .sourcesOf(stage.nodes.filter(({ stores, reads }) => stores.length + reads.length > 0))
+      .filter(({ topic }) => topic.isAddressed !== true);
+    for (const source of keyed.length > 1 ? keyed : [])
+      if (!source.topic.isInternal) this.#joined.set(source, partitionsOf(source.topic.name));
+    const mayWait = (source: Source): boolean => !source.topic.isInternal || stage.sources.length === 1;
+    this.#aligned = new Set(stage.sources.filter((source) => times.tracked.has(source) && mayWait(source)));
+  }
+
+  /** An input topic waits only with a record beyond the slowest partition, so the earliest record of the application can always run. */
+  mustWait({ clock, source, rank, topic }: Input): boolean {
+    if (clock.isCongested) return true;
+    if (!clock.isFarAhead || !this.#aligned.has(source) || (!source.topic.isInternal && rank <= clock.slowestMs))
+      return false;
+    this.#setup.notices.waiting(topic, this.#partition, clock.slowestMs);
+    return true;
+  }
+
+  /** Throws if the record fails. */
+  check({ source, isAhead, timestamp }: Input, { topic, key, offset }: InputRecord): void {
+    if (source.topic.isInternal) return;
+    const { notices, onAhead } = this.#setup;
+    const partition = this.#partition;
+    if (isAhead) {
+      notices.ahead({ topic, partition, offset }, timestamp);
+      if (onAhead === 'fail')
+        throw new RangeError(
+          `its time ${new Date(timestamp).toISOString()} is more than maxAheadMs ahead of the clock`,
+        );
+    }
+    const count = this.#joined.size === 0 ? undefined : this.#joined.get(source);
+    const expected = count === undefined || key === null ? partition : partitionOfKey(key, count);
+    if (expected !== partition) notices.misplaced({ topic, partition, offset }, expected);
+  }
+}

@@ -1,0 +1,126 @@
+/** Counts the records that do not take their normal way. It logs the first of each kind with its cause and remedy, and then summaries. */
+import type { Logger } from '@ottla/base';
+import type { PartitionPosition } from '@ottla/consumer';
+import { entriesEnd, packedKeyOf, sizedKeyAt, timeChars } from '../encoding/ids.ts';
+import { shownKey } from '../encoding/keys.ts';
+import type { StoreSpec } from '../graph/graph.ts';
+import { noticeIntervalMs } from '../limits.ts';
+
+export interface NoticeCounts {
+  /** Records that came after their windows had closed. */
+  late: number;
+  /** Records without the key or value that an operator needs. */
+  dropped: number;
+  /** Input records whose time is more than `maxAheadMs` ahead of the clock. */
+  ahead: number;
+  /** Records of joined topics that are not in the partition of their key. */
+  misplaced: number;
+  /** Offsets of input topics that were deleted before they were read. */
+  missed: number;
+}
+
+interface Tally {
+  readonly kind: keyof NoticeCounts;
+  readonly subject: string;
+  count: number;
+}
+
+export class Notices {
+  readonly #counts: NoticeCounts;
+  readonly #logger: Pick<Logger, 'warn' | 'info'> | undefined;
+  /** The records since the last line. Subjects are operators and topics, so there are few. */
+  readonly #tallies = new Map<string, Tally>();
+  readonly #waiting = new Set<string>();
+
+  constructor(counts: NoticeCounts, logger?: Pick<Logger, 'warn' | 'info'>) {
+    this.#counts = counts;
+    this.#logger = logger;
+  }
+
+  late(store: string, { timestamp, timeMs }: { timestamp: number; timeMs: number }, origin: () => string): void {
+    this.#note('late', store, () => ({
+      reason: `${origin()} has the time ${dateOf(timestamp)}, and its windows in ${store} had closed at the event time ${dateOf(timeMs)}`,
+      remedy:
+        'raise graceMs if records are out of order, or partitionIdleMs and idleTimeoutMs if their producers pause; the option late keeps such records',
+    }));
+  }
+
+  dropped(operator: string, part: 'key' | 'value', origin: () => string): void {
+    this.#note('dropped', operator, () => ({
+      reason: `${origin()} has reached ${operator} without a ${part}`,
+      remedy:
+        part === 'key'
+          ? 'give it a key with selectKey or groupBy, or remove it with filter'
+          : 'give it a value with mapValues, or remove it with dropNulls',
+    }));
+  }
+
+  ahead({ topic, partition, offset }: PartitionPosition, timestamp: number): void {
+    this.#note('ahead', topic, () => ({
+      reason: `the record at offset ${offset} of ${topic}-${partition} has the time ${dateOf(timestamp)}, far ahead of the clock, so it does not advance event time`,
+      remedy:
+        "correct its producer or the option timestamp; onAhead: 'fail' gives such records to onError, and maxAheadMs: Infinity accepts their times",
+    }));
+  }
+
+  misplaced({ topic, partition, offset }: PartitionPosition, expected: number): void {
+    this.#note('misplaced', topic, () => ({
+      reason: `the key at offset ${offset} of ${topic}-${partition} belongs in partition ${expected}, so it misses its partners unless their producer has the same partitioner`,
+      remedy: `read the topic with stream('${topic}').repartition({ name }), and toTable for a table, or write it with the partitioner of Kafka's Java client (librdkafka and kcat: partitioner=murmur2_random)`,
+    }));
+  }
+
+  /** Each gap is logged. */
+  missed(reason: string, count: number): void {
+    this.#counts.missed += count;
+    const remedy = "raise the retention of the topic; onMissedInput: 'stop' stops the application instead";
+    this.#logger?.warn('streams.records.missed', { count, reason, remedy });
+  }
+
+  /** Once for each topic and summary. */
+  waiting(topic: string, partition: number, slowestMs: number): void {
+    if (this.#waiting.has(topic)) return;
+    this.#waiting.add(topic);
+    this.#logger?.info('streams.input.waiting', {
+      reason: `${topic}-${partition} is far ahead, and waits for a partition ${slowestMs < 0 ? 'that has committed no time yet' : `at the event time ${dateOf(slowestMs)}`}`,
+    });
+  }
+
+  /** Call it every `noticeIntervalMs`, and at the end. */
+  summarize(): void {
+    this.#waiting.clear();
+    for (const tally of this.#tallies.values()) {
+      const { kind, subject, count } = tally;
+      if (count > 0) this.#logger?.warn(`streams.records.${kind}`, { in: subject, count, withinMs: noticeIntervalMs });
+      tally.count = 0;
+    }
+  }
+
+  #note(kind: keyof NoticeCounts, subject: string, explain: () => { reason: string; remedy: string }): void {
+    this.#counts[kind] += 1;
+    const tally = this.#tallies.get(kind + subject);
+    if (tally !== undefined) {
+      tally.count += 1;
+      return;
+    }
+    this.#tallies.set(kind + subject, { kind, subject, count: 0 });
+    this.#logger?.warn(`streams.record.${kind}`, explain());
+  }
+}
+
+/** The store and the key of an entry, for a message. */
+export function entryName({ name, shape, key, windows }: StoreSpec, id: string): string {
+  const ofWindow = (): string => (windows?.kind === 'fixed' ? id.slice(timeChars) : sizedKeyAt(id, timeChars));
+  if (id >= entriesEnd || shape === 'subscriptions' || shape.startsWith('join with'))
+    return `an entry of store ${name}`;
+  const packedKey = shape.includes('join of streams')
+    ? sizedKeyAt(id, 1 + timeChars)
+    : windows
+      ? ofWindow()
+      : packedKeyOf(id);
+  return `the value of key ${shownKey(key.unpack(packedKey))} in store ${name}`;
+}
+
+function dateOf(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}

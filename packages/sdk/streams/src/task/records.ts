@@ -1,0 +1,84 @@
+/** The records that a task writes: what their topics accept, and dead letters. */
+import { messageOf } from '@ottla/base';
+import { type Header, plainOutput } from '../encoding/codec.ts';
+import { errorTextCharsMax } from '../limits.ts';
+import type { InputRecord } from './input.ts';
+
+export interface OutputRecord {
+  readonly topic: string;
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly timestamp?: number;
+  readonly partition?: number;
+  readonly headers?: readonly (readonly [string, string | Uint8Array | null])[];
+}
+
+/** What the nodes demand of the records of an output topic. */
+export interface TopicRules {
+  readonly needsKey: boolean;
+  readonly beforeMsMax: number;
+  readonly afterMsMax: number;
+  readonly bytesMax: number;
+}
+
+/** Throws if the topic would refuse the record. There, it would abort the transaction with all other records. */
+export function checkRules(rules: TopicRules, record: OutputRecord, bytes: number, wallMs: number): void {
+  const { topic, key, timestamp = wallMs } = record;
+  const refuse = (reason: string): never => {
+    throw new RangeError(`topic ${topic} refuses the result, because ${reason}`);
+  };
+  if (key === null && rules.needsKey) refuse('it is compacted and the key is null');
+  if (bytes > rules.bytesMax) refuse(`${bytes} bytes are too many for its max.message.bytes`);
+  if (timestamp - wallMs > rules.afterMsMax)
+    refuse(`its time ${new Date(timestamp).toISOString()} is further ahead than message.timestamp.after.max.ms allows`);
+  if (wallMs - timestamp > rules.beforeMsMax)
+    refuse(`its time ${new Date(timestamp).toISOString()} is older than message.timestamp.before.max.ms allows`);
+}
+
+/** An input record that has failed, or else a result that time has made due. */
+interface Failure {
+  readonly thrown: unknown;
+  readonly partition: number;
+  readonly record: InputRecord | undefined;
+  readonly result: { readonly key: unknown; readonly value: unknown } | undefined;
+}
+
+export function deadLetter(
+  topic: string,
+  { thrown, partition, record, result }: Failure,
+  bytesMax: number,
+): OutputRecord {
+  const origin = record && { topic: record.topic, partition, offset: record.offset };
+  const facts = { error: messageOf(thrown).slice(0, errorTextCharsMax), ...origin };
+  const own = Object.entries(facts).map(([name, fact]) => [`ottla.streams.${name}`, String(fact)] as const);
+  const letter = {
+    topic,
+    key: record === undefined ? shownBytes(result?.key) : record.key,
+    value: record === undefined ? shownBytes(result?.value) : record.value,
+    headers: [...pairsOf(record?.headers ?? []), ...own],
+  };
+  if (sizeOf(letter) <= bytesMax) return letter;
+  // A letter that the producer refuses would stop the application. The headers say where the bytes are.
+  const headers = own.map(([name, fact]) => [name, fact.slice(0, 128)] as const);
+  return { topic, key: null, value: null, headers: [...headers, ['ottla.streams.omitted', 'true']] };
+}
+
+export function pairsOf(headers: readonly Header[]): (readonly [string, Uint8Array | null])[] {
+  return headers.map(({ key, value }) => [key, value]);
+}
+
+function sizeOf({ key, value, headers = [] }: OutputRecord): number {
+  const parts = [key, value, ...headers.flat()];
+  return parts.reduce((sum, part) => sum + (part === null ? 0 : Buffer.byteLength(part)) + 4, 0);
+}
+
+/** The dead letter of a result has no original bytes. */
+function shownBytes(data: unknown): Uint8Array | null {
+  if (data === undefined || data === null) return null;
+  try {
+    return plainOutput.encode(data);
+  } catch {
+    // Its encoding may be the failure that the letter reports.
+    return null;
+  }
+}

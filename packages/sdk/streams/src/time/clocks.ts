@@ -1,0 +1,105 @@
+/** Event time at one point of a task. Later records are no further behind it than the disorder of the input. */
+import { leadRecordsMax, leadStepRecords, waitingTimesMax } from '../limits.ts';
+
+export interface Clock {
+  /** -1 or less while it is unknown. */
+  readonly timeMs: number;
+  /** An idle clock holds no other one back. */
+  readonly isIdle: boolean;
+}
+
+/** What the commits of all tasks say about one input partition. */
+export interface Verdict {
+  /** The rest holds when the task has taken all records below this offset. */
+  readonly endOffset: number;
+  readonly isIdle: boolean;
+  /** For a repartition topic: the time of its slowest writer, and the latest time of a record up to that. */
+  readonly upstream?: { readonly timeMs: number; readonly reachedMs: number };
+  /** The time of the slowest partition whose records meet those of this one. */
+  readonly slowestMs: number;
+  /** Whether a repartition topic behind it has too many unprocessed records. */
+  readonly isCongested: boolean;
+}
+
+/** The earliest of the clocks that are not idle. If all are idle, the latest. */
+export function slowestOf(clocks: readonly Clock[]): Clock {
+  const [only] = clocks;
+  if (only !== undefined && clocks.length === 1) return only;
+  return {
+    get timeMs() {
+      let [active, latest] = [Infinity, -1];
+      for (const { timeMs, isIdle } of clocks) {
+        if (!isIdle && timeMs < active) active = timeMs;
+        if (timeMs > latest) latest = timeMs;
+      }
+      return Math.min(active, latest);
+    },
+    get isIdle() {
+      return clocks.every(({ isIdle }) => isIdle);
+    },
+  };
+}
+
+/** The time of an input partition: that of its latest record, or for a repartition topic that of its slowest writer. */
+export class InputClock implements Clock {
+  timeMs = -1;
+  isIdle = false;
+  /** Operators behind a repartition topic advance to this time without a record of their own. */
+  reachedMs = -1;
+  /** Whether there is anything to commit, even without a processed record. */
+  hasChanged = false;
+  isCongested = false;
+  slowestMs = -1;
+  /** Verdicts whose records are not all taken, oldest first. */
+  readonly #waiting: Verdict[] = [];
+  /** The time after each `leadStepRecords` records, as far as it is beyond `slowestMs`. */
+  #lead: number[] = [];
+  #taken = 0;
+
+  /** Whether so many records are ahead of the slowest partition that their open windows must not grow further. */
+  get isFarAhead(): boolean {
+    return this.#lead.length * leadStepRecords >= leadRecordsMax;
+  }
+
+  observe(timestamp: number): void {
+    if (timestamp <= this.timeMs) return;
+    this.timeMs = timestamp;
+    this.hasChanged = true;
+  }
+
+  took(): void {
+    this.#taken += 1;
+    if (this.#taken % leadStepRecords === 0 && this.timeMs > this.slowestMs && !this.isFarAhead)
+      this.#lead.push(this.timeMs);
+  }
+
+  hear(verdict: Verdict): void {
+    this.slowestMs = verdict.slowestMs;
+    this.isCongested = verdict.isCongested;
+    // The time of a repartition topic goes back when an idle writer wakes up with old records. No reader is behind then.
+    const isAnyBehind = (verdict.upstream?.timeMs ?? Infinity) > verdict.slowestMs;
+    this.#lead = this.#lead.filter((timeMs) => isAnyBehind && timeMs > verdict.slowestMs);
+    if (!verdict.isIdle) this.wake();
+    const last = this.#waiting.at(-1);
+    if (last?.endOffset === verdict.endOffset || this.#waiting.length >= waitingTimesMax) this.#waiting.pop();
+    this.#waiting.push(verdict);
+  }
+
+  wake(): void {
+    this.hasChanged ||= this.isIdle;
+    this.isIdle = false;
+  }
+
+  /** The task has taken all records below `nextOffset`, and has received all below `position`. */
+  reach(nextOffset: number, position: number): void {
+    while ((this.#waiting[0]?.endOffset ?? Infinity) <= nextOffset) {
+      const { upstream, endOffset, ...verdict } = this.#waiting.shift() as Verdict;
+      const { timeMs, reachedMs } = upstream ?? this;
+      const isIdle = verdict.isIdle && position <= endOffset && this.#waiting.length === 0;
+      this.hasChanged ||= timeMs !== this.timeMs || reachedMs !== this.reachedMs || isIdle !== this.isIdle;
+      this.timeMs = timeMs;
+      this.reachedMs = reachedMs;
+      this.isIdle = isIdle;
+    }
+  }
+}

@@ -1,0 +1,120 @@
+/**
+ * Event time within one task. It flows along the operators from the inputs to the stores and repartition topics. The time of a store is
+ * that of its latest record, but never beyond the slowest input that leads to it.
+ */
+import type { Node, Source, StoreSpec, Timing, TopicRef } from '../graph/graph.ts';
+import type { Stage } from '../graph/plan.ts';
+import type { Store } from '../state/store.ts';
+import type { Input } from '../task/input.ts';
+import { type Clock, slowestOf } from './clocks.ts';
+import { packMarks, type ResultMark, unpackMarks } from './marks.ts';
+import type { TimePlan } from './time-plan.ts';
+
+const absent: Clock = { timeMs: -1, isIdle: true };
+
+/** The time behind an operator that emits results later than their records. It moves only when the operator is at rest. */
+class HeldClock implements Clock {
+  timeMs = -1;
+  readonly #input: Clock;
+  #wasIdle = false;
+
+  constructor(input: Clock) {
+    this.#input = input;
+  }
+
+  get isIdle(): boolean {
+    return this.#wasIdle && this.#input.isIdle;
+  }
+
+  update({ resultsFrom, isBusy }: Timing): void {
+    const { timeMs, isIdle } = this.#input;
+    this.timeMs = resultsFrom?.(timeMs, isIdle) ?? timeMs;
+    this.#wasIdle = isIdle && isBusy?.() !== true;
+  }
+}
+
+export class TaskTime {
+  readonly #inputs: readonly Input[];
+  readonly #times: TimePlan;
+  /** What `settle` does, in the order of the operators. */
+  readonly #steps: (() => void)[] = [];
+  readonly #results = new Map<TopicRef, { readonly clock: Clock; writtenMs: number }>();
+  readonly #clocks = new Map<Node, Clock>();
+
+  constructor(times: TimePlan, inputs: readonly Input[]) {
+    this.#times = times;
+    this.#inputs = inputs;
+  }
+
+  /** Call it once, when the operators exist. */
+  connect(stage: Stage, timings: ReadonlyMap<Node, Timing>, stores: ReadonlyMap<StoreSpec, Store>): void {
+    const times = this.#times;
+    for (const node of stage.nodes) {
+      const [timing = {}, before] = [timings.get(node), this.#clockBefore(node)];
+      const held =
+        timing.resultsFrom === undefined && timing.flush === undefined && node.isAsync !== true
+          ? undefined
+          : new HeldClock(before);
+      this.#clocks.set(node, held ?? before);
+      const timed = node.stores.filter(({ time }) => time !== undefined);
+      const following = timed.map((spec) => ({
+        store: stores.get(spec),
+        inputs: this.#inputsOf(times.sourcesOf(times.nodesOf(spec))),
+      }));
+      if (timed.length > 0 || held !== undefined)
+        this.#steps.push(() => {
+          for (const { store, inputs } of following)
+            store?.follow(Math.max(...inputs.map(({ clock }) => clock.reachedMs)));
+          timing.catchUp?.();
+          timing.flush?.();
+          if (timing.hasCalls?.() !== true) held?.update(timing);
+        });
+    }
+    for (const [spec, store] of stores)
+      if (spec.time !== undefined && !times.isInOrder(spec))
+        store.limit = slowestOf(times.nodesOf(spec).map((node) => this.#clockBefore(node)));
+    for (const { topic } of times.tracked) {
+      const clocks = times.writersOf(topic).flatMap((node) => this.#clocks.get(node) ?? []);
+      if (clocks.length > 0) this.#results.set(topic, { clock: slowestOf(clocks), writtenMs: -1 });
+    }
+  }
+
+  /** Undefined if no operator needs the time of the topic. */
+  resultsIn(topic: TopicRef): { writtenMs: number } | undefined {
+    return this.#results.get(topic);
+  }
+
+  /** Advances each operator to the time of its inputs, and makes it pass on what it has held back. */
+  settle(): void {
+    for (const step of this.#steps) step();
+  }
+
+  /** The metadata for the offset of an input. Call it after `settle`. */
+  metadataOf({ source, clock: { timeMs, reachedMs, isIdle } }: Input): string {
+    if (!this.#times.tracked.has(source)) return '';
+    const results = new Map<string, ResultMark>();
+    for (const [{ name }, { clock, writtenMs }] of this.#results)
+      results.set(name, { timeMs: clock.timeMs, writtenMs, isIdle: clock.isIdle });
+    return packMarks({ timeMs, reachedMs, wasIdle: isIdle, results });
+  }
+
+  /** Continues with the committed times of an input. */
+  resume({ source, clock }: Input, metadata: string): void {
+    if (!this.#times.tracked.has(source)) return;
+    const marks = unpackMarks(metadata);
+    clock.timeMs = marks.timeMs;
+    clock.reachedMs = marks.reachedMs;
+    for (const [{ name }, result] of this.#results)
+      result.writtenMs = Math.max(result.writtenMs, marks.results.get(name)?.writtenMs ?? -1);
+  }
+
+  #inputsOf(sources: readonly Source[]): Input[] {
+    return this.#inputs.filter(({ source }) => sources.includes(source));
+  }
+
+  #clockBefore(node: Node): Clock {
+    const parents = this.#times.parentsOf(node);
+    if (parents.length === 0) return this.#inputs.find(({ source }) => source.node === node)?.clock ?? absent;
+    return slowestOf([...new Set(parents.map((parent) => this.#clocks.get(parent) ?? absent))]);
+  }
+}

@@ -1,0 +1,155 @@
+/**
+ * Computes the time of each input partition from the committed offsets of the application, without I/O.
+ *
+ * A task commits its times together with its results (`marks.ts`). The ends of the topics are read after the offsets, so all those
+ * results are below these ends. A task that has processed a repartition topic up to its end may therefore adopt the time of its writers.
+ * Nothing here is stored, and an aborted transaction changes nothing.
+ */
+import type { Node, Source } from '../graph/graph.ts';
+import { repartitionLagMax } from '../limits.ts';
+import { type Clock, slowestOf, type Verdict } from './clocks.ts';
+import { type Marks, noResult, unpackMarks } from './marks.ts';
+import type { TimePlan } from './time-plan.ts';
+
+/** A partition as the cluster has it. */
+export interface PartitionProgress {
+  /** The committed offset; 0 or less without one. */
+  readonly offset: number;
+  readonly metadata: string;
+  readonly endOffset: number;
+}
+
+/** For each tracked source, by partition. */
+export type Snapshot = ReadonlyMap<Source, readonly PartitionProgress[]>;
+
+interface Row extends Marks, Clock {
+  readonly lag: number;
+  readonly endOffset: number;
+}
+
+/** A source. A row is idle if its task has nothing left to do. */
+interface Column {
+  readonly rows: readonly Row[];
+  readonly upstream?: Clock & { readonly reachedMs: number };
+}
+
+export class TimeBoard {
+  readonly #times: TimePlan;
+  readonly #idleMs: number;
+  /** For the partitions of input topics: since when they have had this end. */
+  readonly #quiet = new Map<Source, { readonly endOffset: number; readonly sinceMs: number }[]>();
+
+  constructor(times: TimePlan, partitionIdleMs: number) {
+    this.#times = times;
+    this.#idleMs = partitionIdleMs;
+  }
+
+  /** Returns a function for the verdicts. `nowMs` is on a monotonic clock. */
+  judge(snapshot: Snapshot, nowMs: number): (source: Source, partition: number) => Verdict {
+    const columns = this.#columnsOf(snapshot, nowMs);
+    const columnOf = (source: Source): Column => columns.get(source) as Column;
+    const congested = this.#congested(columns);
+    return (source, partition) => {
+      const { rows, upstream } = columnOf(source);
+      let slowestMs = Infinity;
+      for (const peer of this.#times.peersOf(source))
+        for (const [index, { timeMs, isIdle }] of columnOf(peer.source).rows.entries())
+          if (!isIdle && (index === partition || !peer.isLocal)) slowestMs = Math.min(slowestMs, timeMs);
+      const row = rows[partition] as Row;
+      return {
+        ...{ endOffset: row.endOffset, isIdle: (upstream ?? row).isIdle, isCongested: congested.has(source) },
+        // An idle partition that wakes up is compared with itself until the next verdict.
+        slowestMs: slowestMs === Infinity ? row.timeMs : slowestMs,
+        ...(upstream && { upstream }),
+      };
+    };
+  }
+
+  /** Whether event time has gone as far as it can without further records, and all tasks have committed that. */
+  isSettled(snapshot: Snapshot, nowMs: number): boolean {
+    const columns = this.#columnsOf(snapshot, nowMs);
+    return [...columns].every(([source, { rows, upstream }]) => {
+      if (upstream !== undefined)
+        return rows.every(
+          ({ lag, timeMs, reachedMs, wasIdle }) =>
+            lag <= 0 && timeMs === upstream.timeMs && reachedMs === upstream.reachedMs && wasIdle === upstream.isIdle,
+        );
+      const peers = this.#times.peersOf(source).flatMap((peer) => columns.get(peer.source)?.rows ?? []);
+      const latestMs = Math.max(...peers.map(({ timeMs }) => timeMs));
+      return rows.every(({ isIdle, wasIdle, timeMs }) => (isIdle && wasIdle) || timeMs >= latestMs);
+    });
+  }
+
+  #columnsOf(snapshot: Snapshot, nowMs: number): Map<Source, Column> {
+    const columns = new Map<Source, Column>();
+    // The operators have no cycle, even if stages have one, as in a join by a foreign key.
+    const columnOf = (source: Source): Column => {
+      const all = snapshot.get(source) ?? [];
+      const column =
+        columns.get(source) ??
+        (source.topic.isInternal ? this.#internal(source, all, columnOf) : this.#external(source, all, nowMs));
+      columns.set(source, column);
+      return column;
+    };
+    for (const source of snapshot.keys()) columnOf(source);
+    return columns;
+  }
+
+  /** A partition is idle if it is processed to its end, and has had no record for a while. A backlog is never idleness. */
+  #external(source: Source, all: readonly PartitionProgress[], nowMs: number): Column {
+    const known = this.#quiet.get(source) ?? [];
+    const hasMoved = ({ endOffset }: PartitionProgress, partition: number): boolean =>
+      known[partition]?.endOffset !== endOffset;
+    // When a quiet topic gets records, its other partitions probably get some too, so each has the full time again.
+    const hasWoken = known.every(({ sinceMs }) => nowMs - sinceMs >= this.#idleMs) && all.some(hasMoved);
+    const quiet = all.map((one, partition) => ({
+      endOffset: one.endOffset,
+      sinceMs: hasWoken || hasMoved(one, partition) ? nowMs : (known[partition]?.sinceMs ?? nowMs),
+    }));
+    this.#quiet.set(source, quiet);
+    const isQuiet = (partition: number): boolean => nowMs - (quiet[partition]?.sinceMs ?? nowMs) >= this.#idleMs;
+    return { rows: all.map((one, partition) => rowOf(one, () => isQuiet(partition))) };
+  }
+
+  #internal(source: Source, all: readonly PartitionProgress[], columnOf: (source: Source) => Column): Column {
+    const times = this.#times;
+    const stages = new Map<number, Node[]>();
+    for (const node of times.writersOf(source.topic)) {
+      const { index } = times.stageOf(node);
+      stages.set(index, [...(stages.get(index) ?? []), node]);
+    }
+    const writers = [...stages].flatMap(([index, nodes]) => {
+      const inputs = times.sourcesOf(nodes).map(columnOf);
+      return Array.from({ length: times.taskCounts[index] ?? 0 }, (_, partition) => {
+        const own = inputs.flatMap(({ rows }) => rows[partition] ?? []);
+        const mark = own[0]?.results.get(source.topic.name) ?? noResult;
+        // The task may have stopped while it was idle, and have a backlog by now.
+        return own.length === 0 ? [] : [{ ...mark, isIdle: mark.isIdle && own.every(({ isIdle }) => isIdle) }];
+      }).flat();
+    });
+    const { timeMs, isIdle } = slowestOf(writers);
+    const reachedMs = Math.min(timeMs, Math.max(-1, ...writers.map(({ writtenMs }) => writtenMs)));
+    const isCurrent = (marks: Marks): boolean => isIdle && marks.timeMs === timeMs && marks.reachedMs === reachedMs;
+    return { rows: all.map((one) => rowOf(one, isCurrent)), upstream: { timeMs, isIdle, reachedMs } };
+  }
+
+  /**
+   * The sources that must wait for the readers of their repartition topics. A reader that restarts learns the time only at the end of
+   * its backlog, so the backlog must be bounded. A reader with other inputs may itself be waiting for these sources.
+   */
+  #congested(columns: ReadonlyMap<Source, Column>): Set<Source> {
+    const times = this.#times;
+    const isAlone = ({ node }: Source): boolean => times.stageOf(node).sources.length === 1;
+    const full = [...columns].filter(
+      ([source, { rows }]) =>
+        source.topic.isInternal && isAlone(source) && rows.some(({ lag }) => lag > repartitionLagMax),
+    );
+    return new Set(full.flatMap(([{ topic }]) => times.sourcesOf(times.writersOf(topic))));
+  }
+}
+
+function rowOf({ offset, metadata, endOffset }: PartitionProgress, isQuiet: (marks: Marks) => boolean): Row {
+  const marks = unpackMarks(metadata);
+  const lag = endOffset - Math.max(0, offset);
+  return { ...marks, lag, endOffset, isIdle: lag <= 0 && isQuiet(marks) };
+}

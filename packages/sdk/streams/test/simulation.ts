@@ -1,0 +1,168 @@
+/** The tasks of an application with topics in memory. A seed decides who runs, fetches, commits, crashes and hears of the others. */
+import { partitionOfKey } from '@ottla/client-core';
+import { graphOf } from '../src/dsl/topology.ts';
+import { Plan, type Stage } from '../src/graph/plan.ts';
+import type { Topology } from '../src/index.ts';
+import { memoryStorage } from '../src/state/storage.ts';
+import type { InputRecord } from '../src/task/input.ts';
+import { Notices } from '../src/task/notices.ts';
+import type { OutputRecord } from '../src/task/records.ts';
+import { type Counts, newCounts, Task, type TaskSetup } from '../src/task/task.ts';
+import { TimeBoard } from '../src/time/time-board.ts';
+import { TimePlan } from '../src/time/time-plan.ts';
+
+/** Returns an integer below the bound. */
+export type Below = (bound: number) => number;
+
+export function seeded(seed: number): Below {
+  let state = Math.imul(seed, 0x9e37_79b1);
+  return (bound) => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) | 0;
+    return Math.floor(((state >>> 0) / 2 ** 32) * bound);
+  };
+}
+
+export interface Runner {
+  readonly stage: Stage;
+  readonly partition: number;
+  task: Task;
+  board: TimeBoard;
+  /** The offsets that it has read, and not yet compared with the ends. */
+  seen?: Simulation['committed'] | undefined;
+}
+
+export const partitionIdleMs = 1_000;
+
+export class Simulation {
+  readonly counts: Counts = newCounts();
+  readonly runners: Runner[];
+  /** By `topic/partition`. */
+  readonly committed: Map<string, { readonly offset: number; readonly metadata: string }> = new Map();
+  nowMs = 0;
+  readonly #logs = new Map<string, InputRecord[]>();
+  readonly #setup: TaskSetup;
+  readonly #times: TimePlan;
+  readonly #partitions: ReadonlyMap<string, number>;
+
+  constructor(topology: Topology, partitions: ReadonlyMap<string, number>) {
+    const [plan, storage, { counts }] = [new Plan(graphOf(topology), 'app'), memoryStorage('one'), this];
+    this.#partitions = partitions;
+    this.#times = new TimePlan(
+      plan,
+      plan.taskCounts((topic) => partitions.get(topic) ?? 1),
+    );
+    this.#setup = {
+      ...{ plan, counts, partitionIdleMs, notices: new Notices(counts), rules: new Map(), recordBytesMax: 2 ** 20 },
+      ...{ onError: 'stop', onAhead: 'process', maxAheadMs: Infinity, wallMs: () => 0, skipped: () => undefined },
+      shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
+    };
+    this.runners = plan.stages.flatMap((stage) =>
+      Array.from({ length: this.#times.taskCounts[stage.index]! }, (_, partition) => ({
+        stage,
+        partition,
+        ...this.#start({ stage, partition }),
+      })),
+    );
+  }
+
+  log(topic: string, partition: number): InputRecord[] {
+    const id = `${topic}/${partition}`;
+    if (!this.#logs.has(id)) this.#logs.set(id, []);
+    return this.#logs.get(id)!;
+  }
+
+  append({ topic, key, value, timestamp = 0, partition }: OutputRecord): void {
+    const log = this.log(topic, partition ?? partitionOfKey(key!, this.#partitionsOf(topic)));
+    log.push({
+      topic,
+      key: key && Buffer.from(key),
+      value: value && Buffer.from(value),
+      timestamp,
+      offset: log.length,
+      headers: [],
+    });
+  }
+
+  /** Fetches and processes at most so many records of each input. */
+  run({ task, partition }: Runner, most: () => number): void {
+    for (const input of task.inputs) {
+      const log = this.log(input.topic, partition);
+      const records = log.slice(input.position, input.position + most());
+      if (records.length > 0) input.add(records);
+      input.position += records.length;
+      input.hasBacklog = input.position < log.length;
+    }
+    let left = most() * task.inputs.length;
+    task.run(() => (left -= 1) < 0);
+    for (let calls = Math.min(most(), task.calls.length); calls > 0; calls -= 1)
+      task.resume({ result: task.calls[0]!.start() });
+  }
+
+  /** Returns whether there was anything to commit. */
+  commit({ task, partition }: Runner): boolean {
+    do {
+      while (task.calls.length > 0) task.resume({ result: task.calls[0]!.start() });
+      task.flush();
+    } while (task.calls.length > 0);
+    const { hasChanges } = task;
+    for (const output of task.outputs.splice(0)) this.append(output);
+    for (const [spec, store] of task.stores) this.#setup.shelfOf(spec, partition).write(store.takeChanges(), undefined);
+    for (const input of task.inputs)
+      this.committed.set(`${input.topic}/${partition}`, {
+        offset: input.nextOffset,
+        metadata: task.time.metadataOf(input),
+      });
+    task.committed();
+    return hasChanges;
+  }
+
+  /** The task loses its uncommitted work, and continues elsewhere. */
+  crash(runner: Runner): void {
+    Object.assign(runner, this.#start(runner), { seen: undefined });
+  }
+
+  /** The first call reads the offsets, and the second one the ends. The hearers are the tasks of one instance. */
+  listen(runner: Runner, hearers: readonly Runner[]): void {
+    const { seen, board } = runner;
+    runner.seen = seen === undefined ? new Map(this.committed) : undefined;
+    if (seen === undefined) return;
+    const progressOf = (topic: string) =>
+      Array.from({ length: this.#partitionsOf(topic) }, (_, index) => ({
+        ...(seen.get(`${topic}/${index}`) ?? { offset: 0, metadata: '' }),
+        endOffset: this.log(topic, index).length,
+      }));
+    const snapshot = new Map(
+      [...this.#times.tracked].map((source) => [source, progressOf(this.#setup.plan.topicOf(source.topic))]),
+    );
+    const verdictOf = board.judge(snapshot, this.nowMs);
+    for (const { task, partition } of hearers)
+      for (const { source, clock } of task.inputs) if (snapshot.has(source)) clock.hear(verdictOf(source, partition));
+  }
+
+  /** Runs these tasks until none has anything left to do. */
+  drain(runners: readonly Runner[] = this.runners): void {
+    for (let quietRounds = 0; quietRounds < 2; ) {
+      quietRounds += 1;
+      runners[0]!.seen = new Map(this.committed);
+      this.listen(runners[0]!, runners);
+      for (const runner of runners) {
+        this.run(runner, () => 20_000);
+        if (this.commit(runner)) quietRounds = 0;
+      }
+    }
+  }
+
+  #start(place: Pick<Runner, 'stage' | 'partition'>): Pick<Runner, 'task' | 'board'> {
+    const task = new Task(this.#setup, this.#times, place, (topic) => this.#partitionsOf(topic));
+    for (const input of task.inputs) {
+      const { offset = 0, metadata = '' } = this.committed.get(`${input.topic}/${place.partition}`) ?? {};
+      input.position = offset;
+      task.time.resume(input, metadata);
+    }
+    return { task, board: new TimeBoard(this.#times, partitionIdleMs) };
+  }
+
+  #partitionsOf(topic: string): number {
+    return this.#setup.plan.internalPartitions(topic, this.#times.taskCounts) ?? this.#partitions.get(topic) ?? 1;
+  }
+}
