@@ -43,7 +43,8 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'programs/node': 'grantedMemoryShare heapMemoryFactor',
     'broker/broker':
       'requestMemoryShare frameShareOfMemory responseMemoryShare tailCacheMemoryShare writeQueueMemoryShare coordinationMemoryShare',
-    'metadata/metadata-core': 'partitionsHeapShare nodeHeapBytes partitionStateHeapBytes partitionLogHeapBytes',
+    'metadata/metadata-core':
+      'metadataHeapShare metadataKindReservedBytes nodeHeapBytes partitionStateHeapBytes partitionLogHeapBytes',
   },
   'Consumer groups': {
     'broker/coordinators':

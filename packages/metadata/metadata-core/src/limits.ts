@@ -24,7 +24,7 @@ export const nodeHeapBytes: number = 64 * 1024 * 1024;
  * Share of the heap for a node and all metadata together: partitions, configs, ACLs, users, quotas, keys, sessions, locks
  * and schemas. Requests and the next start need the rest. Above: POLICY_VIOLATION, or error 42209 of the registry.
  */
-export const partitionsHeapShare = 0.75;
+export const metadataHeapShare = 0.75;
 /** Heap that each kind of metadata may take even if the others have used up the share, so that locks and settings still work. */
 export const metadataKindReservedBytes: number = 2 * 1024 * 1024;
 /**

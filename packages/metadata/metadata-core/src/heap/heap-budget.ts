@@ -5,11 +5,11 @@
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
 import {
+  metadataHeapShare,
   metadataKindReservedBytes,
   nodeHeapBytes,
   partitionLogHeapBytes,
   partitionStateHeapBytes,
-  partitionsHeapShare,
 } from '../limits.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { weighSchemas } from './weights.ts';
@@ -40,7 +40,7 @@ export class HeapBudget {
   /** Counts these bytes, or returns the reason to refuse them. `change` begins the sentence of a refusal. */
   take(kind: Kind, bytes: number, change: string = `With more ${kind}`): ProtocolOutcome | undefined {
     const used = Object.values(this.#used).reduce((sum, part) => sum + part, 0);
-    const neededBytes = (nodeHeapBytes + used + bytes) / partitionsHeapShare;
+    const neededBytes = (nodeHeapBytes + used + bytes) / metadataHeapShare;
     const isReserved = this.#used[kind] + bytes <= metadataKindReservedBytes;
     if (bytes > 0 && neededBytes > this.#heapBytesMax && !isReserved) return this.#refusal(change, neededBytes);
     this.#used[kind] += bytes;
