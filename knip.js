@@ -6,8 +6,8 @@ const has = (folder, ending) => existsSync(folder) && readdirSync(folder, { recu
 
 const workspaceOf = (path) => {
   const home = `packages/${path}`;
-  // The program of worker threads is started by its path.
-  const entry = has(`${home}/src/workers`, 'worker-main.ts') ? ['src/workers/worker-main.ts'] : [];
+  // The programs of worker threads and of the HTTP routes are started by their paths.
+  const entry = has(`${home}/src/workers`, 'worker-main.ts') ? ['src/workers/*-main.ts'] : [];
   const project = ['src/**/*.ts'];
   if (has(`${home}/src`, 'main.tsx')) {
     entry.push('src/main.tsx', 'src/early.ts');

@@ -1,5 +1,4 @@
 /** The routes of a node, behind the checks that every request passes: host, origin, login, content type, size. */
-import { getRequestListener } from '@hono/node-server';
 import { isError, messageOf } from '@ottla/base';
 import { type Context, Hono } from 'hono';
 import { getPathNoStrict } from 'hono/utils/url';
@@ -7,17 +6,19 @@ import { ClientPool } from './caller-clients.ts';
 import { connectRoutes } from './connect-routes.ts';
 import { consolePage, isForConsole } from './console-page.ts';
 import type { HttpEnv } from './context.ts';
-import { Bodies, hasBody } from './guards/bodies.ts';
+import { Bodies, hasBody, parsedBytesOf } from './guards/bodies.ts';
+import { Budget } from './guards/budget.ts';
 import { LoginSessions } from './guards/login-sessions.ts';
 import { checkContentType, checkHost, checkOrigin, guardHeaders } from './guards/origin.ts';
 import { HttpError, refusalOf } from './http-error.ts';
-import type { NodeAccess } from './node-access.ts';
+import { httpPagesAtOnceMax, httpParsedBytesMax } from './limits.ts';
+import type { Incoming, NodeAccess } from './node-access.ts';
 import { registryRoutes } from './registry/routes.ts';
 import { restPrefix, restRoutes } from './rest/routes.ts';
 
-/** The routes, for a server of `node:http`. */
 export interface HttpRoutes {
-  readonly answer: ReturnType<typeof getRequestListener>;
+  /** `target` is the path with the query, as in the first line of a request. */
+  answer(method: string, target: string, incoming: Incoming): Promise<Response>;
   /** Each route as `GET /subjects/:subject`. It needs a row in `httpRules`. */
   readonly names: readonly string[];
   /** Ends the requests that read records, and closes the clients. */
@@ -27,6 +28,8 @@ export interface HttpRoutes {
 export function createHttpRoutes(node: NodeAccess): HttpRoutes {
   const pool = new ClientPool(node);
   const bodies = new Bodies();
+  const parsing = new Budget(httpParsedBytesMax, node.platform.timers);
+  const pages = new Budget(httpPagesAtOnceMax, node.platform.timers);
   const sessions = new LoginSessions(node);
   const app = new Hono<HttpEnv>({ getPath });
   app.use(async (c, next) => {
@@ -41,11 +44,12 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
     c.set('caller', caller);
     c.set('authorization', authorization);
     c.set('sessions', sessions);
+    c.set('pages', pages);
     await bodies.with(c.env.incoming, (body) =>
       pool.with(caller, (clients) => {
         c.set('body', body);
         c.set('clients', clients);
-        return next();
+        return parsing.with(parsedBytesOf(body), next);
       }),
     );
     return undefined;
@@ -61,10 +65,23 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
     return refuse(c, new HttpError(500, 'the request failed on the node, which has logged why'));
   });
   return {
-    answer: getRequestListener(app.fetch, { overrideGlobalObjects: false }),
+    answer: async (method, target, incoming) => {
+      const request = requestOf(method, target, incoming);
+      return request === undefined ? new Response(null, { status: 400 }) : app.fetch(request, { incoming });
+    },
     names: app.routes.filter(({ method }) => method !== 'ALL').map(({ method, path }) => `${method} ${path}`),
     close: () => pool.close(),
   };
+}
+
+/** Undefined for a target that is no path, and for a method such as TRACE. The host counts only as a header. */
+function requestOf(method: string, target: string, incoming: Incoming): Request | undefined {
+  const headers = Object.entries(incoming.headers).map(([name, value]): [string, string] => [name, String(value)]);
+  try {
+    return new Request(target.startsWith('/') ? `http://node${target}` : target, { method, headers });
+  } catch {
+    return undefined;
+  }
 }
 
 /** Browsers and HTTP libraries remove the segments `.` and `..`, also escaped ones. So these two names are written `=.` and `=..`. */

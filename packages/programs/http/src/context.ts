@@ -1,13 +1,13 @@
 /** What the routes know about a request. */
-import type { HttpBindings } from '@hono/node-server';
 import type { Caller } from '@ottla/broker';
 import type { CallerClients } from './caller-clients.ts';
+import type { Budget } from './guards/budget.ts';
 import type { LoginSessions } from './guards/login-sessions.ts';
-import type { NodeAccess } from './node-access.ts';
+import type { Incoming, NodeAccess } from './node-access.ts';
 
 /** The type parameter of `Hono`. */
 export interface HttpEnv {
-  readonly Bindings: HttpBindings;
+  readonly Bindings: { readonly incoming: Incoming };
   readonly Variables: {
     readonly node: NodeAccess;
     readonly caller: Caller;
@@ -15,6 +15,8 @@ export interface HttpEnv {
     readonly authorization: string | undefined;
     readonly sessions: LoginSessions;
     readonly body: Uint8Array;
+    /** For the pages of records of all requests. */
+    readonly pages: Budget;
     /** The SDKs, with the rights of the caller. */
     readonly clients: CallerClients;
   };

@@ -4,6 +4,18 @@
 export const httpBodyBytesMax: number = 4 * 1024 * 1024;
 /** Bytes of the bodies of all HTTP requests that have no answer yet. Above: the answer is 503. */
 export const httpBodiesBytesMax: number = 64 * 1024 * 1024;
+/** Estimated heap for the parsed bodies of all HTTP requests. Above: large bodies wait for their turn. */
+export const httpParsedBytesMax: number = 96 * 1024 * 1024;
+/** A body that needs less heap than this never waits. */
+export const httpSmallParsedBytesMax: number = 32 * 1024;
+/** Pages of records that are put together at the same time; a browsed one counts twice. Above: they wait for their turn. */
+export const httpPagesAtOnceMax = 8;
+/** Milliseconds that an HTTP request waits for its turn. Then the answer is 503, and the request has no effect. */
+export const httpTurnMsMax = 60_000;
+/** Bytes of keys and values after which a job for decoding takes no more. */
+export const decodingJobBytesMax: number = 4 * 1024 * 1024;
+/** Characters of decoded JSON after which a browsed page ends. Its cursor leads to the rest. */
+export const browseDecodedCharsMax: number = 8 * 1024 * 1024;
 /** Records that one HTTP request writes or reads. Above: the answer is 400. */
 export const httpRecordsMax = 10_000;
 /** Bytes of records after which an HTTP answer ends. Its cursor leads to the rest. */
@@ -44,6 +56,8 @@ export const browseHeldBytesMax: number = 32 * 1024 * 1024;
 export const countedOffsetsMax = 50_000;
 /** The same in bytes of records. */
 export const countedBytesMax: number = 8 * 1024 * 1024;
+/** Configs in one request, far more than exist. Above: the answer is 400. */
+export const configsPerRequestMax = 1_000;
 /** Conditions in a filter of records. Above: the answer is 400. */
 export const filterConditionsMax = 8;
 /** Keys, locks, elections or sessions in one answer. Above: the answer says that it is incomplete. */

@@ -1,32 +1,93 @@
-/** What the routes get from their node. */
-import type { HttpBindings } from '@hono/node-server';
+/** What the routes get from their node. They run in another process, so everything that reads its state is asynchronous. */
+import type { IncomingHttpHeaders } from 'node:http';
 import type { RpcNetwork } from '@ottla/base';
-import type { BrokerServices, Caller } from '@ottla/broker';
+import type {
+  Caller,
+  DecodedValue,
+  DeletedFilter,
+  FramedValue,
+  RegistryView,
+  SchemaJobs,
+  SchemasService,
+} from '@ottla/broker';
 import type { ClientPlatform } from '@ottla/client-core';
 import type { TopicConfig } from '@ottla/metadata-core';
 
-/** The node behind the routes. */
-export interface NodeAccess {
-  readonly services: BrokerServices;
+/** A request whose connection the node has. */
+export interface Incoming {
+  readonly id: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly localPort: number;
+  readonly isEncrypted: boolean;
+  /** Aborted when the response is complete, or the client has gone. */
+  readonly ended: AbortSignal;
+  /** The body. */
+  iterator(options: { readonly destroyOnReturn: false }): AsyncIterable<Uint8Array>;
+}
+
+/** What does not change while a node runs. */
+export interface NodeFacts {
   readonly nodeId: number;
   readonly version: string;
-  readonly platform: Omit<ClientPlatform, 'rpc'>;
   /** The names by which the node may be reached, beside its addresses. `*` allows all. */
   readonly hostNames: readonly string[];
   readonly isOnLoopback: boolean;
   readonly requiresLogin: boolean;
   /** The Connect workers behind `/connect`. */
   readonly connectUrls: readonly string[];
+}
+
+/** The node behind the routes. */
+export interface NodeAccess extends NodeFacts {
+  readonly platform: Omit<ClientPlatform, 'rpc'>;
+  readonly registry: RegistryAccess;
   /** Who sends this request with this login. Throws an `HttpError` if it must log in, or if its login has failed. */
-  identify(request: HttpBindings['incoming'], authorization: string | undefined): Promise<Caller>;
+  identify(request: Incoming, authorization: string | undefined): Promise<Caller>;
   /** A network for the SDKs whose calls reach the nodes as this caller. */
   networkOf(caller: Caller): RpcNetwork;
   /** The configs that apply to a topic, as far as this node knows. */
-  topicConfig(topic: string): TopicConfig;
+  topicConfig(topic: string): Promise<TopicConfig>;
   /** Empty if this node knows no such topic. */
-  topicId(topic: string): string;
+  topicId(topic: string): Promise<string>;
   /** A file of the web console in gzip, if it exists. */
   consoleFile(name: string): Promise<Uint8Array | undefined>;
   /** The text of a config as the node stores it: `7d` is `604800000`. */
   storedConfig(type: 'topic' | 'broker' | 'group', name: string, text: string): string;
+}
+
+/** A list of the registry. `schemas` and `newestFirst` have registered schemas; the items of the others are those of their responses. */
+export type Listing = { readonly filter: DeletedFilter } & (
+  | { readonly kind: 'subjects'; readonly prefix: string }
+  | { readonly kind: 'schemas'; readonly prefix: string; readonly latestOnly: boolean }
+  | { readonly kind: 'versions'; readonly subject: string; readonly isSigned: boolean }
+  | { readonly kind: 'newestFirst'; readonly subject: string }
+  | { readonly kind: 'referrers'; readonly subject: string; readonly version: number }
+  | { readonly kind: 'uses' | 'usingSubjects'; readonly id: number }
+);
+
+/** A part of a list. */
+export interface Page {
+  readonly offset: number;
+  readonly count: number;
+}
+
+/** A method of the caller's view of the registry, with all acknowledged changes. */
+type OfView<Name extends 'version' | 'settings' | 'idsOf'> = (
+  caller: Caller,
+  ...parameters: Parameters<RegistryView[Name]>
+) => Promise<ReturnType<RegistryView[Name]>>;
+
+/** The Schema Registry. All functions reject with a `RegistryError` or an `HttpError`. */
+export interface RegistryAccess
+  extends Pick<SchemasService, 'schema' | 'formatted' | 'lookUp' | 'test' | 'register' | 'change'> {
+  readonly version: OfView<'version'>;
+  readonly settings: OfView<'settings'>;
+  readonly idsOf: OfView<'idsOf'>;
+  lastId(caller: Caller): Promise<number>;
+  /** The items in parts, none of which is empty. A request has one listing. */
+  list(request: Incoming, caller: Caller, listing: Listing, page: Page): AsyncGenerator<readonly unknown[], undefined>;
+  /** The first values as JSON, or why they cannot be decoded: at least one, and as many as a thread decodes in one job. */
+  decode(caller: Caller, values: readonly FramedValue[]): Promise<readonly DecodedValue[]>;
+  /** A value in JSON text, encoded with the latest version of the subject. */
+  encode(caller: Caller, subject: string, json: string): Promise<SchemaJobs['encode']['result']>;
 }

@@ -185,6 +185,7 @@ async function startMeasured(
     await own.workerPool.close();
     await schemaWorkers.close();
     await http.close();
+    await state.api?.close();
   });
   try {
     const onFailure = (error: Error): void => {

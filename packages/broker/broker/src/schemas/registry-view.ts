@@ -29,6 +29,9 @@ export type DeletedFilter = 'without' | 'with' | 'only';
 /** A version with its schema. */
 export interface RegisteredSchema extends StoredSchema, SchemaUse {}
 
+/** A list that may be long. It has undefined for each entry that it leaves out, so that its reader can pause after any amount of work. */
+type Steps<Item> = IterableIterator<Item | undefined>;
+
 /** All methods throw a `RegistryError`. */
 export class RegistryView {
   readonly state: RegistryState;
@@ -48,19 +51,28 @@ export class RegistryView {
     if (refusal !== undefined) throw new RegistryError(RegistryCode.forbidden, refusal.message);
   }
 
-  *subjects(prefix: string, filter: DeletedFilter): IterableIterator<string> {
+  *subjects(prefix: string, filter: DeletedFilter): Steps<string> {
     for (const [name, { versions }] of this.state.subjects.from(prefix)) {
       if (!name.startsWith(prefix)) return;
       const isLive = versions.some(({ deleted }) => !deleted);
-      if (versions.length > 0 && passes({ deleted: !isLive }, filter) && this.#may('describe', name)) yield name;
+      yield versions.length > 0 && passes({ deleted: !isLive }, filter) && this.#may('describe', name)
+        ? name
+        : undefined;
     }
   }
 
-  versions(subject: string, filter: DeletedFilter): SubjectVersion[] {
-    this.require('describe', subject);
-    const { versions } = subjectOf(this.state, subject);
-    if (!versions.some(({ deleted }) => !deleted || filter !== 'without')) throw errorOf(subjectNotFound(subject));
-    return versions.filter((entry) => passes(entry, filter));
+  *versions(subject: string, filter: DeletedFilter): Steps<SubjectVersion> {
+    for (const entry of this.#described(subject, filter)) yield passes(entry, filter) ? entry : undefined;
+  }
+
+  /** The schemas of a subject. */
+  *newestFirst(subject: string, filter: DeletedFilter): Steps<RegisteredSchema> {
+    this.require('read', subject);
+    const versions = this.#described(subject, filter);
+    for (let index = versions.length - 1; index >= 0; index -= 1) {
+      const entry = versions[index];
+      yield entry !== undefined && passes(entry, filter) ? this.#registered(subject, entry) : undefined;
+    }
   }
 
   version(subject: string, version: number, filter: DeletedFilter): RegisteredSchema {
@@ -79,9 +91,14 @@ export class RegistryView {
   }
 
   /** The versions of all readable subjects with this prefix. */
-  *schemas(prefix: string, filter: DeletedFilter, latestOnly: boolean): IterableIterator<RegisteredSchema> {
-    for (const subject of this.subjects(prefix, filter))
-      if (this.#may('read', subject)) yield* this.history(subject, filter).slice(latestOnly ? -1 : 0);
+  *schemas(prefix: string, filter: DeletedFilter, latestOnly: boolean): Steps<RegisteredSchema> {
+    for (const subject of this.subjects(prefix, filter)) {
+      yield undefined;
+      if (subject === undefined || !this.#may('read', subject)) continue;
+      const { versions } = subjectOf(this.state, subject);
+      for (const entry of latestOnly ? [versions.findLast((one) => passes(one, filter))] : versions)
+        yield entry !== undefined && passes(entry, filter) ? this.#registered(subject, entry) : undefined;
+    }
   }
 
   /** The schema with this id or GUID, as a version of `subject` if that has it, otherwise of any readable subject. */
@@ -101,22 +118,35 @@ export class RegistryView {
       .filter((id) => this.#isVisible(id, 'with'));
   }
 
-  uses(id: number, filter: DeletedFilter): SchemaUse[] {
-    const uses = [...this.#uses(id)];
-    if (uses.length === 0) throw schemaNotFound(id);
-    return uses.filter((use) => passes(use, filter));
+  *uses(id: number, filter: DeletedFilter): Steps<SchemaUse> {
+    let isVisible = false;
+    for (const use of usesOf(this.state, id)) {
+      const isReadable = this.#may('read', use.subject);
+      isVisible ||= isReadable;
+      yield isReadable && passes(use, filter) ? use : undefined;
+    }
+    if (!isVisible) throw schemaNotFound(id);
   }
 
   /** The ids of the schemas that reference this version. */
-  referrers(subject: string, version: number, filter: DeletedFilter): number[] {
+  *referrers(subject: string, version: number, filter: DeletedFilter): Steps<number> {
     const found = this.version(subject, version, 'with');
-    return [...referrersOf(this.state, subject, found.version)].filter((id) => this.#isVisible(id, filter));
+    for (const id of referrersOf(this.state, subject, found.version))
+      yield this.#isVisible(id, filter) ? id : undefined;
   }
 
   /** The values that are set on the subject itself, and those that apply to it. */
   settings(subject: string): { readonly own: SubjectSettings; readonly inEffect: SubjectSettings } {
     this.require('describeConfigs', subject);
     return { own: subjectOf(this.state, subject).settings, inEffect: settingsInEffect(this.state, subject) };
+  }
+
+  /** All versions of a subject, which must have one that counts. */
+  #described(subject: string, filter: DeletedFilter): readonly SubjectVersion[] {
+    this.require('describe', subject);
+    const { versions } = subjectOf(this.state, subject);
+    if (!versions.some(({ deleted }) => !deleted || filter !== 'without')) throw errorOf(subjectNotFound(subject));
+    return versions;
   }
 
   #named(idOrGuid: number | string): StoredSchema[] {

@@ -24,7 +24,7 @@ import { Candidate, type SchemaRequest } from './candidate.ts';
 import { errorOf, RegistryError, throwIfRefused } from './registry-error.ts';
 import { type DeletedFilter, type RegisteredSchema, RegistryView } from './registry-view.ts';
 import { SchemaResolver } from './resolve-schema.ts';
-import type { DecodedValue, FramedValue, SchemaJobs, SchemaWorkers, ValidateJob } from './schema-workers.ts';
+import type { FramedValue, SchemaJobs, SchemaWorkers, ValidateJob } from './schema-workers.ts';
 
 export interface SchemasContext {
   readonly metadata: Pick<MetadataAccess, 'image' | 'caughtUp' | 'submit'>;
@@ -68,32 +68,26 @@ export class SchemasService {
     return this.#workers.run('format', { schema: resolved, format });
   }
 
-  /** Each value as JSON, or why it cannot be decoded. A schema that the caller may not see counts as missing. */
-  async decode(caller: Caller, values: readonly FramedValue[]): Promise<readonly DecodedValue[]> {
+  /** The schemas that decode values with these ids. One that the caller may not see is missing. */
+  async sourcesOf(caller: Caller, ids: readonly FramedValue['id'][]): Promise<ValidateJob['schemas']> {
     const view = this.#localView(caller);
     const resolver = new SchemaResolver(view.state);
     const schemas: Record<string, ValidateJob['schemas'][string]> = {};
-    for (const id of new Set(values.map((value) => value.id))) {
+    for (const id of ids) {
       try {
         schemas[id] = withKey(resolver, view.schema(id));
       } catch (error) {
         if (!(error instanceof RegistryError)) throw error;
       }
     }
-    const known = values.filter(({ id }) => id in schemas);
-    const decoded = known.length === 0 ? [] : await this.#workers.run('decode', { schemas, values: known });
-    let next = 0;
-    return values.map(
-      ({ id }) =>
-        (id in schemas ? decoded[next++] : undefined) ?? { problem: `there is no schema ${id} that you may read` },
-    );
+    return schemas;
   }
 
-  /** A value in JSON text, encoded with the latest version of the subject. */
-  async encode(caller: Caller, subject: string, json: string): Promise<SchemaJobs['encode']['result']> {
+  /** The schema that encodes values for the subject: its latest version. */
+  async latestSource(caller: Caller, subject: string): Promise<Omit<SchemaJobs['encode']['input'], 'json'>> {
     const view = await this.view(caller);
     const found = view.version(subject, latestVersion, 'without');
-    return this.#workers.run('encode', { schema: withKey(new SchemaResolver(view.state), found), id: found.id, json });
+    return { schema: withKey(new SchemaResolver(view.state), found), id: found.id };
   }
 
   /** The version of the subject that has this schema. */

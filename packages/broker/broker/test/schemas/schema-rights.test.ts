@@ -28,14 +28,16 @@ beforeAll(async () => {
 });
 afterAll(() => node.stop());
 
+const listed = <Item>(steps: Iterable<Item | undefined>): Item[] => [...steps].filter((item) => item !== undefined);
+
 it('lists, ids and GUIDs show nothing of a subject without a right', async () => {
   const view = await node.settle(schemas.view(ann));
 
-  expect([...view.subjects('', 'with')]).toEqual(['mine']);
-  expect([...view.schemas('', 'with', false)].map(({ subject }) => subject)).toEqual(['mine']);
+  expect(listed(view.subjects('', 'with'))).toEqual(['mine']);
+  expect(listed(view.schemas('', 'with', false)).map(({ subject }) => subject)).toEqual(['mine']);
   expect(view.schema(1, 'hidden').subject).toBe('mine');
-  expect(view.uses(1, 'with').map(({ subject }) => subject)).toEqual(['mine']);
-  expect(view.referrers('mine', 1, 'with')).toEqual([]);
+  expect(listed(view.uses(1, 'with')).map(({ subject }) => subject)).toEqual(['mine']);
+  expect(listed(view.referrers('mine', 1, 'with'))).toEqual([]);
   expect(view.idsOf(guidOf('b'))).toEqual([]);
   for (const id of [2, 99, guidOf('b')])
     await expect(node.settle(schemas.schema(ann, id))).rejects.toThrow(`Schema ${id} not found.`);
@@ -45,7 +47,8 @@ it.each(['hidden', 'absent'])('every request about the subject "%s" is forbidden
   const view = await node.settle(schemas.view(ann));
   const request = { subject, type: 'AVRO', text: 'a', references: [], normalize: false };
 
-  expect(() => view.versions(subject, 'with')).toThrow(forbidden);
+  expect(() => listed(view.versions(subject, 'with'))).toThrow(forbidden);
+  expect(() => listed(view.newestFirst(subject, 'with'))).toThrow(forbidden);
   expect(() => view.version(subject, 1, 'with')).toThrow(forbidden);
   expect(() => view.settings(subject)).toThrow(forbidden);
   for (const call of [

@@ -1,15 +1,25 @@
 /** Reads the bodies of requests, within the limits for one and for all. */
-import type { HttpBindings } from '@hono/node-server';
 import { HttpError } from '../http-error.ts';
-import { httpBodiesBytesMax, httpBodyBytesMax } from '../limits.ts';
+import { httpBodiesBytesMax, httpBodyBytesMax, httpSmallParsedBytesMax } from '../limits.ts';
+import type { Incoming as OfNode } from '../node-access.ts';
 
-type Incoming = HttpBindings['incoming'];
+/** A request of `node:http` has this too. */
+type Incoming = Pick<OfNode, 'headers' | 'iterator'>;
 
 /** The rest of a refused body is not read, so its connection cannot carry another request. */
 const closing = { headers: { connection: 'close' } };
 
 export function hasBody({ headers }: Incoming): boolean {
   return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
+}
+
+const startsValue = Array.from({ length: 256 }, (_, byte) => '{[,:'.includes(String.fromCharCode(byte)));
+
+/** About the heap that a body needs once it is parsed, or 0 if that is little. `{},` needs twenty times its size. */
+export function parsedBytesOf(body: Uint8Array): number {
+  let bytes = 2 * body.length;
+  for (const byte of body) if (startsValue[byte] === true) bytes += 64;
+  return bytes < httpSmallParsedBytesMax ? 0 : bytes;
 }
 
 export class Bodies {
@@ -20,7 +30,7 @@ export class Bodies {
     const encoding = request.headers['content-encoding'] ?? 'identity';
     if (encoding !== 'identity') throw new HttpError(415, 'the body is compressed; send it as it is', closing);
     checkSize(Number(request.headers['content-length'] ?? 0));
-    const parts: Buffer[] = [];
+    const parts: Uint8Array[] = [];
     let bytes = 0;
     try {
       for await (const part of partsOf(request)) {
@@ -39,9 +49,10 @@ export class Bodies {
 }
 
 /** Leaves the connection open if the reader stops, because the refusal needs it. */
-async function* partsOf(request: Incoming): AsyncGenerator<Buffer> {
+async function* partsOf(request: Incoming): AsyncGenerator<Uint8Array> {
+  if (!hasBody(request)) return;
   try {
-    yield* request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
+    yield* request.iterator({ destroyOnReturn: false });
   } catch {
     throw new HttpError(400, 'the connection ended within the body');
   }

@@ -2,14 +2,11 @@
  * The sessions of browsers. A session stands for the login that opened it, which is checked again with each request: a changed password,
  * a deleted user and an expired token end it. The node keeps that login encrypted, and only the cookie has the key.
  */
-import type { HttpBindings } from '@hono/node-server';
 import { randomHex } from '@ottla/base';
 import type { Caller } from '@ottla/broker';
 import { HttpError } from '../http-error.ts';
 import { loginSessionMsMax, loginSessionsMax, loginSessionsPerUserMax } from '../limits.ts';
-import type { NodeAccess } from '../node-access.ts';
-
-type Incoming = HttpBindings['incoming'];
+import type { Incoming, NodeAccess } from '../node-access.ts';
 
 interface Session {
   readonly user: string;
@@ -82,13 +79,13 @@ export class LoginSessions {
 
   /** The origin has the scheme that the browser uses, also if a proxy ends TLS. */
   #cookie(request: Incoming, value: string): string {
-    const isSecure = 'encrypted' in request.socket || request.headers.origin?.startsWith('https:') === true;
+    const isSecure = request.isEncrypted || request.headers.origin?.startsWith('https:') === true;
     return `${this.#nameOf(request)}=${value}; Path=/; HttpOnly; SameSite=Strict${isSecure ? '; Secure' : ''}`;
   }
 
   /** Browsers share cookies among the ports of a host, and among the nodes behind one address. */
-  #nameOf({ socket }: Incoming): string {
-    return `ottla-${this.#node.nodeId}-${socket.localPort ?? 0}`;
+  #nameOf({ localPort }: Incoming): string {
+    return `ottla-${this.#node.nodeId}-${localPort}`;
   }
 }
 

@@ -5,6 +5,7 @@ import { referencesMax, schemaLengthMax, schemaTypes } from '@ottla/schema-forma
 import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import { HttpError } from '../http-error.ts';
+import type { Page } from '../node-access.ts';
 import { referenceNameCharsMax, schemaMetadataCharsMax } from './limits.ts';
 
 export type Call = Context<HttpEnv>;
@@ -48,20 +49,13 @@ export function idIn(c: Call): number {
 }
 
 /** The items that `offset` and `limit` select. */
-export function page<Item>(c: Call, items: Iterable<Item>, most: number = Number.POSITIVE_INFINITY): Item[] {
+export function pageIn(c: Call, most: number = Number.POSITIVE_INFINITY): Page {
   const [offset = 0, limit = 0] = ['offset', 'limit'].map((name) => {
     const text = c.req.query(name) ?? '0';
     if (!/^-?\d+$/.test(text)) throw new HttpError(400, `The parameter ${name} must be a whole number.`);
     return Number(text);
   });
-  const count = limit > 0 ? Math.min(limit, most) : most;
-  const selected: Item[] = [];
-  let skipped = 0;
-  for (const item of items) {
-    if (skipped < offset) skipped += 1;
-    else if (selected.push(item) >= count) break;
-  }
-  return selected;
+  return { offset, count: limit > 0 ? Math.min(limit, most) : most };
 }
 
 export function bodyOf(c: Call): Fields {

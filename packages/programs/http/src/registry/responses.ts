@@ -1,6 +1,8 @@
 /** The responses of Confluent's API. */
-import type { RegisteredSchema, RegistryView } from '@ottla/broker';
-import type { Call } from './requests.ts';
+import type { RegisteredSchema } from '@ottla/broker';
+import type { Listing } from '../node-access.ts';
+import { schemasPerListMax } from './limits.ts';
+import { type Call, pageIn } from './requests.ts';
 
 /** Confluent's content type, unless the client accepts only plain JSON. */
 function headersFor(c: Call): Record<string, string> {
@@ -13,11 +15,6 @@ export function respond(c: Call, value: unknown): Response {
   return c.body(JSON.stringify(value), 200, headersFor(c));
 }
 
-/** The registry for the caller of this request, with all acknowledged changes. */
-export function viewOf(c: Call): Promise<RegistryView> {
-  return c.var.node.services.schemas.view(c.var.caller);
-}
-
 export async function respondWithSchema(c: Call, schema: RegisteredSchema, more: object = {}): Promise<Response> {
   return respond(c, { ...schemaFields(schema), schema: await textOf(c, schema), ...more });
 }
@@ -27,17 +24,23 @@ export async function respondWithText(c: Call, schema: RegisteredSchema): Promis
   return c.body(await textOf(c, schema), 200, headersFor(c));
 }
 
-/** Encodes each schema when the client is ready for it, because all together can be very large. */
-export function respondWithSchemas(c: Call, schemas: readonly RegisteredSchema[]): Response {
-  let index = 0;
+/** Gets each part of the list when the client is ready for it, because all together can be very large. */
+export async function respondWithList(c: Call, listing: Listing): Promise<Response> {
+  const isOfSchemas = listing.kind === 'schemas';
+  const page = pageIn(c, isOfSchemas ? schemasPerListMax : undefined);
+  const parts = c.var.node.registry.list(c.env.incoming, c.var.caller, listing, page);
+  const textOf = (items: readonly unknown[]): string =>
+    JSON.stringify(isOfSchemas ? (items as RegisteredSchema[]).map(schemaFields) : items).slice(1, -1);
+  // A refusal comes before the first part.
+  const { value: first = [] } = await parts.next();
+  const { value: second } = await parts.next();
+  if (second === undefined) return c.body(`[${textOf(first)}]`, 200, headersFor(c));
   const stream = new ReadableStream<Uint8Array>({
-    pull(controller) {
-      const schema = schemas[index];
-      const before = index === 0 ? '[' : schema === undefined ? '' : ',';
-      const text = schema === undefined ? ']' : JSON.stringify(schemaFields(schema));
-      controller.enqueue(new TextEncoder().encode(before + text));
-      if (schema === undefined) controller.close();
-      index += 1;
+    start: (controller) => controller.enqueue(Buffer.from(`[${textOf(first)},${textOf(second)}`)),
+    pull: async (controller) => {
+      const { value } = await parts.next();
+      controller.enqueue(Buffer.from(value === undefined ? ']' : `,${textOf(value)}`));
+      if (value === undefined) controller.close();
     },
   });
   return c.body(stream, 200, headersFor(c));
@@ -73,5 +76,5 @@ const formats = new Set(['AVRO resolved', 'PROTOBUF serialized']);
 async function textOf(c: Call, schema: RegisteredSchema): Promise<string> {
   const format = c.req.query('format')?.trim().toLowerCase() ?? '';
   if (!formats.has(`${schema.type} ${format}`)) return schema.text;
-  return c.var.node.services.schemas.formatted(c.var.caller, schema, format);
+  return c.var.node.registry.formatted(c.var.caller, schema, format);
 }

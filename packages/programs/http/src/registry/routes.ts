@@ -4,19 +4,17 @@ import { RegistryCode } from '@ottla/metadata-core';
 import { schemaTypes } from '@ottla/schema-formats';
 import { Hono } from 'hono';
 import type { HttpEnv } from '../context.ts';
-import { schemasPerListMax } from './limits.ts';
 import {
   type Call,
   deletedFilter,
   flag,
   idIn,
-  page,
   schemaRequestIn,
   subjectIn,
   versionIn,
   withoutContext,
 } from './requests.ts';
-import { respond, respondWithSchema, respondWithSchemas, respondWithText, viewOf } from './responses.ts';
+import { respond, respondWithList, respondWithSchema, respondWithText } from './responses.ts';
 import { addSettingsRoutes } from './settings-routes.ts';
 
 /** The handlers throw a `RegistryError` or an `HttpError`. */
@@ -35,66 +33,69 @@ export function registryRoutes(): Hono<HttpEnv> {
 }
 
 function addSubjectReads(app: Hono<HttpEnv>): void {
-  const version = async (c: Call): Promise<RegisteredSchema> =>
-    (await viewOf(c)).version(subjectIn(c), versionIn(c), flag(c, 'deleted') ? 'with' : 'without');
-  app.get('/subjects', async (c) => respond(c, page(c, (await viewOf(c)).subjects(prefixIn(c), deletedFilter(c)))));
-  app.get('/subjects/:subject/versions', async (c) => {
+  const version = (c: Call): Promise<RegisteredSchema> =>
+    c.var.node.registry.version(c.var.caller, subjectIn(c), versionIn(c), flag(c, 'deleted') ? 'with' : 'without');
+  app.get('/subjects', (c) => respondWithList(c, { kind: 'subjects', prefix: prefixIn(c), filter: deletedFilter(c) }));
+  app.get('/subjects/:subject/versions', (c) => {
     const isSigned = flag(c, 'deletedAsNegative');
-    const versions = (await viewOf(c)).versions(subjectIn(c), isSigned ? 'with' : deletedFilter(c));
-    const numbers = versions.map((one) => (isSigned && one.deleted ? -one.version : one.version));
-    return respond(c, page(c, numbers));
+    const filter = isSigned ? 'with' : deletedFilter(c);
+    return respondWithList(c, { kind: 'versions', subject: subjectIn(c), isSigned, filter });
   });
   app.get('/subjects/:subject/versions/:version', async (c) => respondWithSchema(c, await version(c)));
   app.get('/subjects/:subject/versions/:version/schema', async (c) => respondWithText(c, await version(c)));
-  app.get('/subjects/:subject/versions/:version/referencedby', async (c) =>
-    respond(c, page(c, (await viewOf(c)).referrers(subjectIn(c), versionIn(c), deletedFilter(c)))),
+  app.get('/subjects/:subject/versions/:version/referencedby', (c) =>
+    respondWithList(c, { kind: 'referrers', subject: subjectIn(c), version: versionIn(c), filter: deletedFilter(c) }),
   );
   app.get('/subjects/:subject/metadata', latestWithMetadata);
   app.post('/subjects/:subject', async (c) => {
     const request = { ...schemaRequestIn(c), id: undefined, version: undefined };
-    return respondWithSchema(c, await c.var.node.services.schemas.lookUp(c.var.caller, request, deletedFilter(c)));
+    return respondWithSchema(c, await c.var.node.registry.lookUp(c.var.caller, request, deletedFilter(c)));
   });
 }
 
 function addSubjectWrites(app: Hono<HttpEnv>): void {
   app.post('/subjects/:subject/versions', async (c) =>
-    respondWithSchema(c, await c.var.node.services.schemas.register(c.var.caller, schemaRequestIn(c))),
+    respondWithSchema(c, await c.var.node.registry.register(c.var.caller, schemaRequestIn(c))),
   );
   app.delete('/subjects/:subject', async (c) => {
     const change = { kind: 'deleteSubject', permanent: flag(c, 'permanent') } as const;
-    return respond(c, (await c.var.node.services.schemas.change(c.var.caller, subjectIn(c), change)).versions);
+    return respond(c, (await c.var.node.registry.change(c.var.caller, subjectIn(c), change)).versions);
   });
   app.delete('/subjects/:subject/versions/:version', async (c) => {
     const change = { kind: 'deleteVersion', version: versionIn(c), permanent: flag(c, 'permanent') } as const;
-    return respond(c, (await c.var.node.services.schemas.change(c.var.caller, subjectIn(c), change)).versions[0]);
+    return respond(c, (await c.var.node.registry.change(c.var.caller, subjectIn(c), change)).versions[0]);
   });
 }
 
 function addSchemaRoutes(app: Hono<HttpEnv>): void {
   const schema = (c: Call, id: number | string): Promise<RegisteredSchema> =>
-    c.var.node.services.schemas.schema(c.var.caller, id, withoutContext(c.req.query('subject') ?? ''));
-  app.get('/schemas', async (c) => {
-    const schemas = (await viewOf(c)).schemas(prefixIn(c), deletedFilter(c), flag(c, 'latestOnly'));
-    return respondWithSchemas(c, page(c, schemas, schemasPerListMax));
+    c.var.node.registry.schema(c.var.caller, id, withoutContext(c.req.query('subject') ?? ''));
+  app.get('/schemas', (c) => {
+    const latestOnly = flag(c, 'latestOnly');
+    return respondWithList(c, { kind: 'schemas', prefix: prefixIn(c), latestOnly, filter: deletedFilter(c) });
   });
   app.get('/schemas/types', (c) => respond(c, schemaTypes));
   app.get('/schemas/ids/:id', async (c) => {
     const found = await schema(c, idIn(c));
-    return respondWithSchema(c, found, flag(c, 'fetchMaxId') ? { maxId: (await viewOf(c)).state.nextId - 1 } : {});
+    return respondWithSchema(
+      c,
+      found,
+      flag(c, 'fetchMaxId') ? { maxId: await c.var.node.registry.lastId(c.var.caller) } : {},
+    );
   });
   app.get('/schemas/ids/:id/schema', async (c) => respondWithText(c, await schema(c, idIn(c))));
-  app.get('/schemas/ids/:id/subjects', async (c) => {
-    const uses = (await viewOf(c)).uses(idIn(c), deletedFilter(c));
-    return respond(c, page(c, new Set(uses.map(({ subject }) => subject))));
-  });
-  app.get('/schemas/ids/:id/versions', async (c) => {
-    const uses = (await viewOf(c)).uses(idIn(c), deletedFilter(c));
-    const versions = uses.map(({ subject, version }) => ({ subject, version }));
-    return respond(c, page(c, versions));
-  });
+  app.get('/schemas/ids/:id/subjects', (c) =>
+    respondWithList(c, { kind: 'usingSubjects', id: idIn(c), filter: deletedFilter(c) }),
+  );
+  app.get('/schemas/ids/:id/versions', (c) =>
+    respondWithList(c, { kind: 'uses', id: idIn(c), filter: deletedFilter(c) }),
+  );
   app.get('/schemas/guids/:guid', async (c) => respondWithSchema(c, await schema(c, c.req.param('guid'))));
   app.get('/schemas/guids/:guid/ids', async (c) => {
-    const ids = (await viewOf(c)).idsOf(c.req.param('guid')).map((id) => ({ context: '.', id }));
+    const ids = (await c.var.node.registry.idsOf(c.var.caller, c.req.param('guid'))).map((id) => ({
+      context: '.',
+      id,
+    }));
     return respond(c, ids);
   });
 }
@@ -105,14 +106,17 @@ function prefixIn(c: Call): string {
 
 /** The newest version whose metadata has all the given properties. */
 async function latestWithMetadata(c: Call): Promise<Response> {
-  const view = await viewOf(c);
   const subject = subjectIn(c);
-  view.require('read', subject);
-  view.versions(subject, deletedFilter(c));
   const [keys = [], values = []] = [c.req.queries('key'), c.req.queries('value')];
-  for (const schema of view.history(subject, deletedFilter(c)).reverse()) {
-    const { properties = {} } = JSON.parse(schema.metadata || '{}') as { properties?: Record<string, string> };
-    if (keys.every((key, index) => properties[key] === values[index])) return respondWithSchema(c, schema);
+  const listing = { kind: 'newestFirst', subject, filter: deletedFilter(c) } as const;
+  for await (const part of c.var.node.registry.list(c.env.incoming, c.var.caller, listing, {
+    offset: 0,
+    count: Infinity,
+  })) {
+    for (const schema of part as RegisteredSchema[]) {
+      const { properties = {} } = JSON.parse(schema.metadata || '{}') as { properties?: Record<string, string> };
+      if (keys.every((key, index) => properties[key] === values[index])) return respondWithSchema(c, schema);
+    }
   }
   throw new RegistryError(RegistryCode.schemaNotFound, `Schema not found in subject '${subject}'.`);
 }
@@ -121,7 +125,7 @@ async function latestWithMetadata(c: Call): Promise<Response> {
 async function test(c: Call, version: number | undefined): Promise<Response> {
   const isVerbose = flag(c, 'verbose');
   const request = { ...schemaRequestIn(c), id: undefined, version: undefined };
-  const messages = await c.var.node.services.schemas.test(c.var.caller, request, version).catch((error: unknown) => {
+  const messages = await c.var.node.registry.test(c.var.caller, request, version).catch((error: unknown) => {
     if (isVerbose && error instanceof RegistryError && error.code === RegistryCode.invalidSchema)
       return [error.message];
     throw error;

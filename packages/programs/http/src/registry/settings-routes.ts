@@ -15,7 +15,7 @@ import { compatibilityLevels } from '@ottla/schema-formats';
 import type { Hono } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import { bodyOf, type Call, flag, isUnused, withoutContext } from './requests.ts';
-import { respond, viewOf } from './responses.ts';
+import { respond } from './responses.ts';
 
 const configNames = ['compatibility', 'compatibilityPolicy', 'normalize', 'validateNewSchemas'] as const;
 const modes = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'];
@@ -64,7 +64,7 @@ function subjectIn(c: Call): string {
 }
 
 async function settingsOf(c: Call): Promise<SubjectSettings> {
-  const { own, inEffect } = (await viewOf(c)).settings(subjectIn(c));
+  const { own, inEffect } = await c.var.node.registry.settings(c.var.caller, subjectIn(c));
   return subjectIn(c) === wholeRegistry || flag(c, 'defaultToGlobal') ? inEffect : own;
 }
 
@@ -72,7 +72,7 @@ async function change(
   c: Call,
   wanted: Extract<RegistryChange, { kind: 'setConfig' | 'setMode' }>,
 ): Promise<{ readonly before: SubjectSettings; readonly after: SubjectSettings }> {
-  const { settings } = await c.var.node.services.schemas.change(c.var.caller, subjectIn(c), wanted);
+  const { settings } = await c.var.node.registry.change(c.var.caller, subjectIn(c), wanted);
   return settings ?? { before: {}, after: {} };
 }
 

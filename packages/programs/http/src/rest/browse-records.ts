@@ -4,6 +4,7 @@
  */
 import type { Consumer } from '@ottla/consumer';
 import {
+  browseDecodedCharsMax,
   browseHeldBytes,
   browseHeldBytesMax,
   browseRecordsMax,
@@ -12,12 +13,13 @@ import {
   searchMsMax,
 } from '../limits.ts';
 import { type DecodedRecord, decoded, decodeRecords } from './decoding.ts';
+import { jsonBytes } from './json-text.ts';
 import { type Call, choice, flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
 import { type Lane, recordAt, type StepOptions, step } from './partition-scan.ts';
 import { parseFilter } from './record-filter.ts';
 import { Search } from './record-search.ts';
 import { bytesOf, recordJson, recordMembers, type StoredRecord } from './record-shape.ts';
-import { begin, type Offsets, placesOf, type Start, startQuery } from './start-offsets.ts';
+import { type Beginning, begin, type Offsets, placesOf, type Start, startQuery } from './start-offsets.ts';
 
 interface Browsing extends Start {
   readonly direction?: 'forward' | 'backward';
@@ -64,12 +66,15 @@ export const browseRecords: Operation<Browsing> = {
     opposite: integer('Offsets in the other direction.'),
   }),
   run: async (call) => {
-    const { clients } = call.c.var;
+    const { clients, node, pages } = call.c.var;
     const { filter = '' } = call.input;
     const search = new Search(call.c, isSearch(call.input) ? parseFilter(filter) : undefined);
     const reader = clients.openReader('read_committed');
     try {
-      return await browse(reader, call, search);
+      const places = await placesOf(reader, call.param('topic'), call.input);
+      const fallback = call.input.direction === 'forward' ? 'earliest' : 'latest';
+      const beginning = await begin(reader, places, { ...call.input, fallback }, node);
+      return await pages.with(2, async () => jsonBytes(await browse(reader, beginning, call, search)));
     } finally {
       await clients.closeReader(reader);
     }
@@ -88,16 +93,10 @@ interface Queue extends Lane {
   held: Held[];
 }
 
-async function browse(reader: Consumer, call: Call<Browsing>, search: Search): Promise<object> {
-  const { c, param, input } = call;
+async function browse(reader: Consumer, beginning: Beginning, call: Call<Browsing>, search: Search): Promise<object> {
+  const { c, input } = call;
+  const { places, next, ends, cursors } = beginning;
   const isBackward = input.direction !== 'forward';
-  const places = await placesOf(reader, param('topic'), input);
-  const { next, ends, cursors } = await begin(
-    reader,
-    places,
-    { ...input, fallback: isBackward ? 'latest' : 'earliest' },
-    c.var.node,
-  );
   const firsts = await reader.beginningOffsets(places, httpRecordsMsMax);
   const until = input.until === undefined ? undefined : cursors.offsetsOf(input.until);
   const from: Offsets = new Map();
@@ -114,7 +113,7 @@ async function browse(reader: Consumer, call: Call<Browsing>, search: Search): P
     const goal = isBackward ? Math.min(stop, position) : Math.max(stop, position);
     return { place, position, goal, window, held: [] };
   });
-  const found = await merge(reader, queues, call, search);
+  const page = await decodedPage(c, await merge(reader, queues, call, search), queues);
   const to = ({ held, position }: Queue): number => {
     const nearest = held.at(-1);
     return nearest === undefined ? position : nearest.offset + Number(isBackward);
@@ -128,8 +127,7 @@ async function browse(reader: Consumer, call: Call<Browsing>, search: Search): P
     .filter(({ partition, offset }) => offset >= (stops.get(partition) ?? 0) === isBackward);
   const remainingRecords = input.count === true ? await search.count(reader, rest) : undefined;
   const [example, count] = [undecoded[0] ?? search.undecoded[0], undecoded.length + search.undecoded.length];
-  const page = await decodeRecords(c, found);
-  cursors.checkTopic();
+  await cursors.checkTopic();
   return {
     records: page.map(({ record, ...rest }: DecodedRecord) => ({ ...recordJson(record, 'text'), ...rest })),
     from: cursors.textOf(from),
@@ -140,6 +138,27 @@ async function browse(reader: Consumer, call: Call<Browsing>, search: Search): P
     undecoded: example && { count, ...example },
     opposite,
   };
+}
+
+/** Decoded values can be far larger than their bytes. The records that do not fit return to their queues, for the next page. */
+async function decodedPage(
+  c: Call<Browsing>['c'],
+  found: readonly StoredRecord[],
+  queues: readonly Queue[],
+): Promise<DecodedRecord[]> {
+  const page: DecodedRecord[] = [];
+  for (let chars = 0; page.length < found.length && chars < browseDecodedCharsMax; ) {
+    for (const one of await decodeRecords(c, found.slice(page.length))) {
+      page.push(one);
+      for (const part of [one.decodedKey, one.decodedValue])
+        chars += part !== undefined && 'json' in part ? part.json.length : 0;
+    }
+  }
+  for (const record of found.slice(page.length).reverse()) {
+    const { partition, offset, timestamp } = record;
+    queues.find(({ place }) => place.partition === partition)?.held.push({ offset, timestamp, record });
+  }
+  return page;
 }
 
 const isSearch = ({ filter = '' }: Browsing): boolean => filter.trim() !== '';
@@ -172,7 +191,7 @@ async function merge(
   for (let bytes = 0, steps = 0; found.length < (input.limit ?? 50) && bytes < httpReadBytesMax; ) {
     const empty = queues.filter(({ held, position, goal }) => held.length === 0 && position !== goal);
     if (empty.length > 0) {
-      if (c.env.outgoing.destroyed || (steps++ > 0 && clock.monotonicMs() - startedMs > searchMsMax)) break;
+      if (c.env.incoming.ended.aborted || (steps++ > 0 && clock.monotonicMs() - startedMs > searchMsMax)) break;
       await refill(reader, empty, search, options);
       continue;
     }

@@ -1,11 +1,13 @@
 /** The configs of topics, groups, nodes and the cluster. */
 import type { ConfigChange, ConfigResource } from '@ottla/admin';
+import { configsPerRequestMax } from '../limits.ts';
 import { type Call, flag, list, members, type Operation, type Shape, text } from './operation.ts';
 
 export type ConfigValue = string | number | boolean | null;
 
 export const configValues: Shape = {
   type: 'object',
+  maxProperties: configsPerRequestMax,
   additionalProperties: { type: ['string', 'number', 'boolean', 'null'] },
   description: 'Values by name, with units such as `7d` and `1GB`. Null is the default.',
 };

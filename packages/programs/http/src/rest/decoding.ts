@@ -1,9 +1,10 @@
 /** Keys and values with a schema of the registry, as JSON. */
-import { type DecodedValue, type FramedValue, RegistryError } from '@ottla/broker';
+import type { DecodedValue, FramedValue } from '@ottla/broker';
 import { CodecError, readFrame, schemaHeaderNames } from '@ottla/schema-formats';
 import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import { HttpError } from '../http-error.ts';
+import { decodingJobBytesMax } from '../limits.ts';
 import { partsOf } from './json-text.ts';
 import { choice, members, type Operation, type Shape, text } from './operation.ts';
 import { bufferOf, type StoredRecord } from './record-shape.ts';
@@ -23,24 +24,34 @@ export const decoded: Shape = members({
   'problem?': text('Why there is no JSON.'),
 });
 
+/** The first of the records, at least one: as many as one job decodes. */
 export async function decodeRecords(c: Context<HttpEnv>, records: readonly StoredRecord[]): Promise<DecodedRecord[]> {
-  const all: DecodedRecord[] = records.map((record) => ({ record }));
-  const framed = all.flatMap((one) =>
-    (['key', 'value'] as const).flatMap((part) => {
-      const value = framedValue(one.record, part);
-      return value === undefined ? [] : [{ one, part, value }];
-    }),
-  );
-  if (framed.length === 0) return all;
-  const values = framed.map(({ value }) => value);
-  const results = await c.var.node.services.schemas.decode(c.var.caller, values).catch((error: unknown) => {
-    // A schema that exceeds the limits of its thread must not hide the bytes.
-    if (!(error instanceof RegistryError) || error.code >= 50000) throw error;
-    return values.map(() => ({ problem: error.message }));
-  });
-  for (const [index, { one, part, value }] of framed.entries()) {
-    const result = results[index] ?? { problem: '' };
-    one[part === 'key' ? 'decodedKey' : 'decodedValue'] = { schema: String(value.id), ...result };
+  const all: DecodedRecord[] = [];
+  const framed: { readonly one: DecodedRecord; readonly part: 'key' | 'value'; readonly value: FramedValue }[] = [];
+  let bytes = 0;
+  for (const record of records) {
+    if (bytes >= decodingJobBytesMax) break;
+    const one = { record };
+    all.push(one);
+    for (const part of ['key', 'value'] as const) {
+      const value = framedValue(record, part);
+      if (value !== undefined) framed.push({ one, part, value });
+      bytes += value?.bytes.length ?? 0;
+    }
+  }
+  // A job may end between the key and the value of the first record.
+  while (framed.length > 0) {
+    const results = await c.var.node.registry.decode(
+      c.var.caller,
+      framed.map(({ value }) => value),
+    );
+    for (const [index, { one, part, value }] of framed.splice(0, results.length).entries())
+      one[part === 'key' ? 'decodedKey' : 'decodedValue'] = {
+        schema: String(value.id),
+        ...(results[index] ?? { problem: '' }),
+      };
+    const [left] = framed;
+    if (left !== undefined && left.one !== all[0]) return all.slice(0, all.indexOf(left.one));
   }
   return all;
 }
@@ -73,7 +84,7 @@ export const encodeValue: Operation<object> = {
   answer: members({ value: text(), valueEncoding: choice(['base64']) }),
   run: async ({ c, param, text: json }) => {
     const subject = param('subject');
-    const result = await c.var.node.services.schemas.encode(c.var.caller, subject, partsOf(json).get('value') ?? '');
+    const result = await c.var.node.registry.encode(c.var.caller, subject, partsOf(json).get('value') ?? '');
     if ('problem' in result)
       throw new HttpError(400, `the value does not fit the schema of ${subject}: ${result.problem}`);
     return { value: result.bytes, valueEncoding: 'base64' };

@@ -12,6 +12,9 @@ export function jsonText(body: Uint8Array): string {
   }
 }
 
+/** The body of an answer. As bytes, it needs no heap while it waits for its client. */
+export const jsonBytes = (answer: unknown): Uint8Array => Buffer.from(`${JSON.stringify(answer)}\n`);
+
 /** The texts of the members of an object by name, or of the items of an array by index. `json` must be valid. */
 export function partsOf(json: string): Map<string, string> {
   const parts = new Map<string, string>();

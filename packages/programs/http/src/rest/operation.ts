@@ -30,6 +30,7 @@ export interface Operation<Input = never> {
   readonly status?: 201;
   /** The answer is a stream of server-sent events, whose data has the shape `answer`. */
   readonly isStream?: boolean;
+  /** Resolves with the answer, or with its `jsonBytes`. */
   run(call: Call<Input>): Promise<unknown>;
 }
 

@@ -3,6 +3,7 @@ import { messageOf } from '@ottla/base';
 import type { Consumer, TopicPartition } from '@ottla/consumer';
 import { HttpError, refusalOf } from '../http-error.ts';
 import { eventsQuietMs, httpReadBytesMax, httpRecordsMax, httpRecordsMsMax } from '../limits.ts';
+import { jsonBytes } from './json-text.ts';
 import { type Call, choice, flag, integer, list, members, type Operation, text } from './operation.ts';
 import { bytesOf, type Encoding, recordJson, shownRecord } from './record-shape.ts';
 import { type Beginning, begin, placesOf, type Start, startQuery } from './start-offsets.ts';
@@ -34,21 +35,25 @@ const readRecords: Operation<Reading> = {
     isAtEnd: flag('Whether no further record existed when the request began.'),
   }),
   run: async (call) => {
-    const { clients } = call.c.var;
+    const { clients, node, pages } = call.c.var;
     const reader = clients.openReader(call.input.isolation ?? 'read_committed');
     try {
-      return await readPage(reader, call);
+      const places = await placesOf(reader, call.param('topic'), call.input);
+      const beginning = await begin(reader, places, { ...call.input, fallback: 'earliest' }, node);
+      return await pages.with(1, async () => jsonBytes(await readPage(reader, beginning, call)));
     } finally {
       await clients.closeReader(reader);
     }
   },
 };
 
-async function readPage(reader: Consumer, { c, param, input }: Call<Reading>): Promise<object> {
+async function readPage(
+  reader: Consumer,
+  { places, next, ends, cursors }: Beginning,
+  { c, input }: Call<Reading>,
+): Promise<object> {
   const { clock } = c.var.node.platform;
   const deadlineMs = clock.monotonicMs() + httpRecordsMsMax;
-  const places = await placesOf(reader, param('topic'), input);
-  const { next, ends, cursors } = await begin(reader, places, { ...input, fallback: 'earliest' }, c.var.node);
   // Such a cursor would skip the records up to it.
   const [beyond] = [...next].find(([partition, offset]) => offset > (ends.get(partition) ?? 0)) ?? [];
   if (beyond !== undefined && input.cursor !== undefined)
@@ -59,7 +64,7 @@ async function readPage(reader: Consumer, { c, param, input }: Call<Reading>): P
   let bytes = 0;
   const isFull = (): boolean => records.length >= (input.limit ?? 100) || bytes >= httpReadBytesMax;
   const page = (): object => ({ records, cursor: cursors.textOf(next), isAtEnd: unread().length === 0 });
-  for (let left = unread(); left.length > 0 && !isFull() && !c.env.outgoing.destroyed; left = unread()) {
+  for (let left = unread(); left.length > 0 && !isFull() && !c.env.incoming.ended.aborted; left = unread()) {
     if (clock.monotonicMs() > deadlineMs) {
       if (records.length > 0) break;
       const reason = reader.unreachable()[0]?.reason ?? 'no answer';
@@ -94,8 +99,8 @@ const followRecords: Operation<Reading> = {
     const { c, param, input } = call;
     const reader = c.var.clients.openReader(input.isolation ?? 'read_committed');
     const close = (): void => void c.var.clients.closeReader(reader);
-    c.env.outgoing.once('close', close);
-    if (c.env.outgoing.destroyed) close();
+    c.env.incoming.ended.addEventListener('abort', close);
+    if (c.env.incoming.ended.aborted) close();
     const cursor = c.req.header('last-event-id') ?? input.cursor;
     const places = await placesOf(reader, param('topic'), input);
     const start = { ...input, ...(cursor === undefined ? {} : { cursor }), fallback: 'latest' } as const;
@@ -104,7 +109,7 @@ const followRecords: Operation<Reading> = {
       pull: async (controller) => {
         const { value } = await events.next();
         if (value === undefined) controller.close();
-        else controller.enqueue(Buffer.from(value));
+        else controller.enqueue(value);
       },
     });
     return c.body(body, 200, { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' });
@@ -118,24 +123,28 @@ async function* eventsOf(
   reader: Consumer,
   { next, cursors }: Beginning,
   call: Call<Reading>,
-): AsyncGenerator<string, undefined> {
+): AsyncGenerator<Uint8Array, undefined> {
   const { c, param, input } = call;
   const { clock } = c.var.node.platform;
   let checkedMs = clock.monotonicMs();
-  yield `event: start\nid: ${cursors.textOf(next)}\ndata: {}\n\n`;
+  let chunk = '';
+  // The text must not stay in the heap while a slow client reads it.
+  const taken = (): Uint8Array => {
+    const bytes = Buffer.from(chunk === '' ? ':\n\n' : chunk);
+    chunk = '';
+    return bytes;
+  };
+  yield Buffer.from(`event: start\nid: ${cursors.textOf(next)}\ndata: {}\n\n`);
   try {
     while (true) {
-      let chunk = '';
       const records = await reader.poll(eventsQuietMs);
-      cursors.checkTopic();
+      await cursors.checkTopic();
       for (const record of records) {
         next.set(record.partition, record.offset + 1);
         chunk += `id: ${cursors.textOf(next)}\ndata: ${JSON.stringify(recordJson(record, input.encoding ?? 'text'))}\n\n`;
-        if (chunk.length < chunkCharsMax) continue;
-        yield chunk;
-        chunk = '';
+        if (chunk.length >= chunkCharsMax) yield taken();
       }
-      yield chunk === '' ? ':\n\n' : chunk;
+      yield taken();
       if (clock.monotonicMs() - checkedMs < eventsQuietMs) continue;
       checkedMs = clock.monotonicMs();
       // New partitions begin with their first record.
@@ -143,7 +152,7 @@ async function* eventsOf(
     }
   } catch (error) {
     const failure = { error: messageOf(error), code: refusalOf(error)?.code ?? 'INTERNAL_ERROR' };
-    yield `event: failure\ndata: ${JSON.stringify(failure)}\n\n`;
+    yield Buffer.from(`event: failure\ndata: ${JSON.stringify(failure)}\n\n`);
   }
 }
 

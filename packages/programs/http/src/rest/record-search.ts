@@ -30,22 +30,18 @@ export class Search {
   async among(records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
     const matches = this.#matches;
     if (matches === undefined) return records;
-    const found = new Set<StoredRecord>();
-    for (let rest = records; rest.length > 0; ) {
-      const all = await decodeRecords(this.#c, rest);
-      const failed = all.filter((one) => problemOf(one) !== undefined);
-      // A job stops decoding at its limit of JSON, so the next job gets the records that it has left.
-      const isLast = failed.length === all.length;
-      for (const one of all) {
+    const found: StoredRecord[] = [];
+    for (let done = 0; done < records.length; ) {
+      for (const one of await decodeRecords(this.#c, records.slice(done))) {
+        const { record } = one;
         const problem = problemOf(one);
-        if (problem !== undefined && !isLast) continue;
-        if (matches(one)) found.add(one.record);
+        done += 1;
+        if (matches(one)) found.push(record);
         else if (problem !== undefined)
-          this.undecoded.push({ partition: one.record.partition, offset: one.record.offset, problem });
+          this.undecoded.push({ partition: record.partition, offset: record.offset, problem });
       }
-      rest = isLast ? [] : failed.map(({ record }) => record);
     }
-    return records.filter((record) => found.has(record));
+    return found;
   }
 
   /** The number of records between the positions and the goals that match, or undefined if there are too many to read. */

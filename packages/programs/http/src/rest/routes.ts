@@ -10,7 +10,7 @@ import { configOperations } from './configs.ts';
 import { coordinationOperations } from './coordination.ts';
 import { encodeValue } from './decoding.ts';
 import { groupOperations } from './groups.ts';
-import { jsonText } from './json-text.ts';
+import { jsonBytes, jsonText } from './json-text.ts';
 import { loginOperations } from './login.ts';
 import { monitoringOperations } from './monitoring.ts';
 import { openApiDocument } from './open-api.ts';
@@ -64,7 +64,8 @@ async function perform(c: Context<HttpEnv>, operation: Operation, queryShape: Sh
   const answer = await operation.run({ c, param: (name) => c.req.param(name) ?? '', input: input as never, text });
   if (operation.isStream === true) return answer as Response;
   if (operation.answer === undefined) return c.body(null, 204);
-  return c.body(`${JSON.stringify(answer)}\n`, operation.status ?? 200, { 'content-type': 'application/json' });
+  const body = ArrayBuffer.isView(answer) ? answer : jsonBytes(answer);
+  return c.body(body as Uint8Array<ArrayBuffer>, operation.status ?? 200, { 'content-type': 'application/json' });
 }
 
 function parsed(text: string): unknown {

@@ -31,11 +31,10 @@ export class Cursors {
   readonly #topic: string;
   readonly #topicId: string;
 
-  /** The caller's right to see the topic must have been checked. */
-  constructor(node: NodeAccess, topic: string) {
+  constructor(node: NodeAccess, topic: string, topicId: string) {
     this.#node = node;
     this.#topic = topic;
-    this.#topicId = node.topicId(topic);
+    this.#topicId = topicId;
   }
 
   textOf(offsets: Offsets): string {
@@ -54,8 +53,8 @@ export class Cursors {
   }
 
   /** Throws if the topic has been deleted or replaced since the request began. */
-  checkTopic(): void {
-    if (this.#node.topicId(this.#topic) !== this.#topicId)
+  async checkTopic(): Promise<void> {
+    if ((await this.#node.topicId(this.#topic)) !== this.#topicId)
       throw new HttpError(404, `topic ${this.#topic} was deleted`, { code: 'UNKNOWN_TOPIC_OR_PARTITION' });
   }
 }
@@ -73,6 +72,7 @@ export async function placesOf(reader: Consumer, topic: string, { partition }: S
 }
 
 export interface Beginning {
+  readonly places: readonly TopicPartition[];
   /** The first offsets to read. */
   readonly next: Offsets;
   readonly ends: Offsets;
@@ -89,7 +89,9 @@ export async function begin(
   if (start.offset !== undefined && start.time !== undefined) throw new HttpError(400, 'give offset or time, not both');
   const lookUp = async (at: 'earliest' | 'latest' | { timestamp: number }): Promise<(number | undefined)[]> =>
     (await Promise.all(reader.lookUp(places, { at, timeoutMs: httpRecordsMsMax }))).map((found) => found?.offset);
-  const cursors = new Cursors(node, places[0]?.topic ?? '');
+  // `placesOf` has checked the caller's right to see the topic.
+  const topic = places[0]?.topic ?? '';
+  const cursors = new Cursors(node, topic, await node.topicId(topic));
   const cursor = start.cursor === undefined ? undefined : cursors.offsetsOf(start.cursor);
   const offset = offsetOf(start.offset ?? start.fallback);
   const at = start.time === undefined || cursor !== undefined ? 'earliest' : { timestamp: timeOf(start.time, node) };
@@ -109,7 +111,7 @@ export async function begin(
     next.set(place.partition, from);
     ends.set(place.partition, end);
   }
-  return { next, ends, cursors };
+  return { places, next, ends, cursors };
 }
 
 function offsetOf(given: string): number {

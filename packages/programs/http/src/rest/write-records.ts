@@ -58,7 +58,7 @@ export const writeRecords: Operation<GivenRecord | GivenRecord[]> = {
     const write = (producer: Producer): Promise<unknown> =>
       Array.isArray(records) ? writeAll(producer, records) : producer.send(records);
     // An invalid record fails its whole batch, and must not fail other requests.
-    const { keySchemaValidation, valueSchemaValidation, cleanupPolicy } = node.topicConfig(topic);
+    const { keySchemaValidation, valueSchemaValidation, cleanupPolicy } = await node.topicConfig(topic);
     const mayBeInvalid =
       keySchemaValidation !== 'off' ||
       valueSchemaValidation !== 'off' ||

@@ -10,7 +10,6 @@ import {
   type RpcChannel,
   RpcError,
   type RpcMethod,
-  type RpcNetwork,
   type RpcRegistration,
   type RpcStream,
   type RpcStreamHandler,
@@ -18,8 +17,9 @@ import {
 } from '@ottla/base';
 import { type Caller, type Principal, withCaller } from '@ottla/broker';
 import type { MetadataAccess } from '@ottla/metadata-core';
-import { asRpcError, createMemoryRpc, diagnosisService, nodeIdKey, unaryCall } from '@ottla/rpc';
+import { asRpcError, createMemoryRpc, diagnosisService, nodeIdKey } from '@ottla/rpc';
 import { behalfChannelsPerNode, grpcMessageBytesMax } from '../limits.ts';
+import type { CallHead } from './link-functions.ts';
 
 const asBytes: MessageCodec<Uint8Array> = { encode: (bytes) => bytes, decode: (bytes) => bytes };
 
@@ -62,7 +62,7 @@ export class BehalfServer {
   }
 }
 
-function encoding<Message>(stream: RpcStream<Uint8Array>, codec: MessageCodec<Message>): RpcStream<Message> {
+export function encoding<Message>(stream: RpcStream<Uint8Array>, codec: MessageCodec<Message>): RpcStream<Message> {
   return {
     write: (message, released) => {
       const bytes = codec.encode(message);
@@ -76,7 +76,7 @@ function encoding<Message>(stream: RpcStream<Uint8Array>, codec: MessageCodec<Me
   };
 }
 
-function decoding<Message>(
+export function decoding<Message>(
   handler: RpcStreamHandler<Message>,
   codec: MessageCodec<Message>,
   abort: (error: RpcError) => void,
@@ -133,11 +133,6 @@ function callerFrom(text: string | undefined): Caller | undefined {
   return { principal, host, clientId: undefined, listener: 'http' };
 }
 
-interface Address {
-  readonly host: string;
-  readonly port: number;
-}
-
 export interface BehalfParts {
   readonly platform: Pick<Platform, 'rpc' | 'timers'>;
   readonly nodeId: number;
@@ -162,59 +157,21 @@ export class CallsOnBehalf {
   }
 
   /** A call goes to the node that its metadata names, else to this one. The address of a channel matters only for an examination. */
-  networkOf(caller: Caller): RpcNetwork {
-    return {
-      listen: () => Promise.reject(new RpcError('unimplemented', 'a client does not listen')),
-      channel: (address) => this.#channelOf(callerText(caller), address),
-    };
+  open(head: CallHead, handler: RpcStreamHandler<Uint8Array>): RpcStream<Uint8Array> {
+    const { caller, address, path, deadlineMs } = head;
+    const metadata = new Map([...head.metadata, [methodKey, path], [callerKey, callerText(caller)]]);
+    const node = this.#to(path === diagnosisService.examineNode.path ? this.#idAt(address) : metadata.get(nodeIdKey));
+    return node.open(carrying, handler, { metadata, ...(deadlineMs === undefined ? {} : { deadlineMs }) });
   }
 
   close(): void {
     for (const channel of [this.#own, ...this.#peers.values()]) channel.close();
   }
 
-  #channelOf(caller: string, address: Address): RpcChannel {
-    const open = new Map<object, () => void>();
-    const channel: RpcChannel = {
-      unary: (method, request, options = {}) => unaryCall(channel, method, request, options),
-      open: (method, handler, options = {}) => {
-        const metadata = new Map([...(options.metadata ?? []), [methodKey, method.path], [callerKey, caller]]);
-        const abort = (error: RpcError): void => stream.abort(error);
-        const ending: typeof handler = {
-          message: (message) => handler.message(message),
-          drained: () => handler.drained(),
-          ended: () => {
-            if (open.delete(ending)) handler.ended();
-          },
-          failed: (error) => {
-            if (open.delete(ending)) handler.failed(error);
-          },
-        };
-        const isExamination = method.path === diagnosisService.examineNode.path;
-        const node = this.#to(isExamination ? this.#idAt(address) : metadata.get(nodeIdKey));
-        const stream = node.open(carrying, decoding(ending, method.response, abort), {
-          ...options,
-          metadata,
-          borrowsResponses: false,
-        });
-        open.set(ending, () => {
-          const error = new RpcError('unavailable', 'The channel was closed.');
-          ending.failed(error);
-          abort(error);
-        });
-        return encoding(stream, method.request);
-      },
-      close: () => {
-        for (const end of open.values()) this.#parts.platform.timers.soon(end);
-      },
-    };
-    return channel;
-  }
-
   /** An examination names no node, because it finds out who answers at an address. */
-  #idAt({ host, port }: Address): string | undefined {
+  #idAt({ host, port }: CallHead['address']): string | undefined {
     const brokers = [...this.#parts.metadata.image().brokers];
-    const isThere = (endpoint: Address): boolean => endpoint.host === host && endpoint.port === port;
+    const isThere = (endpoint: CallHead['address']): boolean => endpoint.host === host && endpoint.port === port;
     return brokers.find(([, { endpoints }]) => endpoints.some(isThere))?.[0].toString();
   }
 

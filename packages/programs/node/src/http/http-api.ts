@@ -1,21 +1,24 @@
-/** Connects the routes of `@ottla/http` to a node. They are loaded by the first request, so a node without any pays nothing for them. */
+/**
+ * Connects the routes of `@ottla/http` to a node. They run in a process of their own, so that no request can exhaust the heap of the node or
+ * hold its event loop. The first request starts that process, so a node without any pays nothing for it.
+ */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { setTimeout as delay } from 'node:timers/promises';
 import { type BrokerId, type ConnectionSecurity, ottlaVersion, type Platform, settingValue } from '@ottla/base';
-import { type Caller, nodeDefaults } from '@ottla/broker';
-import type { HttpRoutes, NodeAccess, HttpError as Refusal } from '@ottla/http';
+import { nodeDefaults } from '@ottla/broker';
+import type { NodeFacts } from '@ottla/http';
 import { resolveTopicConfig } from '@ottla/metadata-core';
+import { httpCloseMsMax, httpRequestsMax } from './limits.ts';
 import type { AssembledNode } from '../node/assemble.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { isLoopback, requiresLogin } from '../settings/security.ts';
-import { typedConfig } from '../settings/typed-configs.ts';
+import { CallRelay } from './call-relay.ts';
 import { CallsOnBehalf } from './calls-on-behalf.ts';
-import { consoleFile } from './console-files.ts';
+import { Exchange } from './exchange.ts';
 import { httpSettings } from './http-settings.ts';
-
-/** What is needed of the loaded package, beside its routes. */
-interface HttpModule {
-  readonly HttpError: typeof Refusal;
-}
+import type { CallFunctions, Login, NodeFunctions } from './link-functions.ts';
+import { OpenListing, registryFunctions } from './registry-functions.ts';
+import { type RoutesProcess, startRoutes } from './routes-process.ts';
 
 /** Why the node does not serve the routes, or undefined if it does. */
 export function httpApiOffBecause(settings: NodeSettings): string | undefined {
@@ -29,9 +32,10 @@ export class HttpApi {
   readonly #node: AssembledNode;
   readonly #platform: Platform;
   readonly #settings: NodeSettings;
-  readonly #security = new WeakMap<IncomingMessage, ConnectionSecurity>();
-  #opened: Promise<HttpRoutes> | undefined;
-  #calls: CallsOnBehalf | undefined;
+  readonly #exchanges = new Map<number, Exchange>();
+  #lastId = 0;
+  #routes: Promise<RoutesProcess> | undefined;
+  #isClosed = false;
 
   constructor(node: AssembledNode, platform: Platform, settings: NodeSettings) {
     this.#node = node;
@@ -39,53 +43,96 @@ export class HttpApi {
     this.#settings = settings;
   }
 
+  /** Rejects with a sentence for the client if the routes cannot answer now. */
   async answer(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void> {
-    this.#security.set(request, security);
-    this.#opened ??= import('@ottla/http').then((http) => http.createHttpRoutes(this.#access(http)));
-    await (await this.#opened).answer(request, response);
+    if (this.#isClosed) throw new Error('the node is stopping');
+    if (this.#exchanges.size >= httpRequestsMax) throw new Error(`${httpRequestsMax} requests are open; try again`);
+    const [id, exchange] = [++this.#lastId, new Exchange(request, response, security)];
+    this.#exchanges.set(id, exchange);
+    try {
+      this.#routes ??= this.#start();
+      await exchange.relay(id, (await this.#routes).link);
+    } finally {
+      this.#exchanges.delete(id);
+    }
   }
 
+  /** Open requests get a moment for their last words, such as the event that ends a stream. */
   async close(): Promise<void> {
-    await (await this.#opened?.catch(() => undefined))?.close();
-    this.#calls?.close();
+    this.#isClosed = true;
+    const routes = await this.#routes?.catch(() => undefined);
+    if (routes === undefined) return;
+    const deadlineMs = performance.now() + httpCloseMsMax;
+    let isClosed = false;
+    const closed = (): boolean => (isClosed = true);
+    routes.link.ask('close').then(closed, closed);
+    const isDone = (): boolean => isClosed && this.#exchanges.size === 0;
+    while (!isDone() && performance.now() < deadlineMs) await delay(2);
+    routes.kill();
+    await routes.ended;
   }
 
-  #access(http: HttpModule): NodeAccess {
-    const [{ broker, metadata, identity, behalf }, platform, settings] = [this.#node, this.#platform, this.#settings];
+  async #start(): Promise<RoutesProcess> {
+    const [{ metadata, identity, behalf }, platform] = [this.#node, this.#platform];
+    const routes = await startRoutes(platform).catch((error: unknown) => {
+      this.#routes = undefined;
+      throw error;
+    });
+    const { link } = routes;
     const calls = new CallsOnBehalf({ platform, nodeId: identity.nodeId, metadata, server: behalf });
-    this.#calls = calls;
+    const relay = new CallRelay(calls, link);
+    link.serve<NodeFunctions>({ ...relay.functions, ...this.#functions() });
+    link.tell('start', this.#facts());
+    void routes.ended.then((reason) => {
+      this.#routes = undefined;
+      if (!this.#isClosed) platform.logger.error('http.process.ended', { reason });
+      link.close(new Error('the process of the HTTP routes has ended; the request may have taken effect; try again'));
+      relay.close();
+      calls.close();
+    });
+    return routes;
+  }
+
+  #facts(): NodeFacts {
+    const settings = this.#settings;
     const advertised = [...settings.listeners.kafka, ...settings.listeners.grpc].map(
       (one) => one.advertised.host ?? one.host,
     );
     const hostNames = [settings.host, ...advertised, ...settingValue(settings.resolved, httpSettings.httpAllowedHosts)];
-    const defaults = nodeDefaults(settings.resolved, identity.nodeId as BrokerId);
     return {
-      services: broker.services,
-      nodeId: identity.nodeId,
+      nodeId: this.#node.identity.nodeId,
       version: ottlaVersion,
-      platform,
       hostNames: hostNames.map((name) => name.toLowerCase()),
       isOnLoopback: isLoopback(settings.host),
       requiresLogin: requiresLogin(settings, settings.security.http),
-      identify: (request, authorization) => this.#identify(request, authorization, http),
-      networkOf: (caller) => calls.networkOf(caller),
-      topicConfig: (topic) => resolveTopicConfig(metadata.image(), topic, defaults),
-      topicId: (topic) => metadata.image().topicIds.get(topic) ?? '',
-      storedConfig: typedConfig,
       connectUrls: settingValue(settings.resolved, httpSettings.httpConnectUrls),
-      consoleFile,
     };
   }
 
-  async #identify(
-    request: IncomingMessage,
-    authorization: string | undefined,
-    { HttpError }: HttpModule,
-  ): Promise<Caller> {
+  #functions(): Omit<NodeFunctions, keyof CallFunctions> {
+    const { broker, metadata, identity } = this.#node;
+    const defaults = nodeDefaults(this.#settings.resolved, identity.nodeId as BrokerId);
+    return {
+      ...registryFunctions(broker.services.schemas),
+      readRequest: (id) => this.#exchanges.get(id)?.read() ?? Promise.reject(new Error('the connection has ended')),
+      identify: (id, authorization) => this.#identify(this.#exchanges.get(id), authorization),
+      openListing: async (id, caller, listing, page) => {
+        const view = await broker.services.schemas.view(caller);
+        const exchange = this.#exchanges.get(id);
+        if (exchange !== undefined) exchange.listing = new OpenListing(view, listing, page);
+      },
+      readListing: (id) => this.#exchanges.get(id)?.listing?.step() ?? { items: [], isLast: true },
+      topicConfig: async (topic) => resolveTopicConfig(metadata.image(), topic, defaults),
+      topicId: async (topic) => metadata.image().topicIds.get(topic) ?? '',
+      logError: (event, fields) => this.#platform.logger.error(event, fields),
+    };
+  }
+
+  async #identify(exchange: Exchange | undefined, authorization: string | undefined): Promise<Login> {
     const { authenticator } = this.#node.broker.admission;
-    const { remoteAddress: host, remotePort: port } = request.socket;
-    const security = this.#security.get(request);
-    if (host === undefined || security === undefined) throw new HttpError(400, 'the connection has ended');
+    const { remoteAddress: host, remotePort: port } = exchange?.request.socket ?? {};
+    if (exchange === undefined || host === undefined) return { status: 400, message: 'the connection has ended' };
+    const { security } = exchange;
     const { caller, refusal } = await authenticator.authenticate({
       listener: 'http',
       security,
@@ -93,11 +140,12 @@ export class HttpApi {
       port,
       authorization,
     });
-    if (refusal?.isRetriable === true) throw new HttpError(503, refusal.message);
-    if (refusal !== undefined)
-      throw new HttpError(401, refusal.message, {
-        headers: { 'www-authenticate': authenticator.challenges.join(', ') },
-      });
-    return caller;
+    if (refusal === undefined) return { caller };
+    if (refusal.isRetriable) return { status: 503, message: refusal.message };
+    return {
+      status: 401,
+      message: refusal.message,
+      headers: { 'www-authenticate': authenticator.challenges.join(', ') },
+    };
   }
 }

@@ -3,6 +3,7 @@
  * which would add a fifth to the start time of a node. It hands all other paths to the node's API.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type ConnectionSecurity, hostAndPort, messageOf, NetworkError } from '@ottla/base';
 import { httpConnectionsMax, httpHeaderBytesMax, httpRequestMsMax } from '../limits.ts';
 import type { HttpSecurity } from './http-security.ts';
@@ -35,21 +36,37 @@ export interface HttpListener {
 interface Answer {
   readonly status: number;
   readonly type: string;
-  readonly body: string;
+  readonly body: string | Uint8Array;
 }
 
-type Route = (source: HttpListenerSource) => Answer | Promise<Answer>;
+type Route = () => Answer | Promise<Answer>;
+type Routes = ReadonlyMap<string, Route>;
 
-const routes: ReadonlyMap<string, Route> = new Map<string, Route>([
-  ['/livez', () => json(200, { status: 'live' })],
-  ['/readyz', (source) => readiness(source.notReadyBecause())],
-  ['/readyz/clients', (source) => readiness(source.notServingBecause())],
-  ['/readyz/replicas', (source) => readiness(source.notInSyncBecause())],
-  [
-    '/metrics',
-    async (source) => ({ status: 200, type: 'text/plain; version=0.0.4; charset=utf-8', body: await source.scrape() }),
-  ],
-]);
+function routesOf(source: HttpListenerSource): Routes {
+  const type = 'text/plain; version=0.0.4; charset=utf-8';
+  return new Map<string, Route>([
+    ['/livez', () => json(200, { status: 'live' })],
+    ['/readyz', () => readiness(source.notReadyBecause())],
+    ['/readyz/clients', () => readiness(source.notServingBecause())],
+    ['/readyz/replicas', shared(() => readiness(source.notInSyncBecause()))],
+    ['/metrics', shared(async () => ({ status: 200, type, body: Buffer.from(await source.scrape()) }))],
+  ]);
+}
+
+/** For a route whose work grows with the partitions. It runs once at a time, and the requests that have arrived meanwhile share the next run. */
+function shared(route: Route): Route {
+  let running: Promise<unknown> = Promise.resolve();
+  let next: Promise<Answer> | undefined;
+  const run = async (): Promise<Answer> => {
+    await running;
+    await nextTurn();
+    next = undefined;
+    const answer = (async () => route())();
+    running = answer.catch(() => undefined);
+    return answer;
+  };
+  return () => (next ??= run());
+}
 
 /** Opens the listener. Fails with a `NetworkError` if the port cannot be used. */
 export async function openHttpListener(host: string, port: number, source: HttpListenerSource): Promise<HttpListener> {
@@ -58,8 +75,9 @@ export async function openHttpListener(host: string, port: number, source: HttpL
     headersTimeout: httpRequestMsMax,
     maxHeaderSize: httpHeaderBytesMax,
   };
+  const routes = routesOf(source);
   const server = createServer(limits, (request, response) => {
-    void answer(source, request, response);
+    void answer(source, routes, request, response);
   });
   server.maxConnections = httpConnectionsMax;
   const dropHandshakes = source.security.guard(server);
@@ -74,8 +92,13 @@ export async function openHttpListener(host: string, port: number, source: HttpL
   };
 }
 
-async function answer(source: HttpListenerSource, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const answered = await answerTo(source, request, response).catch((error: unknown) =>
+async function answer(
+  source: HttpListenerSource,
+  routes: Routes,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  const answered = await answerTo(source, routes, request, response).catch((error: unknown) =>
     json(500, { error: messageOf(error) }),
   );
   if (answered === undefined || response.headersSent) return;
@@ -94,22 +117,38 @@ async function answer(source: HttpListenerSource, request: IncomingMessage, resp
 /** Undefined if the API has answered. */
 async function answerTo(
   source: HttpListenerSource,
+  routes: Routes,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<Answer | undefined> {
-  const [path = ''] = (request.url ?? '').split('?');
+  request.url = withSingleSlashes(request.url ?? '');
+  const [path = ''] = request.url.split('?');
   const route = routes.get(path);
   const security = source.security.check(request, route !== undefined && path !== '/metrics');
   if ('error' in security) return json(security.status, { error: security.error });
   if (route === undefined) {
     const api = source.api();
-    if ('answer' in api) return api.answer(request, response, security).then(() => undefined);
+    if ('answer' in api) return api.answer(request, response, security).then(() => undefined, unavailable);
     const known = [...routes.keys()].join(', ');
     const error = `there is no such path; the paths are ${known}; the Schema Registry and the REST API are not served, because ${api.reason}`;
     return json(api.status, { error, error_code: api.status, message: error });
   }
   if (request.method !== 'GET' && request.method !== 'HEAD') return json(405, { error: 'this path supports only GET' });
-  return route(source);
+  return route();
+}
+
+/** A client whose base URL ends with a slash sends two. All checks and routes see only the result. */
+function withSingleSlashes(target: string): string {
+  return target.replace(
+    /^(https?:\/\/)?([^?]*)/,
+    (_, scheme: string | undefined, path: string) => (scheme ?? '') + path.replace(/\/{2,}/g, '/'),
+  );
+}
+
+/** With the members of the REST API and those of the Schema Registry. */
+function unavailable(reason: unknown): Answer {
+  const error = messageOf(reason);
+  return json(503, { error, code: 'UNAVAILABLE', error_code: 503, message: error });
 }
 
 function readiness(reason: string | undefined): Answer {

@@ -1,16 +1,20 @@
 /** Converts keys and values between the wire format and JSON, in a thread for schemas. */
 import type { DecodedValue, SchemaJobs } from '@ottla/broker';
 import { CodecError, frameBytes, SchemaError } from '@ottla/schema-formats';
+import { decodingMsMax } from '../http/limits.ts';
 import { decodedCharsMax } from '../limits.ts';
 import { codecsOf } from './validate-batch.ts';
 
+/** The results for the first values, at least one. */
 export async function decodeValues({ schemas, values }: SchemaJobs['decode']['input']): Promise<DecodedValue[]> {
   const results: DecodedValue[] = [];
+  const deadlineMs = performance.now() + decodingMsMax;
   let chars = 0;
   for (const { id, bytes, header } of values) {
+    if (results.length > 0 && (chars > decodedCharsMax || performance.now() > deadlineMs)) break;
     try {
       const schema = schemas[id];
-      if (schema === undefined || chars > decodedCharsMax) throw new CodecError('the values are too large as JSON');
+      if (schema === undefined) throw new CodecError(`there is no schema ${id}`);
       const stored = Buffer.from(bytes, 'base64');
       const codecs = await codecsOf(schema);
       const { codec, start } = codecs.open(stored, header === undefined ? undefined : Buffer.from(header, 'base64'));

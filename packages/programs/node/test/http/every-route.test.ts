@@ -133,7 +133,7 @@ async function refusalsOf(some: typeof probes): Promise<ReadonlyMap<string, stri
 
 it('has a rule for each route, and a route for each rule', () => {
   // Nothing of the node is used before a request.
-  const { names } = createHttpRoutes({} as NodeAccess);
+  const { names } = createHttpRoutes({ platform: {} } as NodeAccess);
 
   expect(new Set(probes.map(({ name }) => name))).toEqual(new Set(names));
 });

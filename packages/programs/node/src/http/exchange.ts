@@ -1,0 +1,96 @@
+/** The node's part of one request to the routes. It passes bytes on as the receiver asks for them, and reads none. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { ConnectionSecurity } from '@ottla/base';
+import type { Link } from './link.ts';
+import type { BodyPart, RoutesFunctions } from './link-functions.ts';
+import type { OpenListing } from './registry-functions.ts';
+
+/** The open exchanges of each connection. A response that waits behind another one gets no event when its connection ends. */
+const ofSocket = new WeakMap<Socket, Set<Exchange>>();
+
+export class Exchange {
+  readonly request: IncomingMessage;
+  readonly security: ConnectionSecurity;
+  listing: OpenListing | undefined;
+  readonly #response: ServerResponse;
+  #parts: AsyncIterator<Buffer> | undefined;
+  /** Ends the present wait of `relay`. */
+  #giveUp = (): void => undefined;
+
+  constructor(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity) {
+    this.request = request;
+    this.security = security;
+    this.#response = response;
+  }
+
+  /** Resolves when the response is written or the client has gone. Rejects if the process of the routes ends before the response begins. */
+  async relay(id: number, link: Link<RoutesFunctions>): Promise<void> {
+    const { method = 'GET', url = '/', headers, socket } = this.request;
+    if (socket.destroyed) return;
+    const open = Exchange.#openOn(socket).add(this);
+    const response = this.#response;
+    try {
+      const request = {
+        id,
+        method,
+        url,
+        headers,
+        localPort: socket.localPort ?? 0,
+        isEncrypted: 'encrypted' in socket,
+      };
+      const head = await this.#whileConnected(link.ask('respond', request));
+      if (head === undefined) return;
+      response.writeHead(head.status, head.headers.flat());
+      let part: BodyPart | undefined = head;
+      while (part !== undefined && !part.isLast) {
+        if (!response.write(part.bytes))
+          await this.#whileConnected(new Promise((resolve) => response.once('drain', resolve)));
+        part = await this.#whileConnected(link.ask('readResponse', id));
+      }
+      if (part !== undefined) response.end(part.bytes);
+    } catch (error) {
+      if (!response.headersSent) throw error;
+      // The client must not take a part of the response for all of it.
+      response.destroy();
+    } finally {
+      open.delete(this);
+      link.tell('endRequest', id);
+      void this.#dropBody();
+    }
+  }
+
+  /** Rejects if the connection ends within the body. */
+  async read(): Promise<BodyPart> {
+    const { request } = this;
+    this.#parts ??= request.iterator({ destroyOnReturn: false }) as AsyncIterator<Buffer>;
+    const next = await this.#parts.next();
+    if (next.done === true) return { bytes: new Uint8Array(0), isLast: true };
+    return { bytes: next.value, isLast: request.complete && request.readableLength === 0 };
+  }
+
+  /** The connection can carry the next request only behind this body. The time limit closes one whose body never ends. */
+  async #dropBody(): Promise<void> {
+    await this.#parts?.return?.().catch(() => undefined);
+    this.request.resume();
+  }
+
+  /** Undefined if the connection ends first. */
+  #whileConnected<Result>(result: Promise<Result>): Promise<Result | undefined> {
+    return new Promise((resolve, reject) => {
+      this.#giveUp = () => resolve(undefined);
+      result.then(resolve, reject);
+      if (this.request.socket.destroyed) resolve(undefined);
+    });
+  }
+
+  static #openOn(socket: Socket): Set<Exchange> {
+    const open = ofSocket.get(socket) ?? new Set();
+    if (ofSocket.has(socket)) return open;
+    ofSocket.set(socket, open);
+    socket.once('close', () => {
+      for (const exchange of open) exchange.#giveUp();
+    });
+    return open;
+  }
+}

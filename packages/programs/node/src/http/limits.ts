@@ -1,0 +1,40 @@
+/** The limits of the process of the HTTP routes and of its link to the node, each with its effect. */
+
+/** Open requests to the REST API and the Schema Registry; a connection can have several. Above: the answer is 503. */
+export const httpRequestsMax = 2_000;
+/** Heap of the process of the HTTP routes, if the node has less. Otherwise it has as much as the node. */
+export const httpHeapBytesMin: number = 256 * 1024 * 1024;
+/** The most heap of that process. If its heap is full, it ends, open requests get 503, and the next request starts it again. */
+export const httpHeapBytesMax: number = 1024 * 1024 * 1024;
+/** Bytes of HTTP answers that their clients have not read yet. Above: the answer whose client has paused longest is cut off. */
+export const httpUnsentBytesMax: number = 512 * 1024 * 1024;
+/** Bytes of an HTTP answer that the node takes from that process at once. It takes more when the client has read them. */
+export const httpPartBytesMax: number = 128 * 1024;
+/** Characters of the last output of that process, for the log. */
+export const httpProcessOutputCharsMax = 8_000;
+/** Milliseconds in which that process may end its open requests when the node stops. Then it is killed. */
+export const httpCloseMsMax = 1_000;
+/** The weight, about in bytes, after which a batch between a node and that process ends. Each side handles one per turn. */
+export const linkBatchWeightMax: number = 1024 * 1024;
+/** Batches that one side sends before the other has handled them. Above: it waits. */
+export const linkBatchesAheadMax = 8;
+/** The weight of a call or a reply beside its content. */
+export const linkCallWeight: number = 8 * 1024;
+/** Calls in one batch that start work on the node, such as a listing. */
+export const linkHeavyCallsPerTurnMax = 2;
+/** Bytes of the messages of one call of an SDK that the other process has not taken yet. Above: the sender waits. */
+export const linkCallWindowBytes: number = 1024 * 1024;
+/** Unanswered calls of one method that those SDKs have at one node. Above: they wait. */
+export const sameCallsAtOnceMax = 4;
+/** Milliseconds after which such a call does not count any more, so that slow calls do not hold up the others. */
+export const slowCallMs = 250;
+/** Entries of the registry that one step of a listing visits. */
+export const listingStepEntriesMax = 1_000;
+/** Bytes after which such a step ends. */
+export const listingStepBytesMax: number = 64 * 1024;
+/** Requests that register, look up, test or format a schema at the same time, on one node. Above: they wait. */
+export const registryChecksAtOnceMax = 4;
+/** Other requests to the Schema Registry that wait for the metadata leader at the same time. Above: they wait. */
+export const registryReadsAtOnceMax = 64;
+/** Milliseconds after which a job leaves further keys and values of the REST API to the next one. */
+export const decodingMsMax = 1_000;

@@ -1,0 +1,89 @@
+/**
+ * Starts the process of a node's HTTP routes. A worker thread would not protect the node: V8 ends the whole process if one large
+ * allocation passes the heap limit of a thread, and `--max-old-space-size` overrides that limit.
+ */
+import { type ChildProcess, fork } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { messageOf, type Platform } from '@ottla/base';
+import { httpHeapBytesMax, httpHeapBytesMin, httpProcessOutputCharsMax } from './limits.ts';
+import { httpEntry } from '../workers/worker-entry.ts';
+import { type Batch, Link, type Send } from './link.ts';
+import type { RoutesFunctions } from './link-functions.ts';
+
+export interface RoutesProcess {
+  readonly link: Link<RoutesFunctions>;
+  /** Resolves with the reason when the process has ended. */
+  readonly ended: Promise<string>;
+  kill(): void;
+}
+
+type Ports = Pick<Platform, 'logger' | 'heapBytesMax'>;
+
+/** Without the program, as in a bundle that a user has made, or without the right to start it, the routes run in the node's process. */
+export async function startRoutes({ logger, heapBytesMax = httpHeapBytesMax }: Ports): Promise<RoutesProcess> {
+  try {
+    const child = await spawned(heapBytesMax);
+    logger.info('http.process.started', { processId: child.pid });
+    return linked(child);
+  } catch (error) {
+    // The system may have room for a process at the next request.
+    if (['EAGAIN', 'ENOMEM', 'EMFILE', 'ENFILE'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    logger.warn('http.process.unavailable', {
+      reason: messageOf(error),
+      effect: 'the HTTP routes share the heap and the event loop of the node',
+    });
+    return inThisProcess();
+  }
+}
+
+function spawned(nodeHeapBytes: number): Promise<ChildProcess> {
+  const program = fileURLToPath(httpEntry);
+  if (!existsSync(program)) throw new Error(`${program} does not exist; leave the package ottla out of the bundle`);
+  const heapBytes = Math.min(Math.max(nodeHeapBytes, httpHeapBytesMin), httpHeapBytesMax);
+  const isSource = program.endsWith('.ts');
+  const child = fork(program, {
+    execArgv: [
+      `--max-old-space-size=${Math.floor(heapBytes / 2 ** 20)}`,
+      ...(isSource ? ['--conditions', '@ottla/source', '--import', 'tsx'] : []),
+    ],
+    cwd: isSource ? dirname(program) : undefined,
+    serialization: 'advanced',
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+  });
+  return new Promise((resolve, reject) => child.once('spawn', () => resolve(child)).on('error', reject));
+}
+
+function linked(child: ChildProcess): RoutesProcess {
+  const link = new Link<RoutesFunctions>((batch, sent) => void child.send(batch, sent));
+  child.on('message', (batch) => link.receive(batch as Batch));
+  let output = '';
+  child.stderr?.on('data', (bytes: Buffer) => {
+    output = (output + bytes.toString()).slice(-httpProcessOutputCharsMax);
+  });
+  const ended = new Promise<string>((resolve) => {
+    child.once('close', (code, signal) => {
+      const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
+      resolve(output.includes('out of memory') ? 'its heap was full' : `${how} ${output}`.trim());
+    });
+  });
+  return { link, ended, kill: () => void child.kill('SIGKILL') };
+}
+
+async function inThisProcess(): Promise<RoutesProcess> {
+  const { serveRoutes } = await import('./serve-routes.ts');
+  const sendTo =
+    (receive: (batch: Batch) => void): Send =>
+    (batch, sent) => {
+      receive(batch);
+      sent();
+    };
+  const link = new Link<RoutesFunctions>(sendTo((batch) => other.receive(batch)));
+  const other = serveRoutes(sendTo((batch) => link.receive(batch)));
+  let kill = (): void => undefined;
+  const ended = new Promise<string>((resolve) => {
+    kill = () => resolve('the node stops');
+  });
+  return { link, ended, kill };
+}

@@ -1,0 +1,108 @@
+/** The routes of `@ottla/http` behind a link to their node. This is the work of the process of the routes. */
+import { type Logger, silentLogger } from '@ottla/base';
+import {
+  Budget,
+  createHttpRoutes,
+  HttpError,
+  type HttpRoutes,
+  type NodeAccess,
+  type NodeFacts,
+  type RegistryAccess,
+} from '@ottla/http';
+import { createNodeCompression, createNodeRandomness, nodeClock, nodeCrc32c, nodeTimers } from '@ottla/platform-node';
+import { registryChecksAtOnceMax, registryReadsAtOnceMax } from './limits.ts';
+import { createSchemaThreads, type SchemaThreads } from '../schemas/schema-workers.ts';
+import { typedConfig } from '../settings/typed-configs.ts';
+import { consoleFile } from './console-files.ts';
+import { Link, type Send } from './link.ts';
+import type { NodeFunctions, RoutesFunctions } from './link-functions.ts';
+import { LinkedNetwork } from './linked-network.ts';
+import { ServedRequests } from './served-requests.ts';
+import { valueConversions } from './value-conversions.ts';
+
+export function serveRoutes(send: Send): Link<NodeFunctions> {
+  const link = new Link<NodeFunctions>(send, ['openCall', 'readListing', 'sourcesOf']);
+  const network = new LinkedNetwork(link);
+  const requests = new ServedRequests(link);
+  const threads = createSchemaThreads();
+  const start = (facts: NodeFacts): void => {
+    const routes: HttpRoutes = createHttpRoutes(accessOf(facts, link, network, threads));
+    link.serve<Omit<RoutesFunctions, 'start'>>({
+      ...network.functions,
+      respond: (request) => requests.respond(request, routes),
+      readResponse: (id) => requests.read(id),
+      endRequest: (id) => requests.end(id),
+      close: async () => void (await Promise.all([routes.close(), threads.close()])),
+    });
+  };
+  link.serve<Pick<RoutesFunctions, 'start'>>({ start });
+  return link;
+}
+
+function accessOf(
+  facts: NodeFacts,
+  link: Link<NodeFunctions>,
+  network: LinkedNetwork,
+  threads: SchemaThreads,
+): NodeAccess {
+  const logger: Logger = { ...silentLogger, error: (event, fields) => link.tell('logError', event, fields) };
+  return {
+    ...facts,
+    platform: {
+      clock: nodeClock,
+      timers: nodeTimers,
+      randomness: createNodeRandomness(),
+      compression: createNodeCompression(),
+      crc32c: nodeCrc32c,
+      logger,
+    },
+    registry: registryOf(link, threads),
+    identify: async ({ id }, authorization) => {
+      const login = await link.ask('identify', id, authorization);
+      if ('caller' in login) return login.caller;
+      throw new HttpError(login.status, login.message, { headers: login.headers ?? {} });
+    },
+    networkOf: (caller) => network.of(caller),
+    topicConfig: (topic) => link.ask('topicConfig', topic),
+    topicId: (topic) => link.ask('topicId', topic),
+    storedConfig: typedConfig,
+    consoleFile,
+  };
+}
+
+/** The node continues all calls that wait for the metadata leader in one turn, and holds their schemas. So they wait here instead. */
+function registryOf(link: Link<NodeFunctions>, threads: SchemaThreads): RegistryAccess {
+  const [reads, checks] = [
+    new Budget(registryReadsAtOnceMax, nodeTimers),
+    new Budget(registryChecksAtOnceMax, nodeTimers),
+  ];
+  const within =
+    <Name extends keyof NodeFunctions>(budget: Budget, name: Name) =>
+    (...parameters: Parameters<NodeFunctions[Name]>): Promise<Awaited<ReturnType<NodeFunctions[Name]>>> =>
+      budget.with(1, () => link.ask(name, ...parameters));
+  return {
+    // The schema of a known id needs no leader, and must not wait behind calls that do.
+    schema: (...parameters) => link.ask('schema', ...parameters),
+    version: within(reads, 'version'),
+    settings: within(reads, 'settings'),
+    idsOf: within(reads, 'idsOf'),
+    lastId: within(reads, 'lastId'),
+    change: within(reads, 'change'),
+    formatted: within(checks, 'formatted'),
+    lookUp: within(checks, 'lookUp'),
+    test: within(checks, 'test'),
+    register: within(checks, 'register'),
+    ...valueConversions(threads, {
+      sourcesOf: (...parameters) => link.ask('sourcesOf', ...parameters),
+      latestSource: within(checks, 'latestSource'),
+    }),
+    async *list({ id }, ...parameters): AsyncGenerator<readonly unknown[], undefined> {
+      await within(reads, 'openListing')(id, ...parameters);
+      for (let isLast = false; !isLast; ) {
+        const step = await link.ask('readListing', id);
+        isLast = step.isLast;
+        if (step.items.length > 0) yield step.items;
+      }
+    },
+  };
+}

@@ -1,0 +1,111 @@
+/** The open requests in the process of the routes. A response waits here until the node asks for its next part. */
+import type { HttpRoutes, Incoming } from '@ottla/http';
+import { httpPartBytesMax, httpUnsentBytesMax } from './limits.ts';
+import type { Link } from './link.ts';
+import type { BodyPart, NodeFunctions, RequestHead, ResponseHead } from './link-functions.ts';
+
+type Reader = ReadableStreamDefaultReader<Uint8Array>;
+
+interface Served {
+  readonly ending: AbortController;
+  reader: Reader | undefined;
+  /** The read that follows `unsent`. */
+  next: ReturnType<Reader['read']> | undefined;
+  unsent: Uint8Array;
+  /** The size of the piece that `unsent` is the rest of. */
+  heldBytes: number;
+  isComplete: boolean;
+}
+
+const noBytes = new Uint8Array(0);
+
+export class ServedRequests {
+  readonly #link: Link<NodeFunctions>;
+  /** The one whose client has read least recently is the first. */
+  readonly #open = new Map<number, Served>();
+  #heldBytes = 0;
+
+  constructor(link: Link<NodeFunctions>) {
+    this.#link = link;
+  }
+
+  async respond(head: RequestHead, routes: HttpRoutes): Promise<ResponseHead> {
+    const { id, method, url } = head;
+    const ending = new AbortController();
+    const served: Served = {
+      ending,
+      reader: undefined,
+      next: undefined,
+      unsent: noBytes,
+      heldBytes: 0,
+      isComplete: false,
+    };
+    this.#open.set(id, served);
+    const incoming: Incoming = { ...head, ended: ending.signal, iterator: () => this.#bodyOf(id) };
+    const response = await routes.answer(method, url, incoming);
+    served.reader = response.body?.getReader();
+    served.isComplete = served.reader === undefined;
+    if (ending.signal.aborted) cancel(served);
+    const first = await this.read(id);
+    const headers = [...response.headers];
+    if (served.isComplete && served.reader !== undefined)
+      headers.push(['content-length', String(first.bytes.length + served.unsent.length)]);
+    return { status: response.status, headers, ...first };
+  }
+
+  async read(id: number): Promise<BodyPart> {
+    const served = this.#open.get(id);
+    if (served === undefined) throw new Error('the request has ended');
+    this.#open.delete(id);
+    this.#open.set(id, served);
+    if (served.unsent.length === 0 && served.reader !== undefined) await this.#refill(served, served.reader);
+    if (served.ending.signal.aborted) throw new Error('the request has ended');
+    const bytes = served.unsent.subarray(0, httpPartBytesMax);
+    served.unsent = served.unsent.subarray(bytes.length);
+    if (served.unsent.length === 0) this.#hold(served, noBytes);
+    return { bytes, isLast: served.isComplete && served.unsent.length === 0 };
+  }
+
+  end(id: number): void {
+    const served = this.#open.get(id);
+    this.#open.delete(id);
+    if (served === undefined) return;
+    this.#hold(served, noBytes);
+    served.ending.abort(null);
+    cancel(served);
+  }
+
+  /** Looks one piece ahead, so that a response of one piece gets its length. */
+  async #refill(served: Served, reader: Reader): Promise<void> {
+    const { value = noBytes, done } = await (served.next ?? reader.read());
+    if (served.ending.signal.aborted) return;
+    this.#hold(served, value);
+    for (const [id, { heldBytes }] of this.#open) {
+      if (this.#heldBytes <= Math.max(httpUnsentBytesMax, value.length)) break;
+      if (heldBytes > 0 && this.#open.get(id) !== served) this.end(id);
+    }
+    served.next = reader.read();
+    const atOnce = new Promise<undefined>((resolve) => void setImmediate(() => resolve(undefined)));
+    served.isComplete = done || (await Promise.race([served.next, atOnce]))?.done === true;
+  }
+
+  #hold(served: Served, piece: Uint8Array): void {
+    this.#heldBytes += piece.length - served.heldBytes;
+    served.heldBytes = piece.length;
+    served.unsent = piece;
+  }
+
+  async *#bodyOf(id: number): AsyncGenerator<Uint8Array> {
+    for (let isLast = false; !isLast; ) {
+      const part = await this.#link.ask('readRequest', id);
+      isLast = part.isLast;
+      // A copy, because the bytes are a part of their batch.
+      yield new Uint8Array(part.bytes);
+    }
+  }
+}
+
+function cancel({ reader, isComplete }: Served): void {
+  // Nobody is left who could be told about a failure.
+  if (!isComplete) reader?.cancel().catch(() => undefined);
+}

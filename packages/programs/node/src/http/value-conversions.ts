@@ -1,0 +1,52 @@
+/** Decodes and encodes keys and values for the REST API, in threads of the process of the routes. */
+import { WorkerError } from '@ottla/base';
+import {
+  type DecodedValue,
+  type FramedValue,
+  RegistryError,
+  type SchemaWorkers,
+  type ValidateJob,
+} from '@ottla/broker';
+import type { RegistryAccess } from '@ottla/http';
+import { RegistryCode } from '@ottla/metadata-core';
+import type { RegistryFunctions } from './link-functions.ts';
+
+export function valueConversions(
+  threads: SchemaWorkers,
+  node: Pick<RegistryFunctions, 'sourcesOf' | 'latestSource'>,
+): Pick<RegistryAccess, 'decode' | 'encode'> {
+  return {
+    decode: async (caller, values) =>
+      decodeFirst(threads, await node.sourcesOf(caller, [...new Set(values.map(({ id }) => id))]), values),
+    encode: async (caller, subject, json) =>
+      threads.run('encode', { ...(await node.latestSource(caller, subject)), json }).catch(asRegistryError),
+  };
+}
+
+/** A value that exceeds the limits of the thread must not hide the others. */
+async function decodeFirst(
+  threads: SchemaWorkers,
+  schemas: ValidateJob['schemas'],
+  values: readonly FramedValue[],
+): Promise<readonly DecodedValue[]> {
+  const known = values.filter(({ id }) => id in schemas);
+  let decoded: readonly DecodedValue[];
+  try {
+    decoded = known.length === 0 ? [] : await threads.run('decode', { schemas, values: known }).catch(asRegistryError);
+  } catch (error) {
+    if (!(error instanceof RegistryError) || error.code === RegistryCode.timedOut) throw error;
+    if (values.length === 1) return [{ problem: error.message }];
+    return decodeFirst(threads, schemas, values.slice(0, values.length >> 1));
+  }
+  const left = known[decoded.length];
+  let next = 0;
+  return (left === undefined ? values : values.slice(0, values.indexOf(left))).map(
+    ({ id }) =>
+      (id in schemas ? decoded[next++] : undefined) ?? { problem: `there is no schema ${id} that you may read` },
+  );
+}
+
+function asRegistryError(error: unknown): never {
+  if (!(error instanceof WorkerError)) throw error;
+  throw new RegistryError(error.code === 'overloaded' ? RegistryCode.busy : RegistryCode.timedOut, error.message);
+}
