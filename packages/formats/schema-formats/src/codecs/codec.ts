@@ -8,7 +8,7 @@ export interface Codec {
   decode(bytes: Uint8Array, start?: number): unknown;
   /** Like `encode`, for a value in JSON text. No number is rounded on the way. */
   encodeJson(text: string, prefix?: Uint8Array): Uint8Array;
-  /** The value as one line of JSON, which `encodeJson` accepts. */
+  /** The value as one line of JSON. `encodeJson` accepts it, unless a field has no standard form, such as a Timestamp beyond the year 9999. */
   decodeJson(bytes: Uint8Array, start?: number): string;
   /** Throws unless the bytes are a valid value. */
   validate(bytes: Uint8Array, start?: number): void;

@@ -77,6 +77,13 @@ const isWrappedInJson = ({ branches }: AvroUnion): boolean => new Set(branches.m
 
 const finders = new WeakMap<AvroUnion, ReturnType<typeof branchFinder>>();
 
+/** A date or a time beyond the range of `Date` is an integer, whose kind no branch has. */
+function integerBranch({ branches }: AvroUnion, value: unknown): { index: number; isWrapped: false } | undefined {
+  const kind = typeof value === 'bigint' ? 'long' : typeof value === 'number' ? 'int' : undefined;
+  if (kind === undefined || branches.some((branch) => kindOfType(branch) === typeof value)) return undefined;
+  return { index: branches.findIndex((branch) => branch.kind === kind), isWrapped: false };
+}
+
 /** The JSON of a decoded value. */
 export function jsonOfValue(type: AvroType, value: unknown): string {
   const members = (pairs: readonly (readonly [string, AvroType])[]): string =>
@@ -88,7 +95,7 @@ export function jsonOfValue(type: AvroType, value: unknown): string {
   if (type.kind === 'union') {
     const find = finders.get(type) ?? branchFinder(type);
     finders.set(type, find);
-    const { index, isWrapped } = find(value);
+    const { index, isWrapped } = integerBranch(type, value) ?? find(value);
     const branch = type.branches[index] ?? type;
     const text = jsonOfValue(branch, isWrapped ? Object.values(value as Fields)[0] : value);
     const isOdd = text.startsWith('"') !== (jsonKindOf(branch) === 'string');

@@ -8,6 +8,7 @@ import { isPlainJson, jsonTree, mayHaveBigints, parseExact, refuseLossy, stringi
 import { patternLengthMax } from '../limits.ts';
 import { boundedPattern } from './backtracking.ts';
 import type { Compiler } from './check.ts';
+import { shownJson } from './shown-json.ts';
 import { withTypedNumbers } from './typed-numbers.ts';
 import { validatorOf } from './validator.ts';
 
@@ -50,7 +51,7 @@ export async function jsonCodec(
       checkRead?.(value, bytes.length);
       return mayHaveBigints(text) ? withTypedNumbers(value, [(reader ?? schema).root], reader === undefined) : value;
     },
-    decodeJson: (bytes, start) => printJson(jsonTree(textOf(bytes, start))),
+    decodeJson: (bytes, start) => shownJson(textOf(bytes, start)),
     validate: (bytes, start) => check(parseExact(textOf(bytes, start)), bytes.length),
   };
 }

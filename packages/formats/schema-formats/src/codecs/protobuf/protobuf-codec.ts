@@ -1,12 +1,23 @@
 /** The codec for one message of a Protobuf file. Its JSON is Protobuf's standard mapping. */
-import { type DescMessage, fromBinary, fromJson, type JsonValue, toBinary, toJsonString } from '@bufbuild/protobuf';
+import {
+  type DescMessage,
+  fromBinary,
+  fromJson,
+  type JsonValue,
+  type Message,
+  toBinary,
+  toJsonString,
+} from '@bufbuild/protobuf';
+import { reflect } from '@bufbuild/protobuf/reflect';
 import { messageOf } from '@ottla/base';
 import type { ProtobufSchema } from '../../protobuf/types.ts';
 import { ByteReader, type Write, written } from '../bytes.ts';
 import { type Codec, fail, shortened } from '../codec.ts';
 import { jsonTree, plainOf } from '../exact-json.ts';
+import { valueDepthMax } from '../limits.ts';
 import { readMessage } from './decode.ts';
 import { writeMessage } from './encode.ts';
+import { attempt, shownJson } from './shown-json.ts';
 
 export function protobufCodec(
   schema: ProtobufSchema,
@@ -28,9 +39,17 @@ export function protobufCodec(
     },
     decodeJson: (bytes, start) => {
       // The library does not have our bounds.
-      decode(bytes, start);
-      const options = { registry: (reader ?? schema).registry, alwaysEmitImplicit: true };
-      return refusing(() => toJsonString(target, fromBinary(target, bytes.subarray(start)), options));
+      const value = decode(bytes, start);
+      const { registry } = reader ?? schema;
+      const parse = (binary: Uint8Array): Message => fromBinary(target, binary, { recursionLimit: 2 * valueDepthMax });
+      // The library does not skip a field of another wire type, so it gets the message without it.
+      const parsed =
+        attempt(() => parse(bytes.subarray(start))) ??
+        refusing(() => parse(written((writer) => writeMessage(writer, target, value), undefined, undefined)));
+      return (
+        attempt(() => toJsonString(target, parsed, { registry, alwaysEmitImplicit: true })) ??
+        refusing(() => JSON.stringify(shownJson(reflect(target, parsed), registry)))
+      );
     },
   };
 }
