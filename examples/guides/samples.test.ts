@@ -1,6 +1,6 @@
 /**
  * Runs the samples of the README and the guides as a reader would: page by page, from the top, with the built package. A
- * block `text` below a sample is its output.
+ * block `text` below a sample is its output, in which `…` stands for any part of a line.
  */
 import { spawn } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -20,7 +20,9 @@ interface Sample {
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const copies = join(root, '.cache', `samples-${process.pid}`);
-const pages = ['README.md', ...readdirSync(join(root, 'docs/guides')).map((name) => `docs/guides/${name}`)];
+/** The guide to HTTP is the last one, because its schema would change the ids that the others print. */
+const guides = [...readdirSync(join(root, 'docs/guides')).filter((name) => name !== 'http.md'), 'http.md'];
+const pages = ['README.md', ...guides.map((name) => `docs/guides/${name}`)];
 const runMsMax = 60_000;
 
 let node: Node;
@@ -51,9 +53,14 @@ it.each(pages.filter((page) => samplesOf(page).some(isRunHere)))('the samples of
     const { printed, complaints, succeeded } = await run(sample);
 
     expect(succeeded, `${sample.code}\n${complaints}${printed}`).toBe(true);
-    if (sample.output !== undefined) expect(printed, sample.code).toBe(sample.output);
+    if (sample.output?.includes('…') === true) expect(printed, sample.code).toMatch(patternOf(sample.output));
+    else if (sample.output !== undefined) expect(printed, sample.code).toBe(sample.output);
   }
 });
+
+function patternOf(output: string): RegExp {
+  return RegExp(`^${output.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&').replaceAll('…', '.+')}$`);
+}
 
 function samplesOf(page: string): Sample[] {
   const blocks = /^```(ts|sh) ?(\S*)\n(.*?)^```\n(?:\n```text\n(.*?)^```)?/gms;
@@ -105,7 +112,8 @@ function run(sample: Sample): Promise<{ printed: string; complaints: string; suc
   });
 }
 
-function commandOf({ language, file, code }: Sample): string[] {
+function commandOf({ language, file, code, output }: Sample): string[] {
+  const lines = output?.match(/\n/g)?.length ?? 1;
   if (language === 'sh')
     return [
       'sh',
@@ -113,11 +121,15 @@ function commandOf({ language, file, code }: Sample): string[] {
       code
         .replaceAll('npx ottla', `"${process.execPath}" packages/programs/cli/bin/ottla.js`)
         .replaceAll('127.0.0.1:9095', `127.0.0.1:${node.ports.http}`)
-        .replace(/^curl /gm, "curl --fail --silent --show-error --noproxy '*' ")
+        // A sample that shows its output may show a failure.
+        .replace(
+          /(^|\| )curl /gm,
+          `$1curl ${output === undefined ? '--fail ' : ''}--silent --show-error --noproxy '*' `,
+        )
         // A stream of events has no end.
         .replace(
           /^(curl .* -N .*)$/gm,
-          '$1 > "$EVENTS" & until grep -qs "^event: start" "$EVENTS"; do kill -0 $!; sleep 0.05; done; kill $!',
+          `: > "$EVENTS"; $1 >> "$EVENTS" & until [ $(wc -l < "$EVENTS") -ge ${lines} ]; do kill -0 $!; sleep 0.05; done; kill $!; head -n ${lines} "$EVENTS"`,
         ),
     ];
   const onThisNode = code
