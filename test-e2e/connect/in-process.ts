@@ -58,6 +58,7 @@ export async function outageAndSecrets(place: Place): Promise<void> {
     const { body: shown } = await rest('GET', '/connectors/in/config');
     const checked = await rest('PUT', '/connector-plugins/numbers/config/validate?check=true', shown);
     match(checked.body.findings[0].message, /the server is down/);
+    deepStrictEqual((await rest('GET', '//connectors/in//config/')).body, shown);
     for (const path of ['?expand=info&expand=status', '/in', '/in/tasks', '/out/topics'])
       await rest('GET', `/connectors${path}`);
     for (const key of ['lanes', 'outage', 'errors.tolerance'])

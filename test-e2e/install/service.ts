@@ -31,12 +31,21 @@ export async function serve(): Promise<Record<string, unknown>> {
   const reader = new Coordination({ bootstrapServers: second.grpcBootstrap });
   const key = await reader.get('/greeting');
   await reader.close();
+  const overHttp = await fetch(`http://127.0.0.1:${second.ports.http}/api/v1/topics/codecs/records`);
+  const { records } = (await overHttp.json()) as { readonly records: readonly unknown[] };
   await second.stop();
 
   const cluster = await startCluster({ brokers: 3, dataDir: mkdtempSync('data-') });
   await cluster.stop();
   const sharesClasses = OfProducer === OfConsumer;
-  return { words, greeting: key && textOf(key), refusals, nodes: cluster.nodes.length, sharesClasses };
+  return {
+    words,
+    overHttp: records.length,
+    greeting: key && textOf(key),
+    refusals,
+    nodes: cluster.nodes.length,
+    sharesClasses,
+  };
 }
 
 const codeOf = (error: unknown): unknown => (error as { readonly code?: unknown }).code;

@@ -9,6 +9,7 @@ const tools = ['typescript@5.9', 'jest@30', 'esbuild@0.28', '@types/node@20'];
 
 const served = {
   words: ['none', 'gzip', 'snappy', 'lz4', 'zstd'],
+  overHttp: 5,
   greeting: 'hello',
   refusals: ['dataDirectoryInUse', 'portInUse'],
   nodes: 3,

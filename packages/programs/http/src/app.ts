@@ -54,7 +54,7 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
     );
     return undefined;
   });
-  app.route(restPrefix, restRoutes());
+  app.route(restPrefix, restRoutes(node.platform.timers));
   app.route('/connect', connectRoutes());
   app.route('/', registryRoutes());
   app.notFound((c) => refuse(c, new HttpError(404, noSuchPath)));

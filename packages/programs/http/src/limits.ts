@@ -10,6 +10,12 @@ export const httpParsedBytesMax: number = 96 * 1024 * 1024;
 export const httpSmallParsedBytesMax: number = 32 * 1024;
 /** Pages of records that are put together at the same time; a browsed one counts twice. Above: they wait for their turn. */
 export const httpPagesAtOnceMax = 8;
+/** Requests of one listing or description that are at work on a node. Above: they wait for their turn. */
+export const sameReadsAtOnceMax = 2;
+/** The same for one kind of change, except records. */
+export const sameChangesAtOnceMax = 32;
+/** Milliseconds after which such a request does not count any more, so that one that waits for a dead node holds up no others. */
+export const slowRequestMs = 250;
 /** Milliseconds that an HTTP request waits for its turn. Then the answer is 503, and the request has no effect. */
 export const httpTurnMsMax = 60_000;
 /** Bytes of keys and values after which a job for decoding takes no more. */

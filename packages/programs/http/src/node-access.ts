@@ -83,6 +83,8 @@ export interface RegistryAccess
   readonly version: OfView<'version'>;
   readonly settings: OfView<'settings'>;
   readonly idsOf: OfView<'idsOf'>;
+  /** The subject's own config of that name. It checks no right, so it must not reach a response. */
+  validatesNewSchemas(caller: Caller, subject: string): Promise<boolean | undefined>;
   lastId(caller: Caller): Promise<number>;
   /** The items in parts, none of which is empty. A request has one listing. */
   list(request: Incoming, caller: Caller, listing: Listing, page: Page): AsyncGenerator<readonly unknown[], undefined>;

@@ -81,8 +81,8 @@ export const clockSkewMs = 3_600_000;
  * 42901 of the registry or NOT_ENOUGH_REPLICAS, and clients try again.
  */
 export const schemaJobMsMax = 5_000;
-/** Characters of JSON after which a job decodes no further keys and values for the REST API. */
-export const decodedCharsMax: number = 32 * 1024 * 1024;
+/** Characters of JSON after which a job leaves further keys and values of the REST API to the next one. */
+export const decodedCharsMax: number = 4 * 1024 * 1024;
 /** Heap of a thread for schemas. Above: the thread is ended, with error 42209 of the registry or INVALID_RECORD. */
 export const schemaJobHeapBytesMax: number = 256 * 1024 * 1024;
 /** Threads that check schemas, and threads that validate batches. With two, one slow job does not delay the others. */

@@ -17,6 +17,7 @@ import {
   refusalOf,
 } from '@ottla/http';
 import { type Context, Hono } from 'hono';
+import { getPath } from 'hono/utils/url';
 import type { Store } from '../cluster/store.ts';
 import { restConnectionsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
@@ -128,10 +129,16 @@ function guard(access: Access, options: RestOptions & { readonly isOnLoopback: b
   };
 }
 
+/** Without a slash at its end. A client whose base URL ends with a slash sends two in a row. */
+const pathOf = (request: Request): string =>
+  getPath(request)
+    .replace(/\/+/g, '/')
+    .replace(/(?<=.)\/$/, '');
+
 function createApp(parts: RestParts, worker: string, guarded: Guard): Hono<RestEnv> {
   const { runtime, store, metrics } = parts;
   const connectors = new Connectors(runtime, store, worker);
-  const app = new Hono<RestEnv>({ strict: false });
+  const app = new Hono<RestEnv>({ getPath: pathOf });
   app.use((c, next) => {
     for (const [name, value] of Object.entries(guardHeaders)) c.header(name, value);
     return next();

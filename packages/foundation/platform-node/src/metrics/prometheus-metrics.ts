@@ -45,9 +45,12 @@ export function createPrometheusMetrics(options: PrometheusMetricsOptions = {}):
   return { ...own, close: () => watched?.close() };
 }
 
+/** Loading all of prom-client would hold the event loop for about 100 ms. This module has no types of its own. */
+const registryModule = 'prom-client/lib/registry.js';
+
 async function print(metrics: readonly Metric[]): Promise<string> {
-  const { default: client } = await import('prom-client');
-  const printer = new client.Registry();
+  const { default: Printer } = (await import(registryModule)) as { readonly default: typeof Registry };
+  const printer = new Printer();
   const texts: string[] = [];
   let lines = 0;
   let sinceMs = performance.now();

@@ -215,3 +215,18 @@ test('import keeps ids, versions, references and deletions, can be repeated, and
     await other.stop();
   }
 });
+
+test('consume --decode and the console show a record whose Timestamp has no form in JSON', async () => {
+  const text =
+    'syntax = "proto3"; import "google/protobuf/timestamp.proto"; message Late { string id = 1; google.protobuf.Timestamp at = 2; }';
+  const late = defineTopic('late', { registry: url, value: protobuf(text) });
+  const producer = late.producer({ bootstrapServers: node.grpcBootstrap });
+  await producer.send({ value: { id: 'a', at: { seconds: 1_767_225_600_000n } } });
+  await producer.close();
+  const json = '{"id":"a","at":{"seconds":"1767225600000","nanos":0}}';
+
+  expect(await decoded('late')).toMatchObject({ code: 0, out: `${json}\n` });
+  expect(await (await fetch(`${url}/api/v1/topics/late/browse?filter=value.id=a`)).json()).toMatchObject({
+    records: [{ decodedValue: { json } }],
+  });
+});

@@ -32,6 +32,22 @@ export class Budget {
     }
   }
 
+  /** Takes 1, and gives it back after `holdMs` if the work takes longer. */
+  briefly<Result>(holdMs: number, work: () => Promise<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      const hold = (release: () => void): void => {
+        const timer = this.#timers.after(holdMs, release);
+        void (async () => work())()
+          .then(resolve, reject)
+          .finally(() => {
+            timer.cancel();
+            release();
+          });
+      };
+      this.with(1, () => new Promise<void>(hold)).catch(reject);
+    });
+  }
+
   #fits(amount: number): boolean {
     return this.#used === 0 || this.#used + amount <= this.#total;
   }

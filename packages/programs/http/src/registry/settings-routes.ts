@@ -8,7 +8,6 @@ import {
   type SubjectSettings,
   settingsInEffect,
   subjectNotFound,
-  subjectOf,
   wholeRegistry,
 } from '@ottla/metadata-core';
 import { compatibilityLevels } from '@ottla/schema-formats';
@@ -33,7 +32,7 @@ export function addSettingsRoutes(app: Hono<HttpEnv>): void {
   });
   app.delete('/config/:subject?', async (c) => {
     // A leader of an earlier version refuses a name that it does not know.
-    const { validateNewSchemas } = subjectOf((await viewOf(c)).state, subjectIn(c)).settings;
+    const validateNewSchemas = await c.var.node.registry.validatesNewSchemas(c.var.caller, subjectIn(c));
     const unset = configNames.filter((name) => name !== 'validateNewSchemas' || validateNewSchemas !== undefined);
     const { before } = await change(c, { kind: 'setConfig', config: {}, unset });
     if (!hasConfig(before)) mustBeRegistry(c);

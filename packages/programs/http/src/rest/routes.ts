@@ -1,8 +1,11 @@
 /** The routes of the REST API. */
+import type { Timers } from '@ottla/base';
 import type { Ajv, ErrorObject } from 'ajv';
 import { type Context, Hono } from 'hono';
 import type { HttpEnv } from '../context.ts';
+import { Budget } from '../guards/budget.ts';
 import { HttpError } from '../http-error.ts';
+import { sameChangesAtOnceMax, sameReadsAtOnceMax, slowRequestMs } from '../limits.ts';
 import { accessOperations } from './access.ts';
 import { browseRecords } from './browse-records.ts';
 import { clusterOperations } from './cluster.ts';
@@ -22,10 +25,11 @@ import { writeRecords } from './write-records.ts';
 
 export const restPrefix = '/api/v1';
 
+/** These have limits of their own. */
+const recordOperations: readonly Operation[] = [writeRecords, ...readOperations, browseRecords];
+
 const operations: readonly Operation[] = [
-  writeRecords,
-  ...readOperations,
-  browseRecords,
+  ...recordOperations,
   encodeValue,
   ...topicOperations,
   ...configOperations,
@@ -38,13 +42,18 @@ const operations: readonly Operation[] = [
   ...loginOperations,
 ];
 
-export function restRoutes(): Hono<HttpEnv> {
+export function restRoutes(timers: Timers): Hono<HttpEnv> {
   const routes = new Hono<HttpEnv>();
   const routeOf = (path: string): string => path.replace(/\{(\w+)\}/g, ':$1');
   routes.get('/openapi.json', (c) => c.json(openApiDocument(operations, restPrefix, c.var.node)));
   for (const operation of operations) {
     const query = members(operation.query ?? {});
-    routes.on(operation.method, routeOf(operation.path), (c) => perform(c, operation, query));
+    // A node answers all calls that wait for the metadata leader in one turn of its event loop. So only a few of one kind wait there.
+    const turns = new Budget(operation.method === 'get' ? sameReadsAtOnceMax : sameChangesAtOnceMax, timers);
+    routes.on(operation.method, routeOf(operation.path), (c) => {
+      const work = (): Promise<Response> => perform(c, operation, query);
+      return recordOperations.includes(operation) ? work() : turns.briefly(slowRequestMs, work);
+    });
   }
   for (const path of new Set(operations.map((operation) => operation.path))) {
     const allow = operations.flatMap((one) => (one.path === path ? [one.method.toUpperCase()] : [])).join(', ');

@@ -1,8 +1,8 @@
 /** The node's end of the calls that the SDKs in the process of the HTTP routes make. It passes their messages on as bytes. */
 import { RpcError, type RpcStream, type RpcStreamHandler } from '@ottla/base';
 import { asRpcError } from '@ottla/rpc';
-import { linkCallWindowBytes } from './limits.ts';
 import type { CallsOnBehalf } from './calls-on-behalf.ts';
+import { linkCallWindowBytes } from './limits.ts';
 import type { Link } from './link.ts';
 import type { CallFailure, CallFunctions, CallHead, RoutesFunctions } from './link-functions.ts';
 

@@ -102,12 +102,13 @@ export function decoding<Message>(
 
 /** With the mechanism, the id and the expiry, so that each node ends the calls of a deleted user and of an expired token. */
 function callerText({ principal, host }: Caller): string {
-  const { kind, name, mechanism = '', userId = '', expiresAtMs } = principal;
+  const { kind, name, mechanism = '', userId = '', formerName = '', expiresAtMs } = principal;
   return new URLSearchParams({
     kind,
     name,
     mechanism,
     userId,
+    formerName,
     expiresAtMs: String(expiresAtMs ?? ''),
     host,
   }).toString();
@@ -119,6 +120,7 @@ function callerFrom(text: string | undefined): Caller | undefined {
     name,
     mechanism = '',
     userId = '',
+    formerName = '',
     expiresAtMs = '',
     host,
   } = Object.fromEntries(new URLSearchParams(text));
@@ -128,6 +130,7 @@ function callerFrom(text: string | undefined): Caller | undefined {
     name,
     mechanism: mechanism === '' ? undefined : (mechanism as Principal['mechanism']),
     userId: userId === '' ? undefined : userId,
+    formerName: formerName === '' ? undefined : formerName,
     expiresAtMs: expiresAtMs === '' ? undefined : Number(expiresAtMs),
   };
   return { principal, host, clientId: undefined, listener: 'http' };

@@ -8,7 +8,6 @@ import { type BrokerId, type ConnectionSecurity, ottlaVersion, type Platform, se
 import { nodeDefaults } from '@ottla/broker';
 import type { NodeFacts } from '@ottla/http';
 import { resolveTopicConfig } from '@ottla/metadata-core';
-import { httpCloseMsMax, httpRequestsMax } from './limits.ts';
 import type { AssembledNode } from '../node/assemble.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { isLoopback, requiresLogin } from '../settings/security.ts';
@@ -16,6 +15,7 @@ import { CallRelay } from './call-relay.ts';
 import { CallsOnBehalf } from './calls-on-behalf.ts';
 import { Exchange } from './exchange.ts';
 import { httpSettings } from './http-settings.ts';
+import { httpCloseMsMax, httpRequestsMax } from './limits.ts';
 import type { CallFunctions, Login, NodeFunctions } from './link-functions.ts';
 import { OpenListing, registryFunctions } from './registry-functions.ts';
 import { type RoutesProcess, startRoutes } from './routes-process.ts';

@@ -24,10 +24,6 @@ export const linkCallWeight: number = 8 * 1024;
 export const linkHeavyCallsPerTurnMax = 2;
 /** Bytes of the messages of one call of an SDK that the other process has not taken yet. Above: the sender waits. */
 export const linkCallWindowBytes: number = 1024 * 1024;
-/** Unanswered calls of one method that those SDKs have at one node. Above: they wait. */
-export const sameCallsAtOnceMax = 4;
-/** Milliseconds after which such a call does not count any more, so that slow calls do not hold up the others. */
-export const slowCallMs = 250;
 /** Entries of the registry that one step of a listing visits. */
 export const listingStepEntriesMax = 1_000;
 /** Bytes after which such a step ends. */
@@ -38,3 +34,5 @@ export const registryChecksAtOnceMax = 4;
 export const registryReadsAtOnceMax = 64;
 /** Milliseconds after which a job leaves further keys and values of the REST API to the next one. */
 export const decodingMsMax = 1_000;
+/** Characters of the input of a job for the registry that are written in one turn of the event loop. */
+export const jobTextCharsPerTurnMax: number = 256 * 1024;

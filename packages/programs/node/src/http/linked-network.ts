@@ -1,11 +1,9 @@
 /** The network of the SDKs in the process of the HTTP routes. Its calls go through the node (`call-relay.ts`). */
 import { type RpcChannel, RpcError, type RpcNetwork, type RpcStream, type RpcStreamHandler } from '@ottla/base';
 import type { Caller } from '@ottla/broker';
-import { Budget } from '@ottla/http';
-import { nodeTimers } from '@ottla/platform-node';
-import { nodeIdKey, unaryCall } from '@ottla/rpc';
-import { linkCallWindowBytes, sameCallsAtOnceMax, slowCallMs } from './limits.ts';
+import { unaryCall } from '@ottla/rpc';
 import { decoding, encoding } from './calls-on-behalf.ts';
+import { linkCallWindowBytes } from './limits.ts';
 import type { Link } from './link.ts';
 import type { CallHead, NodeFunctions, RoutesFunctions } from './link-functions.ts';
 
@@ -15,16 +13,11 @@ interface ClientCall {
   /** What has arrived, and waits because the stream is paused. Each entry checks that the call is open. */
   readonly arrived: (() => void)[];
   isPaused: boolean;
-  /** What the call has to tell the node while it waits for its turn. Undefined once it has begun. */
-  held: (() => void)[] | undefined;
-  endTurn?: () => void;
 }
 
 export class LinkedNetwork {
   readonly #open = new Map<number, ClientCall>();
   readonly #link: Link<NodeFunctions>;
-  /** By method and node. */
-  readonly #turns = new Map<string, Budget>();
   #lastId = 0;
 
   readonly functions: Pick<RoutesFunctions, 'callMessage' | 'callEnded'> = {
@@ -61,11 +54,9 @@ export class LinkedNetwork {
       open: (method, handler, { metadata = [], deadlineMs } = {}) => {
         const id = ++this.#lastId;
         const ofBytes = decoding(handler, method.response, () => this.#abort(id));
-        const call: ClientCall = { channel, handler: ofBytes, arrived: [], isPaused: false, held: [] };
+        const call: ClientCall = { channel, handler: ofBytes, arrived: [], isPaused: false };
         this.#open.set(id, call);
-        const head = { caller, address, path: method.path, metadata: [...metadata], deadlineMs };
-        if (method.kind === 'unary') this.#beginInTurn(id, call, head);
-        else this.#begin(id, call, head);
+        this.#link.tell('openCall', id, { caller, address, path: method.path, metadata: [...metadata], deadlineMs });
         return encoding(this.#streamOf(id, call), method.request);
       },
       close: () => {
@@ -78,36 +69,7 @@ export class LinkedNetwork {
     return channel;
   }
 
-  /** A node answers all calls that wait for the metadata leader in one turn of its event loop. So only a few of one kind wait there. */
-  #beginInTurn(id: number, call: ClientCall, head: CallHead): void {
-    const key = `${head.path} ${new Map(head.metadata).get(nodeIdKey) ?? ''}`;
-    const turns = this.#turns.get(key) ?? new Budget(sameCallsAtOnceMax, nodeTimers);
-    this.#turns.set(key, turns);
-    const turn = async (): Promise<void> => {
-      if (!this.#open.has(id)) return;
-      const ended = new Promise<void>((resolve) => {
-        call.endTurn = resolve;
-      });
-      const timer = nodeTimers.after(slowCallMs, () => call.endTurn?.());
-      this.#begin(id, call, head);
-      await ended;
-      timer.cancel();
-    };
-    turns.with(1, turn).catch(() => {
-      const error = new RpcError('unavailable', 'too many requests wait for the node', { isUnprocessed: true });
-      this.#forget(id)?.handler.failed(error);
-    });
-  }
-
-  #begin(id: number, call: ClientCall, head: CallHead): void {
-    const { held = [] } = call;
-    call.held = undefined;
-    this.#link.tell('openCall', id, head);
-    for (const send of held) send();
-  }
-
   #streamOf(id: number, call: ClientCall): RpcStream<Uint8Array> {
-    const whenBegun = (send: () => void): void => (call.held === undefined ? send() : void call.held.push(send));
     let untakenBytes = 0;
     return {
       write: (bytes) => {
@@ -118,7 +80,7 @@ export class LinkedNetwork {
           if (wasFull && untakenBytes < linkCallWindowBytes) this.#open.get(id)?.handler.drained();
         };
         untakenBytes += length;
-        whenBegun(() => void this.#link.ask('writeCall', id, bytes).then(taken, taken));
+        this.#link.ask('writeCall', id, bytes).then(taken, taken);
         return untakenBytes < linkCallWindowBytes;
       },
       pause: () => {
@@ -128,7 +90,7 @@ export class LinkedNetwork {
         call.isPaused = false;
         setImmediate(deliver, call);
       },
-      end: () => whenBegun(() => this.#link.tell('endCall', id)),
+      end: () => this.#link.tell('endCall', id),
       abort: () => void this.#abort(id),
     };
   }
@@ -150,7 +112,6 @@ export class LinkedNetwork {
   #forget(id: number): ClientCall | undefined {
     const call = this.#open.get(id);
     this.#open.delete(id);
-    call?.endTurn?.();
     for (const event of call?.arrived.splice(0) ?? []) event();
     return call;
   }

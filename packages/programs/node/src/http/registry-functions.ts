@@ -1,6 +1,7 @@
 /** The node's part of the requests to the Schema Registry. It reads the metadata, and lists in steps of a bounded size. */
 import type { RegistryView, SchemasService } from '@ottla/broker';
 import type { Listing, Page } from '@ottla/http';
+import { subjectOf } from '@ottla/metadata-core';
 import { listingStepBytesMax, listingStepEntriesMax } from './limits.ts';
 import { weightOf } from './link.ts';
 import type { NodeFunctions, RegistryFunctions } from './link-functions.ts';
@@ -18,6 +19,8 @@ export function registryFunctions(schemas: SchemasService): RegistryFunctions {
     version: async (caller, ...parameters) => (await schemas.view(caller)).version(...parameters),
     settings: async (caller, subject) => (await schemas.view(caller)).settings(subject),
     idsOf: async (caller, guid) => (await schemas.view(caller)).idsOf(guid),
+    validatesNewSchemas: async (caller, subject) =>
+      subjectOf((await schemas.view(caller)).state, subject).settings.validateNewSchemas,
     lastId: async (caller) => (await schemas.view(caller)).state.nextId - 1,
   };
 }

@@ -7,8 +7,8 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { messageOf, type Platform } from '@ottla/base';
-import { httpHeapBytesMax, httpHeapBytesMin, httpProcessOutputCharsMax } from './limits.ts';
 import { httpEntry } from '../workers/worker-entry.ts';
+import { httpHeapBytesMax, httpHeapBytesMin, httpProcessOutputCharsMax } from './limits.ts';
 import { type Batch, Link, type Send } from './link.ts';
 import type { RoutesFunctions } from './link-functions.ts';
 

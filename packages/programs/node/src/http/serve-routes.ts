@@ -10,10 +10,10 @@ import {
   type RegistryAccess,
 } from '@ottla/http';
 import { createNodeCompression, createNodeRandomness, nodeClock, nodeCrc32c, nodeTimers } from '@ottla/platform-node';
-import { registryChecksAtOnceMax, registryReadsAtOnceMax } from './limits.ts';
 import { createSchemaThreads, type SchemaThreads } from '../schemas/schema-workers.ts';
 import { typedConfig } from '../settings/typed-configs.ts';
 import { consoleFile } from './console-files.ts';
+import { registryChecksAtOnceMax, registryReadsAtOnceMax } from './limits.ts';
 import { Link, type Send } from './link.ts';
 import type { NodeFunctions, RoutesFunctions } from './link-functions.ts';
 import { LinkedNetwork } from './linked-network.ts';
@@ -86,6 +86,7 @@ function registryOf(link: Link<NodeFunctions>, threads: SchemaThreads): Registry
     version: within(reads, 'version'),
     settings: within(reads, 'settings'),
     idsOf: within(reads, 'idsOf'),
+    validatesNewSchemas: within(reads, 'validatesNewSchemas'),
     lastId: within(reads, 'lastId'),
     change: within(reads, 'change'),
     formatted: within(checks, 'formatted'),

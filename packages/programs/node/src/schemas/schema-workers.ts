@@ -8,6 +8,7 @@ import { RegistryCode } from '@ottla/metadata-core';
 import { createNodeWorkerPool } from '@ottla/platform-node';
 import { schemaJobHeapBytesMax, schemaJobMsMax, schemaThreadsMax } from '../limits.ts';
 import { workerEntry } from '../workers/worker-entry.ts';
+import { jsonInTurns } from './json-in-turns.ts';
 import { type SchemaTaskInput, type SchemaTaskOutput, schemaTaskName } from './schema-task.ts';
 
 export interface SchemaThreads extends SchemaWorkers {
@@ -20,7 +21,8 @@ export function createSchemaThreads(taskMsMax: number = schemaJobMsMax): SchemaT
   const [registry, records] = [pool(), pool()];
   return {
     async run<Kind extends keyof SchemaJobs>(kind: Kind, input: SchemaJobs[Kind]['input'], batch?: Uint8Array) {
-      const job = { kind, input: new TextEncoder().encode(JSON.stringify(input)), batch };
+      const json = batch === undefined ? await jsonInTurns(input) : new TextEncoder().encode(JSON.stringify(input));
+      const job = { kind, input: json, batch };
       const { result, refusal, isTooLarge } = await (batch === undefined ? registry : records)
         .run(schemaTask, job)
         .catch(exceeded);

@@ -1,8 +1,14 @@
 /** The process of the HTTP routes, and what crosses its link to the node. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { request } from 'node:http';
 import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { type Logger, silentLogger } from '@ottla/base';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { type Node, startNode } from '../../src/index.ts';
 
 let node: Node;
@@ -125,4 +131,30 @@ it('ends with its node, after it has told open streams', async () => {
 
   expect(await stream.text()).toContain('event: failure');
   expect(() => process.kill(processIds()[1]!, 0)).toThrow('ESRCH');
+});
+
+it.each([
+  ['as CommonJS', '', 'http.process.started'],
+  ['without the program of the routes', 'http-main.js', 'http.process.unavailable'],
+])('the built package serves the routes %s, and leaves no process', async (_, missing, event) => {
+  const root = fileURLToPath(new URL('../../../../..', import.meta.url));
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-routes-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const filter = (path: string): boolean => !path.endsWith('types') && (missing === '' || !path.endsWith(missing));
+  cpSync(join(root, 'dist/cjs'), folder, { recursive: true, filter });
+  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction');
+  const program = `
+    const log = (event) => event.startsWith('http.') && console.log(event);
+    const logger = { debug() {}, info: log, warn: log, error: log, child: () => logger };
+    require('./index.js').startNode({ memory: true, logger }).then(async (node) => {
+      const url = 'http://127.0.0.1:' + node.ports.http + '/api/v1/topics/t/records';
+      await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"value":"v"}' });
+      console.log((await (await fetch(url)).json()).records[0].value);
+      await node.stop();
+    });`;
+
+  const child = spawn(process.execPath, ['-e', program], { cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] });
+
+  const [printed, [code]] = await Promise.all([child.stdout.toArray(), once(child, 'exit')]);
+  expect([Buffer.concat(printed).toString(), code]).toEqual([`${event}\nv\n`, 0]);
 });
