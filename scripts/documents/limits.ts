@@ -30,7 +30,8 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   HTTP: {
     'programs/http':
-      'httpBodyBytesMax httpBodiesBytesMax httpRecordsMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpReadersPerCallerMax httpPartitionsMax httpBatchBytesMax browseRecordsMax filterConditionsMax coordinationListMax lagGroupsMax loginSessionMsMax loginSessionsMax loginSessionsPerUserMax',
+      'httpBodyBytesMax httpBodiesBytesMax httpParsedBytesMax httpPagesAtOnceMax httpTurnMsMax httpRecordsMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpReadersPerCallerMax httpPartitionsMax httpBatchBytesMax browseRecordsMax browseDecodedCharsMax configsPerRequestMax filterConditionsMax coordinationListMax lagGroupsMax loginSessionMsMax loginSessionsMax loginSessionsPerUserMax',
+    'programs/node': 'httpRequestsMax httpUnsentBytesMax httpHeapBytesMin httpHeapBytesMax registryChecksAtOnceMax',
   },
   Logins: {
     'broker/broker':
@@ -55,7 +56,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   Transactions: { 'broker/coordinators': 'transactionalIdCharsMax', 'broker/broker': 'transactionHeapShare' },
   'Schema registry': {
     'metadata/metadata-core': 'subjectCharsMax versionsPerSubjectMax registryBytesMax registryHeapShare',
-    'broker/broker': 'registrationsWaitingMax referencedSchemasMax checkedSchemaCharsMax schemasPerBatchMax',
+    'broker/broker': 'referencedSchemasMax checkedSchemaCharsMax schemasPerBatchMax',
     'programs/node': 'schemaJobMsMax schemaJobHeapBytesMax',
   },
   Coordination: {
@@ -102,7 +103,7 @@ export async function limitsDocument(): Promise<string> {
 
 async function rowOf(home: string, name: string): Promise<string[]> {
   const declared = new RegExp(`(/\\*\\*(?:(?!\\*/).)*\\*/)\\s*export const ${name}\\b`, 's');
-  for (const path of filesOf(`packages/${home}/src/limits*`)) {
+  for (const path of filesOf(`packages/${home}/src/limits*`, `packages/${home}/src/*/limits.ts`)) {
     const comment = declared.exec(read(path))?.[1];
     if (comment === undefined) continue;
     const limits = (await import(pathToFileURL(join(root, path)).href)) as Record<string, unknown>;
