@@ -58,6 +58,12 @@ export class ByteWriter {
     return true;
   }
 
+  /** Writes a string without unpaired surrogates. */
+  wellFormed(text: string): void {
+    this.#reserve(3 * text.length);
+    this.#length += encodeInto(text, this.#bytes.subarray(this.#length));
+  }
+
   bytes(value: Uint8Array): void {
     this.#reserve(value.length);
     this.#bytes.set(value, this.#length);

@@ -5,11 +5,15 @@
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { RecordFormatError } from './record-format-error.ts';
-import { isAscii, shortTextMax } from './utf8.ts';
+import { isAscii, isWellFormed, shortTextMax } from './utf8.ts';
 
 /** Writes all of `text`. */
 export function writeText(writer: ByteWriter, text: string): void {
   if (writer.ascii(text)) return;
+  if (text.length > shortTextMax && isWellFormed(text)) {
+    writer.wellFormed(text);
+    return;
+  }
   for (let index = 0; index < text.length; index += 1) {
     const point = text.codePointAt(index) ?? 0;
     if (point > 0xffff) index += 1;

@@ -3,7 +3,7 @@ declare const TextDecoder: new (
   encoding: string,
   options: { readonly fatal: boolean; readonly ignoreBOM: boolean },
 ) => { decode(bytes: Uint8Array): string };
-declare const TextEncoder: new () => { encodeInto(text: string, bytes: Uint8Array): unknown };
+declare const TextEncoder: new () => { encodeInto(text: string, bytes: Uint8Array): { readonly written: number } };
 
 /** Strings up to this length are converted faster by a loop. */
 export const shortTextMax = 64;
@@ -16,8 +16,14 @@ export function isAscii(text: string): boolean {
   return !beyondAscii.test(text);
 }
 
-export function encodeInto(text: string, bytes: Uint8Array): void {
-  encoder.encodeInto(text, bytes);
+/** Whether all surrogates are in pairs. The engine replaces the others. */
+export function isWellFormed(text: string): boolean {
+  return !/\p{Surrogate}/u.test(text);
+}
+
+/** Returns the number of bytes. */
+export function encodeInto(text: string, bytes: Uint8Array): number {
+  return encoder.encodeInto(text, bytes).written;
 }
 
 /** Undefined if the bytes are not valid UTF-8. */
