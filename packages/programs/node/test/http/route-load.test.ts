@@ -1,0 +1,148 @@
+/**
+ * Every route gets its heaviest requests, many at once, on a node with a heap of 256 MiB. The verdict is the CPU time and the heap of the
+ * node's own thread. The routes come from the router, so a new one needs a row in `loads`.
+ */
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { Admin } from '@ottla/admin';
+import { Coordination } from '@ottla/coordination';
+import { createHttpRoutes, type NodeAccess } from '@ottla/http';
+import { Producer } from '@ottla/producer';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type Load, largeSchema, loads } from './route-loads.ts';
+import { parameters, samples, schema } from './route-samples.ts';
+
+const holdMsMax = 100;
+const heapBytesMax = 160 * 2 ** 20;
+
+const closings: (() => Promise<unknown>)[] = [];
+const values: Record<string, string> = { ...parameters };
+let node: ChildProcess;
+let port = 0;
+
+beforeAll(async () => {
+  const library = new URL('../../dist/index.js', import.meta.url).href;
+  node = fork(new URL('./probed-node.mjs', import.meta.url), [library], { execArgv: ['--max-old-space-size=256'] });
+  const [{ httpPort, grpcBootstrap }] = await once(node, 'message');
+  port = httpPort;
+  await furnish({ bootstrapServers: grpcBootstrap });
+}, 180_000);
+
+afterAll(async () => {
+  if (node.connected) await Promise.allSettled(closings.map((close) => close()));
+  node.kill('SIGKILL');
+});
+
+/** The status and the beginning of the body. A stream of events is left after its first megabyte. */
+function send(method: string, path: string, body?: string): Promise<string> {
+  const headers = { 'content-type': 'application/json' };
+  return new Promise((resolve, reject) => {
+    request({ host: '127.0.0.1', port, method, path, headers, agent: false }, (response) => {
+      let [text, bytes] = [`${response.statusCode} `, 0];
+      response.on('data', (part: Buffer) => {
+        if (bytes < 300) text += part.toString('utf8', 0, 300);
+        bytes += part.length;
+        if (bytes < 2 ** 20 || response.headers['content-type'] !== 'text/event-stream') return;
+        resolve(text);
+        response.destroy();
+      });
+      response.on('end', () => resolve(text)).on('error', reject);
+    })
+      .on('error', reject)
+      .end(body);
+  });
+}
+
+async function prepare(method: string, path: string, body: unknown): Promise<string> {
+  const answer = await send(method, path, typeof body === 'string' ? body : JSON.stringify(body));
+  expect(answer, path).toMatch(/^20/);
+  return answer;
+}
+
+async function inGroups(count: number, make: (index: number) => Promise<unknown>): Promise<void> {
+  for (let first = 0; first < count; first += 50)
+    await Promise.all(Array.from({ length: 50 }, (_, index) => make(first + index)));
+}
+
+/** Creates the resources of the samples, and many of each kind for the listings. */
+async function furnish(client: { readonly bootstrapServers: string }): Promise<void> {
+  const [admin, coordination] = [new Admin(client), new Coordination(client)];
+  const producer = new Producer({ ...client, transactionalId: 'x', transactionTimeoutMs: 600_000 });
+  closings.push(() => Promise.all([admin.close(), coordination.close(), producer.close(0)]));
+  const session = await coordination.openSession({ timeoutMs: 600_000 });
+  await Promise.all([coordination.put('/k', 'v'), coordination.put('/large', 'x'.repeat(250_000))]);
+  await inGroups(1_000, (index) => coordination.put(`/key${index}`, 'x'.repeat(100)));
+  await inGroups(200, (index) => Promise.all([session.lock(`l${index}`), session.campaign(`e${index}`)]));
+  await admin.createTopics([{ name: 't' }, { name: 'partitioned', partitions: 500 }]);
+  await admin.users.create('carol', 'password of carol');
+  const acl = { operation: 'read', resourceType: 'topic', resourceName: 't' } as const;
+  await admin.acls.create(Array.from({ length: 5_000 }, (_, index) => ({ ...acl, principal: `User:u${index}` })));
+  const offsets = [{ topic: 't', partition: 0, offset: 0 }];
+  await inGroups(200, (index) => admin.resetOffsets(index === 0 ? 'g' : `g${index}`, { offsets }));
+  await (await producer.beginTransaction()).send({ topic: 'open', value: 'open' });
+  Object.assign(values, { session: `${session.id}`, guid: await furnishRegistry() });
+}
+
+/** Resolves with the GUID of the schema of many subjects. */
+async function furnishRegistry(): Promise<string> {
+  const first = await prepare('POST', '/subjects/s/versions', schema);
+  await prepare('PUT', '/config/s', { compatibility: 'FULL' });
+  await prepare('PUT', '/mode/s', { mode: 'READWRITE' });
+  // An item of this schema has no bytes, and 50 characters as JSON.
+  const item = { type: 'record', name: 'Item', fields: [{ name: 'n'.repeat(40), type: 'null', default: null }] };
+  await prepare('POST', '/subjects/wide/versions', { schema: JSON.stringify({ type: 'array', items: item }) });
+  const thousandItems = { value: Buffer.of(0, 0, 0, 0, 2, 0xd0, 0x0f, 0).toString('base64'), valueEncoding: 'base64' };
+  await prepare('POST', '/api/v1/topics/encoded/records', Array(300).fill(thousandItems));
+  await prepare('PUT', '/config/large', { compatibility: 'FULL_TRANSITIVE' });
+  await prepare('POST', '/subjects/large/versions', largeSchema(0));
+  await inGroups(1_500, (index) => prepare('POST', `/subjects/subject${index}/versions`, schema));
+  return /"guid":"(.*?)"/.exec(first)![1]!;
+}
+
+async function spent(): Promise<{ readonly holdMs: number; readonly heapBytes: number }> {
+  node.send('report');
+  return (await once(node, 'message'))[0];
+}
+
+function sendAll(name: string, { path, body, count }: Load): Promise<string[]> {
+  const [method = '', pattern = ''] = name.split(' ');
+  const { query = '', body: sample } = samples[name] ?? {};
+  const target = path ?? pattern.replace(/:(\w+)\??/g, (_, parameter: string) => values[parameter]!) + query;
+  const bodies = Array.from({ length: count }, (_, number) => body?.(number) ?? JSON.stringify(sample));
+  return Promise.all(bodies.map((text) => send(method, target, text)));
+}
+
+it('has a load for each route, and a route for each load', () => {
+  const { names } = createHttpRoutes({ platform: {} } as NodeAccess);
+
+  expect(new Set(Object.keys(loads))).toEqual(new Set(names));
+});
+
+/** Deletions are last, and those of parts before those of the whole. */
+const turnOf = (name: string): number => (name.startsWith('DELETE') ? 1_000 - name.length : 0);
+/** The paths of the listener itself, and those that the router passes on for any method. */
+const others = {
+  'GET /metrics': [{ count: 10 }],
+  'GET /readyz/replicas': [{ count: 100 }],
+  'GET /connect/connectors': [{ count: 100, status: 404 }],
+  'GET /console/missing.js': [{ count: 100, status: 404 }],
+};
+const all = Object.entries<readonly Load[]>({ ...loads, ...others }).sort(
+  ([one], [other]) => turnOf(one) - turnOf(other),
+);
+
+it.each(all)('%s neither holds the event loop of the node nor fills its heap', async (name, ofRoute) => {
+  for (const [index, load] of ofRoute.entries()) {
+    await spent();
+
+    const answers = await sendAll(name, load);
+
+    const { holdMs, heapBytes } = await spent();
+    console.info('LOAD', name, index, Math.round(holdMs), Math.round(heapBytes / 2 ** 20));
+    const unexpected = answers.find((answer) => !answer.startsWith(`${load.status ?? 20}`));
+    expect.soft(unexpected, `load ${index}`).toBeUndefined();
+    expect.soft(holdMs, `load ${index}`).toBeLessThan(holdMsMax);
+    expect.soft(heapBytes, `load ${index}`).toBeLessThan(heapBytesMax);
+  }
+});
