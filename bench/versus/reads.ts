@@ -16,8 +16,10 @@ interface Load {
   readonly label: string;
   readonly batchBytes: number;
   readonly partitions: number;
-  /** With a writer, the readers follow it from an empty topic on. The value is Ottla's `flush.policy`. */
-  readonly writer?: 'os' | 'group';
+  /** A writer appends at this rate to the backlog that is being read. */
+  readonly writerBytesPerSecond?: number;
+  /** There is no backlog: the readers follow a writer that is as fast as it can be. The value is Ottla's `flush.policy`. */
+  readonly follows?: 'os' | 'group';
 }
 
 interface Clients {
@@ -29,6 +31,7 @@ interface Clients {
 
 interface Run {
   readonly mbPerSecond: number;
+  readonly writerMbPerSecond: number;
   readonly serverSecondsPerGb: number;
   readonly clientSecondsPerGb: number;
 }
@@ -37,8 +40,9 @@ const loads: readonly Load[] = [
   { label: 'batches of 16 KiB, 1 partition', batchBytes: 16_384, partitions: 1 },
   { label: 'batches of 16 KiB, 100 partitions', batchBytes: 16_384, partitions: 100 },
   { label: 'batches of 1 MB, 1 partition', batchBytes: 1_000_000, partitions: 1 },
-  { label: 'a writer beside the readers, flush.policy=os', batchBytes: 262_144, partitions: 4, writer: 'os' },
-  { label: 'a writer beside the readers, Ottla synced', batchBytes: 262_144, partitions: 4, writer: 'group' },
+  { label: 'batches of 16 KiB, 1 partition, beside a writer', batchBytes: 16_384, partitions: 1, writerBytesPerSecond: 20e6 },
+  { label: 'following a writer, flush.policy=os', batchBytes: 262_144, partitions: 4, follows: 'os' },
+  { label: 'following a writer, Ottla synced', batchBytes: 262_144, partitions: 4, follows: 'group' },
 ];
 const readerCount = 4;
 const recordBytes = 1024;
@@ -58,7 +62,7 @@ export async function measureReads(match: Match, { options }: BenchContext): Pro
   try {
     for (const load of loads.filter(({ label }) => match.isChosen(label))) {
       match.progress(load.label);
-      const withBacklog = load.writer === undefined ? [match.kafka, match.ottla] : [];
+      const withBacklog = load.follows === undefined ? [match.kafka, match.ottla] : [];
       for (const to of withBacklog) {
         await makeTopic(to, topic, {}, load.partitions);
         await write(clients, load, to);
@@ -80,33 +84,40 @@ function contentOf({ bytes }: Clients, { batchBytes }: Load): { batches: number;
   return { batches, records: batches * batch.records, bytes: batches * batch.bytes.length };
 }
 
-function write(clients: Clients, load: Load, { port }: Candidate): Promise<LoadOutcome> {
+function write(clients: Clients, load: Load, { port }: Candidate, changes: Partial<ProduceLoad> = {}): Promise<LoadOutcome> {
   const { batchBytes, partitions } = load;
   const limits = { inFlight: 5, seconds: 600, requestsMax: contentOf(clients, load).batches };
-  const produce: ProduceLoad = { port, topic, partitions, acks: -1, batchBytes, recordBytes, ...limits };
+  const produce: ProduceLoad = { port, topic, partitions, acks: -1, batchBytes, recordBytes, ...limits, ...changes };
   return clients.writer.call(produce);
 }
 
 async function runOnce(clients: Clients, load: Load, to: Candidate): Promise<Run> {
-  const { partitions, writer } = load;
-  if (writer !== undefined)
-    await makeTopic(to, topic, to.name === 'Ottla' ? { 'flush.policy': writer } : {}, partitions);
+  const { partitions, follows, writerBytesPerSecond } = load;
+  if (follows !== undefined)
+    await makeTopic(to, topic, to.name === 'Ottla' ? { 'flush.policy': follows } : {}, partitions);
   const { records, bytes } = contentOf(clients, load);
   const reading: TopicLoad = { port: to.port, topic, partitions, records };
   const clientPids = [clients.writer, ...clients.readers].map(({ pid }) => pid);
   const [serverBefore, clientBefore] = [sumOf(to.pids, cpuSecondsOf), sumOf(clientPids, cpuSecondsOf)];
   const started = performance.now();
-  await Promise.all([
-    ...clients.readers.map((reader) => reader.call(reading)),
-    ...(writer === undefined ? [] : [write(clients, load, to)]),
-  ]);
+  const took = { ms: 0, writtenBytes: 0 };
+  const read = Promise.all(clients.readers.map((reader) => reader.call(reading))).finally(() => {
+    took.ms = performance.now() - started;
+  });
+  const written = async (): Promise<void> => {
+    if (follows !== undefined) took.writtenBytes = (await write(clients, load, to)).bytes;
+    while (writerBytesPerSecond !== undefined && took.ms === 0)
+      took.writtenBytes += (await write(clients, load, to, { seconds: 0.2, bytesPerSecondMax: writerBytesPerSecond })).bytes;
+  };
+  await Promise.all([read, written()]);
   const gigabytes = (readerCount * bytes) / 1e9;
   const run = {
-    mbPerSecond: (gigabytes * 1e6) / (performance.now() - started),
+    mbPerSecond: (gigabytes * 1e6) / took.ms,
+    writerMbPerSecond: took.writtenBytes / 1e3 / (performance.now() - started),
     serverSecondsPerGb: (sumOf(to.pids, cpuSecondsOf) - serverBefore) / gigabytes,
     clientSecondsPerGb: (sumOf(clientPids, cpuSecondsOf) - clientBefore) / gigabytes,
   };
-  if (writer !== undefined) await dropTopic(to, topic);
+  if (follows !== undefined) await dropTopic(to, topic);
   return run;
 }
 
@@ -123,12 +134,12 @@ function report(rows: ReadonlyMap<string, Pairs<Run>>, bytes: number): ScenarioR
     tables: [
       {
         title: `Four readers of ${short(bytes / 1e6)} MB each, alternating runs`,
-        note: 'MB/s is what all readers receive. CPU is in seconds for a GB of that, with Kafka and with Ottla. The writer sends batches of 256 KiB to 4 partitions with acks=all, and the readers follow it',
-        columns: ['load', 'Kafka MB/s', 'Ottla MB/s', 'CPU of the server', 'CPU of the clients'],
+        note: 'MB/s is what all readers receive. The last three columns are for Kafka and for Ottla, CPU in seconds for a GB of that. Writers use acks=all. One aims at 20 MB/s, and the followed one sends batches of 256 KiB to 4 partitions',
+        columns: ['load', 'Kafka MB/s', 'Ottla MB/s', 'writer MB/s', 'CPU of the server', 'CPU of the clients'],
         rows: [...rows].map(([label, { first, second }]) => [
           label,
           ...[first, second].map((runs) => spreadText(spreadOf(all(runs, 'mbPerSecond')))),
-          ...(['serverSecondsPerGb', 'clientSecondsPerGb'] as const).map((figure) =>
+          ...(['writerMbPerSecond', 'serverSecondsPerGb', 'clientSecondsPerGb'] as const).map((figure) =>
             [first, second].map((runs) => short(median(all(runs, figure)))).join(' / '),
           ),
         ]),
