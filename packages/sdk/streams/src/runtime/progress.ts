@@ -45,7 +45,7 @@ export class Progress {
     const { platform, settings, isClosing } = this.#parts;
     await this.drained(layout, signal);
     if (!layout.times.hasDueResults || settings.partitionIdleMs === Infinity) return;
-    for (let firstEnds: string | undefined; ; await wait(platform.timers, progressCheckMs)) {
+    for (let firstEnds: string | undefined; ; ) {
       signal?.throwIfAborted();
       if (isClosing()) throw new ClosedError('the application was closed while a call waited for its progress');
       const askedMs = platform.clock.monotonicMs();
@@ -56,6 +56,7 @@ export class Progress {
       firstEnds ??= ends;
       if (ends !== firstEnds) return;
       if (this.boardOf(layout).isSettled(snapshot, askedMs)) break;
+      await wait(platform.timers, progressCheckMs);
     }
     await this.drained(layout, signal);
   }
