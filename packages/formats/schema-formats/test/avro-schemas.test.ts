@@ -135,3 +135,9 @@ test('R11 a changed decimal scale is compatible as in Java, but is another schem
     { change: 'changed', path: 'Order.a', after: expect.stringContaining('"scale":3') },
   ]);
 });
+
+test.each(['size 5"', 'a\\b', 'a\nb', 'a","doc":"b'])('the stored form keeps the legacy name %j', async (name) => {
+  const text = JSON.stringify({ type: 'record', name, fields: [{ name, type: enumOf([name]) }] });
+
+  expect((await parseSchema({ type: 'AVRO', text })).text).toBe(text);
+});

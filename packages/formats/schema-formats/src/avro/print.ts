@@ -51,7 +51,7 @@ export function printAvro(root: AvroType, printing: AvroPrinting): string {
       alias.includes('.') || namespace === '' ? relativeTo(namespace, alias) : `.${alias}`,
     );
     return [
-      `{"type":"${kind}","name":"${simpleName(type.name)}"`,
+      `{"type":"${kind}","name":${JSON.stringify(simpleName(type.name))}`,
       member('namespace', namespace === enclosing ? undefined : namespace),
       member('doc', normalize && type.doc === '' ? undefined : type.doc),
       type.kind === 'fixed' ? `,"size":${type.size}` : '',
@@ -67,7 +67,7 @@ export function printAvro(root: AvroType, printing: AvroPrinting): string {
 
   function fieldOf(field: AvroField, namespace: string, depth: number): string {
     return [
-      `{"name":"${field.name}","type":${print(field.type, namespace, depth + 3)}`,
+      `{"name":${JSON.stringify(field.name)},"type":${print(field.type, namespace, depth + 3)}`,
       member('doc', field.doc),
       member('default', normalize ? normalDefault(field) : field.default),
       member('order', field.order === 'ascending' ? undefined : field.order),
