@@ -14,9 +14,6 @@ export function jsonTree(text: string): Json {
   }
 }
 
-/** False if the text certainly has no integer beyond 2^53. */
-export const mayHaveBigints = (text: string): boolean => /\d{16}/.test(text);
-
 /** The number that has this value, or that JSON writes with these digits. Undefined if there is none. */
 export function exactNumberOf(value: bigint): number | undefined {
   const number = Number(value);
@@ -25,7 +22,7 @@ export function exactNumberOf(value: bigint): number | undefined {
 
 /** `large` converts the digits of an integer beyond 2^53. */
 export function parseExact(text: string, large: (digits: string) => unknown = BigInt): unknown {
-  if (mayHaveBigints(text)) return plainOf(jsonTree(text), large);
+  if (/\d{16}/.test(text)) return plainOf(jsonTree(text), large);
   try {
     return JSON.parse(text);
   } catch (thrown) {

@@ -194,3 +194,12 @@ test.each([new Map([['a', 1]]), new Set([1]), /a/, new Error('a'), Uint8Array.of
     expect(() => codec.encode({ list: [{ value }] })).toThrow(/^list\[0\]\.value: expected a value that JSON can hold/);
   },
 );
+
+test('a number with the format int64 keeps every large integer as a bigint', async () => {
+  const schema = { type: 'array', items: { type: 'number', format: 'int64' } };
+  const codec = (await codecsOf('JSON', schema, schema)).codec();
+  // A number has the second value, and JSON writes the number 1700000000123456768 with the digits of the third.
+  const value = [2n ** 53n + 1n, 2n ** 60n, 1_700_000_000_123_456_800n, 1.5];
+
+  expect(codec.decode(codec.encode(value))).toEqual(value);
+});

@@ -4,7 +4,7 @@ import type { JsonSchema } from '../../json/types.ts';
 import { printJson } from '../../json-text.ts';
 import { ByteReader } from '../bytes.ts';
 import { type Codec, fail, shortened } from '../codec.ts';
-import { isPlainJson, jsonTree, mayHaveBigints, parseExact, refuseLossy, stringifyExact } from '../exact-json.ts';
+import { isPlainJson, jsonTree, parseExact, refuseLossy, stringifyExact } from '../exact-json.ts';
 import { patternLengthMax } from '../limits.ts';
 import { boundedPattern } from './backtracking.ts';
 import type { Compiler } from './check.ts';
@@ -34,9 +34,9 @@ export async function jsonCodec(
       else {
         refuseLossy(value);
         // What a reader gets is checked: `toJSON` and `undefined` change on the way.
-        const read = parseExact(text);
+        const { value: read, bigints } = parseCounting(text);
         check(read, text.length);
-        if (mayHaveBigints(text)) withTypedNumbers(read, [schema.root], false);
+        if (bigints > 0) withTypedNumbers(read, [schema.root], false);
       }
       return encodeText(text, prefix);
     },
@@ -46,14 +46,23 @@ export async function jsonCodec(
       return encodeText(text, prefix);
     },
     decode: (bytes, start) => {
-      const text = textOf(bytes, start);
-      const value = parseExact(text);
+      const { value, bigints } = parseCounting(textOf(bytes, start));
       checkRead?.(value, bytes.length);
-      return mayHaveBigints(text) ? withTypedNumbers(value, [(reader ?? schema).root], reader === undefined) : value;
+      return bigints > 0 ? withTypedNumbers(value, [(reader ?? schema).root], reader === undefined) : value;
     },
     decodeJson: (bytes, start) => shownJson(textOf(bytes, start)),
     validate: (bytes, start) => check(parseExact(textOf(bytes, start)), bytes.length),
   };
+}
+
+/** Most values have no bigint, and need no second walk. */
+function parseCounting(text: string): { readonly value: unknown; readonly bigints: number } {
+  let bigints = 0;
+  const value = parseExact(text, (digits) => {
+    bigints += 1;
+    return BigInt(digits);
+  });
+  return { value, bigints };
 }
 
 async function loadValidator(schema: JsonSchema, allowsBacktracking: boolean): Promise<ReturnType<typeof validatorOf>> {

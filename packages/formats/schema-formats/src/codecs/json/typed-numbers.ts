@@ -1,6 +1,6 @@
 /** JSON writes the number 1e20 with all its digits, like an integer. Only the schema tells which of the two is meant. */
 import { holdsBigints } from '../../json/large-numbers.ts';
-import { followed, type JsonNode } from '../../json/types.ts';
+import { followed, type JsonNode, keywordOf } from '../../json/types.ts';
 import { JsonNumber } from '../../json-text.ts';
 import { type Fields, fail, inside, setOwn, shortened } from '../codec.ts';
 import { exactNumberOf } from '../exact-json.ts';
@@ -59,7 +59,10 @@ function numberFor(value: bigint, options: readonly (JsonNode | undefined)[], ma
       'values' in node &&
       node.values.some((one) => one instanceof JsonNumber && one.text === String(value)),
   );
-  if (numbers.length === 0 || isListed || numbers.some((node) => node.isInteger && holdsBigints(node))) return value;
+  const isLong = numbers.some(
+    (node) => holdsBigints(node) && (node.isInteger || keywordOf(node, 'format') === 'int64'),
+  );
+  if (numbers.length === 0 || isListed || isLong) return value;
   const number = exactNumberOf(value);
   if (number !== undefined) return number;
   if (mayKeep || numbers.some(holdsBigints) || options.some((node) => node === undefined || node.kind === 'any'))
