@@ -1,11 +1,13 @@
 /** Values as JSON that a Standard Schema (standardschema.dev) checks, such as one of Zod, Valibot or ArkType. */
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@ottla/base';
-import { type Deserializer, InvalidOptionError, type Serializer, serdes } from '@ottla/client-core';
+import { type Deserializer, InvalidOptionError, type RecordPart, type Serializer, serdes } from '@ottla/client-core';
 import { CodecError, exactNumberOf, parseExact, readFrame, refuseLossy, stringifyExact } from '@ottla/schema-formats';
 import { jsonSchema } from './formats.ts';
 import type { SchemaRegistry } from './schema-registry.ts';
-import { explainOpenObject, omitFlaggedPatterns } from './zod.ts';
+import type { SchemaSerde } from './schema-serde.ts';
+import { RegistryError } from './types.ts';
+import { explainOpenObject, omitFlaggedPatterns, warnOfKeptPatterns } from './zod.ts';
 
 interface Issue {
   readonly message: string;
@@ -42,20 +44,59 @@ export function standardSerde(
   const textOf = (value: unknown): string | null => (value === null ? null : jsonFor(schema, value));
   if (registry === undefined)
     return { deserialize, serialize: (value, topic) => serdes.string.serialize(textOf(value), topic) };
-  const framing = jsonSchema<string>(jsonSchemaOf(schema), { registry, jsonText: true });
+  const framings = framingsOf(schema, registry);
   return {
     deserialize,
-    serialize: (value, topic) => framing.serialize(textOf(value), topic),
-    serializeWith: (value, topic, context) => framing.serializeWith(textOf(value), topic, context),
-    loadToSerialize: (topic, part = 'value') =>
-      framing
-        .loadToSerialize(topic, part)
-        ?.catch((thrown: unknown) => explainOpenObject(thrown, `${topic}-${part}`, schema['~standard'].vendor)),
+    serialize: (value, topic) => framings.of(topic, 'value').serialize(textOf(value), topic),
+    serializeWith: (value, topic, context) =>
+      framings.of(topic, context.part).serializeWith(textOf(value), topic, context),
+    loadToSerialize: (topic, part = 'value') => framings.load(topic, part),
   };
 }
 
-function jsonSchemaOf({ '~standard': standard }: StandardSchema): object {
-  const libraryOptions = standard.vendor === 'zod' ? { override: omitFlaggedPatterns } : undefined;
+interface Framings {
+  of(topic: string, part: RecordPart): SchemaSerde<string>;
+  load(topic: string, part: RecordPart): Promise<void> | undefined;
+}
+
+/**
+ * Zod's patterns with flags are left out. A subject that has such a pattern without its flags may refuse that change, by
+ * its level, its mode or an ACL. Then the pattern stays, so that a program that wrote to the subject still can.
+ */
+function framingsOf(schema: StandardSchema, registry: SchemaRegistry | string): Framings {
+  const { vendor } = schema['~standard'];
+  const plain = jsonSchemaOf(schema);
+  const wanted = vendor === 'zod' ? jsonSchemaOf(schema, { override: omitFlaggedPatterns }) : plain;
+  const preferred = jsonSchema<string>(wanted, { registry, jsonText: true });
+  const flagless = isDeepStrictEqual(wanted, plain)
+    ? preferred
+    : jsonSchema<string>(plain, { registry, jsonText: true });
+  const kept = { key: new Set<string>(), value: new Set<string>() };
+  const of: Framings['of'] = (topic, part) => (kept[part].has(topic) ? flagless : preferred);
+
+  async function fallBack(refusal: unknown, topic: string, part: RecordPart): Promise<void> {
+    if (flagless === preferred || !isFinalRefusal(refusal)) throw refusal;
+    await flagless.loadToSerialize(topic, part)?.catch((thrown: unknown) => {
+      throw isFinalRefusal(thrown) ? refusal : thrown;
+    });
+    if (!kept[part].has(topic)) warnOfKeptPatterns(`${topic}-${part}`, refusal);
+    kept[part].add(topic);
+  }
+
+  return {
+    of,
+    load: (topic, part) =>
+      of(topic, part)
+        .loadToSerialize(topic, part)
+        ?.catch((thrown: unknown) => fallBack(thrown, topic, part))
+        .catch((thrown: unknown) => explainOpenObject(thrown, `${topic}-${part}`, vendor)),
+  };
+}
+
+const isFinalRefusal = (thrown: unknown): thrown is RegistryError =>
+  thrown instanceof RegistryError && !thrown.retriable;
+
+function jsonSchemaOf({ '~standard': standard }: StandardSchema, libraryOptions?: Record<string, unknown>): object {
   try {
     if (standard.jsonSchema !== undefined) return standard.jsonSchema.input({ target: 'draft-07', libraryOptions });
     throw new Error('its library does not offer Standard JSON Schema');

@@ -35,6 +35,15 @@ export function omitFlaggedPatterns({
     }
 }
 
+/** The subject has refused the schema without its flagged patterns, and accepted the one with them. */
+export function warnOfKeptPatterns(subject: string, refusal: RegistryError): void {
+  platformOf({}).logger.warn('serde.pattern.kept', {
+    subject,
+    refusal: refusal.message,
+    hint: 'the subject refuses to lose a pattern, so values must match it also without its flags',
+  });
+}
+
 /** The registry's advice is to close the object, which a later version cannot do, or to use a config of its REST API. */
 export function explainOpenObject(thrown: unknown, subject: string, vendor: string | undefined): never {
   if (!(thrown instanceof RegistryError) || !thrown.message.includes('compatibilityPolicy to LENIENT')) throw thrown;

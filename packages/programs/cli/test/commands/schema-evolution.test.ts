@@ -128,3 +128,16 @@ test('the refusal of an optional field in a z.object names a command that allows
   expect(refusal).toMatch(/name.*z\.object/);
   await expect(send('signups', second, { email: 'a', name: 'b' })).resolves.toHaveProperty('offset');
 });
+
+test.each([
+  ['level', (subject: string) => target.registry.setConfig(subject, { compatibility: 'FULL' })],
+  ['mode', (subject: string) => target.registry.setMode(subject, 'READONLY')],
+])('a subject whose %s keeps a pattern without its flag still takes the values that match it', async (topic, guard) => {
+  const schema = z.object({ code: z.string().regex(/^[a-z]+$/i) });
+  const flagless = JSON.stringify(schema['~standard'].jsonSchema.input({ target: 'draft-07' }));
+  await target.registry.register(`${topic}-value`, { type: 'JSON', schema: flagless });
+  await guard(`${topic}-value`);
+
+  await expect(send(topic, schema, { code: 'abc' })).resolves.toHaveProperty('offset');
+  expect(await target.registry.versions(`${topic}-value`)).toEqual([1]);
+});
