@@ -11,6 +11,7 @@ import {
   type Timer,
   type TopicId,
 } from '@ottla/base';
+import type { CopyVerdict } from './damage/log-damage.ts';
 import { DiskPartitionLog } from './disk-partition-log.ts';
 import { IndexCache } from './indexes/index-cache.ts';
 import { Journal } from './journal/journal.ts';
@@ -36,7 +37,8 @@ import {
   WRITE_FILES_SHARE,
 } from './limits.ts';
 import type { LogPlace, LogShared } from './log-core.ts';
-import type { LogManager, LogManagerOptions, OfflineLog } from './log-manager.ts';
+import { keyOf, LogDirectories, type PartitionKey, parentOf } from './log-directories.ts';
+import type { LogManager, LogManagerOptions, OfflineLog, SetAsideLog } from './log-manager.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { FilePool } from './reading/file-pool.ts';
 import { ReadAheadBudget } from './reading/read-ahead.ts';
@@ -45,8 +47,9 @@ import { TailBudget } from './reading/tail-cache.ts';
 import { TrustedBytes } from './reading/trusted-bytes.ts';
 import { takeCleanStop, writeCleanStop } from './recovery/clean-stop.ts';
 import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
+import { isDamageError } from './recovery/recovery-damage.ts';
 import { Turns } from './recovery/turns.ts';
-import { deletedSuffix, isPartitionName, isTopicIdName, partitionDirectory, topicDirectory } from './segments/paths.ts';
+import { topicDirectory } from './segments/paths.ts';
 import type { LogSettings } from './settings.ts';
 import { Compactor } from './upkeep/compaction/compactor.ts';
 import { createLogMetrics, declareCaches } from './upkeep/log-metrics.ts';
@@ -66,17 +69,12 @@ export async function openLogManager(options: LogManagerOptions): Promise<LogMan
   return manager;
 }
 
-interface Found {
-  readonly topicId: TopicId;
-  readonly partition: PartitionIndex;
-}
-
 class DiskLogManager implements LogManager {
   readonly logs: Map<string, DiskPartitionLog> = new Map<string, DiskPartitionLog>();
-  readonly topicIds: Set<TopicId> = new Set<TopicId>();
   offline: OfflineLog[] = [];
   readonly #options: LogManagerOptions;
   readonly #shared: LogShared;
+  readonly #directories: LogDirectories;
   readonly #compactor: Compactor;
   readonly #journal: Journal | undefined;
   /** Opening and deleting the same partition happen one after another. */
@@ -100,6 +98,7 @@ class DiskLogManager implements LogManager {
     const files = this.#journal === undefined ? disk : withJournal(disk, this.#journal, directory);
     const ports = { files, buffers, clock, timers, crc32c, compression, workerPool, logger };
     this.#options = { ...options, ports };
+    this.#directories = new LogDirectories(files, directory, (work) => this.#waitingForFiles(work));
     const tailBytesMax = options.tailCacheBytesMax ?? TAIL_CACHE_BYTES_MAX;
     this.#shared = {
       ports,
@@ -120,6 +119,14 @@ class DiskLogManager implements LogManager {
     const keysMax = options.compactionKeysMax ?? COMPACTION_KEYS_MAX;
     this.#compactor = new Compactor(clock, () => this.logs.values(), keysMax);
     if (options.metrics !== undefined) declareCaches(options.metrics, this.#shared, tailBytesMax);
+  }
+
+  get topicIds(): ReadonlySet<TopicId> {
+    return this.#directories.topicIds;
+  }
+
+  get setAsideLogs(): ReadonlyMap<string, SetAsideLog> {
+    return this.#directories.setAsideLogs;
   }
 
   get isComplete(): boolean {
@@ -151,7 +158,7 @@ class DiskLogManager implements LogManager {
     await this.#waitingForFiles(() => files.syncDirectory(parentOf(directory)));
     const cleanStop = await this.#waitingForFiles(() => takeCleanStop(ports, directory));
     this.#isComplete = cleanStop.isComplete;
-    const found = await this.#waitingForFiles(() => this.#find());
+    const found = await this.#waitingForFiles(() => this.#directories.find());
     await this.#waitingForFiles(() => replayJournal(ports, directory));
     await this.#waitingForFiles(() => files.syncDirectory(directory));
     const turns = this.#turns();
@@ -162,20 +169,20 @@ class DiskLogManager implements LogManager {
       const syncTopic = (): Promise<void> => files.syncDirectory(topicDirectory(directory, one.topicId));
       const topicSync = topicSyncs.get(one.topicId) ?? this.#waitingForFiles(syncTopic);
       topicSyncs.set(one.topicId, topicSync);
-      await this.#openFound(one, { topicSync, entry: cleanStop.take(keyOf(one.topicId, one.partition)) });
+      await this.#openFound(one, { topicSync, entry: cleanStop.take(keyOf(one)) });
     });
     this.#arm();
   }
 
   get(topicId: TopicId, partition: PartitionIndex): PartitionLog | undefined {
-    const key = keyOf(topicId, partition);
+    const key = keyOf({ topicId, partition });
     return this.#queues.has(key) ? undefined : this.logs.get(key);
   }
 
   create(topicId: TopicId, partition: PartitionIndex, settings: LogSettings): Promise<PartitionLog> {
     return this.#inOrder(topicId, partition, () => {
       assert(!this.#isClosed, 'no log is created after the manager was closed');
-      const known = this.logs.get(keyOf(topicId, partition));
+      const known = this.logs.get(keyOf({ topicId, partition }));
       return known === undefined
         ? this.#waitingForFiles(() => this.#create({ topicId, partition }, settings))
         : Promise.resolve(known);
@@ -185,23 +192,48 @@ class DiskLogManager implements LogManager {
   delete(topicId: TopicId, partition: PartitionIndex): Promise<void> {
     return this.#inOrder(topicId, partition, async () => {
       await this.#forget(topicId, partition);
-      const directory = partitionDirectory(this.#options.directory, topicId, partition);
-      await this.#removeDirectory(directory, topicDirectory(this.#options.directory, topicId));
+      await this.#directories.removePartition({ topicId, partition });
+      this.#comeOnline({ topicId, partition });
     });
   }
 
   async deleteTopic(topicId: TopicId): Promise<void> {
-    const directory = topicDirectory(this.#options.directory, topicId);
     const partitions = new Set<PartitionIndex>();
     for (const log of this.logs.values()) if (log.topicId === topicId) partitions.add(log.partition);
     // Logs that are being created would lose their directory.
-    const start = keyOf(topicId, '');
+    const start = keyOf({ topicId, partition: '' });
     for (const key of this.#queues.keys())
       if (key.startsWith(start)) partitions.add(Number(key.slice(start.length)) as PartitionIndex);
     for (const partition of partitions) await this.#inOrder(topicId, partition, () => this.#forget(topicId, partition));
-    await this.#removeDirectory(directory, this.#options.directory);
-    this.topicIds.delete(topicId);
+    await this.#directories.removeTopic(topicId);
     this.offline = this.offline.filter((log) => log.topicId !== topicId);
+  }
+
+  setAside(topicId: TopicId, partition: PartitionIndex): Promise<void> {
+    const key = { topicId, partition };
+    return this.#inOrder(topicId, partition, async () => {
+      const log = this.logs.get(keyOf(key));
+      await this.#forget(topicId, partition);
+      const directory = await this.#directories.setAside(key, log?.committed ?? { committedEnd: 0, committedEpoch: 0 });
+      // A read that began before the log was closed may have opened a file again. The copy will have the same paths.
+      for (const path of log?.segmentPaths ?? []) await this.#shared.filePool.forget(path);
+      this.#comeOnline(key);
+      this.#options.ports.logger.info('log.set_aside', { ...key, directory });
+    });
+  }
+
+  async verifyCopy(topicId: TopicId, partition: PartitionIndex): Promise<CopyVerdict> {
+    const key = keyOf({ topicId, partition });
+    const log = this.logs.get(key);
+    if (log === undefined) return 'interrupted';
+    const verdict = await log.checkCopy(this.setAsideLogs.get(key)?.oldFiles ?? []);
+    if (verdict !== 'verified') return verdict;
+    return this.#inOrder(topicId, partition, async () => {
+      if (this.#isClosed || log.state === 'closed') return 'interrupted';
+      await log.noteCopied();
+      await this.#directories.removeOldFiles({ topicId, partition });
+      return verdict;
+    });
   }
 
   upkeep(): Promise<void> {
@@ -280,26 +312,8 @@ class DiskLogManager implements LogManager {
     });
   }
 
-  /** Finds the partition directories, and removes the rest of interrupted deletions. */
-  async #find(): Promise<Found[]> {
-    const { files } = this.#options.ports;
-    const { directory } = this.#options;
-    const found: Found[] = [];
-    for (const topic of await files.list(directory)) {
-      if (topic.name.endsWith(deletedSuffix)) await files.removeDirectory(`${directory}/${topic.name}`);
-      if (topic.kind !== 'directory' || !isTopicIdName(topic.name)) continue;
-      this.topicIds.add(topic.name as TopicId);
-      for (const { name, kind } of await files.list(`${directory}/${topic.name}`)) {
-        if (name.endsWith(deletedSuffix)) await files.removeDirectory(`${directory}/${topic.name}/${name}`);
-        if (kind !== 'directory' || !isPartitionName(name)) continue;
-        found.push({ topicId: topic.name as TopicId, partition: Number(name) as PartitionIndex });
-      }
-    }
-    return found;
-  }
-
   async #openFound(
-    found: Found,
+    found: PartitionKey,
     known: { readonly topicSync: Promise<void>; readonly entry: CleanStopEntry | undefined },
   ): Promise<void> {
     const { topicId, partition } = found;
@@ -309,58 +323,38 @@ class DiskLogManager implements LogManager {
       const open = () => DiskPartitionLog.open(this.#shared, this.#placeOf(found), settings, known.entry);
       const log = await this.#waitingForFiles(open);
       // Without any file it is not known whether the log had records, so it counts as missing.
-      if (log !== undefined) this.logs.set(keyOf(topicId, partition), log);
+      if (log !== undefined) this.logs.set(keyOf({ topicId, partition }), log);
     } catch (error) {
       const message = messageOf(error);
-      this.offline.push({ topicId, partition, message });
+      const directory = this.#directories.pathOf(found);
+      this.offline.push({ topicId, partition, directory, message, isDamaged: isDamageError(error) });
       this.#options.ports.logger.error('log.offline', { topicId, partition, reason: message });
     }
   }
 
-  async #create(found: Found, settings: LogSettings): Promise<PartitionLog> {
+  async #create(found: PartitionKey, settings: LogSettings): Promise<PartitionLog> {
     const place = this.#placeOf(found);
-    const isNew = await this.#makeDirectory(found.topicId, place.directory);
+    const isNew = await this.#directories.make(found);
     const existing = isNew ? undefined : await DiskPartitionLog.open(this.#shared, place, settings);
     const log = existing ?? (await DiskPartitionLog.create(this.#shared, place, settings));
-    this.logs.set(keyOf(found.topicId, found.partition), log);
+    this.logs.set(keyOf(found), log);
+    this.#comeOnline(found);
     return log;
   }
 
-  #placeOf({ topicId, partition }: Found): LogPlace {
-    return { topicId, partition, directory: partitionDirectory(this.#options.directory, topicId, partition) };
+  #comeOnline(key: PartitionKey): void {
+    if (this.offline.length > 0) this.offline = this.offline.filter((log) => keyOf(log) !== keyOf(key));
   }
 
-  /** Makes the names of the directories durable before the log is used. Returns whether the directory is new. */
-  async #makeDirectory(topicId: TopicId, directory: string): Promise<boolean> {
-    const { files } = this.#options.ports;
-    const isNew = (await files.stat(directory)) === undefined;
-    this.topicIds.add(topicId);
-    await files.makeDirectory(directory);
-    await files.syncDirectory(topicDirectory(this.#options.directory, topicId));
-    await files.syncDirectory(this.#options.directory);
-    return isNew;
+  #placeOf({ topicId, partition }: PartitionKey): LogPlace {
+    return { topicId, partition, directory: this.#directories.pathOf({ topicId, partition }) };
   }
 
   async #forget(topicId: TopicId, partition: PartitionIndex): Promise<void> {
-    const key = keyOf(topicId, partition);
+    const key = keyOf({ topicId, partition });
     const log = this.logs.get(key);
     this.logs.delete(key);
     await log?.close();
-  }
-
-  /**
-   * After one rename the partition is deleted. The removal of its files may be interrupted; the next start completes
-   * it.
-   */
-  async #removeDirectory(directory: string, parent: string): Promise<void> {
-    const { files } = this.#options.ports;
-    if ((await files.stat(directory)) === undefined) return;
-    const away = directory + deletedSuffix;
-    const removeAway = (): Promise<void> => this.#waitingForFiles(() => files.removeDirectory(away));
-    await removeAway();
-    await files.rename(directory, away);
-    await this.#waitingForFiles(() => files.syncDirectory(parent));
-    await removeAway();
   }
 
   /** Waits while the process has no free file descriptor, so that no partition goes offline for that reason. */
@@ -370,7 +364,7 @@ class DiskLogManager implements LogManager {
 
   /** Runs work on one partition in order. An empty queue is removed. */
   async #inOrder<Result>(topicId: TopicId, partition: PartitionIndex, work: () => Promise<Result>): Promise<Result> {
-    const key = keyOf(topicId, partition);
+    const key = keyOf({ topicId, partition });
     const queue = this.#queues.get(key) ?? new SerialQueue();
     this.#queues.set(key, queue);
     try {
@@ -384,12 +378,4 @@ class DiskLogManager implements LogManager {
 /** The number of file descriptors that the logs may keep open. The others are left for connections and metadata. */
 function shareOf({ handlesMax = Infinity }: FileSystem, share: number, most: number): number {
   return Math.min(most, Math.max(1, Math.floor(handlesMax * share)));
-}
-
-function keyOf(topicId: TopicId, partition: PartitionIndex | ''): string {
-  return `${topicId}/${partition}`;
-}
-
-function parentOf(directory: string): string {
-  return directory.slice(0, Math.max(1, directory.lastIndexOf('/')));
 }

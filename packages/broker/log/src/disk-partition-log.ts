@@ -1,5 +1,8 @@
 /** The log of one partition on a file system. This class connects the parts; the rules are in the parts. */
 import type { LeaderEpoch, Offset, PartitionIndex, TopicId } from '@ottla/base';
+import { checkCopy } from './damage/check-copy.ts';
+import { DamageRecorder, damageOf, noteRepair, saveDamage } from './damage/damage-file.ts';
+import type { CopyVerdict, FoundDamage, LogDamage, LogRepair, OldFiles } from './damage/log-damage.ts';
 import { abortedBetween } from './indexes/transaction-index.ts';
 import { LogCore, type LogPlace, type LogShared } from './log-core.ts';
 import type { LogDescription, LogListener, LogState, PartitionLog } from './partition-log.ts';
@@ -47,7 +50,7 @@ export class DiskPartitionLog implements PartitionLog {
 
   /** Creates the log in an empty directory. */
   static async create(shared: LogShared, place: LogPlace, settings: LogSettings): Promise<DiskPartitionLog> {
-    const core = new LogCore(shared, place, settings);
+    const core = newCore(shared, place, settings);
     await beginLog(core);
     return new DiskPartitionLog(core);
   }
@@ -62,7 +65,7 @@ export class DiskPartitionLog implements PartitionLog {
     settings: LogSettings,
     entry?: CleanStopEntry,
   ): Promise<DiskPartitionLog | undefined> {
-    const core = new LogCore(shared, place, settings);
+    const core = newCore(shared, place, settings);
     if (!(await recoverLog(core, entry))) return undefined;
     const log = new DiskPartitionLog(core);
     await dropBelowStart(core);
@@ -78,6 +81,15 @@ export class DiskPartitionLog implements PartitionLog {
   }
   get state(): LogState {
     return this.#core.state;
+  }
+  get directory(): string {
+    return this.#core.place.directory;
+  }
+  get damage(): LogDamage | undefined {
+    return damageOf(this.#core);
+  }
+  get repairs(): readonly LogRepair[] {
+    return this.#core.repairs;
   }
   get startOffset(): Offset {
     return this.#core.startOffset as Offset;
@@ -123,7 +135,11 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   listen(listener: LogListener): void {
-    this.#core.listener = listener;
+    this.#core.listener = new DamageRecorder(this.#core, listener);
+  }
+
+  noteDamage(found: FoundDamage): void {
+    this.#core.listener.onDamaged?.(found);
   }
 
   configure(settings: LogSettings): void {
@@ -237,6 +253,30 @@ export class DiskPartitionLog implements PartitionLog {
     };
   }
 
+  /** The last record that is known to be committed, for `OldFiles`. */
+  get committed(): Omit<OldFiles, 'directory'> | undefined {
+    const { highWatermark, startOffset, epochs } = this.#core;
+    const committedEpoch = highWatermark > startOffset ? epochs.epochAt(highWatermark - 1) : -1;
+    return committedEpoch < 0 ? undefined : { committedEnd: highWatermark, committedEpoch };
+  }
+
+  get segmentPaths(): readonly string[] {
+    return this.#core.segments.map((segment) => this.#core.pathOf(segment));
+  }
+
+  /** See `checkCopy`. The copy is synced first, whatever the flush policy. */
+  async checkCopy(old: readonly OldFiles[]): Promise<CopyVerdict> {
+    if (this.state !== 'open') return 'interrupted';
+    await this.sync();
+    return checkCopy(this.#core, old);
+  }
+
+  /** This log is the verified copy of a damaged one. */
+  noteCopied(): Promise<void> {
+    noteRepair(this.#core, '');
+    return saveDamage(this.#core);
+  }
+
   needsUpkeep(nowMs: number): boolean {
     return this.#upkeep.isDue(nowMs);
   }
@@ -272,4 +312,11 @@ export class DiskPartitionLog implements PartitionLog {
       }),
     );
   }
+}
+
+/** Damage is recorded from the first read on, also while nobody listens. */
+function newCore(shared: LogShared, place: LogPlace, settings: LogSettings): LogCore {
+  const core = new LogCore(shared, place, settings);
+  core.listener = new DamageRecorder(core, core.listener);
+  return core;
 }

@@ -1,3 +1,4 @@
+export * from './damage/log-damage.ts';
 export * from './disk-log-manager.ts';
 export { JournalError } from './journal/replay.ts';
 export * from './limits.ts';

@@ -237,3 +237,6 @@ export const COMPACTION_RETRY_MS = 60_000;
 
 /** Bytes that compaction writes before it saves the index entries for them. */
 export const COMPACTION_INDEX_BYTES: number = 64 * 1024 * 1024;
+
+/** Repairs that a log remembers. Older ones are only in the log events. */
+export const REPAIRS_KEPT = 8;

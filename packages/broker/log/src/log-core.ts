@@ -10,6 +10,7 @@
  * ```
  */
 import { ErrorCode, type PartitionIndex, type TopicId } from '@ottla/base';
+import type { LogDamage, LogRepair } from './damage/log-damage.ts';
 import type { IndexCache } from './indexes/index-cache.ts';
 import { PENDING_BYTES_MAX } from './limits.ts';
 import type { LogListener, LogState } from './partition-log.ts';
@@ -77,6 +78,8 @@ export interface Checkpoint {
   readonly rows: readonly (readonly number[])[];
 }
 
+const noRepairs: readonly LogRepair[] = [];
+
 const noListener: LogListener = {
   onDurable: () => undefined,
   onRolledBack: () => undefined,
@@ -93,6 +96,13 @@ export class LogCore {
   osEndOffset = 0;
   listener: LogListener = noListener;
   state: LogState = 'open';
+  /** It may be over, see `damageOf`. */
+  damage: LogDamage | undefined;
+  repairs: readonly LogRepair[] = noRepairs;
+  /** Whether the damage file lacks a change of these two. */
+  hasUnsavedDamage = false;
+  /** Whether a file was built again in memory since the last checkpoint. */
+  hasRebuiltFiles = false;
   /** Why the log does not accept appends. */
   fault: Error | undefined;
   /**

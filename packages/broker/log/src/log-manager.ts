@@ -1,4 +1,5 @@
 import type { Metrics, PartitionIndex, Randomness, TopicId } from '@ottla/base';
+import type { CopyVerdict, OldFiles } from './damage/log-damage.ts';
 import type { PartitionLog } from './partition-log.ts';
 import type { LogPorts, LogSettings } from './settings.ts';
 import type { PendingWrites } from './writing/pending-total.ts';
@@ -73,6 +74,15 @@ export interface LogManager {
   /** Removes a topic with all its partitions. */
   deleteTopic(topicId: TopicId): Promise<void>;
   /**
+   * Closes a damaged log and renames its directory, so that `create` begins an empty one. The caller has made sure that nobody relies on
+   * the records of this replica. The old files stay until `verifyCopy` or `delete` removes them.
+   */
+  setAside(topicId: TopicId, partition: PartitionIndex): Promise<void>;
+  /** Reads the whole log, which has caught up with its leader, and removes the old files if it is `verified`. */
+  verifyCopy(topicId: TopicId, partition: PartitionIndex): Promise<CopyVerdict>;
+  /** The partitions with old files. The keys are those of `logs`. */
+  readonly setAsideLogs: ReadonlyMap<string, SetAsideLog>;
+  /**
    * Whether no log lacks records that it had acknowledged. False after a crash or a failed disk, because with
    * `flush.policy=os` records are acknowledged before they are synced. It is true again after a clean stop of a process
    * that has called `noteLossReported`.
@@ -108,5 +118,16 @@ export interface LogManager {
 export interface OfflineLog {
   readonly topicId: TopicId;
   readonly partition: PartitionIndex;
+  readonly directory: string;
   readonly message: string;
+  /** Whether its files are unreadable or contradict each other, so that a new copy helps. */
+  readonly isDamaged: boolean;
+}
+
+/** A partition whose damaged log was set aside. */
+export interface SetAsideLog {
+  readonly topicId: TopicId;
+  readonly partition: PartitionIndex;
+  /** The files of the damaged log, and those of its last copy if that was damaged too. */
+  readonly oldFiles: readonly OldFiles[];
 }

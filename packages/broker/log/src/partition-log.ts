@@ -1,4 +1,5 @@
 import type { LeaderEpoch, Offset, PartitionIndex, TopicId } from '@ottla/base';
+import type { FoundDamage, LogDamage, LogRepair } from './damage/log-damage.ts';
 import type {
   AbortedTransaction,
   EpochEnd,
@@ -36,7 +37,7 @@ export interface LogListener {
    */
   onFailed(endOffset: Offset, error: Error): void;
   /** A read has found a damaged batch, or a file that is missing or unreadable. Reported for each such read. */
-  onDamaged?(): void;
+  onDamaged?(found?: FoundDamage): void;
 }
 
 /**
@@ -69,7 +70,12 @@ export interface LogDescription {
 export interface PartitionLog {
   readonly topicId: TopicId;
   readonly partition: PartitionIndex;
+  readonly directory: string;
   readonly state: LogState;
+  /** Damage that needs a copy from another replica. It survives restarts, and ends when the affected records are deleted. */
+  readonly damage: LogDamage | undefined;
+  /** The last repairs, the oldest first. */
+  readonly repairs: readonly LogRepair[];
   /** The first offset that can be read (Kafka's log start offset). */
   readonly startOffset: Offset;
   /** One after the last appended record, durable or not (Kafka's log end offset). */
@@ -115,6 +121,8 @@ export interface PartitionLog {
 
   /** Replaces the listener. */
   listen(listener: LogListener): void;
+  /** Records damage that the caller has found, and informs the listener. Reads and recovery record theirs by themselves. */
+  noteDamage(found: FoundDamage): void;
   /** Applies new settings immediately. */
   configure(settings: LogSettings): void;
   /**

@@ -224,6 +224,7 @@ describe('compaction', () => {
 
     expect(rig.events.filter(({ event }) => event === 'log.compaction_failed')).toHaveLength(1);
     expect(log.segmentCount).toBe(3);
+    expect(log.damage?.file).toBe('00000000000000000000.log');
   });
 
   it('keeps the sequence number of a producer, also without a snapshot', async () => {

@@ -1,6 +1,7 @@
 /** Loads the indexes of a segment: from their files as far as those are valid, and otherwise from the batches. */
 import { FileSystemError, messageOf } from '@ottla/base';
 import { batchBaseOffset, batchEndOffset } from '@ottla/record-batch';
+import { noteRebuilt } from '../damage/damage-file.ts';
 import type { LogCore } from '../log-core.ts';
 import { largestTimestamp } from '../segments/batch-facts.ts';
 import { type ScannedBatch, scanBatches } from '../segments/batch-scan.ts';
@@ -38,11 +39,18 @@ export async function rebuildIndex(core: LogCore, segment: Segment): Promise<Seg
   return index;
 }
 
-/** The index of the first `to` bytes of a segment. */
-export async function loadIndex(core: LogCore, segment: Segment, to: number): Promise<SegmentIndex> {
-  const index = await SegmentIndex.load(indexPlace(core, segment));
+/**
+ * The index of the first `to` bytes of a segment. Files that do not cover them are reported, unless a crash may have torn them: after a
+ * truncation they are written again as a whole.
+ */
+export async function loadIndex(core: LogCore, segment: Segment, to: number, mayBeTorn = false): Promise<SegmentIndex> {
+  const short: string[] = [];
+  const index = await SegmentIndex.load(indexPlace(core, segment), to, (path) => short.push(path));
   index.truncateAt(to);
   await coverRest(core, segment, { index, to });
+  // The files of a deleted or compacted segment are gone for a good reason.
+  const isCurrent = core.segments.includes(segment) || segment.baseOffset > (core.segments.at(-1)?.baseOffset ?? -1);
+  if (isCurrent && !core.rewinding && !mayBeTorn) for (const path of short) noteRebuilt(core, path);
   return index;
 }
 

@@ -145,10 +145,15 @@ export class SegmentIndex {
     return index;
   }
 
-  /** Reads the valid part of the files. The caller scans the segment from `covered` on. */
-  static async load(place: IndexPlace): Promise<SegmentIndex> {
+  /**
+   * Reads the valid part of the files. The caller scans the segment from `covered` on. `onShort` gets the path of each file that is not
+   * valid up to the position `to`.
+   */
+  static async load(place: IndexPlace, to: number, onShort: (path: string) => void): Promise<SegmentIndex> {
     const offsets = await readRows(place, SegmentSuffix.offsets);
     const times = await readRows(place, SegmentSuffix.times);
+    if (offsets.covered < to) onShort(segmentFile(place.directory, place, SegmentSuffix.offsets));
+    if (times.covered < to) onShort(segmentFile(place.directory, place, SegmentSuffix.times));
     const index = new SegmentIndex();
     if (!fill(index.offsets, offsets.cells) || !fill(index.times, times.cells)) return new SegmentIndex();
     index.covered = Math.max(offsets.covered, times.covered);

@@ -3,9 +3,15 @@
  * file, which is loaded when a reader needs it.
  */
 
+import { messageOf } from '@ottla/base';
+import { checkSegment } from '../damage/check-batches.ts';
+import { damageOf, noteRebuilt } from '../damage/damage-file.ts';
 import type { LogCore } from '../log-core.ts';
+import { ProducerStates } from '../producers/producer-states.ts';
 import type { AbortedTransaction } from '../reading/read-outcome.ts';
 import { removeIfPresent, replaceFile } from '../recovery/side-file.ts';
+import { noteBatch } from '../segments/batch-facts.ts';
+import { EpochCache } from '../segments/epoch-cache.ts';
 import { SegmentSuffix, segmentFile } from '../segments/paths.ts';
 import type { Segment } from '../segments/segment.ts';
 import { decodeRows, encodeRows } from './row-file.ts';
@@ -75,7 +81,7 @@ function firstEndingFrom(listed: readonly AbortedTransaction[], offset: number):
   return low;
 }
 
-/** The aborted transactions of a segment. Fails if the file has fewer entries than the partition file says. */
+/** The aborted transactions of a segment. If the file has fewer entries than the partition file says, it is built again. */
 export async function abortedOf(core: LogCore, segment: Segment): Promise<readonly AbortedTransaction[]> {
   if (segment.aborted !== undefined) return segment.aborted;
   const { files, crc32c } = core.shared.ports;
@@ -94,9 +100,58 @@ export async function abortedOf(core: LogCore, segment: Segment): Promise<readon
       lastStableOffset: lastStableOffset as never,
     });
   }
-  if (aborted.length < segment.abortedCount)
-    throw new Error(`${pathOf(core, segment)} is damaged; restore the partition from a replica`);
+  if (aborted.length < segment.abortedCount) return rebuilt(core, segment);
   // A truncation may have loaded and shortened the list meanwhile.
   segment.aborted ??= aborted;
   return segment.aborted;
+}
+
+/** Readers of one segment share a scan. */
+const rebuilding = new WeakMap<Segment, Promise<readonly AbortedTransaction[]>>();
+
+function rebuilt(core: LogCore, segment: Segment): Promise<readonly AbortedTransaction[]> {
+  const running = rebuilding.get(segment) ?? rebuild(core, segment).finally(() => rebuilding.delete(segment));
+  rebuilding.set(segment, running);
+  return running;
+}
+
+async function rebuild(core: LogCore, segment: Segment): Promise<readonly AbortedTransaction[]> {
+  const path = pathOf(core, segment);
+  const canScan = segment.aborted === undefined && core.segments.includes(segment) && damageOf(core) === undefined;
+  const aborted = canScan ? await scanAborted(core, segment) : undefined;
+  if (segment.aborted !== undefined) return segment.aborted;
+  if (aborted === undefined) throw new Error(`${path} is damaged, and the segments cannot be read to build it again`);
+  segment.aborted = aborted;
+  segment.abortedCount = aborted.length;
+  noteRebuilt(core, path);
+  // A checkpoint writes only the lists of segments that are open. The caller may hold the queue, so this does not wait.
+  const persist = async (): Promise<void> => {
+    if (core.state === 'open' && core.segments.includes(segment) && segment.aborted === aborted)
+      await persistAborted(core, segment);
+  };
+  if (segment.baseOffset < core.checkpoint.segment)
+    core.tasks.run(persist).catch((error: unknown) => {
+      core.shared.ports.logger.warn('index.not_saved', { baseOffset: segment.baseOffset, reason: messageOf(error) });
+    });
+  return aborted;
+}
+
+/**
+ * Reads the log from its beginning, because a transaction may begin in any earlier segment. One whose first batches were deleted begins
+ * at its first remaining batch, which is all that a reader needs. Undefined if a segment is damaged or has changed meanwhile.
+ */
+async function scanAborted(core: LogCore, segment: Segment): Promise<AbortedTransaction[] | undefined> {
+  const states = { epochs: new EpochCache(), producers: new ProducerStates() };
+  const place = { previousEnd: Number.POSITIVE_INFINITY, nowMs: core.shared.ports.clock.wallMs() };
+  const { writtenBytes } = segment;
+  const found: AbortedTransaction[] = [];
+  for (const one of core.segments.slice(0, core.segments.indexOf(segment) + 1)) {
+    const result = await checkSegment(core, one, ({ bytes, at }) => {
+      const aborted = noteBatch(states, bytes, at, place);
+      if (aborted !== undefined && one === segment) found.push(aborted);
+      return undefined;
+    });
+    if (result !== 'whole') return undefined;
+  }
+  return segment.sizeBytes === writtenBytes ? found : undefined;
 }

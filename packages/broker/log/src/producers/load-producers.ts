@@ -4,6 +4,7 @@
  */
 import { FileSystemError, messageOf } from '@ottla/base';
 import { batchBaseOffset, batchEndOffset } from '@ottla/record-batch';
+import { noteRebuilt } from '../damage/damage-file.ts';
 import type { LogCore } from '../log-core.ts';
 import type { AbortedTransaction } from '../reading/read-outcome.ts';
 import { readSideFile, type SideFilePlace } from '../recovery/side-file.ts';
@@ -59,6 +60,7 @@ export async function loadProducers(core: LogCore, offset: number, snapshotOffse
     const read = await readSideFile(snapshotPlace(core, at), snapshotFormat);
     if (read.kind === 'content') return scanStates(core, read.content, { from: at, to: offset });
     core.shared.ports.logger.warn('producers.snapshot_damaged', { topicId: core.place.topicId, offset: at, ...read });
+    if (read.kind === 'damaged') noteRebuilt(core, snapshotPlace(core, at).path);
   }
   return scanStates(core, new ProducerStates(), { from: 0, to: offset });
 }

@@ -15,6 +15,7 @@ import {
   storedBatchRules,
   validateBatch,
 } from '@ottla/record-batch';
+import { fileNameOf } from '../damage/damage-file.ts';
 import { indexOf, rebuildIndex } from '../indexes/load-index.ts';
 import type { SegmentIndex } from '../indexes/segment-index.ts';
 import { READ_BYTES_MAX, STORED_BATCH_BYTES_MAX } from '../limits.ts';
@@ -225,7 +226,8 @@ function damaged(
     path: core.pathOf(segment),
     ...what,
   });
-  core.listener.onDamaged?.();
+  const reason = `position ${what.position}: ${what.why}`;
+  core.listener.onDamaged?.({ file: fileNameOf(core.pathOf(segment)), reason, endOffset: segment.endOffset });
   const message =
     `offset ${what.offset} of ${topicId}-${partition} is damaged (segment ${segment.baseOffset}, ` +
     `position ${what.position}: ${what.why}); read on behind it or restore the partition from a replica`;

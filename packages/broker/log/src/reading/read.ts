@@ -3,6 +3,8 @@
  * position, the epoch and the CRC are checked. A damaged batch is never returned, but the others can still be read.
  */
 import { ErrorCode, FileSystemError, messageOf, type Offset, releaseAll } from '@ottla/base';
+import { fileNameOf } from '../damage/damage-file.ts';
+import type { FoundDamage } from '../damage/log-damage.ts';
 import { READ_ATTEMPTS_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { withoutEmptyBatches } from './empty-batches.ts';
@@ -113,7 +115,8 @@ async function readFiles(core: LogCore, request: ReadRequest): Promise<ReadOutco
       const isLost = error.code === 'io' || error.code === 'notFound';
       if ((isLost || isGone(error)) && attempt < READ_ATTEMPTS_MAX) continue;
       const wasTruncated = core.rewindsBegun > rewindsEnded;
-      if (isLost && !wasTruncated && core.state !== 'closed') core.listener.onDamaged?.();
+      if (isLost && !wasTruncated && core.state !== 'closed')
+        core.listener.onDamaged?.(unreadable(core, request, error));
       return storageError(core, request, error);
     }
   }
@@ -127,6 +130,11 @@ async function readSegments(core: LogCore, request: ReadRequest): Promise<ReadOu
     if (found !== undefined) return found;
   }
   return nothing(request.startOffset);
+}
+
+function unreadable(core: LogCore, { startOffset }: ReadRequest, error: FileSystemError): FoundDamage {
+  const { endOffset } = core.segments[core.segmentIndexOf(startOffset)] ?? core.active;
+  return { file: fileNameOf(error.path), reason: messageOf(error), endOffset };
 }
 
 function storageError(core: LogCore, request: ReadRequest, error: FileSystemError): ReadDamaged {

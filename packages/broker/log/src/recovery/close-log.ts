@@ -1,4 +1,5 @@
 /** The clean shutdown of one log. */
+import { saveDamage } from '../damage/damage-file.ts';
 import type { LogCore } from '../log-core.ts';
 import type { LogState } from '../partition-log.ts';
 import type { Segment } from '../segments/segment.ts';
@@ -20,6 +21,7 @@ export async function closeLog(
   core.state = 'closed';
   await writer.idle();
   await backgroundEnded();
+  await saveDamage(core);
   const isWhole = wasOpen && (core.state as LogState) !== 'failed';
   const entry = isWhole ? await finish(core, writer) : undefined;
   core.shared.writeFiles.left(writer);

@@ -21,6 +21,7 @@ import { type ScannedBatch, scanBatches } from '../segments/batch-scan.ts';
 import type { SegmentName } from '../segments/paths.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { FlushPolicy } from '../settings.ts';
+import { noteLostRecords, noteUnreadable } from './recovery-damage.ts';
 
 /**
  * `syncAnew` and the replay of the journal extend a file by one byte for a moment. Each crash in that moment leaves the
@@ -58,8 +59,11 @@ async function recoverFrom(
   const { sizeBytes } = tail;
   const startPosition = segment.sizeBytes;
   let position = startPosition;
+  let damagedAt: number | undefined;
   while (position < sizeBytes) {
     const end = await scanBatches(file, { from: position, to: sizeBytes }, checkAndNote(core, segment));
+    // Only now is an offset after the damage known.
+    if (damagedAt !== undefined) noteUnreadable(core, segment, invalidAt(damagedAt));
     position = end.position;
     if (end.reason === 'end') break;
     if (tail.laterSegments.length > 0 && sizeBytes - position <= strayBytesMax) break;
@@ -71,6 +75,8 @@ async function recoverFrom(
       return true;
     }
     reportDamage(core, segment, { position, resume });
+    if (resume === sizeBytes) noteLostRecords(core, segment, segment.endOffset, invalidAt(position));
+    damagedAt = position;
     position = resume;
     segment.hasGaps = true;
   }
@@ -78,6 +84,10 @@ async function recoverFrom(
   await syncAnew(core, file, { from: startPosition, to: position, flushPolicy: tail.flushPolicy });
   segment.settle(segment.sizeBytes, segment.endOffset);
   return false;
+}
+
+function invalidAt(position: number): string {
+  return `position ${position}: there is no valid batch`;
 }
 
 interface Unsynced {

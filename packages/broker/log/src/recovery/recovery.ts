@@ -14,21 +14,17 @@
  *
  * INV-PLOG-7: recovery never makes the log end below the recovery offset.
  */
-import { FileSystemError, messageOf } from '@ottla/base';
+import { FileSystemError } from '@ottla/base';
+import { loadDamage, saveDamage } from '../damage/damage-file.ts';
 import { loadIndex } from '../indexes/load-index.ts';
 import { SegmentIndex } from '../indexes/segment-index.ts';
-import { abortedOf } from '../indexes/transaction-index.ts';
 import type { LogCore } from '../log-core.ts';
-import { loadProducers, removeSnapshotsAbove, scanInto, snapshotOffsetsIn } from '../producers/load-producers.ts';
-import { ProducerStates } from '../producers/producer-states.ts';
-import type { AbortedTransaction } from '../reading/read-outcome.ts';
-import { EpochCache } from '../segments/epoch-cache.ts';
-import { gapsFileName, type SegmentName, SegmentSuffix, segmentOfName } from '../segments/paths.ts';
+import { removeSnapshotsAbove, snapshotOffsetsIn } from '../producers/load-producers.ts';
+import { damageFileName, gapsFileName, type SegmentName, SegmentSuffix, segmentOfName } from '../segments/paths.ts';
 import { newSegment, type Segment, segmentOfRow, segmentRow } from '../segments/segment.ts';
 import { finishEmptying, isEmptying } from '../writing/empty-log.ts';
-import { isOutOfFiles } from '../writing/file-shortage.ts';
 import { removeSegmentFiles } from '../writing/truncate.ts';
-import { epochFilePlace, partitionFilePlace, writePartitionFile } from './checkpoint.ts';
+import { partitionFilePlace, writePartitionFile } from './checkpoint.ts';
 import {
   belongsTo,
   type CleanStopEntry,
@@ -39,8 +35,16 @@ import {
 } from './clean-stop-entry.ts';
 import { removeLeftovers } from './leftovers.ts';
 import { recoverSegment } from './recover-segment.ts';
-import { readSideFile, type SideFile } from './side-file.ts';
-import { epochFormat, type PartitionFile, partitionFormat } from './side-files.ts';
+import {
+  LogOverlapError,
+  noteLostPartitionFile,
+  noteLostRecords,
+  noteLostTail,
+  noteUnreadable,
+} from './recovery-damage.ts';
+import { restoreStates } from './restore-states.ts';
+import { readSideFile } from './side-file.ts';
+import { type PartitionFile, partitionFormat } from './side-files.ts';
 
 /** The directory is not that of this partition. */
 export class LogIdentityError extends Error {
@@ -70,9 +74,12 @@ export async function recoverLog(core: LogCore, entry?: CleanStopEntry): Promise
     await core.shared.ports.files.syncDirectory(core.place.directory);
   core.gapsAreNoted = names.includes(gapsFileName);
   restoreCheckpoint(core, file);
+  if (names.includes(damageFileName)) await loadDamage(core);
   restoreClosedSegments(core, file, found);
   if (tail === undefined) {
     await recoverTail(core, file, found, entry);
+    if (file === undefined) noteLostPartitionFile(core);
+    else if (entry !== undefined) await noteLostTail(core, entry, found);
     await restoreStates(core, file, names);
   } else await takeTail(core, tail, names);
   core.recordTimesFrom = file?.recordTimesFrom ?? core.endOffset;
@@ -83,6 +90,7 @@ export async function recoverLog(core: LogCore, entry?: CleanStopEntry): Promise
   nameGenerations(core, file);
   const highWatermark = (isUnchanged ? entry.highWatermark : undefined) ?? file?.highWatermark ?? 0;
   core.highWatermark = Math.max(core.startOffset, Math.min(highWatermark, core.endOffset));
+  await saveDamage(core);
   // The partition file must contain the identity and the flush policy before the first append, because with policy `os`
   // appends are acknowledged before their sync.
   if (file?.flushPolicy !== core.flushPolicy) await writePartitionFile(core, core.checkpoint, core.startOffset);
@@ -184,7 +192,8 @@ function restoreClosedSegments(core: LogCore, file: PartitionFile | undefined, f
     // Retention first saves the new start offset and then removes files, so the partition file may still list removed
     // segments.
     if (size === 0 && segment.endOffset <= core.startOffset) continue;
-    if (size < segment.sizeBytes)
+    if (size < segment.sizeBytes) {
+      noteUnreadable(core, segment, `it has ${size} bytes instead of ${segment.sizeBytes}`);
       core.shared.ports.logger.error('log.segment_short', {
         topicId: core.place.topicId,
         partition: core.place.partition,
@@ -192,6 +201,7 @@ function restoreClosedSegments(core: LogCore, file: PartitionFile | undefined, f
         sizeBytes: size,
         expectedBytes: segment.sizeBytes,
       });
+    }
     core.segments.push(segment);
   }
 }
@@ -210,7 +220,7 @@ async function recoverTail(
   for (const [index, found] of rest.entries()) {
     const { baseOffset, sizeBytes } = found;
     if (isReplacedBefore(core, baseOffset)) continue;
-    const segment = await startSegment(core, file, found);
+    const segment = await startSegment(core, file, found, entry === undefined);
     isTorn ||= isBehindHole(core, file, baseOffset);
     if (isTorn) {
       await removeSegmentFiles(core, segment);
@@ -218,6 +228,13 @@ async function recoverTail(
     }
     core.segments.push(segment);
     if (sizeBytes === segment.sizeBytes) continue;
+    if (sizeBytes < segment.sizeBytes)
+      noteLostRecords(
+        core,
+        segment,
+        segment.endOffset,
+        `it has ${sizeBytes} bytes instead of ${segment.sizeBytes} or more`,
+      );
     changed = true;
     const laterSegments = rest.slice(index + 1);
     const wasSynced = entry?.baseOffset === baseOffset && entry.sizeBytes === sizeBytes;
@@ -249,6 +266,7 @@ function addLostSegment(core: LogCore, file: PartitionFile | undefined, rest: re
   core.segments.push(lost);
   // If the next segment has the same base offset, no new one is added, because both would use the same file.
   if (rest[0]?.baseOffset !== offset) core.segments.push(newSegment(offset));
+  noteLostRecords(core, lost, offset, 'it is missing');
   core.shared.ports.logger.error('log.segment_lost', {
     topicId: core.place.topicId,
     partition: core.place.partition,
@@ -266,12 +284,14 @@ function isBehindHole(core: LogCore, file: PartitionFile | undefined, baseOffset
   if (last === undefined || baseOffset === last.endOffset) return false;
   const { topicId, partition, directory } = core.place;
   if (baseOffset < last.endOffset)
-    throw new LogIdentityError(
+    throw new LogOverlapError(
       `${directory} has a segment that starts at ${baseOffset} while the one before ends at ${last.endOffset}; ` +
         'restore the partition from a replica',
     );
   core.shared.ports.logger.error('log.offsets_missing', { topicId, partition, from: last.endOffset, to: baseOffset });
-  return file?.flushPolicy === 'os';
+  if (file?.flushPolicy === 'os') return true;
+  noteLostRecords(core, last, baseOffset, `the offsets from ${last.endOffset} to ${baseOffset} are missing after it`);
+  return false;
 }
 
 /** A segment up to the checkpoint, with its index up to there. */
@@ -279,6 +299,7 @@ async function startSegment(
   core: LogCore,
   file: PartitionFile | undefined,
   { baseOffset, generation }: SegmentName,
+  hasCrashed: boolean,
 ): Promise<Segment> {
   const row = core.checkpoint.rows.find(([base]) => base === baseOffset);
   const isCheckpointed = file !== undefined && baseOffset === core.checkpoint.segment;
@@ -287,7 +308,7 @@ async function startSegment(
   const position = isCheckpointed ? core.checkpoint.position : 0;
   segment.settle(position, isCheckpointed ? core.checkpoint.offset : baseOffset);
   try {
-    segment.index = position === 0 ? new SegmentIndex() : await loadIndex(core, segment, position);
+    segment.index = position === 0 ? new SegmentIndex() : await loadIndex(core, segment, position, hasCrashed);
     if (position > 0 && segment.index.covered === position) segment.index.resume(segment.maxTimestampMs);
   } catch (error) {
     if (!(error instanceof FileSystemError) || error.code !== 'notFound') throw error;
@@ -305,13 +326,15 @@ function endLog(core: LogCore): void {
   const least = Math.max(core.checkpoint.offset, core.startOffset);
   const isClosed = last !== undefined && last.baseOffset < core.checkpoint.segment;
   if (last === undefined || last.endOffset < least || isClosed) {
-    if (last !== undefined && last.endOffset < core.checkpoint.offset)
+    if (last !== undefined && last.endOffset < core.checkpoint.offset) {
+      noteLostRecords(core, last, least, `the log ends at ${last.endOffset} instead of ${least} or later`);
       core.shared.ports.logger.error('log.end_lost', {
         topicId: core.place.topicId,
         partition: core.place.partition,
         foundEndOffset: last.endOffset,
         recoveryOffset: least,
       });
+    }
     core.segments.push(newSegment(least));
   }
   // The copy has no spare capacity. Most logs never need more.
@@ -320,56 +343,4 @@ function endLog(core: LogCore): void {
   core.endOffset = core.writtenEndOffset = core.syncedEndOffset = core.durableEndOffset = end;
   const first = core.segments[0];
   if (first !== undefined && core.startOffset < first.baseOffset) core.startOffset = first.baseOffset;
-}
-
-/** Loads epochs and producer states from the side files if these are valid, and the rest from the batches. */
-async function restoreStates(core: LogCore, file: PartitionFile | undefined, names: readonly string[]): Promise<void> {
-  const { offset } = core.checkpoint;
-  await removeSnapshotsAbove(core, offset, snapshotOffsetsIn(names));
-  const read = await readEpochs(core);
-  const isKnown = file !== undefined && read.kind === 'content';
-  core.epochs = read.kind === 'content' ? read.content : new EpochCache();
-  core.epochs.truncateAt(offset);
-  if (!isKnown && (offset > 0 || file === undefined)) {
-    core.epochs = new EpochCache();
-    await scanInto(core, { epochs: core.epochs, producers: new ProducerStates() }, { from: 0, to: offset });
-  }
-  core.producers = await loadProducers(core, offset, file === undefined ? offset : core.checkpoint.snapshotOffset);
-  // The log is a copy that began at a later offset than its leader's log, see `emptyLog`.
-  if (offset === 0 && (core.segments[0]?.baseOffset ?? 0) > 0) core.producers.noteMissingBatches();
-  await scanInto(
-    core,
-    { epochs: core.epochs, producers: core.producers, onAborted: await abortedCollector(core) },
-    { from: offset, to: core.endOffset },
-  );
-}
-
-/** A checkpoint at offset 0 has no epochs, whatever the file contains. */
-function readEpochs(core: LogCore): Promise<SideFile<EpochCache>> {
-  if (core.checkpoint.offset === 0) return Promise.resolve({ kind: 'content', content: new EpochCache() });
-  return readSideFile(epochFilePlace(core), epochFormat);
-}
-
-/**
- * Adds the aborted transactions that recovery finds to their segments. A list on disk may be newer than the checkpoint.
- * Its entries after the checkpoint are ignored and read from the batches, because those may have been truncated and
- * replaced since.
- */
-async function abortedCollector(core: LogCore): Promise<(aborted: AbortedTransaction) => void> {
-  for (const segment of core.segments) {
-    if (segment.baseOffset < core.checkpoint.segment || segment.aborted !== undefined) continue;
-    try {
-      const listed = await abortedOf(core, segment);
-      segment.aborted = listed.filter(({ markerOffset }) => markerOffset < core.checkpoint.offset);
-      segment.abortedCount = segment.aborted.length;
-    } catch (error) {
-      if (isOutOfFiles(error)) throw error;
-      core.shared.ports.logger.error('log.transaction_index_damaged', { reason: messageOf(error) });
-    }
-  }
-  return (aborted) => {
-    const segment = core.segments[core.segmentIndexOf(aborted.markerOffset)];
-    segment?.aborted?.push(aborted);
-    if (segment !== undefined) segment.abortedCount += 1;
-  };
 }

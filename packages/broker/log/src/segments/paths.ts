@@ -17,6 +17,7 @@ export const deletedSuffix = '.deleted';
 export const temporarySuffix = '.tmp';
 export const partitionFileName = 'partition.json';
 export const epochFileName = 'leader-epochs.json';
+export const damageFileName = 'damage.json';
 /** An empty file. If it exists, offsets may be missing between the batches after the checkpoint. */
 export const gapsFileName = 'gaps';
 

@@ -1,5 +1,6 @@
 /** The background work of one log: checkpoints, periodic syncs, retention and the expiry of producers. */
 import { FileSystemError, messageOf } from '@ottla/base';
+import { saveDamage } from '../damage/damage-file.ts';
 import { CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS, CHECKPOINT_INTERVAL_OS_MS } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { makeCheckpoint } from '../recovery/checkpoint.ts';
@@ -39,6 +40,7 @@ export class LogUpkeep {
     const core = this.#core;
     await quietly(core, 'log.probe_failed', () => probeSpace(core));
     await quietly(core, 'log.file_not_removed', () => removeDue(core));
+    if (core.state !== 'closed') await saveDamage(core);
     if ((core.state !== 'open' && core.state !== 'noSpace') || core.rewinding) return;
     this.#syncIfDue(nowMs);
     core.producers.expire(nowMs - core.settings.producerIdExpirationMs);
@@ -71,13 +73,14 @@ export class LogUpkeep {
   #isQuiet(nowMs: number): boolean {
     const core = this.#core;
     if (core.state !== 'open' || core.rewinding || core.deletions.length > 0) return false;
-    if (this.#checkpointWanted || this.#isCheckpointDue()) return false;
+    if (this.#checkpointWanted || this.#isCheckpointDue() || core.hasUnsavedDamage) return false;
     if (core.flushPolicy === 'os' && core.syncedEndOffset < core.writtenEndOffset) return false;
     return core.producers.count === 0 && !isRetentionDue(core, nowMs);
   }
 
   /** A log that grows slowly also gets checkpoints. Otherwise many such logs together would need a long recovery. */
   #isCheckpointDue(): boolean {
+    if (this.#core.hasRebuiltFiles) return true;
     const now = this.#core.shared.ports.clock.monotonicMs();
     const intervalMs = this.#core.flushPolicy === 'os' ? CHECKPOINT_INTERVAL_OS_MS : CHECKPOINT_INTERVAL_MS;
     if (now - this.#checkpointedAtMs < intervalMs) return false;
@@ -114,6 +117,7 @@ export class LogUpkeep {
     const core = this.#core;
     while (this.#checkpointWanted && core.state === 'open' && !core.rewinding) {
       this.#checkpointWanted = false;
+      core.hasRebuiltFiles = false;
       this.#checkpointedAtMs = core.shared.ports.clock.monotonicMs();
       const isDone = await quietly(core, 'log.checkpoint_failed', () =>
         core.tasks.run(() => makeCheckpoint(core, this.#writer)),

@@ -57,6 +57,7 @@ function beginAt(core: LogCore, offset: number): void {
   core.producers = new ProducerStates();
   if (offset > 0) core.producers.noteMissingBatches();
   core.gapsAreNoted = false;
+  core.damage = undefined;
   core.startOffset = core.endOffset = core.highWatermark = offset;
   core.writtenEndOffset = core.syncedEndOffset = core.durableEndOffset = offset;
 }

@@ -5,6 +5,8 @@
  * INV-PLOG-10: a tombstone is removed only after all older records of its key. So the oldest segments come first.
  */
 import { FileSystemError, messageOf, WorkerError } from '@ottla/base';
+import { checkLog } from '../../damage/check-batches.ts';
+import { damageOf } from '../../damage/damage-file.ts';
 import { abortedBetween } from '../../indexes/transaction-index.ts';
 import { COMPACTION_RETRY_MS, RELATIVE_OFFSET_MAX, UPKEEP_INTERVAL_MS } from '../../limits.ts';
 import type { LogCore } from '../../log-core.ts';
@@ -12,6 +14,7 @@ import { writePartitionFile } from '../../recovery/checkpoint.ts';
 import type { Segment } from '../../segments/segment.ts';
 import type { GroupWriter } from '../../writing/group-writer.ts';
 import { rollSegment } from '../../writing/roll.ts';
+import { quietly } from '../log-upkeep.ts';
 import { findLatestOffsets } from './build-map.ts';
 import { type CleaningRules, SegmentCleaner } from './clean-segments.ts';
 import { type CommittedProducers, committedProducers } from './committed-producers.ts';
@@ -105,7 +108,15 @@ export class LogCompaction {
       const fields = { topicId, partition, reason: messageOf(error), retryMs: COMPACTION_RETRY_MS };
       if (isKnown) logger.warn('log.compaction_failed', fields);
       else logger.error('log.compaction_failed', { ...fields, error });
+      await this.#lookForDamage(error);
     }
+  }
+
+  /** The error alone proves no damage: a producer may have sent records that cannot be decoded, and all replicas have those. */
+  async #lookForDamage(error: unknown): Promise<void> {
+    const isUnreadable = error instanceof FileSystemError && (error.code === 'io' || error.code === 'notFound');
+    if ((!isUnreadable && !(error instanceof CompactionError)) || damageOf(this.#core) !== undefined) return;
+    await quietly(this.#core, 'log.check_failed', async () => void (await checkLog(this.#core)));
   }
 
   #noteOutcome(hasFailed: boolean): void {

@@ -1,0 +1,79 @@
+/** Reads whole segments from their files, and checks every batch. Damage is reported like that which a read finds. */
+import { FileSystemError, messageOf } from '@ottla/base';
+import {
+  batchBaseOffset,
+  batchEndOffset,
+  batchLeaderEpoch,
+  storedBatchRules,
+  validateBatch,
+} from '@ottla/record-batch';
+import type { LogCore } from '../log-core.ts';
+import { isGone } from '../reading/file-pool.ts';
+import { type ScannedBatch, scanBatches } from '../segments/batch-scan.ts';
+import type { Segment } from '../segments/segment.ts';
+import { fileNameOf } from './damage-file.ts';
+
+/** `interrupted`: the log was closed or truncated meanwhile, or the segment was deleted or compacted. */
+export type CheckResult = 'whole' | 'damaged' | 'interrupted';
+
+/** Gets each valid batch. Returns a fault, if it finds one. */
+type Visit = (batch: ScannedBatch) => string | undefined;
+
+/** Checks all records that are written now. A segment that compaction writes meanwhile is checked in place of the old ones. */
+export async function checkLog(core: LogCore, visit?: (batch: ScannedBatch) => void): Promise<CheckResult> {
+  const { writtenEndOffset, rewindsEnded } = core;
+  const checked = new Set<Segment>();
+  const checkEpoch: Visit = (batch) => {
+    visit?.(batch);
+    const known = core.epochs.epochAt(batchBaseOffset(batch.bytes, batch.at));
+    const stated = batchLeaderEpoch(batch.bytes, batch.at);
+    return known >= 0 && known !== stated
+      ? `a batch states leader epoch ${stated} where ${known} should be`
+      : undefined;
+  };
+  for (;;) {
+    if (core.state === 'closed' || core.rewindsBegun > rewindsEnded) return 'interrupted';
+    const segment = core.segments.find((one) => one.baseOffset < writtenEndOffset && !checked.has(one));
+    if (segment === undefined) return 'whole';
+    if ((await checkSegment(core, segment, checkEpoch)) === 'damaged') return 'damaged';
+    checked.add(segment);
+  }
+}
+
+/** Checks the length, the checksum and the offsets of each written batch. */
+export async function checkSegment(core: LogCore, segment: Segment, visit: Visit): Promise<CheckResult> {
+  const { rewindsEnded } = core;
+  const fault = await faultOf(core, segment, visit);
+  if (core.state === 'closed') return 'interrupted';
+  if (fault === undefined) return 'whole';
+  if (core.rewindsBegun > rewindsEnded || !core.segments.includes(segment)) return 'interrupted';
+  core.listener.onDamaged?.({ file: fileNameOf(core.pathOf(segment)), reason: fault, endOffset: segment.endOffset });
+  return 'damaged';
+}
+
+async function faultOf(core: LogCore, segment: Segment, visit: Visit): Promise<string | undefined> {
+  const range = { from: 0, to: segment.writtenBytes };
+  if (range.to === 0 || core.state === 'closed') return undefined;
+  const rules = storedBatchRules(core.shared.ports.crc32c);
+  let expected = segment.baseOffset;
+  let fault: string | undefined;
+  const check = (batch: ScannedBatch): boolean => {
+    const { bytes, at, sizeBytes, position } = batch;
+    const baseOffset = batchBaseOffset(bytes, at);
+    const mayHaveGap = position === 0 || segment.hasGaps || core.settings.compacted;
+    const isInPlace = mayHaveGap ? baseOffset >= expected : baseOffset === expected;
+    fault = validateBatch(bytes, at, at + sizeBytes, rules)?.text;
+    if (!isInPlace || batchEndOffset(bytes, at) > segment.endOffset)
+      fault ??= `a batch states offset ${baseOffset} where ${expected} should be`;
+    fault ??= visit(batch);
+    expected = batchEndOffset(bytes, at);
+    return fault === undefined && core.state !== 'closed';
+  };
+  try {
+    const end = await core.shared.filePool.use(core.pathOf(segment), (file) => scanBatches(file, range, check));
+    return end.reason === 'end' ? undefined : `position ${end.position}: ${fault ?? 'there is no complete batch'}`;
+  } catch (error) {
+    if (!isGone(error) && !(error instanceof FileSystemError && error.code === 'io')) throw error;
+    return messageOf(error);
+  }
+}

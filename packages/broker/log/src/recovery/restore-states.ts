@@ -1,0 +1,77 @@
+/** Restores what a log knows about its batches: leader epochs, producer states and aborted transactions. */
+import { messageOf } from '@ottla/base';
+import { checkLog } from '../damage/check-batches.ts';
+import { fileNameOf, noteDamage, noteRebuilt } from '../damage/damage-file.ts';
+import { abortedOf } from '../indexes/transaction-index.ts';
+import type { LogCore } from '../log-core.ts';
+import { loadProducers, removeSnapshotsAbove, scanInto, snapshotOffsetsIn } from '../producers/load-producers.ts';
+import { ProducerStates } from '../producers/producer-states.ts';
+import type { AbortedTransaction } from '../reading/read-outcome.ts';
+import { EpochCache } from '../segments/epoch-cache.ts';
+import { SegmentSuffix, segmentFile } from '../segments/paths.ts';
+import { isOutOfFiles } from '../writing/file-shortage.ts';
+import { epochFilePlace } from './checkpoint.ts';
+import { readSideFile, type SideFile } from './side-file.ts';
+import { epochFormat, type PartitionFile } from './side-files.ts';
+
+/** Loads epochs and producer states from the side files if these are valid, and the rest from the batches. */
+export async function restoreStates(
+  core: LogCore,
+  file: PartitionFile | undefined,
+  names: readonly string[],
+): Promise<void> {
+  const { offset } = core.checkpoint;
+  const { repairs } = core;
+  await removeSnapshotsAbove(core, offset, snapshotOffsetsIn(names));
+  const read = await readEpochs(core);
+  const isKnown = file !== undefined && read.kind === 'content';
+  core.epochs = read.kind === 'content' ? read.content : new EpochCache();
+  core.epochs.truncateAt(offset);
+  if (!isKnown && (offset > 0 || file === undefined)) {
+    core.epochs = new EpochCache();
+    await scanInto(core, { epochs: core.epochs, producers: new ProducerStates() }, { from: 0, to: offset });
+    if (file !== undefined) noteRebuilt(core, epochFilePlace(core).path);
+  }
+  core.producers = await loadProducers(core, offset, file === undefined ? offset : core.checkpoint.snapshotOffset);
+  // The log is a copy that began at a later offset than its leader's log, see `emptyLog`.
+  if (offset === 0 && (core.segments[0]?.baseOffset ?? 0) > 0) core.producers.noteMissingBatches();
+  await scanInto(
+    core,
+    { epochs: core.epochs, producers: core.producers, onAborted: await abortedCollector(core) },
+    { from: offset, to: core.endOffset },
+  );
+  // States that were built from the batches before the checkpoint are right only if those are.
+  if (core.repairs !== repairs) await checkLog(core);
+}
+
+/** A checkpoint at offset 0 has no epochs, whatever the file contains. */
+function readEpochs(core: LogCore): Promise<SideFile<EpochCache>> {
+  if (core.checkpoint.offset === 0) return Promise.resolve({ kind: 'content', content: new EpochCache() });
+  return readSideFile(epochFilePlace(core), epochFormat);
+}
+
+/**
+ * Adds the aborted transactions that recovery finds to their segments. A list on disk may be newer than the checkpoint.
+ * Its entries after the checkpoint are ignored and read from the batches, because those may have been truncated and
+ * replaced since.
+ */
+async function abortedCollector(core: LogCore): Promise<(aborted: AbortedTransaction) => void> {
+  for (const segment of core.segments) {
+    if (segment.baseOffset < core.checkpoint.segment || segment.aborted !== undefined) continue;
+    try {
+      const listed = await abortedOf(core, segment);
+      segment.aborted = listed.filter(({ markerOffset }) => markerOffset < core.checkpoint.offset);
+      segment.abortedCount = segment.aborted.length;
+    } catch (error) {
+      if (isOutOfFiles(error)) throw error;
+      core.shared.ports.logger.error('log.transaction_index_damaged', { reason: messageOf(error) });
+      const file = fileNameOf(segmentFile(core.place.directory, segment, SegmentSuffix.transactions));
+      noteDamage(core, { file, reason: messageOf(error), endOffset: segment.endOffset });
+    }
+  }
+  return (aborted) => {
+    const segment = core.segments[core.segmentIndexOf(aborted.markerOffset)];
+    segment?.aborted?.push(aborted);
+    if (segment !== undefined) segment.abortedCount += 1;
+  };
+}
