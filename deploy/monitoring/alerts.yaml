@@ -120,6 +120,13 @@ groups:
         annotations:
           summary: 'Partitions on {{ $labels.instance }} that cannot be written: {{ $value }}.'
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaPartitionsDamaged
+        expr: ottla_partitions_damaged > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Damaged replicas on {{ $labels.instance }} that cannot be copied: {{ $value }}.'
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaDiskSpaceLow
         expr: (ottla_disk_free_bytes >= 0) < 2 * ottla_disk_min_free_bytes
         for: 5m

@@ -220,7 +220,16 @@ class AssembledBroker implements Broker {
     if (rpc === undefined) return undefined;
     const lacksSpace = (): boolean => this.#diskSpace.refusal !== undefined;
     const parts = { rpc, nodeId, metadata, platform, server, partitions: this.#partitions, lacksSpace };
-    return new Replication({ ...parts, replicaLagMsMax, defaults: nodeDefaults(settings, nodeId) });
+    return new Replication({
+      ...parts,
+      replicaLagMsMax,
+      defaults: nodeDefaults(settings, nodeId),
+      logManager: this.#options.logManager,
+      spareBytes: () =>
+        this.#diskSpace.freeBytes < 0 ? Infinity : this.#diskSpace.freeBytes - this.#diskSpace.minBytes,
+      logsOpened: () => this.#publisher.through(),
+      replaceLog: (topicId, index) => this.#publisher.replaceLog(topicId, index),
+    });
   }
 
   #makePublisher(settings: BrokerSettings): MetadataPublisher {
@@ -322,7 +331,7 @@ class AssembledBroker implements Broker {
       cluster,
       schemas: new SchemasService(context),
       quorum: new QuorumService(context),
-      diagnosis: new DiagnosisService({ ...context, cluster }),
+      diagnosis: new DiagnosisService({ ...context, cluster, repairs: this.#replication?.repairs }),
     });
     return { services, transactions };
   }

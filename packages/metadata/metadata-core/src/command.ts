@@ -20,6 +20,8 @@ import type {
   ChangePartitionReply,
   CreatePartitions,
   CreatePartitionsReply,
+  WithdrawReplica,
+  WithdrawReplicaReply,
 } from './partitions/commands.ts';
 import type {
   BalanceLeaders,
@@ -45,6 +47,7 @@ export type MetadataCommand =
   | DeleteTopics
   | CreatePartitions
   | ChangePartition
+  | WithdrawReplica
   | ElectLeaders
   | BalanceLeaders
   | ContinueElections
@@ -75,6 +78,7 @@ export interface RepliesByKind {
   readonly deleteTopics: DeleteTopicsReply;
   readonly createPartitions: CreatePartitionsReply;
   readonly changePartition: ChangePartitionReply;
+  readonly withdrawReplica: WithdrawReplicaReply;
   readonly electLeaders: ElectLeadersReply;
   readonly balanceLeaders: BalanceLeadersReply;
   readonly continueElections: ContinueElectionsReply;

@@ -18,6 +18,7 @@ import { planChangePartition } from './partitions/plan-change.ts';
 import { planCreatePartitions } from './partitions/plan-create.ts';
 import { planBalanceLeaders, planElectLeaders } from './partitions/plan-elect.ts';
 import { planReassignPartitions } from './partitions/plan-reassign.ts';
+import { planWithdrawReplica } from './partitions/plan-withdraw.ts';
 import type { Plan, PlanContext } from './plan-context.ts';
 import { planAllocateProducerIds } from './producer-ids/plan.ts';
 import { planAlterQuotas } from './quotas/plan.ts';
@@ -57,6 +58,7 @@ const planners: Planners = {
   deleteTopics: planDeleteTopics,
   createPartitions: planCreatePartitions,
   changePartition: planChangePartition,
+  withdrawReplica: planWithdrawReplica,
   electLeaders: planElectLeaders,
   balanceLeaders: planBalanceLeaders,
   continueElections: planContinueElections,

@@ -58,9 +58,11 @@ async function examineServer(connection: Connection, server: ServerAddress): Pro
 
 /** The node read its clock at some moment between the request and the response. */
 function examinationOf(
-  { version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, readPath }: ExamineNodeResponse,
+  response: ExamineNodeResponse,
   call: { readonly sentMs: number; readonly receivedMs: number; readonly host: string },
 ): NodeExamination {
+  const { version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, readPath } = response;
+  const { damagedReplicas, damagedReplicasOmitted } = response;
   const clockErrorMs = (call.receivedMs - call.sentMs) / 2;
   const { directory = '', freeBytes = -1, volumeBytes = -1, minFreeBytes = 0, syncMicros = [] } = disk ?? {};
   return {
@@ -72,6 +74,7 @@ function examinationOf(
     partitions: partitions ?? { withoutLeader: 0, leading: 0, underReplicated: 0, underMinIsr: 0, failed: 0 },
     ...(openPorts.length === 0 ? {} : { openPorts }),
     ...(readPath === undefined ? {} : { readPath }),
+    ...(damagedReplicas.length === 0 ? {} : { damagedReplicas, damagedReplicasOmitted }),
     kafkaAddress:
       kafka === undefined ? undefined : addressText({ ...kafka, host: kafka.host === '' ? call.host : kafka.host }),
   };

@@ -298,6 +298,21 @@ export interface NodeExamination {
     readonly underMinIsr: number;
     readonly failed: number;
   };
+  /** The replicas that are damaged, or were repaired in the last three days; at most 20. Missing if there are none. */
+  readonly damagedReplicas?: readonly {
+    /** The name, or the id if the caller may not describe the topic. */
+    readonly topic: string;
+    readonly partition: number;
+    /**
+     * Damaged: `noSource`, `level`, `space` or `waiting`. Set aside: `copying` or `oldFilesKept`. Repaired: `rebuilt` or `copied`.
+     * `diagnosis.proto` explains them.
+     */
+    readonly state: string;
+    readonly path: string;
+    readonly reason: string;
+  }[];
+  /** The number of further ones. */
+  readonly damagedReplicasOmitted?: number;
   /** The `host:port` of its Kafka listener for clients like this one; undefined if it has none. */
   readonly kafkaAddress: string | undefined;
 }

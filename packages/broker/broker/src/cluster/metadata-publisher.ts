@@ -99,6 +99,23 @@ export class MetadataPublisher {
     }
   }
 
+  /**
+   * Sets a damaged log aside, and opens an empty one in its place. Returns false and does nothing while logs of the topic are being opened,
+   * because this one may be among them.
+   */
+  replaceLog(topicId: TopicId, index: PartitionIndex): boolean {
+    const { logManager, metadata, partitions } = this.#context;
+    const name = metadata.image().topics.get(topicId)?.name;
+    if (name === undefined || this.#opening.has(topicId)) return false;
+    const partition = partitions.get(topicId, index);
+    if (partition !== undefined) this.#close(partition);
+    // From this call on, the manager gives the old log to no job.
+    const setAside = this.#guarded('log.set_aside.failed', topicId, () => logManager.setAside(topicId, index));
+    this.#jobs.add(() => setAside);
+    this.#open(topicId, name, index);
+    return true;
+  }
+
   /** Resolves when no log is being opened or removed. */
   settled(): Promise<void> {
     return this.#jobs.whenIdle();
@@ -266,11 +283,14 @@ export class MetadataPublisher {
 
   /** The replica was removed from this broker. */
   #leave(partition: Partition): void {
-    const { topicId, index } = partition;
+    this.#close(partition);
+    this.#removeLog(partition.topicId, partition.index);
+  }
+
+  #close(partition: Partition): void {
     partition.close();
-    const local = this.#context.partitions.topicWithId(topicId);
-    if (local !== undefined) local.partitions[index] = undefined;
-    this.#removeLog(topicId, index);
+    const local = this.#context.partitions.topicWithId(partition.topicId);
+    if (local !== undefined) local.partitions[partition.index] = undefined;
   }
 
   #removeLog(topicId: TopicId, index: PartitionIndex): void {
@@ -319,4 +339,4 @@ const formerReplicaHint =
   'this broker has no replica of the partition, but the metadata may be older than the log, so its records are kept; if the other replicas have them, delete the directory while the node is stopped';
 
 const missingLogHint =
-  'these logs are missing or cannot be opened, so other replicas lead; missing ones are copied again; if you did not delete the directories, check the volume';
+  'these logs are missing, have lost records or cannot be opened, so other replicas lead, and they are copied again; if you did not delete the directories, check the volume';

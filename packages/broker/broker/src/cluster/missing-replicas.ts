@@ -3,7 +3,7 @@ import type { LogManager } from '@ottla/log';
 import type { MissingLogs, PartitionChange, PartitionState } from '@ottla/metadata-core';
 
 /**
- * The partitions whose logs are missing or cannot be opened when the broker starts, although it was in sync or an eligible leader.
+ * The partitions whose logs are missing, have lost records or cannot be opened when the broker starts, although it was in sync or an eligible leader.
  * With an empty log it could become the leader, and the other replicas would remove their records. So the registration reports
  * these partitions, and their logs are created only after that. It is no loss if the previous process was killed before it created
  * them.
@@ -14,7 +14,9 @@ export class MissingReplicas {
   /** Finds them in the first image of the metadata. */
   find(changes: readonly PartitionChange[], nodeId: BrokerId, logs: Pick<LogManager, 'get'>): void {
     for (const { topicId, topicName, index, after } of changes) {
-      if (after === undefined || !wasComplete(after, nodeId) || logs.get(topicId, index) !== undefined) continue;
+      if (after === undefined || !wasComplete(after, nodeId)) continue;
+      const log = logs.get(topicId, index);
+      if (log !== undefined && log.damage?.mayLackRecords !== true) continue;
       const known = this.#partitions.get(topicId) ?? new Map<PartitionIndex, string>();
       this.#partitions.set(topicId, known.set(index, topicName));
     }

@@ -44,3 +44,11 @@ export const replicaThrottleMsMax = 1_000;
 export const isrCheckMs = 500;
 /** Milliseconds without a connection after which a follower leaves the in-sync replicas. */
 export const replicaAbsenceMsMax = 5_000;
+/** Damaged replicas that a broker withdraws at the same time. The others wait. */
+export const withdrawalsMax = 16;
+/** Milliseconds before a replica is copied or verified once more, so that a bad disk does not keep the leader and the volume busy. */
+export const repairPauseMs = 60_000;
+/** Milliseconds for which `ottla doctor` shows repaired damage: three days. */
+export const repairShownMs: number = 3 * 24 * 60 * 60 * 1000;
+/** Damaged and repaired replicas that a node describes for `ottla doctor`, the damaged ones first. The others are counted. */
+export const damagedReplicasShownMax = 20;

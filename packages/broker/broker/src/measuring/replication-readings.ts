@@ -18,6 +18,10 @@ export function declareReplicationReadings(metrics: Metrics, partitions: Partiti
     'Partitions that this node leads and that have fewer in-sync replicas than min.insync.replicas.',
     'underMinIsr',
   );
+  const help = 'Replicas on this node with damaged files whose copy from another replica has not begun.';
+  metrics.reading({ name: 'ottla_partitions_damaged', help }, (report) => {
+    report([...partitions].filter(({ isDamaged }) => isDamaged).length);
+  });
   const lag = (name: string, help: string, of: 'records' | 'seconds'): void => {
     metrics.reading({ name, help, labels: ['follower'] }, (report) => {
       for (const [follower, lags] of largestLags(partitions, nowMs())) report(lags[of], String(follower));

@@ -29,8 +29,6 @@ export class Partition implements LogListener {
   /** Appends that wait for the preparation of a batch. */
   readonly appendQueue: AppendQueue = new AppendQueue();
   readonly rules: ReplicationRules;
-  /** A stored batch is damaged or unreadable. Another replica leads then, if there is one, until this broker has restarted. */
-  isDamaged = false;
   /** The validation that the topic demands of produced records; undefined if it demands none. */
   schemaRule: SchemaRule | undefined;
   readonly #context: PartitionContext<Partition>;
@@ -59,6 +57,11 @@ export class Partition implements LogListener {
   /** The partition's state in the metadata. */
   get state(): PartitionState {
     return this.#state;
+  }
+
+  /** Another replica leads then, if there is one, and this one is copied again (`ReplicaRepairs`). */
+  get isDamaged(): boolean {
+    return this.log.damage !== undefined;
   }
 
   get isLeader(): boolean {
@@ -271,7 +274,6 @@ export class Partition implements LogListener {
 
   /** A follower ends its subscription at once, so that the leader sends no more clients here. */
   onDamaged(): void {
-    this.isDamaged = true;
     this.#following?.reportRange();
   }
 

@@ -80,7 +80,6 @@ export class FollowedReplica {
     this.#stop();
     const { log, topicId, index, leaderEpoch } = this.partition;
     if (log.state !== 'open' || this.partition.isDamaged) {
-      if (this.partition.isDamaged) this.#warn(damagedReason);
       this.#link.retryLater(this);
       return;
     }
@@ -299,9 +298,6 @@ const unreadyCodes: readonly ErrorCode[] = [
   ErrorCode.UNKNOWN_LEADER_EPOCH,
   ErrorCode.FENCED_LEADER_EPOCH,
 ];
-
-const damagedReason =
-  'a stored batch is damaged or unreadable; stop this node, delete the directory of the partition, and start the node, so that the replica is copied again';
 
 /** The size of all these batches. */
 export function bytesOf(batches: readonly Uint8Array[]): number {

@@ -7,7 +7,7 @@ import {
   type Metrics,
   type Timer,
 } from '@ottla/base';
-import { type ChangePartition, isActive, type MetadataAccess } from '@ottla/metadata-core';
+import { type ChangePartition, hasCapability, isActive, type MetadataAccess } from '@ottla/metadata-core';
 import { isrCheckMs, replicaAbsenceMsMax } from '../limits.ts';
 import type { Partition } from '../partitions/partition.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
@@ -31,7 +31,7 @@ export interface IsrKeeperOptions {
 /**
  * Keeps the in-sync replicas of the partitions that this broker leads. It proposes each change to the metadata service. While the result is
  * unknown, the members of both sets count, and the same proposal is repeated. If the disk of this broker has failed or is full, it
- * hands the leadership over to another member. After a damaged batch it does so when the others can commit records without it. If only the
+ * hands the leadership over to another member. It does so too if its log is damaged. If only the
  * reserve of free space is left, it does so when a client wants to write and enough members have space.
  */
 export class IsrKeeper {
@@ -96,9 +96,10 @@ export class IsrKeeper {
       // The process of a disconnected member may have crashed and lost records that this replica can still send.
       const complete = active.filter((id) => replicas?.hasCommitted(id) === true);
       if (complete.length === 0) return undefined;
-      // A damaged replica does not rejoin the ISR, so the others must be enough for `min.insync.replicas`.
+      if (cannotWrite || hasCapability(metadata.image(), 'replicaRepairs')) return complete;
+      // Without a repair, a damaged replica does not rejoin the ISR, so the others must be enough for `min.insync.replicas`.
       const joining = replicas?.blocked.filter((id) => state.replicas.includes(id) && isActive(brokers.get(id))) ?? [];
-      return cannotWrite || replicas?.areEnough([...complete, ...joining]) === true ? complete : undefined;
+      return replicas?.areEnough([...complete, ...joining]) === true ? complete : undefined;
     }
     return lacksSpace() && replicas?.hasRefusedWrites === true ? replicas.membersWithSpace(active) : undefined;
   }
@@ -191,5 +192,5 @@ export class IsrKeeper {
 /** Why a leader has handed the partition over. */
 function reasonFor({ log, isDamaged }: Partition): string {
   if (log.state !== 'open') return `the log is ${log.state}`;
-  return isDamaged ? 'a stored batch is damaged or unreadable' : 'the volume has too little free space';
+  return isDamaged ? 'the log is damaged' : 'the volume has too little free space';
 }

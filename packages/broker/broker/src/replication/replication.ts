@@ -5,10 +5,11 @@ import type { Partition } from '../partitions/partition.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
 import { IsrKeeper } from './isr-keeper.ts';
 import { ReplicaManager } from './replica-manager.ts';
+import { type RepairParts, ReplicaRepairs } from './replica-repairs.ts';
 import type { ReplicationServer } from './replication-server.ts';
 import { ReplicationThrottle } from './replication-throttle.ts';
 
-export interface ReplicationOptions {
+export interface ReplicationOptions extends RepairParts {
   readonly rpc: Pick<RpcNetwork, 'channel'>;
   readonly nodeId: BrokerId;
   readonly metadata: MetadataAccess;
@@ -25,6 +26,7 @@ export interface ReplicationOptions {
 
 /** The replication of one broker: its replicas follow their leaders, and the followers of its partitions are served. */
 export class Replication {
+  readonly repairs: ReplicaRepairs;
   readonly #manager: ReplicaManager;
   readonly #isr: IsrKeeper;
   readonly #server: ReplicationServer | undefined;
@@ -42,6 +44,7 @@ export class Replication {
     const { metrics } = platform;
     const common = { nodeId, metadata, partitions, timers, nowMs, logger, metrics };
     this.#isr = new IsrKeeper({ ...common, lagMsMax: replicaLagMsMax, lacksSpace });
+    this.repairs = new ReplicaRepairs({ ...options, ...common });
     declareReplicationReadings(metrics, partitions, nowMs);
     this.#nodeId = nodeId;
     this.#uncleanElections = metrics.counter({
@@ -54,6 +57,7 @@ export class Replication {
     const mayJoin = (partition: Partition): void => this.#isr.check(partition);
     server?.attach({ nodeId, image, partitions, timers, nowMs, throttle, mayJoin });
     this.#isr.start();
+    this.repairs.start();
   }
 
   roleChanged(partition: Partition): void {
@@ -75,6 +79,7 @@ export class Replication {
 
   close(): void {
     this.#isr.close();
+    this.repairs.close();
     this.#manager.close();
     this.#server?.close();
   }

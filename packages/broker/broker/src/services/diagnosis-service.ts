@@ -1,10 +1,14 @@
 import { type Clock, type NetworkAddress, type ProtocolOutcome } from '@ottla/base';
+import type { LogManager } from '@ottla/log';
 import type { MetadataAccess } from '@ottla/metadata-core';
 import type { Admission } from '../admission/admission.ts';
 import type { DiskSpace } from '../admission/disk-space.ts';
 import { type Caller, clusterResource } from '../admission/principal.ts';
+import { damagedReplicasShownMax } from '../limits.ts';
 import { countLed, countWithoutLeader, type LedPartitions } from '../partitions/led-partitions.ts';
 import type { PartitionTable } from '../partitions/partition-table.ts';
+import { type DamagedReplica, damagedReplicas } from '../replication/damaged-replicas.ts';
+import type { ReplicaRepairs } from '../replication/replica-repairs.ts';
 import type { ClusterService } from './cluster-service.ts';
 
 /** The collaborators of the service. */
@@ -24,7 +28,9 @@ export interface DiagnosisContext {
   readonly openPorts?: readonly string[];
   readonly readPath?: NodeExamination['readPath'];
   readonly cluster: ClusterService;
-  readonly logManager: { readonly offline: { readonly length: number } };
+  readonly logManager: Pick<LogManager, 'logs' | 'offline' | 'setAsideLogs'>;
+  /** Undefined if the broker does not replicate. */
+  readonly repairs?: ReplicaRepairs | undefined;
 }
 
 /** Numbers of partitions. All but the first count partitions of this node. */
@@ -50,6 +56,8 @@ export interface NodeExamination {
   readonly kafka: Partial<NetworkAddress> | undefined;
   readonly openPorts: readonly string[];
   readonly readPath: { readonly usesSendfile: boolean; readonly reason: string } | undefined;
+  readonly damagedReplicas: readonly (Omit<DamagedReplica, 'topicId'> & { readonly topic: string })[];
+  readonly damagedReplicasOmitted: number;
 }
 
 /** Examines this node for `ottla doctor`. */
@@ -84,7 +92,20 @@ export class DiagnosisService {
       kafka,
       openPorts,
       readPath,
+      ...this.#damage(caller),
     };
+  }
+
+  /** A topic has its id instead of its name if the caller may not describe it. */
+  #damage(caller: Caller): Pick<NodeExamination, 'damagedReplicas' | 'damagedReplicasOmitted'> {
+    const { logManager, repairs, clock, metadata, admission } = this.#context;
+    const all = damagedReplicas(logManager, repairs, clock.wallMs());
+    const shown = all.slice(0, damagedReplicasShownMax).map(({ topicId, ...replica }) => {
+      const name = metadata.image().topics.get(topicId)?.name;
+      const isVisible = name !== undefined && admission.authorize(caller, 'describe', { kind: 'topic', name });
+      return { ...replica, topic: isVisible ? name : topicId };
+    });
+    return { damagedReplicas: shown, damagedReplicasOmitted: all.length - shown.length };
   }
 
   async #disk(): Promise<NodeExamination['disk']> {

@@ -1,6 +1,7 @@
 import { type BufferRef, ErrorCode, type Offset } from '@ottla/base';
 import type { ReadBatches } from '@ottla/log';
 import type { MetadataAccess } from '@ottla/metadata-core';
+import { hasCapability } from '@ottla/metadata-core';
 import type { Caller } from '../admission/principal.ts';
 import { findPartition } from '../partitions/lookup.ts';
 import type { Partition } from '../partitions/partition.ts';
@@ -86,11 +87,12 @@ export function foundFetch(
  * position. If a follower does not have the offset, the client returns to the leader, which must not send it here again. If a batch is
  * damaged, the client asks again if another replica can take over.
  */
-function unreadFetch(partition: Partition, error: ErrorCode): FetchResult {
+function unreadFetch(partition: Partition, error: ErrorCode, repairsReplicas = false): FetchResult {
   if (error === ErrorCode.CORRUPT_MESSAGE) {
     const { isr, replicas, leader } = partition.state;
     const mayHandOver =
-      isr.length > 1 && partition.replicas?.areEnough(replicas.filter((id) => id !== leader)) === true;
+      isr.length > 1 &&
+      (repairsReplicas || partition.replicas?.areEnough(replicas.filter((id) => id !== leader)) === true);
     const isRetriable = mayHandOver || !partition.isLeader;
     return failedFetch(isRetriable ? ErrorCode.KAFKA_STORAGE_ERROR : error, undefined, partition);
   }
@@ -111,7 +113,7 @@ export function unreadAt(
 ): FetchResult | Promise<FetchResult> {
   const isBehindLog = error === ErrorCode.OFFSET_OUT_OF_RANGE && startOffset > partition.log.endOffset;
   if (!isBehindLog || !partition.isLeader || partition.state.replicas.length === 1)
-    return unreadFetch(partition, error);
+    return unreadFetch(partition, error, hasCapability(metadata.image(), 'replicaRepairs'));
   return metadata.caughtUp().then((isCurrent) => {
     if (isCurrent && partition.isLeader) return unreadFetch(partition, error);
     return failedFetch(ErrorCode.NOT_LEADER_OR_FOLLOWER, undefined, partition);

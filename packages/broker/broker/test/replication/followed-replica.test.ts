@@ -104,7 +104,7 @@ test('a follower with a damaged batch ends its subscription at once, so that cli
   replica.progressed({ subscription: 1, highWatermark: 1, logStartOffset: 0, removedTombstonesEnd: 0 });
   const { partition } = replica;
 
-  partition.onDamaged();
+  partition.log.noteDamage({ file: 'a.log', reason: 'a test', endOffset: 1 });
 
   expect([...retries]).toEqual([replica]);
   expect(partition.checkEpoch(-1, true)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);

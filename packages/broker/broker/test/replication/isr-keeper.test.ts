@@ -15,7 +15,13 @@ import {
   silentLogger,
 } from '@ottla/base';
 import { defaultLogSettings, openLogManager } from '@ottla/log';
-import { type MetadataAccess, type MetadataCommand, type SubmitResult, topicByName } from '@ottla/metadata-core';
+import {
+  levelOf,
+  type MetadataAccess,
+  type MetadataCommand,
+  type SubmitResult,
+  topicByName,
+} from '@ottla/metadata-core';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { createRecordingMetrics, VirtualDisk } from '@ottla/testing';
 import { expect, test } from 'vitest';
@@ -252,17 +258,27 @@ test.each([
   },
 );
 
+/** The metadata at the feature level before automatic copies of damaged replicas. */
+function withoutRepairs(metadata: MetadataAccess): MetadataAccess {
+  const cluster = { ...metadata.image().cluster, metadataLevel: levelOf('replicaRepairs') - 1 };
+  const used: Pick<MetadataAccess, 'image' | 'submit'> = {
+    image: () => ({ ...metadata.image(), cluster }),
+    submit: (command) => metadata.submit(command),
+  };
+  return used as MetadataAccess;
+}
+
 test.each(['has caught up', 'needs the damaged batch'])(
-  'a leader with a damaged batch keeps min.insync.replicas, and hands over when a third replica %s',
+  'without repairs, a leader with a damaged batch keeps min.insync.replicas, and hands over when a third replica %s',
   async (event) => {
     const rig = await setUp({ followers: [follower, third], minInsyncReplicas: 2 });
     const { time, metadata, partition, reader } = rig;
-    const keeper = rig.keeperWith(metadata);
+    const keeper = rig.keeperWith(withoutRepairs(metadata));
     keeper.start();
     partition.replicas?.subscribe(reader, 0 as Offset, time.clock.monotonicMs());
     await time.advance(2 * isrCheckMs);
 
-    partition.onDamaged();
+    partition.log.noteDamage({ file: 'a.log', reason: 'a test', endOffset: 1 });
     await time.advance(2 * isrCheckMs);
     const whileTwo = [partition.state.leader, partition.hasEnoughReplicas];
     const thirdReader = { ...reader, follower: third, brokerEpoch: rig.epochOf(third) };
@@ -283,7 +299,7 @@ test.each([
   [1, ErrorCode.KAFKA_STORAGE_ERROR],
   [2, ErrorCode.CORRUPT_MESSAGE],
 ])(
-  'with two replicas and min.insync.replicas=%i, readers of a damaged batch get error %i',
+  'without repairs, with two replicas and min.insync.replicas=%i, readers of a damaged batch get error %i',
   async (minInsyncReplicas, error) => {
     const { time, metadata, partition, reader, keeperWith } = await setUp({ minInsyncReplicas });
     const keeper = keeperWith(metadata);
@@ -292,7 +308,9 @@ test.each([
     await time.advance(10);
     const reading = { startOffset: 0 as Offset, endOffsetMax: 0 as Offset };
 
-    expect(unreadAt(partition, reading, ErrorCode.CORRUPT_MESSAGE, { metadata })).toMatchObject({ error });
+    expect(
+      unreadAt(partition, reading, ErrorCode.CORRUPT_MESSAGE, { metadata: withoutRepairs(metadata) }),
+    ).toMatchObject({ error });
     keeper.close();
   },
 );

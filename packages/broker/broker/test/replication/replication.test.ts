@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { PartitionTable } from '../../src/partitions/partition-table.ts';
 import { Replication } from '../../src/replication/replication.ts';
 import { RegistrationRig } from '../cluster/registration/rig.ts';
+import { startTestNode } from '../support/test-node.ts';
 
 test('FAULT-47 an unclean election is counted by the new leader, a clean one is not', async () => {
   const { metadata, time, logger } = await RegistrationRig.started();
@@ -22,6 +23,7 @@ test('FAULT-47 an unclean election is counted by the new leader, a clean one is 
     const brokerEpoch = metadata.image().brokers.get(brokerId as BrokerId)?.epoch as BrokerEpoch;
     return submit({ kind: 'setBrokerState', brokerId: brokerId as BrokerId, brokerEpoch, fenced, shuttingDown: false });
   };
+  const { logManager } = await startTestNode();
   const counts = ids.map((nodeId) => {
     const metrics = createRecordingMetrics();
     const replication = new Replication({
@@ -37,6 +39,10 @@ test('FAULT-47 an unclean election is counted by the new leader, a clean one is 
       server: undefined,
       replicaLagMsMax: 30_000,
       lacksSpace: () => false,
+      logManager,
+      spareBytes: () => 0,
+      logsOpened: () => Promise.resolve(),
+      replaceLog: () => false,
       defaults: { brokerId: nodeId, texts: new Map() },
     });
     metadata.subscribe((delta) => replication.follow(delta));

@@ -47,6 +47,7 @@ export async function checkSegment(core: LogCore, segment: Segment, visit: Visit
   if (core.state === 'closed') return 'interrupted';
   if (fault === undefined) return 'whole';
   if (core.rewindsBegun > rewindsEnded || !core.segments.includes(segment)) return 'interrupted';
+  core.shared.trusted?.at(core.pathOf(segment))?.withdraw();
   core.listener.onDamaged?.({ file: fileNameOf(core.pathOf(segment)), reason: fault, endOffset: segment.endOffset });
   return 'damaged';
 }

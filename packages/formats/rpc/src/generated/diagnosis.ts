@@ -41,6 +41,10 @@ export interface ExamineNodeResponse {
   readonly kafka?: KafkaAddress | undefined;
   /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. */
   readonly openPorts: readonly string[];
+  /** The replicas on this node that are damaged, or were repaired in the last three days. At most 20, the damaged ones first. */
+  readonly damagedReplicas: readonly DamagedReplica[];
+  /** The number of further ones. */
+  readonly damagedReplicasOmitted: number;
   /** Missing if the node is of version 0.3.0 or earlier. */
   readonly readPath?: ReadPath | undefined;
 }
@@ -57,6 +61,16 @@ export function writeExamineNodeResponse(writer: ProtoWriter, message: ExamineNo
     writeReadPath(writer, message.readPath);
     writer.lengthSince(mark15);
     writer.tag(122);
+  }
+  if (message.damagedReplicasOmitted !== 0) {
+    writer.int32(message.damagedReplicasOmitted);
+    writer.tag(80);
+  }
+  for (let index = message.damagedReplicas.length - 1; index >= 0; index -= 1) {
+    const mark9 = writer.written;
+    writeDamagedReplica(writer, message.damagedReplicas[index] as DamagedReplica);
+    writer.lengthSince(mark9);
+    writer.tag(74);
   }
   for (let index = message.openPorts.length - 1; index >= 0; index -= 1) {
     writer.string(message.openPorts[index] as string);
@@ -107,6 +121,8 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
   let partitions: PartitionHealth | undefined;
   let kafka: KafkaAddress | undefined;
   const openPorts: string[] = [];
+  const damagedReplicas: DamagedReplica[] = [];
+  let damagedReplicasOmitted: number = 0;
   let readPath: ReadPath | undefined;
   while (reader.more()) {
     const tag = reader.tag();
@@ -145,6 +161,16 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
         reader.element();
         openPorts.push(reader.string());
         break;
+      case 74: {
+        const outer = reader.enter();
+        reader.element();
+        damagedReplicas.push(readDamagedReplica(reader));
+        reader.leave(outer);
+        break;
+      }
+      case 80:
+        damagedReplicasOmitted = reader.int32();
+        break;
       case 122: {
         const outer = reader.enter();
         readPath = readReadPath(reader);
@@ -155,7 +181,7 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
         reader.skip(tag);
     }
   }
-  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, readPath };
+  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, damagedReplicas, damagedReplicasOmitted, readPath };
 }
 
 /** How Kafka clients without TLS get stored batches. */
@@ -199,6 +225,91 @@ export function readReadPath(reader: ProtoReader): ReadPath {
     }
   }
   return { usesSendfile, reason };
+}
+
+/** The message DamagedReplica. */
+export interface DamagedReplica {
+  /** The name of the topic, or its id if the caller may not describe it. */
+  readonly topic: string;
+  readonly partition: number;
+  /**
+   * The log is damaged and is not copied yet:
+   * `noSource`: no other replica leads the partition;
+   * `level`: the feature level of the cluster is too low;
+   * `space`: the volume has no room for the copy beside the old files;
+   * `waiting`: the copy is about to begin.
+   * The damaged files were set aside:
+   * `copying`: the copy is not complete or not verified;
+   * `oldFilesKept`: the copy lacks committed records that the old files may have.
+   * The damage was repaired:
+   * `rebuilt`: a file was built again from the segments;
+   * `copied`: the log was copied from another replica.
+   */
+  readonly state: string;
+  /** The damaged file or directory on the node. */
+  readonly path: string;
+  /** What is wrong with it. Empty once the repair has begun. */
+  readonly reason: string;
+}
+
+/** Encodes and decodes {@link DamagedReplica}. */
+export const DamagedReplica: MessageCodec<DamagedReplica> = {
+  encode: (message) => encodeWith(message, writeDamagedReplica, 0),
+  decode: (bytes) => readDamagedReplica(new ProtoReader(bytes)),
+};
+
+export function writeDamagedReplica(writer: ProtoWriter, message: DamagedReplica): void {
+  if (message.reason !== '') {
+    writer.string(message.reason);
+    writer.tag(42);
+  }
+  if (message.path !== '') {
+    writer.string(message.path);
+    writer.tag(34);
+  }
+  if (message.state !== '') {
+    writer.string(message.state);
+    writer.tag(26);
+  }
+  if (message.partition !== 0) {
+    writer.int32(message.partition);
+    writer.tag(16);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
+}
+
+export function readDamagedReplica(reader: ProtoReader): DamagedReplica {
+  let topic: string = '';
+  let partition: number = 0;
+  let state: string = '';
+  let path: string = '';
+  let reason: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      case 16:
+        partition = reader.int32();
+        break;
+      case 26:
+        state = reader.string();
+        break;
+      case 34:
+        path = reader.string();
+        break;
+      case 42:
+        reason = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topic, partition, state, path, reason };
 }
 
 /** The volume with the records. */

@@ -218,6 +218,7 @@ export {
   coordinationService,
 } from './coordination.ts';
 export {
+  DamagedReplica,
   ExamineNodeRequest,
   ExamineNodeResponse,
   KafkaAddress,

@@ -32,6 +32,7 @@ const capabilities = {
   journal: { level: 6, words: 'Journals for small appends' },
   sharedMessages: { level: 6, words: 'Replication messages with several partitions' },
   schemaValidationConfig: { level: 7, words: 'Registry configs with validateNewSchemas' },
+  replicaRepairs: { level: 7, words: 'Automatic copies of damaged replicas' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -45,3 +45,21 @@ export interface ChangePartitionReply {
   /** The state after the change. If refused: the current state, or undefined if the partition does not exist. */
   readonly partition: PartitionState | undefined;
 }
+
+/**
+ * A follower with a damaged log gives up its records before it copies them again. It leaves the ISR and the eligible leaders, and a new
+ * leader epoch begins. So the leader forgets what the follower had confirmed, and a proposal that would add it to the ISR is refused.
+ */
+export interface WithdrawReplica {
+  readonly kind: 'withdrawReplica';
+  readonly topicId: TopicId;
+  readonly partition: PartitionIndex;
+  readonly brokerId: BrokerId;
+  /** Refused with INVALID_UPDATE_VERSION if the partition has another one, so a late repetition has no effect. */
+  readonly partitionEpoch: number;
+}
+
+export interface WithdrawReplicaReply {
+  /** LEADER_NOT_AVAILABLE: no other replica is known to have all records, so this one must keep its log. */
+  readonly outcome: ProtocolOutcome;
+}

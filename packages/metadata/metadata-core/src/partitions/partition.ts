@@ -17,7 +17,7 @@ export interface PartitionState {
   readonly eligibleLeaders: readonly BrokerId[];
   /** -1 if there is no leader. */
   readonly leader: BrokerId;
-  /** Increases when the leader changes or a replica is removed, and when the process of the leader has restarted. */
+  /** Increases when the leader changes or a replica is removed or withdrawn, and when the process of the leader has restarted. */
   readonly leaderEpoch: LeaderEpoch;
   /** Increases with every change of this state. */
   readonly partitionEpoch: number;

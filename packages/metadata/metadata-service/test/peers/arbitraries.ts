@@ -126,6 +126,7 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
     isr: list(fc.record({ brokerId: int, brokerEpoch: int })),
     recovering: fc.boolean(),
   }),
+  withdrawReplica: fc.record({ topicId: text, partition: int, brokerId: int, partitionEpoch: int }),
   electLeaders: fc.record({
     election: fc.constantFrom('preferred' as const, 'unclean' as const),
     partitions: maybe(list(fc.record({ topic: text, partition: int }))),
@@ -223,6 +224,7 @@ const replies: { readonly [Of in Kind]: Arbitrary<FieldsOf<RepliesByKind[Of]>> }
   deleteTopics: fc.record({ topics: itemsWith({ name: maybe(text), topicId: text }) }),
   createPartitions: fc.record({ topics: itemsWith({ name: text }) }),
   changePartition: fc.record({ outcome, partition: maybe(partition) }),
+  withdrawReplica: fc.record({ outcome }),
   electLeaders: fc.record({ partitions: itemsWith({ topic: text, partition: int }) }),
   balanceLeaders: fc.record({ elected: int }),
   continueElections: fc.record({ changed: int }),

@@ -35,12 +35,12 @@ async function spoil(directory: string): Promise<void> {
 }
 
 test.each([
-  { what: 'without its log', change: remove, inSyncAfter: [1, 2, 3] },
-  { what: 'with an empty directory in place of its log', change: empty, inSyncAfter: [1, 2, 3] },
-  { what: 'with a log that cannot be opened', change: spoil, inSyncAfter: [2, 3] },
+  { what: 'without its log', change: remove },
+  { what: 'with an empty directory in place of its log', change: empty },
+  { what: 'with a log that cannot be opened', change: spoil },
 ])(
   'acknowledged records survive if the last in-sync replica returns $what',
-  async ({ change, inSyncAfter }) => {
+  async ({ change }) => {
     const dataDir = await mkdtemp(join(tmpdir(), 'ottla-'));
     const cluster = await startCluster({ metadataNodes: 1, brokers: 3, dataDir, settings });
     const bootstrapServers = cluster.grpcBootstrap;
@@ -61,8 +61,7 @@ test.each([
     for (const directory of await partitionsOf(dataDir, 1)) await change(directory);
     await cluster.restart(0);
     await Promise.all([cluster.restart(1), cluster.restart(2)]);
-    while ([...(await inSync())].sort().join() !== inSyncAfter.join())
-      await new Promise((resolve) => setTimeout(resolve, 50));
+    while ((await inSync()).length < 3) await new Promise((resolve) => setTimeout(resolve, 50));
 
     const consumer = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest', valueDeserializer: serdes.string });
     consumer.assign([place]);

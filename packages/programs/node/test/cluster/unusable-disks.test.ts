@@ -2,10 +2,10 @@
  * A leader that cannot store or read records hands over to a replica that can (FAULT-50, FAULT-68, FAULT-69): its volume is
  * nearly full, its log could not be opened, or a stored batch is damaged.
  */
-import { mkdtemp, open, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Admin } from '@ottla/admin';
+import { Admin, type Finding } from '@ottla/admin';
 import { Consumer, serdes } from '@ottla/consumer';
 import { createNodeRandomness } from '@ottla/platform-node';
 import { Producer } from '@ottla/producer';
@@ -150,8 +150,53 @@ test('FAULT-50: a damaged batch of the leader is read from another replica, and 
 
   expect(read).toEqual(values);
   expect(offset).toBe(values.length);
-  expect([2, 3]).toContain((await describe(admin)).leaderId);
+  const isRepaired = async (): Promise<boolean> => (await damageIn(admin))[0]?.found.includes('was copied') === true;
+  while (!(await isRepaired())) await new Promise((resolve) => setTimeout(resolve, 50));
+  expect(await damageIn(admin)).toMatchObject([{ level: 'warning', node: 1 }]);
+  const copies = await Promise.all(
+    [1, 2].map(async (id) => readFile(join(await replicaDirectory(dataDir, id), segment))),
+  );
+  expect(copies[0]).toEqual(copies[1]);
   await Promise.all([consumer.close(), producer.close(), admin.close()]);
+  await cluster.stop();
+  await rm(dataDir, { recursive: true });
+});
+
+async function damageIn(admin: Admin): Promise<readonly Finding[]> {
+  return (await admin.diagnose()).filter(({ check }) => check === 'damage');
+}
+
+test('the doctor shows the damage of the only replica after a restart, until the file is restored as the runbook says', async () => {
+  const dataDir = await mkdtemp(join(tmpdir(), 'ottla-'));
+  const cluster = await startCluster({ brokers: 1, dataDir });
+  const bootstrapServers = cluster.grpcBootstrap;
+  const admin = new Admin({ bootstrapServers });
+  await admin.createTopics([{ name: place.topic, partitions: 1 }]);
+  const producer = new Producer({ bootstrapServers });
+  // The middle of the file is in the first batch.
+  for (const value of ['a'.repeat(1000), 'b']) await producer.send({ ...place, value });
+  await producer.close();
+  const directory = await replicaDirectory(dataDir, 1);
+  const segment = join(directory, '00000000000000000000.log');
+  await cluster.nodes[0]?.stop();
+  await damage(segment);
+  await cluster.restart(0);
+  const consumer = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest' });
+  consumer.assign([place]);
+  await expect(consumer.poll(30_000)).rejects.toMatchObject({ name: 'CorruptBatchError' });
+  await consumer.close();
+
+  await cluster.restart(0);
+  const remembered = await damageIn(admin);
+  await cluster.nodes[0]?.stop();
+  await damage(segment);
+  await rm(join(directory, 'damage.json'));
+  await cluster.restart(0);
+
+  const found = `partition 0 of orders is damaged, and no other replica leads: ${segment} (position 0: `;
+  expect(remembered).toMatchObject([{ level: 'problem', node: 1, found: expect.stringContaining(found) }]);
+  expect(await damageIn(admin)).toEqual([]);
+  await admin.close();
   await cluster.stop();
   await rm(dataDir, { recursive: true });
 });

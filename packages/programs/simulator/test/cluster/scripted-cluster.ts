@@ -23,6 +23,12 @@ const calm: Partial<ClusterSwarm> = {
   newcomer: 'none',
 };
 
+interface TopicShape {
+  readonly replicas?: readonly number[];
+  readonly partitions?: number;
+  readonly configs?: Readonly<Record<string, string>>;
+}
+
 export async function startScripted(seed = 1, swarm: Partial<ClusterSwarm> = {}): Promise<ScriptedCluster> {
   const scripted = new ScriptedCluster(seed, swarm);
   await scripted.start(1, 2, 3);
@@ -106,7 +112,7 @@ export class ScriptedCluster {
   /** Each partition has these replicas, and the first one leads. */
   async createTopic(
     name: string,
-    { replicas = [1, 2, 3], partitions = 1, configs = {} as Record<string, string> } = {},
+    { replicas = [1, 2, 3], partitions = 1, configs = {} }: TopicShape = {},
   ): Promise<TopicId> {
     const assignments = Array.from({ length: partitions }, (_, partition) => ({
       partition: partition as PartitionIndex,

@@ -1,5 +1,6 @@
 /** Checks of one node: its addresses, its disk, its limits and its partitions. */
 import type { ExaminedNode, NodeExamination } from '../types.ts';
+import { checkDamage } from './check-damage.ts';
 import { type Finding, fine } from './finding.ts';
 
 /** A sync that takes longer is slow for an SSD, or the disk is busy. */
@@ -28,6 +29,7 @@ export async function checkNode(node: ExaminedNode, tryAddress: TryAddress): Pro
     checkOpenFiles(id, examination),
     checkPartitions(id, examination),
     ...checkReadPath(id, examination),
+    ...checkDamage(id, examination),
     ...checkLogins(id, examination),
   ];
 }

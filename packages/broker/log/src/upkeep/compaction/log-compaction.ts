@@ -116,7 +116,9 @@ export class LogCompaction {
   async #lookForDamage(error: unknown): Promise<void> {
     const isUnreadable = error instanceof FileSystemError && (error.code === 'io' || error.code === 'notFound');
     if ((!isUnreadable && !(error instanceof CompactionError)) || damageOf(this.#core) !== undefined) return;
-    await quietly(this.#core, 'log.check_failed', async () => void (await checkLog(this.#core)));
+    await quietly(this.#core, 'log.check_failed', async () => {
+      await checkLog(this.#core);
+    });
   }
 
   #noteOutcome(hasFailed: boolean): void {

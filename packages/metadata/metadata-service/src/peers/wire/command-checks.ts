@@ -47,6 +47,7 @@ import type {
   Transact,
   UnregisterBroker,
   UpdateFeatures,
+  WithdrawReplica,
 } from '@ottla/metadata-core';
 import {
   bytes,
@@ -200,6 +201,13 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     partitionEpoch: integer,
     isr: list(fields<ChangePartition['isr'][number]>({ brokerId: integer, brokerEpoch: integer })),
     recovering: flag,
+  }),
+  withdrawReplica: fields<WithdrawReplica>({
+    kind: one('withdrawReplica'),
+    topicId: named,
+    partition: integer,
+    brokerId: integer,
+    partitionEpoch: integer,
   }),
   electLeaders: fields<ElectLeaders>({
     kind: one('electLeaders'),
