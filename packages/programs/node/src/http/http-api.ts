@@ -15,7 +15,7 @@ import { CallRelay } from './call-relay.ts';
 import { CallsOnBehalf } from './calls-on-behalf.ts';
 import { Exchange } from './exchange.ts';
 import { httpSettings } from './http-settings.ts';
-import { httpCloseMsMax, httpRequestsMax } from './limits.ts';
+import { httpCloseMsMax, httpLastAnswersMsMax, httpRequestsMax } from './limits.ts';
 import type { CallFunctions, Login, NodeFunctions } from './link-functions.ts';
 import { OpenListing, registryFunctions } from './registry-functions.ts';
 import { type RoutesProcess, startRoutes } from './routes-process.ts';
@@ -33,9 +33,9 @@ export class HttpApi {
   readonly #platform: Platform;
   readonly #settings: NodeSettings;
   readonly #exchanges = new Map<number, Exchange>();
+  readonly #stopping = new AbortController();
   #lastId = 0;
   #routes: Promise<RoutesProcess> | undefined;
-  #isClosed = false;
 
   constructor(node: AssembledNode, platform: Platform, settings: NodeSettings) {
     this.#node = node;
@@ -45,7 +45,7 @@ export class HttpApi {
 
   /** Rejects with a sentence for the client if the routes cannot answer now. */
   async answer(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void> {
-    if (this.#isClosed) throw new Error('the node is stopping');
+    if (this.#stopping.signal.aborted) throw new Error('the node is stopping');
     if (this.#exchanges.size >= httpRequestsMax) throw new Error(`${httpRequestsMax} requests are open; try again`);
     const [id, exchange] = [++this.#lastId, new Exchange(request, response, security)];
     this.#exchanges.set(id, exchange);
@@ -59,12 +59,15 @@ export class HttpApi {
 
   /** Open requests get a moment for their last words, such as the event that ends a stream. */
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#stopping.abort();
     const routes = await this.#routes?.catch(() => undefined);
     if (routes === undefined) return;
-    const deadlineMs = performance.now() + httpCloseMsMax;
+    let deadlineMs = performance.now() + httpCloseMsMax;
     let isClosed = false;
-    const closed = (): boolean => (isClosed = true);
+    const closed = (): void => {
+      isClosed = true;
+      deadlineMs = performance.now() + httpLastAnswersMsMax;
+    };
     routes.link.ask('close').then(closed, closed);
     const isDone = (): boolean => isClosed && this.#exchanges.size === 0;
     while (!isDone() && performance.now() < deadlineMs) await delay(2);
@@ -74,7 +77,7 @@ export class HttpApi {
 
   async #start(): Promise<RoutesProcess> {
     const [{ metadata, identity, behalf }, platform] = [this.#node, this.#platform];
-    const routes = await startRoutes(platform).catch((error: unknown) => {
+    const routes = await startRoutes(platform, this.#stopping.signal).catch((error: unknown) => {
       this.#routes = undefined;
       throw error;
     });
@@ -85,7 +88,7 @@ export class HttpApi {
     link.tell('start', this.#facts());
     void routes.ended.then((reason) => {
       this.#routes = undefined;
-      if (!this.#isClosed) platform.logger.error('http.process.ended', { reason });
+      if (!this.#stopping.signal.aborted) platform.logger.error('http.process.ended', { reason });
       link.close(new Error('the process of the HTTP routes has ended; the request may have taken effect; try again'));
       relay.close();
       calls.close();

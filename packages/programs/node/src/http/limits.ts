@@ -12,8 +12,10 @@ export const httpUnsentBytesMax: number = 512 * 1024 * 1024;
 export const httpPartBytesMax: number = 128 * 1024;
 /** Characters of the last output of that process, for the log. */
 export const httpProcessOutputCharsMax = 8_000;
-/** Milliseconds in which that process may end its open requests when the node stops. Then it is killed. */
-export const httpCloseMsMax = 1_000;
+/** Milliseconds in which that process must close its clients when the node stops. Then it is killed. */
+export const httpCloseMsMax = 5_000;
+/** Milliseconds after that in which open requests get their answers. Then their connections are closed. */
+export const httpLastAnswersMsMax = 1_000;
 /** The weight, about in bytes, after which a batch between a node and that process ends. Each side handles one per turn. */
 export const linkBatchWeightMax: number = 1024 * 1024;
 /** Batches that one side sends before the other has handled them. Above: it waits. */

@@ -6,7 +6,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { messageOf, type Platform } from '@ottla/base';
+import { messageOf, ottlaVersion, type Platform } from '@ottla/base';
 import { httpEntry } from '../workers/worker-entry.ts';
 import { httpHeapBytesMax, httpHeapBytesMin, httpProcessOutputCharsMax } from './limits.ts';
 import { type Batch, Link, type Send } from './link.ts';
@@ -21,15 +21,25 @@ export interface RoutesProcess {
 
 type Ports = Pick<Platform, 'logger' | 'heapBytesMax'>;
 
-/** Without the program, as in a bundle that a user has made, or without the right to start it, the routes run in the node's process. */
-export async function startRoutes({ logger, heapBytesMax = httpHeapBytesMax }: Ports): Promise<RoutesProcess> {
+/**
+ * The routes run in the node's process if their program is missing, may not be started, or fails while it is loaded. A module that
+ * `NODE_OPTIONS` preloads can cause that, because it runs in both processes.
+ */
+export async function startRoutes(
+  { logger, heapBytesMax = httpHeapBytesMax }: Ports,
+  stopping: AbortSignal,
+): Promise<RoutesProcess> {
+  let child: ChildProcess | undefined;
   try {
-    const child = await spawned(heapBytesMax);
+    child = await spawned(heapBytesMax);
+    const routes = linked(child);
+    await loaded(child, routes, stopping);
     logger.info('http.process.started', { processId: child.pid });
-    return linked(child);
+    return routes;
   } catch (error) {
-    // The system may have room for a process at the next request.
-    if (['EAGAIN', 'ENOMEM', 'EMFILE', 'ENFILE'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    // The next request may have more luck: the system had no room for a process, or somebody has ended it.
+    const code = (error as NodeJS.ErrnoException).code ?? '';
+    if (['EAGAIN', 'ENOMEM', 'EMFILE', 'ENFILE'].includes(code) || typeof child?.signalCode === 'string') throw error;
     logger.warn('http.process.unavailable', {
       reason: messageOf(error),
       effect: 'the HTTP routes share the heap and the event loop of the node',
@@ -43,7 +53,7 @@ function spawned(nodeHeapBytes: number): Promise<ChildProcess> {
   if (!existsSync(program)) throw new Error(`${program} does not exist; leave the package ottla out of the bundle`);
   const heapBytes = Math.min(Math.max(nodeHeapBytes, httpHeapBytesMin), httpHeapBytesMax);
   const isSource = program.endsWith('.ts');
-  const child = fork(program, {
+  const child = fork(program, [ottlaVersion], {
     execArgv: [
       `--max-old-space-size=${Math.floor(heapBytes / 2 ** 20)}`,
       ...(isSource ? ['--conditions', '@ottla/source', '--import', 'tsx'] : []),
@@ -55,9 +65,31 @@ function spawned(nodeHeapBytes: number): Promise<ChildProcess> {
   return new Promise((resolve, reject) => child.once('spawn', () => resolve(child)).on('error', reject));
 }
 
+/** With `node --watch`, Node sends messages of its own on the same channel. */
+const isBatch = (message: unknown): message is Batch => Array.isArray((message as Partial<Batch> | null)?.frames);
+
+/** The program sends an empty batch when it is ready. */
+function loaded(child: ChildProcess, routes: RoutesProcess, stopping: AbortSignal): Promise<void> {
+  const kill = (): void => routes.kill();
+  stopping.addEventListener('abort', kill);
+  if (stopping.aborted) kill();
+  return new Promise<void>((resolve, reject) => {
+    child.on('message', function ready(message) {
+      if (!isBatch(message)) return;
+      child.off('message', ready);
+      resolve();
+    });
+    void routes.ended.then((reason) =>
+      reject(new Error(`the process of the HTTP routes ended at its start: ${reason}`)),
+    );
+  }).finally(() => stopping.removeEventListener('abort', kill));
+}
+
 function linked(child: ChildProcess): RoutesProcess {
   const link = new Link<RoutesFunctions>((batch, sent) => void child.send(batch, sent));
-  child.on('message', (batch) => link.receive(batch as Batch));
+  child.on('message', (message) => {
+    if (isBatch(message)) link.receive(message);
+  });
   let output = '';
   child.stderr?.on('data', (bytes: Buffer) => {
     output = (output + bytes.toString()).slice(-httpProcessOutputCharsMax);

@@ -1,6 +1,13 @@
 /** The program of the process of a node's HTTP routes. */
+import { writeFile } from 'node:fs/promises';
+import { ottlaVersion } from '@ottla/base';
 import type { Batch } from '../http/link.ts';
 import { serveRoutes } from '../http/serve-routes.ts';
+
+if (process.argv[2] !== ottlaVersion) {
+  process.stderr.write(`version ${ottlaVersion} was installed while this node ran; restart the node\n`);
+  process.exit(1);
+}
 
 process.title = 'ottla-http';
 // Terminals and service managers signal all processes of a node. The node ends this one after its last request.
@@ -11,3 +18,7 @@ const link = serveRoutes((batch, sent) => void process.send?.(batch, sent));
 process.on('message', (batch) => link.receive(batch as Batch));
 // The node may have ended while this program was loaded.
 if (!process.connected) process.exit();
+
+const ready = (): void => void process.send?.({ frames: [], handled: 0 } satisfies Batch, () => undefined);
+// If memory runs out, Linux then ends this process and not its node. Other systems have no such file.
+writeFile('/proc/self/oom_score_adj', '1000', { flag: 'r+' }).then(ready, ready);

@@ -1,9 +1,9 @@
 /** The process of the HTTP routes, and what crosses its link to the node. */
-import { spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
-import { connect } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -38,6 +38,10 @@ it('is started by the first request that needs it', async () => {
   await Promise.all([json('/subjects'), json('/api/v1/topics')]);
 
   expect(events).toEqual([{ event: 'http.process.started', processId: expect.any(Number) }]);
+});
+
+it.runIf(existsSync('/proc/self/oom_score_adj'))('is the first process that Linux ends if memory runs out', () => {
+  expect(readFileSync(`/proc/${processIds()[0]!}/oom_score_adj`, 'utf8')).toBe('1000\n');
 });
 
 it('takes a doubled slash for one, and applies the same guards', async () => {
@@ -133,28 +137,74 @@ it('ends with its node, after it has told open streams', async () => {
   expect(() => process.kill(processIds()[1]!, 0)).toThrow('ESRCH');
 });
 
-it.each([
-  ['as CommonJS', '', 'http.process.started'],
-  ['without the program of the routes', 'http-main.js', 'http.process.unavailable'],
-])('the built package serves the routes %s, and leaves no process', async (_, missing, event) => {
-  const root = fileURLToPath(new URL('../../../../..', import.meta.url));
+const root = fileURLToPath(new URL('../../../../..', import.meta.url));
+
+it('does not serve a node of another version', async () => {
+  const child = spawn(process.execPath, [join(root, 'dist/http-main.js'), '0.0.1']);
+
+  const [printed, [code]] = await Promise.all([child.stderr.toArray(), once(child, 'exit')]);
+
+  expect([Buffer.concat(printed).toString(), code]).toEqual([expect.stringContaining('restart the node'), 1]);
+});
+
+/** Runs a program beside a copy of the built package. `preload` runs first in the process of the routes. */
+function runBuilt(program: string, { missing = '', preload = '', env = {} }): ChildProcessWithoutNullStreams {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-routes-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const filter = (path: string): boolean => !path.endsWith('types') && (missing === '' || !path.endsWith(missing));
   cpSync(join(root, 'dist/cjs'), folder, { recursive: true, filter });
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction');
-  const program = `
+  writeFileSync(join(folder, 'preload.cjs'), `if (process.send) { ${preload} }`);
+  const whole = `
     const log = (event) => event.startsWith('http.') && console.log(event);
     const logger = { debug() {}, info: log, warn: log, error: log, child: () => logger };
     require('./index.js').startNode({ memory: true, logger }).then(async (node) => {
       const url = 'http://127.0.0.1:' + node.ports.http + '/api/v1/topics/t/records';
-      await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"value":"v"}' });
-      console.log((await (await fetch(url)).json()).records[0].value);
-      await node.stop();
+      ${program}
     });`;
+  const options = { cwd: folder, env: { ...process.env, NODE_OPTIONS: '--require ./preload.cjs', ...env } };
+  return spawn(process.execPath, ['-e', whole], options);
+}
 
-  const child = spawn(process.execPath, ['-e', program], { cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] });
-
+async function outcomeOf(child: ChildProcessWithoutNullStreams): Promise<readonly unknown[]> {
+  child.stderr.pipe(process.stderr);
   const [printed, [code]] = await Promise.all([child.stdout.toArray(), once(child, 'exit')]);
-  expect([Buffer.concat(printed).toString(), code]).toEqual([`${event}\nv\n`, 0]);
+  return [Buffer.concat(printed).toString(), code];
+}
+
+it.each([
+  ['as CommonJS', {}, 'started'],
+  ['with the environment of node --watch', { env: { WATCH_REPORT_DEPENDENCIES: '1' } }, 'started'],
+  ['without the program of the routes', { missing: 'http-main.js' }, 'unavailable'],
+  ['if a preloaded module fails in a second process', { preload: 'throw new Error("port in use")' }, 'unavailable'],
+])('the built package serves the routes %s, and leaves no process', async (_, options, event) => {
+  const program = `
+    await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"value":"v"}' });
+    console.log((await (await fetch(url)).json()).records[0].value);
+    await node.stop();`;
+
+  expect(await outcomeOf(runBuilt(program, options))).toEqual([`http.process.${event}\nv\n`, 0]);
+});
+
+it('does not hold up the stop of its node if it never gets ready', async () => {
+  const preload = `require('fs').writeFileSync('waits', ''); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200_000);`;
+  const program = `
+    fetch(url).catch(() => undefined);
+    while (!require('fs').existsSync('waits')) await require('timers/promises').setTimeout(10);
+    await node.stop();`;
+
+  expect(await outcomeOf(runBuilt(program, { preload }))).toEqual(['', 0]);
+});
+
+it('ends when its node is killed', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  // This connection keeps no process alive, and ends with the one that has it.
+  const preload = `require('net').connect(${(server.address() as AddressInfo).port}, '127.0.0.1').unref();`;
+
+  const child = runBuilt(`await fetch(url); process.kill(process.pid, 'SIGKILL');`, { preload });
+
+  const ofRoutes = once(server, 'connection').then(([socket]) => (socket as Socket).toArray());
+  expect(await Promise.all([outcomeOf(child), ofRoutes])).toEqual([[expect.any(String), null], []]);
 });
