@@ -84,7 +84,8 @@ export class Candidate {
       schema: this.#resolved,
       references: this.#references,
       metadata: metadata ?? inherited ?? '',
-      normalize: this.#normalizes,
+      // Two imported versions may differ only in their form, and each must keep its own id.
+      normalize: isImport ? this.#request.normalize : this.#normalizes,
       isImport,
     });
     return this.#identified;

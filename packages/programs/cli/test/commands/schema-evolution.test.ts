@@ -129,6 +129,21 @@ test('the refusal of an optional field in a z.object names a command that allows
   await expect(send('signups', second, { email: 'a', name: 'b' })).resolves.toHaveProperty('offset');
 });
 
+test('an import keeps versions that differ only in their form, although the source normalizes new ones', async () => {
+  const texts = ['{"type":"string","title":"a"}', '{"title":"a","type":"string"}'];
+  await source.registry.setMode('forms', 'IMPORT');
+  for (const [index, schema] of texts.entries())
+    await source.registry.register('forms', { type: 'JSON', schema }, { id: 500 + index, version: 1 + index });
+  await source.registry.setConfig('forms', { normalize: true });
+  const versionsIn = ({ registry }: typeof source) => Promise.all([1, 2].map((one) => registry.version('forms', one)));
+
+  const results = [await importAll('forms'), await importAll('forms')];
+
+  expect(results).toMatchObject([0, 1].map(() => ({ code: 0, err: '' })));
+  expect(await versionsIn(target)).toEqual(await versionsIn(source));
+  expect(await target.registry.config('forms')).toMatchObject({ normalize: true });
+});
+
 test.each([
   ['level', (subject: string) => target.registry.setConfig(subject, { compatibility: 'FULL' })],
   ['mode', (subject: string) => target.registry.setMode(subject, 'READONLY')],
