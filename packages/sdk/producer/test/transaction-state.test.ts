@@ -33,3 +33,11 @@ test('a commit that lacks a right is aborted, unless an earlier attempt got no r
   expect(after(...committing, refused, refused)).toMatchObject({ due: 'abort', outcome: 'aborted' });
   expect(after(...committing, { kind: 'unanswered' }, refused)).toMatchObject({ due: 'commit', outcome: 'unknown' });
 });
+
+test('a renewal during a transaction is made before the next one, unless the coordinator was called meanwhile', () => {
+  const next: TransactionEvent[] = [{ kind: 'ended' }, { kind: 'beginning' }];
+
+  expect(after(...opened, { kind: 'renewing' }, { kind: 'decided', commit: true }, ...next).due).toBe('abort');
+  expect(after(...committing, { kind: 'renewing' }, { kind: 'answered' }, ...next).due).toBeUndefined();
+  expect(after(...committing, { kind: 'renewing' }, { kind: 'unanswered' }, ...next).due).toBe('commit');
+});

@@ -57,6 +57,21 @@ test('after a long idle time, a fenced producer stays fenced, and its successor 
   expect(await committed()).toEqual(['a', 'b', 'c']);
 });
 
+test('a producer whose transactions have no writes for a long time keeps its id', async () => {
+  const producer = newProducer();
+  await settle(write(producer, 'a'));
+
+  // Like a loop that polls inside its transactions, and gets no records.
+  for (let round = 0; round < 30; round += 1) {
+    const open = await settle(producer.beginTransaction());
+    await cluster.clock.advance(expiryMs / 12);
+    await open.commit();
+  }
+  await settle(write(producer, 'b'));
+
+  expect(await committed()).toEqual(['a', 'b']);
+});
+
 test('a producer whose id has expired does not take it again', async () => {
   const [first, second] = [newProducer(), newProducer()];
   // With an open transaction, a producer makes no call, like one whose process is suspended.

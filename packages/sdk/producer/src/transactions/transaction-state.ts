@@ -15,6 +15,8 @@ export interface TransactionState {
   readonly due: CoordinatorCall | undefined;
   /** Whether a record or an offset of the transaction may have reached a broker. */
   readonly hasWrites: boolean;
+  /** The time for a renewal has come during a transaction, and no call has succeeded since. */
+  readonly needsRenewal: boolean;
   /** Of the last transaction that was decided. */
   readonly outcome: 'committed' | 'aborted' | 'unknown';
 }
@@ -30,12 +32,20 @@ export type TransactionEvent =
   /** The due call has failed, and is not repeated now. */
   | { readonly kind: 'refused'; readonly kafkaError: string | undefined };
 
-export const initialState: TransactionState = { phase: 'idle', due: 'init', hasWrites: false, outcome: 'aborted' };
+export const initialState: TransactionState = {
+  phase: 'idle',
+  due: 'init',
+  hasWrites: false,
+  needsRenewal: false,
+  outcome: 'aborted',
+};
 
 export function stepTransaction(state: TransactionState, event: TransactionEvent): TransactionState {
   if (state.phase === 'fenced') return state;
   switch (event.kind) {
     case 'beginning':
+      // Transactions without writes make no call, so the id would expire during a long series of them.
+      return { ...state, phase: 'beginning', due: state.due ?? (state.needsRenewal ? 'abort' : undefined) };
     case 'ending':
       return { ...state, phase: event.kind };
     case 'opened':
@@ -50,9 +60,14 @@ export function stepTransaction(state: TransactionState, event: TransactionEvent
       return { ...state, due: event.commit ? 'commit' : 'abort', outcome: 'aborted' };
     case 'renewing':
       // Unlike `init`, an abort fails if the id has expired, and can be repeated at another coordinator.
-      return state.phase === 'idle' ? { ...state, due: state.due ?? 'abort' } : state;
+      return state.phase === 'idle' ? { ...state, due: state.due ?? 'abort' } : { ...state, needsRenewal: true };
     case 'answered':
-      return { ...state, due: undefined, outcome: state.due === 'commit' ? 'committed' : state.outcome };
+      return {
+        ...state,
+        due: undefined,
+        needsRenewal: false,
+        outcome: state.due === 'commit' ? 'committed' : state.outcome,
+      };
     case 'unanswered':
       return state.due === 'commit' ? { ...state, outcome: 'unknown' } : state;
     case 'refused':
