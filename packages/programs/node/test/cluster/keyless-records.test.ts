@@ -1,13 +1,14 @@
 /** Records without a key reach all partitions, also without an SDK. */
 import { Admin } from '@ottla/admin';
+import { ErrorCode } from '@ottla/base';
 import { Acks, messagesService } from '@ottla/rpc';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { startCluster } from '../../src/index.ts';
 import { channelTo } from '../listeners/grpc-client.ts';
 
-const cluster = await startCluster({ metadataNodes: 1, brokers: 2 });
+const cluster = await startCluster({ metadataNodes: 1, brokers: 3 });
 const admin = new Admin({ bootstrapServers: cluster.grpcBootstrap });
-await admin.createTopics([{ name: 't', partitions: 4, replicationFactor: 1 }]);
+await admin.createTopics([{ name: 't', partitions: 6, replicationFactor: 1 }]);
 const node = cluster.nodes.at(-1)!;
 const channel = channelTo(node);
 const [topic] = await admin.describeTopics(['t']);
@@ -45,4 +46,19 @@ test('one large call of PublishBatch does too', async () => {
   const { results } = await channel.unary(messagesService.publishBatch, { records, acks: Acks.all });
 
   expect(new Set(results.map(({ partition, error }) => error ?? partition))).toEqual(led);
+});
+
+test('a node that leads no partition of the topic names each one in its refusals, so that clients spread their retries', async () => {
+  await admin.createTopics([{ name: 'elsewhere', partitions: 2, replicationFactor: 1 }]);
+  const [elsewhere] = await admin.describeTopics(['elsewhere']);
+  const leaders = elsewhere!.partitions.map(({ leaderId }) => leaderId);
+  const other = channelTo(cluster.nodes.findLast(({ nodeId }) => !leaders.includes(nodeId))!);
+  onTestFinished(() => other.close());
+  const records = [100_000, 100_000].map((bytes) => ({ ...recordOf(bytes), topic: 'elsewhere' }));
+  const refused = async () => {
+    const { results } = await other.unary(messagesService.publishBatch, { records, acks: Acks.all });
+    return results.map(({ partition, error }) => [partition, error?.code]).sort();
+  };
+
+  await expect.poll(refused).toEqual([0, 1].map((partition) => [partition, ErrorCode.NOT_LEADER_OR_FOLLOWER]));
 });

@@ -21,7 +21,10 @@ export class KeylessPartitions {
     this.#parts = parts;
   }
 
-  /** A partition that this node leads, because it stores records in no others. 0 if there is none. */
+  /**
+   * A partition that this node leads, because it stores records in no others. If it leads none, all partitions take turns: the client
+   * sends the record again to the partition that the refusal names.
+   */
   next(topic: string, valueBytes: number): number {
     let turn = this.#turns.get(topic);
     if (turn === undefined) this.#turns.set(topic, (turn = this.#firstTurn(topic)));
@@ -37,8 +40,8 @@ export class KeylessPartitions {
     const { metadata, platform } = this.#parts;
     const { nodeId } = metadata.quorum.local();
     const all = topicByName(metadata.image(), topic)?.partitions ?? [];
-    const partitions: number[] = [];
-    for (const [index, { leader }] of all.entries()) if (leader === nodeId) partitions.push(index);
-    return { partitions, index: platform.randomness.uint32(), bytes: 0 };
+    const led: number[] = [];
+    for (const [index, { leader }] of all.entries()) if (leader === nodeId) led.push(index);
+    return { partitions: led.length > 0 ? led : [...all.keys()], index: platform.randomness.uint32(), bytes: 0 };
   }
 }
