@@ -45,3 +45,5 @@ export const blockingProblemMs = 1_200_000;
 export const aclsPerCallMax = 1_000;
 /** Filters of ACLs in one call. More are sent with several calls. */
 export const aclFiltersPerCallMax = 100;
+/** Users that one finding of `diagnose` names. The others are counted. */
+export const findingUsersMax = 50;

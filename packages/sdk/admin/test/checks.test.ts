@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { checkCluster } from '../src/doctor/check-cluster.ts';
 import { checkNode } from '../src/doctor/check-node.ts';
+import { checkUsers } from '../src/doctor/check-users.ts';
 import type { ExaminedNode, NodeExamination } from '../src/index.ts';
 
 const examination: NodeExamination = {
@@ -66,4 +67,10 @@ it('a voter whose broker is fenced has no contact after a short silence, and the
 
   expect(quorum).toMatchObject({ level: 'warning', found: 'leader 1, 3 voters, 2 with contact; no contact to 3' });
   expect(brokers?.remedy).toMatch(/--remove 3, then ottla cluster unregister 3$/);
+});
+
+it('names some of many users who may have two passwords, and counts the others', () => {
+  const [finding] = checkUsers(Array.from({ length: 5_000 }, (_, index) => `user-${index}`));
+
+  expect(finding?.found).toMatch(/ for user-0, .*, user-49 and 4950 more$/);
 });

@@ -73,7 +73,12 @@ export class SaslExchange {
 
   async #scramFirst(message: string): Promise<SaslStep> {
     const [, header, actsAs, bare, name = '', clientNonce = ''] = clientFirst.exec(message) ?? [];
-    if (header === undefined || bare === undefined || wrongEscape.test(name)) return this.#malformed();
+    if (header === undefined || bare === undefined) return this.#malformed();
+    // kafka-python sends a name as it is configured.
+    if (wrongEscape.test(name))
+      return this.#refuse(
+        'Authentication failed: the client has not escaped the user name for SCRAM; write = as =3D in its settings.',
+      );
     // Kafka's extension: the name is the id of a token, and no user.
     if (/,tokenauth=true(,|$)/i.test(bare))
       return this.#refuse(

@@ -93,7 +93,7 @@ test('FAULT-146 SCRAM refuses another nonce, a changed header, channel binding a
 });
 
 test.each([
-  ['SCRAM-SHA-256', 'n,,n=a=2Cb=c,r=x', 'is not valid'],
+  ['SCRAM-SHA-256', 'n,,n=a=2Cb=c,r=x', 'write = as =3D'],
   ['SCRAM-SHA-256', 'n,,n=alice,r=x,m=required', 'is not valid'],
   ['SCRAM-SHA-256', 'n,,n=al\0ice,r=x', 'is not valid'],
   ['SCRAM-SHA-256', 'n,,n=alice,r=x,tokenauth=true', 'no delegation tokens'],
