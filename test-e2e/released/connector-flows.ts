@@ -36,13 +36,19 @@ export const systems: Readonly<Record<string, WithFlows>> = {
   mariadb: withDatabase('mariadb'),
   mongodb: async (stage, use) => {
     const program = await findMongodb();
-    if ('missing' in program) return skip(program.missing);
+    if ('missing' in program) {
+      skip(program.missing);
+      return;
+    }
     const server = await Mongodb.started(program.found);
     await use([mongodbFlow(stage, server)]).finally(() => server.close());
   },
   s3: async (stage, use) => {
     const program = await findSeaweedFs();
-    if ('missing' in program) return skip(program.missing);
+    if ('missing' in program) {
+      skip(program.missing);
+      return;
+    }
     const store = await SeaweedFs.started(program.found);
     await s3Flow(stage, store)
       .then((flow) => use([flow]))
