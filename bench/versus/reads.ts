@@ -40,7 +40,12 @@ const loads: readonly Load[] = [
   { label: 'batches of 16 KiB, 1 partition', batchBytes: 16_384, partitions: 1 },
   { label: 'batches of 16 KiB, 100 partitions', batchBytes: 16_384, partitions: 100 },
   { label: 'batches of 1 MB, 1 partition', batchBytes: 1_000_000, partitions: 1 },
-  { label: 'batches of 16 KiB, 1 partition, beside a writer', batchBytes: 16_384, partitions: 1, writerBytesPerSecond: 20e6 },
+  {
+    label: 'batches of 16 KiB, 1 partition, beside a writer',
+    batchBytes: 16_384,
+    partitions: 1,
+    writerBytesPerSecond: 20e6,
+  },
   { label: 'following a writer, flush.policy=os', batchBytes: 262_144, partitions: 4, follows: 'os' },
   { label: 'following a writer, Ottla synced', batchBytes: 262_144, partitions: 4, follows: 'group' },
 ];
@@ -84,7 +89,12 @@ function contentOf({ bytes }: Clients, { batchBytes }: Load): { batches: number;
   return { batches, records: batches * batch.records, bytes: batches * batch.bytes.length };
 }
 
-function write(clients: Clients, load: Load, { port }: Candidate, changes: Partial<ProduceLoad> = {}): Promise<LoadOutcome> {
+function write(
+  clients: Clients,
+  load: Load,
+  { port }: Candidate,
+  changes: Partial<ProduceLoad> = {},
+): Promise<LoadOutcome> {
   const { batchBytes, partitions } = load;
   const limits = { inFlight: 5, seconds: 600, requestsMax: contentOf(clients, load).batches };
   const produce: ProduceLoad = { port, topic, partitions, acks: -1, batchBytes, recordBytes, ...limits, ...changes };
@@ -107,7 +117,9 @@ async function runOnce(clients: Clients, load: Load, to: Candidate): Promise<Run
   const written = async (): Promise<void> => {
     if (follows !== undefined) took.writtenBytes = (await write(clients, load, to)).bytes;
     while (writerBytesPerSecond !== undefined && took.ms === 0)
-      took.writtenBytes += (await write(clients, load, to, { seconds: 0.2, bytesPerSecondMax: writerBytesPerSecond })).bytes;
+      took.writtenBytes += (
+        await write(clients, load, to, { seconds: 0.2, bytesPerSecondMax: writerBytesPerSecond })
+      ).bytes;
   };
   await Promise.all([read, written()]);
   const gigabytes = (readerCount * bytes) / 1e9;
