@@ -3,7 +3,7 @@ import { lstatSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { type Logger, printable, silentLogger } from '@ottla/base';
 import { ConnectConfigError } from './errors.ts';
-import { timerMsMax } from './limits.ts';
+import { timerMsMax, warningsMax } from './limits.ts';
 import type { PluginContext } from './plugin.ts';
 
 export interface ContextOptions {
@@ -13,6 +13,8 @@ export interface ContextOptions {
   readonly logger?: Logger | undefined;
   /** The allowed directories. Relative paths begin at the first. Default: none. */
   readonly directories?: readonly string[] | undefined;
+  /** Called with all current warnings when they change. */
+  readonly warned?: ((warnings: readonly string[]) => void) | undefined;
 }
 
 export function createPluginContext(options: ContextOptions = {}): PluginContext {
@@ -22,6 +24,7 @@ export function createPluginContext(options: ContextOptions = {}): PluginContext
     logger = silentLogger,
     directories = [],
   } = options;
+  const warnings = new Set<string>();
   return {
     connector,
     signal,
@@ -34,6 +37,15 @@ export function createPluginContext(options: ContextOptions = {}): PluginContext
       },
       soon: (task) => void setImmediate(task),
       next: (task) => process.nextTick(task),
+    },
+    warn: (message) => {
+      if (!warnings.has(message)) {
+        logger.warn('connect.task.warning', { reason: message });
+        if (warnings.size < warningsMax) options.warned?.([...warnings.add(message)]);
+      }
+      return () => {
+        if (warnings.delete(message)) options.warned?.([...warnings]);
+      };
     },
     sleep: (delayMs) => sleep(delayMs, signal),
     resolvePath: (path) => allowedPath(path, directories),

@@ -47,6 +47,8 @@ export class BadRecords {
       );
     }
     events.skipped();
+    const kept = this.topic === undefined ? 'The log has the causes.' : `They are in ${this.topic}.`;
+    this.#run.context.warn(`Records have failed in ${stage}, and were skipped. ${kept}`);
     this.#log.warn(stage, 'connect.record.skipped', { topic, partition, offset, stage, reason });
     if (this.topic === undefined) return undefined;
     const context = {
