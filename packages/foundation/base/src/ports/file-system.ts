@@ -1,5 +1,3 @@
-import type { FilePages } from './page-cache.ts';
-
 /**
  * Files and directories, as far as the log needs them. Everything that `sync` or `syncDirectory` has not confirmed may
  * be missing, torn or reordered after a power loss. The virtual disk simulates exactly that.
@@ -90,4 +88,28 @@ export interface FileHandle {
   truncate(size: number): Promise<void>;
   size(): Promise<number>;
   close(): Promise<void>;
+}
+
+/** The cached pages of an open file. All calls are synchronous, and none waits for the disk. None throws. */
+export interface FilePages {
+  /** Undefined if the file is closed, or if the system does not answer. */
+  version(): FileVersion | undefined;
+  /** How many bytes from `position` on can be read now without a wait; at most `length`, and possibly fewer than there are. */
+  cachedBytes(position: number, length: number): number;
+  /** Reads bytes that `cachedBytes` has reported in this turn. Returns their number, which is lower after an error. */
+  read(target: Uint8Array, position: number): number;
+}
+
+/**
+ * The numbers can only be compared with those of another version. Two changes within one tick of the file system's
+ * clock may give the same numbers.
+ */
+export interface FileVersion {
+  /** Differs between the files of a volume. */
+  readonly file: number;
+  /** Differs after each write and truncation, unless the writer has set the time of the file back. */
+  readonly written: number;
+  /** Differs after every change, also after one of the name, the links, the rights or the times. */
+  readonly changed: number;
+  readonly size: number;
 }
