@@ -16,7 +16,7 @@ function withQuota(
 ): MetadataImage {
   const changes = Object.entries(limits).map(([name, value]) => ({ name, value }));
   const command = { kind: 'alterQuotas', entries: [{ parts, changes }], validateOnly: false } as const;
-  const { records, reply } = plan(image, command, undefined as never);
+  const { records, reply } = plan(image, command, {} as never);
   expect(reply.entries[0]?.outcome.code).toBe(ErrorCode.NONE);
   return replayAll(image, records);
 }
