@@ -18,7 +18,7 @@ const steps = [
     name: 'lint fixes',
     command: tool('eslint'),
     args: ['.', '--fix'],
-    env: { NODE_OPTIONS: '--max-old-space-size=6144' },
+    env: { NODE_OPTIONS: '--max-old-space-size=10240' },
   },
   { name: 'format', command: tool('biome', '@biomejs/biome'), args: ['check', '--write', '.'] },
 ];

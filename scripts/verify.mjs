@@ -40,7 +40,7 @@ const staticSteps = [
     name: 'lint',
     command: tool('eslint'),
     args: ['.', '--max-warnings', '0', '--cache', '--cache-location', 'node_modules/.cache/eslint'],
-    env: { NODE_OPTIONS: '--max-old-space-size=6144' },
+    env: { NODE_OPTIONS: '--max-old-space-size=10240' },
   },
 ];
 
