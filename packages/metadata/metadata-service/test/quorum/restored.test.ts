@@ -87,7 +87,7 @@ test('one restored node of a healthy cluster ends no session when it becomes the
   await cluster.agreed();
   await cluster.time.advance(3000);
 
-  await cluster.time.settle(cluster.service(await cluster.leader()).quorum.transferLeadership(3 as never));
+  await cluster.time.settle(cluster.service(await cluster.leader()).quorum.transferLeadership(3));
   await cluster.leader([3]);
   await cluster.submit(3, put('/k/led'));
 
@@ -109,7 +109,7 @@ test('a restored node begins the generation if a node that is down may have chan
   await cluster.time.advance(10_000);
 
   if ((await cluster.leader([2, 3])) === 2)
-    await cluster.time.settle(cluster.service(2).quorum.transferLeadership(3 as never));
+    await cluster.time.settle(cluster.service(2).quorum.transferLeadership(3));
   await cluster.leader([3]);
   await cluster.submit(3, put('/k/led'));
 

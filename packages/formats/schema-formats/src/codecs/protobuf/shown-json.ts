@@ -62,7 +62,9 @@ function anyJson({ typeUrl, value }: Any, registry: Registry, depth: number): un
   const inner = desc && attempt(() => fromBinary(desc, value));
   if (desc === undefined || inner === undefined) return { '@type': typeUrl, value: base64(value) };
   const json = shownJson(reflect(desc, inner), registry, depth + 1);
-  return { ...(hasCustomJsonRepresentation(desc) ? { value: json } : (json as object)), '@type': typeUrl };
+  return hasCustomJsonRepresentation(desc)
+    ? { value: json, '@type': typeUrl }
+    : Object.assign({}, json, { '@type': typeUrl });
 }
 
 /** The bytes of an extension are not validated. If they are no value, they are shown as they are. */
