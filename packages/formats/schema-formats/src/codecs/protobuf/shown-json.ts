@@ -62,9 +62,8 @@ function anyJson({ typeUrl, value }: Any, registry: Registry, depth: number): un
   const inner = desc && attempt(() => fromBinary(desc, value));
   if (desc === undefined || inner === undefined) return { '@type': typeUrl, value: base64(value) };
   const json = shownJson(reflect(desc, inner), registry, depth + 1);
-  return hasCustomJsonRepresentation(desc)
-    ? { value: json, '@type': typeUrl }
-    : Object.assign({}, json, { '@type': typeUrl });
+  const fields = json as object;
+  return { ...(hasCustomJsonRepresentation(desc) ? { value: json } : fields), '@type': typeUrl };
 }
 
 /** The bytes of an extension are not validated. If they are no value, they are shown as they are. */
