@@ -88,7 +88,7 @@ export class Link<Other extends Functions<Other>> {
     this.#closedBy ??= reason;
     this.#inbox.length = 0;
     this.#outbox.length = 0;
-    for (const { reject } of this.#pending.values()) reject(reason);
+    for (const pending of this.#pending.values()) pending.reject(reason);
     this.#pending.clear();
   }
 

@@ -32,7 +32,9 @@ export function serveRoutes(send: Send): Link<NodeFunctions> {
       respond: (request) => requests.respond(request, routes),
       readResponse: (id) => requests.read(id),
       endRequest: (id) => requests.end(id),
-      close: async () => void (await Promise.all([routes.close(), threads.close()])),
+      close: async () => {
+        await Promise.all([routes.close(), threads.close()]);
+      },
     });
   };
   link.serve<Pick<RoutesFunctions, 'start'>>({ start });
