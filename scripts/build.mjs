@@ -7,6 +7,7 @@ import { isBuiltin } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildConsole } from './build-console.mjs';
+import { packageFolders } from './layers.mjs';
 import { writeCommonJs } from './package-commonjs.mjs';
 import { entryPoints } from './package-entries.mjs';
 import { writePackageTypes } from './package-types.mjs';
@@ -16,7 +17,7 @@ const distribution = join(root, 'dist');
 
 /** Returns an exit code. */
 export async function build() {
-  const code = await run(compiler, ['-b'], { quiet: true });
+  const code = await run(compiler, ['-b', ...packageFolders], { quiet: true });
   if (code !== 0) return code;
   if (isStale() && (await bundleProgram()) !== 0) return 1;
   await buildConsole(distribution);

@@ -14,12 +14,7 @@ const steps = [
   ...generators
     .filter((path) => existsSync(join(root, path)))
     .map((path) => ({ name: `generate: ${path}`, command: tool('tsx'), args: ['--conditions=@ottla/source', path] })),
-  {
-    name: 'lint fixes',
-    command: tool('eslint'),
-    args: ['.', '--fix'],
-    env: { NODE_OPTIONS: '--max-old-space-size=10240' },
-  },
+  { name: 'lint fixes', command: tool('oxlint'), args: ['--fix'] },
   { name: 'format', command: tool('biome', '@biomejs/biome'), args: ['check', '--write', '.'] },
 ];
 

@@ -139,6 +139,8 @@ export const layers = [
   },
 ];
 
+export const packageFolders = layers.map(({ path }) => `packages/${path}`);
+
 /** The npm name of a package of the workspace. What users install is the one package `ottla` at the root, made of these. */
 export const packageName = (path) => `@ottla/${path.split('/')[1]}`;
 

@@ -81,7 +81,7 @@ export function npm() {
   return script === undefined ? 'npm' : [process.execPath, script];
 }
 
-/** The script of the compiler. The linter and the search for unused code need the older one, `typescript`, which is a library for them. */
+/** The script of the compiler. The import rules and the search for unused code need the older one, `typescript`, which is a library for them. */
 export const compilerScript = join(root, 'node_modules/typescript-native/bin/tsc');
 
 export const compiler = [process.execPath, compilerScript];

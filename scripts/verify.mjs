@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { packageFolders } from './layers.mjs';
 import { compiler, root, runSteps, tool } from './run.mjs';
 
 const generators = [
@@ -15,7 +16,7 @@ const simulator = 'packages/programs/simulator/dist/main.js';
 
 const typeSteps = [
   { name: 'format', command: tool('biome', '@biomejs/biome'), args: ['check', '.'] },
-  { name: 'types', command: compiler, args: ['-b'] },
+  { name: 'types', command: compiler, args: ['-b', ...packageFolders] },
   { name: 'types of tests', command: compiler, args: ['-p', 'tsconfig.tests.json', '--noEmit'] },
 ];
 
@@ -36,12 +37,7 @@ const staticSteps = [
       command: tool('tsx'),
       args: ['--conditions=@ottla/source', path, '--check'],
     })),
-  {
-    name: 'lint',
-    command: tool('eslint'),
-    args: ['.', '--max-warnings', '0', '--cache', '--cache-location', 'node_modules/.cache/eslint'],
-    env: { NODE_OPTIONS: '--max-old-space-size=10240' },
-  },
+  { name: 'lint', command: tool('oxlint'), args: ['--deny-warnings'] },
 ];
 
 const simulationSteps = [

@@ -1,5 +1,5 @@
 /** What the routes get from their node. They run in another process, so everything that reads its state is asynchronous. */
-// eslint-disable-next-line no-restricted-imports -- only a type is imported
+// oxlint-disable-next-line no-restricted-imports -- only a type is imported
 import type { IncomingHttpHeaders } from 'node:http';
 import type { RpcNetwork } from '@ottla/base';
 import type {

@@ -50,13 +50,13 @@ export function standardSerde(
     serialize: (value, topic) => framings.of(topic, 'value').serialize(textOf(value), topic),
     serializeWith: (value, topic, context) =>
       framings.of(topic, context.part).serializeWith(textOf(value), topic, context),
-    loadToSerialize: (topic, part = 'value') => framings.load(topic, part),
+    loadToSerialize: framings.load,
   };
 }
 
 interface Framings {
   of(topic: string, part: RecordPart): SchemaSerde<string>;
-  load(topic: string, part: RecordPart): Promise<void> | undefined;
+  readonly load: (topic: string, part?: RecordPart) => Promise<void> | undefined;
 }
 
 /**
@@ -85,7 +85,7 @@ function framingsOf(schema: StandardSchema, registry: SchemaRegistry | string): 
 
   return {
     of,
-    load: (topic, part) =>
+    load: (topic, part = 'value') =>
       of(topic, part)
         .loadToSerialize(topic, part)
         ?.catch((thrown: unknown) => fallBack(thrown, topic, part))

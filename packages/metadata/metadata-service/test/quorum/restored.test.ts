@@ -108,8 +108,7 @@ test('a restored node begins the generation if a node that is down may have chan
   await cluster.start(3);
   await cluster.time.advance(10_000);
 
-  if ((await cluster.leader([2, 3])) === 2)
-    await cluster.time.settle(cluster.service(2).quorum.transferLeadership(3));
+  if ((await cluster.leader([2, 3])) === 2) await cluster.time.settle(cluster.service(2).quorum.transferLeadership(3));
   await cluster.leader([3]);
   await cluster.submit(3, put('/k/led'));
 

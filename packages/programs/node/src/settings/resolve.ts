@@ -91,7 +91,7 @@ function named(resolved: ResolvedSettings, initialVoters: InitialVoters, listene
     clusterGeneration: settingValue(resolved, nodeSettings.clusterGeneration),
     roles: settingValue(resolved, nodeSettings.roles),
     initialVoters,
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- programs may still read this name
+    // oxlint-disable-next-line typescript/no-deprecated -- programs may still read this name
     founders: initialVoters,
     host: settingValue(resolved, nodeSettings.host),
     kafkaPort: settingValue(resolved, nodeSettings.kafkaPort),

@@ -7,7 +7,7 @@ export function pause(delayMs: number, timers: Timers, signal: AbortSignal | und
     const aborted = (): void => {
       timer.cancel();
       // The reason comes from the caller and need not be an error.
-      // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors
+      // oxlint-disable-next-line typescript/prefer-promise-reject-errors
       reject(signal?.reason);
     };
     const timer = timers.after(delayMs, () => {

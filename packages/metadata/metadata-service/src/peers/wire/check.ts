@@ -10,13 +10,13 @@ export const double: Check<number> = (value) => typeof value === 'number';
 
 /** A safe integer, such as an id, a revision or an epoch. */
 // The caller distinguishes numbers and texts with brands.
-// eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters
 type Integer = <Kind extends number>(value: unknown) => value is Kind;
 export const integer: Integer = Number.isSafeInteger as Integer;
 
 /** A text with a brand. */
 // The caller distinguishes numbers and texts with brands.
-// eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters
 type Named = <Kind extends string>(value: unknown) => value is Kind;
 export const named: Named = text as Named;
 
