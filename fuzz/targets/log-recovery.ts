@@ -10,6 +10,7 @@ import { createMemoryFileSystem, createNodeCompression, nodeCrc32c } from '@ottl
 import { buildEndTransactionBatch, forEachBatch, RecordBatchBuilder, readRecords } from '@ottla/record-batch';
 import { createRecordingLogger, type SeededRandomness, VirtualTime } from '@ottla/testing';
 import { LogIdentityError } from '../../packages/broker/log/src/recovery/recovery.ts';
+import { LogOverlapError } from '../../packages/broker/log/src/recovery/recovery-damage.ts';
 import { refusalOf, requireProperty, type Target } from '../core/target.ts';
 import { joined } from '../generate/mutate.ts';
 
@@ -68,7 +69,7 @@ async function useLog(files: Files, values: ReadonlyMap<number, string>): Promis
     await time.settle(manager.close());
     return `${served}, ${outcome.kind}`;
   } catch (thrown) {
-    return refusalOf(thrown, LogIdentityError, FileSystemError);
+    return refusalOf(thrown, LogIdentityError, LogOverlapError, FileSystemError);
   }
 }
 
