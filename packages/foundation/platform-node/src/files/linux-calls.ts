@@ -9,8 +9,11 @@ import { lazily } from '../compression/native-module.ts';
 /** The calls take descriptors of open files, and never wait for a disk. */
 export interface LinuxCalls {
   version(file: number): FileVersion | undefined;
-  /** How many bytes from `position` on are in the page cache without a gap; at most `length`. */
-  cachedBytes(file: number, position: number, length: number): number;
+  /** Maps a part of a file, without access to its bytes. Returns the address, or -1. `position` is that of a page. */
+  map(file: number, position: number, length: number): number;
+  unmap(address: number, length: number): void;
+  /** How many bytes from this mapped address on are in the page cache without a gap; at most `length`. */
+  cachedBytes(address: number, length: number): number;
   /** The magic number of the file's file system. */
   fileSystemOf(file: number): number;
   /** Returns the bytes that the socket took: 0 if it is full, -1 after an error or at the end of the file. */
@@ -92,14 +95,13 @@ function bind(koffi: Koffi): LinuxCalls | string {
       const size = word(statxAt.size) + word(statxAt.size + 1) * 2 ** 32;
       return { file: word(statxAt.inode), written: time(statxAt.mtime), changed: time(statxAt.ctime), size };
     },
+    map: (file, position, length) => mmap(0, length, protectNone, mapShared, file, position),
+    unmap: (address, length) => void munmap(address, length),
     // `mincore` works on every file system, also on the overlay of a container, where `cachestat` finds no page.
-    cachedBytes: (file, position, length) => {
-      const skipped = position % pageBytes;
+    cachedBytes: (address, length) => {
+      const skipped = address % pageBytes;
       const count = Math.min(Math.ceil((skipped + length) / pageBytes), pagesMax);
-      const address = mmap(0, count * pageBytes, protectNone, mapShared, file, position - skipped);
-      if (address === -1) return 0;
-      const isKnown = mincore(address, count * pageBytes, pages) === 0;
-      munmap(address, count * pageBytes);
+      const isKnown = mincore(address - skipped, count * pageBytes, pages) === 0;
       let cached = 0;
       while (isKnown && cached < count && ((pages[cached] ?? 0) & 1) === 1) cached += 1;
       return Math.max(0, Math.min(length, cached * pageBytes - skipped));

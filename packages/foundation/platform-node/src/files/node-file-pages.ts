@@ -18,6 +18,9 @@ const fileSystems: ReadonlyMap<number, { readonly name: string; readonly readsWa
 /** The running writes and truncations of this process that reads would wait for, by the number of the file. */
 const changes = new Map<number, number>();
 
+/** A mapping starts at a multiple of this and is twice as long. It takes addresses, but no memory. */
+const mappedStepBytes = 16 * 1024 * 1024;
+
 /** Implements `FileSystem.whyNoPages`. */
 export async function whyNoPages(directory: string): Promise<string | undefined> {
   const calls = linuxCalls();
@@ -33,6 +36,9 @@ export class NodeFilePages implements FilePages {
   readonly #lockedFile: number | undefined;
   /** Undefined when the file is closed, because the next opened file gets the same number. */
   #descriptor: number | undefined;
+  /** The mapping through which the system says which pages it has, or -1. To make one costs more than the question, so it is kept. */
+  #address = -1;
+  #mappedStart = 0;
 
   constructor(calls: LinuxCalls, descriptor: number) {
     this.#calls = calls;
@@ -48,7 +54,14 @@ export class NodeFilePages implements FilePages {
 
   cachedBytes(position: number, length: number): number {
     if (this.#descriptor === undefined || (this.#lockedFile !== undefined && changes.has(this.#lockedFile))) return 0;
-    return this.#calls.cachedBytes(this.#descriptor, position, length);
+    const start = position - (position % mappedStepBytes);
+    if (start !== this.#mappedStart || this.#address === -1) {
+      this.#unmap();
+      this.#mappedStart = start;
+      this.#address = this.#calls.map(this.#descriptor, start, 2 * mappedStepBytes);
+      if (this.#address === -1) return 0;
+    }
+    return this.#calls.cachedBytes(this.#address + position - start, Math.min(length, mappedStepBytes));
   }
 
   read(target: Uint8Array, position: number): number {
@@ -79,5 +92,11 @@ export class NodeFilePages implements FilePages {
 
   close(): void {
     this.#descriptor = undefined;
+    this.#unmap();
+  }
+
+  #unmap(): void {
+    if (this.#address !== -1) this.#calls.unmap(this.#address, 2 * mappedStepBytes);
+    this.#address = -1;
   }
 }
