@@ -50,7 +50,7 @@ export function readPartition(
     });
   };
   const outcome = partition.log.read({
-    ...reading,
+    startOffset: reading.startOffset,
     endOffsetMax,
     bytesMax,
     minOneBatch,

@@ -278,7 +278,7 @@ class Fetch {
   #park(lackingBytes: number): void {
     const delayed = new DelayedFetch(this.#deadlineMs, lackingBytes, {
       isolation: this.#request.isolation,
-      wake: () => this.#read(false),
+      wake: () => this.#context.soon(() => this.#woken()),
       expired: () => this.#expired(),
     });
     this.#delayed = delayed;
@@ -289,6 +289,11 @@ class Fetch {
     }
     // New records may have arrived during a slow read, when nothing watched for them.
     if (this.#slow) delayed.wakeNow();
+  }
+
+  /** It runs after the turn of the event. So producers get their answers first, and one response has all batches of that turn. */
+  #woken(): void {
+    if (!this.#over && !this.#reading) this.#read(false);
   }
 
   #expired(): void {

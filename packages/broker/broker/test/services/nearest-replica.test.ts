@@ -235,8 +235,10 @@ test('FAULT-57: a fetch that waits at a follower ends when the high watermark ad
   const first = read('here', 0, 10_000);
   const isWaiting = first.result === undefined;
   partition.following.progressed(1 as Offset);
+  await node.time.advance(0);
   const second = read('here', 1, 10_000);
   partition.following.disconnected();
+  await node.time.advance(0);
 
   expect(isWaiting).toBe(true);
   expect(first.result?.messages).toBe(1);

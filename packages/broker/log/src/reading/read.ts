@@ -30,7 +30,7 @@ function readStored(core: LogCore, request: ReadRequest, hasOpened = false): Rea
   if (outOfRange !== undefined) return outOfRange;
   const endOffsetMax = Math.min(request.endOffsetMax, core.writtenEndOffset) as Offset;
   if (request.startOffset >= endOffsetMax) return nothing(request.startOffset);
-  const bounded = { ...request, endOffsetMax };
+  const bounded = endOffsetMax === request.endOffsetMax ? request : { ...request, endOffsetMax };
   const { range } = request;
   // Taking what was read ahead starts the next such read, which verifies the following batches in the background.
   const ranged = range && core.ahead?.has(request.startOffset) !== true ? readRange(core, bounded, range) : undefined;
