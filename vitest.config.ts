@@ -74,6 +74,8 @@ export default defineConfig({
     pool: 'forks',
     ...(process.env['OTTLA_E2E_STRICT'] === '1' && { reporters: ['default', noSkips] }),
     server: { deps: { external: isBuilt ? [/\/dist\//] : [] } },
+    // Translating the sources takes longer than most test files.
+    experimental: { fsModuleCache: !isBuilt },
     // Only a test that hangs takes that long, also on a busy machine.
     testTimeout: 120_000,
     hookTimeout: 60_000,
