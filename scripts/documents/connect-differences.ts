@@ -24,6 +24,7 @@ export const restDifferences: readonly RestDifference[] = [
       'The settings are those on this page, and unknown keys are errors. `?check=true` adds the `findings` of `ottla connect check`.',
   },
   { route: '/config', fields: [], reason: 'Secrets are `********`. A request that returns the mask keeps the secret.' },
+  { route: '/status', fields: [], reason: 'A task has `warnings` while there is something that it cannot carry.' },
   {
     route: '/status',
     fields: [],

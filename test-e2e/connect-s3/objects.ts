@@ -1,7 +1,15 @@
 /** The S3 sink without a worker, so that a case decides when it crashes and what was committed. */
 import { deepStrictEqual, ok, rejects } from 'node:assert';
 import { gunzipSync } from 'node:zlib';
-import { type ContractCase, type RawConfig, type SinkConnector, SinkHarness, sinkContract } from '@ottla/connect';
+import {
+  type ContractCase,
+  configOf,
+  createPluginContext,
+  type RawConfig,
+  type SinkConnector,
+  SinkHarness,
+  sinkContract,
+} from '@ottla/connect';
 import { connectorPlugins } from '@ottla/connectors';
 import type { SeaweedFs } from '../lib/seaweedfs.ts';
 
@@ -46,6 +54,18 @@ export function objectCases(store: SeaweedFs): ContractCase[] {
     await harness.deliver().finally(() => harness.stop());
   };
   const cases: Record<string, () => Promise<void>> = {
+    'check writes an object twice, and leaves nothing behind': async () => {
+      const findings = await s3Sink.check?.(
+        configOf(s3Sink, { ...store.config, 'topics.dir': 'checked' }),
+        createPluginContext(),
+      );
+
+      deepStrictEqual(
+        findings?.map(({ level, message }) => `${level} ${message.slice(-22)}`),
+        ['ok be listed and written.'],
+      );
+      deepStrictEqual(await store.keys('checked/'), []);
+    },
     'owners that write the same partition at once store each record once': async () => {
       const sinks = await Promise.all([3, 5, 7, 11].map((size) => sink('race', 100, { 'flush.size': String(size) })));
       await Promise.all(sinks.map(run));

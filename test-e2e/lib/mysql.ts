@@ -22,8 +22,13 @@ export function findMariaDb(): Found<string> {
   );
 }
 
-/** The path of MySQL's server, which is installed once from conda-forge. */
+/** The path of MySQL's server, from `PATH`, or else installed once from conda-forge. */
 export async function findMySql(): Promise<Found<string>> {
+  // MariaDB has a link with the same name.
+  const given = (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .find((one) => existsSync(join(one, 'mysqld')) && !existsSync(join(one, 'mariadbd')));
+  if (given !== undefined) return { found: join(given, 'mysqld') };
   const folder = join(root, '.cache', 'mysql');
   const found = join(folder, 'bin', 'mysqld');
   if (!existsSync(found) && hasProgram('micromamba')) {
@@ -36,16 +41,18 @@ export class MySql {
   readonly port: number;
   readonly #folder = mkdtempSync(join(tmpdir(), 'ottla-mysql-'));
   readonly #program: string;
+  readonly #options: readonly string[];
   #server: ChildProcess | undefined;
 
-  private constructor(program: string, port: number) {
+  private constructor(program: string, port: number, options: readonly string[]) {
+    this.#options = options;
     this.port = port;
     this.#program = program;
   }
 
   /** `program` is the result of `findMariaDb` or `findMySql`. The user `root` has no password. */
-  static async started(program: string): Promise<MySql> {
-    const server = new MySql(program, await freePort());
+  static async started(program: string, options: readonly string[] = []): Promise<MySql> {
+    const server = new MySql(program, await freePort(), options);
     try {
       await server.#initialize();
       await server.start();
@@ -54,6 +61,11 @@ export class MySql {
       await server.close();
       throw error;
     }
+  }
+
+  /** Another new server of the same program. */
+  another(options: readonly string[]): Promise<MySql> {
+    return MySql.started(this.#program, options);
   }
 
   get isMariaDb(): boolean {
@@ -67,6 +79,7 @@ export class MySql {
       ...['--bind-address=127.0.0.1', `--port=${this.port}`, `--socket=${this.#folder}/socket`],
       ...['--server-id=1', '--log-bin=binlog', '--binlog-format=ROW', '--binlog-row-metadata=FULL'],
       ...['--character-set-server=utf8mb4', '--performance-schema=OFF', ...(this.isMariaDb ? [] : ['--mysqlx=OFF'])],
+      ...this.#options,
     ]);
     this.#server = server;
     endWithUs(server);

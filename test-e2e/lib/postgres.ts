@@ -1,7 +1,7 @@
 /** A PostgreSQL server as a child process, on the loopback interface, with a new directory. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import pg from 'pg';
@@ -16,7 +16,7 @@ const startMsMax = 120_000;
 /** PostgreSQL refuses to run as root. */
 const account = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 
-/** The folder with the programs of the server. */
+/** The folder with the programs of the server. Another version is chosen by putting its folder first in `PATH`. */
 export function findPostgres(): Found<string> {
   const versions = existsSync(debianFolder) ? readdirSync(debianFolder).sort().reverse() : [];
   const folders = [
@@ -53,6 +53,28 @@ export class Postgres {
       await postgres.close();
       throw error;
     }
+  }
+
+  /** Another new server with the same programs and settings. */
+  another(): Promise<Postgres> {
+    return Postgres.started(this.#programs, this.#settings.slice(3));
+  }
+
+  /** A stopped server with a copy of this one's directory, which must be stopped too. */
+  async copied(settings: readonly string[] = []): Promise<Postgres> {
+    const copy = new Postgres(this.#programs, await freePort(), [...this.#settings.slice(3), ...settings]);
+    spawnSync('cp', ['-a', `${this.#folder}/.`, copy.#folder]);
+    return copy;
+  }
+
+  /** Makes the next start that of a standby. */
+  standBy(): void {
+    writeFileSync(join(this.#folder, 'standby.signal'), '');
+  }
+
+  /** Ends the server with a checkpoint. */
+  async stop(): Promise<void> {
+    if (this.#server?.kill('SIGINT') === true) await once(this.#server, 'close');
   }
 
   /** The variables with which a client finds this server. */

@@ -139,6 +139,43 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
       );
     },
   ],
+  'a collection that is renamed or written into the captured one is copied, and named': [
+    {},
+    async (copy) => {
+      const other = copy.server.client.db('from').collection<{ _id: number }>(`other${copy.name}`);
+      await other.insertMany([{ _id: 1 }, { _id: 2 }]);
+      await other.db.createCollection(copy.name, { viewOn: other.collectionName });
+      await copy.source.start();
+      match(copy.source.warnings.join(), /is a view/);
+      await copy.source.stop();
+      await copy.from.drop();
+      await copy.source.start();
+      await copy.source.poll();
+      await other.aggregate([{ $match: { _id: 1 } }, { $out: copy.name }]).toArray();
+      await copy.expectEqualAfter(1);
+      await other.rename(copy.name, { dropTarget: true });
+      await copy.expectEqualAfter(3);
+
+      match(copy.source.warnings.join(), /was renamed to from\.c\d+\. Its documents are copied/);
+    },
+  ],
+
+  'an event above 16 MB arrives whole, and the source continues behind it': [
+    {},
+    async (copy) => {
+      await copy.from.insertOne({ _id: 1 });
+      await copy.source.start();
+      await copy.source.readUntil(1);
+      await copy.from.updateOne({ _id: 1 }, { $set: { text: 'x'.repeat(9_000_000) } });
+      await copy.source.readUntil(2);
+      await copy.source.stop();
+      await copy.source.start();
+      await copy.from.insertOne({ _id: 2 });
+
+      await copy.expectEqualAfter(3);
+    },
+  ],
+
   'partial updates make the same documents, and images give the old ones': [
     { 'capture.mode': 'change_streams_with_pre_image', 'capture.scope': 'database', 'capture.target': 'from' },
     async (copy) => {

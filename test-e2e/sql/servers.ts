@@ -72,6 +72,9 @@ export class Server {
   }
 }
 
+/** With them, MySQL refuses transactions that touch MyISAM tables. */
+const withoutGtids = ['--gtid-mode=OFF', '--enforce-gtid-consistency=OFF'];
+
 /** Runs a function with a new server. Prints a sentence instead if the server is not installed. */
 export async function withServer<Result>(
   system: System,
@@ -84,8 +87,12 @@ export async function withServer<Result>(
   }
   const process =
     system === 'postgres'
-      ? await Postgres.started(program.found, ['wal_level=logical', 'max_replication_slots=40'])
-      : await MySql.started(program.found);
+      ? await Postgres.started(program.found, ['wal_level=logical', 'max_replication_slots=40', 'fsync=off'])
+      : await MySql.started(program.found, [
+          '--innodb-flush-log-at-trx-commit=2',
+          '--sync-binlog=0',
+          ...(system === 'mysql' ? withoutGtids : []),
+        ]);
   try {
     return await use(new Server(system, process));
   } finally {

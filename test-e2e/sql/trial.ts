@@ -49,6 +49,8 @@ export class Trial {
   readonly #stops: (() => Promise<void>)[] = [];
   readonly #delivered = new Map<SourceHarness, number>();
 
+  #marks = 0;
+
   private constructor(server: Server) {
     this.server = server;
   }
@@ -123,6 +125,25 @@ export class Trial {
     await sink.flush();
   }
 
+  /** Reads until the source has published all that is committed. It needs the table that `withMarks` creates. */
+  async catchUp(source: SourceHarness): Promise<void> {
+    const [id, start] = [++this.#marks, source.records.length];
+    await this.run(`insert into FROM.marks values (${id})`);
+    const isMark = ({ topic, key }: ConnectRecord): boolean => topic.endsWith('.marks') && (key as Row)['id'] === id;
+    // A snapshot may have the mark before it has the other tables.
+    await source.readUntil(() => source.records.slice(start).some(isMark));
+    if (eventsOf(source.records.slice(start).filter(isMark))[0]?.op === 'r') await this.catchUp(source);
+  }
+
+  /** A started source, after these statements. */
+  async withMarks(statements: string, config: Config = {}): Promise<SourceHarness> {
+    await this.run(`create table FROM.marks (id int primary key); ${statements}`);
+    const source = this.source({ 'heartbeat.interval.ms': '0', ...config });
+    await source.start();
+    await this.catchUp(source);
+    return source;
+  }
+
   async expectEqual(table: string): Promise<void> {
     const rows = (schema: string): Promise<Row[]> => this.server.rows(`${schema}.${this.server.quote(table)}`);
     deepStrictEqual(await rows(this.to), await rows(this.from));
@@ -135,5 +156,10 @@ export class Trial {
 
   async end(): Promise<void> {
     for (const stop of this.#stops) await stop();
+    // A server has few slots. One that is still active is dropped by a later trial.
+    if (this.server.isPostgres)
+      await this.server.run(
+        'select pg_drop_replication_slot(slot_name)::text from pg_replication_slots where not active and not temporary',
+      );
   }
 }

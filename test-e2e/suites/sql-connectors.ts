@@ -1,7 +1,10 @@
-/** The SQL connectors with real databases and without a cluster. `OTTLA_E2E_CASE` chooses cases by a part of their name. */
+/** The SQL connectors with real databases and without a cluster. `OTTLA_E2E_CASE` chooses cases by a regular expression. */
 import { commonCases } from '../sql/common-cases.ts';
 import { contractCases } from '../sql/contract-cases.ts';
+import { faultCases, mysqlFaultCases, postgresFaultCases } from '../sql/fault-cases.ts';
+import { generatedCase } from '../sql/histories/comparison.ts';
 import { lossCases } from '../sql/loss-cases.ts';
+import { repairCases } from '../sql/repair-cases.ts';
 import { chosenSystems, type Server, withServer } from '../sql/servers.ts';
 import { mysqlCases, postgresCases } from '../sql/system-cases.ts';
 import { Trial } from '../sql/trial.ts';
@@ -12,18 +15,22 @@ export async function runSqlConnectors(): Promise<string[]> {
 }
 
 async function runCases(server: Server): Promise<string[]> {
-  const own = Object.entries({ ...commonCases, ...lossCases, ...(server.isPostgres ? postgresCases : mysqlCases) }).map(
-    ([name, body]) => ({
-      name,
-      run: async () => {
-        const trial = await Trial.begun(server);
-        await body(trial).finally(() => trial.end());
-      },
-    }),
-  );
+  const own = Object.entries({
+    ...commonCases,
+    ...lossCases,
+    ...faultCases,
+    ...repairCases,
+    ...(server.isPostgres ? { ...postgresCases, ...postgresFaultCases } : { ...mysqlCases, ...mysqlFaultCases }),
+  }).map(([name, body]) => ({
+    name,
+    run: async () => {
+      const trial = await Trial.begun(server);
+      await body(trial).finally(() => trial.end());
+    },
+  }));
   const problems: string[] = [];
-  for (const { name, run } of [...contractCases(server), ...own]) {
-    if (!name.includes(process.env['OTTLA_E2E_CASE'] ?? '')) continue;
+  for (const { name, run } of [...contractCases(server), ...own, generatedCase(server)]) {
+    if (!new RegExp(process.env['OTTLA_E2E_CASE'] ?? '').test(name)) continue;
     const startMs = performance.now();
     const problem = await run().then(
       () => '',

@@ -9,4 +9,6 @@ export { connectMetrics } from './metrics.ts';
 export type { ConnectorInfo, ConnectorStatus } from './rest/connectors.ts';
 export type { ConnectOptions } from './runtime.ts';
 export * from './standalone.ts';
+export { requestSnapshot } from './tasks/snapshots.ts';
+export { verifyConnector } from './verify/verify.ts';
 export * from './worker.ts';

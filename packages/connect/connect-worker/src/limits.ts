@@ -52,3 +52,19 @@ export const restLoginsPerUserMax = 16;
 export const restLoginUsersPerAddressMax = 64;
 /** Milliseconds for which a worker remembers whether the cluster needs logins, and keeps a caller's connection. */
 export const restCallerMs = 30_000;
+/** A source looks for requests of `ottla connect snapshot` this often, and the command for the answer. */
+export const requestPollMs = 500;
+/** A task's status has this many warnings. The log has all. */
+export const statusWarningsMax = 50;
+/** `verify` spreads rows over this many temporary files, and records over as many. */
+export const comparedParts = 256;
+/** `verify` reads a pair of files several times rather than hold more than this of them. */
+export const comparedBytesMax: number = 16 * 1024 * 1024;
+/** `verify` writes to a temporary file when it has this much for it. */
+export const spillBufferBytesMax: number = 32 * 1024;
+/** `verify` lists this many keys that differ, and counts the others. */
+export const listedDifferencesMax = 1_000;
+/** `verify` has this many notes, and one for all others. */
+export const verifyNotesMax = 100;
+/** `verify` waits this long for a source to publish a row that differs. */
+export const verifyWaitMsDefault = 10_000;

@@ -3,7 +3,7 @@ import { OttlaClientError } from '@ottla/client-core';
 import { ConnectConfigError, type Finding, type RawConfig } from '@ottla/connect';
 import { type Pipeline, pipelineOf, planPipeline } from './config/pipeline.ts';
 import { type ConnectOptions, createRuntime, type Runtime } from './runtime.ts';
-import { alterOffsets, checkPipeline } from './tasks/operations.ts';
+import { alterOffsets, checkConverters, checkPipeline, storedWarnings } from './tasks/operations.ts';
 import { Supervisor } from './tasks/supervisor.ts';
 import { codeOf, traceOf, unlessAborted } from './tasks/task-run.ts';
 
@@ -46,7 +46,11 @@ export async function checkConnector(config: RawConfig, options: ConnectOptions)
   try {
     const { pipeline, problems } = planPipeline(config, runtime);
     if (pipeline === undefined) return problems.map(({ message }) => ({ level: 'error', message }));
-    const findings = await Promise.all([checkPipeline(runtime, pipeline), checkCluster(runtime, pipeline)]);
+    const findings = await Promise.all([
+      checkPipeline(runtime, pipeline),
+      checkConverters(runtime, pipeline),
+      checkCluster(runtime, pipeline),
+    ]);
     return [{ level: 'ok', message: 'The settings are valid.' }, ...findings.flat()];
   } finally {
     await runtime.admin.close();
@@ -58,8 +62,10 @@ async function prepare(runtime: Runtime, pipelines: readonly Pipeline[], options
   await runtime.admin.describeCluster();
   for (const pipeline of pipelines) {
     const findings = await checkPipeline(runtime, pipeline);
+    // A change source logs its findings itself at each start.
+    const isLogged = pipeline.plugin.kind === 'source' && pipeline.plugin.takesSnapshots === true;
     for (const { level, message } of findings)
-      if (level === 'warning')
+      if (level === 'warning' && !isLogged)
         runtime.logger.warn('connect.check.warning', { connector: pipeline.name, reason: message });
     const errors = findings.filter(({ level }) => level === 'error').map(({ message }) => message);
     if (errors.length > 0) throw new ConnectConfigError(`${pipeline.name} cannot start: ${errors.join('\n')}`);
@@ -73,9 +79,9 @@ function isFatal(error: unknown): boolean {
   return isRefused || ['CONNECT_CONFIG', 'CONNECT_DATA', 'producerFenced'].includes(codeOf(error));
 }
 
-async function checkCluster({ admin }: Runtime, pipeline: Pipeline): Promise<Finding[]> {
+async function checkCluster(runtime: Runtime, pipeline: Pipeline): Promise<Finding[]> {
   try {
-    const existing = new Set((await admin.listTopics()).map(({ name }) => name));
+    const existing = new Set((await runtime.admin.listTopics()).map(({ name }) => name));
     const missing = pipeline.common.topics.filter((topic) => !existing.has(topic));
     const warnings = missing.map((topic) =>
       pipeline.scrubber.text(`The topic ${topic} does not exist yet. The sink will wait for it.`),
@@ -83,6 +89,7 @@ async function checkCluster({ admin }: Runtime, pipeline: Pipeline): Promise<Fin
     return [
       { level: 'ok', message: 'The cluster responds.' },
       ...warnings.map((message) => ({ level: 'warning', message }) as const),
+      ...(await storedWarnings(runtime, pipeline)),
     ];
   } catch (error) {
     return [{ level: 'error', message: `The cluster cannot be used: ${traceOf(error, pipeline)}` }];

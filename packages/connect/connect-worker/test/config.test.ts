@@ -151,3 +151,25 @@ test('tasks are spread evenly, and only those move that must', () => {
   );
   expect(assignTasks(tasks, [], three).size).toBe(0);
 });
+
+test('the keys of Debezium 1 are taken, and a real key that is missing is not called a misspelling', () => {
+  const source = {
+    ...{
+      name: 'a',
+      'connector.class': 'io.debezium.connector.mysql.MySqlConnector',
+      'database.hostname': 'db',
+      'database.user': 'ann',
+    },
+    ...{ 'database.server.name': 'shop', 'table.whitelist': 'shop.orders', 'database.history.kafka.topic': 'history' },
+  };
+  const problems = (more: RawConfig): string =>
+    planPipeline({ ...source, ...more }, scope)
+      .problems.map(({ message }) => message)
+      .join();
+
+  expect(problems({ 'snapshot.mode': 'schema_only' })).toBe('');
+  expect(problems({ 'snapshot.delay.ms': '1' })).toBe(
+    'snapshot.delay.ms is not supported. It is a setting of Debezium that Ottla lacks.',
+  );
+  expect(problems({ 'value.converter': 'io.debezium.converters.CloudEventsConverter' })).not.toMatch(/spelling|mean/);
+});

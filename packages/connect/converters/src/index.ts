@@ -14,13 +14,14 @@ import {
   valueToKey,
 } from './transforms/fields.ts';
 import { dropHeaders, headerFrom, insertHeader } from './transforms/headers.ts';
-import { filter, predicates, regexRouter, timestampRouter } from './transforms/routing.ts';
+import { outbox } from './transforms/outbox.ts';
+import { filter, predicates, regexRouter, tableRouter, timestampRouter } from './transforms/routing.ts';
 import { timestampConverter } from './transforms/timestamps.ts';
 import { unwrap, unwrapDocument } from './transforms/unwrap.ts';
 
 export const converterPlugins: readonly Plugin[] = [
   ...[stringConverter, bytesConverter, numberConverter, jsonConverter, ...registryConverters],
-  ...[unwrap, unwrapDocument, cast, maskField, timestampConverter],
+  ...[unwrap, unwrapDocument, outbox, tableRouter, cast, maskField, timestampConverter],
   ...[extractField, flatten, hoistField, insertField, replaceField, setSchemaMetadata, valueToKey],
   ...[dropHeaders, headerFrom, insertHeader, filter, regexRouter, timestampRouter, ...predicates],
 ];

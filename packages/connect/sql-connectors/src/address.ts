@@ -20,7 +20,19 @@ export const tlsModes: Readonly<Record<string, Address['tls']>> = {
   verify_identity: 'verify-full',
 };
 
-const ignoredParameters = ['applicationname', 'rewritebatchedinserts', 'rewritebatchedstatements', 'stringtype'];
+/** They tune Java's drivers, and cannot change a result here. */
+const ignoredParameters =
+  `applicationname application_name rewritebatchedinserts rewritebatchedstatements stringtype connecttimeout
+  connect_timeout sockettimeout logintimeout tcpkeepalive autoreconnect allowpublickeyretrieval useunicode characterencoding
+  usecursorfetch defaultfetchsize defaultrowfetchsize preparethreshold useserverprepstmts cacheprepstmts prepstmtcachesize
+  prepstmtcachesqllimit nullcatalogmeanscurrent uselegacydatetimecode permitmysqlscheme`.split(/\s+/);
+/** They are taken with the values that say how these connectors behave. */
+const fixedParameters = new Map([
+  ['servertimezone', /^(utc|gmt)$/i],
+  ['connectiontimezone', /^(utc|gmt)$/i],
+  ['zerodatetimebehavior', /^convert_?to_?null$/i],
+  ['tinyint1isbit', /^false$/i],
+]);
 const example = 'Write it like postgresql://HOST:5432/DATABASE or mysql://HOST:3306/DATABASE; jdbc: may precede it.';
 
 /** Errors never repeat the URL, because it may contain a password. */
@@ -31,16 +43,29 @@ export function addressOfUrl(text: string): Address {
     throw new ConnectConfigError(`connection.url is no URL of PostgreSQL, MySQL or MariaDB. ${example}`);
   const system = url.protocol.startsWith('p') ? 'postgres' : 'mysql';
   const parameters = new Map([...url.searchParams].map(([name, value]) => [name.toLowerCase(), value]));
-  const known = ['user', 'password', 'sslmode', 'ssl', 'usessl', ...ignoredParameters];
-  const unknown = [...url.searchParams.keys()].find((name) => !known.includes(name.toLowerCase()));
+  const known = [
+    'user',
+    'password',
+    'sslmode',
+    'ssl',
+    'usessl',
+    'requiressl',
+    'verifyservercertificate',
+    'currentschema',
+    ...ignoredParameters,
+  ];
+  const unknown = [...url.searchParams.keys()].find((name) => {
+    const lower = name.toLowerCase();
+    return !known.includes(lower) && fixedParameters.get(lower)?.test(parameters.get(lower) ?? '') !== true;
+  });
   if (unknown !== undefined)
     throw new ConnectConfigError(
-      `The parameter ${unknown} of connection.url is not supported. Only user, password and sslmode are.`,
+      `The parameter ${unknown} of connection.url is not supported, or not with this value. Time zones and files for TLS have settings of their own.`,
     );
   const mode = (
     parameters.get('sslmode') ??
     parameters.get('ssl') ??
-    parameters.get('usessl') ??
+    (parameters.get('requiressl') === 'true' ? 'true' : parameters.get('usessl')) ??
     'prefer'
   ).toLowerCase();
   const tls = Object.hasOwn(tlsModes, mode) ? tlsModes[mode] : undefined;
@@ -49,7 +74,9 @@ export function addressOfUrl(text: string): Address {
       'sslmode in connection.url must be disable, prefer, require, verify-ca or verify-full.',
     );
   const database = decoded(url.pathname.slice(1));
-  if (database === '') throw new ConnectConfigError(`connection.url names no database. ${example}`);
+  // PostgreSQL's default is the name of the user.
+  if (database === '' && system === 'mysql')
+    throw new ConnectConfigError(`connection.url names no database. ${example}`);
   return {
     system,
     host: url.hostname.replace(/^\[|\]$/g, ''),
@@ -57,7 +84,8 @@ export function addressOfUrl(text: string): Address {
     user: parameters.get('user') ?? decoded(url.username),
     password: parameters.get('password') ?? decoded(url.password),
     database,
-    tls,
+    tls: mode === 'true' && parameters.get('verifyservercertificate') === 'false' ? 'require' : tls,
+    ...(parameters.has('currentschema') && { searchPath: parameters.get('currentschema') }),
   };
 }
 

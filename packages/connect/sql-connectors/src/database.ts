@@ -11,9 +11,11 @@ export interface Address {
   readonly port: number;
   readonly user: string;
   readonly password: string;
-  /** May be empty for MySQL. */
+  /** May be empty. */
   readonly database: string;
   readonly tls: 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full';
+  /** PostgreSQL's `search_path`. */
+  readonly searchPath?: string | undefined;
   /** Files in PEM format. */
   readonly caFile?: string | undefined;
   readonly certificateFile?: string | undefined;
@@ -23,7 +25,9 @@ export interface Address {
 /** Debezium's choices for the types that have several forms. */
 export interface TypeModes {
   readonly decimal: 'precise' | 'double' | 'string';
-  readonly time: 'adaptive' | 'adaptive_time_microseconds' | 'connect';
+  readonly time: 'adaptive' | 'adaptive_time_microseconds' | 'connect' | 'isostring';
+  /** Confluent's `numeric.mapping`. */
+  readonly numeric?: 'none' | 'precision_only' | 'best_fit' | 'best_fit_eager_double' | undefined;
   readonly interval?: 'numeric' | 'string';
   readonly unsignedBigint?: 'long' | 'precise';
 }
@@ -32,6 +36,8 @@ export interface ColumnType {
   readonly schema: Schema;
   /** Throws if the schema cannot express the value. Null stands for MySQL's zero dates. */
   readonly decode: (raw: Exclude<Raw, null>) => unknown;
+  /** If `decode` changes this value: the end of a sentence that begins with the column. */
+  readonly lossOf?: (raw: Exclude<Raw, null>) => string | undefined;
 }
 
 export interface Column {
@@ -42,6 +48,8 @@ export interface Column {
   readonly sqlType: string;
   readonly isOptional: boolean;
   readonly isGenerated: boolean;
+  /** In the catalog, for a date or a timestamp: the milliseconds between two of its values, at least 1. */
+  readonly tickMs?: number;
 }
 
 export interface TableName {
@@ -63,6 +71,10 @@ export interface CatalogTable extends Table {
   readonly uniqueKeys: readonly (readonly string[])[];
   /** The table as it follows `FROM`, without the rows of tables that inherit from it. */
   readonly from: string;
+  /** Whether the log has all columns of an old row. */
+  readonly logsOldRows: boolean;
+  /** In a system-versioned table of MariaDB, the column that tells when a row became history. */
+  readonly rowEnd?: string | undefined;
 }
 
 export interface Statement {
@@ -86,6 +98,8 @@ export interface Database {
   /** The tables of users. */
   tables(withViews: boolean): Promise<TableName[]>;
   describe(name: TableName): Promise<CatalogTable | undefined>;
+  /** The columns of a query's result. */
+  columnsOf(query: string): Promise<Column[]>;
   /** Whether `after` agrees with `ORDER BY` for this column. */
   isOrdered(column: Column): boolean;
   /** The condition that a row sorts behind these values. */
@@ -99,6 +113,11 @@ export interface Database {
 /** The name for people and for the patterns of settings. */
 export function fullName({ schema, name }: TableName): string {
   return `${schema}.${name}`;
+}
+
+/** Differs for different tables, also if their names have dots. */
+export function nameKeyOf({ schema, name }: TableName): string {
+  return `${schema}\0${name}`;
 }
 
 export function quoteTable(database: Pick<Database, 'quote'>, { schema, name }: TableName): string {
@@ -120,4 +139,10 @@ export function bytesOf(row: readonly (Raw | undefined)[]): number {
 /** The `code` of a driver's error, such as `23505` or `ER_DUP_ENTRY`. */
 export function codeOf(error: unknown): string {
   return typeof error === 'object' && error !== null && 'code' in error ? String(error.code) : '';
+}
+
+/** `decimals` are those of the seconds. */
+export function tickOf(sqlType: string, decimals: number): Pick<Column, 'tickMs'> {
+  if (sqlType === 'date') return { tickMs: 86_400_000 };
+  return /^(timestamp|datetime)/.test(sqlType) ? { tickMs: Math.ceil(1_000 / 10 ** decimals) } : {};
 }

@@ -34,3 +34,19 @@ export const statementParametersMax = 60_000;
 export const statementBytesMax: number = 2 * 1024 * 1024;
 /** A connection to MySQL closes its oldest prepared statement above this number. */
 export const preparedStatementsMax = 200;
+/** A transaction of MySQL is held until its commit. A larger one is read twice instead. */
+export const heldTransactionBytesMax: number = 8 * 1024 * 1024;
+/** One query asks MySQL for the text of this many values in a character set with several bytes. */
+export const convertedTextsMax = 256;
+/** One query asks whether this many keys of a topic are still in their table. */
+export const sweptKeysMax = 256;
+/** Vanished keys wait for a later delete in the topic. At this number, their own delete events are published. */
+export const vanishedKeysMax = 50_000;
+/** A second copy of a table begins with chunks of this many rows. They double while they are smaller than a batch. */
+export const firstChunkRows = 16;
+/** A second copy pauses this long if its rows are locked or not visible yet. */
+export const chunkPauseMs = 20;
+/** A running source repeats the findings of `check` after this many heartbeat or poll intervals. */
+export const heartbeatsPerCheck = 12;
+/** A chunk of PostgreSQL waits until this many of the last published transactions are visible. */
+export const recentTransactionsMax = 1_000;

@@ -1,5 +1,6 @@
-/** Opens a connection of either driver, with TLS. Only this file reads files. */
+/** Opens a connection of either driver, with TLS. Only this file reads files and uses zlib. */
 import { readFile } from 'node:fs/promises';
+import { inflateRawSync, inflateSync } from 'node:zlib';
 import { messageOf } from '@ottla/base';
 import { ConnectConfigError } from '@ottla/connect';
 import { type Address, codeOf } from './database.ts';
@@ -53,4 +54,8 @@ async function tlsOptionsOf({ tls, caFile, certificateFile, keyFile }: Address):
     ...(certificateFile !== undefined && { cert: await readFile(certificateFile, 'utf8') }),
     ...(keyFile !== undefined && { key: await readFile(keyFile, 'utf8') }),
   };
+}
+
+export function inflate(bytes: Uint8Array, isRaw: boolean): Buffer {
+  return isRaw ? inflateRawSync(bytes) : inflateSync(bytes);
 }

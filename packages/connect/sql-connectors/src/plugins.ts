@@ -2,6 +2,7 @@
 import { messageOf } from '@ottla/base';
 import { type ConfigProblem, defineSink, defineSource, type Plugin } from '@ottla/connect';
 import { addressOfUrl } from './address.ts';
+import { debeziumKeys, jdbcSinkKeys, jdbcSourceKeys } from './java-keys.ts';
 import {
   type ChangeConfig,
   changeSettings,
@@ -13,6 +14,7 @@ import {
   type UrlConfig,
   urlSettings,
 } from './settings.ts';
+import { Zone } from './values/zones.ts';
 
 const tasks = () => import('./tasks.ts');
 const debeziumPostgres = 'io.debezium.connector.postgresql.PostgresConnector';
@@ -20,13 +22,33 @@ const debeziumSink = 'io.debezium.connector.jdbc.JdbcSinkConnector';
 const confluentSink = 'io.confluent.connect.jdbc.JdbcSinkConnector';
 const confluentSource = 'io.confluent.connect.jdbc.JdbcSourceConnector';
 
+const onlyRows = { 'snapshot.mode': 'initial_only', 'skipped.operations': [] } as const;
+
 const debezium = {
+  takesSnapshots: true,
   ignored: [
     'max.queue.*',
     'poll.interval.ms',
     'snapshot.fetch.size',
     'snapshot.max.threads',
     'status.update.interval.ms',
+    ...[
+      'database.tcpKeepAlive',
+      'connect.*',
+      'slot.max.retries',
+      'slot.retry.delay.ms',
+      'errors.max.retries',
+      'internal.advanced.metrics.enable',
+      'binlog.buffer.size',
+    ],
+    ...[
+      'retriable.restart.connector.wait.ms',
+      'topic.cache.size',
+      'min.row.count.to.stream.results',
+      'query.fetch.size',
+    ],
+    // The log itself has the columns of each change.
+    ...['schema.history.internal*', 'database.history*', 'database.allowPublicKeyRetrieval'],
   ],
   fixed: {
     'binary.handling.mode': ['bytes'],
@@ -35,9 +57,10 @@ const debezium = {
     'field.name.adjustment.mode': ['none'],
   },
   unsupported: {
-    'signal.*': 'A table that is added to table.include.list is copied without a signal.',
-    'database.server.name': 'Use topic.prefix.',
-    'message.key.columns': 'Use the transform value-to-key.',
+    ...debeziumKeys,
+    'signal.*':
+      'A table that is added to table.include.list is copied without a signal, and ottla connect snapshot copies one again.',
+    'column.mask.hash.*': 'Use column.mask.with.N.chars, or leave the column out.',
     'heartbeat.action.query': 'The position also moves while the captured tables are quiet.',
   },
 };
@@ -63,10 +86,17 @@ const postgresSource = defineSource({
       allowed: ['filtered', 'all_tables', 'disabled'],
       doc: '`filtered` adds the captured tables to the publication, also later ones. `all_tables` needs a superuser.',
     },
+    'slot.failover': {
+      type: 'boolean',
+      default: false,
+      doc: 'Whether standby servers keep a copy of the slot, so that the source continues on a promoted one. It needs PostgreSQL 17.',
+    },
     ...typeSettings,
     ...tlsFileSettings,
   },
   ...debezium,
+  // It belongs to MySQL, and Debezium ignores it too.
+  ignored: [...debezium.ignored, 'database.server.id'],
   fixed: {
     ...debezium.fixed,
     'plugin.name': ['pgoutput'],
@@ -83,6 +113,7 @@ const postgresSource = defineSource({
   ],
   check: async (config, context) => (await tasks()).checkPostgres(config, context),
   start: async (config, context) => (await tasks()).startPostgres(config, context),
+  scan: async (config, context) => (await tasks()).startPostgres({ ...config, ...onlyRows }, context, true),
 });
 
 const mysqlSource = defineSource({
@@ -103,12 +134,11 @@ const mysqlSource = defineSource({
     ...tlsFileSettings,
   },
   ...debezium,
-  // The log itself has the columns of each change.
-  ignored: [...debezium.ignored, 'schema.history.internal*', 'database.allowPublicKeyRetrieval'],
-  fixed: { ...debezium.fixed, 'include.schema.changes': ['false'], 'snapshot.locking.mode': ['minimal'] },
+  fixed: { ...debezium.fixed, 'snapshot.locking.mode': ['minimal'] },
   validate: (config) => prefixProblems(config),
   check: async (config, context) => (await tasks()).checkMySql(config, context),
   start: async (config, context) => (await tasks()).startMySql(config, context),
+  scan: async (config, context) => (await tasks()).startMySql({ ...config, ...onlyRows }, context),
 });
 
 const sqlSource = defineSource({
@@ -123,12 +153,24 @@ const sqlSource = defineSource({
     'table.poll.interval.ms',
     'validate.non.null',
     'table.types',
+    'confluent.*',
+    'table.monitoring.startup.polling.limit.ms',
     'dialect.name',
   ],
-  fixed: { 'db.timezone': ['UTC'], 'numeric.mapping': ['none'], 'quote.sql.identifiers': ['always'] },
-  unsupported: { 'query*': 'Create a view with that query, and name it in table.include.list.' },
+  fixed: { 'quote.sql.identifiers': ['always'] },
+  unsupported: jdbcSourceKeys,
   validate: (config) => [
     ...urlProblems(config),
+    ...problemIf(
+      config.query !== '' && config['table.include.list'].length > 0,
+      'query',
+      'cannot be combined with table.include.list.',
+    ),
+    ...problemIf(
+      config.query !== '' && config['topic.prefix'] === '',
+      'topic.prefix',
+      'is required as the topic of a query.',
+    ),
     ...problemIf(
       config.mode.startsWith('timestamp') && config['timestamp.column.name'] === '',
       'timestamp.column.name',
@@ -164,16 +206,18 @@ const sqlSink = defineSink({
     'connection.backoff.ms',
     'connection.pool.*',
     'max.retries',
+    'flush.max.retries',
+    'flush.retry.delay.ms',
+    'use.reduction.buffer',
+    'confluent.*',
     'retry.backoff.ms',
     'dialect.name',
   ],
   fixed: {
-    'db.timezone': ['UTC'],
-    'use.time.zone': ['UTC'],
-    'database.time_zone': ['UTC'],
     'quote.sql.identifiers': ['always'],
     'quote.identifiers': ['true'],
   },
+  unsupported: jdbcSinkKeys,
   validate: (config) => [
     ...urlProblems(config),
     ...problemIf(
@@ -196,6 +240,7 @@ const sqlSink = defineSink({
   ],
   check: async (config, context) => (await tasks()).checkTarget(config, context),
   start: async (config, context) => (await tasks()).startSink(config, context),
+  compare: async (config, context) => (await tasks()).compareTarget(config, context),
   alterOffsets: async (config, changes, context) => (await tasks()).alterSinkOffsets(config, changes, context),
 });
 
@@ -210,6 +255,11 @@ function prefixProblems(config: ChangeConfig): ConfigProblem[] {
 }
 
 function urlProblems(config: UrlConfig): ConfigProblem[] {
+  try {
+    Zone.of(config['db.timezone']);
+  } catch {
+    return problemIf(true, 'db.timezone', 'must be the name of a time zone, such as UTC or Europe/Berlin.');
+  }
   try {
     addressOfUrl(config['connection.url']);
     return [];

@@ -42,6 +42,12 @@ export const urlSettings = {
   },
   'connection.user': { type: 'string', aliases: ['connection.username'], doc: 'The user, unless the URL has one.' },
   'connection.password': { type: 'password', doc: 'The password of the user.' },
+  'db.timezone': {
+    type: 'string',
+    default: 'UTC',
+    aliases: ['use.time.zone', 'database.time_zone'],
+    doc: 'The zone of timestamp columns that have none, such as `Europe/Berlin`. Records have UTC.',
+  },
 } as const;
 
 export const typeSettings = {
@@ -53,8 +59,8 @@ export const typeSettings = {
   },
   'time.precision.mode': {
     type: 'enum',
-    allowed: ['adaptive', 'adaptive_time_microseconds', 'connect'],
-    doc: 'By default, times keep the precision of their column. `connect` cuts them to milliseconds.',
+    allowed: ['adaptive', 'adaptive_time_microseconds', 'connect', 'isostring'],
+    doc: 'By default, times keep the precision of their column. `connect` cuts them to milliseconds, and `isostring` writes them as ISO 8601.',
   },
   'interval.handling.mode': {
     type: 'enum',
@@ -74,33 +80,78 @@ export const changeSettings = {
   'topic.prefix': {
     type: 'string',
     required: true,
-    doc: 'The events of a table go to the topic `PREFIX.SCHEMA.TABLE`.',
+    aliases: ['database.server.name'],
+    doc: 'The events of a table go to the topic `PREFIX.SCHEMA.TABLE`. No other connector may have the same prefix and tables.',
+  },
+  'topic.name.adjustment.mode': {
+    type: 'enum',
+    default: 'underscore',
+    allowed: ['underscore', 'unicode'],
+    doc: 'A character that a topic cannot have becomes `_`, or `_u` and its four hexadecimal digits. Two tables with one topic are refused.',
   },
   'schema.include.list': {
     type: 'list',
-    aliases: ['database.include.list'],
+    aliases: ['database.include.list', 'schema.whitelist', 'database.whitelist'],
     doc: 'Regular expressions for the schemas, in MySQL the databases, to read. Default: all.',
   },
   'schema.exclude.list': {
     type: 'list',
-    aliases: ['database.exclude.list'],
+    aliases: ['database.exclude.list', 'schema.blacklist', 'database.blacklist'],
     doc: 'Regular expressions for schemas to leave out.',
   },
   'table.include.list': {
     type: 'list',
+    aliases: ['table.whitelist'],
     doc: 'Regular expressions for the tables to read, as `SCHEMA.TABLE`. Default: all.',
   },
-  'table.exclude.list': { type: 'list', doc: 'Regular expressions for tables to leave out.' },
+  'table.exclude.list': {
+    type: 'list',
+    aliases: ['table.blacklist'],
+    doc: 'Regular expressions for tables to leave out.',
+  },
   'column.include.list': {
     type: 'list',
+    aliases: ['column.whitelist'],
     doc: 'Regular expressions for the columns of values, as `SCHEMA.TABLE.COLUMN`. Default: all.',
   },
-  'column.exclude.list': { type: 'list', doc: 'Regular expressions for columns to leave out of values.' },
+  'column.exclude.list': {
+    type: 'list',
+    aliases: ['column.blacklist'],
+    doc: 'Regular expressions for columns to leave out of values.',
+  },
+  'column.mask.with': {
+    type: 'map',
+    doc: '`column.mask.with.N.chars` has regular expressions for columns of text whose values become N asterisks.',
+  },
+  'column.truncate.to': {
+    type: 'map',
+    doc: '`column.truncate.to.N.chars` has regular expressions for columns of text that are cut to N characters.',
+  },
+  'message.key.columns': {
+    type: 'string',
+    doc: 'Other keys than the primary keys, like `public.orders:id,line;public.users:email`. The tables are regular expressions.',
+  },
   'snapshot.mode': {
     type: 'enum',
     default: 'initial',
-    allowed: ['initial', 'initial_only', 'no_data', 'never'],
-    doc: '`initial` copies each table once, also one that is included later. `initial_only` then ends. The others read only changes.',
+    allowed: [
+      'initial',
+      'initial_only',
+      'when_needed',
+      'always',
+      'exported',
+      'no_data',
+      'never',
+      'schema_only',
+      'recovery',
+      'schema_only_recovery',
+    ],
+    doc: '`initial` and `exported` copy each table once, also one that is included later. `initial_only` then ends. `when_needed` copies again if a start finds its place in the log gone, and `always` at each start. The others read only changes.',
+  },
+  'include.schema.changes': {
+    type: 'boolean',
+    default: false,
+    doc: 'There is no topic of DDL statements. `true` is taken, with a warning.',
   },
   'tombstones.on.delete': { type: 'boolean', default: true, doc: 'Whether a tombstone follows each delete event.' },
   'skipped.operations': {
@@ -127,9 +178,19 @@ export const changeSettings = {
 export const pollingSettings = {
   'table.include.list': {
     type: 'list',
-    required: true,
     aliases: ['table.whitelist'],
-    doc: 'Regular expressions for the tables or views to read, as `TABLE` or `SCHEMA.TABLE`.',
+    doc: 'Regular expressions for the tables or views to read, as `TABLE` or `SCHEMA.TABLE`. Default: all tables of the default schema.',
+  },
+  query: {
+    type: 'string',
+    default: '',
+    doc: 'A `SELECT` to read instead of tables. Its rows have no key, and go to the topic `topic.prefix`.',
+  },
+  'numeric.mapping': {
+    type: 'enum',
+    default: 'none',
+    allowed: ['none', 'precision_only', 'best_fit', 'best_fit_eager_double'],
+    doc: "PostgreSQL's `numeric` of up to 18 digits becomes an integer if it has no fraction. Otherwise `best_fit` makes it a `float64`, and the last value does so for any length.",
   },
   'table.exclude.list': {
     type: 'list',
@@ -155,7 +216,7 @@ export const pollingSettings = {
   'timestamp.column.name': {
     type: 'string',
     default: '',
-    doc: "A column with the time of the row's last change, in UTC.",
+    doc: "A column with the time of the row's last change.",
   },
   'timestamp.delay.interval.ms': {
     type: 'duration',
@@ -217,6 +278,12 @@ export const sinkSettings = {
     default: false,
     doc: 'Whether the event of a `TRUNCATE` deletes all rows. Each topic must have one partition.',
   },
+  'foreign.keys': {
+    type: 'enum',
+    default: 'enforce',
+    allowed: ['enforce', 'ignore'],
+    doc: "Topics keep no order between tables, so a row may come before the one it refers to. `ignore` turns the checks and actions of foreign keys off for the sink's connection, in PostgreSQL also triggers.",
+  },
   'auto.create': { type: 'boolean', default: true, doc: 'Whether a missing table is created.' },
   'auto.evolve': {
     type: 'boolean',
@@ -247,5 +314,5 @@ export type ServerConfig = ConfigOf<typeof serverSettings & typeof tlsFileSettin
 export type UrlConfig = ConfigOf<typeof urlSettings & typeof tlsFileSettings>;
 export type TypeConfig = ConfigOf<typeof typeSettings>;
 export type ChangeConfig = ConfigOf<typeof changeSettings>;
-export type PollingConfig = ConfigOf<typeof pollingSettings>;
-export type SinkConfig = ConfigOf<typeof sinkSettings>;
+export type PollingConfig = ConfigOf<typeof pollingSettings & Pick<typeof urlSettings, 'db.timezone'>>;
+export type SinkConfig = ConfigOf<typeof sinkSettings & Pick<typeof urlSettings, 'db.timezone'>>;

@@ -1,31 +1,34 @@
 /** Joins each core with its database. The plug-ins load this file, and with it the drivers, on first use. */
 import { murmur2 } from '@ottla/base';
-import type {
-  Finding,
-  OffsetScope,
-  PluginContext,
-  SinkContext,
-  SinkTask,
-  SourceContext,
-  SourceTask,
-  TopicPartition,
+import {
+  type Finding,
+  type OffsetScope,
+  type PluginContext,
+  type SinkComparison,
+  type SinkContext,
+  type SinkTask,
+  type SourceContext,
+  type SourceTask,
+  type TopicPartition,
+  warn,
 } from '@ottla/connect';
 import { addressOfUrl, tlsModes } from './address.ts';
-import { type Address, type Database, fullName, type TypeModes } from './database.ts';
+import type { Address, Database, TypeModes } from './database.ts';
 import { MySql } from './mysql/database.ts';
 import { MySqlLog } from './mysql/log.ts';
-import { checkServer as checkMySqlServer } from './mysql/server-check.ts';
 import { MySqlWriter } from './mysql/writer.ts';
 import { Postgres } from './postgres/database.ts';
 import { PostgresLog } from './postgres/log.ts';
-import { checkServer as checkPostgresServer, type Names } from './postgres/publication.ts';
+import type { Names } from './postgres/publication.ts';
 import { PostgresWriter } from './postgres/writer.ts';
 import type { ChangeConfig, PollingConfig, ServerConfig, SinkConfig, TypeConfig, UrlConfig } from './settings.ts';
+import { TableComparison } from './sink/comparison.ts';
 import { Offsets } from './sink/offsets.ts';
-import { checkSink, TableSink } from './sink/table-sink.ts';
+import { applyForeignKeys, checkSink, TableSink } from './sink/table-sink.ts';
 import type { Writer } from './sink/writer.ts';
-import { ChangeSource } from './source/change-source.ts';
-import { Filter, matcherOf } from './source/filter.ts';
+import { ChangeSource, type SourceParts } from './source/change-source.ts';
+import { Filter } from './source/filter.ts';
+import { checkNames } from './source/names-check.ts';
 import { checkPolling, PollingSource } from './source/polling-source.ts';
 
 type LogConfig = ServerConfig & TypeConfig & ChangeConfig & { readonly 'database.port': number };
@@ -35,50 +38,35 @@ interface PostgresConfig extends LogConfig {
   readonly 'slot.name': string | undefined;
   readonly 'publication.name': string | undefined;
   readonly 'publication.autocreate.mode': Names['autocreate'];
+  readonly 'slot.failover': boolean;
 }
 
 /** A sink reads no values. */
 const anyModes: TypeModes = { decimal: 'precise', time: 'adaptive' };
 
-export async function startPostgres(config: PostgresConfig, context: SourceContext): Promise<SourceTask> {
-  const filter = new Filter(config);
-  const openReplication = (): Promise<Postgres> => openPostgres(config, context, true);
-  const options = { ...logOptions(config, filter), ...namesOf(config, context), openReplication };
-  return ChangeSource.start(
-    config,
-    filter,
-    new PostgresLog(await openPostgres(config, context), options, context),
-    context,
-  );
+/** With `isScoped`, a mere snapshot has only the rows and columns of the publication. */
+export async function startPostgres(
+  config: PostgresConfig,
+  context: SourceContext,
+  isScoped = false,
+): Promise<SourceTask> {
+  return ChangeSource.start(config, { ...(await postgresParts(config, context, isScoped)), context });
 }
 
 export async function checkPostgres(config: PostgresConfig, context: PluginContext): Promise<Finding[]> {
-  const filter = new Filter(config);
-  const database = await openPostgres(config, context);
-  return checked(database, async () => {
-    if (config['snapshot.mode'] === 'initial_only') return [];
-    const findings = await checkPostgresServer(database, namesOf(config, context), filter);
-    // The server may have no free WAL sender.
-    if (findings.every(({ level }) => level !== 'error')) await (await openPostgres(config, context, true)).close();
-    return [...findings, ...(await unusedPatterns(config, database))];
-  });
+  const findings = await checkLog(await postgresParts(config, context));
+  // The server may have no free WAL sender.
+  if (config['snapshot.mode'] !== 'initial_only' && findings.every(({ level }) => level !== 'error'))
+    await (await openPostgres(config, context, true)).close();
+  return findings;
 }
 
 export async function startMySql(config: MySqlConfig, context: SourceContext): Promise<SourceTask> {
-  const filter = new Filter(config);
-  const serverId = config['database.server.id'] ?? 2 ** 30 + (hashOf(context.connector) >>> 2);
-  const log = new MySqlLog(await openMySql(config, context), { ...logOptions(config, filter), serverId }, context);
-  return ChangeSource.start(config, filter, log, context);
+  return ChangeSource.start(config, { ...(await mysqlParts(config, context)), context });
 }
 
 export async function checkMySql(config: MySqlConfig, context: PluginContext): Promise<Finding[]> {
-  const filter = new Filter(config);
-  const database = await openMySql(config, context);
-  return checked(database, async () =>
-    config['snapshot.mode'] === 'initial_only'
-      ? []
-      : [...(await checkMySqlServer(database, filter)), ...(await unusedPatterns(config, database))],
-  );
+  return checkLog(await mysqlParts(config, context));
 }
 
 export async function startPolling(
@@ -99,6 +87,7 @@ export async function checkPolled(
 export async function startSink(config: UrlConfig & SinkConfig, context: SinkContext): Promise<SinkTask> {
   const writer = await openWriter(config, context);
   try {
+    for (const warning of await applyForeignKeys(config, writer)) warn(context, warning);
     return new TableSink(config, writer, await Offsets.open(writer, config['offsets.table'], context), context);
   } catch (error) {
     await writer.database.close();
@@ -109,6 +98,10 @@ export async function startSink(config: UrlConfig & SinkConfig, context: SinkCon
 export async function checkTarget(config: UrlConfig & SinkConfig, context: PluginContext): Promise<Finding[]> {
   const writer = await openWriter(config, context);
   return checked(writer.database, () => checkSink(config, writer));
+}
+
+export async function compareTarget(config: UrlConfig & SinkConfig, context: PluginContext): Promise<SinkComparison> {
+  return new TableComparison(config, await openWriter(config, context), context);
 }
 
 export async function alterSinkOffsets(
@@ -136,13 +129,31 @@ async function checked(database: Database, check: () => Promise<Finding[]>): Pro
   }
 }
 
-async function unusedPatterns(config: ChangeConfig, database: Database): Promise<Finding[]> {
-  const names = (await database.tables(false)).map(fullName);
-  return config['table.include.list'].flatMap((pattern): Finding[] => {
-    const matches = matcherOf('table.include.list', [pattern]);
-    if (matches === undefined || names.some(matches)) return [];
-    return [{ level: 'warning', message: `No table matches ${pattern} in table.include.list.` }];
-  });
+type LogParts = Omit<SourceParts, 'context'>;
+
+async function postgresParts(config: PostgresConfig, context: PluginContext, isScoped = false): Promise<LogParts> {
+  const filter = new Filter(config);
+  const openReplication = (): Promise<Postgres> => openPostgres(config, context, true);
+  const options = { ...logOptions(config, filter), ...namesOf(config, context), openReplication, isScoped };
+  const database = await openPostgres(config, context);
+  const writer = new PostgresWriter(database, 0);
+  return { filter, log: new PostgresLog(database, options, context), encoderOf: writer.encoderOf.bind(writer) };
+}
+
+async function mysqlParts(config: MySqlConfig, context: PluginContext): Promise<LogParts> {
+  const filter = new Filter(config);
+  const serverId = config['database.server.id'] ?? 2 ** 30 + (hashOf(context.connector) >>> 2);
+  const database = await openMySql(config, context);
+  const log = new MySqlLog(database, { ...logOptions(config, filter), serverId }, context);
+  const writer = new MySqlWriter(database, 0);
+  return { filter, log, encoderOf: writer.encoderOf.bind(writer) };
+}
+
+function checkLog({ log, filter }: LogParts): Promise<Finding[]> {
+  return checked(log.database, async () => [
+    ...((await log.check()) ?? []),
+    ...(await checkNames(log.database, filter)),
+  ]);
 }
 
 function logOptions(config: LogConfig, filter: Filter) {
@@ -158,7 +169,12 @@ function namesOf(config: PostgresConfig, { connector }: PluginContext): Names {
     .slice(0, 48);
   const own = `ottla_${plain}${plain === connector ? '' : `_${hashOf(connector).toString(16)}`}`;
   const autocreate = config['publication.autocreate.mode'];
-  return { slot: config['slot.name'] ?? own, publication: config['publication.name'] ?? own, autocreate };
+  return {
+    slot: config['slot.name'] ?? own,
+    publication: config['publication.name'] ?? own,
+    autocreate,
+    failover: config['slot.failover'],
+  };
 }
 
 function hashOf(name: string): number {
@@ -210,8 +226,12 @@ function filesOf(config: ServerConfig | UrlConfig): Pick<Address, 'caFile' | 'ce
   };
 }
 
-function modesOf(system: Address['system'], config: TypeConfig): TypeModes {
+function modesOf(
+  system: Address['system'],
+  config: TypeConfig & Partial<Pick<PollingConfig, 'numeric.mapping'>>,
+): TypeModes {
   return {
+    numeric: config['numeric.mapping'],
     decimal: config['decimal.handling.mode'],
     time: config['time.precision.mode'] ?? (system === 'postgres' ? 'adaptive' : 'adaptive_time_microseconds'),
     interval: config['interval.handling.mode'],

@@ -18,11 +18,23 @@ test('a URL of JDBC or libpq gives the address', () => {
   });
 });
 
+test("the usual parameters of Java's drivers are taken", () => {
+  const mysql =
+    'jdbc:mysql://db/shop?useSSL=true&verifyServerCertificate=false&serverTimezone=UTC&allowPublicKeyRetrieval=true';
+
+  expect(addressOfUrl(mysql).tls).toBe('require');
+  expect(addressOfUrl('jdbc:postgresql://db/?currentSchema=sales&connectTimeout=5')).toMatchObject({
+    database: '',
+    searchPath: 'sales',
+  });
+});
+
 test.each([
   ['jdbc:oracle:thin:ann/secret@db', /no URL of PostgreSQL/],
-  ['postgres://ann:secret@db', /names no database/],
+  ['mysql://ann:secret@db', /names no database/],
   ['postgres://ann:secret%@db/shop', /%25/],
   ['postgres://ann:secret@db/shop?sslkey=/etc/key', /sslkey/],
+  ['mysql://ann:secret@db/shop?serverTimezone=Asia/Tokyo', /serverTimezone/],
   ['mysql://ann:secret@db/shop?sslmode=maybe', /verify-full/],
 ])('%s is refused without its password', (url, message) => {
   expect(() => addressOfUrl(url)).toThrow(message);

@@ -3,7 +3,7 @@ import { lstatSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { type Logger, printable, silentLogger } from '@ottla/base';
 import { ConnectConfigError } from './errors.ts';
-import { timerMsMax } from './limits.ts';
+import { timerMsMax, warningsMax } from './limits.ts';
 import type { PluginContext } from './plugin.ts';
 
 export interface ContextOptions {
@@ -13,6 +13,8 @@ export interface ContextOptions {
   readonly logger?: Logger | undefined;
   /** The allowed directories. Relative paths begin at the first. Default: none. */
   readonly directories?: readonly string[] | undefined;
+  /** Called with all current warnings when they change. */
+  readonly warned?: ((warnings: readonly string[]) => void) | undefined;
 }
 
 export function createPluginContext(options: ContextOptions = {}): PluginContext {
@@ -35,8 +37,38 @@ export function createPluginContext(options: ContextOptions = {}): PluginContext
       soon: (task) => void setImmediate(task),
       next: (task) => process.nextTick(task),
     },
+    warn: warningsIn(logger, options.warned),
     sleep: (delayMs) => sleep(delayMs, signal),
     resolvePath: (path) => allowedPath(path, directories),
+  };
+}
+
+type Warn = NonNullable<PluginContext['warn']>;
+
+/** For contexts without `warn`. */
+const loggedWarnings = new WeakMap<Logger, Warn>();
+
+/** Calls `context.warn`. With a context that lacks it, the message is only logged, once. The result takes the warning back. */
+export function warn(context: PluginContext, message: string): () => void {
+  if (context.warn !== undefined) return context.warn(message);
+  const logged = loggedWarnings.get(context.logger) ?? warningsIn(context.logger, undefined);
+  loggedWarnings.set(context.logger, logged);
+  return logged(message);
+}
+
+function warningsIn(logger: Logger, warned: ContextOptions['warned']): Warn {
+  const warnings = new Set<string>();
+  return (message) => {
+    if (!warnings.has(message)) {
+      logger.warn('connect.task.warning', { reason: message });
+      if (warnings.size < warningsMax) {
+        warnings.add(message);
+        warned?.([...warnings]);
+      }
+    }
+    return () => {
+      if (warnings.delete(message)) warned?.([...warnings]);
+    };
   };
 }
 

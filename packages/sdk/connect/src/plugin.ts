@@ -33,6 +33,11 @@ export interface PluginContext {
   readonly logger: Logger;
   readonly clock: Clock;
   readonly timers: Timers;
+  /**
+   * Names something that the connector cannot carry, once in the log, and in the task's status until the result is called or the
+   * task starts again. A context that a program has made itself may lack it; the function `warn` works with every context.
+   */
+  warn?(message: string): () => void;
   /** Resolves after the delay, or at once when `signal` aborts. */
   sleep(delayMs: number): Promise<void>;
   /** The absolute path without symbolic links. Throws a `ConnectConfigError` outside the allowed directories. */
@@ -61,8 +66,12 @@ export interface ConnectorBase<Declared extends Settings> extends PluginBase<Dec
 
 export interface SourceConnector<Declared extends Settings = Settings> extends ConnectorBase<Declared> {
   readonly kind: 'source';
+  /** Whether its tasks serve `SourceContext.snapshotRequests`. */
+  readonly takesSnapshots?: boolean;
   /** If it throws, it must have released what it opened. */
   start(config: ConfigOf<Declared>, context: SourceContext): Awaitable<SourceTask>;
+  /** For `ottla connect verify`: a task that returns all present rows as records, is then done, and changes nothing. */
+  scan?(config: ConfigOf<Declared>, context: SourceContext): Awaitable<SourceTask>;
   /** Called before a user changes or deletes positions of the stopped connector. Throws to refuse. */
   alterOffsets?(
     config: ConfigOf<Declared>,
@@ -81,6 +90,25 @@ export interface SourceContext extends TaskContext {
    * skipped, and goes to the dead-letter topic with the next batch. Otherwise this throws.
    */
   reject(record: ConnectRecord, error: unknown): void;
+  /**
+   * The committed records of the topic that a record like this one goes to, with keys that fit its `keySchema`. Throws a `DataError`
+   * if the topic has records, and transforms or converters hide their keys.
+   */
+  published?(sample: ConnectRecord): AsyncIterable<readonly Pick<ConnectRecord, 'key' | 'value'>[]>;
+  /**
+   * For a connector with `takesSnapshots`: the last request of `ottla connect snapshot` for each table. The task answers with the
+   * position `{ snapshot: TABLE }`, whose offset is a `SnapshotProgress`.
+   */
+  snapshotRequests?(): readonly { readonly table: string; readonly id: string }[];
+}
+
+export interface SnapshotProgress {
+  /** That of the request. */
+  readonly id: string;
+  readonly state: 'deleting' | 'copying' | 'done' | 'refused';
+  readonly copied: number;
+  readonly deleted: number;
+  readonly message?: string | null;
 }
 
 export interface SourceTask {
@@ -110,12 +138,34 @@ export interface SinkConnector<Declared extends Settings = Settings> extends Con
   readonly kind: 'sink';
   /** If it throws, it must have released what it opened. */
   start(config: ConfigOf<Declared>, context: SinkContext): Awaitable<SinkTask>;
+  /** For `ottla connect verify`. It changes nothing. */
+  compare?(config: ConfigOf<Declared>, context: PluginContext): Promise<SinkComparison>;
   /** For sinks that store offsets: called before a user changes or deletes (null) them. An empty list deletes all. */
   alterOffsets?(
     config: ConfigOf<Declared>,
     changes: readonly (TopicPartition & { readonly offset: number | null })[],
     context: PluginContext & OffsetScope,
   ): Awaitable<void>;
+}
+
+/** A row in a form that is equal for equal values. */
+export interface ComparedRow {
+  /** Of its table or topic. */
+  readonly name: string;
+  /** As it is shown to the user. Undefined stands for all rows, which a `TRUNCATE` has deleted. */
+  readonly key?: string;
+  /** Null for a deleted row. */
+  readonly values: readonly (readonly [column: string, text: string | null])[] | null;
+  /** Whether the columns that it lacks keep their values. */
+  readonly isPartial?: boolean;
+}
+
+export interface SinkComparison {
+  /** The row that the record leaves behind. Undefined if it changes nothing. Throws a `DataError` for a bad record. */
+  rowOf(record: SinkRecord): Promise<ComparedRow | undefined>;
+  /** The rows of the tables that the records so far have named. */
+  scan(): AsyncIterable<readonly ComparedRow[]>;
+  close(): Promise<void>;
 }
 
 /** What the offsets of a sink belong to. Names are not enough: other clusters and later topics have the same ones. */
@@ -157,6 +207,8 @@ export interface SinkTask {
 export interface ConverterPlugin<Declared extends Settings = Settings> extends PluginBase<Declared> {
   readonly kind: 'converter';
   create(config: ConfigOf<Declared>, context: ConverterContext): Awaitable<Converter>;
+  /** Tests what the converter needs, such as its registry. A thrown error is a finding. */
+  check?(config: ConfigOf<Declared>, context: ConverterContext): Promise<readonly Finding[]>;
 }
 
 export interface ConverterContext extends PluginContext {

@@ -124,6 +124,8 @@ export const common: Configurable<typeof settings> = {
   unsupported: {
     'topic.creation.*': 'Use topic.creation.default.*, or create the topics first.',
     'offsets.storage.topic': 'Each source has its own topic of positions.',
+    'offset.storage': 'It belongs to the embedded engine of Debezium. Each source has its own topic of positions.',
+    'offset.storage.file.filename': 'It belongs to a standalone worker. Each source has its own topic of positions.',
     'bootstrap.servers': 'It belongs to the worker: give --bootstrap-server with the gRPC address of a node.',
   },
 };

@@ -39,7 +39,8 @@ export class PluginTable {
   /** The end of a sentence about a name that was not found. */
   advice(name: string, kinds: readonly Plugin['kind'][]): string {
     const names = this.#of(kinds).map((plugin) => plugin.name);
-    return `${spellingAdvice(name, names)} There are: ${names.join(', ')}. The option --plugin adds others.`;
+    // A Java class is more likely one that is missing than a misspelling.
+    return `${/^[a-z]\w*(\.\w+){2}/.test(name) ? 'Java classes cannot be loaded.' : spellingAdvice(name, names)} There are: ${names.join(', ')}. The option --plugin adds others.`;
   }
 
   #of<Kind extends Plugin['kind']>(kinds: readonly Kind[]): PluginOf<Kind>[] {

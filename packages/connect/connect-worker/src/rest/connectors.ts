@@ -15,6 +15,8 @@ export interface StateOf {
   readonly worker_id: string | null;
   readonly version: string;
   readonly trace?: string | undefined;
+  /** What the task cannot carry. Kafka Connect has no such field. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
 export interface ConnectorStatus {
@@ -75,6 +77,7 @@ export class Connectors {
         worker_id: claim?.worker ?? null,
         version,
         trace: current?.trace,
+        warnings: current?.warnings,
       };
     });
     const connector = { state: stored.state, worker_id: tasks[0]?.worker_id ?? this.#worker, version };

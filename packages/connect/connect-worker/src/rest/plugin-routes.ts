@@ -7,7 +7,7 @@ import { common, isCommonKey } from '../config/common-settings.ts';
 import { masked } from '../config/masking.ts';
 import { pluginKinds } from '../config/plugins.ts';
 import type { Runtime } from '../runtime.ts';
-import { checkPipeline } from '../tasks/operations.ts';
+import { checkConverters, checkPipeline } from '../tasks/operations.ts';
 import type { Connectors } from './connectors.ts';
 import { bodyOf, type RestEnv, rawConfigOf } from './requests.ts';
 
@@ -65,7 +65,9 @@ export function pluginRoutes(runtime: Runtime, connectors: Connectors): Hono<Res
       };
     });
     const findings =
-      c.req.query('check') === 'true' && pipeline !== undefined ? await checkPipeline(runtime, pipeline) : undefined;
+      c.req.query('check') === 'true' && pipeline !== undefined
+        ? [...(await checkPipeline(runtime, pipeline)), ...(await checkConverters(runtime, pipeline))]
+        : undefined;
     return c.json({
       name: given['connector.class'],
       error_count: problems.length,

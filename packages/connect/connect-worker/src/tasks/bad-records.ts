@@ -1,6 +1,6 @@
 /** Decides what happens to a record that cannot be converted or stored, and makes its dead letter. */
 import { isError, ThrottledLog } from '@ottla/base';
-import { DataError, isRetriable } from '@ottla/connect';
+import { DataError, isRetriable, warn } from '@ottla/connect';
 import { type Bytes, type Encoded, plainBytes, type Stage } from './stages.ts';
 import { codeOf, type TaskRun, traceOf } from './task-run.ts';
 
@@ -47,6 +47,8 @@ export class BadRecords {
       );
     }
     events.skipped();
+    const kept = this.topic === undefined ? 'The log has the causes.' : `They are in ${this.topic}.`;
+    warn(this.#run.context, `Records have failed in ${stage}, and were skipped. ${kept}`);
     this.#log.warn(stage, 'connect.record.skipped', { topic, partition, offset, stage, reason });
     if (this.topic === undefined) return undefined;
     const context = {

@@ -29,6 +29,37 @@ export async function checkPipeline(runtime: Runtime, pipeline: Pipeline): Promi
   }
 }
 
+/** Tests what the converters need, such as a registry. */
+export async function checkConverters(runtime: Runtime, pipeline: Pipeline): Promise<Finding[]> {
+  const findings = new Map<string, Finding>();
+  for (const { plugin, config } of [pipeline.key, pipeline.value]) {
+    const check = async (context: PluginContext): Promise<readonly Finding[]> =>
+      (await plugin.check?.(config, {
+        ...context,
+        isKey: config === pipeline.key.config,
+        registry: runtime.registry,
+      })) ?? [];
+    const own = await withContext(runtime, pipeline, check).catch((error: unknown): Finding[] => [
+      { level: 'error', message: traceOf(error, pipeline) },
+    ]);
+    for (const { level, message } of own) findings.set(message, { level, message: pipeline.scrubber.text(message) });
+  }
+  return [...findings.values()];
+}
+
+/** The warnings that a source has stored with its positions. */
+export async function storedWarnings(runtime: Runtime, pipeline: Pipeline): Promise<Finding[]> {
+  const positions =
+    pipeline.plugin.kind === 'source' && pipeline.plugin.takesSnapshots === true
+      ? await readOffsets(runtime, pipeline)
+      : [];
+  return positions.flatMap(({ offset }) =>
+    typeof offset?.['warning'] === 'string'
+      ? { level: 'warning', message: pipeline.scrubber.text(offset['warning']) }
+      : [],
+  );
+}
+
 /** In the form of Kafka Connect's REST API. */
 export async function readOffsets(runtime: Runtime, pipeline: Pipeline): Promise<SourcePosition[]> {
   if (pipeline.plugin.kind === 'source') return new Positions(runtime, pipeline.name).read();

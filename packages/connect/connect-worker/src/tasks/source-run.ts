@@ -24,6 +24,7 @@ import {
 } from '../limits.ts';
 import { BadRecords, sizeOf } from './bad-records.ts';
 import { Positions } from './positions.ts';
+import { followRequests, publishedLike } from './snapshots.ts';
 import { type Bytes, type Encoded, type Stage, Stages } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
 import { ensureDeadLetterTopic, ensureTopic } from './topics.ts';
@@ -59,6 +60,7 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
   run.defer(() => producer.close(1_000));
   // After the fence no predecessor can commit, so the positions that are read next are final.
   await producer.initTransactions();
+  const requestsOf = connector.takesSnapshots === true ? await followRequests(run) : undefined;
   const known = await positions.read(run.context.signal);
   const flow = new SourceFlow({ run, stages, bad, positions, producer }, known);
   const offsets = new Map(known.map(({ partition, offset }) => [sourcePartitionKey(partition), offset]));
@@ -68,6 +70,8 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
     positions: known,
     position: (partition) => offsets.get(sourcePartitionKey(partition)) ?? undefined,
     reject: (record, error) => flow.skip(record, 'TASK_POLL', error),
+    published: (sample) => publishedLike(run, stages, sample),
+    ...(requestsOf && { snapshotRequests: requestsOf(known) }),
   });
   run.defer(() => source.stop?.());
   run.started();

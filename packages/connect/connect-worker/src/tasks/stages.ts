@@ -34,6 +34,7 @@ export interface Encoded {
   readonly headers?: readonly (readonly [string, Bytes])[];
 }
 
+type Converted = Readonly<Record<'key' | 'value', SchemaAndValue>>;
 type Maybe<Value> = Value | Promise<Value>;
 const noHeaders: readonly Header[] = [];
 
@@ -63,6 +64,7 @@ export class Stages {
   readonly #value: Converter;
   readonly #header: Converter | undefined;
   readonly #transforms: readonly Transform[];
+  readonly #withRegistry = new Set<Converter>();
 
   private constructor(
     key: Converter,
@@ -88,12 +90,20 @@ export class Stages {
       );
     }
     const header = pipeline.header && (await converter(pipeline.header, false));
-    return new Stages(await converter(pipeline.key, true), await converter(pipeline.value, false), header, transforms);
+    const stages = new Stages(
+      await converter(pipeline.key, true),
+      await converter(pipeline.value, false),
+      header,
+      transforms,
+    );
+    if ('schema.registry.url' in pipeline.key.plugin.settings) stages.#withRegistry.add(stages.#key);
+    if ('schema.registry.url' in pipeline.value.plugin.settings) stages.#withRegistry.add(stages.#value);
+    return stages;
   }
 
   /** Null if a transform drops the record. */
   encode(given: ConnectRecord): Maybe<Encoded | null> {
-    const record = this.#transform(given);
+    const record = this.transform(given);
     if (record === null) return null;
     this.stage = 'KEY_CONVERTER';
     const key = this.#key.encode(record.topic, record.keySchema, record.key ?? null);
@@ -112,6 +122,25 @@ export class Stages {
       : this.#decodeValue(stored, key, headers);
   }
 
+  /** The key and the value of a stored record, without transforms. */
+  async convertBack(stored: Pick<StoredRecord, 'topic' | 'key' | 'value' | 'headers'>): Promise<Converted> {
+    const headers = stored.headers.map(({ key, value }) => ({ name: key, value }));
+    const key = await this.#key.decode(stored.topic, stored.key, headers);
+    return { key, value: await this.#value.decode(stored.topic, stored.value, headers) };
+  }
+
+  /** What `convertBack` would give for a transformed record. A registry keeps values as they are, and is not written to. */
+  async asReadBack({ topic, key, keySchema, value, valueSchema }: ConnectRecord): Promise<Converted> {
+    const through = async (converter: Converter, given: SchemaAndValue): Promise<SchemaAndValue> => {
+      if (this.#withRegistry.has(converter)) return given;
+      return converter.decode(topic, plainBytes(await converter.encode(topic, given.schema, given.value ?? null)), []);
+    };
+    return {
+      key: await through(this.#key, { schema: keySchema, value: key }),
+      value: await through(this.#value, { schema: valueSchema, value }),
+    };
+  }
+
   #decodeValue(
     stored: StoredRecord,
     key: SchemaAndValue,
@@ -125,7 +154,8 @@ export class Stages {
     );
   }
 
-  #transform(given: ConnectRecord): ConnectRecord | null {
+  /** Null if a transform drops the record. */
+  transform(given: ConnectRecord): ConnectRecord | null {
     this.stage = 'TRANSFORMATION';
     let record: ConnectRecord | null = given;
     for (const transform of this.#transforms) {
@@ -179,7 +209,7 @@ export class Stages {
       headers,
       origin,
     };
-    const changed = this.#transform(record);
+    const changed = this.transform(record);
     return changed === null || 'origin' in changed ? (changed as SinkRecord | null) : { ...changed, origin };
   }
 }

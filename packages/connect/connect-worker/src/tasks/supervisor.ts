@@ -1,7 +1,7 @@
 /** Keeps one task running: after a failure it shows the cause, waits, and starts the task again. */
 import { createPluginContext, isRetriable, type RawConfig } from '@ottla/connect';
 import { type Pipeline, pipelineOf } from '../config/pipeline.ts';
-import { healthyAfterMs } from '../limits.ts';
+import { healthyAfterMs, statusWarningsMax, traceCharsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
 import { runSink } from './sink-run.ts';
 import { runSource } from './source-run.ts';
@@ -10,6 +10,8 @@ import { backoffMs, type TaskEvents, TaskRun, traceOf, unlessAborted } from './t
 export interface TaskStatus {
   readonly state: 'UNASSIGNED' | 'RUNNING' | 'PAUSED' | 'FAILED';
   readonly trace?: string | undefined;
+  /** What the task cannot carry. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
 export interface SupervisorOptions {
@@ -64,6 +66,7 @@ export class Supervisor {
         if (isStopping()) break;
         pipeline = pipelineOf({ ...config, ...secrets }, this.#runtime);
         const { plugin } = pipeline;
+        this.status = { ...this.status, warnings: undefined };
         const run = new TaskRun({ runtime: this.#runtime, pipeline, task, stopping, events: this.#events() });
         await run.perform(() => (plugin.kind === 'source' ? runSource(run, plugin) : runSink(run, plugin)));
         break;
@@ -103,13 +106,18 @@ export class Supervisor {
         this.#options.moved?.(0, 0, 1);
       },
       usesTopic: (topic) => this.#options.usesTopic?.(topic),
+      warned: (all) => {
+        const shown = all.slice(0, statusWarningsMax).map((one) => one.slice(0, traceCharsMax));
+        if (all.length > shown.length) shown.push(`The log has ${all.length - shown.length} more warnings.`);
+        this.#set({ ...this.status, warnings: shown.length === 0 ? undefined : shown });
+      },
     };
   }
 
   #set(status: TaskStatus): void {
     if (status.state === 'RUNNING' && this.status.state !== 'RUNNING')
       this.#runtime.logger.info('connect.task.started', { connector: this.connector, task: this.#options.task });
-    this.status = status;
+    this.status = { warnings: this.status.warnings, ...status };
     this.#options.changed?.();
   }
 }

@@ -11,6 +11,8 @@ export interface TaskEvents {
   moved(records: number, bytes: number): void;
   skipped(): void;
   usesTopic(topic: string): void;
+  /** All current warnings. */
+  warned(warnings: readonly string[]): void;
 }
 
 export interface TaskSpec {
@@ -35,9 +37,11 @@ export class TaskRun {
     const { name: connector, taskCount } = pipeline;
     const logger = pipeline.scrubber.logger(runtime.logger.child({ connector, task }));
     const { signal } = this.#abort;
+    const warned = (warnings: readonly string[]): void =>
+      spec.events.warned(warnings.map((one) => pipeline.scrubber.text(one)));
     this.spec = spec;
     this.context = {
-      ...createPluginContext({ connector, signal, logger, directories: runtime.directories }),
+      ...createPluginContext({ connector, signal, logger, directories: runtime.directories, warned }),
       task,
       taskCount,
     };

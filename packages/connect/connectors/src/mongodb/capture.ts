@@ -62,8 +62,11 @@ export class Capture {
     return isInTarget && this.#passes(db, true) && this.#passes(`${db}.${coll}`, false);
   }
 
-  /** Ordered by name. Views and time series have no change stream, and are left out. */
-  async collections(client: MongoClient): Promise<(Namespace & { readonly hasImages: boolean })[]> {
+  /** Ordered by name. Views and time series have no change stream, and are listed only as their own `type`. */
+  async collections(
+    client: MongoClient,
+    type: 'collection' | 'view' | 'timeseries' = 'collection',
+  ): Promise<(Namespace & { readonly hasImages: boolean })[]> {
     const listing = { nameOnly: true, authorizedDatabases: true };
     const databases =
       this.#target.db === ''
@@ -73,9 +76,7 @@ export class Capture {
     for (const { name: db } of databases.filter(
       ({ name }) => !ownDatabases.includes(name) && this.#passes(name, true),
     )) {
-      for await (const { name: coll, options } of client
-        .db(db)
-        .listCollections({ type: 'collection' }, { nameOnly: false })) {
+      for await (const { name: coll, options } of client.db(db).listCollections({ type }, { nameOnly: false })) {
         const images = options?.['changeStreamPreAndPostImages'] as { readonly enabled?: boolean } | undefined;
         if (!coll.startsWith('system.') && this.has({ db, coll }))
           found.push({ db, coll, hasImages: images?.enabled === true });
@@ -84,8 +85,14 @@ export class Capture {
     return found.sort((one, other) => (nameOf(one) < nameOf(other) ? -1 : 1));
   }
 
+  /** A sentence for each view or time series that matches. */
+  async warnings(client: MongoClient): Promise<string[]> {
+    const others = [...(await this.collections(client, 'view')), ...(await this.collections(client, 'timeseries'))];
+    return others.map((ns) => `${nameOf(ns)} is a view or a time series, which has no change stream. It is not read.`);
+  }
+
   /** The server filters, so changes of other collections cost no transfer, and still advance the token (C7). */
-  watch(client: MongoClient, start: ChangeStreamOptions): ChangeStream<Document, Change> {
+  watch(client: MongoClient, start: ChangeStreamOptions, splits = false): ChangeStream<Document, Change> {
     const config = this.#config;
     const { db, coll } = this.#target;
     const wanted = Object.entries(operations).filter(([, op]) => !config['skipped.operations'].includes(op));
@@ -104,7 +111,13 @@ export class Capture {
       operationType: { $in: [...wanted.map(([type]) => type), ...structuralChanges] },
       $expr: { $and: conditions },
     };
-    const pipeline = [{ $match: { $or: [match, { operationType: 'invalidate' }] } }, changeProjection];
+    // A collection may be renamed into the captured ones, as `$out` does with its result.
+    const ends = { operationType: { $in: ['invalidate', 'rename'] } };
+    const pipeline = [
+      { $match: { $or: [match, ends] } },
+      changeProjection,
+      ...(splits ? [{ $changeStreamSplitLargeEvent: {} }] : []),
+    ];
     const full = config['capture.mode.full.update.type'] === 'lookup' ? 'updateLookup' : 'required';
     const options = {
       ...{ ...start, batchSize: config['max.batch.size'], maxAwaitTimeMS: changeWaitMs, fieldsAsRaw: rawFields },

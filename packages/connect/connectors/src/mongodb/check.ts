@@ -22,6 +22,7 @@ export async function checkSource(config: SourceConfig, context: PluginContext):
           }
         : { level: 'ok', message: `The user can watch the changes of ${counted(collections.length, 'collection')}.` },
     ];
+    for (const message of await capture.warnings(client)) findings.push({ level: 'warning', message });
     const needsImages =
       config['capture.mode'].includes('pre_image') || config['capture.mode.full.update.type'] === 'post_image';
     for (const one of collections.filter(({ hasImages }) => needsImages && !hasImages))

@@ -7,7 +7,15 @@ export const mongodbSource: SourceConnector = defineSource({
   doc: "Reads collections of a replica set, and then their changes, as Debezium's events. The topic is PREFIX.DATABASE.COLLECTION.",
   classNames: ['io.debezium.connector.mongodb.MongoDbConnector'],
   settings: sourceSettings,
-  ignored: ['max.queue.*', 'poll.interval.ms', 'snapshot.max.threads', 'cursor.max.await.time.ms', 'mongodb.poll.*'],
+  ignored: [
+    'max.queue.*',
+    'poll.interval.ms',
+    'snapshot.max.threads',
+    'cursor.max.await.time.ms',
+    'mongodb.poll.*',
+    'schema.history.internal*',
+    'database.history*',
+  ],
   fixed: {
     'filters.match.mode': ['regex'],
     'mongodb.connection.mode': ['replica_set'],

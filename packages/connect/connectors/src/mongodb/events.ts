@@ -18,6 +18,10 @@ export interface Change {
   readonly _id: { readonly _data: string };
   readonly operationType: string;
   readonly ns: Namespace;
+  /** The new name of a renamed collection. */
+  readonly to?: Namespace;
+  /** Set on the parts of an event above 16 MB. */
+  readonly splitEvent?: { readonly fragment: number; readonly of: number };
   readonly clusterTime: Timestamp;
   readonly wallTime?: Date;
   readonly lsid?: { readonly id: Binary; readonly uid: Binary };
@@ -33,7 +37,7 @@ export interface Change {
 /** The stage that makes a `Change`. */
 export const changeProjection: object = {
   $project: {
-    ...{ operationType: 1, ns: 1, clusterTime: 1, wallTime: 1, lsid: 1, txnNumber: 1 },
+    ...{ operationType: 1, ns: 1, to: 1, clusterTime: 1, wallTime: 1, lsid: 1, txnNumber: 1 },
     ...{ key: ['$documentKey'], after: ['$fullDocument'], before: ['$fullDocumentBeforeChange'] },
     updated: ['$updateDescription.updatedFields'],
     ...{ removed: '$updateDescription.removedFields', truncated: '$updateDescription.truncatedArrays' },

@@ -11,11 +11,32 @@ export const sourceSettings = {
   'mongodb.user': { type: 'string', doc: 'The user, unless the connection string has one.' },
   'mongodb.password': { type: 'password', doc: 'The password of this user.' },
   'mongodb.authsource': { type: 'string', doc: 'The database that has this user. Default: `admin`.' },
-  'topic.prefix': { type: 'string', required: true, doc: 'The beginning of the names of the topics.' },
-  'database.include.list': { type: 'list', doc: 'Regular expressions for the databases to read. Default: all.' },
-  'database.exclude.list': { type: 'list', doc: 'Regular expressions for the databases to leave out.' },
-  'collection.include.list': { type: 'list', doc: 'Regular expressions for DATABASE.COLLECTION. Default: all.' },
-  'collection.exclude.list': { type: 'list', doc: 'Regular expressions for the collections to leave out.' },
+  'topic.prefix': {
+    type: 'string',
+    required: true,
+    aliases: ['mongodb.name'],
+    doc: 'The beginning of the names of the topics.',
+  },
+  'database.include.list': {
+    type: 'list',
+    aliases: ['database.whitelist'],
+    doc: 'Regular expressions for the databases to read. Default: all.',
+  },
+  'database.exclude.list': {
+    type: 'list',
+    aliases: ['database.blacklist'],
+    doc: 'Regular expressions for the databases to leave out.',
+  },
+  'collection.include.list': {
+    type: 'list',
+    aliases: ['collection.whitelist'],
+    doc: 'Regular expressions for DATABASE.COLLECTION. Default: all.',
+  },
+  'collection.exclude.list': {
+    type: 'list',
+    aliases: ['collection.blacklist'],
+    doc: 'Regular expressions for the collections to leave out.',
+  },
   'capture.scope': {
     type: 'enum',
     allowed: ['deployment', 'database', 'collection'],

@@ -13,6 +13,7 @@ import {
   type SourceContext,
   type SourcePosition,
   type SourceTask,
+  warn,
 } from '@ottla/connect';
 import type { ChangeStream, ClientSession, Document, Timestamp } from 'mongodb';
 import { BsonText } from './bson-text.ts';
@@ -40,6 +41,9 @@ interface Uncopied {
 /** `ChangeStreamHistoryLost` and `ChangeStreamFatalError`. */
 const lostHistoryCodes: readonly unknown[] = [286, 280];
 
+/** `BSONObjectTooLarge`. */
+const tooLargeCode = 10_334;
+
 export async function startSource(config: SourceConfig, context: SourceContext): Promise<SourceTask> {
   const capture = new Capture(config);
   const partition = { server_id: config['topic.prefix'] };
@@ -47,8 +51,13 @@ export async function startSource(config: SourceConfig, context: SourceContext):
   const connection = await connectSource(config, context);
   try {
     const time = await operationTimeOf(connection);
+    const { versionArray } = await connection.client.db('admin').command({ buildInfo: 1 });
+    const [major = 0, minor = 0, patch = 0] = versionArray as number[];
+    const splits = major > 6 || (major === 6 && minor === 0 && patch >= 9);
     const offset = stored === undefined ? offsetAt(time) : offsetOf(stored);
-    const source = new MongoSource({ config, context, connection, capture, partition }, offset, time);
+    const source = new MongoSource({ config, context, connection, capture, partition, splits }, offset, time);
+    // A user who only follows changes may lack the right to list collections.
+    for (const warning of await capture.warnings(connection.client).catch(() => [])) warn(context, warning);
     await source.planSnapshot(stored === undefined);
     return source;
   } catch (thrown) {
@@ -77,6 +86,8 @@ interface Parts {
   readonly connection: Connection;
   readonly capture: Capture;
   readonly partition: JsonObject;
+  /** Whether the server can send an event above 16 MB in parts. */
+  readonly splits: boolean;
 }
 
 class MongoSource implements SourceTask {
@@ -203,19 +214,18 @@ class MongoSource implements SourceTask {
     this.#stream ??= capture.watch(
       connection.client,
       token === null ? { startAtOperationTime } : { startAfter: { _data: token } },
+      this.#parts.splits,
     );
     const stream = this.#stream;
     const records: ConnectRecord[] = [];
     let last: Change | undefined;
     do {
-      const change = await stream.tryNext();
+      let change = await stream.tryNext();
       if (change === null) break;
+      while (change.splitEvent !== undefined && change.splitEvent.fragment < change.splitEvent.of)
+        change = { ...change, ...(await stream.next()) };
       last = change;
-      if (structuralChanges.includes(change.operationType))
-        context.logger.warn('mongodb.change.skipped', {
-          operation: change.operationType,
-          collection: nameOf(change.ns),
-        });
+      if (structuralChanges.includes(change.operationType)) this.#restructure(change);
       records.push(...this.#events.ofChange(change, context.clock.wallMs()));
     } while (stream.bufferedCount() > 0);
     // The server ends the stream if its database or collection is dropped.
@@ -230,8 +240,32 @@ class MongoSource implements SourceTask {
     return records;
   }
 
+  /** No event says what becomes of the documents. */
+  #restructure({ operationType: operation, ns, to }: Change): void {
+    const { capture, config, context } = this.#parts;
+    if (capture.has(ns)) {
+      context.logger.warn('mongodb.change.skipped', { operation, collection: nameOf(ns) });
+      warn(context, `${nameOf(ns)} was ${to === undefined ? 'dropped' : 'renamed'}. Its documents stay in the topic.`);
+    }
+    if (to === undefined || !capture.has(to)) return;
+    const copies = config['snapshot.mode'] !== 'no_data' && config['snapshot.mode'] !== 'never';
+    const fate = copies ? 'Its documents are copied' : 'Its documents are not copied, because of snapshot.mode';
+    warn(
+      context,
+      `A collection was renamed to ${nameOf(to)}. ${fate}. Documents that had that name before stay in the topic.`,
+    );
+    if (!copies) return;
+    this.#uncopied = [...this.#uncopied.filter((one) => nameOf(one.ns) !== nameOf(to)), { ns: to, afterId: null }];
+    this.#positions.push(this.#positionOf(to, { id: null }));
+  }
+
   async #recover(cause: unknown): Promise<ConnectRecord[]> {
     const { config, connection, context } = this.#parts;
+    if (codeOf(cause) === tooLargeCode)
+      throw new ConnectConfigError(
+        'A change event is larger than 16 MB, and the server cannot split it. Upgrade to MongoDB 7, or set capture.mode to change_streams.',
+        { cause },
+      );
     if (!lostHistoryCodes.includes(codeOf(cause))) throw explained(cause);
     const reason = "MongoDB's oplog does not have the changes behind the stored position any more.";
     if (config['snapshot.mode'] !== 'when_needed')

@@ -1,8 +1,15 @@
-/** The three requests that the sink makes. Errors become retriable ones, or sentences about the setting to change. */
-import { HeadObjectCommand, ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+/** The requests that the sink makes. Errors become retriable ones, or sentences about the setting to change. */
+import {
+  DeleteObjectCommand,
+  HeadObjectCommand,
+  ListObjectsV2Command,
+  PutObjectCommand,
+  S3Client,
+} from '@aws-sdk/client-s3';
 import { isError, messageOf } from '@ottla/base';
 import { ConnectConfigError, RetriableError } from '@ottla/connect';
 import { s3ListKeysMax, s3SilenceMsMax } from '../limits.ts';
+import { md5Of } from '../main.ts';
 import type { Config } from './settings.ts';
 
 export type Metadata = Readonly<Record<string, string | undefined>>;
@@ -26,6 +33,8 @@ export class Bucket {
       region: config['s3.region'],
       ...(endpoint ? { endpoint } : { followRegionRedirects: true }),
       ...(accessKeyId && secretAccessKey ? { credentials: { accessKeyId, secretAccessKey } } : {}),
+      // Many compatible stores refuse the SDK's checksums. All know `Content-MD5`.
+      ...(endpoint && { requestChecksumCalculation: 'WHEN_REQUIRED', responseChecksumValidation: 'WHEN_REQUIRED' }),
       forcePathStyle: config['s3.path.style.access.enabled'] ?? Boolean(endpoint),
       // The mode `auto`, which the environment could choose, asks the metadata service for the region.
       defaultsMode: 'standard',
@@ -41,6 +50,7 @@ export class Bucket {
       Body: body,
       ContentType: type,
       Metadata: metadata,
+      ContentMD5: this.#config['store.url'] ? md5Of(body) : undefined,
       IfNoneMatch: '*',
       ACL: this.#config['s3.acl.canned'],
       ServerSideEncryption: this.#config['s3.ssea.name'],
@@ -63,6 +73,15 @@ export class Bucket {
       if (statusOf(error) === 404) throw new RetriableError(`The object ${key} was deleted during a write.`);
       throw this.#explain(error, 'read from', 's3:GetObject');
     }
+  }
+
+  /** Returns false if the store refuses. The sink itself deletes nothing. */
+  delete(key: string): Promise<boolean> {
+    const command = new DeleteObjectCommand({ Bucket: this.#name, Key: key });
+    return this.#request((options) => this.#client.send(command, options)).then(
+      () => true,
+      () => false,
+    );
   }
 
   /** One page of keys, in ascending order. */

@@ -1,5 +1,5 @@
 /** The declaration of the S3 sink. */
-import { defineSink, loadDriver, type PluginContext, type SinkConnector } from '@ottla/connect';
+import { defineSink, type Finding, loadDriver, type PluginContext, type SinkConnector } from '@ottla/connect';
 import { type Config, problemsOf, settings } from './settings.ts';
 
 export const s3Sink: SinkConnector = defineSink({
@@ -39,8 +39,21 @@ export const s3Sink: SinkConnector = defineSink({
   validate: problemsOf,
   check: async (config, context) => {
     const bucket = await openBucket(config, context);
-    await bucket.list(`${config['topics.dir']}/`).finally(() => bucket.close());
-    return [{ level: 'ok', message: `The bucket ${config['s3.bucket.name']} exists and can be listed.` }];
+    // Readers of tables in S3 skip names that begin with an underscore.
+    const key = `${config['topics.dir']}/_ottla-check-${context.connector.replace(/\W/g, '-')}`;
+    const write = (): Promise<boolean> => bucket.create(key, Buffer.from('\n'), 'text/plain', {});
+    try {
+      await bucket.list(`${config['topics.dir']}/`);
+      const overwrites = (await write()) && (await write());
+      const rest = (await bucket.delete(key)) ? '' : ` The test object ${key} stays, because it cannot be deleted.`;
+      const findings: Finding[] = [
+        { level: 'ok', message: `The bucket ${config['s3.bucket.name']} can be listed and written.${rest}` },
+      ];
+      const message = 'The store ignores conditional writes. After a failure, records may be lost or stored twice.';
+      return overwrites ? [...findings, { level: 'warning', message }] : findings;
+    } finally {
+      bucket.close();
+    }
   },
   start: async (config, context) => {
     const [{ S3SinkTask }, { formatOf }] = await Promise.all([import('./s3-sink.ts'), import('./formats.ts')]);

@@ -5,6 +5,7 @@ import {
   type Converter,
   type ConverterContext,
   DataError,
+  type Finding,
   RetriableError,
   type Schema,
   type SchemaAndValue,
@@ -15,8 +16,9 @@ import { bufferOf, bySchema, remember } from '../data.ts';
 import { parseData, parseMarked, textOf } from '../json/parse.ts';
 import { writeData } from '../json/write.ts';
 import { fromAvro, toAvro } from './avro.ts';
+import { keepsPlaces, successorOf } from './evolution.ts';
 import { fromJsonSchema, type JsonSchemaOptions, toJsonSchema } from './json-schema.ts';
-import { type Convert, type Incoming, type Outgoing, same, Unmappable } from './mapping.ts';
+import { type Convert, type Incoming, identifierOf, type Outgoing, same, Unmappable } from './mapping.ts';
 import { fromProtobuf, toProtobuf } from './protobuf.ts';
 
 export interface RegistrySettings {
@@ -33,6 +35,11 @@ type Format = { readonly type: 'AVRO' | 'PROTOBUF' } | ({ readonly type: 'JSON' 
 
 type Decode = (bytes: Uint8Array, header: Uint8Array | undefined) => SchemaAndValue;
 
+interface Writing {
+  readonly serde: schemas.SchemaSerde<unknown>;
+  readonly convert: Convert;
+}
+
 /** The key of the cache for records without a schema. */
 const noSchema: Schema = { type: 'struct', fields: [] };
 
@@ -40,14 +47,41 @@ export function registryConverter(format: Format, settings: RegistrySettings, co
   const registry = registryOf(settings, context);
   const part = context.isKey ? 'key' : 'value';
   const writingOf = bySchema((schema: Schema) => writing(format, schema, settings, registry));
+  /** For each schema, by topic. */
+  const chosen = bySchema((_: Schema) => new Map<string, Writing>());
+  const choose = async (topic: string, schema: Schema): Promise<Writing> => {
+    // A key with other fields is another key, and the subject of a record's name may be shared by different tables.
+    const evolves =
+      schema.type === 'struct' && schema !== noSchema && !context.isKey && settings.subjectStrategy === 'topic';
+    const mayChange = evolves && settings.autoRegister && !settings.usesLatest;
+    const latest = (): Promise<Schema | undefined> => latestOf(registry, `${topic}-${part}`, format, schema);
+    const load = async (one: Writing): Promise<Writing> => {
+      await one.serde.loadToSerialize(topic, part);
+      return remember(chosen(schema), topic, one);
+    };
+    // The registry takes shifted numbers if the types happen to fit, and generated classes would then read the wrong fields.
+    const numbered = mayChange && format.type === 'PROTOBUF' ? await latest() : undefined;
+    try {
+      if (numbered === undefined || keepsPlaces(schema, numbered)) return await load(writingOf(schema));
+    } catch (error) {
+      const registered = mayChange && isIncompatible(error) ? await latest() : undefined;
+      if (registered === undefined) throw error;
+      return load(writingOf(successorOf(schema, registered)));
+    }
+    return load(writingOf(successorOf(schema, numbered)));
+  };
   const decoders = new Map<number | string, Decode>();
   return {
-    encode: (topic, schema, value) => {
+    encode: (topic, schema = noSchema, value) => {
       if (value === null || value === undefined) return null;
-      const { serde, convert } = writingOf(schema ?? noSchema);
-      const encode = (): Uint8Array | null =>
+      const encode = ({ serde, convert }: Writing): Uint8Array | null =>
         asData(() => serde.serializeWith(convert(value), topic, { part, headers: [] }));
-      return serde.loadToSerialize(topic, part)?.then(encode, refused) ?? encode();
+      const known = chosen(schema).get(topic);
+      if (known !== undefined)
+        return known.serde.loadToSerialize(topic, part)?.then(() => encode(known), refused) ?? encode(known);
+      // A schema that the format cannot express is refused at once.
+      writingOf(schema);
+      return choose(topic, schema).then(encode, refused);
     },
     decode: (_topic, bytes, headers) => {
       if (bytes === null) return { value: null };
@@ -59,6 +93,41 @@ export function registryConverter(format: Format, settings: RegistrySettings, co
       return known ? use(known) : decoderOf(registry, id).then((made) => use(remember(decoders, id, made)), refused);
     },
   };
+}
+
+export async function checkRegistry(settings: RegistrySettings, context: ConverterContext): Promise<Finding[]> {
+  await registryOf(settings, context)
+    .subjects()
+    .catch((cause: unknown) => {
+      throw new Error(
+        `The schema registry cannot be used: ${messageOf(cause)}. Check schema.registry.url, or --registry-url.`,
+      );
+    });
+  return [{ level: 'ok', message: 'The schema registry responds.' }];
+}
+
+/** The last schema of the subject, if it is an earlier one of the same struct. */
+async function latestOf(
+  registry: schemas.SchemaRegistry,
+  subject: string,
+  { type }: Format,
+  { name }: Schema,
+): Promise<Schema | undefined> {
+  const found = await registry.version(subject).catch((error: unknown) => {
+    if (!(error instanceof schemas.RegistryError) || ![40401, 40402].includes(Number(error.errorCode))) throw error;
+  });
+  const parsed = found && (await registry.parse(found));
+  if (parsed?.type !== type) return undefined;
+  const fullName = (name ?? 'ConnectDefault1').split('.').map(identifierOf).join('.');
+  const incoming = ifMappable(() => {
+    if (parsed.type === 'JSON') return fromJsonSchema(parseMarked(parsed.text));
+    return parsed.type === 'AVRO' ? fromAvro(parsed) : fromProtobuf(parsed, fullName);
+  });
+  return type === 'PROTOBUF' || incoming?.schema.name === name ? incoming?.schema : undefined;
+}
+
+function isIncompatible(error: unknown): boolean {
+  return error instanceof schemas.RegistryError && [409, 40901].includes(Number(error.errorCode));
 }
 
 /** The login of the worker goes only to the worker's own registry. */
@@ -81,7 +150,7 @@ function writing(
   schema: Schema,
   { usesLatest, autoRegister, normalize, subjectStrategy }: RegistrySettings,
   registry: schemas.SchemaRegistry,
-): { readonly serde: schemas.SchemaSerde<unknown>; readonly convert: Convert } {
+): Writing {
   const { text, convert } = outgoing(format, schema, usesLatest);
   const options = { registry, subjectStrategy, jsonText: format.type === 'JSON' };
   if (usesLatest) return { serde: schemas.fromRegistry(options), convert };
@@ -153,5 +222,6 @@ function refused(cause: unknown): never {
     cause instanceof schemas.RegistryError
       ? codesOfRecords.includes(cause.errorCode)
       : !(cause instanceof schemas.OttlaClientError) || cause.cause instanceof schemas.SchemaError;
-  throw isOfRecord ? new DataError(message, { cause }) : new ConnectConfigError(message, { cause });
+  const advice = isIncompatible(cause) ? ' If the change is meant, set the compatibility of the subject to NONE.' : '';
+  throw isOfRecord ? new DataError(message + advice, { cause }) : new ConnectConfigError(message, { cause });
 }

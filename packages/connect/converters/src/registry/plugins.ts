@@ -1,5 +1,11 @@
 /** The converters that keep their schemas in a registry. Their code is loaded on first use. */
-import { type ConfigOf, type ConfigProblem, type ConverterPlugin, defineConverter } from '@ottla/connect';
+import {
+  type ConfigOf,
+  type ConfigProblem,
+  type ConverterContext,
+  type ConverterPlugin,
+  defineConverter,
+} from '@ottla/connect';
 import type { RegistrySettings } from './converter.ts';
 
 const strategies = { TopicName: 'topic', RecordName: 'record', TopicRecordName: 'topic-record' } as const;
@@ -30,6 +36,8 @@ const strategyOf = (text: string): RegistrySettings['subjectStrategy'] | undefin
   Object.entries(strategies).find(([name]) => text.split('.').at(-1) === `${name}Strategy`)?.[1];
 
 const common = {
+  check: async (config: object, context: ConverterContext) =>
+    (await import('./converter.ts')).checkRegistry(settingsOf(config as ConfigOf<typeof shared>), context),
   ignored: [
     'schemas.enable',
     'schemas.cache.config',
@@ -77,7 +85,7 @@ export const registryConverters: readonly ConverterPlugin[] = [
   defineConverter({
     ...common,
     name: 'protobuf',
-    doc: 'Protobuf, with the schema in a registry. Fields are numbered by position, so add new ones at the end.',
+    doc: 'Protobuf, with the schema in a registry. The fields of a value keep the numbers that its subject has for them.',
     classNames: ['io.confluent.connect.protobuf.ProtobufConverter'],
     settings: shared,
     validate,

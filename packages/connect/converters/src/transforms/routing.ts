@@ -6,12 +6,13 @@ import {
   definePredicate,
   defineTransform,
   type PredicatePlugin,
+  type Schema,
   type TransformPlugin,
 } from '@ottla/connect';
 import type { RE2JS } from 're2js';
-import { remember } from '../data.ts';
+import { bySchema, isStruct, remember } from '../data.ts';
 import { formatterOf, patternProblems } from './date-format.ts';
-import { kafkaPackage } from './part.ts';
+import { fieldsOf, kafkaPackage, withFields } from './part.ts';
 
 export const regexRouter: TransformPlugin = defineTransform({
   name: 'regex-router',
@@ -22,22 +23,62 @@ export const regexRouter: TransformPlugin = defineTransform({
     replacement: { type: 'string', required: true, doc: 'The new name. `$1` is the first group.' },
   },
   create: async ({ regex, replacement }) => {
-    const pattern = await compiled('regex', regex);
-    const references = /\\(.)|\$(\d)|\$\{(\w+)\}/g;
-    for (const [text, , number, name] of replacement.matchAll(references))
-      if (Number(number ?? 0) > pattern.groupCount() || (name !== undefined && !(name in pattern.namedGroups())))
-        throw new ConnectConfigError(`replacement has ${text}, but regex has no such group.`);
-    const topicOf = byTopic((topic) => {
-      const matcher = pattern.matcher(topic);
-      if (!matcher.matches() || !matcher.reset().find()) return topic;
-      const middle = replacement.replace(
-        references,
-        (_text, literal?: string, number?: string, name?: string) =>
-          literal ?? matcher.group(name ?? Number(number)) ?? '',
-      );
-      return topic.slice(0, matcher.start()) + middle + topic.slice(matcher.end());
-    });
+    const topicOf = await replacing('regex', regex, replacement);
     return (record) => ({ ...record, topic: topicOf(record.topic) });
+  },
+});
+
+export const tableRouter: TransformPlugin = defineTransform({
+  name: 'table-router',
+  classNames: ['io.debezium.transforms.ByLogicalTableRouter'],
+  doc: 'Sends the events of several tables, such as shards, to one topic. Their keys get a field that names the table.',
+  settings: {
+    'topic.regex': { type: 'string', required: true, doc: 'A regular expression for the whole names of their topics.' },
+    'topic.replacement': { type: 'string', required: true, doc: 'The common topic. `$1` is the first group.' },
+    'key.enforce.uniqueness': {
+      type: 'boolean',
+      default: true,
+      doc: 'False if no key is in two of the tables. Keys then get no field.',
+    },
+    'key.field.name': { type: 'string', default: '__dbz__physicalTableIdentifier', doc: 'The name of that field.' },
+    'key.field.regex': { type: 'string', default: '.*', doc: 'A regular expression for the old topic.' },
+    'key.field.replacement': {
+      type: 'string',
+      default: '$0',
+      doc: 'The value of the field, with the groups of that expression.',
+    },
+  },
+  ignored: ['logical.table.cache.size'],
+  fixed: { 'schema.name.adjustment.mode': ['none'] },
+  create: async (config) => {
+    const topicOf = await replacing('topic.regex', config['topic.regex'], config['topic.replacement']);
+    const tableOf = await replacing('key.field.regex', config['key.field.regex'], config['key.field.replacement']);
+    const name = config['key.field.name'];
+    const added = config['key.enforce.uniqueness'] ? [{ name, schema: { type: 'string' } } as const] : [];
+    // The schemas get the name of the new topic, so that all tables fit one subject of a registry.
+    const renamed = (schema: Schema, from: string, to: string): Schema => {
+      if (schema.type !== 'struct' || schema.name?.startsWith(`${from}.`) !== true) return schema;
+      const fields = schema.fields.map((field) => ({ ...field, schema: renamed(field.schema, from, to) }));
+      return { ...schema, name: to + schema.name.slice(from.length), fields };
+    };
+    const schemasOf = byTopic((from) => ({
+      key: bySchema((schema: Schema) =>
+        withFields(renamed(schema, from, topicOf(from)), [...fieldsOf(schema), ...added]),
+      ),
+      value: bySchema((schema: Schema) => renamed(schema, from, topicOf(from))),
+    }));
+    return (record) => {
+      const { topic: from, key, keySchema, valueSchema } = record;
+      if (topicOf(from) === from) return record;
+      const routed = {
+        ...record,
+        topic: topicOf(from),
+        valueSchema: valueSchema && schemasOf(from).value(valueSchema),
+      };
+      if (!isStruct(key)) return routed;
+      const own = added.length === 0 ? key : { ...key, [name]: tableOf(from) };
+      return { ...routed, key: own, keySchema: keySchema && schemasOf(from).key(keySchema) };
+    };
   },
 });
 
@@ -99,6 +140,31 @@ export const predicates: readonly PredicatePlugin[] = [
     create: () => (record) => (record.value ?? null) === null,
   }),
 ];
+
+/** A function that replaces a text if all of it matches, and otherwise returns it. */
+export async function replacing(
+  setting: string,
+  regex: string,
+  replacement: string,
+): Promise<(text: string) => string> {
+  const pattern = await compiled(setting, regex);
+  const references = /\\(.)|\$(\d)|\$\{(\w+)\}/g;
+  for (const [text, , number, name] of replacement.matchAll(references))
+    if (Number(number ?? 0) > pattern.groupCount() || (name !== undefined && !(name in pattern.namedGroups())))
+      throw new ConnectConfigError(
+        `${setting.replace('regex', 'replacement')} has ${text}, but ${setting} has no such group.`,
+      );
+  return byTopic((topic) => {
+    const matcher = pattern.matcher(topic);
+    if (!matcher.matches() || !matcher.reset().find()) return topic;
+    const middle = replacement.replace(
+      references,
+      (_text, literal?: string, number?: string, name?: string) =>
+        literal ?? matcher.group(name ?? Number(number)) ?? '',
+    );
+    return topic.slice(0, matcher.start()) + middle + topic.slice(matcher.end());
+  });
+}
 
 /** RE2 takes linear time, so a pattern cannot stop the other tasks of a worker. */
 async function compiled(setting: string, source: string): Promise<RE2JS> {

@@ -45,7 +45,7 @@ const deletedField = '__deleted';
 
 export const unwrap: TransformPlugin = defineTransform({
   name: 'unwrap',
-  classNames: ['io.debezium.transforms.ExtractNewRecordState'],
+  classNames: ['io.debezium.transforms.ExtractNewRecordState', 'io.debezium.transforms.UnwrapFromEnvelope'],
   doc: 'Replaces a change event of a table by the new row. Other records pass, and truncations are dropped.',
   settings: { ...shared, 'route.by.field': { type: 'string', doc: 'The field of the row that names the topic.' } },
   fixed: keepsNulls,

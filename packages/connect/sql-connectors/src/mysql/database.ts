@@ -12,16 +12,16 @@ import {
   type Statement,
   type TableName,
   type TypeModes,
+  tickOf,
 } from '../database.ts';
 import { connectMsMax, keepAliveMs, preparedStatementsMax } from '../limits.ts';
 import { connect } from '../main.ts';
 import { Inbox } from '../source/inbox.ts';
-import { baseOf, columnType } from './types.ts';
+import { baseOf, columnType, sqlTypeOfField } from './types.ts';
 
 export const systemDatabases: readonly string[] = ['mysql', 'sys', 'information_schema', 'performance_schema'];
-export const drivers = 'mysql2 @vlasky/zongji';
 /** The server drops a reader that takes nothing for `net_write_timeout`, which back-pressure would cause. */
-export const patientSession = 'net_write_timeout = 31536000';
+const patientSession = 'net_write_timeout = 31536000';
 /** The server drops a connection that is idle for `wait_timeout`. */
 export const patientWait = 'wait_timeout = 2147483';
 
@@ -30,13 +30,28 @@ const sessionSettings = `set time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES
   autocommit = 1, ${patientSession}, ${patientWait}`;
 const columnsQuery = `select column_name, column_type, is_nullable, coalesce(generation_expression, '')
   from information_schema.columns where table_schema = ? and table_name = ? order by ordinal_position`;
-const indexesQuery = `select index_name, column_name from information_schema.statistics
-  where table_schema = ? and table_name = ? and non_unique = 0 order by index_name, seq_in_index`;
+const tableKinds: readonly Raw[] = ['BASE TABLE', 'SYSTEM VERSIONED'];
+const kindQuery = 'select table_type from information_schema.tables where table_schema = ? and table_name = ?';
+
+/** The parts of the driver that its types leave out. */
+interface Inner {
+  readonly stream: { pause(): void; resume(): void; destroy(): void };
+  addCommand(command: object): void;
+  writePacket(packet: object): void;
+  _resetSequenceId(): void;
+}
+
+interface Packet {
+  readonly buffer: Buffer;
+  readonly offset: number;
+  readonly end: number;
+  isError(): boolean;
+  isEOF(): boolean;
+  asError(encoding: string): Error;
+}
 
 export class MySql implements Database {
   readonly address: Address;
-  /** For further connections to the same server. */
-  readonly options: ConnectionOptions;
   readonly modes: TypeModes;
   readonly defaultSchema: string;
   product = '';
@@ -45,13 +60,8 @@ export class MySql implements Database {
   readonly #waiting = new Set<(error: Error) => void>();
   #failure: Error | undefined;
 
-  private constructor(
-    connection: Connection,
-    from: Pick<MySql, 'address' | 'options' | 'modes'>,
-    context: PluginContext,
-  ) {
+  private constructor(connection: Connection, from: Pick<MySql, 'address' | 'modes'>, context: PluginContext) {
     this.address = from.address;
-    this.options = from.options;
     this.modes = from.modes;
     this.defaultSchema = from.address.database;
     this.#connection = connection;
@@ -62,7 +72,7 @@ export class MySql implements Database {
 
   /** The connection closes when the signal of the context aborts. */
   static async open(address: Address, modes: TypeModes, context: PluginContext): Promise<MySql> {
-    const driver = await loadDriver(drivers, () => import('mysql2'));
+    const driver = await loadDriver('mysql2', () => import('mysql2'));
     return connect(address, async (tls) => {
       context.signal.throwIfAborted();
       const { host, port, user, password, database } = address;
@@ -74,7 +84,7 @@ export class MySql implements Database {
         // No server may ask for the worker's files.
         ...{ flags: ['-LOCAL_FILES'], maxPreparedStatements: preparedStatementsMax },
       };
-      const opened = new MySql(driver.default.createConnection(options), { address, options, modes }, context);
+      const opened = new MySql(driver.default.createConnection(options), { address, modes }, context);
       try {
         await opened.query(sessionSettings);
         const version = String((await opened.query('select version()'))[0]?.[0]);
@@ -120,7 +130,7 @@ export class MySql implements Database {
 
   scan({ text, values }: Statement, rowsMax: number): Inbox<Raw[]> {
     if (this.#failure !== undefined) throw this.#failure;
-    const inbox = new Inbox<Raw[]>(flowOf(this.#connection), this.#context.timers, rowsMax);
+    const inbox = new Inbox<Raw[]>(this.flow, this.#context.timers, rowsMax);
     const fail = (error: Error): void => inbox.fail(error);
     this.#waiting.add(fail);
     const query = this.#connection.execute({ sql: text, rowsAsArray: true }, values as Raw[]);
@@ -133,6 +143,33 @@ export class MySql implements Database {
     return inbox;
   }
 
+  /** Sends a command whose response has no end. `receive` gets each packet behind its first byte, in memory that is reused. */
+  stream(request: Buffer, receive: (packet: Buffer) => void, fail: (error: unknown) => void): void {
+    this.#waiting.add(fail);
+    const connection = this.#connection as unknown as Inner;
+    const buffer = Buffer.concat([Buffer.alloc(4), request]);
+    const writeHeader = (sequence: number): number => buffer.writeUInt32LE(request.length + sequence * 2 ** 24);
+    const execute = (packet: Packet | undefined): boolean => {
+      try {
+        if (packet === undefined) {
+          connection._resetSequenceId();
+          connection.writePacket({ buffer, length: () => buffer.length, writeHeader });
+        } else if (packet.isError()) throw packet.asError('utf8');
+        else if (packet.isEOF()) throw new Error('The server has ended the replication.');
+        else if (this.#failure === undefined) receive(packet.buffer.subarray(packet.offset + 1, packet.end));
+      } catch (error) {
+        this.#fail(error as Error);
+      }
+      return false;
+    };
+    connection.addCommand({ execute, onResult: (error: Error) => this.#fail(error) });
+  }
+
+  /** The driver's `resume` delivers waiting packets at once, so it must not be called from within one. */
+  get flow(): { pause(): void; resume(): void } {
+    return (this.#connection as unknown as Inner).stream;
+  }
+
   async tables(withViews: boolean): Promise<TableName[]> {
     const rows = await this.query(
       'select table_schema, table_name, table_type from information_schema.tables order by 1, 2',
@@ -140,28 +177,48 @@ export class MySql implements Database {
     return rows
       .filter(
         ([schema, , kind]) =>
-          !systemDatabases.includes(String(schema)) && (kind === 'BASE TABLE' || (withViews && kind === 'VIEW')),
+          !systemDatabases.includes(String(schema)) &&
+          (tableKinds.includes(kind ?? null) || (withViews && kind === 'VIEW')),
       )
       .map(([schema, name]) => ({ schema: String(schema), name: String(name) }));
   }
 
   async describe({ schema, name }: TableName): Promise<CatalogTable | undefined> {
-    const columns = (await this.query(columnsQuery, [schema, name])).map(
-      ([column, type, nullable, expression]): Column => {
-        const sqlType = String(type);
-        const flags = { isOptional: nullable === 'YES', isGenerated: String(expression) !== '' };
-        return { name: String(column), sqlType, type: columnType(sqlType, this.modes), ...flags };
-      },
-    );
+    const described = await this.query(columnsQuery, [schema, name]);
+    const columns = described.map(([column, type, nullable, expression]): Column => {
+      const sqlType = String(type);
+      const flags = { isOptional: nullable === 'YES', isGenerated: String(expression) !== '' };
+      return {
+        name: String(column),
+        sqlType,
+        type: columnType(sqlType, this.modes),
+        ...flags,
+        ...tickOf(sqlType, Number(/\d/.exec(sqlType) ?? 0)),
+      };
+    });
     if (columns.length === 0) return undefined;
+    const from = quoteTable(this, { schema, name });
+    const isVersioned = this.isMariaDb && (await this.query(kindQuery, [schema, name]))[0]?.[0] === 'SYSTEM VERSIONED';
+    const rowEnd = isVersioned ? String(described.find((one) => one[3] === 'ROW END')?.[0] ?? 'row_end') : undefined;
     const indexes = new Map<string, string[]>();
-    for (const [index, column] of await this.query(indexesQuery, [schema, name]))
-      indexes.set(String(index), [...(indexes.get(String(index)) ?? []), String(column)]);
+    // Only this statement has the indexes in the server's own order, whose first one is the key in the log.
+    for (const [, isRepeated, index, , column] of await this.query(`show index from ${from}`))
+      if (Number(isRepeated) === 0 && column !== rowEnd)
+        indexes.set(String(index), [...(indexes.get(String(index)) ?? []), String(column)]);
     const uniqueKeys = [...indexes.values()];
     // Without a primary key, the server takes a unique index of required columns.
     const isRequired = (part: string): boolean => columns.some((one) => one.name === part && !one.isOptional);
     const key = indexes.get('PRIMARY') ?? uniqueKeys.find((parts) => parts.every(isRequired)) ?? [];
-    return { schema, name, columns, key, uniqueKeys, from: quoteTable(this, { schema, name }) };
+    return { schema, name, columns, key, uniqueKeys, from, logsOldRows: true, rowEnd };
+  }
+
+  async columnsOf(query: string): Promise<Column[]> {
+    const [, fields] = await this.#connection.promise().query(`${query} limit 0`);
+    return fields.map((field) => {
+      const sqlType = sqlTypeOfField(field);
+      const flags = { isOptional: true, isGenerated: false, ...tickOf(sqlType, Math.min(field.decimals, 6)) };
+      return { name: field.name, sqlType, type: columnType(sqlType, this.modes), ...flags };
+    });
   }
 
   /** An enum sorts by its number and compares by its text. */
@@ -188,7 +245,9 @@ export class MySql implements Database {
   async close(): Promise<void> {
     this.#context.signal.removeEventListener('abort', this.#abort);
     this.#fail(new Error('The connection was closed.'));
-    destroy(this.#connection);
+    this.#connection.destroy();
+    // The driver's `destroy` only ends the writing side, which leaves a paused socket open.
+    (this.#connection as unknown as Inner).stream.destroy();
   }
 
   /** The driver does not report a lost connection to a streaming query. */
@@ -206,16 +265,4 @@ export function exactParameter({ sqlType }: Column): string {
   const base = baseOf(sqlType);
   if (base === 'bigint') return `cast(? as ${sqlType.includes('unsigned') ? 'unsigned' : 'signed'})`;
   return base === 'decimal' ? `cast(? as ${/^decimal\(\d+,\d+\)/.exec(sqlType)?.[0] ?? 'decimal'})` : '?';
-}
-
-/** The driver's `resume` delivers waiting packets at once, so it must not be called from within one. */
-export function flowOf(connection: Connection): { pause(): void; resume(): void } {
-  const socketOf = () => (connection as unknown as { stream: { pause(): void; resume(): void } }).stream;
-  return { pause: () => socketOf().pause(), resume: () => socketOf().resume() };
-}
-
-/** The driver's `destroy` only ends the writing side, which leaves a paused socket open. */
-export function destroy(connection: Connection): void {
-  connection.destroy();
-  (connection as unknown as { stream: { destroy(): void } }).stream.destroy();
 }

@@ -1,16 +1,25 @@
 /** The changes of MySQL or MariaDB, from the binary log. A position has the file and the start of its transaction. */
-import { ConnectConfigError, type Field, type JsonObject, type PluginContext, type Struct } from '@ottla/connect';
-import type { RowData, UpdateRowData } from '@vlasky/zongji';
-import { type Column, codeOf, quoteTable, type Raw, type Table, type TableName } from '../database.ts';
-import { cachedShapesMax, lockWaitSecondsMax } from '../limits.ts';
-import type { Change, ChangeLog, LogPosition } from '../source/change-log.ts';
+import {
+  ConnectConfigError,
+  type Field,
+  type Finding,
+  type JsonObject,
+  type PluginContext,
+  type Struct,
+} from '@ottla/connect';
+import { codeOf, quoteTable, type Raw, type TableName } from '../database.ts';
+import { batchBytesMax, lockWaitSecondsMax } from '../limits.ts';
+import { type Change, type ChangeLog, type Gap, type LogPosition, LostHistory } from '../source/change-log.ts';
 import { commonSource, field } from '../source/events.ts';
 import type { Filter } from '../source/filter.ts';
-import { type Binlog, type BinlogEntry, type LoggedTable, openBinlog, startOver } from './binlog.ts';
+import { type Binlog, openBinlog } from './binlog.ts';
+import type { Committed, Undone } from './commits.ts';
 import { MySql, systemDatabases } from './database.ts';
-import { checkServer } from './server-check.ts';
+import { Gtids } from './gtids.ts';
+import { type BinlogEntry, type RowsEntry, startOver } from './log-events.ts';
+import { LogTables } from './log-tables.ts';
+import { checkServer, logStatusOf } from './server-check.ts';
 import { meaningOf } from './statements.ts';
-import { columnType, textOfBytes } from './types.ts';
 
 interface LogOptions {
   readonly server: string;
@@ -22,8 +31,8 @@ interface LogOptions {
   readonly follows: boolean;
 }
 
-/** `at` has the number of the file above these bits. */
-const fileShift = 40n;
+/** `at` has the number of the file above these bits, and above the next ones how often the server has changed. */
+const [fileShift, moveShift] = [40n, 80n];
 
 export class MySqlLog implements ChangeLog {
   readonly database: MySql;
@@ -33,40 +42,54 @@ export class MySqlLog implements ChangeLog {
     ...[field('file', 'string', false), field('pos', 'int64', false), field('row', 'int32', false)],
     ...[field('thread', 'int64'), field('query', 'string')],
   ];
+  readonly gaps: Gap[] = [];
   position: LogPosition = { at: 0n, changes: 0 };
   readonly #options: LogOptions;
   readonly #context: PluginContext;
-  readonly #tables = new Map<string, Table>();
-  /** The words of the statements that have renamed tables since the last `joinedTables`. */
+  readonly #tables: LogTables;
+  /** The names in lower case that tables have got since the last `joinedTables`. */
   readonly #newNames = new Set<string>();
   #binlog: Binlog | undefined;
+  /** Taken from the inbox, the next one last. */
+  #waiting: Committed[] = [];
+  #hasNewCatalog = true;
   /** The name of the files without their number. */
   #stem = '';
   /** The server's own id. Files and positions mean nothing on another server. */
   #origin = 0;
+  #moves = 0n;
+  /** The transactions before `position.at`, if the server has ids for them. */
+  #gtids: Gtids | undefined;
+  /** The offset on another server. It stays the stored one until this server has sent a transaction. */
+  #moved: JsonObject | undefined;
   #isNew = true;
   #transaction: { at: bigint; changes: number; gtid: string | null } = { at: 0n, changes: 0, gtid: null };
+  #partialGtid: string | null = null;
 
   constructor(database: MySql, options: LogOptions, context: PluginContext) {
     this.database = database;
     this.connector = database.isMariaDb ? 'mariadb' : 'mysql';
     this.#options = options;
     this.#context = context;
+    this.#tables = new LogTables(database);
+  }
+
+  async check(): Promise<Finding[] | undefined> {
+    if (!this.#hasNewCatalog) return undefined;
+    this.#hasNewCatalog = false;
+    return checkServer(this.database, this.#options.filter, this.#options.follows);
   }
 
   async prepare(offset: JsonObject | undefined): Promise<TableName[]> {
     const { database } = this;
-    const { filter, follows } = this.#options;
-    if (follows) {
-      const findings = await checkServer(database, filter);
-      const errors = findings.filter(({ level }) => level === 'error').map(({ message }) => message);
-      if (errors.length > 0) throw new ConnectConfigError(errors.join('\n'));
-      for (const { level, message } of findings) if (level === 'warning') this.#context.logger.warn(message);
+    if (this.#options.follows) {
       this.#origin = Number((await database.query('select @@server_id'))[0]?.[0]);
-      if (offset === undefined) this.position = { at: await this.#end(), changes: 0 };
-      else await this.#continueAt(offset);
+      if (offset === undefined) {
+        const { at, executed } = await this.#end();
+        await this.#startAt({ at, changes: 0 }, executed);
+      } else await this.#continueAt(offset);
     }
-    return (await database.tables(false)).filter((table) => filter.hasTable(table));
+    return (await database.tables(false)).filter(this.#isCaptured);
   }
 
   async beginSnapshot(tables: readonly TableName[]): Promise<bigint> {
@@ -85,7 +108,7 @@ export class MySqlLog implements ChangeLog {
       await database.query('set transaction isolation level repeatable read');
       await database.query('start transaction with consistent snapshot, read only');
       if (!this.#options.follows) return 0n;
-      if (locker !== undefined) return await this.#end();
+      if (locker !== undefined) return (await this.#end()).at;
       const status = new Map(
         (await database.query("show status like 'binlog_snapshot_%'")).map(([name, value]) => [
           String(name).toLowerCase(),
@@ -94,11 +117,22 @@ export class MySqlLog implements ChangeLog {
       );
       const at = this.#atOf(String(status.get('binlog_snapshot_file')), Number(status.get('binlog_snapshot_position')));
       // The end of the log may be ahead of a later snapshot, by transactions that were logged and not yet visible.
-      if (at < this.position.at && this.#isNew) this.position = { at, changes: 0 };
+      if (at < this.position.at && this.#isNew) await this.#startAt({ at, changes: 0 }, undefined);
       return at;
     } finally {
       await locker?.close();
     }
+  }
+
+  /** A transaction holds its locks until others can see it. The read waits for no lock, so it cannot cause a deadlock. */
+  async readCurrent(query: string, values: readonly Raw[]): Promise<Raw[][] | undefined> {
+    const { database } = this;
+    await database.query('set transaction isolation level read committed');
+    const locking = `${query} ${database.isMariaDb ? 'lock in share mode' : 'for share'} nowait`;
+    return database.query(locking, values).catch((error: unknown) => {
+      if (![1205, 3572].includes((error as { errno?: number }).errno ?? 0)) throw error;
+      return undefined;
+    });
   }
 
   async joinedTables(): Promise<TableName[]> {
@@ -112,13 +146,18 @@ export class MySqlLog implements ChangeLog {
     return this.#sourceOf(table, this.position.at, this.#context.clock.wallMs(), true);
   }
 
-  async read(): Promise<Change[]> {
-    this.#binlog ??= await this.#open();
+  async read(waits: boolean): Promise<Change[]> {
+    this.#binlog ??= await this.#open(undefined);
+    if (this.#waiting.length === 0 && (waits || !this.#binlog.inbox.isEmpty))
+      this.#waiting = (await this.#binlog.inbox.take()).reverse();
     const changes: Change[] = [];
-    for (const entry of await this.#binlog.inbox.take()) {
+    for (let bytes = 0; changes.length < this.#options.rowsMax && bytes < batchBytesMax; ) {
+      const entry = this.#waiting.pop();
+      if (entry === undefined) break;
       switch (entry.kind) {
         case 'rows':
-          this.#addRows(entry, await this.#tableOf(entry.table), changes);
+          bytes += entry.images.length;
+          await this.#addRows(entry, changes);
           break;
         case 'skipped':
           this.#transaction.changes += entry.rows;
@@ -131,130 +170,127 @@ export class MySqlLog implements ChangeLog {
           break;
         case 'statement':
           await this.#addStatement(entry, changes);
+          break;
+        case 'incident':
+          this.gaps.push({ at: this.#transaction.at, reason: 'may have changes that the server has failed to log' });
+          break;
+        case 'again':
+          await this.#binlog.close();
+          this.#binlog = await this.#open(entry.undone);
       }
     }
     return changes;
   }
 
   offsetOf({ at, changes }: LogPosition): JsonObject {
-    return { ...this.#placeOf(at), changes, server_id: this.#origin };
+    return (
+      this.#moved ?? {
+        ...{ ...this.#placeOf(at), changes, server_id: this.#origin },
+        ...(this.#moves > 0n && { moves: Number(this.#moves) }),
+        ...(this.#gtids !== undefined && { gtids: this.#gtids.toString() }),
+        ...(changes > 0 && this.#partialGtid !== null && { gtid: this.#partialGtid }),
+      }
+    );
   }
 
   async close(): Promise<void> {
-    this.#binlog?.close();
+    await this.#binlog?.close();
     await this.database.close();
   }
 
   async #continueAt(offset: JsonObject): Promise<void> {
-    const { file, pos, changes = 0, server_id: origin = this.#origin } = offset;
-    if (origin !== this.#origin)
-      throw new ConnectConfigError(
-        `The offsets are those of a server with another server_id than ${this.#origin}. ${startOver}`,
+    const { file, pos, changes = 0, server_id: origin = this.#origin, moves = 0, gtids, gtid } = offset;
+    const executed = typeof gtids === 'string' ? gtids : undefined;
+    if (origin !== this.#origin && executed === undefined)
+      throw new LostHistory(
+        `The offsets are those of a server with another server_id than ${this.#origin}, and have no GTIDs. ${startOver}`,
       );
-    if (!(await this.database.query('show binary logs')).some(([name]) => name === file))
+    if (origin === this.#origin) {
+      const [, size] = (await this.database.query('show binary logs')).find(([name]) => name === file) ?? [];
+      if (size === undefined)
+        throw new LostHistory(
+          `The server has removed the binary log ${JSON.stringify(file)}, so changes are missing. ${startOver}`,
+        );
+      if (Number(size) < Number(pos))
+        throw new LostHistory(`The binary log ends before the stored position, as after a restore. ${startOver}`);
+    } else if (!/^(1|ON)$/.test(String((await this.database.query('select @@log_slave_updates'))[0]?.[0])))
       throw new ConnectConfigError(
-        `The server has removed the binary log ${JSON.stringify(file)}, so changes are missing. ${startOver}`,
+        `The offsets are those of another server, whose changes this one has not logged: log_slave_updates is OFF. ${startOver}`,
       );
-    this.position = { at: this.#atOf(file as string, Number(pos)), changes: Number(changes) };
     this.#isNew = false;
+    this.#moves = BigInt(Number(moves) + (origin === this.#origin ? 0 : 1));
+    this.#partialGtid = typeof gtid === 'string' ? gtid : null;
+    if (origin === this.#origin)
+      return this.#startAt({ at: this.#atOf(file as string, Number(pos)), changes: Number(changes) }, executed);
+    [this.#moved, this.#gtids] = [offset, new Gtids(executed ?? '')];
+    this.position = { at: this.#moves << moveShift, changes: 0 };
   }
 
-  async #end(): Promise<bigint> {
-    const [[file, position] = []] = await this.database.query('show binary log status').catch((error: unknown) => {
-      if (codeOf(error) !== 'ER_PARSE_ERROR') throw error;
-      return this.database.query('show master status');
-    });
-    return this.#atOf(String(file), Number(position));
+  async #startAt(position: LogPosition, executed: string | undefined): Promise<void> {
+    const { file, pos } = this.#placeOf(position.at);
+    const isAsked = executed === undefined && this.database.isMariaDb;
+    const text = isAsked ? (await this.database.query('select binlog_gtid_pos(?, ?)', [file, pos]))[0]?.[0] : executed;
+    this.#gtids = typeof text === 'string' ? new Gtids(text) : undefined;
+    this.position = position;
   }
 
-  #open(): Promise<Binlog> {
+  async #end(): Promise<{ at: bigint; executed: string | undefined }> {
+    const [file, position, , , executed] = await logStatusOf(this.database);
+    const hasIds = !this.database.isMariaDb && (await this.database.query('select @@gtid_mode'))[0]?.[0] === 'ON';
+    return { at: this.#atOf(String(file), Number(position)), executed: hasIds ? String(executed) : undefined };
+  }
+
+  #open(undone: Undone | undefined): Promise<Binlog> {
     const { serverId, rowsMax } = this.#options;
-    const { file, pos: position } = this.#placeOf(this.position.at);
-    const isCaptured = this.#isCaptured;
-    return openBinlog(this.database, { file, position, serverId, rowsMax, isCaptured }, this.#context);
+    const from = (this.#moved && this.#gtids) ?? this.#placeOf(this.position.at);
+    return openBinlog(this.database, { from, undone, serverId, rowsMax, isCaptured: this.#isCaptured }, this.#context);
   }
 
   readonly #isCaptured = (table: TableName): boolean =>
     !systemDatabases.includes(table.schema) && this.#options.filter.hasTable(table);
 
   async #addStatement({ text, schema, timeMs }: BinlogEntry & { kind: 'statement' }, changes: Change[]): Promise<void> {
-    const { verb, truncated, newNames = [] } = meaningOf(text, schema);
-    for (const name of newNames) this.#newNames.add(name);
-    if (/^(insert|update|delete|replace)$/.test(verb))
-      this.#context.logger.warn('a statement without row events is not published', { statement: verb });
-    const { at } = this.#transaction;
+    if (/^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT)\b/.test(text)) return;
+    const { truncated, renamed = [], changed = [], reason = '', isUnlogged = false } = meaningOf(text, schema);
+    const { at, gtid } = this.#transaction;
+    this.#hasNewCatalog = true;
+    // A statement that defines tables counts as a change, so that a restart does not act on it again.
+    if (truncated !== undefined || (changed.length > 0 && !isUnlogged)) {
+      if (++this.#transaction.changes <= (at === this.position.at ? this.position.changes : 0)) return;
+      [this.position, this.#partialGtid] = [{ at, changes: this.#transaction.changes }, gtid];
+    }
+    for (const { name } of renamed) this.#newNames.add(name.toLowerCase());
+    if (changed.length > 0) this.gaps.push({ tables: changed, at, reason });
     if (truncated === undefined || !this.#isCaptured(truncated)) return;
-    // It is the only change of its transaction.
-    if (at === this.position.at && this.position.changes > 0) return;
     const table = (await this.database.describe(truncated)) ?? { ...truncated, columns: [], key: [] };
     const source = this.#sourceOf(table, at, timeMs, false);
     changes.push({ op: 't', table, before: undefined, after: undefined, at, source });
-    this.position = { at, changes: 1 };
   }
 
   #reach(at: bigint, gtid: string | undefined): void {
+    const ended = this.#transaction;
     this.#transaction = { at, changes: 0, gtid: gtid ?? null };
-    if (at > this.position.at) this.position = { at, changes: 0 };
+    if (this.#moved !== undefined) {
+      if (gtid === undefined) return;
+      this.position = { at, changes: gtid === this.#partialGtid ? Number(this.#moved['changes']) : 0 };
+      this.#moved = undefined;
+    } else if (at > this.position.at) {
+      if (ended.gtid !== null) this.#gtids?.add(ended.gtid);
+      this.position = { at, changes: 0 };
+    }
   }
 
   /** A restart reads its transaction from the start, and skips as many changes as the position has. */
-  #addRows({ op, rows, timeMs }: BinlogEntry & { kind: 'rows' }, table: Table, changes: Change[]): void {
+  async #addRows(entry: RowsEntry, changes: Change[]): Promise<void> {
+    const { table, rows } = await this.#tables.decode(entry);
     const transaction = this.#transaction;
-    const { at } = transaction;
+    const { at, gtid } = transaction;
     const done = at === this.position.at ? this.position.changes : 0;
-    const common = this.#sourceOf(table, at, timeMs, false);
-    for (const [row, values] of rows.entries()) {
-      if (++transaction.changes <= done) continue;
-      const images =
-        op === 'u'
-          ? (values as UpdateRowData)
-          : op === 'c'
-            ? { after: values as RowData }
-            : { before: values as RowData };
-      const [before, after] = [
-        'before' in images ? valuesOf(table, images.before) : undefined,
-        'after' in images ? valuesOf(table, images.after) : undefined,
-      ];
-      changes.push({ op, table, before, after, at, source: row === 0 ? common : { ...common, row } });
-    }
-    if (transaction.changes > done) this.position = { at, changes: transaction.changes };
-  }
-
-  /** The log has the columns as they were at the change. The catalog adds what the log lacks. */
-  async #tableOf(logged: LoggedTable): Promise<Table> {
-    const { schema, name } = logged;
-    const shape = [
-      schema,
-      name,
-      logged.key.join(),
-      ...logged.columns.map((one) => `${one.COLUMN_NAME}\0${one.COLUMN_TYPE}`),
-    ].join('\0');
-    const known = this.#tables.get(shape);
-    if (known !== undefined) return known;
-    const current = await this.database.describe(logged);
-    const columns = logged.columns.map(({ COLUMN_NAME: column, COLUMN_TYPE: written }, index): Column => {
-      if (column === '__proto__')
-        throw new ConnectConfigError(`The column __proto__ of ${schema}.${name} cannot be read. Rename it.`);
-      const declared = current?.columns.find((one) => one.name === column);
-      const sqlType =
-        declared && /^(uuid|inet\d)$/.test(declared.sqlType) && written.startsWith('binary')
-          ? declared.sqlType
-          : written;
-      const isOptional = declared?.isOptional ?? !logged.key.includes(index);
-      // MariaDB logs the hidden column of a long unique index.
-      const isHidden = declared === undefined && /^DB_ROW_HASH_\d+$/.test(column);
-      return {
-        name: column,
-        sqlType,
-        type: isHidden ? undefined : columnType(sqlType, this.database.modes),
-        isOptional,
-        isGenerated: false,
-      };
-    });
-    const table = { schema, name, columns, key: logged.key.map((index) => columns[index]?.name ?? '') };
-    if (this.#tables.size >= cachedShapesMax) this.#tables.clear();
-    this.#tables.set(shape, table);
-    return table;
+    const common = this.#sourceOf(table, at, entry.timeMs, false);
+    for (const [row, values] of rows.entries())
+      if (++transaction.changes > done && values !== undefined)
+        changes.push({ ...values, table, at, source: row === 0 ? common : { ...common, row } });
+    if (transaction.changes > done) [this.position, this.#partialGtid] = [{ at, changes: transaction.changes }, gtid];
   }
 
   #sourceOf({ schema, name }: TableName, at: bigint, timeMs: number, isSnapshot: boolean): Struct {
@@ -266,22 +302,13 @@ export class MySqlLog implements ChangeLog {
   #atOf(file: string, position: number): bigint {
     const dot = file.lastIndexOf('.');
     this.#stem = file.slice(0, dot);
-    return (BigInt(file.slice(dot + 1)) << fileShift) + BigInt(position);
+    return (this.#moves << moveShift) + (BigInt(file.slice(dot + 1)) << fileShift) + BigInt(position);
   }
 
   #placeOf(at: bigint): { readonly file: string; readonly pos: number } {
     return {
-      file: `${this.#stem}.${String(at >> fileShift).padStart(6, '0')}`,
+      file: `${this.#stem}.${String(BigInt.asUintN(Number(moveShift), at) >> fileShift).padStart(6, '0')}`,
       pos: Number(BigInt.asUintN(Number(fileShift), at)),
     };
   }
-}
-
-function valuesOf({ columns }: Table, row: RowData): Raw[] {
-  return columns.map(({ name, type, sqlType }) => {
-    const raw = row[name] as Raw | undefined;
-    // The library has no name for the empty value of an enum.
-    if (raw === undefined) return '';
-    return raw instanceof Uint8Array && type?.schema.type === 'string' ? textOfBytes(sqlType, raw) : raw;
-  });
 }

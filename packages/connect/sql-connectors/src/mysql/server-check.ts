@@ -1,8 +1,7 @@
-/** The settings and privileges that reading the binary log needs. */
+/** The settings and privileges that reading the binary log needs, and what the log lacks of the captured tables. */
 import type { Finding } from '@ottla/connect';
-import { codeOf, fullName } from '../database.ts';
+import { codeOf, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
 import type { Filter } from '../source/filter.ts';
-import { loadReader } from './binlog.ts';
 import type { MySql } from './database.ts';
 
 /** A server that lacks one of the last two does not have that feature. */
@@ -15,9 +14,35 @@ const needed = {
   binlog_row_value_options: '',
 };
 
-/** Changes nothing. */
-export async function checkServer(database: MySql, filter: Filter): Promise<Finding[]> {
-  await loadReader();
+/** Changes nothing. Unless the source `follows` the log, only the columns count. */
+export async function checkServer(database: MySql, filter: Filter, follows: boolean): Promise<Finding[]> {
+  const tables = (await database.tables(false)).filter((table) => filter.hasTable(table));
+  const warnings: string[] = [];
+  for (const table of tables)
+    for (const { name, type, sqlType } of (await database.describe(table))?.columns ?? [])
+      if (type === undefined && filter.hasColumn(table, name))
+        warnings.push(`${fullName(table)}.${name} is left out, because it is a ${sqlType}.`);
+  const findings = follows ? await checkSettings(database) : [];
+  if (follows && findings.every(({ level }) => level !== 'error'))
+    warnings.push(...(await unlogged(database, tables)), ...(await cascades(database, tables)));
+  if (tables.length === 0)
+    warnings.push(
+      'No table that the user can see matches table.include.list. Write names with their database, as in shop.orders.',
+    );
+  else findings.push({ level: 'ok', message: `Captured tables: ${tables.length}.` });
+  return [...findings, ...warnings.map((message) => ({ level: 'warning', message }) as const)];
+}
+
+/** The file, the position, the databases that are logged and ignored, and in MySQL the executed GTIDs. */
+export async function logStatusOf(database: MySql): Promise<Raw[]> {
+  const [status = []] = await database.query('show binary log status').catch((error: unknown) => {
+    if (codeOf(error) !== 'ER_PARSE_ERROR') throw error;
+    return database.query('show master status');
+  });
+  return status;
+}
+
+async function checkSettings(database: MySql): Promise<Finding[]> {
   const findings: Finding[] = [];
   const error = (message: string): void => void findings.push({ level: 'error', message });
   const rows = await database.query(
@@ -41,16 +66,40 @@ export async function checkServer(database: MySql, filter: Filter): Promise<Find
   const grants = (await database.query('show grants')).map(String).join('\n');
   if (!/REPLICATION (SLAVE|REPLICA)\b|ALL PRIVILEGES ON \*/.test(grants))
     findings.push({ level: 'warning', message: 'The user seems to lack REPLICATION SLAVE. Grant it ON *.*.' });
-  const tables = (await database.tables(false)).filter((table) => filter.hasTable(table));
-  for (const table of tables)
-    for (const { name, type, sqlType } of (await database.describe(table))?.columns ?? [])
-      if (type === undefined && filter.hasColumn(table, name))
-        findings.push({
-          level: 'warning',
-          message: `${fullName(table)}.${name} is left out, because it is a ${sqlType}.`,
-        });
-  if (tables.length > 0) return [...findings, { level: 'ok', message: `Captured tables: ${tables.length}.` }];
-  const message =
-    'No table that the user can see matches table.include.list. Write names with their database, as in shop.orders.';
-  return [...findings, { level: 'warning', message }];
+  return findings;
+}
+
+async function unlogged(database: MySql, tables: readonly TableName[]): Promise<string[]> {
+  const [only = [], ignored = []] = (await logStatusOf(database))
+    .slice(2, 4)
+    .map((list) => String(list).split(',').filter(Boolean));
+  const warnings = [...new Set(tables.map(({ schema }) => schema))].flatMap((schema) => {
+    if (only.length > 0 ? only.includes(schema) : !ignored.includes(schema)) return [];
+    const option = only.length > 0 ? 'binlog_do_db' : 'binlog_ignore_db';
+    return `The server does not log the changes of the database ${schema}. Start it without ${option}.`;
+  });
+  const [[relays] = []] = await database.query('select @@log_slave_updates');
+  // Many users may not ask this.
+  if (!/^(1|ON)$/.test(String(relays)) && (await database.query('show replica status').catch(() => [])).length > 0)
+    warnings.push(
+      'The server is a replica and does not log the changes of its primary. Start it with --log-slave-updates.',
+    );
+  return warnings;
+}
+
+/** InnoDB performs the actions of foreign keys below the log. MySQL 9.6 performs them above it, unless this variable is on. */
+async function cascades(database: MySql, tables: readonly TableName[]): Promise<string[]> {
+  const [[, isNative] = []] = await database.query("show global variables like 'innodb_native_foreign_keys'");
+  const warnings: string[] = [];
+  // The information schema hides foreign keys from a user who may only read.
+  for (const table of isNative === 'OFF' ? [] : tables) {
+    const [[, text] = []] = await database.query(`show create table ${quoteTable(database, table)}`).catch(() => []);
+    const actions =
+      String(text).match(/(?<=^ {2}CONSTRAINT .* FOREIGN KEY .*)ON (DELETE|UPDATE) (CASCADE|SET NULL)/gm) ?? [];
+    if (actions.length > 0)
+      warnings.push(
+        `${fullName(table)} has ${[...new Set(actions)].join(' and ')}, whose changes the server does not log. Let the application change these rows itself, or repair the topic with ottla connect snapshot.`,
+      );
+  }
+  return warnings;
 }

@@ -1,26 +1,94 @@
 /** What the statements in a binary log mean for tables. The log has their text as the client sent it. */
 import type { TableName } from '../database.ts';
 
-const tokens = /\/\*[^]*?\*\/|(?:--\s|#).*|`(?:[^`]|``)*`|"(?:[^"]|"")*"|'(?:[^'\\]|\\[^])*'|[\w$\x80-\uffff]+|\./g;
+const tokens =
+  /\/\*M?!\d*|\/\*[^]*?\*\/|(?:--\s|#).*|`(?:[^`]|``)*`|"(?:[^"]|"")*"|'(?:[^'\\]|\\[^])*'|[\w$\x80-\uffff]+|[.,()]/g;
 
 export interface Meaning {
-  /** In lower case. */
-  readonly verb: string;
   readonly truncated?: TableName;
-  /** If the statement may rename tables: its words in lower case, among which are their new names. */
-  readonly newNames?: readonly string[];
+  /** The names that tables have got. */
+  readonly renamed?: readonly TableName[];
+  /** Tables whose rows have changed without row events, and the end of a sentence about each. An empty name: all of the schema. */
+  readonly changed?: readonly TableName[];
+  readonly reason?: string;
+  /** Whether it is a write that was logged as its text. */
+  readonly isUnlogged?: boolean;
 }
+
+/** The clauses of `ALTER TABLE` that change rows, as words in lower case. */
+const alterations: readonly (readonly [RegExp, string])[] = [
+  [
+    /^(truncate|drop|exchange|import|discard|convert) (partition|table)\b/,
+    'has lost or gained the rows of a partition',
+  ],
+  [/^(import|discard) tablespace/, 'has got other rows with its tablespace'],
+  [/^(add|drop) (constraint (\S+ )?)?primary key|^add .* primary key/, 'has got another key'],
+  [
+    /^add (?!(constraint|check|index|key|unique|fulltext|spatial|foreign|partition|system|period)\b).*\b(not null|default (?!null\b)|as\b|auto_increment|serial)/,
+    'has got a column with a value for its existing rows',
+  ],
+  [/^(change|rename column)\b/, 'has a renamed or changed column'],
+  // The usual migration, a longer text, leaves the values as they are.
+  [/^modify (?!(column )?(if exists )?\S+ (varchar|\w*text)\b)/, 'has a column whose values may have been converted'],
+];
 
 /** `schema` is the default database of the statement. */
 export function meaningOf(text: string, schema: string): Meaning {
-  const words = (text.match(tokens) ?? []).filter((token) => !/^[/#'-]/.test(token));
-  const verb = words[0]?.toLowerCase() ?? '';
-  if (verb === 'truncate') {
-    const [first = '', dot, second = ''] = words.slice(words[1]?.toLowerCase() === 'table' ? 2 : 1).map(unquoted);
-    return { verb, truncated: dot === '.' ? { schema: first, name: second } : { schema, name: first } };
+  const all = (text.match(tokens) ?? []).flatMap((token) =>
+    /^[/#-]/.test(token) ? [] : token[0] === "'" ? 'text' : token,
+  );
+  const isWrapped = /^set statement$/i.test(all.slice(0, 2).join(' '));
+  const words = isWrapped ? all.slice(all.findIndex((word) => /^for$/i.test(word)) + 1) : all;
+  const lower = words.map((word) => (/^[`"]/.test(word) ? 'name' : word.toLowerCase()));
+  const nameAt = (index: number): TableName => {
+    const [first = '', dot, second = ''] = words.slice(index, index + 3).map(unquoted);
+    return dot === '.' ? { schema: first, name: second } : { schema, name: first };
+  };
+  const [head = ''] =
+    /^\w+( (or replace|online|ignore|tables?|database|schema|if exists)(?= ))*/.exec(lower.join(' ')) ?? [];
+  const start = head.split(' ').length;
+  const behind = (pattern: RegExp): TableName[] =>
+    lower.flatMap((word, index) => (pattern.test(word) ? nameAt(index + 1) : []));
+  const listed = (): TableName[] => [nameAt(start), ...behind(/^,$/)];
+  if (head.startsWith('truncate')) return { truncated: nameAt(start) };
+  if (/^(drop|create or replace) (database|schema)/.test(head))
+    return { changed: [{ schema: nameAt(start).name, name: '' }], reason: 'was dropped' };
+  if (head.startsWith('drop table')) return { changed: listed(), reason: 'was dropped' };
+  if (head.startsWith('create or replace table')) return { changed: [nameAt(start)], reason: 'was replaced' };
+  if (head.startsWith('rename table'))
+    return { renamed: behind(/^to$/), changed: [...listed(), ...behind(/^to$/)], reason: 'was renamed or replaced' };
+  if (/^(insert|update|delete|replace|load|with)\b/.test(head))
+    return {
+      changed: words.map((_, index) => nameAt(index)),
+      reason: 'may have been changed by a statement without row events',
+      isUnlogged: true,
+    };
+  if (!/^alter .*table/.test(head)) return {};
+  const clauses = clausesOf(lower, start + (words[start + 1] === '.' ? 3 : 1));
+  const renaming = clauses.find(({ text: clause }) => /^rename (?!(column|index|key)\b)/.test(clause));
+  if (renaming !== undefined) {
+    const name = nameAt(renaming.start + (/^rename (to|as) /.test(renaming.text) ? 2 : 1));
+    return { renamed: [name], changed: [nameAt(start), name], reason: 'was renamed or replaced' };
   }
-  const names = words.map((word) => unquoted(word).toLowerCase());
-  return (verb === 'rename' || verb === 'alter') && names.includes('rename') ? { verb, newNames: names } : { verb };
+  const found = alterations.find(([pattern]) => clauses.some((clause) => pattern.test(clause.text)));
+  const reason = head.includes('ignore') ? 'may have lost rows with equal keys' : found?.[1];
+  return reason === undefined ? {} : { changed: behind(/^table$/).concat(nameAt(start)), reason };
+}
+
+/** Splits at the commas outside of parentheses. */
+function clausesOf(words: readonly string[], start: number): { readonly start: number; text: string }[] {
+  let clause = { start, text: '' };
+  const clauses = [clause];
+  let depth = 0;
+  for (const [index, word] of words.entries()) {
+    if (index < start) continue;
+    if (word === '(' || word === ')') depth += word === '(' ? 1 : -1;
+    else if (word === ',' && depth === 0) {
+      clause = { start: index + 1, text: '' };
+      clauses.push(clause);
+    } else clause.text += `${word} `;
+  }
+  return clauses;
 }
 
 function unquoted(word: string): string {

@@ -1,4 +1,5 @@
 /** The types of MySQL and MariaDB as Debezium has them, from the values of queries and of the binary log. */
+import type { FieldPacket } from 'mysql2';
 import type { ColumnType, TypeModes } from '../database.ts';
 import { dateType, decimalType, named, numberType, textType, timestampType, timeType } from '../values/column-types.ts';
 import { isoOfTimestamp } from '../values/times.ts';
@@ -37,19 +38,17 @@ export function columnType(sqlType: string, modes: TypeModes): ColumnType | unde
         decode: (raw) => Uint8Array.from(raw as Uint8Array).reverse(),
       };
     case 'year':
-      // The reader of the log adds 1900 also to the year 0000.
-      return { schema: named('int32', 'time.Year'), decode: (raw) => (raw === 1900 ? 0 : raw) };
+      return textType(named('int32', 'time.Year'));
     case 'date':
       return withZeroDates(dateType(modes));
-    case 'time': {
-      const { schema, decode } = timeType(modes, Number(size));
-      return { schema, decode: (raw) => decode(withCarry(raw as string)) };
-    }
+    case 'time':
+      return timeType(modes, Number(size));
     case 'datetime':
       return withZeroDates(timestampType(modes, Number(size)));
     case 'timestamp':
       return {
         schema: named('string', 'time.ZonedTimestamp'),
+        lossOf,
         decode: (raw) =>
           isZeroDate(raw) || /^1970-01-01 00:00:00\.?0*$/.test(raw as string)
             ? null
@@ -71,6 +70,35 @@ export function columnType(sqlType: string, modes: TypeModes): ColumnType | unde
       if (/(binary|blob)$/.test(base)) return textType({ type: 'bytes' });
       return /(char|text|inet\d)$/.test(base) ? textType() : undefined;
   }
+}
+
+/** The type of a column of a query's result. The codes are those of the protocol. */
+export function sqlTypeOfField({
+  columnType: code = 0,
+  columnLength = 0,
+  decimals,
+  flags,
+  characterSet,
+}: FieldPacket): string {
+  const isUnsigned = (Number(flags) & 32) !== 0;
+  const integer = { 1: 'tinyint', 2: 'smallint', 3: 'int', 8: 'bigint', 9: 'mediumint' }[code];
+  if (integer !== undefined) return isUnsigned ? `${integer} unsigned` : integer;
+  const time = { 7: 'timestamp', 11: 'time', 12: 'datetime' }[code];
+  if (time !== undefined) return `${time}(${Math.min(decimals, 6)})`;
+  // The length counts the sign and the point.
+  if (code === 246)
+    return `decimal(${Math.min(65, columnLength - Number(!isUnsigned) - Number(decimals > 0))},${decimals})`;
+  const other = {
+    4: 'float',
+    5: 'double',
+    10: 'date',
+    13: 'year',
+    16: `bit(${columnLength})`,
+    242: 'vector',
+    245: 'json',
+    255: 'geometry',
+  }[code];
+  return other ?? (characterSet === 63 ? 'varbinary' : 'varchar');
 }
 
 /** The text of MariaDB's `uuid`, `inet4` and `inet6`, which its log has as bytes. */
@@ -100,14 +128,13 @@ function unsignedBigint(modes: TypeModes): ColumnType {
 }
 
 function withZeroDates({ schema, decode }: ColumnType): ColumnType {
-  return { schema, decode: (raw) => (isZeroDate(raw) ? null : decode(raw)) };
+  return { schema, decode: (raw) => (isZeroDate(raw) ? null : decode(raw)), lossOf };
 }
 
-/** The reader of the log gives `-00:00:64` for a negative whole minute, and `-00:63:64` for an hour. */
-function withCarry(time: string): string {
-  const [, hours, minutes] = time.startsWith('-') ? (/^-(\d+):(\d\d):64/.exec(time) ?? []) : [];
-  if (minutes === undefined) return time;
-  return `-${hours ?? ''}:${minutes === '63' ? '59' : minutes}:60`;
+function lossOf(raw: unknown): string | undefined {
+  return isZeroDate(raw)
+    ? 'has dates with a zero month or day. They become null, or 1970 in a required column.'
+    : undefined;
 }
 
 function isZeroDate(raw: unknown): boolean {

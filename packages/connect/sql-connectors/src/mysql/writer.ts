@@ -61,6 +61,20 @@ export class MySqlWriter implements Writer {
     return Number(count) === 0 ? `The database ${schema} is missing, or the user has no privileges in it.` : undefined;
   }
 
+  async ignoreForeignKeys(): Promise<void> {
+    await this.database.query('set foreign_key_checks = 0');
+  }
+
+  async referringTables(schema: string): Promise<string[]> {
+    const query =
+      'select distinct table_name from information_schema.referential_constraints where constraint_schema = ? order by 1';
+    return (await this.database.query(query, [schema])).map(String);
+  }
+
+  isForeignKeyError(error: unknown): boolean {
+    return [1216, 1217, 1451, 1452].includes((error as { errno?: number }).errno ?? 0);
+  }
+
   typeOf(schema: Schema, isKey: boolean): string {
     const kind = kindOf(schema);
     const [scale = -1, precision = 65, length = 65] = ['scale', 'connect.decimal.precision', 'length'].map((name) => {

@@ -13,6 +13,7 @@ import {
   type Statement,
   type TableName,
   type TypeModes,
+  tickOf,
 } from '../database.ts';
 import { connectMsMax, keepAliveMs } from '../limits.ts';
 import { connect } from '../main.ts';
@@ -27,7 +28,7 @@ const asText = { getTypeParser: () => (text: string) => text } as pg.CustomTypes
 const tablesQuery = `select n.nspname, c.relname from pg_class c join pg_namespace n on n.oid = c.relnamespace
   where c.relkind::text = any($1) and c.relpersistence <> 't' and not c.relispartition
   and n.nspname not in ('pg_catalog', 'information_schema') order by 1, 2`;
-const tableQuery = `select c.oid, c.relkind from pg_class c join pg_namespace n on n.oid = c.relnamespace
+const tableQuery = `select c.oid, c.relkind, c.relreplident from pg_class c join pg_namespace n on n.oid = c.relnamespace
   where n.nspname = $1 and c.relname = $2`;
 const columnsQuery = `select attname, atttypid, atttypmod, attnotnull, attgenerated <> '', attndims from pg_attribute
   where attrelid = $1 and attnum > 0 and not attisdropped order by attnum`;
@@ -47,14 +48,14 @@ export class Postgres implements Database {
   product = '';
   defaultSchema = '';
   readonly #context: PluginContext;
-  readonly #modes: TypeModes;
+  readonly modes: TypeModes;
   readonly #types = new Map<number, Raw[]>();
   #failure: Error | undefined;
 
   private constructor(client: pg.Client, address: Address, modes: TypeModes, context: PluginContext) {
     this.client = client;
     this.address = address;
-    this.#modes = modes;
+    this.modes = modes;
     this.#context = context;
     client.on('error', (error) => {
       this.#failure ??= error;
@@ -68,7 +69,7 @@ export class Postgres implements Database {
       context.signal.throwIfAborted();
       const { host, port, user, database } = address;
       const client = new pg.Client({
-        ...{ host, port, user, database, application_name: 'ottla-connect', types: asText },
+        ...{ host, port, user, database: database || user, application_name: 'ottla-connect', types: asText },
         // Given an empty text, the driver would send the worker's own PGPASSWORD or ~/.pgpass to this host.
         password: () => address.password,
         ssl: tls === undefined ? false : { ...tls, ...(!tls.checksName && { checkServerIdentity: () => undefined }) },
@@ -79,9 +80,11 @@ export class Postgres implements Database {
       try {
         await client.connect();
         await client.query(sessionSettings);
+        if (address.searchPath !== undefined)
+          await client.query("select set_config('search_path', $1, false)", [address.searchPath]);
         const [[version, schema] = []] = await opened.query("select current_setting('server_version'), current_schema");
         opened.product = `PostgreSQL ${String(version).split(' ')[0] ?? ''}`;
-        opened.defaultSchema = String(schema ?? 'public');
+        opened.defaultSchema = String(schema ?? address.searchPath ?? 'public');
         return opened;
       } catch (error) {
         await opened.close();
@@ -123,19 +126,42 @@ export class Postgres implements Database {
   }
 
   async describe({ schema, name }: TableName): Promise<CatalogTable | undefined> {
-    const [[id, kind] = []] = await this.query(tableQuery, [schema, name]);
+    const [[id, kind, identity] = []] = await this.query(tableQuery, [schema, name]);
     if (id === undefined) return undefined;
     const columns: Column[] = [];
     for (const [column, oid, modifier, required, generated, dimensions] of await this.query(columnsQuery, [id])) {
       const { type, sqlType } = await this.typeOf(Number(oid), Number(modifier));
       const flags = { isOptional: required === 'f', isGenerated: generated === 't' };
-      columns.push({ name: String(column), type: Number(dimensions) > 1 ? textType() : type, sqlType, ...flags });
+      columns.push({
+        name: String(column),
+        type: Number(dimensions) > 1 ? textType() : type,
+        sqlType,
+        ...flags,
+        ...tickOf(sqlType, Number(modifier) < 0 ? 6 : Number(modifier)),
+      });
     }
     const indexes = await this.query(indexesQuery, [id]);
     const uniqueKeys = indexes.map(([, names]) => JSON.parse(String(names)) as string[]);
     const key = indexes[0]?.[0] === 't' ? (uniqueKeys[0] ?? []) : [];
     const from = `${kind === 'r' ? 'only ' : ''}${quoteTable(this, { schema, name })}`;
-    return { schema, name, columns, key, uniqueKeys, from };
+    return { schema, name, columns, key, uniqueKeys, from, logsOldRows: identity === 'f' };
+  }
+
+  async columnsOf(query: string): Promise<Column[]> {
+    const columns: Column[] = [];
+    for (const { name, dataTypeID, dataTypeModifier: modifier } of (await this.client.query(`${query} limit 0`))
+      .fields) {
+      const { type, sqlType } = await this.typeOf(dataTypeID, modifier);
+      columns.push({
+        name,
+        type,
+        sqlType,
+        isOptional: true,
+        isGenerated: false,
+        ...tickOf(sqlType, modifier < 0 ? 6 : modifier),
+      });
+    }
+    return columns;
   }
 
   /** A domain counts as its base type. A type that was dropped meanwhile counts as text. */
@@ -147,7 +173,7 @@ export class Postgres implements Database {
     const sqlType = String(written);
     if (kind === 'e') return { type: textType(named('string', 'data.Enum', { allowed: String(labels) })), sqlType };
     if (item !== null) return { type: arrayType((await this.typeOf(Number(item), modifier)).type), sqlType };
-    return { type: builtInType(kind === 'b' ? String(name) : 'text', modifier, this.#modes), sqlType };
+    return { type: builtInType(kind === 'b' ? String(name) : 'text', modifier, this.modes), sqlType };
   }
 
   isOrdered(): boolean {

@@ -1,14 +1,34 @@
 /** PostgreSQL's changes, from a logical replication slot. A position has the LSN of its transaction's commit record. */
-import { ConnectConfigError, type Field, type JsonObject, type PluginContext, type Struct } from '@ottla/connect';
-import { type Column, fullName, quoteTable, type Table, type TableName } from '../database.ts';
-import { slotWaitMsMax } from '../limits.ts';
-import type { Change, ChangeLog, LogPosition } from '../source/change-log.ts';
+import { type Field, type Finding, type JsonObject, type PluginContext, type Struct, warn } from '@ottla/connect';
+import { type Column, fullName, nameKeyOf, quoteTable, type Raw, type Table, type TableName } from '../database.ts';
+import { recentTransactionsMax, slotWaitMsMax } from '../limits.ts';
+import {
+  type Change,
+  type ChangeLog,
+  type LogPosition,
+  LostHistory,
+  type Review,
+  type Scope,
+} from '../source/change-log.ts';
 import { commonSource, field } from '../source/events.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Postgres } from './database.ts';
+import { diverged, History, markOf, startOver } from './history.ts';
 import { formatLsn, parseLsn, type Relation, type RowMessage } from './pgoutput.ts';
-import { checkServer, findSlot, hasAllTables, type Names, publish, republish, type Slot } from './publication.ts';
+import {
+  checkServer,
+  findSlot,
+  hasAllTables,
+  logEnd,
+  type Names,
+  publish,
+  publishedTables,
+  republish,
+  type Slot,
+} from './publication.ts';
+import { scopesOf } from './publication-scope.ts';
 import { Replication } from './replication.ts';
+import { reviewShapes } from './shapes.ts';
 import { readUnchangedValues } from './unchanged-values.ts';
 
 export interface LogOptions extends Names {
@@ -17,6 +37,8 @@ export interface LogOptions extends Names {
   readonly filter: Filter;
   /** Without it, no slot is left on the server. */
   readonly follows: boolean;
+  /** Whether a snapshot that nothing follows heeds the publication too. */
+  readonly isScoped: boolean;
   readonly openReplication: () => Promise<Postgres>;
 }
 
@@ -28,8 +50,6 @@ interface Captured {
 type Logged = Pick<Change, 'op'> &
   Pick<RowMessage, 'relation' | 'lsn'> &
   Partial<Pick<RowMessage, 'before' | 'after' | 'isKeyOnly'>>;
-
-const startOver = "Changes are missing. Delete the connector's offsets to copy the tables again.";
 
 export class PostgresLog implements ChangeLog {
   readonly database: Postgres;
@@ -45,11 +65,18 @@ export class PostgresLog implements ChangeLog {
   readonly #relations = new Map<number, Captured | undefined>();
   /** For a publication of all tables: the ids of those that were not captured from their creation on. */
   #olderIds: Set<number> | undefined;
-  #problems = '';
+  #problems: { readonly text: string; readonly retract?: () => void } = { text: '' };
+  #scopes: ReadonlyMap<string, Scope> = new Map();
+  /** The mark of the last transaction, or empty. Undefined while it is not known. */
+  #last: string | undefined = '';
+  /** Set until the slot has sent everything before the position again. */
+  #history: History | undefined;
+  /** The ids of the last transactions that were read. */
+  #recent: number[] = [];
   /** The connection that created the slot. Its snapshot is valid until its next command. */
   #exported: { readonly connection: Postgres; readonly snapshot: string; readonly lsn: bigint } | undefined;
   #replication: Replication | undefined;
-  #transaction: { readonly at: bigint; readonly source: Struct; changes: number } | undefined;
+  #transaction: { readonly at: bigint; readonly source: Struct; readonly mark: string; changes: number } | undefined;
 
   constructor(database: Postgres, options: LogOptions, context: PluginContext) {
     this.database = database;
@@ -57,27 +84,30 @@ export class PostgresLog implements ChangeLog {
     this.#context = context;
   }
 
+  async check(): Promise<Finding[]> {
+    return this.#options.follows ? checkServer(this.database, this.#options, this.#options.filter) : [];
+  }
+
   async prepare(offset: JsonObject | undefined): Promise<TableName[]> {
     const { database } = this;
     const { slot: name, filter, follows } = this.#options;
     await database.query('set statement_timeout = 0');
     await database.query('set idle_in_transaction_session_timeout = 0');
+    if (this.#options.isScoped) await this.#readScopes();
     if (!follows) return (await database.tables(false)).filter((table) => filter.hasTable(table));
-    const findings = await checkServer(database, this.#options, filter);
-    const errors = findings.filter(({ level }) => level === 'error').map(({ message }) => message);
-    if (errors.length > 0) throw new ConnectConfigError(errors.join('\n'));
-    for (const { level, message } of findings) if (level === 'warning') this.#context.logger.warn(message);
     const slot = await this.#freeSlot();
-    if (offset !== undefined) {
-      this.position = { at: parseLsn(offset['lsn'] as string), changes: Number(offset['changes'] ?? 0) };
-      if (slot === undefined) throw new ConnectConfigError(`The replication slot ${name} is gone. ${startOver}`);
-      if (parseLsn(slot.confirmedLsn) > this.position.at)
-        throw new ConnectConfigError(
-          `The slot ${name} is ahead of the connector; another reader has used it. ${startOver}`,
-        );
-    }
+    if (offset !== undefined) await this.#continueAt(offset, slot);
     // The slot cannot decode changes that are older than the publication.
     const tables = await publish(database, this.#options, filter);
+    await this.#readScopes();
+    if (slot?.failsOver === false && this.#options.failover) {
+      const connection = await this.#options.openReplication();
+      await connection
+        .query(`ALTER_REPLICATION_SLOT ${connection.quote(name)} (FAILOVER true)`)
+        .finally(() => connection.close());
+    }
+    // After a crash, the slot may send transactions again that an earlier reader has confirmed.
+    if (offset === undefined) this.#last = slot === undefined ? '' : undefined;
     if (offset === undefined)
       this.position = { at: slot ? parseLsn(slot.confirmedLsn) : await this.#createSlot(name, ''), changes: 0 };
     // After the slot, which has waited for transactions that may have created and filled tables.
@@ -114,10 +144,32 @@ export class PostgresLog implements ChangeLog {
 
   async joinedTables(): Promise<TableName[]> {
     const { tables, problems } = await republish(this.database, this.#options, this.#options.filter);
-    if (problems !== this.#problems && problems !== '')
-      this.#context.logger.warn('new tables are not read', { problems });
-    this.#problems = problems;
+    if (problems !== this.#problems.text) {
+      this.#problems.retract?.();
+      const shown = problems !== '' && { retract: warn(this.#context, `New tables are not read. ${problems}`) };
+      this.#problems = { text: problems, ...shown };
+    }
     return tables.filter(({ id = 0 }) => this.#olderIds?.has(id) ?? true);
+  }
+
+  async review(shapeOf: (table: TableName) => JsonObject | undefined): Promise<Review[]> {
+    const { publication, filter, follows } = this.#options;
+    if (!follows) return [];
+    await this.#readScopes();
+    const tables = (await publishedTables(this.database, publication))?.filter((table) => filter.hasTable(table));
+    return reviewShapes(this.database, tables ?? [], this.#scopes, shapeOf);
+  }
+
+  scopeOf(table: TableName): Scope | undefined {
+    return this.#scopes.get(nameKeyOf(table));
+  }
+
+  /** A transaction is in the log before others can see it. It holds the lock on its id until they can. */
+  async readCurrent(query: string, values: readonly Raw[]): Promise<Raw[][] | undefined> {
+    const running = "select from pg_locks where mode = 'ExclusiveLock' and granted and transactionid::text = any($1)";
+    if (this.#recent.length > 0 && (await this.database.query(running, [this.#recent])).length > 0) return undefined;
+    this.#recent = [];
+    return this.database.query(query, values);
   }
 
   snapshotSource({ schema, name }: TableName): Struct {
@@ -125,10 +177,14 @@ export class PostgresLog implements ChangeLog {
     return { ...common, schema, table: name, txId: null, lsn: this.position.at, xmin: null };
   }
 
-  async read(): Promise<Change[]> {
+  async read(waits: boolean): Promise<Change[]> {
     this.#replication ??= await this.#startReplication();
     const changes: Change[] = [];
-    for (const message of await this.#replication.inbox.take()) {
+    const { inbox } = this.#replication;
+    for (const message of waits || !inbox.isEmpty ? await inbox.take() : []) {
+      if (this.#history?.isReached(message) === true) this.#history = undefined;
+      // The server describes a table only once.
+      if (this.#history !== undefined && message.kind !== 'relation') continue;
       switch (message.kind) {
         case 'row':
           this.#addRow(message, changes);
@@ -136,10 +192,12 @@ export class PostgresLog implements ChangeLog {
         case 'begin': {
           const common = this.#commonSource(message.timeMicros, false);
           const source = { ...common, schema: '', table: '', txId: message.xid, lsn: 0n, xmin: null };
-          this.#transaction = { at: message.commitLsn, source, changes: 0 };
+          this.#transaction = { at: message.commitLsn, source, changes: 0, mark: markOf(message) };
+          if (this.#recent.push(message.xid) > 2 * recentTransactionsMax) this.#recent.splice(0, recentTransactionsMax);
           break;
         }
         case 'commit':
+          this.#last = this.#transaction?.mark;
           this.#transaction = undefined;
           this.position = { at: message.endLsn, changes: 0 };
           break;
@@ -159,16 +217,35 @@ export class PostgresLog implements ChangeLog {
   }
 
   offsetOf({ at, changes }: LogPosition): JsonObject {
-    return { lsn: formatLsn(at), changes };
+    return { lsn: formatLsn(at), changes, ...(this.#last !== undefined && { last: this.#last }) };
   }
 
   /** The slot keeps a transaction whose commit record begins at the confirmed LSN. */
   confirm({ at }: LogPosition): void {
-    this.#replication?.confirm(at);
+    if (this.#history === undefined) this.#replication?.confirm(at);
   }
 
   async close(): Promise<void> {
     await Promise.all([this.#replication?.close(), this.#closeExporter(), this.database.close()]);
+  }
+
+  async #continueAt({ lsn, changes = 0, last }: JsonObject, slot: Slot | undefined): Promise<void> {
+    const [at, name] = [parseLsn(lsn as string), this.#options.slot];
+    if (slot === undefined)
+      throw new LostHistory(`The replication slot ${name} is gone, so changes are missing. ${startOver}`);
+    const confirmed = parseLsn(slot.confirmedLsn);
+    if (confirmed > at)
+      throw new LostHistory(
+        `The slot ${name} is ahead of the connector; another reader has taken changes. ${startOver}`,
+      );
+    if (parseLsn(String((await this.database.query(`select ${logEnd}`))[0]?.[0])) < at) throw diverged();
+    this.position = { at, changes: Number(changes) };
+    this.#last = typeof last === 'string' ? last : undefined;
+    if (this.#last !== undefined) this.#history = new History(at, this.#last, confirmed);
+  }
+
+  async #readScopes(): Promise<void> {
+    this.#scopes = (await scopesOf(this.database, this.#options.publication, this.#options.filter)).scopes;
   }
 
   /** Changes share LSNs, as the rows of a `COPY` do. So they are counted, and a restart skips that many. */
@@ -178,13 +255,15 @@ export class PostgresLog implements ChangeLog {
     const { at } = transaction;
     if (++transaction.changes <= this.position.changes && at === this.position.at) return;
     this.position = { at, changes: transaction.changes };
+    this.#last = transaction.mark;
     const captured = this.#relations.get(relation);
     if (captured === undefined) return;
     const { table, isIdentity } = captured;
     const old = isKeyOnly === true ? before?.map((value, index) => (isIdentity[index] ? value : undefined)) : before;
+    // A large value is not null. The old row has null for it if its partition logs only the key.
     const now =
       old && after?.includes(undefined)
-        ? after.map((value, index) => (value === undefined ? old[index] : value))
+        ? after.map((value, index) => (value === undefined ? (old[index] ?? undefined) : value))
         : after;
     const source = { ...transaction.source, schema: table.schema, table: table.name, lsn };
     changes.push({ op, table, before: old, after: now, at, source });
@@ -236,7 +315,8 @@ export class PostgresLog implements ChangeLog {
     this.#context.logger.info('creating a replication slot, which waits for open transactions', { slot: name });
     const connection = await this.#options.openReplication();
     try {
-      const command = `CREATE_REPLICATION_SLOT ${connection.quote(name)} ${kind} LOGICAL pgoutput EXPORT_SNAPSHOT`;
+      const options = kind === '' && this.#options.failover ? "(SNAPSHOT 'export', FAILOVER true)" : 'EXPORT_SNAPSHOT';
+      const command = `CREATE_REPLICATION_SLOT ${connection.quote(name)} ${kind} LOGICAL pgoutput ${options}`;
       const [[, lsn, snapshot] = []] = await connection.query(command);
       this.#exported = { connection, snapshot: String(snapshot), lsn: parseLsn(String(lsn)) };
       return this.#exported.lsn;
@@ -254,7 +334,8 @@ export class PostgresLog implements ChangeLog {
 
   async #startReplication(): Promise<Replication> {
     await this.#closeExporter();
-    const start = { ...this.#options, lsn: this.position.at };
+    // Zero lets the server begin at the confirmed place of the slot.
+    const start = { ...this.#options, lsn: this.#history === undefined ? this.position.at : 0n };
     return new Replication(await this.#options.openReplication(), start, this.#context);
   }
 

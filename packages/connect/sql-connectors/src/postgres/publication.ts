@@ -1,14 +1,18 @@
 /** The settings, the publication and the slot that logical replication needs on the server. */
 import { ConnectConfigError, type Finding } from '@ottla/connect';
-import { codeOf, fullName, quoteTable, type TableName } from '../database.ts';
+import { codeOf, fullName, nameKeyOf, quoteTable, type TableName } from '../database.ts';
 import { publishLockMsMax } from '../limits.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Postgres } from './database.ts';
+import { scopesOf } from './publication-scope.ts';
+import { checkKinds, hasIdentity as identityCondition } from './table-check.ts';
 
 export interface Names {
   readonly slot: string;
   readonly publication: string;
   readonly autocreate: 'filtered' | 'all_tables' | 'disabled';
+  /** Whether standby servers keep a copy of the slot. */
+  readonly failover: boolean;
 }
 
 export interface Slot {
@@ -18,26 +22,28 @@ export interface Slot {
   /** Whether it was made for `pgoutput` in this database. */
   readonly fits: boolean;
   readonly retained: string;
+  readonly failsOver: boolean;
 }
 
+export const logEnd =
+  'case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_insert_lsn() end';
 const serverQuery = `select current_setting('server_version_num'), current_setting('wal_level'),
   current_setting('max_replication_slots')::int - (select count(*) from pg_replication_slots),
   (select rolsuper or rolreplication from pg_roles where rolname = current_user)
     or exists (select from pg_roles where rolname = 'rds_replication' and pg_has_role(oid, 'member')),
   has_database_privilege(current_database(), 'create')`;
 const slotQuery = `select active, confirmed_flush_lsn, wal_status = 'lost', plugin = 'pgoutput' and database = current_database(),
-  pg_size_pretty(pg_current_wal_lsn() - restart_lsn) from pg_replication_slots where slot_name = $1`;
+  pg_size_pretty(${logEnd} - restart_lsn), to_jsonb(slots) ->> 'failover' from pg_replication_slots slots where slot_name = $1`;
 const tablesQuery = `select n.nspname, c.relname, has_table_privilege(c.oid, 'select'), pg_has_role(c.relowner, 'usage'),
-  c.relreplident = 'f' or exists (select from pg_index where indrelid = c.oid and indimmediate
-    and (indisreplident or indisprimary and c.relreplident = 'd')), c.relpersistence = 'p', row_security_active(c.oid)
+  ${identityCondition}, c.relpersistence = 'p', row_security_active(c.oid)
   from pg_class c join pg_namespace n on n.oid = c.relnamespace where c.relkind in ('r', 'p') and c.relpersistence <> 't'
   and not c.relispartition and n.nspname not in ('pg_catalog', 'information_schema') order by 1, 2`;
 
 export async function findSlot(database: Postgres, name: string): Promise<Slot | undefined> {
   const [row] = await database.query(slotQuery, [name]);
   if (row === undefined) return undefined;
-  const [active, lsn, lost, fits, retained] = row;
-  const flags = { isActive: active === 't', isLost: lost === 't', fits: fits === 't' };
+  const [active, lsn, lost, fits, retained, failover] = row;
+  const flags = { isActive: active === 't', isLost: lost === 't', fits: fits === 't', failsOver: failover === 'true' };
   return { ...flags, confirmedLsn: String(lsn ?? '0/0'), retained: String(retained ?? 'nothing') };
 }
 
@@ -51,6 +57,7 @@ export async function checkServer(database: Postgres, names: Names, filter: Filt
     findings.push(
       error(`wal_level is ${String(level)}. Run ALTER SYSTEM SET wal_level = logical, and restart PostgreSQL.`),
     );
+  if (names.failover && Number(version) < 170_000) findings.push(error('slot.failover needs PostgreSQL 17 or newer.'));
   if (mayReplicate !== 't') findings.push(error(`The user may not replicate. Run ALTER ROLE ${user} REPLICATION.`));
   const slot = await findSlot(database, names.slot);
   if (slot === undefined && Number(freeSlots) < 1)
@@ -143,14 +150,19 @@ async function checkTables(
   filter: Filter,
   published: readonly TableName[] | undefined,
 ): Promise<Finding[]> {
-  const findings: Finding[] = [];
+  const isAdded = (table: TableName): boolean =>
+    !has(published, table) &&
+    (autocreate === 'all_tables' ? published === undefined : filter.hasTable(table) && autocreate === 'filtered');
+  const { scopes, findings: omissions } = await scopesOf(database, publication, filter);
+  const isPublished = (table: TableName, column: string): boolean =>
+    scopes.get(nameKeyOf(table))?.omitted.includes(column) === false;
+  const findings = [...omissions, ...(await checkKinds(database, filter, isAdded, isPublished))];
   let count = 0;
   for (const [schema, name, mayRead, isOwner, hasIdentity, isLogged, hidesRows] of await database.query(tablesQuery)) {
     const table = { schema: String(schema), name: String(name) };
     const [shown, quoted] = [fullName(table), quoteTable(database, table)];
     const isCaptured = filter.hasTable(table);
-    const isAdded = autocreate === 'all_tables' ? published === undefined : isCaptured && autocreate === 'filtered';
-    if (isAdded && !has(published, table)) {
+    if (isAdded(table)) {
       if (isLogged !== 't' && isCaptured)
         findings.push(error(`${shown} is unlogged, so its changes cannot be read. Exclude it.`));
       // In a publication, such a table would refuse the application's own updates and deletes.
@@ -189,7 +201,7 @@ async function checkTables(
 }
 
 /** Undefined if the publication does not exist. */
-async function publishedTables(database: Postgres, publication: string): Promise<TableName[] | undefined> {
+export async function publishedTables(database: Postgres, publication: string): Promise<TableName[] | undefined> {
   if ((await database.query('select 1 from pg_publication where pubname = $1', [publication])).length === 0)
     return undefined;
   const query = `select schemaname, tablename, c.oid from pg_publication_tables join pg_namespace n on nspname = schemaname

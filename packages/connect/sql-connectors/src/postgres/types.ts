@@ -47,7 +47,7 @@ export function builtInType(name: string, modifier: number, modes: TypeModes): C
       return numberType('float64');
     case 'numeric':
       // The scale has 11 bits with a sign.
-      if (modifier >= 0) return decimalType(modes, (modifier - 4) >> 16, ((modifier - 4) << 21) >> 21);
+      if (modifier >= 0) return numericType(modes, (modifier - 4) >> 16, ((modifier - 4) << 21) >> 21);
       return decimalType(modes, undefined, undefined);
     case 'money': {
       const { schema, decode } = decimalType(modes, undefined, 2);
@@ -82,10 +82,23 @@ export function builtInType(name: string, modifier: number, modes: TypeModes): C
   }
 }
 
+function numericType(modes: TypeModes, precision: number, scale: number): ColumnType {
+  const { numeric = 'none' } = modes;
+  const digits = precision - scale;
+  if (numeric !== 'none' && digits < 19 && (scale === 0 || (scale < 0 && numeric !== 'precision_only')))
+    return numberType(digits < 3 ? 'int8' : digits < 5 ? 'int16' : digits < 10 ? 'int32' : 'int64');
+  const isDouble = numeric === 'best_fit_eager_double' || (numeric === 'best_fit' && precision < 19);
+  return isDouble && scale > 0 ? numberType('float64') : decimalType(modes, precision, scale);
+}
+
 export function arrayType({ schema, decode }: ColumnType): ColumnType {
-  return fromText({ type: 'array', items: { ...schema, optional: true } }, (text) =>
-    parseArray(text).map((item) => (item === null ? null : decode(item))),
-  );
+  return {
+    ...fromText({ type: 'array', items: { ...schema, optional: true } }, (text) =>
+      parseArray(text).map((item) => (item === null ? null : decode(item))),
+    ),
+    lossOf: (text) =>
+      String(text).startsWith('[') ? 'has arrays that do not begin at 1. Their bounds are left out.' : undefined,
+  };
 }
 
 /** The items of `{1,"a b",NULL}`. Bounds before it, as in `[0:1]={1,2}`, are dropped. */

@@ -1,6 +1,6 @@
 /** Writes rows to PostgreSQL: new ones with `COPY`, others as one array parameter for each column. */
 import { finished } from 'node:stream/promises';
-import type { Schema } from '@ottla/connect';
+import { ConnectConfigError, type Schema } from '@ottla/connect';
 import copyStreams from 'pg-copy-streams';
 import { type Column, codeOf, type Raw } from '../database.ts';
 import { writesWithoutCopy } from '../limits.ts';
@@ -57,6 +57,27 @@ export class PostgresWriter implements Writer {
     if (mayCreate === null) return `The schema ${schema} is missing. Create it.`;
     const grant = `GRANT CREATE ON SCHEMA ${database.quote(schema)} TO ${database.quote(database.address.user)}`;
     return mustCreate && mayCreate !== 't' ? `The user may not create the table of offsets. Run ${grant}.` : undefined;
+  }
+
+  async ignoreForeignKeys(): Promise<void> {
+    const { database } = this;
+    await database.query('set session_replication_role = replica').catch((cause: unknown) => {
+      if (codeOf(cause) !== '42501') throw cause;
+      const grant = `GRANT SET ON PARAMETER session_replication_role TO ${database.quote(database.address.user)}`;
+      throw new ConnectConfigError(
+        `The user may not ignore foreign keys. Run ${grant}, or before PostgreSQL 15 use a superuser.`,
+      );
+    });
+  }
+
+  async referringTables(schema: string): Promise<string[]> {
+    const query = `select distinct relname from pg_constraint join pg_class c on c.oid = conrelid
+      join pg_namespace n on n.oid = relnamespace where contype = 'f' and nspname = $1 and not relispartition order by 1`;
+    return (await this.database.query(query, [schema])).map(String);
+  }
+
+  isForeignKeyError(error: unknown): boolean {
+    return ['23503', '23001'].includes(codeOf(error));
   }
 
   typeOf(schema: Schema): string {

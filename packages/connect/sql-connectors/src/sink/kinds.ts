@@ -1,7 +1,7 @@
 /** The meaning of a field's schema for a database, and the form of its values that all databases accept. */
 import { DataError, decimalFromBytes, logicalNames, type Schema, type Struct } from '@ottla/connect';
 import type { Raw } from '../database.ts';
-import { formatDays, formatTimeMicros, formatTimestamp } from '../values/times.ts';
+import { formatDays, formatTimeMicros, formatTimestamp, timestampOfIso } from '../values/times.ts';
 
 export type Kind =
   | Exclude<Schema['type'], 'struct' | 'map'>
@@ -44,6 +44,9 @@ const others = new Map<string | undefined, Kind>([
   [numberSchema.name, 'number'],
   ['io.debezium.time.ZonedTime', 'zonedTime'],
   ['io.debezium.time.ZonedTimestamp', 'zonedTimestamp'],
+  ['io.debezium.time.IsoDate', 'date'],
+  ['io.debezium.time.IsoTime', 'time'],
+  ['io.debezium.time.IsoTimestamp', 'timestamp'],
   ['io.debezium.time.Interval', 'interval'],
   ['io.debezium.data.Json', 'json'],
   ['io.debezium.data.Uuid', 'uuid'],
@@ -62,6 +65,10 @@ export function encoderOf(schema: Schema, zone: string): Encode {
   if (kind === 'timestamp' && unit < 1)
     return (value) => formatTimestamp(BigInt(value as bigint | number) / 1_000n, 'micros', zone);
   if (kind === 'timestamp') return (value) => formatTimestamp(value as bigint, unit === 1 ? 'micros' : 'millis', zone);
+  if (schema.name?.startsWith('io.debezium.time.Iso') === true) {
+    const end = schema.name.endsWith('Timestamp') ? zone : '';
+    return (value) => timestampOfIso((value as string).replace('T', ' ').replace(/Z$/, end));
+  }
   if (schema.name === variableDecimal)
     return (value) =>
       decimalFromBytes((value as Struct)['value'] as Uint8Array, boundedScale((value as Struct)['scale']));

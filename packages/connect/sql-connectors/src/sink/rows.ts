@@ -13,7 +13,8 @@ import { fullName, quoteTable, type Raw, type TableName } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
 import type { SinkConfig } from '../settings.ts';
 import { unavailable } from '../values/column-types.ts';
-import type { Encode } from './kinds.ts';
+import { Zone } from '../values/zones.ts';
+import { type Encode, kindOf } from './kinds.ts';
 import { withoutRounding } from './rounding.ts';
 import { type Content, contentOf, isStruct, schemaOf, singleKeySchema, unknownSchema } from './shapes.ts';
 import { TableNames } from './table-names.ts';
@@ -50,23 +51,31 @@ export class Rows {
   readonly #tables: Tables;
   readonly #untilIdle: () => Promise<void>;
   readonly #names: TableNames;
+  readonly #warn: (message: string) => unknown;
   /** By table, by the schema of the row, and by that of the key. */
   readonly #plans = new Map<TableName, Map<unknown, Map<unknown, Plan>>>();
   #planCount = 0;
 
   /** `untilIdle` resolves when the connection has no open transaction. */
-  constructor(config: SinkConfig, writer: Writer, untilIdle: () => Promise<void>) {
+  constructor(config: SinkConfig, writer: Writer, untilIdle: () => Promise<void>, warn: (message: string) => unknown) {
+    this.#warn = warn;
     this.#untilIdle = untilIdle;
     this.#config = config;
     this.#writer = writer;
     this.#tables = new Tables(config, writer);
-    this.#names = new TableNames(config, writer);
+    this.#names = new TableNames(config, writer, warn);
   }
 
   /** Undefined if there is nothing to write. A promise only for a new shape. Throws a `DataError` for a bad record. */
   of(record: SinkRecord): Row | undefined | Promise<Row | undefined> {
     const content = contentOf(record);
-    if (content.op === 't') return this.#config['truncate.enabled'] ? this.#truncate(record, content) : undefined;
+    if (content.op === 't') {
+      if (this.#config['truncate.enabled']) return this.#truncate(record, content);
+      this.#warn(
+        `A TRUNCATE in ${record.origin.topic} was skipped, so its rows stay. To apply those, set truncate.enabled to true.`,
+      );
+      return undefined;
+    }
     const isDelete = content.op === 'd';
     // Debezium's tombstone follows its delete event, which names the table.
     if (isDelete && (!this.#config['delete.enabled'] || (this.#names.usesSource && record.value === null)))
@@ -161,7 +170,16 @@ export class Rows {
     const written = [...key, ...others].flatMap((field) => {
       const column = this.#tables.columnOf(table, field.name);
       if (column === undefined || (column.isGenerated && !key.includes(field))) return [];
-      const encode = withoutRounding(this.#writer.encoderOf(field.schema, column), field.schema, column);
+      const inUtc = this.#writer.encoderOf(field.schema, column);
+      const zone =
+        kindOf(field.schema) === 'timestamp' && Zone.concerns(column)
+          ? Zone.of(this.#config['db.timezone'])
+          : undefined;
+      const encode = withoutRounding(
+        zone ? (value) => zone.toLocal(String(inUtc(value))) : inUtc,
+        field.schema,
+        column,
+      );
       return { name: field.name, isInherited: field.name in Object.prototype, column, encode };
     });
     const columns = written.map(({ column }) => column);

@@ -18,8 +18,12 @@ export class TableNames {
   readonly #isIncluded: ((name: string) => boolean) | undefined;
   /** By the topics and the fields of `source`. */
   readonly #known = new Map<string, TableName>();
+  /** By table, the first topic that was written to it. */
+  readonly #topics = new Map<string, string>();
+  readonly #warn: (message: string) => unknown;
 
-  constructor(config: SinkConfig, writer: Writer) {
+  constructor(config: SinkConfig, writer: Writer, warn: (message: string) => unknown) {
+    this.#warn = warn;
     this.#format = config['table.name.format'];
     this.#fields = Array.from(this.#format.matchAll(/\$\{source\.(\w+)\}/g), ([, field = '']) => field);
     this.usesSource = this.#fields.length > 0;
@@ -41,6 +45,12 @@ export class TableNames {
       .split('\0');
     const name = { schema: parts.at(-2) ?? this.#defaultSchema, name: parts.at(-1) ?? '' };
     this.#check(fullName(name), origin.topic, source);
+    const owner = this.#topics.get(fullName(name)) ?? topic;
+    if (owner !== topic && this.#format.includes('${'))
+      this.#warn(
+        `The topics ${owner} and ${topic} are both written to ${fullName(name)}. If they should not be, change table.name.format.`,
+      );
+    if (this.#topics.size < cachedShapesMax) this.#topics.set(fullName(name), owner);
     if (this.#known.size >= cachedShapesMax) this.#known.clear();
     this.#known.set(key, name);
     return name;
@@ -51,11 +61,12 @@ export class TableNames {
     if (table.toLowerCase() === this.#offsets) throw new DataError(`The record names ${table}, the table of offsets.`);
     if (this.#isIncluded?.(table) === false)
       throw new DataError(`The record names the table ${table}, which table.include.list does not match.`);
-    const isInTopic = (field: string): boolean => {
-      const part = `.${topicNameOf(textOf(source, field))}`;
-      if (field === 'table') return `.${topic}`.endsWith(part);
-      return field === 'name' ? `.${topic}`.startsWith(`${part}.`) : topic.includes(`${part}.`);
-    };
+    const isInTopic = (field: string): boolean =>
+      [false, true].some((escapes) => {
+        const part = `.${topicNameOf(textOf(source, field), escapes)}`;
+        if (field === 'table') return `.${topic}`.endsWith(part);
+        return field === 'name' ? `.${topic}`.startsWith(`${part}.`) : topic.includes(`${part}.`);
+      });
     if (this.#isIncluded === undefined && !this.#fields.every(isInTopic))
       throw new DataError(
         `The record names the table ${table}, which is not that of its topic. If it may, add it to table.include.list.`,

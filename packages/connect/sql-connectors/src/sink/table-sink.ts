@@ -9,13 +9,17 @@ import {
   type SinkRecord,
   type SinkTask,
   type TopicPartition,
+  warn,
 } from '@ottla/connect';
 import { fullName } from '../database.ts';
 import type { SinkConfig } from '../settings.ts';
 import { type Offsets, offsetsTableOf } from './offsets.ts';
 import { type Row, Rows } from './rows.ts';
+import { contentOf } from './shapes.ts';
 import { type Step, stepsOf } from './steps.ts';
 import type { Writer } from './writer.ts';
+
+const foreignKeyAdvice = 'Topics keep no order between tables. Set foreign.keys to ignore.';
 
 export class TableSink implements SinkTask {
   readonly batchRecordsMax: number;
@@ -33,7 +37,12 @@ export class TableSink implements SinkTask {
     this.#writer = writer;
     this.#offsets = offsets;
     this.#context = context;
-    this.#rows = new Rows(config, writer, () => this.#writing);
+    this.#rows = new Rows(
+      config,
+      writer,
+      () => this.#writing,
+      (message) => warn(context, message),
+    );
   }
 
   async open(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
@@ -106,10 +115,18 @@ export class TableSink implements SinkTask {
     }
     await database.query('release savepoint batch');
     if (refusal === undefined) return;
+    // The row is good and has only come early. Skipping it would lose it.
+    if (rows.length === 1 && this.#writer.isForeignKeyError(refusal) && contentOf(first.record).op !== '')
+      throw new ConnectConfigError(
+        `${first.target.table} refuses a change: ${messageOf(refusal)}. ${foreignKeyAdvice}`,
+      );
     if (rows.length === 1)
       return this.#context.reject(
         first.record,
-        new DataError(`${first.target.table} refuses the row: ${messageOf(refusal)}`, { cause: refusal }),
+        new DataError(
+          `${first.target.table} refuses the row: ${messageOf(refusal)}${this.#writer.isForeignKeyError(refusal) ? `. ${foreignKeyAdvice}` : ''}`,
+          { cause: refusal },
+        ),
       );
     await this.#write(rows.slice(0, rows.length >> 1));
     await this.#write(rows.slice(rows.length >> 1));
@@ -121,7 +138,20 @@ export async function checkSink(config: SinkConfig, writer: Writer): Promise<Fin
   const exists = (await writer.database.describe(name)) !== undefined;
   const problem = await writer.problemOf(name.schema, !exists);
   if (problem !== undefined) return [{ level: 'error', message: problem }];
-  return [{ level: 'ok', message: `The offsets ${exists ? 'are' : 'will be'} kept in ${fullName(name)}.` }];
+  return [
+    { level: 'ok', message: `The offsets ${exists ? 'are' : 'will be'} kept in ${fullName(name)}.` },
+    ...(await applyForeignKeys(config, writer)).map((message) => ({ level: 'warning', message }) as const),
+  ];
+}
+
+/** Turns foreign keys off for the connection, or returns a warning about those that there are. */
+export async function applyForeignKeys(config: SinkConfig, writer: Writer): Promise<string[]> {
+  if (config['foreign.keys'] === 'ignore') return writer.ignoreForeignKeys().then(() => []);
+  const parts = config['table.name.format'].replace(/\$\{[^}]*\}/g, '*').split('.');
+  const [schema, table] = [parts.at(-2) ?? writer.database.defaultSchema, parts.at(-1) ?? ''];
+  const referring = (await writer.referringTables(schema)).filter((one) => table.includes('*') || one === table);
+  const message = `Tables of ${schema} have foreign keys: ${referring.join(', ')}. If the sink writes them, it can fail. ${foreignKeyAdvice}`;
+  return referring.length === 0 ? [] : [message];
 }
 
 /** The offsets behind the records. */

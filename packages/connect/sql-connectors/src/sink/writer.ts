@@ -26,6 +26,11 @@ export interface Writer {
   readonly keepExisting: string;
   /** Why the user cannot write in this schema, or create a table there. Changes nothing. */
   problemOf(schema: string, mustCreate: boolean): Promise<string | undefined>;
+  /** For the rest of the connection. Throws a `ConnectConfigError` if the user may not. */
+  ignoreForeignKeys(): Promise<void>;
+  /** The tables of a schema that refer to other rows. */
+  referringTables(schema: string): Promise<string[]>;
+  isForeignKeyError(error: unknown): boolean;
   /** The type of a new column. */
   typeOf(schema: Schema, isKey: boolean): string;
   /** Whether the name of a field means this column. */

@@ -1,5 +1,5 @@
 /** What the change source needs of a database's log: PostgreSQL's replication slot, or MySQL's binary log. */
-import type { Field, JsonObject, Struct } from '@ottla/connect';
+import { ConnectConfigError, type Field, type Finding, type JsonObject, type Struct } from '@ottla/connect';
 import type { Database, Raw, Table, TableName } from '../database.ts';
 
 /** `at` is where a transaction stands in the log, and `changes` counts its changes that were read. */
@@ -23,6 +23,31 @@ export interface Change {
   readonly source: Struct;
 }
 
+/** Rows have changed without changes in the log. */
+export interface Gap {
+  /** Default: all. An empty name stands for all tables of its schema. Tables that are not captured may be among them. */
+  readonly tables?: readonly TableName[];
+  readonly at: bigint;
+  /** Continues a sentence that begins with the table. */
+  readonly reason: string;
+}
+
+/** A table whose entry in the catalog is new or has changed. With a `reason`, its rows have changed too. */
+export interface Review {
+  readonly table: TableName;
+  readonly shape: JsonObject;
+  readonly reason: string | undefined;
+}
+
+/** The part of a table that the log has. */
+export interface Scope {
+  readonly condition: string | undefined;
+  readonly omitted: readonly string[];
+}
+
+/** The log cannot continue at the stored position. Only a new snapshot helps. */
+export class LostHistory extends ConnectConfigError {}
+
 export interface ChangeLog {
   /** The connection for snapshots and for the catalog. */
   readonly database: Database;
@@ -31,6 +56,15 @@ export interface ChangeLog {
   readonly sourceFields: readonly Field[];
   /** Everything before it was returned by `read`. */
   readonly position: LogPosition;
+  /** What `read` has met. The caller removes them. */
+  readonly gaps?: Gap[];
+  /** The findings about the server and the captured tables. Undefined if they cannot have changed since the last call. */
+  check(): Promise<Finding[] | undefined>;
+  /** Compares the captured tables with the shapes of earlier reviews. */
+  review?(shapeOf: (table: TableName) => JsonObject | undefined): Promise<Review[]>;
+  scopeOf?(table: TableName): Scope | undefined;
+  /** The rows of a query that sees all changes which `read` has returned. Undefined if that is not possible right now. */
+  readCurrent(query: string, values: readonly Raw[]): Promise<Raw[][] | undefined>;
   /** Sets `position` to the stored offset or, without one, to the present. Returns the captured tables. */
   prepare(offset: JsonObject | undefined): Promise<TableName[]>;
   /** Begins a transaction on `database` that sees exactly the transactions before the returned `at`. */
@@ -41,8 +75,8 @@ export interface ChangeLog {
   joinedTables(): Promise<TableName[]>;
   /** The field `source` for the rows of a snapshot. */
   snapshotSource(table: TableName): Struct;
-  /** The next changes of captured tables; none after a while. */
-  read(): Promise<Change[]>;
+  /** The next changes of captured tables; none after a while, or at once without `waits`. */
+  read(waits: boolean): Promise<Change[]>;
   offsetOf(position: LogPosition): JsonObject;
   /** The events before this position are committed, so the server may forget them. */
   confirm?(position: LogPosition): void;

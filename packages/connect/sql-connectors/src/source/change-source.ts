@@ -15,74 +15,142 @@ import {
   type Struct,
   sourcePartitionKey,
 } from '@ottla/connect';
-import { fullName, type Table, type TableName } from '../database.ts';
-import { tableLookMsMin } from '../limits.ts';
+import { fullName, nameKeyOf, type Raw, type Table, type TableName } from '../database.ts';
+import { chunkPauseMs, heartbeatsPerCheck, tableLookMsMin } from '../limits.ts';
 import type { ChangeConfig } from '../settings.ts';
-import type { ChangeLog, LogPosition } from './change-log.ts';
+import { type ChangeLog, type Gap, type LogPosition, LostHistory } from './change-log.ts';
 import { Events } from './events.ts';
-import type { Filter } from './filter.ts';
+import { checkNames } from './names-check.ts';
+import { type RecopyParts, snapshotOptions } from './recopy.ts';
+import { Requests } from './requests.ts';
+import { Sweep } from './sweep.ts';
 import { TableScan } from './table-scan.ts';
+import { Watch } from './watch.ts';
 
 interface Copy {
   readonly scan: TableScan;
   readonly source: Struct;
   readonly since: string;
+  /** Precedes a new copy, because the topic may have the rows of an earlier one. */
+  sweep: Sweep | undefined;
 }
+
+export type SourceParts = Pick<RecopyParts, 'filter' | 'log' | 'context' | 'encoderOf'>;
+
+const copyingModes: readonly ChangeConfig['snapshot.mode'][] = [
+  'initial',
+  'initial_only',
+  'always',
+  'when_needed',
+  'exported',
+];
 
 export class ChangeSource implements SourceTask {
   readonly #config: ChangeConfig;
-  readonly #filter: Filter;
+  readonly #parts: RecopyParts;
+  readonly #watch: Watch;
+  readonly #requests: Requests;
   readonly #log: ChangeLog;
   readonly #context: SourceContext;
   readonly #events: Events;
-  /** The offsets of tables that this task has changed, by `keyOf`. */
-  readonly #offsets = new Map<string, JsonObject>();
+  /** The offsets of tables that this task has changed, by `keyOf`. Null: deleted. */
+  readonly #offsets = new Map<string, JsonObject | null>();
   readonly #since = new WeakMap<Table, bigint>();
   #positions: SourcePosition[] = [];
   #uncopied: TableName[] = [];
   #snapshotAt = 0n;
   #lookedAtMs = -Infinity;
+  #checkedAtMs = 0;
   #copy: Copy | undefined;
   #reported: { readonly position: LogPosition; readonly atMs: number } | undefined;
 
-  private constructor(config: ChangeConfig, filter: Filter, log: ChangeLog, context: SourceContext) {
+  private constructor(config: ChangeConfig, parts: SourceParts) {
+    const { filter, log, context } = parts;
+    const store = (position: SourcePosition): void => void this.#positions.push(position);
     this.#config = config;
-    this.#filter = filter;
     this.#log = log;
     this.#context = context;
     this.#events = new Events(config, filter, log, context);
+    const deletes = !config['skipped.operations'].includes('d');
+    this.#parts = { ...parts, events: this.#events, rowsMax: config['max.batch.size'], deletes };
+    this.#watch = new Watch(config['topic.prefix'], filter, context, store);
+    this.#requests = new Requests(this.#parts, this.#watch, store);
   }
 
-  static async start(
-    config: ChangeConfig,
-    filter: Filter,
-    log: ChangeLog,
-    context: SourceContext,
-  ): Promise<SourceTask> {
-    const source = new ChangeSource(config, filter, log, context);
+  static async start(config: ChangeConfig, parts: SourceParts): Promise<SourceTask> {
+    const source = new ChangeSource(config, parts);
     try {
-      const tables = await log.prepare(context.position({ server: config['topic.prefix'] }));
-      source.#forgetAllBut(tables);
-      if (config['snapshot.mode'].startsWith('initial'))
-        source.#uncopied = tables.filter((table) => source.#offsetOf(table)?.['copied'] !== true);
-      if (source.#uncopied.length > 0) source.#snapshotAt = await log.beginSnapshot(source.#uncopied);
+      await source.#start();
       return source;
     } catch (error) {
-      await log.close();
+      await parts.log.close();
       throw error;
     }
   }
 
   async poll(): Promise<SourceBatch> {
     const [table] = this.#uncopied;
-    if (table !== undefined) await this.#copyRows(table);
-    else if (this.#config['snapshot.mode'] === 'initial_only') return { records: [], done: true };
-    else await this.#readChanges();
-    return { ...this.#batch(), continues: this.#copy?.scan.table.key.length === 0 };
+    if (table !== undefined) {
+      await this.#copyRows(table);
+      return { ...this.#batch(), continues: this.#copy?.scan.table.key.length === 0 };
+    }
+    if (this.#config['snapshot.mode'] === 'initial_only') return { ...this.#batch(), done: true };
+    const hasChanges = await this.#readChanges();
+    if (this.#requests.isBusy && !(await this.#requests.step()) && !hasChanges) await this.#context.sleep(chunkPauseMs);
+    if (!this.#requests.hasNext) return this.#batch();
+    // The copy answers the warnings about all that has happened so far.
+    await this.#lookAtCatalog(true);
+    const begin = this.#requests.take();
+    const batch = this.#batch();
+    return {
+      ...batch,
+      committed: async () => {
+        await batch.committed?.();
+        begin?.();
+      },
+    };
   }
 
-  stop(): Promise<void> {
-    return this.#log.close();
+  async stop(): Promise<void> {
+    await Promise.all([this.#log.close(), this.#requests.close(), this.#copy?.sweep?.close()]);
+  }
+
+  async #start(): Promise<void> {
+    const [log, mode] = [this.#log, this.#config['snapshot.mode']];
+    await this.#check(true);
+    let isRepeated = mode === 'always';
+    const tables = await log
+      .prepare(this.#context.position({ server: this.#config['topic.prefix'] }))
+      .catch((error: unknown) => {
+        if (mode !== 'when_needed' || !(error instanceof LostHistory)) throw error;
+        this.#context.logger.warn('the tables are copied again', { reason: error.message });
+        isRepeated = true;
+        return log.prepare(undefined);
+      });
+    this.#forgetAllBut(isRepeated ? [] : tables);
+    for (const table of tables) {
+      this.#events.claim(table);
+      this.#watch.add(table);
+      if (isRepeated) this.#offsets.set(keyOf(table), null);
+    }
+    await this.#review();
+    if (copyingModes.includes(mode))
+      this.#uncopied = tables.filter((table) => this.#offsetOf(table)?.['copied'] !== true);
+    if (this.#uncopied.length > 0) this.#snapshotAt = await log.beginSnapshot(this.#uncopied);
+  }
+
+  async #check(isStart: boolean): Promise<void> {
+    this.#checkedAtMs = this.#context.clock.monotonicMs();
+    const findings = await this.#log.check();
+    if (findings !== undefined)
+      this.#watch.report([...findings, ...(await checkNames(this.#log.database, this.#parts.filter))], isStart);
+  }
+
+  async #review(): Promise<void> {
+    for (const { table, shape, reason } of (await this.#log.review?.((one) => this.#watch.shapeOf(one))) ?? []) {
+      this.#watch.setShape(table, shape);
+      if (reason !== undefined) this.#watch.differs(table, reason);
+    }
   }
 
   /** A table that is captured again later must be copied again. */
@@ -96,7 +164,14 @@ export class ChangeSource implements SourceTask {
   async #copyRows(name: TableName): Promise<void> {
     this.#copy ??= await this.#beginCopy(name);
     if (this.#copy !== undefined) {
-      const { scan, source, since } = this.#copy;
+      const { scan, source, since, sweep } = this.#copy;
+      if (sweep !== undefined) {
+        if (!(await sweep.step())) return;
+        this.#copy.sweep = undefined;
+        this.#watch.setWarning(name, sweep.problem);
+        if (sweep.deleted > 0)
+          this.#context.logger.warn('vanished rows were deleted', { table: fullName(name), rows: sweep.deleted });
+      }
       const rows = await scan.read();
       for (const after of rows) this.#events.add({ op: 'r', table: scan.table, before: undefined, after, source });
       if (scan.isDone) this.#store(name, { since, copied: true });
@@ -117,49 +192,82 @@ export class ChangeSource implements SourceTask {
     await this.#log.enterTable?.(name);
     const offset = this.#offsetOf(name);
     const scan = new TableScan(database, table, {
-      ...{ order: table.key, offset, rowsMax: this.#config['max.batch.size'] },
-      // PostgreSQL's log has no generated columns.
-      isWanted: (column) =>
-        this.#filter.hasColumn(name, column.name) && !(column.isGenerated && database.address.system === 'postgres'),
+      ...snapshotOptions(this.#parts, table),
+      offset,
+      rowsMax: this.#parts.rowsMax,
     });
     const isRepeated = table.key.length === 0 && offset !== undefined;
     if (isRepeated) this.#context.logger.warn('rows without a key are copied again', { table: fullName(name) });
     const since = isRepeated ? undefined : offset?.['since'];
     const source = this.#log.snapshotSource(name);
-    return { scan, source, since: typeof since === 'string' ? since : String(this.#snapshotAt) };
+    const isSwept = offset === undefined && this.#parts.deletes;
+    const sweep = isSwept ? new Sweep({ ...this.#parts, query: this.#queryInSnapshot }, table, scan.table) : undefined;
+    return { scan, source, sweep, since: typeof since === 'string' ? since : String(this.#snapshotAt) };
   }
 
-  async #readChanges(): Promise<void> {
+  /** A failed statement would end PostgreSQL's transaction. */
+  readonly #queryInSnapshot = async (text: string, values: readonly Raw[]): Promise<Raw[][]> => {
+    const { database } = this.#log;
+    await database.query('savepoint sweep');
+    try {
+      return await database.query(text, values);
+    } finally {
+      await database.query('rollback to savepoint sweep');
+      await database.query('release savepoint sweep');
+    }
+  };
+
+  /** Returns whether there were any. */
+  async #readChanges(): Promise<boolean> {
     const skipped = this.#config['skipped.operations'];
-    const changes = await this.#log.read();
-    await this.#lookForTables(changes.some(({ table }) => !this.#since.has(table) && this.#lacksCopy(table)));
+    const changes = await this.#log.read(!this.#requests.isBusy);
+    await this.#lookAtCatalog(changes.some(({ table }) => !this.#since.has(table) && this.#lacksCopy(table)));
     for (const change of changes) {
       const since = this.#since.get(change.table) ?? this.#findSince(change.table);
-      if (change.at >= since && !skipped.includes(change.op)) this.#events.add(change);
+      if (change.at < since) continue;
+      if (!skipped.includes(change.op)) this.#events.add(change);
+      else if (change.op === 't' && this.#parts.deletes) this.#watch.differs(change.table, 'was truncated');
+    }
+    for (const gap of this.#log.gaps?.splice(0) ?? []) this.#nameGap(gap);
+    return changes.length > 0;
+  }
+
+  /** A statement may spell a name in another case than the catalog. */
+  #nameGap({ tables, at, reason }: Gap): void {
+    const named = tables && new Set(tables.map((table) => nameKeyOf(table).toLowerCase()));
+    for (const table of this.#watch.tables) {
+      const isNamed = [table, { ...table, name: '' }].some((one) => named?.has(nameKeyOf(one).toLowerCase()) ?? true);
+      if (isNamed && at >= this.#sinceOf(table)) this.#watch.differs(table, reason);
     }
   }
 
-  /** A snapshot begins only at a start, so this fails the task. */
-  async #lookForTables(isUrgent: boolean): Promise<void> {
-    const nowMs = this.#context.clock.monotonicMs();
-    if (!isUrgent && nowMs - this.#lookedAtMs < Math.max(tableLookMsMin, this.#config['heartbeat.interval.ms'])) return;
+  /** The snapshot of a table that has joined begins only at a start, so that fails the task. */
+  async #lookAtCatalog(isUrgent: boolean): Promise<void> {
+    const [nowMs, intervalMs] = [this.#context.clock.monotonicMs(), this.#config['heartbeat.interval.ms']];
+    if (!isUrgent && nowMs - this.#lookedAtMs < Math.max(tableLookMsMin, intervalMs)) return;
     this.#lookedAtMs = nowMs;
     const joined = (await this.#log.joinedTables()).find((table) => this.#lacksCopy(table));
     if (joined !== undefined)
       throw new Error(`${fullName(joined)} has joined the captured tables. The task continues with its snapshot.`);
+    await this.#review();
+    if (nowMs - this.#checkedAtMs >= heartbeatsPerCheck * intervalMs) await this.#check(false);
   }
 
   #lacksCopy(table: TableName): boolean {
-    return this.#config['snapshot.mode'] === 'initial' && this.#offsetOf(table) === undefined;
+    return copyingModes.includes(this.#config['snapshot.mode']) && this.#offsetOf(table) === undefined;
   }
 
   #findSince(table: Table): bigint {
     // The table is new, so the log has all its rows.
     if (this.#lacksCopy(table)) this.#store(table, { copied: true });
-    const offset = this.#offsetOf(table);
-    const since = typeof offset?.['since'] === 'string' ? BigInt(offset['since']) : 0n;
-    this.#since.set(table, since);
-    return since;
+    this.#watch.add(table);
+    this.#since.set(table, this.#sinceOf(table));
+    return this.#sinceOf(table);
+  }
+
+  #sinceOf(table: TableName): bigint {
+    const since = this.#offsetOf(table)?.['since'];
+    return typeof since === 'string' ? BigInt(since) : 0n;
   }
 
   /** Without records, the position of the log is reported once in each heartbeat interval, if it has moved. */
@@ -169,7 +277,7 @@ export class ChangeSource implements SourceTask {
     const [last, atMs] = [this.#reported, this.#context.clock.monotonicMs()];
     if (last !== undefined) {
       const hasMoved = position.at !== last.position.at || position.changes !== last.position.changes;
-      const isDue = records.length > 0 || atMs - last.atMs >= this.#config['heartbeat.interval.ms'];
+      const isDue = records.length + positions.length > 0 || atMs - last.atMs >= this.#config['heartbeat.interval.ms'];
       if (!hasMoved || !isDue) return { records, positions };
     }
     this.#reported = { position, atMs };
@@ -178,7 +286,8 @@ export class ChangeSource implements SourceTask {
   }
 
   #offsetOf(table: TableName): JsonObject | undefined {
-    return this.#offsets.get(keyOf(table)) ?? this.#context.position(this.#partitionOf(table));
+    const own = this.#offsets.get(keyOf(table));
+    return own === undefined ? this.#context.position(this.#partitionOf(table)) : (own ?? undefined);
   }
 
   #store(table: TableName, offset: JsonObject): void {

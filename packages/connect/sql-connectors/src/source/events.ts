@@ -1,15 +1,28 @@
 /** Debezium's change events. */
 import { ottlaVersion } from '@ottla/base';
-import type { ConnectRecord, Field, Header, PrimitiveType, SourceContext, Struct, StructSchema } from '@ottla/connect';
-import { fullName, type Table } from '../database.ts';
+import {
+  ConnectConfigError,
+  type ConnectRecord,
+  type Field,
+  type Header,
+  type PrimitiveType,
+  type SourceContext,
+  type Struct,
+  type StructSchema,
+  warn,
+} from '@ottla/connect';
+import type { Table, TableName } from '../database.ts';
 import type { ChangeConfig } from '../settings.ts';
-import type { Change, ChangeLog } from './change-log.ts';
+import type { Change, ChangeLog, Values } from './change-log.ts';
 import type { Filter } from './filter.ts';
+import { clashesOf, renamingAdvice } from './names-check.ts';
 import { RowFormat } from './row-format.ts';
 
 interface Format {
   readonly rows: RowFormat;
   readonly envelope: StructSchema;
+  /** By column; undefined if none is masked. */
+  readonly masks: readonly ReturnType<Filter['maskOf']>[] | undefined;
 }
 
 type Event = Omit<Change, 'op' | 'at'> & { readonly op: Change['op'] | 'r' };
@@ -41,6 +54,8 @@ export class Events {
   readonly #context: SourceContext;
   readonly #sourceSchema: StructSchema;
   readonly #formats = new WeakMap<Table, Format>();
+  /** By topic, the table that has used it first. */
+  readonly #owners = new Map<string, TableName>();
   #records: ConnectRecord[] = [];
   #now: { readonly ms: number; readonly ns: bigint } | undefined;
 
@@ -58,14 +73,16 @@ export class Events {
 
   /** A new key becomes a delete and a create, so that each key has its whole history in one partition. */
   add(event: Event): void {
-    const { op, before, after } = event;
     const format = this.#formatOf(event);
-    const { rows } = format;
+    const { op } = event;
+    const { rows, masks } = format;
+    const before = masks === undefined ? event.before : masked(event.before, masks);
+    const after = masks === undefined ? event.after : masked(event.after, masks);
     try {
       const old = before === undefined ? null : rows.valueOf(before, false);
       const now = after === undefined ? null : rows.valueOf(after, true);
       const key = op === 't' ? null : rows.keyOf(after ?? before ?? []);
-      if (!changesKey(event)) {
+      if (op !== 'u' || !changesKey({ table: rows.table, before, after })) {
         this.#push(format, key, this.#envelope(op, old, now, event.source));
         return;
       }
@@ -76,6 +93,35 @@ export class Events {
     } catch (error) {
       this.#context.reject(rows.rejected(after ?? before ?? []), error);
     }
+  }
+
+  /** The event for a row of which only the key is known. */
+  addDelete(table: Table, key: Struct, source: Struct): void {
+    const format = this.#formatOf({ table });
+    const zeros = Object.entries(format.rows.valueOf([], false));
+    const before = Object.fromEntries(zeros.map(([name, zero]) => [name, Object.hasOwn(key, name) ? key[name] : zero]));
+    this.#push(format, key, this.#envelope('d', before, null, source));
+  }
+
+  keyOf(table: Table, values: Values): Struct {
+    return this.#formatOf({ table }).rows.keyOf(values) ?? {};
+  }
+
+  /** A record with the topic and the schemas of the table's events. */
+  sampleOf(table: Table, source: Struct): ConnectRecord {
+    const { rows, envelope } = this.#formatOf({ table });
+    const value = this.#envelope('r', null, rows.valueOf([], false), source);
+    return { topic: rows.topic, key: rows.keyOf([]), keySchema: rows.keySchema, value, valueSchema: envelope };
+  }
+
+  /** Throws if the topic of the table is that of another. */
+  claim(table: TableName): string {
+    const topic = this.#filter.topicOf(table);
+    const owner = this.#owners.get(topic) ?? table;
+    const [clash] = clashesOf([owner, table], () => topic, renamingAdvice);
+    if (clash !== undefined) throw new ConnectConfigError(clash);
+    this.#owners.set(topic, owner);
+    return topic;
   }
 
   take(): ConnectRecord[] {
@@ -100,15 +146,20 @@ export class Events {
     return { before, after, source, transaction: null, op, ts_ms: ms, ts_us: ms * 1_000, ts_ns: ns };
   }
 
-  #formatOf({ table, before, after }: Event): Format {
+  #formatOf({ table, before, after }: Pick<Event, 'table'> & Partial<Event>): Format {
     const known = this.#formats.get(table);
     if (known?.rows.fits(after) === true && known.rows.fits(before)) return known;
     const columns = (known?.rows.table ?? table).columns.map((column, index) => ({
       ...column,
       isOptional: column.isOptional || after?.[index] === null || before?.[index] === null,
     }));
-    const topic = `${this.#config['topic.prefix']}.${fullName(table)}`;
-    const rows = new RowFormat({ ...table, columns }, topic, (column) => this.#filter.hasColumn(table, column));
+    const masks = columns.map(({ name }) => this.#filter.maskOf(table, name));
+    const rows = new RowFormat(
+      { ...table, columns, key: this.#filter.keyOf(table) },
+      this.claim(table),
+      (column) => this.#filter.hasColumn(table, column),
+      (message) => warn(this.#context, message),
+    );
     const row = { ...rows.schema, optional: true };
     const fields = [
       ...[
@@ -121,10 +172,19 @@ export class Events {
       ],
       ...[field('op', 'string', false), field('ts_ms', 'int64'), field('ts_us', 'int64'), field('ts_ns', 'int64')],
     ];
-    const format = { rows, envelope: { type: 'struct', name: `${rows.topic}.Envelope`, version: 2, fields } } as const;
+    const envelope = { type: 'struct', name: `${rows.topic}.Envelope`, version: 2, fields } as const;
+    const format = { rows, envelope, masks: masks.some(Boolean) ? masks : undefined };
     this.#formats.set(table, format);
     return format;
   }
+}
+
+/** A mask also hides that a value is null, and a cut does not. */
+function masked(values: Values | undefined, masks: NonNullable<Format['masks']>): Values | undefined {
+  return values?.map((value, index) => {
+    const mask = masks[index];
+    return mask === undefined || value === undefined ? value : value === null ? mask('') || null : mask(String(value));
+  });
 }
 
 const transactionSchema: StructSchema = {

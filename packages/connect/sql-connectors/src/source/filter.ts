@@ -1,12 +1,19 @@
-/** Which tables and columns a source reads. */
+/** Which tables and columns a source reads, and under which topics, keys and masks. */
 import { messageOf } from '@ottla/base';
 import { ConnectConfigError } from '@ottla/connect';
 import { RE2JS } from 're2js';
-import { fullName, type TableName } from '../database.ts';
+import { fullName, type Table, type TableName } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
 import { type ChangeConfig, offsetsTableDefault } from '../settings.ts';
+import { topicNameOf } from './row-format.ts';
+
+type Matcher = (name: string) => boolean;
+type Mask = (text: string) => string;
 
 export class Filter {
+  readonly #config: ChangeConfig;
+  readonly #keys: readonly (readonly [Matcher | undefined, readonly string[]])[];
+  readonly #masks: readonly (readonly [Matcher | undefined, Mask])[];
   readonly #schema: (name: string) => boolean;
   readonly #table: (name: string) => boolean;
   readonly #column: (name: string) => boolean;
@@ -19,6 +26,62 @@ export class Filter {
       return (name: string) => (included?.(name) ?? true) && excluded?.(name) !== true;
     };
     [this.#schema, this.#table, this.#column] = [of('schema'), of('table'), of('column')];
+    this.#config = config;
+    this.#keys = listOf(config['message.key.columns'] ?? '', ';').map((item) => {
+      const colon = item.lastIndexOf(':');
+      if (colon < 1)
+        throw new ConnectConfigError('message.key.columns must be like public.orders:id,line;public.users:email.');
+      return [matcherOf('message.key.columns', [item.slice(0, colon)]), listOf(item.slice(colon + 1), ',')];
+    });
+    this.#masks = (['column.mask.with', 'column.truncate.to'] as const).flatMap((setting) =>
+      Object.entries(config[setting]).map(([key, patterns]): [Matcher | undefined, Mask] => {
+        const length = Number(/^(\d{1,6})\.chars$/.exec(key)?.[1]);
+        if (Number.isNaN(length)) throw new ConnectConfigError(`${setting}.${key} must be like ${setting}.12.chars.`);
+        const mask: Mask = setting === 'column.mask.with' ? () => '*'.repeat(length) : (text) => cut(text, length);
+        return [matcherOf(`${setting}.${key}`, listOf(patterns, ',')), mask];
+      }),
+    );
+  }
+
+  /** Whether there are masks or keys of the user's choice. */
+  get changesColumns(): boolean {
+    return this.#keys.length + this.#masks.length > 0;
+  }
+
+  topicOf(table: TableName): string {
+    const escapes = this.#config['topic.name.adjustment.mode'] === 'unicode';
+    return [this.#config['topic.prefix'], table.schema, table.name]
+      .map((part, index) => topicNameOf(part, escapes && index > 0))
+      .join('.');
+  }
+
+  /** The columns of the records' keys. */
+  keyOf(table: Table): readonly string[] {
+    const names = this.#keys.find(([matches]) => matches?.(fullName(table)))?.[1];
+    const columnOf = (name: string): string =>
+      table.columns.find((one) => one.name.toLowerCase() === name.toLowerCase())?.name ?? name;
+    return names?.map(columnOf) ?? table.key;
+  }
+
+  maskOf(table: TableName, column: string): Mask | undefined {
+    return this.#masks.find(([matches]) => matches?.(`${fullName(table)}.${column}`))?.[1];
+  }
+
+  /** A sentence for each setting that has no effect with these tables. */
+  ineffective(tables: readonly TableName[]): string[] {
+    const names = tables.map(fullName);
+    const isUnused = (matches: Matcher | undefined): boolean => matches !== undefined && !names.some(matches);
+    return [
+      ...(this.#config['include.schema.changes']
+        ? ['Schema changes have no events. Remove include.schema.changes.']
+        : []),
+      ...this.#config['table.include.list']
+        .filter((pattern) => isUnused(matcherOf('table.include.list', [pattern])))
+        .map((pattern) => `No table matches ${pattern} in table.include.list.`),
+      ...(this.#keys.some(([matches]) => isUnused(matches))
+        ? ['An item of message.key.columns matches no captured table.']
+        : []),
+    ];
   }
 
   hasTable(table: TableName): boolean {
@@ -49,4 +112,13 @@ export function matcherOf(setting: string, patterns: readonly string[]): ((name:
     }
   });
   return (name) => compiled.some((pattern) => pattern.matches(name));
+}
+
+function listOf(text: string, separator: string): string[] {
+  return text.split(separator).flatMap((item) => item.trim() || []);
+}
+
+/** Does not split a character of two code units. */
+function cut(text: string, length: number): string {
+  return text.slice(0, length).replace(/[\ud800-\udbff]$/, '');
 }

@@ -57,6 +57,10 @@ export class Inbox<Item> {
     this.#wake?.();
   }
 
+  get isEmpty(): boolean {
+    return this.#items.length === 0 && this.#failure === undefined;
+  }
+
   /** Waits a while for the first item or, with `untilFull`, for a whole batch. */
   async take(untilFull = false): Promise<Item[]> {
     this.#waitsUntilFull = untilFull;

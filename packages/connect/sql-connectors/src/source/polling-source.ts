@@ -7,11 +7,15 @@ import {
   type SourceBatch,
   type SourceContext,
   type SourceTask,
+  warn,
 } from '@ottla/connect';
-import { type CatalogTable, columnsNamed, type Database, fullName, type TableName } from '../database.ts';
-import type { PollingConfig } from '../settings.ts';
+import { type CatalogTable, type Column, columnsNamed, type Database, fullName, type TableName } from '../database.ts';
+import { heartbeatsPerCheck } from '../limits.ts';
+import { offsetsTableDefault, type PollingConfig } from '../settings.ts';
+import { Zone } from '../values/zones.ts';
 import { matcherOf } from './filter.ts';
-import { RowFormat } from './row-format.ts';
+import { clashesOf } from './names-check.ts';
+import { RowFormat, topicNameOf } from './row-format.ts';
 import { TableScan } from './table-scan.ts';
 
 interface Reading {
@@ -27,6 +31,7 @@ export class PollingSource implements SourceTask {
   readonly #context: SourceContext;
   readonly #offsets = new Map<string, JsonObject>();
   readonly #formats = new Map<string, { readonly shape: string; readonly format: RowFormat }>();
+  readonly #checkDueMs = new Map<string, number>();
   #unread: TableName[] = [];
   #reading: Reading | undefined;
   #nextRoundMs = 0;
@@ -69,12 +74,21 @@ export class PollingSource implements SourceTask {
       this.#unread = await polledTables(config, database);
     }
     const name = this.#unread.shift();
-    const table = name && (await database.describe(name));
+    const table = name && (await describe(config, database, name));
     if (table === undefined) return undefined;
     const order = orderOf(config, database, table);
     const conditions = order.map((column) => `${database.quote(column)} is not null`);
-    if (config.mode.startsWith('timestamp'))
-      conditions.push(`${database.quote(order[0] ?? '')} < ${database.ago(config['timestamp.delay.interval.ms'])}`);
+    const [time] = config.mode.startsWith('timestamp') ? columnsNamed(table, order) : [];
+    const aheadMs = time && Zone.concerns(time) ? (Zone.of(config['db.timezone'])?.offsetMs(clock.wallMs()) ?? 0) : 0;
+    // More rows may still get the current value of the column, and sort before those that were read.
+    if (time !== undefined)
+      conditions.push(
+        `${database.quote(time.name)} < ${database.ago(config['timestamp.delay.interval.ms'] + (time.tickMs ?? 0) - aheadMs)}`,
+      );
+    const isDue = clock.monotonicMs() >= (this.#checkDueMs.get(fullName(table)) ?? 0);
+    if (isDue)
+      this.#checkDueMs.set(fullName(table), clock.monotonicMs() + heartbeatsPerCheck * config['poll.interval.ms']);
+    for (const warning of isDue ? await warningsOf(config, database, table) : []) warn(this.#context, warning);
     const scan = new TableScan(database, table, {
       ...{ order, offset: this.#offsetOf(table), rowsMax: config['batch.max.rows'] },
       ...{ condition: conditions.join(' and ') || undefined, isWanted: () => true },
@@ -87,7 +101,12 @@ export class PollingSource implements SourceTask {
   #formatOf({ table }: TableScan): RowFormat {
     const [shape, known] = [JSON.stringify(table), this.#formats.get(fullName(table))];
     if (known?.shape === shape) return known.format;
-    const format = new RowFormat(table, this.#config['topic.prefix'] + table.name, () => true);
+    const format = new RowFormat(
+      table,
+      this.#config['topic.prefix'] + (this.#config.query === '' ? table.name : ''),
+      () => true,
+      (message) => warn(this.#context, message),
+    );
     this.#formats.set(fullName(table), { shape, format });
     return format;
   }
@@ -100,22 +119,70 @@ export class PollingSource implements SourceTask {
 export async function checkPolling(config: PollingConfig, database: Database): Promise<Finding[]> {
   const findings: Finding[] = [];
   for (const name of await polledTables(config, database)) {
-    const table = await database.describe(name);
+    const table = await describe(config, database, name);
     if (table === undefined) continue;
     const order = orderOf(config, database, table).join(', ');
     await database.query(`select * from ${table.from} limit 0`);
     findings.push({ level: 'ok', message: `${fullName(table)} is read ${order === '' ? 'whole' : `by ${order}`}.` });
+    for (const message of await warningsOf(config, database, table)) findings.push({ level: 'warning', message });
   }
   return findings;
 }
 
+/** A query counts as a view. */
+async function describe(config: PollingConfig, database: Database, name: TableName): Promise<CatalogTable | undefined> {
+  const from = `(${config.query.replace(/;\s*$/, '')}\n) as polled`;
+  const ofQuery = async (): Promise<CatalogTable> => {
+    const columns = await database.columnsOf(`select * from ${from}`);
+    return { ...name, columns, from, key: [], uniqueKeys: [], logsOldRows: false };
+  };
+  const [table, zone] = [
+    await (config.query === '' ? database.describe(name) : ofQuery()),
+    Zone.of(config['db.timezone']),
+  ];
+  if (table === undefined || zone === undefined) return table;
+  const columns = table.columns.map((column): Column => {
+    const { type } = column;
+    return type && Zone.concerns(column)
+      ? { ...column, type: { ...type, decode: (raw) => type.decode(zone.toUtc(String(raw))) } }
+      : column;
+  });
+  return { ...table, columns };
+}
+
+async function warningsOf(config: PollingConfig, database: Database, table: CatalogTable): Promise<string[]> {
+  const [order, warnings] = [orderOf(config, database, table), [] as string[]];
+  for (const { name } of columnsNamed(table, order).filter(({ isOptional }) => isOptional))
+    if ((await database.query(`select 1 from ${table.from} where ${database.quote(name)} is null limit 1`)).length > 0)
+      warnings.push(`${fullName(table)} has rows whose ${name} is NULL. They are not read until it has a value.`);
+  for (const { name, sqlType } of table.columns.filter(({ type }) => type === undefined))
+    warnings.push(`${fullName(table)}.${name} is left out, because it is a ${sqlType}.`);
+  const isUnique = table.uniqueKeys.some((key) => key.every((part) => order.includes(part)));
+  if (config.mode === 'incrementing' && table.uniqueKeys.length > 0 && !isUnique)
+    warnings.push(
+      `${fullName(table)}.${order.join()} is not unique. A row is missed if it gets a value that was read already.`,
+    );
+  return warnings;
+}
+
 async function polledTables(config: PollingConfig, database: Database): Promise<TableName[]> {
+  if (config.query !== '') return [{ schema: 'polled', name: 'query' }];
   const isIncluded = matcherOf('table.include.list', config['table.include.list']);
   const isExcluded = matcherOf('table.exclude.list', config['table.exclude.list']);
-  const tables = (await database.tables(true)).filter((table) => {
+  const tables = (await database.tables(isIncluded !== undefined)).filter((table) => {
     const names = table.schema === database.defaultSchema ? [table.name, fullName(table)] : [fullName(table)];
-    return isIncluded !== undefined && names.some(isIncluded) && !(isExcluded !== undefined && names.some(isExcluded));
+    const isOwn = table.schema === database.defaultSchema && table.name !== offsetsTableDefault;
+    return (
+      (isIncluded === undefined ? isOwn : names.some(isIncluded)) &&
+      !(isExcluded !== undefined && names.some(isExcluded))
+    );
   });
+  const [clash] = clashesOf(
+    tables,
+    ({ name }) => topicNameOf(config['topic.prefix'] + name),
+    'Read one with another topic.prefix.',
+  );
+  if (clash !== undefined) throw new ConnectConfigError(clash);
   if (tables.length > 0) return tables;
   throw new ConnectConfigError(`No table or view that ${database.address.user} can see matches table.include.list.`);
 }

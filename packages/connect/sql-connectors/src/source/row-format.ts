@@ -23,11 +23,18 @@ export class RowFormat {
   readonly #required: readonly number[];
 
   /** A key also has the columns that `isWanted` refuses. */
-  constructor(table: Table, topic: string, isWanted: (column: string) => boolean) {
+  constructor(table: Table, topic: string, isWanted: (column: string) => boolean, warn: (message: string) => unknown) {
     this.table = table;
     this.topic = topicNameOf(topic);
     const slots = table.columns.flatMap(({ name, type, isOptional }, index) =>
-      type === undefined ? [] : { name, index, decode: type.decode, schema: { ...type.schema, optional: isOptional } },
+      type === undefined
+        ? []
+        : {
+            name,
+            index,
+            decode: decoderOf(type, (loss) => warn(`${fullName(table)}.${name} ${loss}`)),
+            schema: { ...type.schema, optional: isOptional },
+          },
     );
     this.#slots = slots.filter(({ name }) => isWanted(name));
     this.#key = table.key.flatMap((key) => slots.find(({ name }) => name === key) ?? []);
@@ -73,15 +80,25 @@ export class RowFormat {
   }
 }
 
-/** Characters that a topic cannot have become `_`. */
-export function topicNameOf(name: string): string {
-  return name.replace(/[^\w.-]/g, '_');
+/** Characters that a topic cannot have become `_`. With `escapes`, they and dots become `_u` and four hexadecimal digits. */
+export function topicNameOf(name: string, escapes = false): string {
+  if (!escapes) return name.replace(/[^\w.-]/g, '_');
+  return name.replace(/[^\w-]|_(?=u[\da-f]{4})/g, (one) => `_u${one.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 /** Debezium's mark for an unchanged large value, or null if the type has no room for it. */
 export function markOf({ type, name }: Schema): string | Uint8Array | null {
   if (type === 'string') return unavailable;
   return type === 'bytes' && name === undefined ? Buffer.from(unavailable) : null;
+}
+
+function decoderOf({ decode, lossOf }: ColumnType, warn: (loss: string) => unknown): ColumnType['decode'] {
+  if (lossOf === undefined) return decode;
+  return (raw) => {
+    const loss = lossOf(raw);
+    if (loss !== undefined) warn(loss);
+    return decode(raw);
+  };
 }
 
 function structOf(name: string, slots: readonly Slot[]): StructSchema {

@@ -1,29 +1,29 @@
 /** Reads a table in the order of some columns, and can continue behind the last row of an earlier read. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Json, JsonObject } from '@ottla/connect';
-import { type CatalogTable, columnsNamed, type Database, type Raw, type Table } from '../database.ts';
+import { type CatalogTable, columnsNamed, type Database, type Raw, type Statement, type Table } from '../database.ts';
 import type { Inbox } from './inbox.ts';
 
 export interface ScanOptions {
   readonly order: readonly string[];
-  /** An earlier `TableScan.offset`. It is ignored if it has other columns than `order`. */
+  /** An earlier `Selection.offset`. It is ignored if it has other columns than `order`. */
   readonly offset: JsonObject | undefined;
-  readonly rowsMax: number;
   /** A further condition, without parameters. */
   readonly condition?: string | undefined;
   /** Columns that it refuses are not read, unless they are in the key or in `order`. */
   readonly isWanted: (column: CatalogTable['columns'][number]) => boolean;
 }
 
-export class TableScan {
+/** The query for the rows behind an offset. */
+export class Selection {
   /** Has the columns that are read. */
   readonly table: Table;
+  readonly statement: Statement;
   /** The place behind the rows so far. Empty if the order cannot be continued. */
   offset: JsonObject;
-  readonly #inbox: Inbox<Raw[]>;
   readonly #order: readonly string[];
 
-  constructor(database: Database, table: CatalogTable, { order, offset, rowsMax, condition, isWanted }: ScanOptions) {
+  constructor(database: Database, table: CatalogTable, { order, offset, condition, isWanted }: ScanOptions) {
     const needed = [...order, ...table.key];
     const columns = table.columns.filter((one) => needed.includes(one.name) || (one.type && isWanted(one)));
     this.table = { ...table, columns };
@@ -39,20 +39,36 @@ export class TableScan {
       ...(conditions.length === 0 ? [] : [`where ${conditions.join(' and ')}`]),
       ...(this.#order.length === 0 ? [] : [`order by ${list(order)}`]),
     ].join(' ');
-    this.#inbox = database.scan({ text, values: after?.values ?? [] }, rowsMax);
+    this.statement = { text, values: after?.values ?? [] };
+  }
+
+  /** Moves the offset behind these rows. */
+  pass(rows: readonly (readonly Raw[])[]): void {
+    const last = rows.at(-1);
+    if (last === undefined || this.#order.length === 0) return;
+    const valueOf = (name: string): Json => jsonOf(last[this.table.columns.findIndex((one) => one.name === name)]);
+    this.offset = { columns: this.#order, after: this.#order.map(valueOf) };
+  }
+}
+
+/** Streams a selection. The query begins at the first `read`. */
+export class TableScan extends Selection {
+  readonly #open: () => Inbox<Raw[]>;
+  #inbox: Inbox<Raw[]> | undefined;
+
+  constructor(database: Database, table: CatalogTable, options: ScanOptions & { readonly rowsMax: number }) {
+    super(database, table, options);
+    this.#open = () => database.scan(this.statement, options.rowsMax);
   }
 
   get isDone(): boolean {
-    return this.#inbox.isDrained;
+    return this.#inbox?.isDrained === true;
   }
 
   async read(): Promise<Raw[][]> {
+    this.#inbox ??= this.#open();
     const rows = await this.#inbox.take(true);
-    const last = rows.at(-1);
-    if (last !== undefined && this.#order.length > 0) {
-      const valueOf = (name: string): Json => jsonOf(last[this.table.columns.findIndex((one) => one.name === name)]);
-      this.offset = { columns: this.#order, after: this.#order.map(valueOf) };
-    }
+    this.pass(rows);
     return rows;
   }
 }

@@ -8,7 +8,7 @@ import {
   type Schema,
 } from '@ottla/connect';
 import type { ColumnType, TypeModes } from '../database.ts';
-import { parseDays, parseTimeMicros, parseTimestamp } from './times.ts';
+import { isoOfTimestamp, parseDays, parseTimeMicros, parseTimestamp } from './times.ts';
 
 /** Debezium's mark for a large value that did not change. */
 export const unavailable = '__debezium_unavailable_value';
@@ -45,12 +45,17 @@ export function decimalType(modes: TypeModes, precision: number | undefined, sca
 }
 
 export function dateType({ time }: TypeModes): ColumnType {
+  if (time === 'isostring')
+    return fromText(named('string', 'time.IsoDate'), (text) =>
+      isoOfTimestamp(text.replace(/-\d\d-\d\d/, '$& 00:00:00+00'), 0).replace('T00:00:00', ''),
+    );
   const schema = time === 'connect' ? ofConnect('int32', logicalNames.date) : named('int32', 'time.Date');
   return fromText(schema, parseDays);
 }
 
 /** `precision` is the number of decimals. */
 export function timeType({ time }: TypeModes, precision: number): ColumnType {
+  if (time === 'isostring') return fromText(named('string', 'time.IsoTime'), (text) => `${withoutZeros(text)}Z`);
   if (time === 'adaptive_time_microseconds' || (time === 'adaptive' && precision > 3))
     return fromText(named('int64', 'time.MicroTime'), parseTimeMicros);
   const schema = time === 'connect' ? ofConnect('int32', logicalNames.time) : named('int32', 'time.Time');
@@ -58,6 +63,10 @@ export function timeType({ time }: TypeModes, precision: number): ColumnType {
 }
 
 export function timestampType({ time }: TypeModes, precision: number): ColumnType {
+  if (time === 'isostring')
+    return fromText(named('string', 'time.IsoTimestamp'), (text) =>
+      isoOfTimestamp(withoutZeros(text).replace(' BC', '+00 BC'), 0),
+    );
   if (time !== 'connect' && precision > 3)
     return fromText(named('int64', 'time.MicroTimestamp'), (text) => parseTimestamp(text, 'micros'));
   const schema = time === 'connect' ? ofConnect('int64', logicalNames.timestamp) : named('int64', 'time.Timestamp');
@@ -69,7 +78,9 @@ export function zeroOf(schema: Schema): unknown {
   if (schema.name === logicalNames.decimal) return '0';
   if (schema.name === variableDecimal.name) return { scale: 0, value: new Uint8Array(1) };
   if (schema.name === 'io.debezium.time.ZonedTimestamp') return '1970-01-01T00:00:00.000000Z';
-  if (schema.name === 'io.debezium.time.ZonedTime') return '00:00:00Z';
+  if (schema.name === 'io.debezium.time.IsoTimestamp') return '1970-01-01T00:00:00Z';
+  if (schema.name === 'io.debezium.time.IsoDate') return '1970-01-01Z';
+  if (schema.name === 'io.debezium.time.ZonedTime' || schema.name === 'io.debezium.time.IsoTime') return '00:00:00Z';
   const zeros: Partial<Record<Schema['type'], unknown>> = {
     string: '',
     boolean: false,
@@ -94,6 +105,10 @@ const specialDecimals = new Map([
   ['Infinity', 'POSITIVE_INFINITY'],
   ['-Infinity', 'NEGATIVE_INFINITY'],
 ]);
+
+function withoutZeros(time: string): string {
+  return time.includes('.') ? time.replace(/\.?0*$/, '') : time;
+}
 
 function finite(text: string): string {
   if (text.charCodeAt(text.length - 1) <= 57) return text;

@@ -29,11 +29,7 @@ export function withConnectFlags(command: Command): Command {
   const ownDirectories = command.name() === 'worker' ? '' : ', beside the current one and that of the file';
   const variables = command.name() === 'worker' ? 'CONNECT_*' : 'all but OTTLA_*';
   return withRegistryFlag(clientCommand(command))
-    .addOption(
-      new Option('--group <name>', 'workers of one group share connectors and positions')
-        .default('connect')
-        .env('OTTLA_CONNECT_GROUP'),
-    )
+    .addOption(groupOption())
     .option('--plugin <module>', 'an npm package or a file with connectors or transforms; repeatable', repeated, [])
     .option('--allow-dir <directory>', `where connectors may read and write${ownDirectories}; repeatable`, repeated, [])
     .option('--secrets-dir <directory>', `where \${file:PATH} may read${ownDirectories}; repeatable`, repeated, [])
@@ -54,6 +50,12 @@ export function withConnectFlags(command: Command): Command {
         .default('info')
         .argParser(word(['debug', 'info', 'warn', 'error'])),
     );
+}
+
+export function groupOption(): Option {
+  return new Option('--group <name>', 'workers of one group share connectors and positions')
+    .default('connect')
+    .env('OTTLA_CONNECT_GROUP');
 }
 
 /** With `files`, the configs are the user's own, so they may reach more than those that a worker gets from the network. */

@@ -98,6 +98,9 @@ async function status(names: readonly string[], flags: RestFlags): Promise<void>
     ...rows.flatMap(({ name, id, trace }) =>
       trace === undefined ? [] : `\n${name}, task ${id}: ${trace}`.split('\n'),
     ),
+    ...rows.flatMap(({ name, id, warnings = [] }) =>
+      warnings.flatMap((one) => `\n${name}, task ${id}, warning: ${one}`.split('\n')),
+    ),
   );
 }
 

@@ -12,6 +12,7 @@ import { startProgress } from '../output/progress.ts';
 import { UsageError } from '../usage-error.ts';
 import { counted, repeated, say } from './client-options.ts';
 import { type ConnectFlags, connectOptionsOf, readConnectors, withConnectFlags } from './connect-flags.ts';
+import { addConnectRepairCommands } from './connect-repair.ts';
 import { addConnectRestCommands } from './connect-rest.ts';
 
 interface WorkerFlags extends ConnectFlags {
@@ -38,8 +39,9 @@ export function addConnectCommands(program: Command): void {
     .option('--reset-offsets', 'forget how far they have come, and begin again')
     .action(run);
   withConnectFlags(connect.command('check <file...>'))
-    .description('test the settings, the connection and the server of connectors, and change nothing')
+    .description('test the settings and the servers of connectors, and name what they cannot carry')
     .action(check);
+  addConnectRepairCommands(connect, untilSignal);
   const option = (flags: string, description: string): Option => {
     const made = new Option(flags, description);
     return made.required ? made.env(`OTTLA_CONNECT_${made.name().toUpperCase().replaceAll('-', '_')}`) : made;

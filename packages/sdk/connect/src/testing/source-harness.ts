@@ -3,7 +3,7 @@ import type { Timer } from '@ottla/base';
 import { harnessWaitMsMax } from '../limits.ts';
 import { type ContextOptions, createPluginContext } from '../main.ts';
 import { configOf } from '../parse-config.ts';
-import type { PluginContext, SourceBatch, SourceConnector, SourceTask } from '../plugin.ts';
+import type { PluginContext, SnapshotProgress, SourceBatch, SourceConnector, SourceTask } from '../plugin.ts';
 import { type ConnectRecord, type SourcePosition, sourcePartitionKey } from '../record.ts';
 import type { RawConfig } from '../settings.ts';
 
@@ -16,6 +16,9 @@ export class SourceHarness {
   /** The committed records. */
   readonly records: ConnectRecord[] = [];
   readonly rejected: { readonly record: ConnectRecord; readonly error: unknown }[] = [];
+  /** Those of the running task. */
+  warnings: readonly string[] = [];
+  readonly #requests = new Map<string, string>();
   readonly #positions = new Map<string, SourcePosition>();
   readonly #connector: SourceConnector;
   readonly #raw: RawConfig;
@@ -37,7 +40,12 @@ export class SourceHarness {
   /** Starts a task at the committed positions. */
   async start(): Promise<void> {
     const abort = new AbortController();
-    const context = createPluginContext({ ...this.#options, signal: abort.signal });
+    const warned = (warnings: readonly string[]): void => {
+      this.warnings = warnings;
+    };
+    warned([]);
+    const context = createPluginContext({ ...this.#options, signal: abort.signal, warned });
+    const { records } = this;
     const known = new Map(this.#positions);
     const task = await this.#connector.start(configOf(this.#connector, this.#raw, context), {
       ...context,
@@ -45,6 +53,11 @@ export class SourceHarness {
       taskCount: 1,
       positions: this.positions,
       position: (partition) => known.get(sourcePartitionKey(partition))?.offset ?? undefined,
+      snapshotRequests: () => [...this.#requests].map(([table, id]) => ({ table, id })),
+      published: async function* ({ topic }) {
+        const own = records.filter((record) => record.topic === topic);
+        if (own.length > 0) yield own;
+      },
       reject: (record, error) => {
         if (this.#options.tolerant !== true) throw error;
         this.rejected.push({ record, error });
@@ -91,6 +104,16 @@ export class SourceHarness {
       await this.commit();
     }
     return this.records;
+  }
+
+  /** Asks for a snapshot as `ottla connect snapshot` does, and polls until it has ended. */
+  async snapshot(table: string): Promise<SnapshotProgress> {
+    const id = String(Number(this.#requests.get(table) ?? 0) + 1);
+    const progress = (): SnapshotProgress =>
+      (this.#positions.get(sourcePartitionKey({ snapshot: table }))?.offset ?? {}) as unknown as SnapshotProgress;
+    this.#requests.set(table, id);
+    await this.readUntil(() => progress().id === id && ['done', 'refused'].includes(progress().state));
+    return progress();
   }
 
   /** Stops the task and drops the batches that were not committed. */

@@ -1,0 +1,50 @@
+/** The temporary files and the digests of `verify`. */
+import { createHash } from 'node:crypto';
+import { appendFileSync, createReadStream, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { spillBufferBytesMax } from './limits.ts';
+
+/** Files of lines in a directory that only this user can read. */
+export class Spill {
+  readonly #directory = mkdtempSync(join(tmpdir(), 'ottla-verify-'));
+  readonly #buffers = new Map<string, string>();
+  /** The characters on the disk. A small file stays in its buffer. */
+  readonly #written = new Map<string, number>();
+
+  add(file: string, line: string): void {
+    const text = `${this.#buffers.get(file) ?? ''}${line}\n`;
+    this.#buffers.set(file, text);
+    if (text.length > spillBufferBytesMax) this.#flush(file, text);
+  }
+
+  bytesOf(file: string): number {
+    return (this.#written.get(file) ?? 0) + (this.#buffers.get(file)?.length ?? 0);
+  }
+
+  async *read(file: string): AsyncGenerator<string[]> {
+    let rest = '';
+    if (this.#written.has(file))
+      for await (const chunk of createReadStream(join(this.#directory, file), 'utf8')) {
+        const lines = (rest + String(chunk)).split('\n');
+        rest = lines.pop() ?? '';
+        yield lines;
+      }
+    yield (this.#buffers.get(file) ?? '').split('\n').slice(0, -1);
+  }
+
+  close(): void {
+    rmSync(this.#directory, { recursive: true, force: true });
+  }
+
+  #flush(file: string, text: string): void {
+    appendFileSync(join(this.#directory, file), text);
+    this.#written.set(file, this.bytesOf(file));
+    this.#buffers.delete(file);
+  }
+}
+
+/** A short text stays as it is. */
+export function digestOf(text: string): string {
+  return text.length < 22 ? text : createHash('sha256').update(text).digest('base64').slice(0, 22);
+}

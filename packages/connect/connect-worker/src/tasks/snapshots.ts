@@ -1,0 +1,170 @@
+/** What a source needs of the worker to copy a table again: the requests, and the keys that it has published. */
+import { isDeepStrictEqual } from 'node:util';
+import { messageOf } from '@ottla/base';
+import { OttlaClientError } from '@ottla/client-core';
+import {
+  ConnectConfigError,
+  type ConnectRecord,
+  createPluginContext,
+  DataError,
+  type JsonObject,
+  type SnapshotProgress,
+  type SourceContext,
+  type SourcePosition,
+} from '@ottla/connect';
+import { Consumer } from '@ottla/consumer';
+import { Producer } from '@ottla/producer';
+import { requestPollMs } from '../limits.ts';
+import { type ConnectOptions, createRuntime } from '../runtime.ts';
+import { Positions } from './positions.ts';
+import type { Bytes, Stages } from './stages.ts';
+import type { TaskRun } from './task-run.ts';
+import { offsetsOf, TopicReader } from './topic-reader.ts';
+import { positionsTopicOf } from './topics.ts';
+
+export interface SnapshotOptions extends ConnectOptions {
+  /** Ends the wait. The request stays stored. */
+  readonly signal: AbortSignal;
+  /** Called about once a second; with undefined while the source has not taken the request. */
+  progressed?(progress: SnapshotProgress | undefined): void;
+}
+
+/** Asks a source, in a worker or in `run`, to copy a table again. Resolves with its last answer. */
+export async function requestSnapshot(
+  connector: string,
+  table: string,
+  options: SnapshotOptions,
+): Promise<SnapshotProgress | undefined> {
+  const runtime = createRuntime(options);
+  const context = createPluginContext({ signal: options.signal });
+  try {
+    const positions = new Positions(runtime, connector);
+    if (!(await positions.read(options.signal)).some(({ partition }) => 'server' in partition))
+      throw new ConnectConfigError(
+        `No postgres-source or mysql-source named ${connector} has run in the group ${runtime.group}.`,
+      );
+    const id = String(context.clock.wallMs());
+    const producer = new Producer<Bytes, Bytes>({ ...runtime.client, allowAutoTopicCreation: false });
+    await producer
+      .sendMany([positions.recordOf({ partition: { request: table }, offset: { id } })])
+      .finally(() => producer.close());
+    let progress: SnapshotProgress | undefined;
+    while (!options.signal.aborted && progress?.state !== 'done' && progress?.state !== 'refused') {
+      await context.sleep(requestPollMs);
+      const answer = (await positions.read()).find(({ partition }) => partition['snapshot'] === table)?.offset;
+      // A later request for the same table replaces this one.
+      progress = Number(answer?.['id']) >= Number(id) ? (answer as unknown as SnapshotProgress) : undefined;
+      options.progressed?.(progress);
+    }
+    return progress;
+  } finally {
+    await runtime.admin.close();
+  }
+}
+
+/** Requests are records in the topic of the positions. Call it before they are read, and give them to the result. */
+export async function followRequests(
+  run: TaskRun,
+): Promise<(known: readonly SourcePosition[]) => NonNullable<SourceContext['snapshotRequests']>> {
+  const { runtime, pipeline } = run.spec;
+  const { signal, logger } = run.context;
+  const place = { topic: positionsTopicOf(runtime.group, pipeline.name), partition: 0 };
+  const [end] = await runtime.admin.listOffsets([place], 'latest');
+  const requests = new Map<string, string>();
+  const add = ({ partition: { request }, offset }: SourcePosition): void => {
+    if (typeof request === 'string' && typeof offset?.['id'] === 'string') requests.set(request, offset['id']);
+  };
+  const consumer = new Consumer({ ...runtime.client, isolationLevel: 'read_uncommitted', autoOffsetReset: 'earliest' });
+  run.defer(() => consumer.close());
+  const follow = async (): Promise<void> => {
+    consumer.assign([place]);
+    consumer.seek(place, end?.offset ?? 0);
+    const decoder = new TextDecoder();
+    while (!signal.aborted) {
+      try {
+        for (const { key, value } of await consumer.poll(requestPollMs)) {
+          if (key === null || value === null) continue;
+          const [, partition] = JSON.parse(decoder.decode(key)) as [string, JsonObject];
+          if ('request' in partition) add({ partition, offset: JSON.parse(decoder.decode(value)) as JsonObject });
+        }
+      } catch (error) {
+        if (!run.context.signal.aborted) logger.warn('connect.requests.failed', { reason: messageOf(error) });
+      }
+      await run.context.sleep(requestPollMs);
+    }
+  };
+  return (known) => {
+    for (const position of known) add(position);
+    void follow();
+    return () => [...requests].map(([table, id]) => ({ table, id }));
+  };
+}
+
+/** See `SourceContext.published`. */
+export async function* publishedLike(
+  run: TaskRun,
+  stages: Stages,
+  sample: ConnectRecord,
+): AsyncGenerator<Pick<ConnectRecord, 'key' | 'value'>[]> {
+  const { runtime } = run.spec;
+  const changed = transformed(stages, sample);
+  const topic = changed?.topic ?? sample.topic;
+  // Without the field `source`, a topic that a transform has chosen may have the rows of other tables.
+  const isHidden =
+    (topic !== sample.topic && !sourceOf(changed?.value)) || !isDeepStrictEqual(changed?.key, sample.key);
+  try {
+    if ((await offsetsOf(runtime, topic, 'latest')).every(({ offset }) => offset === 0)) return;
+    for await (const stored of new TopicReader(runtime, run.context.signal).read(topic)) {
+      const records = [];
+      for (const one of stored) {
+        const { key, value } = await stages.convertBack(one);
+        // A transform may route several tables to one topic.
+        const [source, own] = [sourceOf(value.value), sourceOf(sample.value)];
+        if (source && ['name', 'db', 'schema', 'table'].some((part) => source[part] !== own?.[part])) continue;
+        if (isHidden && value.value === null) continue;
+        if (isHidden) throw new DataError('the transforms hide which row a record belongs to.');
+        if (key.value !== null && !hasFieldsOf(key.value, sample))
+          throw new DataError('the topic has keys of another form.');
+        records.push({ key: key.value, value: value.value });
+      }
+      yield records;
+    }
+  } catch (cause) {
+    const isRefused =
+      cause instanceof OttlaClientError && /AUTHORIZATION_FAILED$|^INVALID_TOPIC/.test(cause.kafkaError ?? '');
+    throw isRefused ? new DataError(`the worker may not read ${topic}.`, { cause }) : cause;
+  }
+}
+
+/** Undefined unless the value is a change event. */
+function sourceOf(value: unknown): Readonly<Record<string, unknown>> | undefined {
+  const { op, source } = (value ?? {}) as { op?: unknown; source?: unknown };
+  return typeof op === 'string' && typeof source === 'object' && source !== null
+    ? (source as Record<string, unknown>)
+    : undefined;
+}
+
+/** Null if a transform drops or refuses the record. */
+export function transformed(stages: Stages, sample: ConnectRecord): ConnectRecord | null {
+  try {
+    return stages.transform(sample);
+  } catch {
+    // The sample has no real values.
+    return null;
+  }
+}
+
+/** JSON without a schema gives bytes and decimals back as Base64, which is another value. */
+function hasFieldsOf(key: unknown, { key: wanted, keySchema }: ConnectRecord): boolean {
+  const fields = keySchema?.type === 'struct' ? keySchema.fields : [];
+  if (typeof key !== 'object' || key === null || Object.keys(key).length !== fields.length) return false;
+  const kindOf = (value: unknown): string => (typeof value === 'bigint' ? 'number' : typeof value);
+  return fields.every(({ name, schema }) => {
+    const [value, zero] = [key, wanted].map((struct) => (struct as Record<string, unknown>)[name]);
+    if (value === null || zero === null) return value !== undefined;
+    return (
+      kindOf(value) === kindOf(zero) &&
+      (schema.type !== 'bytes' || typeof value !== 'string' || /^-?[\d.]+$/.test(value))
+    );
+  });
+}

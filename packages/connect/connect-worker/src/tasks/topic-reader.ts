@@ -1,0 +1,64 @@
+/** Reads the committed records of topics from their start, without a group. */
+import { OttlaClientError } from '@ottla/client-core';
+import type { PartitionOffset } from '@ottla/connect';
+import { Consumer } from '@ottla/consumer';
+import { sinkPrefetchBytes } from '../limits.ts';
+import type { Runtime } from '../runtime.ts';
+import type { StoredRecord } from './stages.ts';
+
+/** The first or the next offset of each partition. A topic that does not exist has none. */
+export async function offsetsOf(
+  { admin }: Runtime,
+  topic: string,
+  which: 'earliest' | 'latest',
+): Promise<PartitionOffset[]> {
+  try {
+    const [described] = await admin.describeTopics([topic], { sizes: false });
+    const places = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition }));
+    return (await admin.listOffsets(places, which)).map(({ partition, offset }) => ({ topic, partition, offset }));
+  } catch (error) {
+    if (error instanceof OttlaClientError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return [];
+    throw error;
+  }
+}
+
+export class TopicReader {
+  readonly #runtime: Runtime;
+  readonly #signal: AbortSignal;
+  /** By topic and partition, where the next read begins. */
+  readonly #next = new Map<string, number>();
+
+  constructor(runtime: Runtime, signal: AbortSignal) {
+    this.#runtime = runtime;
+    this.#signal = signal;
+  }
+
+  /** The records behind those of the last call, at least up to the present end. It waits for open transactions. */
+  async *read(topic: string): AsyncGenerator<readonly StoredRecord[]> {
+    const nextOf = (partition: number): number | undefined => this.#next.get(`${topic}/${partition}`);
+    const ends = (await offsetsOf(this.#runtime, topic, 'latest')).filter(
+      (end) => end.offset > (nextOf(end.partition) ?? 0),
+    );
+    if (ends.length === 0) return;
+    const consumer = new Consumer({
+      ...this.#runtime.client,
+      ...({ isolationLevel: 'read_committed', autoOffsetReset: 'earliest' } as const),
+      ...{ maxPollRecords: 2_000, prefetchBytes: sinkPrefetchBytes },
+    });
+    try {
+      consumer.assign(ends.map(({ partition }) => ({ topic, partition })));
+      for (const end of ends) {
+        const offset = nextOf(end.partition);
+        if (offset !== undefined) consumer.seek(end, offset);
+      }
+      while (ends.some((end) => (consumer.positionNow(end) ?? 0) < end.offset)) {
+        this.#signal.throwIfAborted();
+        const records = await consumer.poll(50);
+        if (records.length > 0) yield records;
+      }
+      for (const end of ends) this.#next.set(`${topic}/${end.partition}`, consumer.positionNow(end) ?? end.offset);
+    } finally {
+      await consumer.close();
+    }
+  }
+}

@@ -1,0 +1,59 @@
+/** The row in a source's record, which may be a change event or the row itself. */
+import { type ComparedRow, logicalNames, type Schema, type SchemaAndValue, type Struct } from '@ottla/connect';
+
+/** Debezium's mark for a large value that did not change: as text, and as bytes in hexadecimal and in Base64. */
+const marks = new Set<string | null>(
+  (['utf8', 'hex', 'base64'] as const).map((form) => Buffer.from('__debezium_unavailable_value').toString(form)),
+);
+
+/** Undefined for a row without a key. */
+export function rowOfEvent(
+  name: string,
+  key: SchemaAndValue,
+  { schema, value }: SchemaAndValue,
+): ComparedRow | undefined {
+  const event = isStruct(value) && typeof value['op'] === 'string' && 'source' in value ? value : undefined;
+  if (event?.['op'] === 't') return { name, values: null };
+  if (key.value === null || key.value === undefined) return undefined;
+  const parts = entriesOf(key.schema, key.value).sort(([one], [other]) => (one < other ? -1 : 1));
+  const shown = parts
+    .map(([column, text]) => `${column}=${/^[\w.:-]+$/.test(text ?? '') ? String(text) : JSON.stringify(text)}`)
+    .join(' ');
+  const row = event === undefined ? value : event['after'];
+  if (row === null || row === undefined || (isStruct(row) && row['__deleted'] === 'true'))
+    return { name, key: shown, values: null };
+  // The transform unwrap adds fields with this prefix, which describe the event.
+  const all = entriesOf(event === undefined ? schema : fieldOf(schema, 'after'), row).filter(
+    ([column]) => event !== undefined || !column.startsWith('__'),
+  );
+  const values = all.filter(([, text]) => !marks.has(text));
+  return { name, key: shown, values, isPartial: values.length < all.length };
+}
+
+function entriesOf(schema: Schema | undefined, value: unknown): [string, string | null][] {
+  if (!isStruct(value)) return [['value', textOf(schema, value)]];
+  const fields =
+    schema?.type === 'struct' ? schema.fields : Object.keys(value).map((name) => ({ name, schema: undefined }));
+  return fields.map((field) => [field.name, textOf(field.schema, value[field.name])]);
+}
+
+function textOf(schema: Schema | undefined, value: unknown): string | null {
+  if (value === null || value === undefined) return null;
+  if (typeof value === 'string') {
+    const isPadded = schema?.name === logicalNames.decimal || schema?.name === 'io.debezium.time.ZonedTimestamp';
+    return isPadded && value.includes('.') ? value.replace(/\.?0*(Z?)$/, '$1') : value;
+  }
+  if (typeof value === 'number' && schema?.type === 'float32') return String(Math.fround(value));
+  if (value instanceof Uint8Array) return Buffer.from(value).toString('hex');
+  if (Array.isArray(value))
+    return JSON.stringify(value.map((item) => textOf(schema?.type === 'array' ? schema.items : undefined, item)));
+  return isStruct(value) ? JSON.stringify(entriesOf(schema, value)) : `${value as number | bigint | boolean}`;
+}
+
+function fieldOf(schema: Schema | undefined, name: string): Schema | undefined {
+  return schema?.type === 'struct' ? schema.fields.find((field) => field.name === name)?.schema : undefined;
+}
+
+function isStruct(value: unknown): value is Struct {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array);
+}

@@ -1,0 +1,65 @@
+/**
+ * Holds the entries of a transaction back until its end. The log also has rows that `ROLLBACK` or `ROLLBACK TO` undid, if their
+ * transaction had touched a temporary or a MyISAM table. A transaction that is too large to hold is read twice.
+ */
+import { heldTransactionBytesMax } from '../limits.ts';
+import { type BinlogEntry, skipped } from './log-events.ts';
+
+/** Ranges of entries that were rolled back, counted from the start of their transaction. The end is exclusive. */
+export type Undone = readonly (readonly [start: number, end: number])[];
+
+/** `again`: read the log again from the last boundary, and give `undone` to a new `Commits`. */
+export type Committed = BinlogEntry | { readonly kind: 'again'; readonly undone: Undone };
+
+export class Commits {
+  readonly #savepoints = new Map<string, number>();
+  #held: BinlogEntry[] = [];
+  #undone: [number, number][] = [];
+  #count = 0;
+  #bytes = 0;
+  /** Set during the second reading of a transaction. */
+  #known: Undone | undefined;
+  #isOver = false;
+
+  constructor(known?: Undone) {
+    this.#known = known;
+  }
+
+  /** The entries that may be published now. */
+  add(entry: BinlogEntry): Committed[] {
+    if (this.#isOver) return [];
+    if (entry.kind === 'boundary' || entry.kind === 'file') return this.#end(entry);
+    // A statement outside a transaction has no event behind it that would release it.
+    if (this.#count === 0 && isAlone(entry)) return [entry];
+    const index = this.#count++;
+    if (this.#known !== undefined) return [unlessUndone(entry, index, this.#known)];
+    if (entry.kind === 'statement') {
+      const [, verb, name = ''] = /^(SAVEPOINT |ROLLBACK TO |ROLLBACK$)[`"]?(.*?)[`"]?$/s.exec(entry.text) ?? [];
+      if (verb === 'SAVEPOINT ') this.#savepoints.set(name.toLowerCase(), index);
+      else if (verb !== undefined) this.#undone.push([this.#savepoints.get(name.toLowerCase()) ?? 0, index]);
+    }
+    this.#bytes += 100 + (entry.kind === 'rows' ? entry.images.length : 0);
+    if (this.#bytes > heldTransactionBytesMax) this.#held.length = 0;
+    else this.#held.push(entry);
+    return [];
+  }
+
+  #end(boundary: BinlogEntry): Committed[] {
+    const undone = this.#undone;
+    this.#isOver = this.#bytes > heldTransactionBytesMax;
+    if (this.#isOver) return [{ kind: 'again', undone }];
+    const entries = this.#held.map((entry, index) => unlessUndone(entry, index, undone));
+    if (this.#count > 0) this.#known = undefined;
+    [this.#held, this.#undone, this.#count, this.#bytes] = [[], [], 0, 0];
+    this.#savepoints.clear();
+    return [...entries, boundary];
+  }
+}
+
+function unlessUndone(entry: BinlogEntry, index: number, undone: Undone): BinlogEntry {
+  return entry.kind === 'rows' && undone.some(([start, end]) => index >= start && index < end) ? skipped(entry) : entry;
+}
+
+function isAlone(entry: BinlogEntry): boolean {
+  return entry.kind === 'incident' || (entry.kind === 'statement' && !/^(BEGIN$|SAVEPOINT |ROLLBACK)/.test(entry.text));
+}

@@ -1,0 +1,190 @@
+/** Turns the events of a binary log into entries. Rows stay bytes, and those of other tables are only counted. */
+import { ConnectConfigError } from '@ottla/connect';
+import { fullName, type TableName } from '../database.ts';
+import { cachedShapesMax } from '../limits.ts';
+import { Cursor } from './cursor.ts';
+import { type Read, readImages, skipperOf, uncompressed } from './row-images.ts';
+import { type LoggedTable, readTableMap } from './table-map.ts';
+
+export interface RowsEntry {
+  readonly kind: 'rows';
+  readonly op: 'c' | 'u' | 'd';
+  readonly table: LoggedTable;
+  readonly images: Buffer;
+  readonly timeMs: number;
+}
+
+export type BinlogEntry =
+  | { readonly kind: 'file'; readonly file: string; readonly position: number }
+  /** Between two transactions. `gtid` is that of the next one. */
+  | { readonly kind: 'boundary'; readonly position: number; readonly gtid?: string | undefined }
+  | { readonly kind: 'statement'; readonly text: string; readonly schema: string; readonly timeMs: number }
+  | { readonly kind: 'skipped'; readonly rows: number }
+  /** The server says that changes are missing here. */
+  | { readonly kind: 'incident' }
+  | RowsEntry;
+
+export interface EventOptions {
+  readonly isMariaDb: boolean;
+  /** Whether the events before the first description of a file end in a checksum. */
+  readonly hasChecksums: boolean;
+  readonly isCaptured: (table: TableName) => boolean;
+}
+
+export const startOver = "Delete the connector's offsets to copy the tables again.";
+
+const headerBytes = 19;
+/** The first of three codes for written, updated and deleted rows. MariaDB has the compressed ones. */
+const rowEvents = [
+  { first: 23, hasExtra: false, isCompressed: false },
+  { first: 30, hasExtra: true, isCompressed: false },
+  { first: 166, hasExtra: false, isCompressed: true },
+  { first: 169, hasExtra: true, isCompressed: true },
+];
+const partialUpdate = 39;
+const skippers = new WeakMap<LoggedTable, readonly Read[]>();
+
+export class LogEvents {
+  readonly #options: EventOptions;
+  /** Those of the current transaction, by their ids. */
+  readonly #tables = new Map<number, LoggedTable>();
+  /** By the bytes of their events, so that a table is the same object while it keeps its columns. */
+  readonly #known = new Map<string, LoggedTable>();
+  #checksumBytes: number;
+
+  constructor(options: EventOptions) {
+    this.#options = options;
+    this.#checksumBytes = options.hasChecksums ? 4 : 0;
+  }
+
+  /** The memory of `event` may be reused after the call. */
+  entriesOf(event: Buffer): BinlogEntry[] {
+    const [type, timeMs, end] = [event.readUInt8(4), event.readUInt32LE(0) * 1_000, event.readUInt32LE(13)];
+    if (type === 15) this.#checksumBytes = event.at(-5) === 1 ? 4 : 0;
+    const body = new Cursor(event.subarray(headerBytes, event.length - this.#checksumBytes));
+    switch (type) {
+      case 2:
+      case 18:
+      case 165: {
+        const statement = statementOf(type, body, timeMs);
+        const isLast = /^(COMMIT|ROLLBACK)$/.test(statement.text);
+        return isLast ? [statement, { kind: 'boundary', position: end }] : [statement];
+      }
+      case 4:
+        return [{ kind: 'file', position: Number(body.long()), file: body.rest().toString() }];
+      case 16:
+        return [{ kind: 'boundary', position: end }];
+      case 19:
+        this.#addTable(body);
+        return [];
+      case 26:
+        return [{ kind: 'incident' }];
+      case 33:
+      case 34:
+      case 42:
+      case 162:
+        this.#tables.clear();
+        return [{ kind: 'boundary', position: end - event.length, gtid: gtidOf(type, body, event.readUInt32LE(5)) }];
+      case 38:
+        if (![...this.#tables.values()].some(this.#options.isCaptured)) return [];
+        throw new ConnectConfigError(
+          `An XA transaction has changed a captured table. Those are not supported. ${startOver}`,
+        );
+      case 40:
+        throw new ConnectConfigError(
+          `A transaction was logged while binlog_transaction_compression was ON. Set it to OFF. ${startOver}`,
+        );
+      default:
+        return this.#rowsOf(type, body, timeMs);
+    }
+  }
+
+  #addTable(body: Cursor): void {
+    const id = body.number(6);
+    const bytes = body.bytes.subarray(8);
+    const shape = bytes.toString('latin1');
+    let table = this.#known.get(shape);
+    if (table === undefined) {
+      table = this.#tableOf(Buffer.from(bytes));
+      if (this.#known.size >= cachedShapesMax) this.#known.clear();
+      this.#known.set(shape, table);
+    }
+    this.#tables.set(id, table);
+  }
+
+  /** A table that is not captured must not stop the source, whatever its columns are. */
+  #tableOf(bytes: Buffer): LoggedTable {
+    const [schema = '', name = ''] = [0, bytes.readUInt8(0) + 2].map((at) =>
+      bytes.toString('utf8', at + 1, at + 1 + bytes.readUInt8(at)),
+    );
+    try {
+      return readTableMap(bytes, this.#options.isMariaDb);
+    } catch (cause) {
+      if (!this.#options.isCaptured({ schema, name })) return { schema, name, columns: [], key: [] };
+      throw new ConnectConfigError(`The columns of ${schema}.${name} cannot be read. Exclude the table.`, { cause });
+    }
+  }
+
+  #rowsOf(given: number, body: Cursor, timeMs: number): BinlogEntry[] {
+    const type = given === partialUpdate ? 31 : given;
+    const form = rowEvents.find(({ first }) => type >= first && type < first + 3);
+    const table = form && this.#tables.get(body.number(6));
+    if (form === undefined || table === undefined) return [];
+    const op = type === form.first ? 'c' : type === form.first + 1 ? 'u' : 'd';
+    body.skip(2);
+    if (form.hasExtra) body.skip(body.number(2) - 2);
+    const count = body.packed();
+    const present = (op === 'u' ? [0, 1] : [0]).map(() => body.take((count + 7) >> 3));
+    const images = form.isCompressed ? uncompressed(body.rest()) : body.rest();
+    const entry: RowsEntry = { kind: 'rows', op, table, images, timeMs };
+    if (!this.#options.isCaptured(table)) return [skipped(entry)];
+    if (table.columns[0]?.name === '') throw written(table, 'binlog_row_metadata was not FULL');
+    if (given === partialUpdate) throw written(table, 'binlog_row_value_options was not empty');
+    if (present.some((bits) => table.columns.some((_, index) => (((bits[index >> 3] ?? 0) >> (index & 7)) & 1) === 0)))
+      throw written(table, 'binlog_row_image was not FULL');
+    return [{ ...entry, images: Buffer.from(images) }];
+  }
+}
+
+/** A position counts the rows of all tables, so that it stays valid when the patterns change. */
+export function skipped({ op, table, images }: RowsEntry): BinlogEntry {
+  try {
+    const readers = skippers.get(table) ?? table.columns.map(skipperOf);
+    skippers.set(table, readers);
+    const count = readers.length === 0 ? 1 : readImages(images, readers).length;
+    return { kind: 'skipped', rows: op === 'u' ? count >> 1 : count };
+  } catch {
+    // Any number serves that is the same at each reading.
+    return { kind: 'skipped', rows: 1 };
+  }
+}
+
+function statementOf(type: number, body: Cursor, timeMs: number): BinlogEntry & { kind: 'statement' } {
+  body.skip(8);
+  const schemaBytes = body.number(1);
+  body.skip(2);
+  // The event of LOAD DATA also says where its file is.
+  body.skip(body.number(2) + (type === 18 ? 13 : 0));
+  const schema = body.take(schemaBytes + 1).toString('utf8', 0, schemaBytes);
+  return {
+    kind: 'statement',
+    schema,
+    text: (type === 165 ? uncompressed(body.rest()) : body.rest()).toString(),
+    timeMs,
+  };
+}
+
+/** Undefined for a transaction without an id, or with a tag. */
+function gtidOf(type: number, body: Cursor, serverId: number): string | undefined {
+  if (type === 162) {
+    const sequence = body.long();
+    return `${body.number(4)}-${serverId}-${sequence}`;
+  }
+  if (type !== 33) return undefined;
+  const uuid = body.take(17).toString('hex', 1);
+  return `${uuid.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')}:${body.long()}`;
+}
+
+function written(table: TableName, state: string): Error {
+  return new ConnectConfigError(`A change of ${fullName(table)} was logged while ${state}. Set it so. ${startOver}`);
+}

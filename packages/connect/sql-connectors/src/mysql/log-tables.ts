@@ -1,0 +1,149 @@
+/** Decodes the rows of captured tables. The log has the columns as they were at the change; the catalog adds what it lacks. */
+import { ConnectConfigError } from '@ottla/connect';
+import { type Column, fullName, type Raw, type Table } from '../database.ts';
+import { convertedTextsMax } from '../limits.ts';
+import type { Change } from '../source/change-log.ts';
+import type { MySql } from './database.ts';
+import type { RowsEntry } from './log-events.ts';
+import { formOf, type Read, readImages, type Text } from './row-images.ts';
+import { binaryCollation, codes, type LoggedColumn, type LoggedTable } from './table-map.ts';
+import { columnType, textOfBytes } from './types.ts';
+
+/** Undefined for a row of a system-versioned table's history. */
+export type LoggedRow = Pick<Change, 'op' | 'before' | 'after'> | undefined;
+
+interface Format {
+  readonly table: Table;
+  readonly readers: readonly Read[];
+  /** The columns whose bytes the server turns into text, with their character sets. */
+  readonly converted: readonly (readonly [index: number, charset: string])[];
+  /** The column that tells when a row became history, or -1. */
+  readonly rowEnd: number;
+}
+
+interface Charset {
+  readonly name: string;
+  readonly decode: Text['decode'];
+}
+
+export class LogTables {
+  readonly #database: MySql;
+  readonly #formats = new WeakMap<LoggedTable, Format>();
+  readonly #charsets = new Map<number, Charset>([[binaryCollation, { name: 'utf8mb4', decode: String }]]);
+
+  constructor(database: MySql) {
+    this.#database = database;
+  }
+
+  async decode({ op, table: logged, images: bytes }: RowsEntry): Promise<{ table: Table; rows: LoggedRow[] }> {
+    const { table, readers, converted, rowEnd } = this.#formats.get(logged) ?? (await this.#formatOf(logged));
+    const images = readImages(bytes, readers);
+    for (const [index, charset] of converted) {
+      const filled = images.filter((image) => image[index] !== null);
+      const texts = await this.#convert(
+        filled.map((image) => image[index] as Buffer),
+        charset,
+      );
+      for (const [place, image] of filled.entries()) image[index] = texts[place] ?? '';
+    }
+    const current = (image: Raw[] | undefined): Raw[] | undefined =>
+      rowEnd < 0 || /^(2038-01-19 03:14:07|2106-02-07 06:28:15)\.9+$/.test(String(image?.[rowEnd])) ? image : undefined;
+    const rows: LoggedRow[] = [];
+    for (let next = 0; next < images.length; ) {
+      const before = op === 'c' ? undefined : current(images[next++]);
+      const after = op === 'd' ? undefined : current(images[next++]);
+      rows.push(
+        (before ?? after) && { op: before === undefined ? 'c' : after === undefined ? 'd' : 'u', before, after },
+      );
+    }
+    return { table, rows };
+  }
+
+  async #formatOf(logged: LoggedTable): Promise<Format> {
+    const current = await this.#database.describe(logged);
+    const [columns, readers, converted]: [Column[], Read[], [number, string][]] = [[], [], []];
+    const names = logged.key.map((index) => logged.columns[index]?.name ?? '');
+    // A dropped table has no catalog entry, but the key of a versioned one ends with this column.
+    const rowEnd = current === undefined ? names.find((name) => name === 'row_end') : current.rowEnd;
+    for (const [index, column] of logged.columns.entries()) {
+      const { name } = column;
+      const charset = await this.#charsetOf(column.collation);
+      const [written, read] = formOf(column, { ...charset, labels: await this.#convert(column.labels, charset.name) });
+      const declared = current?.columns.find((one) => one.name === name);
+      refuseOldFraction(logged, column, declared);
+      const isAddress = /^(uuid|inet\d)$/.test(declared?.sqlType ?? '') && written.startsWith('binary');
+      const isVector = declared?.sqlType.startsWith('vector') === true && written === 'blob';
+      const sqlType = declared !== undefined && (isAddress || isVector) ? declared.sqlType : written;
+      // MariaDB logs the hidden columns of long unique indexes and of system versioning.
+      const hidden = rowEnd === undefined ? /^DB_ROW_HASH_\d+$/ : /^(DB_ROW_HASH_\d+|row_start|row_end)$/;
+      const type = declared === undefined && hidden.test(name) ? undefined : columnType(sqlType, this.#database.modes);
+      columns.push({
+        name,
+        sqlType,
+        type,
+        isOptional: declared?.isOptional ?? !names.includes(name),
+        isGenerated: false,
+      });
+      readers.push(isAddress ? (cursor) => textOfBytes(sqlType, read(cursor) as Buffer) : read);
+      if (written === 'text' && charset.decode === undefined) converted.push([index, charset.name]);
+    }
+    // The server does not log a unique index over a prefix or a hash as the key.
+    const unique = current?.key.every((part) => columns.some(({ name }) => name === part)) === true ? current.key : [];
+    const key = names.length > 0 ? names.filter((name) => name !== rowEnd) : unique;
+    const table = { schema: logged.schema, name: logged.name, columns, key };
+    const format = { table, readers, converted, rowEnd: columns.findIndex(({ name }) => name === rowEnd) };
+    this.#formats.set(logged, format);
+    return format;
+  }
+
+  /** The server is asked what bytes mean, so the text is that of a query for each character set that it has. */
+  async #charsetOf(collation: number): Promise<Charset> {
+    const known = this.#charsets.get(collation);
+    if (known !== undefined) return known;
+    const find = (table: string): Promise<Raw[][]> =>
+      this.#database.query(`select character_set_name, maxlen from information_schema.${table}
+        join information_schema.character_sets using (character_set_name) where id = ${collation}`);
+    // Only this table has the collations that MariaDB shares between character sets.
+    const [[given, bytesMax] = []] = await find('collations').then((rows) =>
+      rows.length > 0 ? rows : find('collation_character_set_applicability'),
+    );
+    if (given === undefined) throw new ConnectConfigError(`The server has no collation with the id ${collation}.`);
+    const name = String(given);
+    let decode: Text['decode'] = name.startsWith('utf8') ? String : undefined;
+    if (Number(bytesMax) === 1) {
+      const letters = await this.#convert(
+        Array.from({ length: 256 }, (_, byte) => Buffer.of(byte)),
+        name,
+      );
+      decode = (bytes) => {
+        let text = '';
+        for (const byte of bytes) text += letters[byte] ?? '';
+        return text;
+      };
+    }
+    this.#charsets.set(collation, { name, decode });
+    return { name, decode };
+  }
+
+  async #convert(values: readonly Buffer[], charset: string): Promise<string[]> {
+    if (charset.startsWith('utf8')) return values.map(String);
+    const texts: string[] = [];
+    for (let start = 0; start < values.length; start += convertedTextsMax) {
+      const list = values
+        .slice(start, start + convertedTextsMax)
+        .map((bytes) => `convert(x'${bytes.toString('hex')}' using ${this.#database.quote(charset)}) t`);
+      const [row = []] = await this.#database.query(`select ${list.join()}`);
+      texts.push(...row.map((text) => String(text ?? '?')));
+    }
+    return texts;
+  }
+}
+
+/** The log does not have the length of a time with a fraction in the format of MariaDB 5.3. */
+function refuseOldFraction(table: LoggedTable, { code, name }: LoggedColumn, declared: Column | undefined): void {
+  const isOld = code === codes.oldTime || code === codes.oldDateTime || code === codes.oldTimestamp;
+  if (isOld && /\([1-6]\)/.test(declared?.sqlType ?? ''))
+    throw new ConnectConfigError(
+      `${fullName(table)}.${name} has an old format. Run ALTER TABLE … FORCE, and delete the connector's offsets.`,
+    );
+}

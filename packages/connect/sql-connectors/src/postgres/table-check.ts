@@ -1,0 +1,90 @@
+/** What the catalog says about the captured tables that logical replication cannot carry. */
+import type { Finding } from '@ottla/connect';
+import { fullName, quoteTable, type TableName } from '../database.ts';
+import type { Filter } from '../source/filter.ts';
+import type { Postgres } from './database.ts';
+
+/** The condition that the table `c` has a replica identity. */
+export const hasIdentity = `(c.relreplident = 'f' or exists (select from pg_index where indrelid = c.oid and indimmediate
+  and (indisreplident or indisprimary and c.relreplident = 'd')))`;
+
+const roots = `pg_class r join pg_namespace rn on rn.oid = r.relnamespace`;
+const isRoot = `r.relkind in ('r', 'p') and not r.relispartition and r.relpersistence <> 't'`;
+const leavesQuery = `select rn.nspname, r.relname, n.nspname, c.relname, ${hasIdentity}, r.relreplident = 'f' and c.relreplident <> 'f',
+  c.relkind = 'f' or c.relpersistence <> 'p' from ${roots} cross join pg_partition_tree(r.oid) tree
+  join pg_class c on c.oid = tree.relid join pg_namespace n on n.oid = c.relnamespace
+  where ${isRoot} and r.relkind = 'p' and tree.isleaf order by 1, 2, 3, 4`;
+const childrenQuery = `select rn.nspname, r.relname, n.nspname, c.relname from ${roots} join pg_inherits on inhparent = r.oid
+  join pg_class c on c.oid = inhrelid join pg_namespace n on n.oid = c.relnamespace where r.relkind = 'r' order by 1, 2, 3, 4`;
+const keysQuery = `select rn.nspname, r.relname, indisprimary is not null, indimmediate, r.relkind = 'p' from ${roots}
+  left join pg_index on indrelid = r.oid and indisprimary where ${isRoot} and r.relreplident = 'f' order by 1, 2`;
+const generatedQuery = `select rn.nspname, r.relname, attname,
+  exists (select from pg_index where indrelid = r.oid and (indisprimary or indisreplident) and attnum = any(indkey))
+  from ${roots} join pg_attribute on attrelid = r.oid where ${isRoot} and attgenerated <> '' and not attisdropped order by 1, 2, 3`;
+
+const typesQuery = `select rn.nspname, r.relname, attname, ltrim(coalesce(base.typname, t.typname), '_') as type from ${roots}
+  join pg_attribute on attrelid = r.oid join pg_type t on t.oid = atttypid left join pg_type base on base.oid = t.typbasetype
+  where ${isRoot} and not attisdropped and coalesce(base.typname, t.typname) ~ '^_?(interval|timetz|varbit)$' order by 1, 2, 3`;
+/** Debezium's forms of these types have no room for all of a value. */
+const losses: Readonly<Record<string, string>> = {
+  interval:
+    'becomes microseconds, with 30.4375 days in a month. To keep months and days, set interval.handling.mode to string.',
+  timetz: 'is converted to UTC, and loses its zone.',
+  varbit: 'loses the number of its leading zeros.',
+};
+
+/** `isAdded` says whether the source is about to add a table to its publication, which the application would then feel. */
+export async function checkKinds(
+  database: Postgres,
+  filter: Filter,
+  isAdded: (table: TableName) => boolean,
+  isPublished: (table: TableName, column: string) => boolean,
+): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  const warn = (message: string): void => void findings.push({ level: 'warning', message });
+  const rowsOf = async (query: string): Promise<[TableName, ...string[]][]> =>
+    (await database.query(query)).map(([schema, name, ...rest]) => [
+      { schema: String(schema), name: String(name) },
+      ...rest.map(String),
+    ]);
+  const captured = async (query: string): Promise<[TableName, ...string[]][]> =>
+    (await rowsOf(query)).filter(([table]) => filter.hasTable(table));
+  for (const [root, schema = '', name = '', identified, isNarrower, isUnlogged] of await rowsOf(leavesQuery)) {
+    if (!filter.hasTable(root) && !isAdded(root)) continue;
+    const subject = `The partition ${schema}.${name} of ${fullName(root)}`;
+    const advice = `Run ALTER TABLE ${quoteTable(database, { schema, name })} REPLICA IDENTITY FULL.`;
+    if (isUnlogged === 't') warn(`${subject} is unlogged or foreign, so its changes are not read.`);
+    else if (identified !== 't')
+      findings.push({
+        level: isAdded(root) ? 'error' : 'warning',
+        message: `${subject} has no replica identity. In a publication, it refuses the application's UPDATE and DELETE. ${advice}`,
+      });
+    else if (isNarrower === 't')
+      warn(`${subject} does not inherit REPLICA IDENTITY FULL, so its old rows have only the key. ${advice}`);
+  }
+  for (const [parent, schema = '', name = ''] of await captured(childrenQuery))
+    if (!filter.hasTable({ schema, name }))
+      warn(
+        `The rows of ${schema}.${name}, which inherits from ${fullName(parent)}, are not read. Add it to table.include.list.`,
+      );
+  for (const [table, hasKey, isImmediate, isPartitioned] of await captured(keysQuery))
+    if (isImmediate === 'f')
+      warn(
+        `${fullName(table)} has a deferrable primary key. If one transaction gives a row the key of another, the copy loses a row.`,
+      );
+    else if (hasKey === 'f' && isPartitioned === 't')
+      warn(
+        `${fullName(table)} has no primary key. Give each new partition REPLICA IDENTITY FULL, or it refuses the application's UPDATE and DELETE.`,
+      );
+  for (const [table, column = '', isKey] of await captured(generatedQuery)) {
+    if (isPublished(table, column)) continue;
+    const subject = `${fullName(table)}.${column} is generated, and the log lacks it.`;
+    if (isKey === 't') findings.push({ level: 'error', message: `${subject} It is in the key, so exclude the table.` });
+    else if (filter.hasColumn(table, column))
+      warn(`${subject} It is left out. Generate it in the copy too, and add it to column.exclude.list.`);
+  }
+  for (const [table, column = '', type = ''] of await captured(typesQuery))
+    if (filter.hasColumn(table, column) && (type !== 'interval' || database.modes.interval !== 'string'))
+      warn(`${fullName(table)}.${column} ${losses[type] ?? ''}`);
+  return findings;
+}

@@ -1,0 +1,49 @@
+/** What the settings of a change source mean for the names of tables and columns that the catalog has. */
+import type { Finding } from '@ottla/connect';
+import { columnsNamed, type Database, fullName, type TableName } from '../database.ts';
+import type { Filter } from './filter.ts';
+
+export async function checkNames(database: Database, filter: Filter): Promise<Finding[]> {
+  const tables = (await database.tables(false)).filter((table) => filter.hasTable(table));
+  const errors = clashesOf(tables, (table) => filter.topicOf(table), renamingAdvice);
+  const warnings = filter.ineffective(tables);
+  for (const name of filter.changesColumns ? tables : []) {
+    const table = await database.describe(name);
+    if (table === undefined) continue;
+    const key = filter.keyOf(table);
+    for (const column of key.filter((one) => columnsNamed(table, [one])[0]?.type === undefined))
+      errors.push(`message.key.columns names ${column}, which the events of ${fullName(table)} do not have.`);
+    for (const { name: column, type } of table.columns)
+      if (
+        filter.maskOf(table, column) !== undefined &&
+        (key.includes(column) || type?.schema.type !== 'string' || type.schema.name)
+      )
+        errors.push(`${fullName(table)}.${column} cannot be masked or cut, because it is in the key or no plain text.`);
+    if (key.every((column) => table.key.includes(column)) || table.logsOldRows) continue;
+    errors.push(
+      `The log lacks the old values of message.key.columns. Run ALTER TABLE ${fullName(table)} REPLICA IDENTITY FULL.`,
+    );
+  }
+  return [
+    ...errors.map((message) => ({ level: 'error', message }) as const),
+    ...warnings.map((message) => ({ level: 'warning', message }) as const),
+  ];
+}
+
+export const renamingAdvice = 'Set topic.name.adjustment.mode to unicode, or exclude one.';
+
+/** A sentence for each table whose topic is that of an earlier one. */
+export function clashesOf(
+  tables: readonly TableName[],
+  topicOf: (table: TableName) => string,
+  advice: string,
+): string[] {
+  const owners = new Map<string, TableName>();
+  return tables.flatMap((table) => {
+    const topic = topicOf(table);
+    const owner = owners.get(topic) ?? table;
+    owners.set(topic, owner);
+    if (owner.schema === table.schema && owner.name === table.name) return [];
+    return `${fullName(owner)} and ${fullName(table)} would share the topic ${topic}. ${advice}`;
+  });
+}

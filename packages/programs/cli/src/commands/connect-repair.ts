@@ -1,0 +1,100 @@
+/** `ottla connect verify` and `snapshot`: find where a copy differs from its database, and mend it. */
+import { type Command, Option } from 'commander';
+import { duration } from '../input/typed-values.ts';
+import { notice, printJson, printLines, progressOutput } from '../output/print.ts';
+import { startProgress } from '../output/progress.ts';
+import { UsageError } from '../usage-error.ts';
+import { type ClientFlags, clientCommand, clientOptionsOf, counted } from './client-options.ts';
+import { type ConnectFlags, connectOptionsOf, groupOption, readConnectors, withConnectFlags } from './connect-flags.ts';
+
+type UntilSignal = (task: (signal: AbortSignal) => Promise<void>) => Promise<void>;
+
+/** After this many looks without an answer, `snapshot` says why it may wait. */
+const silentLooks = 20;
+
+export function addConnectRepairCommands(connect: Command, untilSignal: UntilSignal): void {
+  withConnectFlags(connect.command('verify <file...>'))
+    .description(
+      "compare a source's tables with their topics, or a sink's topics with its tables, and print the keys that differ",
+    )
+    .addOption(
+      new Option('--wait <duration>', 'how long a source may take to publish a change (default: 10s)').argParser(
+        duration(0, 1),
+      ),
+    )
+    .action((files: readonly string[], flags: VerifyFlags) => untilSignal((signal) => verify(files, flags, signal)));
+  clientCommand(connect.command('snapshot <name> <table>'))
+    .description('let a running source copy one table again, and delete the keys that have vanished from it')
+    .addOption(groupOption())
+    .action((name: string, table: string, flags: SnapshotFlags) =>
+      untilSignal((signal) => snapshot(name, table, flags, signal)),
+    );
+}
+
+type VerifyFlags = ConnectFlags & { readonly wait?: number };
+type SnapshotFlags = ClientFlags & { readonly group: string };
+
+async function verify(files: readonly string[], flags: VerifyFlags, signal: AbortSignal): Promise<void> {
+  const configs = await readConnectors(files);
+  const { verifyConnector } = await import('@ottla/connect-worker');
+  // The lines of a snapshot's log would look as if something was written.
+  const options = await connectOptionsOf(
+    { ...flags, logLevel: flags.logLevel === 'info' ? 'warn' : flags.logLevel },
+    files,
+  );
+  const results = [];
+  for (const config of configs) {
+    const name = config['name'] ?? '';
+    const output = progressOutput();
+    const progress = output.isTerminal ? startProgress(name, output, () => performance.now()) : undefined;
+    const progressed = (count: number): void => progress?.add(count, 0);
+    const verdict = await verifyConnector(config, { ...options, signal, waitMs: flags.wait, progressed }).finally(() =>
+      progress?.finish(),
+    );
+    results.push({ name, ...verdict });
+    if (verdict.count > 0) process.exitCode = 1;
+    if (flags.json === true) continue;
+    const { rows, records, count, differences, notes } = verdict;
+    printLines(
+      `${name}: ${counted(count, 'difference')} in ${counted(rows, 'row')} and ${counted(records, 'record')}`,
+      ...differences.map(
+        (one) =>
+          `  ${one.name}  ${one.key}  ${one.kind}${one.columns.length > 0 ? ` in ${one.columns.join(', ')}` : ''}`,
+      ),
+      ...(count > differences.length ? [`  and ${count - differences.length} more`] : []),
+      ...notes.map((note) => `  note: ${note}`),
+    );
+  }
+  if (flags.json === true) printJson(results);
+}
+
+async function snapshot(name: string, table: string, flags: SnapshotFlags, signal: AbortSignal): Promise<void> {
+  const { requestSnapshot } = await import('@ottla/connect-worker');
+  const output = progressOutput();
+  const progress = output.isTerminal ? startProgress(table, output, () => performance.now()) : undefined;
+  let [looks, shown] = [0, 0];
+  const answer = await requestSnapshot(name, table, {
+    ...{ client: clientOptionsOf(flags), group: flags.group, signal },
+    progressed: (now) => {
+      if (now === undefined && ++looks === silentLooks)
+        notice(
+          `${name} has not begun: it is not running, or still copies another table. The request stays stored if you stop waiting.`,
+        );
+      progress?.add((now?.copied ?? shown) - shown, 0);
+      shown = now?.copied ?? shown;
+    },
+  }).finally(() => progress?.finish());
+  if (answer?.state === 'refused') throw new UsageError(answer.message ?? `${name} has refused the request`);
+  const { state = 'requested', copied = 0, deleted = 0, message = null } = answer ?? {};
+  if (state !== 'done') process.exitCode = 130;
+  if (flags.json === true) {
+    printJson({ name, table, state, copied, deleted, message });
+    return;
+  }
+  if (state !== 'done') {
+    notice(`stopped waiting; ${name} still has the request`);
+    return;
+  }
+  printLines(`${table}: copied ${counted(copied, 'row')}, deleted ${counted(deleted, 'vanished key')}`);
+  if (message !== null) notice(message);
+}

@@ -1,0 +1,138 @@
+/** Workers on a node in memory: the REST API, warnings, takeover and fencing. */
+import { type ConnectOptions, runConnectors, startWorker, type Worker } from '@ottla/connect-worker';
+import { Consumer } from '@ottla/consumer';
+import { type Cluster, startCluster } from '@ottla/node';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+
+const patience = { timeout: 30_000, interval: 20 };
+/** The number up to which the source may count, by topic. */
+const limits = new Map<string, number>();
+
+const plugins: ConnectOptions['plugins'] = [
+  {
+    kind: 'source',
+    name: 'counter',
+    doc: 'Counts up to a limit.',
+    settings: {
+      topic: { type: 'string', required: true, doc: 'Where to write.' },
+      pin: { type: 'password', doc: 'A secret.' },
+    },
+    start(config, context) {
+      const { topic, pin } = config as { topic: string; pin?: string };
+      let next = Number(context.position({ counter: 1 })?.['next'] ?? 0);
+      const retract = context.warn?.(`Nothing is counted with ${pin ?? 'no pin'}.`);
+      return {
+        poll: async () => {
+          if (next >= (limits.get(topic) ?? 0)) return { records: [] };
+          retract?.();
+          return { records: [{ topic, value: next++ }], positions: [{ partition: { counter: 1 }, offset: { next } }] };
+        },
+      };
+    },
+  },
+];
+
+let cluster: Cluster;
+beforeAll(async () => {
+  cluster = await startCluster();
+});
+afterAll(() => cluster.stop());
+
+const optionsOf = (group: string) => ({ client: { bootstrapServers: cluster.grpcBootstrap }, group, plugins, port: 0 });
+
+async function rest({ url }: Worker, method: string, path: string, body?: object) {
+  const response = await fetch(url + path, {
+    method,
+    headers: { 'content-type': 'application/json' },
+    body: body ? JSON.stringify(body) : null,
+  });
+  const text = await response.text();
+  return { status: response.status, body: text === '' ? undefined : JSON.parse(text) };
+}
+
+const taskOf = async (worker: Worker, name: string) =>
+  (await rest(worker, 'GET', `/connectors/${name}/status`)).body.tasks[0];
+
+/** Lets the source count on, and expects each number once. */
+async function expectCount(topic: string, count: number): Promise<void> {
+  limits.set(topic, count);
+  const consumer = new Consumer({
+    bootstrapServers: cluster.grpcBootstrap,
+    isolationLevel: 'read_committed',
+    autoOffsetReset: 'earliest',
+  });
+  const numbers: number[] = [];
+  try {
+    consumer.assign([{ topic, partition: 0 }]);
+    await vi.waitFor(async () => {
+      for (const { value } of await consumer.poll(50)) numbers.push(Number(Buffer.from(value ?? []).toString()));
+      expect(numbers).toContain(count - 1);
+    }, patience);
+  } finally {
+    await consumer.close();
+  }
+  expect(numbers).toEqual(Array.from({ length: count }, (_, index) => index));
+}
+
+const configOf = (topic: string) => ({ 'connector.class': 'counter', topic, 'topic.creation.default.partitions': '1' });
+
+test('the REST API creates, shows, stops and deletes a connector, and its status has warnings without secrets', async () => {
+  const worker = await startWorker(optionsOf('rest'));
+  try {
+    const config = { ...configOf('rest'), pin: 'marker-of-pin' };
+    expect((await rest(worker, 'PUT', '/connectors/a/config', { ...config, topci: 'x' })).body.message).toMatch(
+      /Did you mean topic/,
+    );
+    expect((await rest(worker, 'POST', '/connectors', { name: 'a', config })).status).toBe(201);
+    expect((await rest(worker, 'POST', '/connectors', { name: 'a', config })).status).toBe(409);
+    await expect
+      .poll(() => taskOf(worker, 'a'), patience)
+      .toMatchObject({ state: 'RUNNING', warnings: ['Nothing is counted with ********.'] });
+
+    await expectCount('rest', 3);
+    await expect.poll(async () => (await taskOf(worker, 'a')).warnings, patience).toBeUndefined();
+    await rest(worker, 'PUT', '/connectors/a/stop');
+    expect((await rest(worker, 'GET', '/connectors/a/offsets')).body.offsets).toEqual([
+      { partition: { counter: 1 }, offset: { next: 3 } },
+    ]);
+    expect((await rest(worker, 'DELETE', '/connectors/a')).status).toBe(204);
+    expect((await rest(worker, 'GET', '/connectors/a')).status).toBe(404);
+  } finally {
+    await worker.close();
+  }
+}, 60_000);
+
+test('another worker takes a task over at its position', async () => {
+  const first = await startWorker(optionsOf('takeover'));
+  await rest(first, 'PUT', '/connectors/a/config', configOf('takeover'));
+  await expectCount('takeover', 3);
+  const second = await startWorker(optionsOf('takeover'));
+  try {
+    await first.close();
+
+    await expectCount('takeover', 6);
+    await expect
+      .poll(() => taskOf(second, 'a'), patience)
+      .toMatchObject({ state: 'RUNNING', worker_id: new URL(second.url).host });
+  } finally {
+    await second.close();
+  }
+}, 60_000);
+
+test('a second run of a source fences the first, which can commit nothing more', async () => {
+  const stopping = new AbortController();
+  const run = (topic: string): Promise<void> =>
+    runConnectors([{ name: 'a', ...configOf(topic) }], { ...optionsOf('fencing'), signal: stopping.signal });
+  const first = run('fenced').catch(String);
+  await expectCount('fenced', 2);
+  const second = run('successor');
+  try {
+    await vi.waitFor(async () => {
+      limits.set('fenced', (limits.get('fenced') ?? 0) + 1);
+      expect(await Promise.race([first, Promise.resolve('running')])).toMatch(/another producer has taken/);
+    }, patience);
+  } finally {
+    stopping.abort();
+    await second;
+  }
+}, 60_000);

@@ -1,0 +1,177 @@
+/** From a seed: tables, and the transactions and migrations of an application. The sink's tables get the same columns and no constraints. */
+import type { Server } from '../servers.ts';
+import { keyTypes, postgresDefinitions, type Type, typesOf } from './types.ts';
+
+interface Column extends Type {
+  readonly name: string;
+}
+
+export interface Table {
+  readonly name: string;
+  readonly kind: string;
+  readonly key: readonly Column[];
+  /** Beside the key. */
+  columns: Column[];
+}
+
+const words = ['order', 'Größe', '名前', 'имя', 'اسم', 'a b', 'a-b', 'a_b', '1st', 'select', 'x.y', 'q"`'];
+const kinds = {
+  postgres: ['plain', 'plain', 'full', 'partitioned', 'unique', 'generated', 'child'],
+  mariadb: ['plain', 'plain', 'myisam', 'partitioned', 'unique', 'generated', 'child', 'versioned'],
+  mysql: ['plain', 'plain', 'myisam', 'partitioned', 'unique', 'generated', 'child'],
+};
+
+export class History {
+  readonly tables: Table[] = [];
+  readonly #server: Server;
+  #state: number;
+  #names = 0;
+
+  constructor(server: Server, seed: number) {
+    this.#server = server;
+    this.#state = Math.imul(seed, 0x9e37_79b9) >>> 1 || 1;
+  }
+
+  below(bound: number): number {
+    this.#state = (this.#state * 48_271) % 2_147_483_647;
+    return (this.#state >> 4) % bound;
+  }
+
+  pick<Item>(items: readonly Item[]): Item {
+    return items[this.below(items.length)] as Item;
+  }
+
+  /** The statements that must succeed. */
+  schema(): string {
+    const parents =
+      'create table FROM.parents (id int primary key); insert into FROM.parents values (0), (1), (2), (3), (4), (5)';
+    const tables = Array.from({ length: 1 + this.below(3) }, () => this.#create());
+    return [...(this.#server.isPostgres ? [postgresDefinitions] : []), parents, ...tables].join(';\n');
+  }
+
+  /** Statements of the application. The server may refuse them, as for a key that exists. */
+  transaction(): string {
+    const writes = (): string => Array.from({ length: 1 + this.below(3) }, () => this.#write()).join(';\n');
+    const scratch = this.#server.isPostgres
+      ? 'select 1'
+      : 'create temporary table if not exists TO.scratch (id int); insert into TO.plain values (1)';
+    return this.pick([
+      writes,
+      writes,
+      () => `begin; ${writes()}; commit`,
+      () => `begin; ${writes()}; ${scratch}; rollback`,
+      () => `begin; ${writes()}; savepoint s; ${writes()}; ${scratch}; rollback to savepoint s; ${writes()}; commit`,
+    ])();
+  }
+
+  /** A statement that the server may refuse, and what follows for the sink's table if it does not. */
+  migration(): { readonly text: string; done(): string } {
+    const table = this.pick(this.tables);
+    const { isPostgres, system } = this.#server;
+    const [from, to] = [`FROM.${this.#quote(table)}`, `TO.${this.#quote(table)}`];
+    const alter = `${system === 'mariadb' ? 'set system_versioning_alter_history = keep; ' : ''}alter table ${from}`;
+    const [column, old] = [this.#column(), this.pick(table.columns)];
+    const add = (rest: string) => ({
+      text: `${alter} add ${this.#quote(column)} ${column.sql} ${rest}`,
+      done: () => {
+        table.columns.push(column);
+        return `alter table ${to} add ${this.#definition(column)}`;
+      },
+    });
+    const only = (text: string) => ({ text, done: () => 'select 1' });
+    const without = (text: string, added: Column[]) => ({
+      text,
+      done: () => {
+        table.columns = [...table.columns.filter((one) => one !== old), ...added];
+        return added.map((one) => `alter table ${to} add ${this.#definition(one)}`).join() || 'select 1';
+      },
+    });
+    const renamed = { ...old, name: column.name };
+    const part = `FROM.${this.#server.quote(`${table.name}_0`)}`;
+    return this.pick([
+      () => add('null'),
+      () => add(isPostgres ? 'null' : 'null first'),
+      () => add(`not null default ${this.pick(column.values)}`),
+      () => (table.columns.length > 1 ? without(`${alter} drop ${this.#quote(old)}`, []) : add('null')),
+      () => without(`${alter} rename column ${this.#quote(old)} to ${this.#quote(renamed)}`, [renamed]),
+      () => only(`truncate table ${from}`),
+      () => only(isPostgres ? `truncate ${part}` : `${alter} truncate partition p0`),
+      () => only(isPostgres ? `vacuum full ${from}` : `optimize table ${from}`),
+    ])();
+  }
+
+  #create(): string {
+    const { isPostgres, system } = this.#server;
+    const kind = this.pick(kinds[system]);
+    const id: Column = { name: 'id', sql: 'int', values: ['0', '1', '2', '3', '4', '5'] };
+    const second = { ...this.pick(keyTypes[isPostgres ? 'postgres' : 'mysql']), name: this.#name() };
+    const key = ['partitioned', 'child', 'generated'].includes(kind)
+      ? this.pick([[id], [id, second]])
+      : this.pick([[id], [second], [second, id]]);
+    const all = Array.from({ length: 2 + this.below(7) }, () => this.#column());
+    // MySQL does not partition tables with spatial columns.
+    const columns = all.map((one) => (kind === 'partitioned' && one.sql === 'point' ? { ...id, name: one.name } : one));
+    const table = { name: this.#name(), kind, key, columns };
+    this.tables.push(table);
+    const [name, list] = [this.#quote(table), key.map((one) => this.#quote(one)).join()];
+    const definitions = [
+      ...key.map((one) => `${this.#quote(one)} ${one.sql} not null`),
+      ...columns.map((one) => this.#definition(one)),
+    ].join();
+    const index = this.#server.quote(`${table.name}_key`);
+    const constraint =
+      {
+        unique: `constraint ${index} unique (${list})${isPostgres ? '' : ', serial_id int not null auto_increment, unique a_first (serial_id)'}`,
+        generated: `twice int generated always as (id * 2) stored, primary key (${list})`,
+        child: `primary key (${list}), foreign key (id) references FROM.parents (id) on delete cascade`,
+      }[kind] ?? `primary key (${list})`;
+    const partOf = (number: number): string =>
+      `create table FROM.${this.#server.quote(`${table.name}_${number}`)} partition of FROM.${name} for values with (modulus 2, remainder ${number})`;
+    const rest = {
+      full: `; alter table FROM.${name} replica identity full`,
+      unique: isPostgres ? `; alter table FROM.${name} replica identity using index ${index}` : '',
+      partitioned: `partition by hash (id) ${isPostgres ? `; ${partOf(0)}; ${partOf(1)}` : 'partitions 2'}`,
+      myisam: 'engine MyISAM',
+      versioned: 'with system versioning',
+    }[kind];
+    return `create table FROM.${name} (${definitions}, ${constraint}) ${rest ?? ''}; create table TO.${name} (${definitions}, primary key (${list}))`;
+  }
+
+  #write(): string {
+    const table = this.pick(this.tables);
+    const [name, all] = [`FROM.${this.#quote(table)}`, [...table.key, ...table.columns]];
+    const [part, other] = [this.pick(table.key), this.pick(table.columns)];
+    const valueOf = (column: Column): string =>
+      table.key.includes(column) || this.below(6) > 0 ? this.pick(column.values) : 'null';
+    const equals = (column: Column): string => `${this.#quote(column)} = ${valueOf(column)}`;
+    const rows = (): string =>
+      `into ${name} (${all.map((one) => this.#quote(one)).join()}) values ${[0, 1, 2].map(() => `(${all.map(valueOf).join()})`).join()}`;
+    const insert = (): string =>
+      this.#server.isPostgres ? `insert ${rows()} on conflict do nothing` : `replace ${rows()}`;
+    return this.pick([
+      ...[insert, insert, insert],
+      () => `update ${name} set ${equals(other)}`,
+      () => `update ${name} set ${equals(other)} where ${equals(part)}`,
+      () => `update ${name} set ${equals(part)} where ${equals(part)}`,
+      () => `delete from ${name} where ${equals(part)}`,
+      () =>
+        `delete from FROM.parents where id = ${this.below(6)}; insert into FROM.parents select n from ${this.#server.numbers(0, 5)} where n not in (select id from FROM.parents)`,
+    ])();
+  }
+
+  #column(): Column {
+    return { ...this.pick(typesOf(this.#server.system)), name: this.#name() };
+  }
+
+  #name(): string {
+    return `${this.pick(words)}${++this.#names}`;
+  }
+
+  #definition(column: Column): string {
+    return `${this.#quote(column)} ${column.sql} null`;
+  }
+
+  #quote({ name }: { readonly name: string }): string {
+    return this.#server.quote(name);
+  }
+}

@@ -1,0 +1,184 @@
+/** `verify` and `snapshot` with a node, running connectors and the command. `OTTLA_E2E_SQL_ROWS` sets the size of the table. */
+import { deepStrictEqual, match, ok, strictEqual } from 'node:assert';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Admin } from '@ottla/admin';
+import { createConnectLogger, runConnectors, verifyConnector } from '@ottla/connect-worker';
+import { startCluster } from '@ottla/node';
+import type { MySql } from '../lib/mysql.ts';
+import { program } from '../lib/node-process.ts';
+import type { Postgres } from '../lib/postgres.ts';
+import { runToEnd, waitUntil } from '../lib/processes.ts';
+import { type Config, Server } from './servers.ts';
+import { type Cases, Trial } from './trial.ts';
+
+const rows = Number(process.env['OTTLA_E2E_SQL_ROWS'] ?? 2_000);
+
+function sourceOf({ server, from }: Trial, more: Config = {}): Config {
+  return {
+    name: 'in',
+    'connector.class': server.sourceName,
+    ...server.source(from),
+    'topic.creation.default.partitions': '3',
+    ...more,
+  };
+}
+
+/** Runs the connectors during the work. */
+async function whileRunning(
+  configs: readonly Config[],
+  bootstrapServers: string,
+  work: () => Promise<void>,
+): Promise<void> {
+  const stopping = new AbortController();
+  const running = runConnectors(configs, {
+    client: { bootstrapServers },
+    signal: stopping.signal,
+    logger: createConnectLogger({ level: 'warn' }),
+  });
+  await Promise.race([running, work()]).finally(() => stopping.abort());
+  await running;
+}
+
+async function differencesOf(config: Config, bootstrapServers: string, waitMs = 60_000): Promise<string[]> {
+  const { differences } = await verifyConnector(config, {
+    client: { bootstrapServers },
+    signal: new AbortController().signal,
+    waitMs,
+  });
+  return differences.map(({ key, kind, columns }) => `${key} ${kind} ${columns.join()}`.trim());
+}
+
+export const repairCases: Cases = {
+  'verify finds nothing under writes, then planted differences, and snapshot mends them': async (trial) => {
+    const { server, from, to } = trial;
+    await using cluster = await startCluster();
+    const address = cluster.grpcBootstrap;
+    await trial.run(`create table FROM.items (id int primary key, n int, price decimal(8,2), day date, doc json);
+      insert into FROM.items select n, 0, 12.5, '2026-12-26', '{"b": 1, "a": [1.50]}' from ${server.numbers(1, rows)}`);
+    const source = sourceOf(trial);
+    const admin = new Admin({ bootstrapServers: address });
+    await admin.createTopics([{ name: `db.${from}.items`, partitions: 3 }]).finally(() => admin.close());
+    const sink = { name: 'out', 'connector.class': 'sql-sink', topics: `db.${from}.items`, ...trial.sinkConfig() };
+    const folder = mkdtempSync(join(tmpdir(), 'ottla-repair-'));
+    writeFileSync(join(folder, 'in.json'), JSON.stringify(source));
+    const ottla = (...words: string[]) =>
+      runToEnd([process.execPath, program, 'connect', ...words, '--bootstrap-server', address]);
+    const untilCopied = async (id: number): Promise<void> => {
+      await trial.run(`insert into FROM.items (id) values (${id})`);
+      const sums = async (schema: string) =>
+        JSON.stringify(await server.run(`select count(*), sum(id), sum(n) from ${schema}.items`).catch(String));
+      await waitUntil('the copy is equal', 120_000, async () => (await sums(to)) === (await sums(from)));
+    };
+    await whileRunning([source, sink], address, async () => {
+      await untilCopied(0);
+      const writes = { count: 0, isOver: false };
+      const writing = (async () => {
+        for (; !writes.isOver; writes.count++)
+          await trial.run(
+            `update FROM.items set n = n + 1 where id between 20 and 30; delete from FROM.items where id = ${100 + writes.count}`,
+          );
+      })();
+      try {
+        deepStrictEqual(await differencesOf(source, address), []);
+        deepStrictEqual(await differencesOf(sink, address), []);
+      } finally {
+        writes.isOver = true;
+        await writing;
+      }
+      ok(writes.count > 1);
+
+      await trial.run(`${server.isPostgres ? `alter publication ottla_in drop table FROM.items` : 'set sql_log_bin = 0'};
+        update FROM.items set price = 12.51 where id = 7; delete from FROM.items where id = 8; insert into FROM.items (id) values (-1)
+        ${server.isPostgres ? '; alter publication ottla_in add table FROM.items' : ''}`);
+      const found = await ottla('verify', join(folder, 'in.json'), '--wait', '1s');
+      match(
+        found.stdout,
+        /^in: 3 differences in .*id=-1 {2}only in the table.*id=7 {2}differs in price.*id=8 {2}only in the topic/s,
+      );
+      strictEqual(found.code, 1);
+      match((await ottla('snapshot', 'in', 'itmes')).stderr, /itmes is not one of the captured tables/);
+      match((await ottla('snapshot', 'in', `${from}.items`)).stdout, /copied [\d,]+ rows, deleted 1 vanished key/);
+      await untilCopied(-2);
+      await trial.run('update TO.items set n = 99 where id = 9');
+      deepStrictEqual(await differencesOf(source, address), []);
+    }).finally(() => rmSync(folder, { recursive: true }));
+
+    deepStrictEqual(await differencesOf(sink, address), ['id=9 differs n']);
+  },
+
+  'a promoted replica continues without a snapshot, and verify finds nothing': async (outer) => {
+    const { system, isPostgres, process: first } = outer.server;
+    if (
+      isPostgres &&
+      (await outer.run("select 1 where current_setting('server_version_num')::int < 170000")).length > 0
+    ) {
+      console.log('SKIPPED failover slots need PostgreSQL 17; put its programs first in PATH');
+      return;
+    }
+    if (system === 'mysql') return;
+    await using cluster = await startCluster();
+    const [primary, replica] = await (isPostgres ? postgresPair(first as Postgres) : mariaDbPair(first as MySql));
+    const trial = await Trial.begun(new Server(system, primary));
+    const [table, address] = [`${trial.from}.items`, cluster.grpcBootstrap];
+    const source = sourceOf(trial, isPostgres ? { 'slot.failover': 'true', 'heartbeat.interval.ms': '0' } : {});
+    const until = (sentence: string, query: string): Promise<void> =>
+      waitUntil(sentence, 60_000, async () => (await replica.query(query).catch(() => [])).length > 0);
+    try {
+      await trial.run(`create table ${table} (id int primary key); insert into ${table} values (1)`);
+      await whileRunning([source], address, async () => {
+        deepStrictEqual(await differencesOf(source, address), []);
+        await trial.run(`insert into ${table} values (2)`);
+        deepStrictEqual(await differencesOf(source, address), []);
+        if (isPostgres)
+          await waitUntil('the standby has the slot', 60_000, async () => {
+            await primary.query('select pg_log_standby_snapshot()');
+            await replica.query('select pg_sync_replication_slots()');
+            return (
+              (await replica.query('select 1 from pg_replication_slots where synced and not temporary')).length > 0
+            );
+          });
+      });
+      await trial.run(`insert into ${table} values (3)`);
+      await until('the replica has all rows', `select 1 from ${table} where id = 3`);
+      await primary.crash();
+      await replica.query(isPostgres ? 'select pg_promote()' : 'stop replica');
+      await replica.query(`insert into ${table} values (4); delete from ${table} where id = 1`);
+      const moved = { ...source, 'database.port': String(replica.port) };
+      await whileRunning([moved], address, async () => {
+        const verdict = await verifyConnector(moved, {
+          client: { bootstrapServers: address },
+          signal: new AbortController().signal,
+          waitMs: 60_000,
+        });
+        // Four rows, a delete and its tombstone: nothing was published twice.
+        deepStrictEqual([verdict.count, verdict.rows, verdict.records], [0, 3, 6]);
+      });
+    } finally {
+      await Promise.all([primary.close(), replica.close()]);
+    }
+  },
+};
+
+async function postgresPair(like: Postgres): Promise<[Postgres, Postgres]> {
+  const primary = await like.another();
+  await primary.query("select pg_create_physical_replication_slot('standby', true)");
+  await primary.stop();
+  const standby = await primary.copied([
+    `primary_conninfo=host=127.0.0.1 port=${primary.port} user=postgres dbname=postgres`,
+    ...['primary_slot_name=standby', 'hot_standby_feedback=on'],
+  ]);
+  standby.standBy();
+  await primary.start();
+  await standby.start();
+  return [primary, standby];
+}
+
+async function mariaDbPair(like: MySql): Promise<[MySql, MySql]> {
+  const [primary, replica] = [await like.another([]), await like.another(['--server-id=2', '--log-slave-updates'])];
+  await replica.query(
+    `change master to master_host = '127.0.0.1', master_port = ${primary.port}, master_user = 'root', master_use_gtid = slave_pos; start replica`,
+  );
+  return [primary, replica];
+}
