@@ -11,6 +11,8 @@ import {
   type Timer,
   type TopicId,
 } from '@ottla/base';
+import { fileNameOf } from './damage/damage-file.ts';
+import { lastReadableBatch } from './damage/last-committed.ts';
 import type { CopyVerdict } from './damage/log-damage.ts';
 import { DiskPartitionLog } from './disk-partition-log.ts';
 import { IndexCache } from './indexes/index-cache.ts';
@@ -159,7 +161,8 @@ class DiskLogManager implements LogManager {
     const cleanStop = await this.#waitingForFiles(() => takeCleanStop(ports, directory));
     this.#isComplete = cleanStop.isComplete;
     const found = await this.#waitingForFiles(() => this.#directories.find());
-    await this.#waitingForFiles(() => replayJournal(ports, directory));
+    const shortSegments = new Set<string>();
+    await this.#waitingForFiles(() => replayJournal(ports, directory, (name) => shortSegments.add(name)));
     await this.#waitingForFiles(() => files.syncDirectory(directory));
     const turns = this.#turns();
     const topicSyncs = new Map<TopicId, Promise<void>>();
@@ -171,6 +174,7 @@ class DiskLogManager implements LogManager {
       topicSyncs.set(one.topicId, topicSync);
       await this.#openFound(one, { topicSync, entry: cleanStop.take(keyOf(one)) });
     });
+    for (const name of shortSegments) await this.logs.get(parentOf(name))?.noteShortSegment(fileNameOf(name));
     this.#arm();
   }
 
@@ -214,7 +218,8 @@ class DiskLogManager implements LogManager {
     return this.#inOrder(topicId, partition, async () => {
       const log = this.logs.get(keyOf(key));
       await this.#forget(topicId, partition);
-      const directory = await this.#directories.setAside(key, log?.committed ?? { committedEnd: 0, committedEpoch: 0 });
+      const committed = log?.committed ?? (await lastReadableBatch(this.#shared.ports, this.#directories.pathOf(key)));
+      const directory = await this.#directories.setAside(key, committed);
       // A read that began before the log was closed may have opened a file again. The copy will have the same paths.
       for (const path of log?.segmentPaths ?? []) await this.#shared.filePool.forget(path);
       this.#comeOnline(key);

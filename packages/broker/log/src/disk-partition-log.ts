@@ -2,6 +2,7 @@
 import type { LeaderEpoch, Offset, PartitionIndex, TopicId } from '@ottla/base';
 import { checkCopy } from './damage/check-copy.ts';
 import { DamageRecorder, damageOf, noteRepair, saveDamage } from './damage/damage-file.ts';
+import { type LastCommitted, nothingCommitted } from './damage/last-committed.ts';
 import type { CopyVerdict, FoundDamage, LogDamage, LogRepair, OldFiles } from './damage/log-damage.ts';
 import { abortedBetween } from './indexes/transaction-index.ts';
 import { LogCore, type LogPlace, type LogShared } from './log-core.ts';
@@ -253,11 +254,12 @@ export class DiskPartitionLog implements PartitionLog {
     };
   }
 
-  /** The last record that is known to be committed, for `OldFiles`. */
-  get committed(): Omit<OldFiles, 'directory'> | undefined {
-    const { highWatermark, startOffset, epochs } = this.#core;
-    const committedEpoch = highWatermark > startOffset ? epochs.epochAt(highWatermark - 1) : -1;
-    return committedEpoch < 0 ? undefined : { committedEnd: highWatermark, committedEpoch };
+  /** The last record that may be committed, for `OldFiles`. */
+  get committed(): LastCommitted {
+    const { highWatermark, possiblyCommittedEnd, startOffset, endOffset, epochs } = this.#core;
+    const committedEnd = Math.max(highWatermark, Math.min(possiblyCommittedEnd, endOffset));
+    const committedEpoch = committedEnd > startOffset ? epochs.epochAt(committedEnd - 1) : -1;
+    return committedEpoch < 0 ? nothingCommitted : { committedEnd, committedEpoch };
   }
 
   get segmentPaths(): readonly string[] {
@@ -269,6 +271,13 @@ export class DiskPartitionLog implements PartitionLog {
     if (this.state !== 'open') return 'interrupted';
     await this.sync();
     return checkCopy(this.#core, old);
+  }
+
+  /** The journal had acknowledged records that it could not write to this segment. */
+  noteShortSegment(file: string): Promise<void> {
+    const reason = 'it was shorter than the journal expected after a crash';
+    this.noteDamage({ file, reason, endOffset: this.endOffset + 1, mayLackRecords: true });
+    return saveDamage(this.#core);
   }
 
   /** This log is the verified copy of a damaged one. */

@@ -99,6 +99,8 @@ export class LogCore {
   /** It may be over, see `damageOf`. */
   damage: LogDamage | undefined;
   repairs: readonly LogRepair[] = noRepairs;
+  /** Records below this offset may have been committed before the log was opened, although the saved high watermark is lower. */
+  possiblyCommittedEnd = 0;
   /** Whether the damage file lacks a change of these two. */
   hasUnsavedDamage = false;
   /** Whether a file was built again in memory since the last checkpoint. */

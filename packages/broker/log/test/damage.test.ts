@@ -3,7 +3,7 @@ import type { LeaderEpoch, Offset } from '@ottla/base';
 import { allLost, enumerateCrashes, VirtualDisk } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
 import type { LogManager, PartitionLog } from '../src/index.ts';
-import { endTransaction } from './compacted.ts';
+import { committedRecords, compact, compactedSettings, endTransaction, keyedBatch, storeAll } from './compacted.ts';
 import { batch, directory, logsDirectory, partition, Rig, read, readAll, smallJournal, topicId } from './rig.ts';
 
 /** A stopped log with several segments, epochs and aborted transactions. Each transaction spans two segments. */
@@ -139,6 +139,24 @@ describe('other damage', () => {
     expect((await rig.log()).damage).toMatchObject({ file: '00000000000000000000.log', mayLackRecords: true });
   });
 
+  it('is found in a segment that is shorter than the journal expects after a crash', async () => {
+    const rig = new Rig();
+    rig.journal = smallJournal();
+    await rig.disk.makeDirectory('/data');
+    await rig.disk.syncDirectory('/');
+    const log = await rig.log();
+    await rig.store(log, batch({ values: ['x'.repeat(5000)] }));
+    for (let count = 0; count < 4; count += 1) {
+      await rig.store(log, batch());
+      await rig.time.advance(10);
+    }
+    const after = rig.after(rig.disk.crash(allLost));
+
+    await harms.shortened(after.disk, `${directory}/00000000000000000000.log`);
+
+    expect((await after.log()).damage).toMatchObject({ file: '00000000000000000000.log', mayLackRecords: true });
+  });
+
   it('is saved later if the disk refuses that at first, and counts also if that file is damaged', async () => {
     const { rig } = await stoppedLog();
     const { manager, log } = await rig.withManager();
@@ -169,6 +187,49 @@ describe('other damage', () => {
 
     expect([endOffset, before?.file]).toEqual([Number.parseInt(named(names, '.log', 1), 10), named(names, '.log', 0)]);
     expect((await rig.log()).damage).toBeUndefined();
+  });
+});
+
+describe.each([
+  ['a checkpoint', 0],
+  ['an entry in the file of the clean stop', undefined],
+])('each file of a compacted log that stopped with %s', (_, cleanStopLineBytesMax) => {
+  async function stopped(): Promise<{ readonly rig: Rig; readonly records: unknown }> {
+    const rig = new Rig(undefined, { ...compactedSettings, deleteRetentionMs: 1e9 });
+    rig.cleanStopLineBytesMax = cleanStopLineBytesMax;
+    await rig.disk.makeDirectory('/data');
+    await rig.disk.syncDirectory('/');
+    const { manager, log } = await rig.withManager();
+    for (let sequence = 0; sequence < 6; sequence += 1) {
+      const records = [[`key ${sequence % 4}`, `${sequence}`]] as const;
+      const written = keyedBatch({ records, producer: { id: 7, sequence }, transactional: true });
+      await storeAll(rig, log, [written, endTransaction(7, sequence % 3 === 2 ? 'abort' : 'commit')]);
+      if (sequence === 4) await compact(rig, manager, log);
+    }
+    await storeAll(rig, log, [keyedBatch({ records: [['last', 'x']] })]);
+    log.noteHighWatermark(log.endOffset);
+    await rig.run(manager.upkeep());
+    const records = await committedRecords(rig, log);
+    await rig.run(manager.close());
+    return { rig, records };
+  }
+
+  it.each(Object.keys(harms) as Harm[])('is reported if it is %s, or readers get the same records', async (harm) => {
+    const { rig, records } = await stopped();
+    const names = (await rig.disk.list(directory)).map(({ name }) => name).filter((name) => !name.endsWith('.deleted'));
+    expect(names.join()).toMatch(/\.1\.log.*\.txnindex/);
+
+    for (const path of [...names.map((name) => `${directory}/${name}`), `${logsDirectory}/clean-stop`]) {
+      const after = rig.after(rig.disk.crash(allLost));
+      await harms[harm](after.disk, path);
+      const log = await after.log();
+      log.noteHighWatermark(log.endOffset);
+      await readEach(after, log);
+
+      const needsCopy = /\.log$|partition\.json$/.test(path);
+      expect(log.damage !== undefined, path).toBe(needsCopy);
+      if (!needsCopy) expect(await committedRecords(after, log), path).toEqual(records);
+    }
   });
 });
 

@@ -28,7 +28,7 @@ export interface LogRepair {
 /** The files of a damaged log, which are kept until its new copy is verified. */
 export interface OldFiles {
   readonly directory: string;
-  /** The high watermark of the damaged log; 0 if it had no committed record or could not be opened. */
+  /** The high watermark of the damaged log. If a crash or the damage has left that unknown, the end of its records. */
   readonly committedEnd: number;
   /** The leader epoch of the record before `committedEnd`. */
   readonly committedEpoch: number;

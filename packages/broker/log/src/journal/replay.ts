@@ -26,7 +26,12 @@ export class JournalError extends Error {
   override readonly name = 'JournalError';
 }
 
-export async function replayJournal(ports: ReplayPorts, directory: string): Promise<void> {
+/** `onShort` gets the path, below `directory`, of each segment that has lost bytes which the journal does not have. */
+export async function replayJournal(
+  ports: ReplayPorts,
+  directory: string,
+  onShort: (name: string) => void,
+): Promise<void> {
   const { files } = ports;
   const found: FoundFile[] = [];
   for (const path of journalPaths(directory)) {
@@ -41,7 +46,9 @@ export async function replayJournal(ports: ReplayPorts, directory: string): Prom
     const { path } = file;
     const segments = bySegment(await readEntries(ports, file));
     if (![...segments.keys()].every(isSegmentPath)) throw damaged(path);
-    await forEachParallel(segments, OPEN_PARALLEL_MAX, ([name, own]) => restore(ports, `${directory}/${name}`, own));
+    await forEachParallel(segments, OPEN_PARALLEL_MAX, ([name, own]) =>
+      restore(ports, `${directory}/${name}`, own, () => onShort(name)),
+    );
     await files.remove(path);
     await files.syncDirectory(directory);
     if (segments.size > 0) ports.logger.info('journal.replayed', { path, segments: segments.size });
@@ -81,7 +88,12 @@ function bySegment(entries: readonly JournalEntry[]): Map<string, JournalEntry[]
 }
 
 /** A missing segment was deleted after its entries. */
-async function restore({ files, logger }: ReplayPorts, path: string, entries: readonly JournalEntry[]): Promise<void> {
+async function restore(
+  { files, logger }: ReplayPorts,
+  path: string,
+  entries: readonly JournalEntry[],
+  onShort: () => void,
+): Promise<void> {
   const found = await files.stat(path);
   if (found === undefined) return;
   await using(files.open(path, 'write'), async (file) => {
@@ -90,6 +102,7 @@ async function restore({ files, logger }: ReplayPorts, path: string, entries: re
       // By INV-JOURNAL-1, somebody has replaced or shortened the file.
       if (position > size) {
         logger.error('journal.segment_short', { path, sizeBytes: size, expectedBytes: position });
+        onShort();
         break;
       }
       await file.write(chunks, position);

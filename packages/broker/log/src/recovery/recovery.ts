@@ -90,6 +90,7 @@ export async function recoverLog(core: LogCore, entry?: CleanStopEntry): Promise
   nameGenerations(core, file);
   const highWatermark = (isUnchanged ? entry.highWatermark : undefined) ?? file?.highWatermark ?? 0;
   core.highWatermark = Math.max(core.startOffset, Math.min(highWatermark, core.endOffset));
+  core.possiblyCommittedEnd = Math.min(entry?.highWatermark ?? core.endOffset, core.endOffset);
   await saveDamage(core);
   // The partition file must contain the identity and the flush policy before the first append, because with policy `os`
   // appends are acknowledged before their sync.

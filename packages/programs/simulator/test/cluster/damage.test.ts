@@ -226,6 +226,32 @@ test('the old files stay if an unclean election makes the incomplete copy the le
   expect(await cluster.list(1, topicId)).toHaveLength(2);
 });
 
+test.each(['a missing partition file', 'a partition file that the disk cannot read', 'a shortened closed segment'])(
+  'the old files stay if the only source loses its disk, also after a crash and with %s',
+  async (harm) => {
+    const story = await withRecords([1, 2]);
+    const { cluster, topicId } = story;
+    cluster.machine(1).kill();
+    await cluster.until(() => cluster.state(topicId).leader === 2);
+    await harms[harm]!(story);
+    const { onInfo } = cluster;
+    cluster.onInfo = (id, event) => {
+      onInfo(id, event);
+      if (event === 'log.set_aside') cluster.machine(2).kill();
+    };
+    await cluster.start(1);
+    await cluster.until(() => cluster.state(topicId).leader === -1);
+
+    await cluster.settle(cluster.machine(2).disk.removeDirectory(`/data/logs/${topicId}`));
+    await cluster.start(2);
+    await cluster.until(() => cluster.state(topicId).isr.length === 2);
+    await cluster.control.pass(5000);
+
+    expect(cluster.events('replica.old_files_kept')).toHaveLength(1);
+    expect(await cluster.list(1, topicId)).toEqual(['0', `0.damaged-1-${values.length}-0`]);
+  },
+);
+
 test('a copy begins only when the volume has room for it beside the old files', async () => {
   const story = await withRecords([1, 2, 3], 1, { settings: { 'log.min.free.bytes': '1000' }, journalBytes: 0 });
   const { cluster, topicId } = story;
