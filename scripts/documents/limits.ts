@@ -31,7 +31,8 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   HTTP: {
     'programs/http':
       'httpBodyBytesMax httpBodiesBytesMax httpParsedBytesMax httpPagesAtOnceMax httpTurnMsMax httpRecordsMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpReadersPerCallerMax httpPartitionsMax httpBatchBytesMax browseRecordsMax browseDecodedCharsMax configsPerRequestMax filterConditionsMax coordinationListMax lagGroupsMax loginSessionMsMax loginSessionsMax loginSessionsPerUserMax',
-    'programs/node': 'httpRequestsMax httpUnsentBytesMax httpHeapBytesMin httpHeapBytesMax registryChecksAtOnceMax',
+    'programs/node':
+      'httpRequestsMax httpHeapShare httpHeapBytesMin httpHeapBytesMax httpUnsentShare httpSilenceMsMax registryChecksAtOnceMax',
   },
   Logins: {
     'broker/broker':

@@ -2,12 +2,21 @@
 
 /** Open requests to the REST API and the Schema Registry; a connection can have several. Above: the answer is 503. */
 export const httpRequestsMax = 2_000;
-/** Heap of the process of the HTTP routes, if the node has less. Otherwise it has as much as the node. */
+/** The heap of the process of the HTTP routes, as a share of the size of the node's heap. */
+export const httpHeapShare = 0.25;
+/** The least heap of that process. */
 export const httpHeapBytesMin: number = 256 * 1024 * 1024;
 /** The most heap of that process. If its heap is full, it ends, open requests get 503, and the next request starts it again. */
 export const httpHeapBytesMax: number = 1024 * 1024 * 1024;
-/** Bytes of HTTP answers that their clients have not read yet. Above: the answer whose client has paused longest is cut off. */
-export const httpUnsentBytesMax: number = 512 * 1024 * 1024;
+/**
+ * HTTP answers that their clients have not read yet, as a share of the size of that heap. They are outside of it. Above: the answer whose
+ * client has paused longest is cut off.
+ */
+export const httpUnsentShare = 0.5;
+/** Milliseconds between two probes of that process. */
+export const httpProbeIntervalMs = 5_000;
+/** Milliseconds for which that process may be silent, also at its start. Then it is killed, and the next request starts it again. */
+export const httpSilenceMsMax = 60_000;
 /** Bytes of an HTTP answer that the node takes from that process at once. It takes more when the client has read them. */
 export const httpPartBytesMax: number = 128 * 1024;
 /** Characters of the last output of that process, for the log. */

@@ -50,6 +50,8 @@ export type Login =
 export interface RoutesFunctions {
   /** The first call. */
   start(facts: NodeFacts): void;
+  /** Does nothing. Its reply shows that the event loop of the process runs. */
+  probe(): undefined;
   respond(request: RequestHead): Promise<ResponseHead>;
   readResponse(requestId: number): Promise<BodyPart>;
   /** The response is complete, or the client has gone. */

@@ -6,11 +6,19 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { messageOf, ottlaVersion, type Platform } from '@ottla/base';
+import { messageOf, ottlaVersion, type Platform, type Timers } from '@ottla/base';
 import { httpEntry } from '../workers/worker-entry.ts';
-import { httpHeapBytesMax, httpHeapBytesMin, httpProcessOutputCharsMax } from './limits.ts';
+import {
+  httpHeapBytesMax,
+  httpHeapBytesMin,
+  httpHeapShare,
+  httpProcessOutputCharsMax,
+  httpSilenceMsMax,
+  httpUnsentShare,
+} from './limits.ts';
 import { type Batch, Link, type Send } from './link.ts';
 import type { RoutesFunctions } from './link-functions.ts';
+import { RoutesWatchdog } from './routes-watchdog.ts';
 
 export interface RoutesProcess {
   readonly link: Link<RoutesFunctions>;
@@ -19,20 +27,33 @@ export interface RoutesProcess {
   kill(): void;
 }
 
-type Ports = Pick<Platform, 'logger' | 'heapBytesMax'>;
+type Ports = Pick<Platform, 'logger' | 'timers' | 'heapBytesMax'>;
+
+interface RoutesMemory {
+  readonly heapBytes: number;
+  /** For answers that their clients have not read yet. */
+  readonly unsentBytes: number;
+}
+
+/** The limits of the process. In a container, Node.js gives the node half of the memory as its heap, so they follow the container too. */
+export function routesMemory(nodeHeapBytes: number): RoutesMemory {
+  const heapBytes = Math.min(Math.max(nodeHeapBytes * httpHeapShare, httpHeapBytesMin), httpHeapBytesMax);
+  return { heapBytes, unsentBytes: heapBytes * httpUnsentShare };
+}
 
 /**
  * The routes run in the node's process if their program is missing, may not be started, or fails while it is loaded. A module that
  * `NODE_OPTIONS` preloads can cause that, because it runs in both processes.
  */
 export async function startRoutes(
-  { logger, heapBytesMax = httpHeapBytesMax }: Ports,
+  { logger, timers, heapBytesMax = Number.POSITIVE_INFINITY }: Ports,
   stopping: AbortSignal,
 ): Promise<RoutesProcess> {
+  const memory = routesMemory(heapBytesMax);
   let child: ChildProcess | undefined;
   try {
-    child = await spawned(heapBytesMax);
-    const routes = linked(child);
+    child = await spawned(memory);
+    const routes = linked(child, timers);
     await loaded(child, routes, stopping);
     logger.info('http.process.started', { processId: child.pid });
     return routes;
@@ -44,16 +65,15 @@ export async function startRoutes(
       reason: messageOf(error),
       effect: 'the HTTP routes share the heap and the event loop of the node',
     });
-    return inThisProcess();
+    return inThisProcess(memory);
   }
 }
 
-function spawned(nodeHeapBytes: number): Promise<ChildProcess> {
+function spawned({ heapBytes, unsentBytes }: RoutesMemory): Promise<ChildProcess> {
   const program = fileURLToPath(httpEntry);
   if (!existsSync(program)) throw new Error(`${program} does not exist; leave the package ottla out of the bundle`);
-  const heapBytes = Math.min(Math.max(nodeHeapBytes, httpHeapBytesMin), httpHeapBytesMax);
   const isSource = program.endsWith('.ts');
-  const child = fork(program, [ottlaVersion], {
+  const child = fork(program, [ottlaVersion, String(unsentBytes)], {
     execArgv: [
       `--max-old-space-size=${Math.floor(heapBytes / 2 ** 20)}`,
       ...(isSource ? ['--conditions', '@ottla/source', '--import', 'tsx'] : []),
@@ -85,10 +105,24 @@ function loaded(child: ChildProcess, routes: RoutesProcess, stopping: AbortSigna
   }).finally(() => stopping.removeEventListener('abort', kill));
 }
 
-function linked(child: ChildProcess): RoutesProcess {
+function linked(child: ChildProcess, timers: Timers): RoutesProcess {
   const link = new Link<RoutesFunctions>((batch, sent) => void child.send(batch, sent));
+  const kill = (): void => void child.kill('SIGKILL');
+  let isReady = false;
+  let isHung = false;
+  const watchdog = new RoutesWatchdog(timers, {
+    // The program would miss a message that arrives while it is loaded. If the link is closed, the process has ended.
+    probe: () => void (isReady && link.ask('probe').catch(() => undefined)),
+    onHung: () => {
+      isHung = true;
+      kill();
+    },
+  });
   child.on('message', (message) => {
-    if (isBatch(message)) link.receive(message);
+    if (!isBatch(message)) return;
+    isReady = true;
+    watchdog.heard();
+    link.receive(message);
   });
   let output = '';
   child.stderr?.on('data', (bytes: Buffer) => {
@@ -96,14 +130,16 @@ function linked(child: ChildProcess): RoutesProcess {
   });
   const ended = new Promise<string>((resolve) => {
     child.once('close', (code, signal) => {
+      watchdog.stop();
       const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
-      resolve(output.includes('out of memory') ? 'its heap was full' : `${how} ${output}`.trim());
+      if (isHung) resolve(`it did not respond for ${httpSilenceMsMax / 1000} s`);
+      else resolve(output.includes('out of memory') ? 'its heap was full' : `${how} ${output}`.trim());
     });
   });
-  return { link, ended, kill: () => void child.kill('SIGKILL') };
+  return { link, ended, kill };
 }
 
-async function inThisProcess(): Promise<RoutesProcess> {
+async function inThisProcess({ unsentBytes }: RoutesMemory): Promise<RoutesProcess> {
   const { serveRoutes } = await import('./serve-routes.ts');
   const sendTo =
     (receive: (batch: Batch) => void): Send =>
@@ -112,7 +148,10 @@ async function inThisProcess(): Promise<RoutesProcess> {
       sent();
     };
   const link = new Link<RoutesFunctions>(sendTo((batch) => other.receive(batch)));
-  const other = serveRoutes(sendTo((batch) => link.receive(batch)));
+  const other = serveRoutes(
+    sendTo((batch) => link.receive(batch)),
+    unsentBytes,
+  );
   let kill = (): void => undefined;
   const ended = new Promise<string>((resolve) => {
     kill = () => resolve('the node stops');

@@ -20,15 +20,17 @@ import { LinkedNetwork } from './linked-network.ts';
 import { ServedRequests } from './served-requests.ts';
 import { valueConversions } from './value-conversions.ts';
 
-export function serveRoutes(send: Send): Link<NodeFunctions> {
+export function serveRoutes(send: Send, unsentBytesMax: number): Link<NodeFunctions> {
   const link = new Link<NodeFunctions>(send, ['openCall', 'readListing', 'sourcesOf']);
   const network = new LinkedNetwork(link);
-  const requests = new ServedRequests(link);
+  const requests = new ServedRequests(link, unsentBytesMax);
   const threads = createSchemaThreads();
+  const probe = (): undefined => undefined;
   const start = (facts: NodeFacts): void => {
     const routes: HttpRoutes = createHttpRoutes(accessOf(facts, link, network, threads));
     link.serve<Omit<RoutesFunctions, 'start'>>({
       ...network.functions,
+      probe,
       respond: (request) => requests.respond(request, routes),
       readResponse: (id) => requests.read(id),
       endRequest: (id) => requests.end(id),
@@ -37,7 +39,7 @@ export function serveRoutes(send: Send): Link<NodeFunctions> {
       },
     });
   };
-  link.serve<Pick<RoutesFunctions, 'start'>>({ start });
+  link.serve<Pick<RoutesFunctions, 'start' | 'probe'>>({ start, probe });
   return link;
 }
 

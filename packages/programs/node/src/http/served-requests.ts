@@ -1,6 +1,6 @@
 /** The open requests in the process of the routes. A response waits here until the node asks for its next part. */
 import type { HttpRoutes, Incoming } from '@ottla/http';
-import { httpPartBytesMax, httpUnsentBytesMax } from './limits.ts';
+import { httpPartBytesMax } from './limits.ts';
 import type { Link } from './link.ts';
 import type { BodyPart, NodeFunctions, RequestHead, ResponseHead } from './link-functions.ts';
 
@@ -23,9 +23,11 @@ export class ServedRequests {
   readonly #link: Link<NodeFunctions>;
   /** The one whose client has read least recently is the first. */
   readonly #open = new Map<number, Served>();
+  readonly #unsentBytesMax: number;
   #heldBytes = 0;
 
-  constructor(link: Link<NodeFunctions>) {
+  constructor(link: Link<NodeFunctions>, unsentBytesMax: number) {
+    this.#unsentBytesMax = unsentBytesMax;
     this.#link = link;
   }
 
@@ -81,7 +83,7 @@ export class ServedRequests {
     if (served.ending.signal.aborted) return;
     this.#hold(served, value);
     for (const [id, { heldBytes }] of this.#open) {
-      if (this.#heldBytes <= Math.max(httpUnsentBytesMax, value.length)) break;
+      if (this.#heldBytes <= Math.max(this.#unsentBytesMax, value.length)) break;
       if (heldBytes > 0 && this.#open.get(id) !== served) this.end(id);
     }
     served.next = reader.read();

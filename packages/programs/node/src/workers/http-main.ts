@@ -14,7 +14,7 @@ process.title = 'ottla-http';
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
 process.on('disconnect', () => process.exit());
 
-const link = serveRoutes((batch, sent) => void process.send?.(batch, sent));
+const link = serveRoutes((batch, sent) => void process.send?.(batch, sent), Number(process.argv[3]));
 process.on('message', (batch) => link.receive(batch as Batch));
 // The node may have ended while this program was loaded.
 if (!process.connected) process.exit();

@@ -1,0 +1,44 @@
+/** Notices that the process of the HTTP routes hangs, as in an endless loop or after SIGSTOP. */
+import type { Timer, Timers } from '@ottla/base';
+import { httpProbeIntervalMs, httpSilenceMsMax } from './limits.ts';
+
+interface Watched {
+  /** Makes the process send a message. */
+  readonly probe: () => void;
+  readonly onHung: () => void;
+}
+
+/** It counts probes and reads no clock, so a pause of the whole machine does not count as silence of the process. */
+export class RoutesWatchdog {
+  readonly #timers: Timers;
+  readonly #watched: Watched;
+  #unanswered = 0;
+  #timer: Timer;
+
+  constructor(timers: Timers, watched: Watched) {
+    this.#timers = timers;
+    this.#watched = watched;
+    this.#timer = this.#arm();
+  }
+
+  /** The process has sent a message. */
+  heard(): void {
+    this.#unanswered = 0;
+  }
+
+  stop(): void {
+    this.#timer.cancel();
+  }
+
+  #arm(): Timer {
+    return this.#timers.after(httpProbeIntervalMs, () => {
+      if (this.#unanswered * httpProbeIntervalMs >= httpSilenceMsMax) {
+        this.#watched.onHung();
+        return;
+      }
+      this.#unanswered += 1;
+      this.#watched.probe();
+      this.#timer = this.#arm();
+    });
+  }
+}
