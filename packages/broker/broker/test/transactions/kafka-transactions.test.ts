@@ -226,7 +226,7 @@ describe.each(['old', 'new'])('with the %s protocol', (name) => {
     expect(await visible()).toEqual([2, 2, [0]]);
     expect(await node.settle(producer.send(1))).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
     expect(await producer.commitOffset(1)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
-    expect(await producer.end(true)).toBe(name === 'new' ? ErrorCode.INVALID_TXN_STATE : ErrorCode.PRODUCER_FENCED);
+    expect(await producer.end(true)).toBe(ErrorCode.PRODUCER_FENCED);
   });
 });
 

@@ -34,6 +34,11 @@ export interface EndInput extends Request, ProducerEpoch {
   readonly commit: boolean;
   /** Whether the producer expects a new epoch for each transaction (KIP-890). */
   readonly raisesEpoch: boolean;
+  /**
+   * Whether a commit after the timeout gets PRODUCER_FENCED instead of INVALID_TXN_STATE. Kafka Streams ends at the second one, and
+   * goes on after the first (KAFKA-20785).
+   */
+  readonly fencesAfterTimeout?: boolean;
 }
 
 /** The requests of producers. */

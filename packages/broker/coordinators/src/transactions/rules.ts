@@ -104,8 +104,11 @@ export function decideEnd(known: Transaction | undefined, input: EndInput, conte
   const problem = identityProblem(known, input);
   const outcome = isCommitted(known);
   const isRepeated = input.raisesEpoch ? known.raisesEpoch && missesEpoch(known, input) : problem === undefined;
-  if (outcome !== undefined && isRepeated)
-    return outcome === input.commit ? { kind: 'accept', next: known } : refuse(ErrorCode.INVALID_TXN_STATE);
+  if (outcome !== undefined && isRepeated) {
+    if (outcome === input.commit) return { kind: 'accept', next: known };
+    const hasTimedOut = !outcome && known.updatedMs - known.startedMs >= known.timeoutMs;
+    return refuse(hasTimedOut && input.fencesAfterTimeout ? ErrorCode.PRODUCER_FENCED : ErrorCode.INVALID_TXN_STATE);
+  }
   if (input.raisesEpoch && isEnding(known)) return { kind: 'wait', next: known };
   if (problem !== undefined) return refuse(problem);
   // A producer that does not know whether a write has arrived aborts. The new epoch then fences that write.

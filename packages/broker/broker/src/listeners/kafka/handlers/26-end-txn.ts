@@ -28,7 +28,7 @@ export const endTxnHandler: AnyApiHandler = sealed(handler);
 
 async function respond(call: KafkaCall, request: EndTxnRequest): Promise<EndTxnResponseInput> {
   const { committed: commit, ...producer } = request;
-  const ending = { ...producer, commit, raisesEpoch: call.version >= 5 };
+  const ending = { commit, raisesEpoch: call.version >= 5, fencesAfterTimeout: true, ...producer };
   const { outcome, ...identity } = await call.listener.services.transactions.end(call.caller, ending);
   return { throttleTimeMs: 0, errorCode: fencedIn(call.version, 2, outcome.code), ...identity };
 }
