@@ -30,13 +30,15 @@ export function createTokenVerifier(settings: TokenSettings, platform: KeysPlatf
       verified(jose, { token, key, nowMs: platform.clock.wallMs() }, settings);
     const loaded = keys.isOutdated ? keys.load() : undefined;
     await loaded;
+    const tried = keys.known;
     try {
       // The library asks for a key only if the token is well-formed.
-      return await verify(keys.known ?? jose.createLocalJWKSet({ keys: [] }));
+      return await verify(tried ?? jose.createLocalJWKSet({ keys: [] }));
     } catch (error) {
       if (!faultsOfKeys.has((error as { readonly code?: unknown }).code)) return refusedToken(faultOf(error));
     }
-    const newest = await (loaded ?? keys.load());
+    // A load may have ended during the verification.
+    const newest = keys.known === tried ? await (loaded ?? keys.load()) : keys.known;
     return newest === undefined
       ? keysUnavailable
       : verify(newest).catch((error: unknown) => refusedToken(faultOf(error)));
