@@ -3,7 +3,7 @@ import type { ClientOptions } from '@ottla/client-core';
 import type { PartitionPosition } from '@ottla/consumer';
 import type { InputTopic } from './dsl/options.ts';
 import { Topology } from './dsl/topology.ts';
-import type { View } from './state/views.ts';
+import type { View } from './queries/views.ts';
 import { Streams } from './streams.ts';
 
 /** Reads throw the error that has stopped it, for example at a record that cannot be decoded. */

@@ -57,9 +57,9 @@ export interface StreamsOptions extends ClientOptions {
   readonly sessionTimeoutMs?: number;
   /** The open transaction of a killed instance blocks readers for this time. Default: 10 000. */
   readonly transactionTimeoutMs?: number;
-  /** Of internal topics. Default: that of the cluster. */
+  /** The number of replicas of internal topics. Default: that of the cluster. */
   readonly replicationFactor?: number;
-  /** Of all written records. Default: `none`. */
+  /** The compression of all written records. Default: `none`. */
   readonly compressionType?: CompressionType;
   /** The maximum size of a written record or an entry of a store, in bytes. Default: 1 048 576. */
   readonly maxRequestSize?: number;

@@ -9,7 +9,7 @@ import {
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { type PartitionPosition, partitionKey } from '@ottla/consumer';
-import type { Queryable } from './dsl/processor.ts';
+import type { Queryable } from './operators/processor.ts';
 import { graphOf, type Topology } from './dsl/topology.ts';
 import type { WindowedTable } from './dsl/types.ts';
 import { bytesOf } from './encoding/ids.ts';
@@ -23,7 +23,7 @@ import { Instance, type InstanceInput } from './runtime/instance.ts';
 import { addressMark } from './runtime/member.ts';
 import type { Layout } from './runtime/topics.ts';
 import type { Shelf } from './state/storage.ts';
-import { specOf, type View, viewOf, type WindowView } from './state/views.ts';
+import { specOf, type View, viewOf, type WindowView } from './queries/views.ts';
 import { newCounts } from './task/task.ts';
 
 /** The instance that has a key. */

@@ -2,7 +2,7 @@
 import { partitionOfKey } from '@ottla/client-core';
 import { topicOf } from './dsl/checks.ts';
 import type { InputTopic, OutputTopic } from './dsl/options.ts';
-import type { Queryable } from './dsl/processor.ts';
+import type { Queryable } from './operators/processor.ts';
 import { graphOf, type Topology } from './dsl/topology.ts';
 import type { WindowedTable } from './dsl/types.ts';
 import type { Header } from './encoding/codec.ts';
@@ -12,7 +12,7 @@ import { checkedNumber, type StoreSpec } from './graph/graph.ts';
 import { Plan } from './graph/plan.ts';
 import { checkedPolicy, timeOptionsOf } from './options.ts';
 import { memoryStorage, type Shelf } from './state/storage.ts';
-import { specOf, type View, viewOf, type WindowView } from './state/views.ts';
+import { specOf, type View, viewOf, type WindowView } from './queries/views.ts';
 import { CallRunner } from './task/call-runner.ts';
 import { globalChange } from './task/global-rows.ts';
 import type { InputRecord } from './task/input.ts';
@@ -25,7 +25,7 @@ import { TimePlan } from './time/time-plan.ts';
 export interface TestDriverOptions {
   /** The partitions of each topic. Default: 1. */
   readonly partitions?: number;
-  /** Default: `stop`, so that `write` throws. */
+  /** As in `StreamsOptions`. Default: `stop`, so that `write` throws. */
   readonly onError?: ErrorPolicy;
   /** The wall-clock time at the start, which is also the default timestamp of records. Default: 0. */
   readonly wallMs?: number;

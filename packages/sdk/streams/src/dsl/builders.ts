@@ -28,7 +28,7 @@ import {
   storingOf,
   windowingOf,
 } from './checks.ts';
-import type { Processor } from './processor.ts';
+import type { Processor } from '../operators/processor.ts';
 import { branch, mapAsync, merge, step, writeTo } from './stateless.ts';
 import type { GroupedStream, GroupedTable, Stream, Table, WindowedStream } from './types.ts';
 

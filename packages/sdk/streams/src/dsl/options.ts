@@ -21,21 +21,21 @@ export interface SourceOptions<Key, Value> {
 }
 
 export interface TableOptions<Key, Value> extends SourceOptions<Key, Value> {
-  /** Of its store. Default: the name of the topic. */
+  /** The name of its store. Default: the name of the topic. */
   readonly name?: string;
-  /** As in `ExpiringStoreOptions`. */
+  /** A key is deleted when event time is this much beyond its last change. Default: never. */
   readonly ttlMs?: number;
 }
 
 export interface StoreOptions<Value> {
   /** Names the state and its internal topics. The state remains as long as the name does. */
   readonly name: string;
-  /** Default: all that `structuredClone` copies. Instances of classes come back as plain objects. */
+  /** The serde of the stored values. Without one, a value may be anything that `structuredClone` copies, and instances of classes come back as plain objects. */
   readonly value?: Serde<Value> | Serde<Value | null>;
 }
 
 export interface ExpiringStoreOptions<Value> extends StoreOptions<Value> {
-  /** A key is deleted when the store gets a record that is this much later than its last change. Default: never. */
+  /** A key is deleted when event time is this much beyond its last change. Default: never. */
   readonly ttlMs?: number;
 }
 
@@ -46,14 +46,14 @@ export interface GroupOptions<Key> {
 
 /** When an operator stops waiting for records. */
 export interface LatenessOptions<Late> {
-  /** How long records may come after the end of their window. Default: 0. */
+  /** How long a window stays open after its end, in event time, for records that are out of order. Default: 0. */
   readonly graceMs?: number;
   /**
    * Closes all open windows of a partition that has had no record for this wall-clock time, unless a record is on its way. Later records
    * for these windows are late. Default: only records close windows.
    */
   readonly idleTimeoutMs?: number;
-  /** Gets the stream of the records that came after all their windows had closed. They are counted in any case. */
+  /** A function that gets the stream of the records that came after all their windows had closed. They are counted in any case. */
   readonly late?: (records: Late) => void;
 }
 

@@ -8,7 +8,7 @@ import { latest } from '../operators/tables.ts';
 import { storedTableOf, streamOf } from './builders.ts';
 import { functionOf, type Options, optionalCodec, optionalNumber, optionsOf, storingOf, topicOf } from './checks.ts';
 import type { ExpiringStoreOptions, GroupOptions, InputTopic, SourceOptions, TableOptions } from './options.ts';
-import type { StoreDefinition } from './processor.ts';
+import type { StoreDefinition } from '../operators/processor.ts';
 import type { GlobalTable, StoredTable, Stream } from './types.ts';
 
 const graphs = new WeakMap<object, Graph>();

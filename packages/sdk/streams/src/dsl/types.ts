@@ -13,12 +13,13 @@ import type {
   WindowResults,
   WindowShape,
 } from './options.ts';
-import type { Processor, Queryable } from './processor.ts';
+import type { Processor, Queryable } from '../operators/processor.ts';
 
 type Some<Type> = NonNullable<Type>;
 
 /** Records, each a fact of its own. */
 export interface Stream<Key, Value> {
+  /** Tells a stream from a table at run time. */
   readonly kind: 'stream';
   /** Keeps the records that pass. A type guard narrows the values. */
   filter<Kept extends Value>(passes: (key: Key, value: Value) => value is Kept): Stream<Key, Kept>;
@@ -27,7 +28,7 @@ export interface Stream<Key, Value> {
   dropNulls(): Stream<Key, Some<Value>>;
   /** Replaces each record by a pair of key and value. */
   map<NewKey, NewValue>(map: (key: Key, value: Value) => readonly [NewKey, NewValue]): Stream<NewKey, NewValue>;
-  /** Keeps the keys, so later operators need no repartition topic. */
+  /** Replaces each value. It keeps the keys, so later operators need no repartition topic. */
   mapValues<NewValue>(map: (value: Value, key: Key) => NewValue): Stream<Key, NewValue>;
   /**
    * Like `mapValues`, for calls of services. Up to `concurrency` (default: 16) calls of an instance run at a time, one for each key. The
@@ -59,12 +60,15 @@ export interface Stream<Key, Value> {
   ): Stream<Key, Value>;
   /** Groups by key. Records without one are dropped. */
   groupByKey(): GroupedStream<Some<Key>, Value>;
-  /** Groups by a new key. */
+  /** Groups by a new key, through a repartition topic. The option `key` is a serde for the new keys. */
   groupBy<NewKey>(
     select: (key: Key, value: Value) => NewKey,
     options?: GroupOptions<Some<NewKey>>,
   ): GroupedStream<Some<NewKey>, Value>;
-  /** Joins with the records of another stream in a window, with the current row of a table, or with any row of a global table. */
+  /**
+   * Joins with the records of another stream in a window (`StreamJoinOptions`), with the current row of a table (`TableJoinOptions`), or
+   * with any row of a global table (`GlobalJoinOptions`). `join(value, otherValue, key)` returns the value of the result.
+   */
   join<Other, Result>(
     other: Stream<Key, Other> | Stream<Key | null, Other> | Stream<Some<Key>, Other>,
     join: (value: Some<Value>, other: Some<Other>, key: Key) => Result,
@@ -80,7 +84,7 @@ export interface Stream<Key, Value> {
     join: (value: Some<Value>, row: Row, key: Key) => Result,
     options?: GlobalJoinOptions<Key, Some<Value>, RowKey>,
   ): Stream<Key, Result>;
-  /** Like `join`. A record without a partner is joined with null: with a stream, when its window closes. */
+  /** Like `join`. A record without a partner is joined with null. In a join of streams, that happens when its window closes. */
   leftJoin<Other, Result>(
     other: Stream<Key, Other> | Stream<Key | null, Other> | Stream<Some<Key>, Other>,
     join: (value: Some<Value>, other: NoInfer<Other> | null, key: Key) => Result,
@@ -112,27 +116,32 @@ export interface Stream<Key, Value> {
 
 /** Without windows, records without a value are dropped. */
 export interface GroupedStream<Key, Value> {
+  /** A table with the number of records of each key. `store` is the name of its store, or `StoreOptions` with an optional `ttlMs`. */
   count(store: string | ExpiringStoreOptions<number>): StoredTable<Key, number>;
+  /** A table that starts with the first value of each key, and combines it with each further one. A result of null deletes the key. */
   reduce(
     reduce: (result: Some<Value>, value: Some<Value>) => Some<Value> | null,
     store: string | ExpiringStoreOptions<Some<Value>>,
   ): StoredTable<Key, Some<Value>>;
-  /** `add` may change the result and return it. Null deletes the key. */
+  /** A table that starts with `initial()` for each key. `add` returns the next result, and may change the present one. Null deletes the key. */
   aggregate<Result>(
     initial: () => Result,
     add: (key: Key, value: Some<Value>, result: Result) => Result | null,
     store: string | ExpiringStoreOptions<Result>,
   ): StoredTable<Key, Result>;
+  /** Groups the records of each key into windows of time. It takes `WindowOptions` and `LatenessOptions`; `count`, `reduce` or `aggregate` follows. */
   windowedBy(windows: WindowShape & WindowResults & LatenessOptions<Stream<Key, Value>>): WindowedStream<Key, Value>;
 }
 
 export interface WindowedStream<Key, Value> {
+  /** A table with the number of records in each window. Its keys are `{ key, start, end }`. */
   count(store: string | StoreOptions<number>): WindowedTable<Key, number>;
+  /** Like `count`, but it starts with the first value of each window and combines it with each further one. */
   reduce(
     reduce: (result: Some<Value>, value: Value) => Value,
     store: string | StoreOptions<Some<Value>>,
   ): WindowedTable<Key, Some<Value>>;
-  /** Sessions need `merge`, which combines the results of two of them. */
+  /** Like `reduce`, but each window starts with `initial()`. Sessions need the option `merge`, which combines the results of two of them. */
   aggregate<Result>(
     initial: () => Result,
     add: (key: Key, value: Value, result: Result) => Result,
@@ -142,10 +151,11 @@ export interface WindowedStream<Key, Value> {
 
 /** The current row of each key. */
 export interface Table<Key, Value> {
+  /** Tells a table from a stream at run time. */
   readonly kind: 'table';
   /** The rows that pass. */
   filter(passes: (key: Key, value: Value) => boolean): Table<Key, Value>;
-  /** Null removes the row. The function runs again whenever the row is read. */
+  /** Replaces the value of each row. Null removes the row. The function runs again whenever the row is read. */
   mapValues<NewValue>(map: (value: Value, key: Key) => NewValue): Table<Key, Some<NewValue>>;
   /** Groups the rows by a new key, as pairs of key and value. */
   groupBy<NewKey, NewValue>(
@@ -191,12 +201,15 @@ export interface WindowedTable<Key, Value> extends Table<Windowed<Key>, Value> {
 
 /** A row that changes is subtracted from its previous group and added to its new one. */
 export interface GroupedTable<Key, Value> {
+  /** A table with the number of rows in each group. */
   count(store: string | StoreOptions<number>): StoredTable<Key, number>;
+  /** A table that starts with the first row of each group. `add` combines it with a new row, and `subtract` takes a previous row out. */
   reduce(
     add: (result: Value, value: Value) => Value,
     subtract: (result: Value, value: Value) => Value | null,
     store: string | StoreOptions<Value>,
   ): StoredTable<Key, Value>;
+  /** Like `reduce`, but each group starts with `initial()`, so the result may have another type than the rows. */
   aggregate<Result>(
     initial: () => Result,
     add: (key: Key, value: Value, result: Result) => Result,

@@ -1,10 +1,10 @@
 /** Runs a processor of the user. */
-import type { KeyRange, KeyValueStore, Processor, ProcessorContext } from '../dsl/processor.ts';
+import type { KeyRange, KeyValueStore, Processor, ProcessorContext } from './processor.ts';
 import { anyValue, type Codec } from '../encoding/codec.ts';
 import { entriesEnd, entryId, packedKeyOf } from '../encoding/ids.ts';
 import { invalidTopology } from '../errors.ts';
 import { checkedName, checkedNumber, type Flow, type Node, type StoreSpec } from '../graph/graph.ts';
-import { eventTime } from '../task/input.ts';
+import { eventTime } from '../time/clocks.ts';
 import { repartition, resultOf, through } from './flows.ts';
 import { Rows } from './tables.ts';
 

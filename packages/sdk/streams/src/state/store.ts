@@ -7,7 +7,6 @@ import type { Codec } from '../encoding/codec.ts';
 import { entriesEnd, timeAt, timeChars, timeId } from '../encoding/ids.ts';
 import { StreamsError } from '../errors.ts';
 import { cachedEntryBytes, pageEntriesMax } from '../limits.ts';
-import type { Clock } from '../time/clocks.ts';
 import { SortedIds } from './sorted-ids.ts';
 import type { Change, Shelf } from './storage.ts';
 
@@ -77,7 +76,7 @@ const clockId = '\xff\x02';
 
 export class Store {
   /** The time does not advance beyond this clock. Undefined if the records come in order. */
-  limit: Clock | undefined;
+  limit: { readonly timeMs: number } | undefined;
   /** Names an entry in a message. */
   nameOf: (id: string) => string = () => 'an entry of a store';
   readonly #shelf: Shelf;

@@ -1,9 +1,7 @@
 /** The waiting records of one partition of a task. The first one is decoded, because its event time decides what runs next. */
-import { shown } from '@ottla/client-core';
 import type { Header } from '../encoding/codec.ts';
 import type { Receiver, Source } from '../graph/graph.ts';
-import { eventTimeMsMax } from '../limits.ts';
-import { InputClock } from '../time/clocks.ts';
+import { eventTime, InputClock } from '../time/clocks.ts';
 
 export interface InputRecord {
   readonly topic: string;
@@ -94,12 +92,4 @@ export class Input {
     this.clock.took();
     return this.#records[this.#next - 1] as InputRecord;
   }
-}
-
-/** Returns a valid event time, or throws. */
-export function eventTime(time: unknown): number {
-  const timeMs = time instanceof Date ? time.getTime() : time;
-  if (typeof timeMs === 'number' && timeMs >= 0 && timeMs <= eventTimeMsMax) return Math.floor(timeMs);
-  const given = typeof timeMs === 'number' ? timeMs : shown(timeMs);
-  throw new RangeError(`the event time is ${given}; it must be a Date or a number of milliseconds since 1970`);
 }

@@ -16,7 +16,7 @@ import type { Plan, Stage } from '../graph/plan.ts';
 import { waitingCallsFactorMax } from '../limits.ts';
 import type { Shelf } from '../state/storage.ts';
 import { type Journal, Store } from '../state/store.ts';
-import { TaskTime } from '../time/task-time.ts';
+import { TaskTime } from './task-time.ts';
 import type { TimePlan } from '../time/time-plan.ts';
 import { toBranches } from './branches.ts';
 import { Input, type InputRecord } from './input.ts';

@@ -1,5 +1,6 @@
 /** Event time at one point of a task. Later records are no further behind it than the disorder of the input. */
-import { leadRecordsMax, leadStepRecords, waitingTimesMax } from '../limits.ts';
+import { shown } from '@ottla/client-core';
+import { eventTimeMsMax, leadRecordsMax, leadStepRecords, waitingTimesMax } from '../limits.ts';
 
 export interface Clock {
   /** -1 or less while it is unknown. */
@@ -102,4 +103,12 @@ export class InputClock implements Clock {
       this.isIdle = isIdle;
     }
   }
+}
+
+/** Returns a valid event time, or throws. */
+export function eventTime(time: unknown): number {
+  const timeMs = time instanceof Date ? time.getTime() : time;
+  if (typeof timeMs === 'number' && timeMs >= 0 && timeMs <= eventTimeMsMax) return Math.floor(timeMs);
+  const given = typeof timeMs === 'number' ? timeMs : shown(timeMs);
+  throw new RangeError(`the event time is ${given}; it must be a Date or a number of milliseconds since 1970`);
 }

@@ -1,13 +1,13 @@
 /** Queries. They read shelves, so they see only committed state. */
 import type { Windowed } from '../dsl/options.ts';
-import type { KeyRange } from '../dsl/processor.ts';
+import type { KeyRange } from '../operators/processor.ts';
 import { entriesEnd, entryId, packedKeyOf, sizedId, timeAt, timeChars, timeId } from '../encoding/ids.ts';
 import { invalidTopology } from '../errors.ts';
 import type { Graph, StoreSpec } from '../graph/graph.ts';
 import { pageEntriesMax } from '../limits.ts';
 import { segmentMsOf, windowOf } from '../operators/moving-windows.ts';
 import { idsOf } from '../operators/processing.ts';
-import type { Row, Shelf } from './storage.ts';
+import type { Row, Shelf } from '../state/storage.ts';
 
 /** The rows of a table or store. */
 export interface View<Key, Value> {

@@ -23,31 +23,36 @@ export interface KeyRange<Key> {
 
 /** The part of a store that belongs to the partition of the current record. */
 export interface KeyValueStore<Key, Value> {
-  /** If you change the returned object, `put` it. */
+  /** Returns a copy of the value, or undefined. If you change the copy, `put` it. */
   get(key: Key): Value | undefined;
-  /** Null deletes the key. */
+  /** Sets the value of a key. Null deletes the key. */
   put(key: Key, value: Value | null): void;
+  /** Deletes the key, if the store has it. */
   delete(key: Key): void;
+  /** The pairs of key and value in the order of the keys, from `from` to `to`, both included. Default: all. */
   range(range?: KeyRange<Key>): Iterable<[Key, Value]>;
 }
 
 export interface ProcessorContext<Key, KeyOut, ValueOut> {
+  /** The partition of the task that runs the processor. */
   readonly partition: number;
   /** The event time of the record or timer. In `tick` and `wallTimer`, the latest event time so far, or the time of day if there is none. */
   readonly timestamp: number;
   /** The time of day, in milliseconds since 1970. `TestDriver` has its own. */
   readonly wallMs: number;
-  /** Those of the input record. */
+  /** The headers of the input record. */
   readonly headers: readonly Header[];
-  /** One of the `stores` of the processor. */
+  /** Returns one of the `stores` of the processor, as a `KeyValueStore`. */
   store<StoreKey, Value>(definition: StoreDefinition<StoreKey, Value>): KeyValueStore<StoreKey, Value>;
-  /** Passes a record on. Default: with `timestamp`. */
+  /** Passes a record on to the next operator. Its default time is `context.timestamp`. */
   forward(key: KeyOut, value: ValueOut, timestamp?: number): void;
   /** Calls `timer` when the event time reaches `atMs`. Timers survive restarts. A key has one timer for each time. */
   setTimer(key: NonNullable<Key>, atMs: number): void;
+  /** Removes the timer that was set with this key and time, if there is one. */
   cancelTimer(key: NonNullable<Key>, atMs: number): void;
   /** Calls `wallTimer` when the time of day reaches `atMs`, even if no record comes. It survives restarts too. */
   setWallTimer(key: NonNullable<Key>, atMs: number): void;
+  /** Removes the wall-clock timer that was set with this key and time, if there is one. */
   cancelWallTimer(key: NonNullable<Key>, atMs: number): void;
 }
 
@@ -55,14 +60,18 @@ export interface ProcessorContext<Key, KeyOut, ValueOut> {
 export interface Processor<Key, Value, KeyOut, ValueOut> {
   /** Names its timers and internal topics. */
   readonly name: string;
+  /** The stores that it uses, from `topology.store`. Default: none. */
   readonly stores?: readonly StoreDefinition<unknown, unknown>[];
   /** Set it if `forward` gets only the keys of the records. Later operators then need no repartition topic. */
   readonly keepsKeys?: boolean;
+  /** Called for each record. It passes results on with `context.forward`. */
   readonly record: (key: Key, value: Value, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
+  /** Called for a timer of `setTimer`. */
   readonly timer?: (key: NonNullable<Key>, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
   /** Called for a timer of `setWallTimer`. */
   readonly wallTimer?: (key: NonNullable<Key>, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
   /** Called for each partition every `tickMs` of wall-clock time. */
   readonly tick?: (wallMs: number, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
+  /** The interval of `tick`, which needs it. */
   readonly tickMs?: number;
 }
