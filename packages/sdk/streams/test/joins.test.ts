@@ -1,7 +1,7 @@
 /** Joins in the test driver. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { serdes, TestDriver, Topology } from '../src/index.ts';
+import { jsonTopic, serdes, TestDriver, Topology } from '../src/index.ts';
 import { textsOf } from './texts.ts';
 
 test('time in one partition causes no miss of an outer join in another (S6)', () => {
@@ -134,4 +134,38 @@ test('a record does not overtake an earlier row that waits for mapAsync', async 
   await driver.settle();
 
   expect(textsOf(driver)).toEqual(['a=x:1']);
+});
+
+test.each(['key', 'foreign key'])(
+  'a row far ahead of the clock does not move later results of a join by %s there',
+  (by) => {
+    const topology = new Topology();
+    const [orders, customers] = [topology.table('orders'), topology.table('customers')];
+    const foreign = { name: 'joined', foreignKey: () => 'a' };
+    (by === 'key' ? orders.join(customers, String) : orders.join(customers, String, foreign)).toStream().to('out');
+    const driver = new TestDriver(topology, { maxAheadMs: 1_000 });
+
+    driver.write('customers', { key: 'a', value: 'Ann', timestamp: 9e11 });
+    driver.write('orders', { key: 'a', value: 'tea', timestamp: 5 });
+
+    expect(driver.read('out').map(({ timestamp }) => timestamp)).toEqual([5]);
+  },
+);
+
+test('a join does not see what the stream of its late records changes', () => {
+  const topology = new Topology();
+  const users = topology.stream(jsonTopic<{ email?: string }>('users'));
+  users
+    .join(topology.stream('visits'), ({ email }) => email, {
+      ...{ name: 'join', withinMs: 10 },
+      late: (late) => late.peek((_key, user) => delete (user as { email?: string }).email),
+    })
+    .to('out');
+  const driver = new TestDriver(topology);
+
+  driver.write('visits', { key: 'a', value: 'x', timestamp: 5 });
+  driver.write('visits', { key: 'b', value: 'x', timestamp: 20 });
+  driver.write('users', { key: 'a', value: '{"email":"ann@example.com"}', timestamp: 5 });
+
+  expect([textsOf(driver), driver.counts.late]).toEqual([['a=ann@example.com'], 1]);
 });

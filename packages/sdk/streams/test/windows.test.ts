@@ -218,3 +218,15 @@ test('a row has expired for a record beyond its time to live, although another p
 
   expect(textsOf(driver)).toEqual(['a=1', 'a=2', 'a=null', 'a=1']);
 });
+
+test('a row that a record far ahead of the clock has written expires again after an ordinary record', () => {
+  const topology = new Topology();
+  const last = topology.stream('in').toTable({ name: 'last', ttlMs: 10 });
+  const driver = new TestDriver(topology, { maxAheadMs: 1_000 });
+
+  driver.write('in', { key: 'a', value: 'x', timestamp: 9e11 });
+  driver.write('in', { key: 'a', value: 'y', timestamp: 1 });
+  driver.write('in', { key: 'b', value: 'z', timestamp: 100 });
+
+  expect([...driver.view(last).range()]).toEqual([['b', 'z']]);
+});

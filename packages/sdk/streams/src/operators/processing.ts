@@ -1,11 +1,12 @@
 /** Runs a processor of the user. */
-import type { KeyRange, KeyValueStore, Processor, ProcessorContext } from './processor.ts';
+
 import { anyValue, type Codec } from '../encoding/codec.ts';
 import { entriesEnd, entryId, packedKeyOf } from '../encoding/ids.ts';
 import { invalidTopology } from '../errors.ts';
 import { checkedName, checkedNumber, type Flow, type Node, type StoreSpec } from '../graph/graph.ts';
 import { eventTime } from '../time/clocks.ts';
 import { repartition, resultOf, through } from './flows.ts';
+import type { KeyRange, KeyValueStore, Processor, ProcessorContext } from './processor.ts';
 import { Rows } from './tables.ts';
 
 export function processed(flow: Flow, processor: Processor<unknown, unknown, unknown, unknown>): Flow {

@@ -80,8 +80,9 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
           else task.drop(name, value === null ? 'value' : 'key');
           return;
         }
-        if (timestamp + aheadMs + graceMs < store.timeMs) late(recordKey, value, timestamp);
         const packedKey = key.pack(recordKey);
+        // A late record still meets the partners that are stored, so the stream of late records gets a copy.
+        if (timestamp + aheadMs + graceMs < store.timeMs) late(key.unpack(packedKey), store.copy(value), timestamp);
         const id = own.timeline.idOf(packedKey, timestamp) + store.nextSuffix();
         if (timestamp >= own.oldestMs) store.put(id, value, timestamp);
         const partners = others.between(packedKey, timestamp - backMs, timestamp + aheadMs);

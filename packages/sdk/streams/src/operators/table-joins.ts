@@ -5,7 +5,7 @@ import { invalidTopology } from '../errors.ts';
 import type { Flow, Node, TopicRef } from '../graph/graph.ts';
 import { internalSource, resultOf, through } from './flows.ts';
 import type { Joiner, JoinKind } from './stream-joins.ts';
-import { type Changes, type Storing, storedTable } from './tables.ts';
+import { type Changes, resultTime, type Storing, storedTable } from './tables.ts';
 
 /** Has no store: each change meets the current row of the other table. */
 export function joinTables(left: Changes, right: Changes, kind: JoinKind, join: Joiner): Changes {
@@ -28,7 +28,7 @@ export function joinTables(left: Changes, right: Changes, kind: JoinKind, join: 
         const row = read(key);
         if (row === undefined && (!standsAlone || (value === null && old === null))) return;
         const other = row?.value ?? null;
-        const time = Math.max(timestamp, row?.timestamp ?? -1);
+        const time = resultTime(task, row, timestamp);
         forward(key, pair(value, other, key), time, sendsOld ? pair(old, other, key) : null);
       };
     });
@@ -145,7 +145,7 @@ function respond(
       store.put(id, partition, timestamp);
       const row = read(foreignKey);
       const response: Response = [packedForeignKey, row?.value ?? null];
-      write(left.key.unpack(packedKey), response, Math.max(timestamp, row?.timestamp ?? -1), partition);
+      write(left.key.unpack(packedKey), response, resultTime(task, row, timestamp), partition);
     };
   };
   const changed: Node['create'] = (task) => {

@@ -78,22 +78,25 @@ export class Rows {
     return id;
   }
 
-  /** The time of a result: the later one of row and record. One record far ahead must not move all further results there. */
-  timeOf(row: Timed | undefined, timestamp: number): number {
-    return row === undefined || row.timestamp < timestamp || row.timestamp > this.#task.horizonMs
-      ? timestamp
-      : row.timestamp;
-  }
-
   /** Null deletes the row. `isOwn`: nobody else has the object. */
   set(id: string, value: unknown, timestamp: number, isOwn: boolean): void {
-    // A row has one item in the queue, which is moved when it is due.
-    if (this.#ttlMs !== undefined && value !== null && this.store.get(id) === undefined)
+    // A row has an item in the queue, which is moved when it is due. That of a row far ahead of the clock would be due too late.
+    if (this.#ttlMs !== undefined && value !== null && this.#needsItem(id))
       this.store.schedule(timestamp + this.#ttlMs, id);
     if (value === null) this.store.delete(id);
     else if (isOwn) this.store.keep(id, value, timestamp);
     else this.store.put(id, value, timestamp);
   }
+
+  #needsItem(id: string): boolean {
+    const row = this.store.get(id);
+    return row === undefined || row.timestamp > this.#task.horizonMs;
+  }
+}
+
+/** The time of a result: the later one of row and record. One record far ahead must not move all further results there. */
+export function resultTime({ horizonMs }: TaskContext, row: Timed | undefined, timestamp: number): number {
+  return row === undefined || row.timestamp < timestamp || row.timestamp > horizonMs ? timestamp : row.timestamp;
 }
 
 /** What the operator of a stored table gets. */
@@ -175,7 +178,7 @@ export function aggregated(flow: Flow, kind: string, storing: Storing, add: Adde
       rows.observe(timestamp);
       const id = rows.idAt(key, timestamp);
       const row = store.get(id);
-      const time = rows.timeOf(row, timestamp);
+      const time = resultTime(task, row, timestamp);
       const old = sendsOld && row !== undefined ? row.value : null;
       const result = resultOf(add(key, value, row?.own));
       rows.set(id, result, time, result !== value);
@@ -212,18 +215,24 @@ export function reaggregated(
   steps: { add: Adder; subtract: Adder },
 ): Changes {
   const input = repartition(flow, { name: storing.name });
-  return storedTable(input, `${kind} of a table`, storing, ({ rows, lend, sendsOld }) => (key, pair, timestamp) => {
-    const [added, removed] = pair as readonly [unknown, unknown];
-    const id = rows.idOf(key);
-    const row = rows.store.get(id);
-    const time = rows.timeOf(row, timestamp);
-    let result: unknown = row?.own ?? null;
-    const old = sendsOld ? rows.store.copy(result) : null;
-    if (removed !== null && result !== null) result = resultOf(steps.subtract(key, removed, result));
-    if (added !== null) result = resultOf(steps.add(key, added, result ?? undefined));
-    rows.set(id, result, time, true);
-    lend(key, result, time, old);
-  });
+  return storedTable(
+    input,
+    `${kind} of a table`,
+    storing,
+    ({ task, rows, lend, sendsOld }) =>
+      (key, pair, timestamp) => {
+        const [added, removed] = pair as readonly [unknown, unknown];
+        const id = rows.idOf(key);
+        const row = rows.store.get(id);
+        const time = resultTime(task, row, timestamp);
+        let result: unknown = row?.own ?? null;
+        const old = sendsOld ? rows.store.copy(result) : null;
+        if (removed !== null && result !== null) result = resultOf(steps.subtract(key, removed, result));
+        if (added !== null) result = resultOf(steps.add(key, added, result ?? undefined));
+        rows.set(id, result, time, true);
+        lend(key, result, time, old);
+      },
+  );
 }
 
 /** Maps each row, where null removes it. With `isFilter`, a row that was absent and stays so causes no change. */
