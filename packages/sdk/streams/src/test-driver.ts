@@ -1,8 +1,7 @@
 /** Runs a topology without a cluster. */
-import { partitionOfKey } from '@ottla/client-core';
+import { InvalidStateError, partitionOfKey } from '@ottla/client-core';
 import { topicOf } from './dsl/checks.ts';
 import type { InputTopic, OutputTopic } from './dsl/options.ts';
-import type { Queryable } from './operators/processor.ts';
 import { graphOf, type Topology } from './dsl/topology.ts';
 import type { WindowedTable } from './dsl/types.ts';
 import type { Header } from './encoding/codec.ts';
@@ -10,9 +9,10 @@ import { bufferOf } from './encoding/ids.ts';
 import { invalidTopology } from './errors.ts';
 import { checkedNumber, type StoreSpec } from './graph/graph.ts';
 import { Plan } from './graph/plan.ts';
+import type { Queryable } from './operators/processor.ts';
 import { checkedPolicy, timeOptionsOf } from './options.ts';
-import { memoryStorage, type Shelf } from './state/storage.ts';
 import { specOf, type View, viewOf, type WindowView } from './queries/views.ts';
+import { memoryStorage, type Shelf } from './state/storage.ts';
 import { CallRunner } from './task/call-runner.ts';
 import { globalChange } from './task/global-rows.ts';
 import type { InputRecord } from './task/input.ts';
@@ -150,16 +150,13 @@ export class TestDriver {
 
   /** Forgets everything but the committed state, as a new process does. */
   restart(): void {
+    if (this.#tasks.some(({ calls }) => calls.length > 0))
+      throw new InvalidStateError('a restart would lose records that wait for mapAsync; await settle first');
     this.#tasks = this.#setup.plan.stages.flatMap((stage) =>
-      Array.from({ length: this.#times.taskCounts[stage.index] ?? 0 }, (_, partition) => {
-        return new Task(this.#setup, this.#times, { stage, partition }, (topic) => this.#partitionsOf(topic));
-      }),
+      Array.from({ length: this.#times.taskCounts[stage.index] ?? 0 }, (_, partition) =>
+        this.#start({ stage, partition }),
+      ),
     );
-    for (const { inputs, partition, time } of this.#tasks)
-      for (const input of inputs) {
-        input.position = this.#endOffsets.get(`${input.topic}/${partition}`) ?? 0;
-        time.resume(input, this.#metadata.get(`${input.topic}/${partition}`) ?? '');
-      }
     for (const task of this.#tasks) task.tick();
     this.#run();
   }
@@ -177,6 +174,29 @@ export class TestDriver {
     return shelves.reduce((sum, shelf) => sum + shelf.range('', '\u0100', Infinity).length, 0);
   }
 
+  /** A task with the committed state, at the end of its inputs. */
+  #start(place: Pick<Task, 'stage' | 'partition'>): Task {
+    const task = new Task(this.#setup, this.#times, place, (topic) => this.#partitionsOf(topic));
+    for (const input of task.inputs) {
+      input.position = this.#endOffsets.get(`${input.topic}/${task.partition}`) ?? 0;
+      task.time.resume(input, this.#metadata.get(`${input.topic}/${task.partition}`) ?? '');
+    }
+    return task;
+  }
+
+  /** With `stop`, a task does not take back a failed record. On a cluster it ends there; here, a new one replaces it. */
+  #process(task: Task): number {
+    const hadCalls = task.calls.length > 0;
+    try {
+      const processed = task.run(() => false);
+      task.flush();
+      return processed;
+    } catch (thrown) {
+      if (!hadCalls) this.#tasks[this.#tasks.indexOf(task)] = this.#start(task);
+      throw thrown;
+    }
+  }
+
   #shelvesOf(spec: StoreSpec): Shelf[] {
     const owners = this.#tasks.filter(({ stage }) => stage.stores.includes(spec)).map(({ partition }) => partition);
     return (spec.global === undefined ? owners : [0]).map((partition) => this.#setup.shelfOf(spec, partition));
@@ -189,8 +209,7 @@ export class TestDriver {
       this.#spreadTime();
       for (const task of this.#tasks) {
         const calls = task.calls.length;
-        const processed = task.run(() => false);
-        task.flush();
+        const processed = this.#process(task);
         isBusy ||= processed > 0 || task.outputs.length > 0 || task.calls.length > calls;
         for (const [spec, store] of task.stores) {
           this.#setup.shelfOf(spec, task.partition).write(store.takeChanges(), undefined);

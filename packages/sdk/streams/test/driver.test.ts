@@ -287,3 +287,32 @@ test('a wall-clock timer of a key fires once on a quiet topic, also after a rest
 
   expect(results).toEqual([[], ['b=unpaid at 1000'], []]);
 });
+
+test('a record at which write throws leaves no result and no state', () => {
+  const topology = new Topology();
+  const counts = topology.stream('in').groupByKey().count('counts');
+  counts.toStream().to('out');
+  topology.stream('in').peek((_key, value) => JSON.parse(value!));
+  const driver = new TestDriver(topology);
+
+  expect(() => driver.write('in', { key: 'a', value: '?' })).toThrow(/offset 0 of in-0/);
+  driver.write('in', { key: 'a', value: '1' });
+
+  expect([textsOf(driver), driver.view(counts).get('a')]).toEqual([['a=1'], 1]);
+});
+
+test('a restart does not lose a record that waits for mapAsync', async () => {
+  const topology = new Topology();
+  topology
+    .stream('in')
+    .mapAsync(async (value) => value)
+    .to('out');
+  const driver = new TestDriver(topology);
+  driver.write('in', { key: 'a', value: 'x' });
+
+  expect(() => driver.restart()).toThrow(/await settle/);
+  await driver.settle();
+  driver.restart();
+
+  expect(textsOf(driver)).toEqual(['a=x']);
+});
