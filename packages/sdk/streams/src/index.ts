@@ -1,16 +1,16 @@
 /** Stateful stream processing as a library. */
 export { type Serde, serdes } from '@ottla/client-core';
 export type * from './dsl/options.ts';
-export type * from './operators/processor.ts';
 export { jsonTopic, Topology } from './dsl/topology.ts';
 export type * from './dsl/types.ts';
 export { StreamsError, type StreamsErrorCode } from './errors.ts';
 export * from './live-map.ts';
 export type { StreamsMetrics, TaskStatus } from './metrics.ts';
+export type * from './operators/processor.ts';
 export type { StreamsOptions } from './options.ts';
+export type { View, WindowView } from './queries/views.ts';
 export * from './reset.ts';
 export type { StreamsCounts } from './runtime/parts.ts';
-export type { View, WindowView } from './queries/views.ts';
 export * from './streams.ts';
 export type { Counts, ErrorPolicy } from './task/task.ts';
 export * from './test-driver.ts';

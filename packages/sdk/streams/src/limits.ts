@@ -78,7 +78,7 @@ export const leadRecordsMax = 100_000;
 /** The lead of a partition is measured in steps of this many records. */
 export const leadStepRecords = 1_000;
 
-/** The unprocessed records in a partition of a repartition topic before windows or timers. With more, its writers wait. */
+/** The records by which a partition of a repartition topic before windows or timers may grow beyond its slowest reader. With more, its writers wait. */
 export const repartitionLagMax = 500_000;
 
 /** The times of its writers that the reader of a repartition topic keeps while it catches up. With more, the last one is replaced. */

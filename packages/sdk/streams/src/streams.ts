@@ -9,7 +9,6 @@ import {
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { type PartitionPosition, partitionKey } from '@ottla/consumer';
-import type { Queryable } from './operators/processor.ts';
 import { graphOf, type Topology } from './dsl/topology.ts';
 import type { WindowedTable } from './dsl/types.ts';
 import { bytesOf } from './encoding/ids.ts';
@@ -18,12 +17,13 @@ import type { StoreSpec } from './graph/graph.ts';
 import { Plan } from './graph/plan.ts';
 import { progressCheckMs } from './limits.ts';
 import { prometheusText, type StreamsMetrics, type TaskStatus } from './metrics.ts';
+import type { Queryable } from './operators/processor.ts';
 import { resolveStreamsOptions, type StreamsOptions, streamsOptionNames } from './options.ts';
+import { specOf, type View, viewOf, type WindowView } from './queries/views.ts';
 import { Instance, type InstanceInput } from './runtime/instance.ts';
 import { addressMark } from './runtime/member.ts';
 import type { Layout } from './runtime/topics.ts';
 import type { Shelf } from './state/storage.ts';
-import { specOf, type View, viewOf, type WindowView } from './queries/views.ts';
 import { newCounts } from './task/task.ts';
 
 /** The instance that has a key. */

@@ -1,5 +1,6 @@
 /** Results do not depend on how the input arrives. `OTTLA_STREAM_SEEDS=1-1000` runs other seeds. */
 import { expect, test } from 'vitest';
+import { entriesEnd } from '../src/encoding/ids.ts';
 import { Topology } from '../src/index.ts';
 import { leadRecordsMax, repartitionLagMax } from '../src/limits.ts';
 import { Generated, linesOf } from './generated.ts';
@@ -11,7 +12,9 @@ const seeds = Array.from({ length: lastSeed - firstSeed + 1 }, (_, index) => fir
 test.each(seeds)('nothing is late, and the results equal a batch computation: seed %i', (seed) => {
   const below = seeded(seed);
   const { topology, inputs, expected, steps } = new Generated(below, 1);
-  const simulation = new Simulation(topology, new Map([...inputs].map(([topic, logs]) => [topic, logs.length])));
+  const partitions = new Map([...inputs].map(([topic, logs]) => [topic, logs.length]));
+  // With a tiny limit, writers wait for their readers all the time, which must not stop the application.
+  const simulation = new Simulation(topology, partitions, seed % 2 === 0 ? 3 : undefined);
   const unwritten = [...inputs].flatMap(([topic, logs]) => logs.map((log) => ({ topic, log: [...log] })));
   const write = ({ topic, log }: (typeof unwritten)[number], count: number): void => {
     for (const { key, value, timestamp } of log.splice(0, count))
@@ -91,6 +94,45 @@ test('writers wait for the reader of a repartition topic that is far behind', ()
   simulation.drain(simulation.runners.slice(0, 1));
 
   expect(simulation.counts.processed).toBe(0);
+  expect(simulation.logged).toEqual([expect.stringMatching(/^in-0 waits .* app-counts-repartition/)]);
+});
+
+test.each([
+  ['as many records as the others', 2],
+  ['only a few records', 5_000],
+])('windows do not pile up behind a join of repartition topics while a task with %s stands still', (_, every) => {
+  const topology = new Topology();
+  // The keys are in the partitions 0 and 1.
+  const keyed = (topic: string) =>
+    topology.stream(topic).selectKey((_key, time) => (Number(time) % every === 0 ? 'a' : 'd'));
+  keyed('left')
+    .join(keyed('right'), () => 'pair', { name: 'pairs', withinMs: 0 })
+    .groupBy(() => 'all')
+    .windowedBy({ sizeMs: 1, emit: 'final' })
+    .count('counts')
+    .toStream()
+    .selectKey(() => 'count')
+    .to('out');
+  const simulation = new Simulation(topology, new Map(['left', 'right'].map((topic) => [topic, 2])), 100);
+  const stopped = simulation.runners.find(({ stage, partition }) => stage.sources.length === 2 && partition === 0);
+  const others = simulation.runners.filter((runner) => runner !== stopped);
+  const windowsOf = (): number =>
+    simulation.runners
+      .flatMap(({ task }) => [...task.stores].filter(([{ name }]) => name === 'counts'))
+      .reduce((sum, [, store]) => sum + store.list('', entriesEnd).length, 0);
+
+  for (let timestamp = 0; timestamp < 1_000; timestamp += 1) {
+    const value = Buffer.from(String(timestamp));
+    for (const topic of ['left', 'right'])
+      simulation.append({ topic, partition: timestamp % 2, key: null, value, timestamp });
+    if (timestamp % 20 === 19) simulation.drain(others);
+  }
+  const openWindows = windowsOf();
+  simulation.drain();
+
+  expect(openWindows).toBeGreaterThan(50);
+  expect(openWindows).toBeLessThan(250);
+  expect([countsOf(simulation).length, simulation.counts.late]).toEqual([998, 0]);
 });
 
 test('an empty partition holds windows open until it is idle, and a backlog after an outage ends its idleness', () => {

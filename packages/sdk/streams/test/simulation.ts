@@ -3,6 +3,7 @@ import { partitionOfKey } from '@ottla/client-core';
 import { graphOf } from '../src/dsl/topology.ts';
 import { Plan, type Stage } from '../src/graph/plan.ts';
 import type { Topology } from '../src/index.ts';
+import { repartitionLagMax } from '../src/limits.ts';
 import { memoryStorage } from '../src/state/storage.ts';
 import type { InputRecord } from '../src/task/input.ts';
 import { Notices } from '../src/task/notices.ts';
@@ -38,13 +39,18 @@ export class Simulation {
   readonly runners: Runner[];
   /** By `topic/partition`. */
   readonly committed: Map<string, { readonly offset: number; readonly metadata: string }> = new Map();
+  /** The reasons in the log. */
+  readonly logged: string[] = [];
   nowMs = 0;
+  readonly #lagMax: number;
   readonly #logs = new Map<string, InputRecord[]>();
   readonly #setup: TaskSetup;
   readonly #times: TimePlan;
   readonly #partitions: ReadonlyMap<string, number>;
 
-  constructor(topology: Topology, partitions: ReadonlyMap<string, number>) {
+  constructor(topology: Topology, partitions: ReadonlyMap<string, number>, lagMax: number = repartitionLagMax) {
+    const log = (_event: string, fields?: object): void => void this.logged.push((fields as { reason: string }).reason);
+    this.#lagMax = lagMax;
     const [plan, storage, { counts }] = [new Plan(graphOf(topology), 'app'), memoryStorage('one'), this];
     this.#partitions = partitions;
     this.#times = new TimePlan(
@@ -52,7 +58,14 @@ export class Simulation {
       plan.taskCounts((topic) => partitions.get(topic) ?? 1),
     );
     this.#setup = {
-      ...{ plan, counts, partitionIdleMs, notices: new Notices(counts), rules: new Map(), recordBytesMax: 2 ** 20 },
+      ...{
+        plan,
+        counts,
+        partitionIdleMs,
+        notices: new Notices(counts, { info: log, warn: log }),
+        rules: new Map(),
+        recordBytesMax: 2 ** 20,
+      },
       ...{ onError: 'stop', onAhead: 'process', maxAheadMs: Infinity, wallMs: () => 0, skipped: () => undefined },
       shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
     };
@@ -159,7 +172,7 @@ export class Simulation {
       input.position = offset;
       task.time.resume(input, metadata);
     }
-    return { task, board: new TimeBoard(this.#times, partitionIdleMs) };
+    return { task, board: new TimeBoard(this.#times, partitionIdleMs, this.#lagMax) };
   }
 
   #partitionsOf(topic: string): number {

@@ -6,6 +6,7 @@ import { coalescing } from '../operators/coalescing.ts';
 import { repartition, through } from '../operators/flows.ts';
 import { sessionWindows, slidingWindows } from '../operators/moving-windows.ts';
 import { processed } from '../operators/processing.ts';
+import type { Processor } from '../operators/processor.ts';
 import { type JoinKind, joinGlobal, joinStreams, joinTable } from '../operators/stream-joins.ts';
 import { joinByForeignKey, joinTables } from '../operators/table-joins.ts';
 import {
@@ -28,7 +29,6 @@ import {
   storingOf,
   windowingOf,
 } from './checks.ts';
-import type { Processor } from '../operators/processor.ts';
 import { branch, mapAsync, merge, step, writeTo } from './stateless.ts';
 import type { GroupedStream, GroupedTable, Stream, Table, WindowedStream } from './types.ts';
 

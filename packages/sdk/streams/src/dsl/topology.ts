@@ -4,11 +4,11 @@ import { anyValue } from '../encoding/codec.ts';
 import { invalidTopology } from '../errors.ts';
 import { describeGraph } from '../graph/describe.ts';
 import { checkedName, type Flow, Graph, type Source } from '../graph/graph.ts';
+import type { StoreDefinition } from '../operators/processor.ts';
 import { latest } from '../operators/tables.ts';
 import { storedTableOf, streamOf } from './builders.ts';
 import { functionOf, type Options, optionalCodec, optionalNumber, optionsOf, storingOf, topicOf } from './checks.ts';
 import type { ExpiringStoreOptions, GroupOptions, InputTopic, SourceOptions, TableOptions } from './options.ts';
-import type { StoreDefinition } from '../operators/processor.ts';
 import type { GlobalTable, StoredTable, Stream } from './types.ts';
 
 const graphs = new WeakMap<object, Graph>();

@@ -1,4 +1,6 @@
 /** Streams and tables, with the names and semantics of Kafka Streams. All functions are synchronous, except that of `mapAsync`. */
+
+import type { Processor, Queryable } from '../operators/processor.ts';
 import type {
   ExpiringStoreOptions,
   ForeignKeyOptions,
@@ -13,7 +15,6 @@ import type {
   WindowResults,
   WindowShape,
 } from './options.ts';
-import type { Processor, Queryable } from '../operators/processor.ts';
 
 type Some<Type> = NonNullable<Type>;
 

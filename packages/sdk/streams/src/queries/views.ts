@@ -1,12 +1,12 @@
 /** Queries. They read shelves, so they see only committed state. */
 import type { Windowed } from '../dsl/options.ts';
-import type { KeyRange } from '../operators/processor.ts';
 import { entriesEnd, entryId, packedKeyOf, sizedId, timeAt, timeChars, timeId } from '../encoding/ids.ts';
 import { invalidTopology } from '../errors.ts';
 import type { Graph, StoreSpec } from '../graph/graph.ts';
 import { pageEntriesMax } from '../limits.ts';
 import { segmentMsOf, windowOf } from '../operators/moving-windows.ts';
 import { idsOf } from '../operators/processing.ts';
+import type { KeyRange } from '../operators/processor.ts';
 import type { Row, Shelf } from '../state/storage.ts';
 
 /** The rows of a table or store. */

@@ -16,7 +16,7 @@ export class InputChecks {
   readonly #partition: number;
   /** The inputs whose keys must meet those of another input, with their numbers of partitions. */
   readonly #joined = new Map<Source, number>();
-  /** The inputs that wait while they are far ahead. A repartition topic beside other inputs could make those wait for themselves. */
+  /** The inputs that wait while they are far ahead. A repartition topic beside other inputs could block those, so its writers wait instead. */
   readonly #aligned: ReadonlySet<Source>;
 
   constructor(
@@ -36,13 +36,13 @@ export class InputChecks {
     this.#aligned = new Set(stage.sources.filter((source) => times.tracked.has(source) && mayWait(source)));
   }
 
-  /** An input topic waits only with a record beyond the slowest partition, so the earliest record of the application can always run. */
-  mustWait({ clock, source, rank, topic }: Input): boolean {
-    if (clock.isCongested) return true;
-    if (!clock.isFarAhead || !this.#aligned.has(source) || (!source.topic.isInternal && rank <= clock.slowestMs))
-      return false;
-    this.#setup.notices.waiting(topic, this.#partition, clock.slowestMs);
-    return true;
+  /**
+   * The input to take a record from: the earliest one, unless that must wait. It may be waiting for the writers of a repartition topic
+   * that wait for this very task, so the records of that topic may then overtake it.
+   */
+  choose(earliest: Input, inputs: readonly Input[]): Input | undefined {
+    if (!this.#mustWait(earliest)) return earliest;
+    return inputs.find((input) => input.clock.isAwaited && input.size > 0 && !this.#mustWait(input));
   }
 
   /** Throws if the record fails. */
@@ -60,5 +60,14 @@ export class InputChecks {
     const count = this.#joined.size === 0 ? undefined : this.#joined.get(source);
     const expected = count === undefined || key === null ? partition : partitionOfKey(key, count);
     if (expected !== partition) notices.misplaced({ topic, partition, offset }, expected);
+  }
+
+  /** An input topic waits only with a record beyond the slowest partition, so the earliest record of the application can always run. */
+  #mustWait({ clock, source, rank, topic }: Input): boolean {
+    const mustWait =
+      clock.congestedTopic !== undefined ||
+      (clock.isFarAhead && this.#aligned.has(source) && (source.topic.isInternal || rank > clock.slowestMs));
+    if (mustWait) this.#setup.notices.waiting(topic, this.#partition, clock);
+    return mustWait;
   }
 }

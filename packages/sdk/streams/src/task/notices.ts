@@ -5,6 +5,7 @@ import { entriesEnd, packedKeyOf, sizedKeyAt, timeChars } from '../encoding/ids.
 import { shownKey } from '../encoding/keys.ts';
 import type { StoreSpec } from '../graph/graph.ts';
 import { noticeIntervalMs } from '../limits.ts';
+import type { InputClock } from '../time/clocks.ts';
 
 export interface NoticeCounts {
   /** Records that came after their windows had closed. */
@@ -66,7 +67,7 @@ export class Notices {
   misplaced({ topic, partition, offset }: PartitionPosition, expected: number): void {
     this.#note('misplaced', topic, () => ({
       reason: `the key at offset ${offset} of ${topic}-${partition} belongs in partition ${expected}, so it misses its partners unless their producer has the same partitioner`,
-      remedy: `read the topic with stream('${topic}').repartition({ name }), and toTable for a table, or write it with the partitioner of Kafka's Java client (librdkafka and kcat: partitioner=murmur2_random)`,
+      remedy: `read the topic with stream('${topic}').repartition({ name }), and toTable for a table, whose join with a stream then needs graceMs; or write it with the partitioner of Kafka's Java client (librdkafka and kcat: partitioner=murmur2_random)`,
     }));
   }
 
@@ -77,12 +78,17 @@ export class Notices {
     this.#logger?.warn('streams.records.missed', { count, reason, remedy });
   }
 
-  /** Once for each topic and summary. */
-  waiting(topic: string, partition: number, slowestMs: number): void {
-    if (this.#waiting.has(topic)) return;
-    this.#waiting.add(topic);
+  /** Once for each topic, cause and summary. */
+  waiting(topic: string, partition: number, { slowestMs, congestedTopic }: InputClock): void {
+    const id = `${topic} ${congestedTopic ?? ''}`;
+    if (this.#waiting.has(id)) return;
+    this.#waiting.add(id);
+    const slowest = slowestMs < 0 ? 'that has committed no time yet' : `at the event time ${dateOf(slowestMs)}`;
     this.#logger?.info('streams.input.waiting', {
-      reason: `${topic}-${partition} is far ahead, and waits for a partition ${slowestMs < 0 ? 'that has committed no time yet' : `at the event time ${dateOf(slowestMs)}`}`,
+      reason:
+        congestedTopic === undefined
+          ? `${topic}-${partition} is far ahead, and waits for a partition ${slowest}`
+          : `${topic}-${partition} waits until the tasks that read ${congestedTopic} have caught up`,
     });
   }
 

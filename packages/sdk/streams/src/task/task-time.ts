@@ -5,10 +5,10 @@
 import type { Node, Source, StoreSpec, Timing, TopicRef } from '../graph/graph.ts';
 import type { Stage } from '../graph/plan.ts';
 import type { Store } from '../state/store.ts';
-import type { Input } from './input.ts';
 import { type Clock, slowestOf } from '../time/clocks.ts';
 import { packMarks, type ResultMark, unpackMarks } from '../time/marks.ts';
 import type { TimePlan } from '../time/time-plan.ts';
+import type { Input } from './input.ts';
 
 const absent: Clock = { timeMs: -1, isIdle: true };
 

@@ -16,13 +16,13 @@ import type { Plan, Stage } from '../graph/plan.ts';
 import { waitingCallsFactorMax } from '../limits.ts';
 import type { Shelf } from '../state/storage.ts';
 import { type Journal, Store } from '../state/store.ts';
-import { TaskTime } from './task-time.ts';
 import type { TimePlan } from '../time/time-plan.ts';
 import { toBranches } from './branches.ts';
 import { Input, type InputRecord } from './input.ts';
 import { InputChecks } from './input-checks.ts';
 import { entryName, type NoticeCounts, type Notices } from './notices.ts';
 import { checkRules, deadLetter, type OutputRecord, pairsOf, type TopicRules } from './records.ts';
+import { TaskTime } from './task-time.ts';
 
 /** What happens to a record that fails: the application stops, the record is skipped, or it goes to a topic. */
 export type ErrorPolicy = 'stop' | 'skip' | { readonly deadLetterTopic: string };
@@ -145,9 +145,9 @@ export class Task implements TaskContext, Journal {
     let count = 0;
     this.#readClock();
     while (this.calls.length < this.callsMax && !isFull()) {
-      const input = this.#earliest();
+      const earliest = this.#earliest();
+      const input = earliest && this.#checks.choose(earliest, this.inputs);
       if (input === undefined || (this.calls.length > 0 && this.stage.overtaking.includes(input.source))) break;
-      if (this.#checks.mustWait(input)) break;
       const { key, value, timestamp } = input;
       this.#record = input.take();
       const outputs = this.outputs.length;

@@ -18,8 +18,10 @@ export interface Verdict {
   readonly upstream?: { readonly timeMs: number; readonly reachedMs: number };
   /** The time of the slowest partition whose records meet those of this one. */
   readonly slowestMs: number;
-  /** Whether a repartition topic behind it has too many unprocessed records. */
-  readonly isCongested: boolean;
+  /** A repartition topic behind it whose readers are too far behind, so that this input must wait. */
+  readonly congestedTopic: string | undefined;
+  /** Whether the writers of this repartition topic wait for this partition. */
+  readonly isAwaited: boolean;
 }
 
 /** The earliest of the clocks that are not idle. If all are idle, the latest. */
@@ -49,7 +51,8 @@ export class InputClock implements Clock {
   reachedMs = -1;
   /** Whether there is anything to commit, even without a processed record. */
   hasChanged = false;
-  isCongested = false;
+  congestedTopic: string | undefined;
+  isAwaited = false;
   slowestMs = -1;
   /** Verdicts whose records are not all taken, oldest first. */
   readonly #waiting: Verdict[] = [];
@@ -76,7 +79,8 @@ export class InputClock implements Clock {
 
   hear(verdict: Verdict): void {
     this.slowestMs = verdict.slowestMs;
-    this.isCongested = verdict.isCongested;
+    this.congestedTopic = verdict.congestedTopic;
+    this.isAwaited = verdict.isAwaited;
     // The time of a repartition topic goes back when an idle writer wakes up with old records. No reader is behind then.
     const isAnyBehind = (verdict.upstream?.timeMs ?? Infinity) > verdict.slowestMs;
     this.#lead = this.#lead.filter((timeMs) => isAnyBehind && timeMs > verdict.slowestMs);

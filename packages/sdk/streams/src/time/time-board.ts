@@ -38,8 +38,12 @@ export class TimeBoard {
   readonly #idleMs: number;
   /** For the partitions of input topics: since when they have had this end. */
   readonly #quiet = new Map<Source, { readonly endOffset: number; readonly sinceMs: number }[]>();
+  /** For repartition topics: earlier ends of their partitions. They are renewed when all readers have passed them. */
+  readonly #goals = new Map<Source, readonly number[]>();
+  readonly #lagMax: number;
 
-  constructor(times: TimePlan, partitionIdleMs: number) {
+  constructor(times: TimePlan, partitionIdleMs: number, lagMax: number = repartitionLagMax) {
+    this.#lagMax = lagMax;
     this.#times = times;
     this.#idleMs = partitionIdleMs;
   }
@@ -48,16 +52,25 @@ export class TimeBoard {
   judge(snapshot: Snapshot, nowMs: number): (source: Source, partition: number) => Verdict {
     const columns = this.#columnsOf(snapshot, nowMs);
     const columnOf = (source: Source): Column => columns.get(source) as Column;
-    const congested = this.#congested(columns);
+    const times = this.#times;
+    const awaited = new Map<Source, readonly boolean[]>();
+    const congested = new Map<Source, string>();
+    for (const [source, { rows }] of columns) {
+      if (source.topic.isInternal) awaited.set(source, this.#awaited(source, rows));
+      if (awaited.get(source)?.includes(true) !== true) continue;
+      for (const writer of times.sourcesOf(times.writersOf(source.topic)))
+        congested.set(writer, times.plan.topicOf(source.topic));
+    }
     return (source, partition) => {
       const { rows, upstream } = columnOf(source);
       let slowestMs = Infinity;
-      for (const peer of this.#times.peersOf(source))
+      for (const peer of times.peersOf(source))
         for (const [index, { timeMs, isIdle }] of columnOf(peer.source).rows.entries())
           if (!isIdle && (index === partition || !peer.isLocal)) slowestMs = Math.min(slowestMs, timeMs);
       const row = rows[partition] as Row;
       return {
-        ...{ endOffset: row.endOffset, isIdle: (upstream ?? row).isIdle, isCongested: congested.has(source) },
+        ...{ endOffset: row.endOffset, isIdle: (upstream ?? row).isIdle },
+        ...{ congestedTopic: congested.get(source), isAwaited: awaited.get(source)?.[partition] === true },
         // An idle partition that wakes up is compared with itself until the next verdict.
         slowestMs: slowestMs === Infinity ? row.timeMs : slowestMs,
         ...(upstream && { upstream }),
@@ -134,17 +147,22 @@ export class TimeBoard {
   }
 
   /**
-   * The sources that must wait for the readers of their repartition topics. A reader that restarts learns the time only at the end of
-   * its backlog, so the backlog must be bounded. A reader with other inputs may itself be waiting for these sources.
+   * The partitions of a repartition topic for which its writers must wait. A reader that restarts learns the time only at the end of its
+   * backlog, so the backlog must be bounded. A reader that stands still holds the time back, also with few records, so the records that
+   * the other readers get meanwhile must be bounded too.
    */
-  #congested(columns: ReadonlyMap<Source, Column>): Set<Source> {
-    const times = this.#times;
-    const isAlone = ({ node }: Source): boolean => times.stageOf(node).sources.length === 1;
-    const full = [...columns].filter(
-      ([source, { rows }]) =>
-        source.topic.isInternal && isAlone(source) && rows.some(({ lag }) => lag > repartitionLagMax),
-    );
-    return new Set(full.flatMap(([{ topic }]) => times.sourcesOf(times.writersOf(topic))));
+  #awaited(source: Source, rows: readonly Row[]): boolean[] {
+    const isBefore = (ends: readonly number[], partition: number): boolean => {
+      const { endOffset, lag } = rows[partition] as Row;
+      return endOffset - lag < (ends[partition] ?? 0);
+    };
+    const known = this.#goals.get(source) ?? [];
+    const goals = rows.some((_, partition) => isBefore(known, partition))
+      ? known
+      : rows.map(({ endOffset }) => endOffset);
+    this.#goals.set(source, goals);
+    const hasGrown = rows.some(({ endOffset }, partition) => endOffset - (goals[partition] ?? 0) > this.#lagMax);
+    return rows.map(({ lag }, partition) => lag > this.#lagMax || (hasGrown && isBefore(goals, partition)));
   }
 }
 
