@@ -2,6 +2,8 @@
  * Each operator, window and join of `ottla/streams` beside the `TopologyTestDriver` of Kafka Streams, on generated records with disorder,
  * nulls and late ones. The results of each record are compared: keys, values and timestamps. Our side restarts after each record.
  *
+ * Joins of topics that other clients have written run on a node (`partitioners.ts`).
+ *
  * The intended differences are in packages/sdk/streams/DIFFERENCES.md. The comments here say where the suite allows for them.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,6 +15,7 @@ import { findKafkaStreams } from '../lib/kafka-distribution.ts';
 import { root, runToEnd } from '../lib/processes.ts';
 import { orFail } from '../lib/requirements.ts';
 import { operatorCases } from '../streams/operator-cases.ts';
+import { checkPartitioners } from '../streams/partitioners.ts';
 
 interface Input {
   readonly topic: string;
@@ -64,7 +67,7 @@ export async function runStreamOperators(inputs: number): Promise<string[]> {
     );
   }
   console.log(`  ${operatorCases.size} cases with ${inputs} records each, ${results} results`);
-  return [...problems.values()];
+  return [...problems.values(), ...(await checkPartitioners())];
 }
 
 function generate(name: string, seed: number): Input[] {
