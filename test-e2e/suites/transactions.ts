@@ -12,6 +12,7 @@ import { sleep } from '../lib/processes.ts';
 import { compareCopy } from '../transactions/compare-copy.ts';
 import { Copier, type CopierProgram, copierPrograms } from '../transactions/copier.ts';
 import { type Arena, copyFaults, nextCommit } from '../transactions/copy-faults.ts';
+import { commitToRecreatedTopic } from '../transactions/recreated-topic.ts';
 
 const recordCount = Number(process.env['OTTLA_E2E_TRANSACTION_RECORDS'] ?? 50_000);
 const rounds = Number(process.env['OTTLA_E2E_TRANSACTION_ROUNDS'] ?? 1);
@@ -31,13 +32,11 @@ export async function runTransactions(): Promise<string[]> {
   const { records, origin } = loadDataset(recordCount);
   if (records.length < chunkCount) return [`OTTLA_E2E_TRANSACTION_RECORDS must be at least ${chunkCount}`];
   const programs = await copierPrograms();
-  const problems: string[] = [];
+  const surroundings = { withoutProxies: true, envOf: () => fewCoordinators };
+  const problems = await commitToRecreatedTopic(surroundings);
   for (let seed = firstSeed; seed < firstSeed + rounds && programs.length > 0; seed += 1) {
     console.log(`  seed ${seed}: ${origin}`);
-    const cluster = await RealCluster.started(undefined, undefined, {
-      withoutProxies: true,
-      envOf: () => fewCoordinators,
-    });
+    const cluster = await RealCluster.started(undefined, undefined, surroundings);
     try {
       const found = await runRound(cluster, programs, records, seed);
       // A long series may be interrupted before its summary.
