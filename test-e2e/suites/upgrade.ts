@@ -2,10 +2,12 @@
  * Three nodes of each release are stopped one after another and started with the current version, the metadata leader
  * last. One node also returns to the release, as in an upgrade that is cancelled. `ottla cluster upgrade --execute` names
  * exactly the nodes that lack the current feature level, and succeeds when none does. If the release replicates partitions, clients write
- * and a group reads all the time.
+ * and a group reads all the time. With the last release, a replica of an upgraded node is damaged while older nodes run, and is
+ * deleted by hand as `doctor` advises.
  */
 import { messageOf } from '@ottla/base';
 import { metadataLevel } from '@ottla/metadata-core';
+import { DamagedReplica } from '../cluster/damaged-replica.ts';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { ReplicatedLoad } from '../cluster/replicated-load.ts';
 import { findVersion, releases } from '../lib/earlier-version.ts';
@@ -17,6 +19,7 @@ interface Release {
   readonly program: string;
   readonly level: number;
   readonly replicates: boolean;
+  readonly isLast: boolean;
 }
 
 /** Returns the problems. With `OTTLA_E2E_RELEASES=last` it starts only from the last release. */
@@ -29,7 +32,8 @@ export async function runUpgrade(): Promise<string[]> {
       continue;
     }
     console.log(`  from ${commit}`);
-    const found = await upgradeFrom({ program: release.found, ...traits }).catch((error: unknown) => [
+    const isLast = commit === releases.at(-1)?.commit;
+    const found = await upgradeFrom({ program: release.found, isLast, ...traits }).catch((error: unknown) => [
       messageOf(error),
     ]);
     problems.push(...found.map((problem) => `from ${commit}: ${problem}`));
@@ -73,7 +77,12 @@ async function replaceNodes(cluster: RealCluster, release: Release, load: Replic
   };
   const leader = await cluster.leader();
   const [first, second] = cluster.members.filter((member) => member !== leader) as [Member, Member];
+  const damaged = release.isLast ? new DamagedReplica(cluster, first) : undefined;
+  await damaged?.create();
   await restartWith(undefined, first);
+  await damaged?.damage();
+  await damaged?.deleteByHand();
+  await damaged?.mustBeCopied();
   await restartWith(undefined, second);
   await mustNameOnly(leader, release, cluster, second);
   await writeWith(release.program, cluster, 'between');

@@ -29,7 +29,7 @@ const textsByState: ReadonlyMap<string, Texts> = new Map<string, Texts>([
     {
       level: 'problem',
       what: 'is damaged, and the feature level of the cluster allows no automatic copy',
-      remedy: 'when every node runs this version, run `ottla cluster upgrade --execute`',
+      remedy: `if every node runs this version, run \`ottla cluster upgrade --execute\`; otherwise, if other replicas are in sync and whole, stop the node, delete the directory of the partition, and start the node; see ${runbook}`,
     },
   ],
   [
