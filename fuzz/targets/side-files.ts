@@ -3,9 +3,9 @@
  * error.
  */
 import { nodeCrc32c } from '@ottla/platform-node';
+import { epochFormat, partitionFormat, snapshotFormat } from '../../packages/broker/log/src/checkpoints/side-files.ts';
 import { decodeRows, encodeRows } from '../../packages/broker/log/src/indexes/row-file.ts';
 import { parseCleanStopEntry, restoreTail } from '../../packages/broker/log/src/recovery/clean-stop-entry.ts';
-import { epochFormat, partitionFormat, snapshotFormat } from '../../packages/broker/log/src/recovery/side-files.ts';
 import { EpochCache } from '../../packages/broker/log/src/segments/epoch-cache.ts';
 import { requireProperty, type Target } from '../core/target.ts';
 import { partsOf } from '../core/values.ts';

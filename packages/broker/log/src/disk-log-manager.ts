@@ -11,11 +11,19 @@ import {
   type Timer,
   type TopicId,
 } from '@ottla/base';
+import { IndexCache } from './caches/index-cache.ts';
+import { ReadAheadBudget } from './caches/read-ahead.ts';
+import { ReadBuffers } from './caches/read-buffers.ts';
+import { TailBudget } from './caches/tail-cache.ts';
+import { TrustedBytes } from './caches/trusted-bytes.ts';
 import { fileNameOf } from './damage/damage-file.ts';
 import { lastReadableBatch } from './damage/last-committed.ts';
-import type { CopyVerdict } from './damage/log-damage.ts';
 import { DiskPartitionLog } from './disk-partition-log.ts';
-import { IndexCache } from './indexes/index-cache.ts';
+import { withDirectorySyncs } from './files/directory-syncs.ts';
+import { FilePool } from './files/file-pool.ts';
+import { waitingForFiles } from './files/file-shortage.ts';
+import { topicDirectory } from './files/paths.ts';
+import { WriteFiles } from './files/write-files.ts';
 import { Journal } from './journal/journal.ts';
 import { withJournal } from './journal/journaled-files.ts';
 import { replayJournal } from './journal/replay.ts';
@@ -41,26 +49,18 @@ import {
 import type { LogPlace, LogShared } from './log-core.ts';
 import { keyOf, LogDirectories, type PartitionKey, parentOf } from './log-directories.ts';
 import type { LogManager, LogManagerOptions, OfflineLog, SetAsideLog } from './log-manager.ts';
+import { createLogMetrics, declareCaches } from './log-metrics.ts';
+import type { CopyVerdict } from './outcomes/log-damage.ts';
 import type { PartitionLog } from './partition-log.ts';
-import { FilePool } from './reading/file-pool.ts';
-import { ReadAheadBudget } from './reading/read-ahead.ts';
-import { ReadBuffers } from './reading/read-buffers.ts';
-import { TailBudget } from './reading/tail-cache.ts';
-import { TrustedBytes } from './reading/trusted-bytes.ts';
 import { takeCleanStop, writeCleanStop } from './recovery/clean-stop.ts';
 import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
 import { isDamageError } from './recovery/recovery-damage.ts';
-import { Turns } from './recovery/turns.ts';
-import { topicDirectory } from './segments/paths.ts';
+import { forEachParallel, SerialQueue } from './scheduling/serial-queue.ts';
+import { TurnEnd } from './scheduling/turn-end.ts';
+import { Turns } from './scheduling/turns.ts';
 import type { LogSettings } from './settings.ts';
+import { PendingTotal, type PendingWrites } from './state/pending-total.ts';
 import { Compactor } from './upkeep/compaction/compactor.ts';
-import { createLogMetrics, declareCaches } from './upkeep/log-metrics.ts';
-import { withDirectorySyncs } from './writing/directory-syncs.ts';
-import { waitingForFiles } from './writing/file-shortage.ts';
-import { PendingTotal, type PendingWrites } from './writing/pending-total.ts';
-import { forEachParallel, SerialQueue } from './writing/serial-queue.ts';
-import { TurnEnd } from './writing/turn-end.ts';
-import { WriteFiles } from './writing/write-files.ts';
 
 /**
  * Opens the directory and all its logs. A partition that cannot be opened is listed as offline; the others are served.

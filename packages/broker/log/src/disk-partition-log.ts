@@ -1,13 +1,14 @@
 /** The log of one partition on a file system. This class connects the parts; the rules are in the parts. */
 import type { LeaderEpoch, Offset, PartitionIndex, TopicId } from '@ottla/base';
+import { writePartitionFile } from './checkpoints/checkpoint.ts';
+import { abortedBetween } from './checkpoints/transaction-index.ts';
 import { checkCopy } from './damage/check-copy.ts';
 import { DamageRecorder, damageOf, noteRepair, saveDamage } from './damage/damage-file.ts';
 import { type LastCommitted, nothingCommitted } from './damage/last-committed.ts';
-import type { CopyVerdict, FoundDamage, LogDamage, LogRepair, OldFiles } from './damage/log-damage.ts';
-import { abortedBetween } from './indexes/transaction-index.ts';
+import { isNoSpace } from './files/file-shortage.ts';
 import { LogCore, type LogPlace, type LogShared } from './log-core.ts';
-import type { LogDescription, LogListener, LogState, PartitionLog } from './partition-log.ts';
-import { readLog } from './reading/read.ts';
+import type { AppendOptions, AppendOutcome } from './outcomes/append-outcome.ts';
+import type { CopyVerdict, FoundDamage, LogDamage, LogRepair, OldFiles } from './outcomes/log-damage.ts';
 import type {
   AbortedTransaction,
   EpochEnd,
@@ -15,20 +16,19 @@ import type {
   ReadOutcome,
   ReadRequest,
   TimestampedOffset,
-} from './reading/read-outcome.ts';
+} from './outcomes/read-outcome.ts';
+import type { LogDescription, LogListener, LogState, PartitionLog } from './partition-log.ts';
+import { readLog } from './reading/read.ts';
 import { findByOffset, findByTime, findMaxTimestamp } from './reading/time-lookup.ts';
-import { writePartitionFile } from './recovery/checkpoint.ts';
 import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
 import { closeLog } from './recovery/close-log.ts';
 import { beginLog, recoverLog } from './recovery/recovery.ts';
 import type { LogSettings } from './settings.ts';
 import { LogCompaction } from './upkeep/compaction/log-compaction.ts';
 import { LogUpkeep, quietly } from './upkeep/log-upkeep.ts';
-import { dropBelowStart, raiseStart } from './upkeep/retention.ts';
+import { dropBelowLocalStart, raiseStart } from './upkeep/retention.ts';
 import { appendBatches, isRepeated, noteRefused } from './writing/append.ts';
-import type { AppendOptions, AppendOutcome } from './writing/append-outcome.ts';
 import { failLog, rewindAfterNoSpace } from './writing/failure.ts';
-import { isNoSpace } from './writing/file-shortage.ts';
 import { startLogAt, truncateLog } from './writing/follower-log.ts';
 import { GroupWriter } from './writing/group-writer.ts';
 
@@ -69,7 +69,7 @@ export class DiskPartitionLog implements PartitionLog {
     const core = newCore(shared, place, settings);
     if (!(await recoverLog(core, entry))) return undefined;
     const log = new DiskPartitionLog(core);
-    await dropBelowStart(core);
+    await dropBelowLocalStart(core);
     log.#upkeep.recovered();
     return log;
   }
@@ -90,34 +90,34 @@ export class DiskPartitionLog implements PartitionLog {
     return damageOf(this.#core);
   }
   get repairs(): readonly LogRepair[] {
-    return this.#core.repairs;
+    return this.#core.damage.content.repairs;
   }
   get startOffset(): Offset {
-    return this.#core.startOffset as Offset;
+    return this.#core.offsets.start as Offset;
   }
   get endOffset(): Offset {
-    return this.#core.endOffset as Offset;
+    return this.#core.offsets.end as Offset;
   }
   get writtenEndOffset(): Offset {
-    return this.#core.writtenEndOffset as Offset;
+    return this.#core.offsets.writtenEnd as Offset;
   }
   get durableEndOffset(): Offset {
-    return this.#core.durableEndOffset as Offset;
+    return this.#core.offsets.durableEnd as Offset;
   }
   get highWatermark(): Offset {
-    return this.#core.highWatermark as Offset;
+    return this.#core.offsets.highWatermark as Offset;
   }
   get removedTombstonesEnd(): Offset {
-    return this.#core.removedTombstonesEnd as Offset;
+    return this.#core.marks.removedTombstonesEnd as Offset;
   }
   get pendingBytes(): number {
     return this.#core.pendingBytes;
   }
   get sizeBytes(): number {
-    return this.#core.sizeBytes;
+    return this.#core.segments.sizeBytes;
   }
   get segmentCount(): number {
-    return this.#core.segments.length;
+    return this.#core.segments.all.length;
   }
   get settings(): LogSettings {
     return this.#core.settings;
@@ -132,11 +132,12 @@ export class DiskPartitionLog implements PartitionLog {
     return this.#core.producers.firstOpenTransactionMs;
   }
   get abortRemovals(): number {
-    return this.#core.abortRemovals + this.#core.rewindsBegun + this.#core.rewindsEnded;
+    const { segments, status } = this.#core;
+    return segments.abortRemovals + status.rewindsBegun + status.rewindsEnded;
   }
 
   listen(listener: LogListener): void {
-    this.#core.listener = new DamageRecorder(this.#core, listener);
+    this.#core.listen(new DamageRecorder(this.#core, listener));
   }
 
   noteDamage(found: FoundDamage): void {
@@ -145,12 +146,11 @@ export class DiskPartitionLog implements PartitionLog {
 
   configure(settings: LogSettings): void {
     const core = this.#core;
-    core.settings = settings;
+    core.configure(settings);
     if (settings.flushPolicy === core.flushPolicy) return;
     if (settings.flushPolicy === 'os') void this.#allowOs();
     else {
-      core.flushPolicy = 'group';
-      core.osEndOffset = core.endOffset;
+      core.useFlushPolicy('group');
       void this.#writer.syncWritten();
       this.#upkeep.wantCheckpoint();
     }
@@ -161,7 +161,7 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   noteRemovedTombstones(endOffset: Offset): void {
-    this.#core.noteRemovedTombstones(endOffset);
+    this.#core.marks.noteRemovedTombstones(endOffset);
   }
 
   startEpoch(leaderEpoch: LeaderEpoch): void {
@@ -197,7 +197,7 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   endOffsetForEpoch(leaderEpoch: LeaderEpoch): EpochEnd {
-    const { epoch, endOffset } = this.#core.epochs.endOf(leaderEpoch, this.#core.endOffset);
+    const { epoch, endOffset } = this.#core.epochs.endOf(leaderEpoch, this.#core.offsets.end);
     return { leaderEpoch: epoch as LeaderEpoch, endOffset: endOffset as Offset };
   }
 
@@ -211,7 +211,7 @@ export class DiskPartitionLog implements PartitionLog {
 
   async deleteRecordsBefore(offset: Offset): Promise<Offset> {
     const core = this.#core;
-    await core.tasks.run(() => raiseStart(core, this.#writer, Math.min(offset, core.durableEndOffset)));
+    await core.tasks.run(() => raiseStart(core, this.#writer, Math.min(offset, core.offsets.durableEnd)));
     return this.startOffset;
   }
 
@@ -224,7 +224,7 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   async sync(): Promise<void> {
-    if (this.#core.state === 'failed') throw this.#core.fault ?? new Error('the log has failed');
+    if (this.#core.state === 'failed') throw this.#core.status.fault ?? new Error('the log has failed');
     await this.#writer.flush();
   }
 
@@ -246,8 +246,8 @@ export class DiskPartitionLog implements PartitionLog {
       endOffset: this.endOffset,
       durableEndOffset: this.durableEndOffset,
       recoveryOffset: core.checkpoint.offset as Offset,
-      sizeBytes: core.sizeBytes,
-      segmentCount: core.segments.length,
+      sizeBytes: core.segments.sizeBytes,
+      segmentCount: core.segments.all.length,
       pendingBytes: core.pendingBytes,
       tailCacheBytes: core.tail.bytes,
       producerCount: core.producers.count,
@@ -256,14 +256,14 @@ export class DiskPartitionLog implements PartitionLog {
 
   /** The last record that may be committed, for `OldFiles`. */
   get committed(): LastCommitted {
-    const { highWatermark, possiblyCommittedEnd, startOffset, endOffset, epochs } = this.#core;
-    const committedEnd = Math.max(highWatermark, Math.min(possiblyCommittedEnd, endOffset));
-    const committedEpoch = committedEnd > startOffset ? epochs.epochAt(committedEnd - 1) : -1;
+    const { offsets, marks, epochs } = this.#core;
+    const committedEnd = Math.max(offsets.highWatermark, Math.min(marks.possiblyCommittedEnd, offsets.end));
+    const committedEpoch = committedEnd > offsets.start ? epochs.epochAt(committedEnd - 1) : -1;
     return committedEpoch < 0 ? nothingCommitted : { committedEnd, committedEpoch };
   }
 
   get segmentPaths(): readonly string[] {
-    return this.#core.segments.map((segment) => this.#core.pathOf(segment));
+    return this.#core.segments.all.map((segment) => this.#core.pathOf(segment));
   }
 
   /** See `checkCopy`. The copy is synced first, whatever the flush policy. */
@@ -314,9 +314,9 @@ export class DiskPartitionLog implements PartitionLog {
     return quietly(core, 'log.flush_policy_not_changed', () =>
       core.tasks.run(async () => {
         if (core.settings.flushPolicy !== 'os') return;
-        await writePartitionFile(core, core.checkpoint, core.startOffset);
+        await writePartitionFile(core, core.checkpoint, core.offsets.start);
         while (this.#writer.journaling !== undefined) await this.#writer.flush();
-        core.flushPolicy = 'os';
+        core.useFlushPolicy('os');
         core.advanceDurable();
       }),
     );
@@ -326,6 +326,6 @@ export class DiskPartitionLog implements PartitionLog {
 /** Damage is recorded from the first read on, also while nobody listens. */
 function newCore(shared: LogShared, place: LogPlace, settings: LogSettings): LogCore {
   const core = new LogCore(shared, place, settings);
-  core.listener = new DamageRecorder(core, core.listener);
+  core.listen(new DamageRecorder(core, core.listener));
   return core;
 }

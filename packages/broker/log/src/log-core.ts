@@ -1,36 +1,34 @@
 /**
- * The state of one log, which its parts share, and the rules that connect its fields. Appends, reads, writes,
- * checkpoints and retention each have a file of their own and work on this state.
- *
- * ```
- *          noSpace on write              space again
- *   open ------------------> noSpace ------------------> open
- *     |  failed write or sync   |
- *     +-----------------------> failed        any --- close ---> closed
- * ```
+ * The state of one log, which its parts share. Appends, reads, writes, checkpoints and retention each have a file of their
+ * own and work on this state. The classes in `state/` own most of it; this class has the changes that span several of them.
  */
 import { ErrorCode, type PartitionIndex, type TopicId } from '@ottla/base';
-import type { LogDamage, LogRepair } from './damage/log-damage.ts';
-import type { IndexCache } from './indexes/index-cache.ts';
+import type { IndexCache } from './caches/index-cache.ts';
+import { ReadAhead, type ReadAheadBudget } from './caches/read-ahead.ts';
+import type { ReadBuffers } from './caches/read-buffers.ts';
+import type { TailBudget } from './caches/tail-cache.ts';
+import { TailCache } from './caches/tail-cache.ts';
+import type { TrustedBytes } from './caches/trusted-bytes.ts';
+import type { FilePool } from './files/file-pool.ts';
+import { type SegmentName, SegmentSuffix, segmentFile } from './files/paths.ts';
+import type { WriteFiles } from './files/write-files.ts';
 import { PENDING_BYTES_MAX } from './limits.ts';
+import type { LogMetrics } from './log-metrics.ts';
+import type { RefusedAppend } from './outcomes/append-outcome.ts';
+import type { ReadOutcome, ReadRequest } from './outcomes/read-outcome.ts';
 import type { LogListener, LogState } from './partition-log.ts';
 import { ProducerStates } from './producers/producer-states.ts';
-import type { FilePool } from './reading/file-pool.ts';
-import type { ReadAhead, ReadAheadBudget } from './reading/read-ahead.ts';
-import type { ReadBuffers } from './reading/read-buffers.ts';
-import type { TailBudget } from './reading/tail-cache.ts';
-import { TailCache } from './reading/tail-cache.ts';
-import type { TrustedBytes } from './reading/trusted-bytes.ts';
+import { SerialQueue } from './scheduling/serial-queue.ts';
+import type { TurnEnd } from './scheduling/turn-end.ts';
 import { EpochCache } from './segments/epoch-cache.ts';
-import { type SegmentName, SegmentSuffix, segmentFile } from './segments/paths.ts';
 import type { Segment } from './segments/segment.ts';
 import type { FlushPolicy, LogPorts, LogSettings } from './settings.ts';
-import type { LogMetrics } from './upkeep/log-metrics.ts';
-import type { RefusedAppend } from './writing/append-outcome.ts';
-import type { PendingTotal } from './writing/pending-total.ts';
-import { SerialQueue } from './writing/serial-queue.ts';
-import type { TurnEnd } from './writing/turn-end.ts';
-import type { WriteFiles } from './writing/write-files.ts';
+import { DamageRecord } from './state/damage-record.ts';
+import { LogMarks } from './state/log-marks.ts';
+import { LogOffsets } from './state/log-offsets.ts';
+import { LogStatus } from './state/log-status.ts';
+import type { PendingTotal } from './state/pending-total.ts';
+import { SegmentList } from './state/segment-list.ts';
 
 /** What all logs of a manager share. */
 export interface LogShared {
@@ -78,7 +76,8 @@ export interface Checkpoint {
   readonly rows: readonly (readonly number[])[];
 }
 
-const noRepairs: readonly LogRepair[] = [];
+/** The checkpoint of a log without records. Recovery reads all segments that it finds. */
+export const firstCheckpoint: Checkpoint = { offset: 0, segment: 0, position: 0, snapshotOffset: -1, rows: [] };
 
 const noListener: LogListener = {
   onDurable: () => undefined,
@@ -89,110 +88,56 @@ const noListener: LogListener = {
 export class LogCore {
   readonly shared: LogShared;
   readonly place: LogPlace;
-  settings: LogSettings;
-  /** The policy that decides when an append is acknowledged. It becomes `os` only after the partition file says so. */
-  flushPolicy: FlushPolicy;
-  /** The end of what was appended under policy `os`. */
-  osEndOffset = 0;
-  listener: LogListener = noListener;
-  state: LogState = 'open';
-  /** It may be over, see `damageOf`. */
-  damage: LogDamage | undefined;
-  repairs: readonly LogRepair[] = noRepairs;
-  /** Records below this offset may have been committed before the log was opened, although the saved high watermark is lower. */
-  possiblyCommittedEnd = 0;
-  /** Whether the damage file lacks a change of these two. */
-  hasUnsavedDamage = false;
-  /** Whether a file was built again in memory since the last checkpoint. */
-  hasRebuiltFiles = false;
-  /** Why the log does not accept appends. */
-  fault: Error | undefined;
-  /**
-   * Whether a durable file says that offsets may be missing between batches. Otherwise recovery would take a batch after
-   * a gap for a torn one.
-   */
-  gapsAreNoted = false;
-  /** Truncations of the end of the log since it was opened. Each one that has begun and not ended is running. */
-  rewindsBegun = 0;
-  rewindsEnded = 0;
-  /** How often the log was truncated for its leader. */
-  truncations = 0;
-  /** See `PartitionLog.abortRemovals`. */
-  abortRemovals = 0;
-  /** While the log is being truncated, its listener learns of no offset above this one. */
-  reportedEndMax: number = Number.POSITIVE_INFINITY;
-  startOffset = 0;
-  endOffset = 0;
-  /**
-   * From this offset on, each header contains the latest timestamp of its records. Before it, a header may contain the
-   * value that the producer stated.
-   */
-  recordTimesFrom = 0;
-  /** Everything below it was compacted. It is a hint: with a smaller value, compaction repeats work. */
-  compactedOffset = 0;
-  /**
-   * Compaction has removed records because of newer ones below this offset. If those are truncated, the log no longer
-   * has the latest record of each key, so it must be copied again as a whole.
-   */
-  compactionEndOffset = 0;
-  /** See `PartitionLog.removedTombstonesEnd`. */
-  removedTombstonesEnd = 0;
-  /** The end of the last batch without records that a leader has sent. Above it, the tail cache has no such batch. */
-  appendedEmptyEnd = 0;
-  writtenEndOffset = 0;
-  syncedEndOffset = 0;
-  durableEndOffset = 0;
-  highWatermark = 0;
-  #pendingBytes = 0;
-  /** Ascending; the last one is active. Never empty. */
-  segments: Segment[] = [];
-  epochs: EpochCache = new EpochCache();
-  /** The epoch in which this log leads its partition; -1 if it has received records of a leader since. */
-  #leadingEpoch = -1;
-  producers: ProducerStates = new ProducerStates();
+  readonly status: LogStatus = new LogStatus();
+  readonly offsets: LogOffsets = new LogOffsets();
+  readonly segments: SegmentList = new SegmentList();
+  readonly marks: LogMarks = new LogMarks();
+  readonly damage: DamageRecord = new DamageRecord();
   readonly tail: TailCache;
-  /** Created by the first read from files. */
-  ahead: ReadAhead | undefined;
-  checkpoint: Checkpoint = { offset: 0, segment: 0, position: 0, snapshotOffset: -1, rows: [] };
-  /** Renamed files that wait for their removal. */
-  deletions: Deletion[] = [];
   /** Runs one after another: everything that writes side files, or removes or truncates files. */
   readonly tasks: SerialQueue = new SerialQueue();
+  #settings: LogSettings;
+  #flushPolicy: FlushPolicy;
+  /** The end of what was appended under policy `os`. */
+  #osEndOffset = 0;
+  #listener = noListener;
+  #gapsAreNoted = false;
+  #pendingBytes = 0;
+  #epochs = new EpochCache();
+  /** The epoch in which this log leads its partition; -1 if it has received records of a leader since. */
+  #leadingEpoch = -1;
+  #producers = new ProducerStates();
+  #ahead: ReadAhead | undefined;
+  #checkpoint = firstCheckpoint;
+  #deletions: Deletion[] = [];
 
   constructor(shared: LogShared, place: LogPlace, settings: LogSettings) {
     this.shared = shared;
     this.place = place;
-    this.settings = settings;
-    this.flushPolicy = settings.flushPolicy;
+    this.#settings = settings;
+    this.#flushPolicy = settings.flushPolicy;
     this.tail = new TailCache(shared.tailBudget);
   }
 
-  /** Appends are refused while the log is being truncated. */
-  get rewinding(): boolean {
-    return this.rewindsBegun > this.rewindsEnded;
+  get settings(): LogSettings {
+    return this.#settings;
   }
 
-  /** Whether the log has had no record since it began at its start offset. Then no file contains a batch. */
-  get isUnwritten(): boolean {
-    const { checkpoint, segments, active } = this;
-    return checkpoint.segment === 0 && checkpoint.position === 0 && segments.length === 1 && active.sizeBytes === 0;
+  /** The policy that decides when an append is acknowledged. It becomes `os` only after the partition file says so. */
+  get flushPolicy(): FlushPolicy {
+    return this.#flushPolicy;
   }
 
-  /** The leader epoch of the last record; -1 if there is none. */
-  get lastRecordEpoch(): number {
-    return this.epochs.epochAt(this.endOffset - 1);
+  get listener(): LogListener {
+    return this.#listener;
   }
 
-  get active(): Segment {
-    const active = this.segments.at(-1);
-    if (active === undefined) throw new RangeError('a log always has a segment');
-    return active;
-  }
-
-  /** See `PartitionLog.firstUnstableOffset`. */
-  get firstUnstableOffset(): number | undefined {
-    const offset = this.producers.firstUnstableOffset(this.highWatermark);
-    return offset === undefined ? undefined : Math.max(offset, this.startOffset);
+  /**
+   * Whether a durable file says that offsets may be missing between batches. Otherwise recovery would take a batch after
+   * a gap for a torn one.
+   */
+  get gapsAreNoted(): boolean {
+    return this.#gapsAreNoted;
   }
 
   /** Appended bytes that are not durable. */
@@ -200,32 +145,59 @@ export class LogCore {
     return this.#pendingBytes;
   }
 
-  set pendingBytes(bytes: number) {
-    this.shared.totals.pending.add(bytes - this.#pendingBytes);
-    this.#pendingBytes = bytes;
+  get epochs(): EpochCache {
+    return this.#epochs;
   }
 
-  get sizeBytes(): number {
-    let bytes = 0;
-    for (const segment of this.segments) bytes += segment.sizeBytes;
-    return bytes;
+  get producers(): ProducerStates {
+    return this.#producers;
+  }
+
+  /** Undefined before the first read from files. */
+  get ahead(): ReadAhead | undefined {
+    return this.#ahead;
+  }
+
+  get checkpoint(): Checkpoint {
+    return this.#checkpoint;
+  }
+
+  get hasDeletions(): boolean {
+    return this.#deletions.length > 0;
+  }
+
+  get state(): LogState {
+    return this.status.state;
+  }
+
+  get rewinding(): boolean {
+    return this.status.rewinding;
+  }
+
+  get active(): Segment {
+    return this.segments.active;
+  }
+
+  /** Whether the log has had no record since it began at its start offset. Then no file contains a batch. */
+  get isUnwritten(): boolean {
+    const { segment, position } = this.#checkpoint;
+    return segment === 0 && position === 0 && this.segments.all.length === 1 && this.active.sizeBytes === 0;
+  }
+
+  /** The leader epoch of the last record; -1 if there is none. */
+  get lastRecordEpoch(): number {
+    return this.epochs.epochAt(this.offsets.end - 1);
+  }
+
+  /** See `PartitionLog.firstUnstableOffset`. */
+  get firstUnstableOffset(): number | undefined {
+    const offset = this.producers.firstUnstableOffset(this.offsets.highWatermark);
+    return offset === undefined ? undefined : Math.max(offset, this.offsets.start);
   }
 
   /** The path of the segment's batches. */
   pathOf(segment: SegmentName): string {
     return segmentFile(this.place.directory, segment, SegmentSuffix.log);
-  }
-
-  /** The index of the last segment that starts at or below an offset; 0 if there is none. */
-  segmentIndexOf(offset: number): number {
-    let low = 0;
-    let high = this.segments.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.segments[middle]?.baseOffset ?? 0) <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return Math.max(0, low - 1);
   }
 
   /** Why an append of this size is refused; undefined if it is accepted. */
@@ -235,7 +207,7 @@ export class LogCore {
       return refused('busy', ErrorCode.KAFKA_STORAGE_ERROR, `${this.pendingBytes} bytes wait for the disk, try again`);
     }
     const where = `the log of ${this.place.topicId}-${this.place.partition}`;
-    const why = this.fault === undefined ? '' : `: ${this.fault.message}`;
+    const why = this.status.fault === undefined ? '' : `: ${this.status.fault.message}`;
     if (this.state === 'noSpace')
       return refused('noSpace', ErrorCode.KAFKA_STORAGE_ERROR, `${where} has no space on its volume${why}`);
     if (this.state === 'failed') return refused('failed', ErrorCode.KAFKA_STORAGE_ERROR, `${where} has failed${why}`);
@@ -243,22 +215,94 @@ export class LogCore {
     return refused('busy', ErrorCode.KAFKA_STORAGE_ERROR, `${where} is being cut, try again`);
   }
 
+  listen(listener: LogListener): void {
+    this.#listener = listener;
+  }
+
+  /** A new flush policy applies only after `useFlushPolicy`. */
+  configure(settings: LogSettings): void {
+    this.#settings = settings;
+  }
+
+  useFlushPolicy(policy: FlushPolicy): void {
+    if (policy === 'group') this.#osEndOffset = this.offsets.end;
+    this.#flushPolicy = policy;
+  }
+
+  /** The flush policy under which the bytes from an offset on may have been written. */
+  flushPolicyFrom(offset: number): FlushPolicy {
+    const isOs = this.#settings.flushPolicy === 'os' || this.#flushPolicy === 'os';
+    return isOs || offset < this.#osEndOffset ? 'os' : 'group';
+  }
+
+  noteGapsFile(): void {
+    this.#gapsAreNoted = true;
+  }
+
+  /** `bytes` is negative for bytes that became durable or were dropped. */
+  addPendingBytes(bytes: number): void {
+    this.#pendingBytes += bytes;
+    this.shared.totals.pending.add(bytes);
+  }
+
+  replaceEpochs(epochs: EpochCache): void {
+    this.#epochs = epochs;
+  }
+
+  replaceProducers(producers: ProducerStates): void {
+    this.#producers = producers;
+  }
+
+  /** The partition file has this checkpoint, or gets it with its next change. */
+  noteCheckpoint(checkpoint: Checkpoint): void {
+    this.#checkpoint = checkpoint;
+  }
+
+  beginReadAhead(read: (request: ReadRequest) => Promise<ReadOutcome>): ReadAhead {
+    this.#ahead = new ReadAhead(this.shared.readAheadBudget, read);
+    return this.#ahead;
+  }
+
+  deleteLater(deletion: Deletion): void {
+    this.#deletions.push(deletion);
+  }
+
+  takeDueDeletions(nowMs: number): Deletion[] {
+    const due = this.#deletions.filter(({ dueMs }) => dueMs <= nowMs);
+    this.#deletions = this.#deletions.filter(({ dueMs }) => dueMs > nowMs);
+    return due;
+  }
+
   /** In memory, the log ends at `end`. The files are truncated afterwards. */
   moveEnd(end: number): void {
     this.tail.truncateAt(end);
-    this.ahead?.clear();
-    this.endOffset = end;
-    this.writtenEndOffset = end;
-    this.syncedEndOffset = Math.min(this.syncedEndOffset, end);
-    this.durableEndOffset = Math.min(this.durableEndOffset, end);
-    // New records at these offsets are not committed yet, so neither retention nor compaction may use them.
-    this.highWatermark = Math.min(this.highWatermark, end);
+    this.#ahead?.clear();
+    this.offsets.truncateAt(end);
+  }
+
+  /** All records are about to be removed, so the next partition file says nothing about them. */
+  forgetMarks(): void {
+    this.marks.clear();
+    this.#osEndOffset = 0;
+  }
+
+  /** In memory, the log is empty and continues at `offset`. The files are removed afterwards. */
+  beginAt(offset: number): void {
+    this.tail.clear();
+    this.#ahead?.clear();
+    this.segments.beginAt(offset);
+    this.offsets.reset(offset, offset);
+    this.damage.forgetDamage();
+    this.#epochs = new EpochCache();
+    this.#producers = new ProducerStates();
+    if (offset > 0) this.#producers.noteMissingBatches();
+    this.#gapsAreNoted = false;
   }
 
   /** This log leads its partition from now on. */
   startEpoch(leaderEpoch: number): void {
     this.#leadingEpoch = leaderEpoch;
-    this.epochs.note(leaderEpoch, this.endOffset);
+    this.epochs.note(leaderEpoch, this.offsets.end);
   }
 
   /** This log receives records of a leader. */
@@ -271,31 +315,28 @@ export class LogCore {
    * end. Without it, followers that have copied the record would have no epoch in common with this log, and would remove everything.
    */
   keepLeadingEpoch(): void {
-    if (this.#leadingEpoch >= 0) this.epochs.note(this.#leadingEpoch, this.endOffset);
+    if (this.#leadingEpoch >= 0) this.epochs.note(this.#leadingEpoch, this.offsets.end);
   }
 
   noteHighWatermark(offset: number): void {
-    this.highWatermark = Math.max(this.highWatermark, Math.min(offset, this.endOffset));
+    this.offsets.raiseHighWatermark(offset);
     // This also forgets the transactions that have ended, even if nobody reads the log.
-    this.producers.firstUnstableOffset(this.highWatermark);
-  }
-
-  noteRemovedTombstones(endOffset: number): void {
-    this.removedTombstonesEnd = Math.max(this.removedTombstonesEnd, endOffset);
+    this.producers.firstUnstableOffset(this.offsets.highWatermark);
   }
 
   /** Advances the written end offset and informs the listener. */
   advanceWritten(end: number): void {
-    this.writtenEndOffset = end;
-    if (end <= this.reportedEndMax) this.listener.onWritten?.(end as never);
+    this.offsets.noteWritten(end);
+    if (end <= this.status.reportedEndMax) this.#listener.onWritten?.(end as never);
   }
 
   /** Advances the durable end offset, according to the flush policy, and informs the listener. */
   advanceDurable(): void {
-    const end = this.flushPolicy === 'group' ? this.syncedEndOffset : this.writtenEndOffset;
-    if (end <= this.durableEndOffset || end > this.reportedEndMax) return;
-    this.durableEndOffset = end;
-    this.listener.onDurable(end as never);
+    const { offsets } = this;
+    const end = this.#flushPolicy === 'group' ? offsets.syncedEnd : offsets.writtenEnd;
+    if (end <= offsets.durableEnd || end > this.status.reportedEndMax) return;
+    offsets.noteDurable(end);
+    this.#listener.onDurable(end as never);
   }
 }
 

@@ -1,8 +1,8 @@
 /** The directories of topics and partitions below `logs`. Each change is one rename, so a crash leaves no half of a log. */
 import type { FileSystem, PartitionIndex, TopicId } from '@ottla/base';
-import type { OldFiles } from './damage/log-damage.ts';
+import { deletedSuffix, isPartitionName, isTopicIdName, partitionDirectory, topicDirectory } from './files/paths.ts';
 import type { SetAsideLog } from './log-manager.ts';
-import { deletedSuffix, isPartitionName, isTopicIdName, partitionDirectory, topicDirectory } from './segments/paths.ts';
+import type { OldFiles } from './outcomes/log-damage.ts';
 
 export interface PartitionKey {
   readonly topicId: TopicId;

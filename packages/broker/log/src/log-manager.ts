@@ -1,8 +1,8 @@
 import type { Metrics, PartitionIndex, Randomness, TopicId } from '@ottla/base';
-import type { CopyVerdict, OldFiles } from './damage/log-damage.ts';
+import type { CopyVerdict, OldFiles } from './outcomes/log-damage.ts';
 import type { PartitionLog } from './partition-log.ts';
 import type { LogPorts, LogSettings } from './settings.ts';
-import type { PendingWrites } from './writing/pending-total.ts';
+import type { PendingWrites } from './state/pending-total.ts';
 
 /** The options for opening a manager. */
 export interface LogManagerOptions {

@@ -1,5 +1,6 @@
 import type { LeaderEpoch, Offset, PartitionIndex, TopicId } from '@ottla/base';
-import type { FoundDamage, LogDamage, LogRepair } from './damage/log-damage.ts';
+import type { AppendOptions, AppendOutcome } from './outcomes/append-outcome.ts';
+import type { FoundDamage, LogDamage, LogRepair } from './outcomes/log-damage.ts';
 import type {
   AbortedTransaction,
   EpochEnd,
@@ -7,9 +8,8 @@ import type {
   ReadOutcome,
   ReadRequest,
   TimestampedOffset,
-} from './reading/read-outcome.ts';
+} from './outcomes/read-outcome.ts';
 import type { LogSettings } from './settings.ts';
-import type { AppendOptions, AppendOutcome } from './writing/append-outcome.ts';
 
 /**
  * Receives the results of appends. Each log has one listener. Its methods are called one at a time, and never during a

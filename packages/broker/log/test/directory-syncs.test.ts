@@ -1,7 +1,7 @@
 import { FileSystemError } from '@ottla/base';
 import { VirtualDisk } from '@ottla/testing';
 import { expect, test } from 'vitest';
-import { DirectorySyncs } from '../src/writing/directory-syncs.ts';
+import { DirectorySyncs } from '../src/files/directory-syncs.ts';
 
 /** A disk whose syncs of directories end when the test allows it. */
 function slowDisk(): { readonly disk: VirtualDisk; readonly waiting: ((error?: Error) => void)[] } {

@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { TailBudget, TailCache } from '../src/reading/tail-cache.ts';
+import { TailBudget, TailCache } from '../src/caches/tail-cache.ts';
 import { batch, Rig, read } from './rig.ts';
 
 const mebibyte = 1024 * 1024;

@@ -7,8 +7,8 @@ import {
   releaseAll,
 } from '@ottla/base';
 import { expect, test } from 'vitest';
+import { ReadAhead, ReadAheadBudget } from '../src/caches/read-ahead.ts';
 import type { PartitionLog, ReadBatches, ReadOutcome, ReadRequest } from '../src/index.ts';
-import { ReadAhead, ReadAheadBudget } from '../src/reading/read-ahead.ts';
 import { batch, Rig, read, topicId, valuesOf } from './rig.ts';
 
 /** A log of batches with one record each, none of which is in memory. */

@@ -13,8 +13,8 @@ import {
   validateBatch,
 } from '@ottla/record-batch';
 import { describe, expect, it } from 'vitest';
-import { readSideFile, writeSideFile } from '../src/recovery/side-file.ts';
-import { partitionFormat } from '../src/recovery/side-files.ts';
+import { partitionFormat } from '../src/checkpoints/side-files.ts';
+import { readSideFile, writeSideFile } from '../src/files/side-file.ts';
 import { committedRecords, compact, compactedSettings, keyedBatch, storeAll } from './compacted.ts';
 import { copyLog } from './replicas.ts';
 import { type BatchOptions, batch, compression, directory, Rig, read } from './rig.ts';

@@ -1,7 +1,7 @@
 /** The shares of the logs in the memory for the latest records. */
 import { expect, test } from 'vitest';
+import { TailBudget, TailCache } from '../src/caches/tail-cache.ts';
 import { TAIL_CACHE_LOG_BYTES_MAX } from '../src/limits.ts';
-import { TailBudget, TailCache } from '../src/reading/tail-cache.ts';
 
 const chunkBytes = TAIL_CACHE_LOG_BYTES_MAX / 8;
 

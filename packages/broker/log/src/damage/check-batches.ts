@@ -7,8 +7,8 @@ import {
   storedBatchRules,
   validateBatch,
 } from '@ottla/record-batch';
+import { isGone } from '../files/file-pool.ts';
 import type { LogCore } from '../log-core.ts';
-import { isGone } from '../reading/file-pool.ts';
 import { type ScannedBatch, scanBatches } from '../segments/batch-scan.ts';
 import type { Segment } from '../segments/segment.ts';
 import { fileNameOf } from './damage-file.ts';
@@ -21,7 +21,8 @@ type Visit = (batch: ScannedBatch) => string | undefined;
 
 /** Checks all records that are written now. A segment that compaction writes meanwhile is checked in place of the old ones. */
 export async function checkLog(core: LogCore, visit?: (batch: ScannedBatch) => void): Promise<CheckResult> {
-  const { writtenEndOffset, rewindsEnded } = core;
+  const { writtenEnd } = core.offsets;
+  const { rewindsEnded } = core.status;
   const checked = new Set<Segment>();
   const checkEpoch: Visit = (batch) => {
     visit?.(batch);
@@ -32,8 +33,8 @@ export async function checkLog(core: LogCore, visit?: (batch: ScannedBatch) => v
       : undefined;
   };
   for (;;) {
-    if (core.state === 'closed' || core.rewindsBegun > rewindsEnded) return 'interrupted';
-    const segment = core.segments.find((one) => one.baseOffset < writtenEndOffset && !checked.has(one));
+    if (core.state === 'closed' || core.status.rewindsBegun > rewindsEnded) return 'interrupted';
+    const segment = core.segments.all.find((one) => one.baseOffset < writtenEnd && !checked.has(one));
     if (segment === undefined) return 'whole';
     if ((await checkSegment(core, segment, checkEpoch)) === 'damaged') return 'damaged';
     checked.add(segment);
@@ -42,11 +43,11 @@ export async function checkLog(core: LogCore, visit?: (batch: ScannedBatch) => v
 
 /** Checks the length, the checksum and the offsets of each written batch. */
 export async function checkSegment(core: LogCore, segment: Segment, visit: Visit): Promise<CheckResult> {
-  const { rewindsEnded } = core;
+  const { rewindsEnded } = core.status;
   const fault = await faultOf(core, segment, visit);
   if (core.state === 'closed') return 'interrupted';
   if (fault === undefined) return 'whole';
-  if (core.rewindsBegun > rewindsEnded || !core.segments.includes(segment)) return 'interrupted';
+  if (core.status.rewindsBegun > rewindsEnded || !core.segments.has(segment)) return 'interrupted';
   core.shared.trusted?.at(core.pathOf(segment))?.withdraw();
   core.listener.onDamaged?.({ file: fileNameOf(core.pathOf(segment)), reason: fault, endOffset: segment.endOffset });
   return 'damaged';

@@ -3,9 +3,7 @@
  * also lists the last repairs. Most logs never have one.
  */
 import { FileSystemError, messageOf, type Offset } from '@ottla/base';
-import { REPAIRS_KEPT } from '../limits.ts';
-import type { LogCore } from '../log-core.ts';
-import type { LogListener } from '../partition-log.ts';
+import { damageFileName } from '../files/paths.ts';
 import {
   asObject,
   isInteger,
@@ -13,35 +11,34 @@ import {
   type SideFileFormat,
   type SideFilePlace,
   writeSideFile,
-} from '../recovery/side-file.ts';
-import { damageFileName } from '../segments/paths.ts';
-import type { FoundDamage, LogDamage, LogRepair } from './log-damage.ts';
-
-interface DamageFile {
-  readonly damage: LogDamage | undefined;
-  readonly repairs: readonly LogRepair[];
-}
+} from '../files/side-file.ts';
+import type { LogCore } from '../log-core.ts';
+import type { FoundDamage, LogDamage, LogRepair } from '../outcomes/log-damage.ts';
+import type { LogListener } from '../partition-log.ts';
+import type { DamageFile } from '../state/damage-record.ts';
 
 const damageFormat: SideFileFormat<DamageFile> = { name: 'ottla-damage', version: 1, parse: parseDamageFile };
 
-/** The damage, unless all affected records have been deleted. */
-export function damageOf({ damage, startOffset }: LogCore): LogDamage | undefined {
-  return damage !== undefined && startOffset < damage.endOffset ? damage : undefined;
+/** The damage, unless all affected records have left the local files. */
+export function damageOf(core: LogCore): LogDamage | undefined {
+  const { damage } = core.damage.content;
+  return damage !== undefined && core.offsets.localStart < damage.endOffset ? damage : undefined;
 }
 
 /** Logs and saves damage that is new. A closed log saves nothing, because another log may have its directory by now. */
 export function noteDamage(core: LogCore, found: FoundDamage): void {
-  if (core.state === 'closed' || found.endOffset <= core.startOffset) return;
+  if (core.state === 'closed' || found.endOffset <= core.offsets.localStart) return;
   const known = damageOf(core);
   const mayLackRecords = found.mayLackRecords === true || known?.mayLackRecords === true;
   const isCovered = known !== undefined && (found.file === known.file || found.endOffset <= known.endOffset);
   if (isCovered && mayLackRecords === known.mayLackRecords) return;
   const { clock, logger } = core.shared.ports;
   const { file, reason, foundMs } = known ?? { ...found, foundMs: Math.floor(clock.wallMs()) };
-  core.damage = { file, reason, foundMs, mayLackRecords, endOffset: Math.max(found.endOffset, known?.endOffset ?? 0) };
+  const endOffset = Math.max(found.endOffset, known?.endOffset ?? 0);
+  core.damage.noteDamage({ file, reason, foundMs, mayLackRecords, endOffset });
   const { topicId, partition, directory } = core.place;
   logger.error('log.damage_found', { topicId, partition, path: `${directory}/${found.file}`, reason: found.reason });
-  save(core);
+  void saveDamage(core);
 }
 
 /** A missing or damaged file was built again from the segments. The next checkpoint writes it. */
@@ -49,15 +46,15 @@ export function noteRebuilt(core: LogCore, path: string): void {
   if (core.state === 'closed') return;
   const { topicId, partition } = core.place;
   core.shared.ports.logger.warn('log.file_rebuilt', { topicId, partition, path });
-  core.hasRebuiltFiles = true;
+  core.damage.noteRebuiltFile();
   noteRepair(core, fileNameOf(path));
 }
 
 /** Adds a repair to the list. An empty name stands for the whole log. */
 export function noteRepair(core: LogCore, file: string): void {
   const repairedMs = Math.floor(core.shared.ports.clock.wallMs());
-  core.repairs = [...core.repairs.filter((repair) => repair.file !== file), { file, repairedMs }].slice(-REPAIRS_KEPT);
-  save(core);
+  core.damage.noteRepair({ file, repairedMs });
+  void saveDamage(core);
 }
 
 export function fileNameOf(path: string): string {
@@ -91,7 +88,7 @@ export class DamageRecorder implements LogListener {
   }
 
   onDamaged(found?: FoundDamage): void {
-    noteDamage(this.#core, found ?? { file: '', reason: 'a read has failed', endOffset: this.#core.endOffset });
+    noteDamage(this.#core, found ?? { file: '', reason: 'a read has failed', endOffset: this.#core.offsets.end });
     this.#listener.onDamaged?.(found);
   }
 }
@@ -99,31 +96,26 @@ export class DamageRecorder implements LogListener {
 /** Reads the file. If it is damaged itself, it is unknown what it said, so the log counts as damaged. */
 export async function loadDamage(core: LogCore): Promise<void> {
   const read = await readSideFile(placeOf(core), damageFormat);
-  if (read.kind === 'content') ({ damage: core.damage, repairs: core.repairs } = read.content);
+  if (read.kind === 'content') core.damage.restore(read.content);
   else if (read.kind === 'damaged')
     noteDamage(core, { file: damageFileName, reason: read.why, endOffset: Number.MAX_SAFE_INTEGER });
 }
 
 /** Resolves when the file is up to date, or could not be written. Maintenance then tries again. */
 export async function saveDamage(core: LogCore): Promise<void> {
-  if (!core.hasUnsavedDamage) return;
+  if (!core.damage.isUnsaved) return;
   await core.tasks.run(async () => {
-    if (!core.hasUnsavedDamage) return;
-    const { damage, repairs } = core;
+    if (!core.damage.isUnsaved) return;
+    const { content } = core.damage;
     try {
-      await writeSideFile(placeOf(core), damageFormat, { damage, repairs });
-      core.hasUnsavedDamage = core.damage !== damage || core.repairs !== repairs;
+      await writeSideFile(placeOf(core), damageFormat, content);
+      core.damage.noteSaved(content);
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
       const { topicId, partition } = core.place;
       core.shared.ports.logger.warn('log.damage_not_saved', { topicId, partition, reason: messageOf(error) });
     }
   });
-}
-
-function save(core: LogCore): void {
-  core.hasUnsavedDamage = true;
-  void saveDamage(core);
 }
 
 function placeOf({ shared, place: { directory } }: LogCore): SideFilePlace {

@@ -1,10 +1,10 @@
 /** The record that the copy of a damaged log must have, before the old files may be removed. */
 import { FileSystemError } from '@ottla/base';
 import { batchEndOffset, batchLeaderEpoch, storedBatchRules, validateBatch } from '@ottla/record-batch';
+import { SegmentSuffix, segmentOfName } from '../files/paths.ts';
 import type { LogShared } from '../log-core.ts';
+import type { OldFiles } from '../outcomes/log-damage.ts';
 import { type ScannedBatch, scanBatches } from '../segments/batch-scan.ts';
-import { SegmentSuffix, segmentOfName } from '../segments/paths.ts';
-import type { OldFiles } from './log-damage.ts';
 
 export type LastCommitted = Omit<OldFiles, 'directory'>;
 

@@ -5,7 +5,7 @@
  * match, the index is rebuilt from the segment.
  */
 import { type FileSystem, FileSystemError } from '@ottla/base';
-import { type SegmentName, SegmentSuffix, segmentFile } from '../segments/paths.ts';
+import { type SegmentName, SegmentSuffix, segmentFile } from '../files/paths.ts';
 import type { LogPorts } from '../settings.ts';
 import { decodeRows, encodeRows, type RowFile } from './row-file.ts';
 import { SparseIndex } from './sparse-index.ts';

@@ -3,11 +3,10 @@
  * nor its blocks. The file system then has nothing to sync but the record, which takes half as long as after an append.
  */
 import type { Crc32c, FileHandle, FileSystem, Randomness } from '@ottla/base';
+import { temporarySuffix } from '../files/paths.ts';
+import { removeIfPresent } from '../files/side-file.ts';
 import { SCAN_CHUNK_BYTES } from '../limits.ts';
-import { removeIfPresent } from '../recovery/side-file.ts';
-import { temporarySuffix } from '../segments/paths.ts';
 import { encodeHeader, headerBytes, markerBytes } from './format.ts';
-import type { SegmentHandle } from './segment-handle.ts';
 
 /** The ports and the directory of a journal. */
 export interface JournalPlace {
@@ -29,26 +28,12 @@ export class JournalFile {
   #generation: number;
   #file: FileHandle | undefined;
   readonly marker: Uint8Array = new Uint8Array(markerBytes);
-  /** The end of its records, written or not. */
-  usedBytes: number = headerBytes;
-  /** The segments that it has entries for, by path, with the end of the last entry. */
-  readonly segments: Map<string, { handle: SegmentHandle; end: number }> = new Map();
-  /** Resolves when its last record is durable or has failed. */
-  written: Promise<unknown> = Promise.resolve();
 
   constructor(place: JournalPlace, index: 0 | 1, sizeBytes: number) {
     this.#place = place;
     this.#path = journalPaths(place.directory)[index];
     this.#sizeBytes = sizeBytes;
     this.#generation = index;
-  }
-
-  get isEmpty(): boolean {
-    return this.segments.size === 0;
-  }
-
-  hasRoom(bytes: number): boolean {
-    return this.usedBytes + bytes <= this.#sizeBytes;
   }
 
   async create(): Promise<void> {
@@ -79,7 +64,6 @@ export class JournalFile {
   async clear(): Promise<void> {
     this.#generation += 2;
     await this.store([this.#newHeader()], 0);
-    this.#forget();
   }
 
   /** Removes the file durably, also if it is incomplete or has failed. */
@@ -88,18 +72,12 @@ export class JournalFile {
     await this.close();
     for (const suffix of ['', temporarySuffix]) await removeIfPresent(files, this.#path + suffix);
     await files.syncDirectory(directory);
-    this.#forget();
   }
 
   async close(): Promise<void> {
     // Each write was synced, so an error of `close` loses nothing.
     await this.#file?.close().catch(() => undefined);
     this.#file = undefined;
-  }
-
-  #forget(): void {
-    this.usedBytes = headerBytes;
-    this.segments.clear();
   }
 
   #newHeader(): Uint8Array {

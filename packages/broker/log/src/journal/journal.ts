@@ -1,28 +1,20 @@
 /**
  * The journal of a data directory. Small groups of all logs become durable together, with one write to the journal.
- * Their segments are written and synced later, in large pieces. After a crash, `replay.ts` completes them.
+ * Their segments are written and synced later, in large pieces. After a crash, `replay.ts` completes them. Whenever the
+ * journal does not take a group, the log writes and syncs the group itself.
  *
- * One of two files takes entries. When it is full or old, the other one takes over, and the segments of the first are
- * synced. Then it is cleared. Whenever the journal cannot take a group, the log writes and syncs the group itself.
- *
- * INV-JOURNAL-2: the older file is cleared first, and only after its segments are synced.
- * INV-JOURNAL-3: bytes that have an entry are not truncated, and no new file gets the name of a segment that has one.
+ * `journal-core.ts` decides. This class performs its effects, and moves waiting bytes from memory to their segments.
  */
-import { type Clock, type Logger, messageOf, type Timers } from '@ottla/base';
-import {
-  HELD_WRITE_BYTES,
-  JOURNAL_AGE_MS,
-  JOURNAL_BYTES_PER_GROUP,
-  JOURNAL_FREE_SIZES_MIN,
-  JOURNAL_GROUP_BYTES_MAX,
-  JOURNAL_PARALLEL_MAX,
-} from '../limits.ts';
+import { assert, type Clock, type Logger, messageOf, releaseAll, type Timers, unreachable } from '@ottla/base';
+import { HELD_WRITE_BYTES, JOURNAL_PARALLEL_MAX } from '../limits.ts';
 import type { JournalOptions } from '../log-manager.ts';
-import type { LogMetrics } from '../upkeep/log-metrics.ts';
-import { forEachParallel, SerialQueue } from '../writing/serial-queue.ts';
+import type { LogMetrics } from '../log-metrics.ts';
+import { forEachParallel } from '../scheduling/serial-queue.ts';
+import { type JournalEntry, RecordEncoder } from './format.ts';
 import type { Group } from './held-bytes.ts';
+import { JournalCore } from './journal-core.ts';
 import { JournalFile, type JournalPlace } from './journal-file.ts';
-import { JournalWriter, roomFor } from './journal-writer.ts';
+import type { Failure, JournalEffect, JournalInput, JournalTask } from './journal-steps.ts';
 import type { SegmentHandle, SegmentJournal } from './segment-handle.ts';
 
 export interface JournalParts extends JournalPlace, JournalOptions {
@@ -32,60 +24,70 @@ export interface JournalParts extends JournalPlace, JournalOptions {
   readonly metrics: LogMetrics;
 }
 
+type Effect = JournalEffect<SegmentHandle>;
+
+/** A record that has begun and not ended. */
+class OpenRecord {
+  readonly entries: (JournalEntry & Group)[] = [];
+  end: (isDurable: boolean) => void = () => undefined;
+  readonly ended: Promise<boolean> = new Promise((resolve) => {
+    this.end = resolve;
+  });
+}
+
 export class Journal implements SegmentJournal {
   readonly held: { memoryBytes: number } = { memoryBytes: 0 };
   readonly #parts: JournalParts;
-  readonly #writer: JournalWriter;
-  /** Creates, clears and removes the files. */
-  readonly #tasks = new SerialQueue();
-  #active: JournalFile;
-  #other: JournalFile;
-  /** It is `ended` by a failure of its own files, or when the logs are closed. */
-  #state: 'absent' | 'open' | 'ended' = 'absent';
-  /** Small groups that the logs have synced themselves while there were no files. */
-  #smallGroups = 0;
-  #hasSpace = true;
-  /** A segment does not take its bytes, or cannot be synced. */
-  #isStuck = false;
+  readonly #core: JournalCore<SegmentHandle>;
+  readonly #files: readonly [JournalFile, JournalFile];
+  readonly #encoder: RecordEncoder;
+  /** The oldest first. */
+  readonly #records: OpenRecord[] = [];
+  readonly #releases = new Map<number, (failure: Failure | undefined) => void>();
+  #releaseId = 0;
+  #closed: (() => void) | undefined;
   #isWritingHeld = false;
-  #activeSinceMs = 0;
 
   constructor(parts: JournalParts) {
+    const sizeBytes = Math.floor(parts.bytes / 2);
     this.#parts = parts;
-    this.#active = new JournalFile(parts, 0, Math.floor(parts.bytes / 2));
-    this.#other = new JournalFile(parts, 1, Math.floor(parts.bytes / 2));
-    this.#writer = new JournalWriter({
-      ...{ timers: parts.timers, crc32c: parts.crc32c, failed: (error) => this.#fail(error) },
-      stored: (bytes) => parts.metrics.journalWriteBytes.observe(bytes),
-    });
+    this.#core = new JournalCore(parts);
+    this.#files = [new JournalFile(parts, 0, sizeBytes), new JournalFile(parts, 1, sizeBytes)];
+    this.#encoder = new RecordEncoder(parts.crc32c);
   }
 
-  add(handle: SegmentHandle, group: Group, position: number): Promise<boolean> | undefined {
-    const { name, path, held } = handle;
-    const { chunks, bufferRefs, bytes } = group;
-    if (bytes > JOURNAL_GROUP_BYTES_MAX || !this.#takes(roomFor(name, bytes))) return undefined;
-    if (this.#active.isEmpty) this.#activeSinceMs = this.#parts.clock.monotonicMs();
-    const known = this.#active.segments.get(path);
-    if (known?.handle === handle) known.end = position + bytes;
-    else this.#active.segments.set(path, { handle, end: position + bytes });
-    if (!this.#isWritingHeld) {
-      if (2 * this.held.memoryBytes > this.#parts.heldBytesMax) void this.#writeHeld(this.#handles());
-      else if (held.memoryBytes >= HELD_WRITE_BYTES) void this.#writeHeld([handle]);
+  add(segment: SegmentHandle, { chunks, bufferRefs, bytes }: Group, position: number): Promise<boolean> | undefined {
+    const heldBytes = this.held.memoryBytes;
+    const nowMs = this.#parts.clock.monotonicMs();
+    let record: OpenRecord | undefined;
+    for (const effect of this.#core.step({ kind: 'group', segment, position, bytes, heldBytes, nowMs })) {
+      if (effect.kind === 'addEntry') record = this.#records.at(-1);
+      else this.#perform(effect);
     }
-    return this.#writer.add(this.#active, { name, position, chunks, bufferRefs, bytes });
+    if (record === undefined) return undefined;
+    record.entries.push({ name: segment.name, position, chunks, bufferRefs, bytes });
+    for (const bufferRef of bufferRefs) bufferRef.retain();
+    if (!this.#isWritingHeld) {
+      if (2 * heldBytes > this.#parts.heldBytesMax) void this.#writeHeld(this.#core.segments);
+      else if (segment.held.memoryBytes >= HELD_WRITE_BYTES) void this.#writeHeld([segment]);
+    }
+    return record.ended;
   }
 
   /** The handle that last wrote this segment through the journal. */
   handleOf(path: string): SegmentHandle | undefined {
-    return (this.#active.segments.get(path) ?? this.#other.segments.get(path))?.handle;
+    return this.#core.segmentOf(path);
   }
 
   async release(path: string, position: number): Promise<void> {
-    const hasBytes = (file: JournalFile): boolean => (file.segments.get(path)?.end ?? 0) > position;
-    while (hasBytes(this.#active) || hasBytes(this.#other)) {
-      if (this.#other.isEmpty) this.#switch();
-      await this.#tasks.run(() => this.#clearOther());
-    }
+    this.#releaseId += 1;
+    const id = this.#releaseId;
+    const failure = await new Promise<Failure | undefined>((resolve) => {
+      this.#releases.set(id, resolve);
+      this.#step({ kind: 'release', id, path, position });
+    });
+    this.#releases.delete(id);
+    if (failure !== undefined) throw failure.error;
   }
 
   /** Before a segment is opened for writing: completes what an earlier handle has left, and keeps INV-JOURNAL-3. */
@@ -98,121 +100,122 @@ export class Journal implements SegmentJournal {
 
   /** Called every second. It does not wait for the disk. */
   upkeep(): void {
-    if (!this.#tasks.isIdle) return;
-    if (this.#state === 'absent') this.#createIfUseful();
-    else if (this.#state === 'open') this.#inBackground(() => this.#maintain());
-    else if (this.#isStuck) this.#inBackground(() => this.#removeAll());
+    this.#step({ kind: 'tick', nowMs: this.#parts.clock.monotonicMs(), mayCreate: this.#parts.isAllowed() });
   }
 
   /** Syncs all segments and removes the files. If a segment fails, they stay for the next start. Never rejects. */
-  async close(): Promise<void> {
-    const hasFiles = this.#state !== 'absent' || !this.#tasks.isIdle;
-    this.#state = 'ended';
-    if (hasFiles) await this.#tasks.run(() => this.#removeAll()).catch((error: unknown) => this.#noteStuck(error));
+  close(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#closed = resolve;
+      this.#step({ kind: 'close' });
+    });
   }
 
   /** Whether all acknowledged bytes are synced in their segments. */
   get isEmpty(): boolean {
-    return this.#active.isEmpty && this.#other.isEmpty;
+    return this.#core.isEmpty;
   }
 
   /** After the logs are closed: closes the files that a failure has left open. */
   async abandon(): Promise<void> {
-    for (const file of [this.#other, this.#active]) {
-      for (const { handle } of file.segments.values()) await handle.discard();
-      await file.close();
+    for (const handle of this.#core.segments) await handle.discard();
+    for (const file of this.#files) await file.close();
+  }
+
+  #step(input: JournalInput<SegmentHandle>): void {
+    for (const effect of this.#core.step(input)) {
+      assert(effect.kind !== 'addEntry', 'only a group becomes an entry');
+      this.#perform(effect);
     }
   }
 
-  #takes(bytes: number): boolean {
-    if (this.#state === 'absent') {
-      this.#smallGroups += 1;
-      if (this.#smallGroups === this.#groupsMin) this.upkeep();
+  #perform(effect: Exclude<Effect, { kind: 'addEntry' }>): void {
+    const { timers, logger } = this.#parts;
+    switch (effect.kind) {
+      case 'beginRecord':
+        this.#records.push(new OpenRecord());
+        break;
+      case 'awaitTurn':
+        timers.next(() => this.#step({ kind: 'turn' }));
+        break;
+      case 'storeRecord':
+        void this.#store(effect);
+        break;
+      case 'endRecord':
+        this.#endRecord(effect.isDurable);
+        break;
+      case 'wantTick':
+        this.upkeep();
+        break;
+      case 'released':
+        this.#releases.get(effect.id)?.(effect.failure);
+        break;
+      case 'closed':
+        this.#closed?.();
+        break;
+      case 'report':
+        logger[effect.event === 'not_created' ? 'warn' : 'error'](`journal.${effect.event}`, {
+          reason: messageOf(effect.failure.error),
+        });
+        break;
+      case 'resumed':
+        logger.info('journal.resumed');
+        break;
+      case 'checkSpace':
+      case 'createFiles':
+      case 'settle':
+      case 'clearFile':
+      case 'removeFile':
+        void this.#run(effect).then(
+          (input) => this.#step(input),
+          (error: unknown) => this.#step({ kind: 'taskEnded', failure: { error } }),
+        );
+        break;
+      default:
+        unreachable(effect);
     }
-    if (this.#state !== 'open' || this.#isStuck || !this.#hasSpace) return false;
-    if (this.held.memoryBytes >= this.#parts.heldBytesMax) return false;
-    if (!this.#active.hasRoom(bytes) && !this.#active.isEmpty && this.#other.isEmpty) {
-      this.#switch();
-      this.#inBackground(() => this.#clearOther());
-    }
-    return this.#active.hasRoom(bytes);
   }
 
-  /** A node that hardly writes does not pay for the files. */
-  get #groupsMin(): number {
-    return Math.ceil(this.#parts.bytes / JOURNAL_BYTES_PER_GROUP);
-  }
-
-  #createIfUseful(): void {
-    if (this.#smallGroups < this.#groupsMin || !this.#parts.isAllowed()) return;
-    void this.#tasks.run(async () => {
-      try {
-        if (await this.#checkSpace()) await this.#create();
-      } catch (error) {
-        this.#smallGroups = 0;
-        this.#parts.logger.warn('journal.not_created', { reason: messageOf(error) });
-        await this.#removeAll().catch((failure: unknown) => this.#fail(failure));
-      }
-    });
-  }
-
-  async #create(): Promise<void> {
-    await this.#active.create();
-    await this.#other.create();
-    if (this.#state === 'absent') this.#state = 'open';
-  }
-
-  /** Acknowledged bytes must find room in their segments, so the journal pauses long before the volume is full. */
-  async #checkSpace(): Promise<boolean> {
-    const { files, directory, bytes } = this.#parts;
-    this.#hasSpace = (await files.freeBytes(directory)) >= JOURNAL_FREE_SIZES_MIN * bytes;
-    return this.#hasSpace;
-  }
-
-  async #maintain(): Promise<void> {
-    await this.#checkSpace();
-    await this.#clearOther();
-    const isOld = this.#parts.clock.monotonicMs() - this.#activeSinceMs >= JOURNAL_AGE_MS;
-    if (!this.#active.isEmpty && this.#other.isEmpty && (isOld || this.#isStuck || !this.#hasSpace)) {
-      this.#switch();
-      await this.#clearOther();
-    }
-    if (this.#isStuck) this.#parts.logger.info('journal.resumed');
-    this.#isStuck = false;
-  }
-
-  #switch(): void {
-    [this.#active, this.#other] = [this.#other, this.#active];
-  }
-
-  async #clearOther(): Promise<void> {
-    const file = this.#other;
-    if (file.isEmpty) return;
-    await this.#settleAll(file);
+  async #store({ file: index, position, bytes }: Extract<Effect, { kind: 'storeRecord' }>): Promise<void> {
+    const file = this.#files[index];
+    let failure: Failure | undefined;
     try {
-      if (this.#state === 'open') {
-        await file.clear();
-        return;
-      }
+      await file.store(this.#encoder.encode(file.marker, this.#oldestRecord.entries), position);
+      this.#parts.metrics.journalWriteBytes.observe(bytes);
     } catch (error) {
-      this.#fail(error);
+      failure = { error };
     }
-    await file.remove();
+    this.#step({ kind: 'stored', failure });
   }
 
-  async #removeAll(): Promise<void> {
-    for (const file of [this.#other, this.#active]) {
-      await this.#settleAll(file);
-      await file.remove();
-    }
-    this.#isStuck = false;
+  #endRecord(isDurable: boolean): void {
+    const record = this.#oldestRecord;
+    this.#records.shift();
+    for (const { bufferRefs } of record.entries) releaseAll(bufferRefs);
+    record.end(isDurable);
+  }
+
+  get #oldestRecord(): OpenRecord {
+    const [record] = this.#records;
+    assert(record !== undefined, 'a record is stored and ended after it has begun');
+    return record;
+  }
+
+  /** Resolves with the input that reports the end of the task. */
+  async #run(task: JournalTask<SegmentHandle>): Promise<JournalInput<SegmentHandle>> {
+    const { files, directory } = this.#parts;
+    if (task.kind === 'checkSpace') return { kind: 'spaceChecked', freeBytes: await files.freeBytes(directory) };
+    if (task.kind === 'createFiles') for (const file of this.#files) await file.create();
+    else if (task.kind === 'settle') await this.#settleAll(task.segments);
+    else if (task.kind === 'clearFile') await this.#files[task.file].clear();
+    else await this.#files[task.file].remove();
+    return { kind: 'taskEnded', failure: undefined };
   }
 
   /** Tries all segments, and throws the first error. */
-  async #settleAll(file: JournalFile): Promise<void> {
-    await file.written;
+  async #settleAll(handles: readonly SegmentHandle[]): Promise<void> {
     const errors: unknown[] = [];
-    await forEachParallel([...file.segments.values()], JOURNAL_PARALLEL_MAX, ({ handle }) =>
+    await forEachParallel(handles, JOURNAL_PARALLEL_MAX, (handle) =>
       this.#settle(handle).catch((error: unknown) => void errors.push(error)),
     );
     if (errors.length > 0) throw errors[0];
@@ -227,10 +230,6 @@ export class Journal implements SegmentJournal {
     return isClosed && (await this.#parts.files.stat(path)) === undefined;
   }
 
-  #handles(): SegmentHandle[] {
-    return [...this.#other.segments.values(), ...this.#active.segments.values()].map(({ handle }) => handle);
-  }
-
   async #writeHeld(handles: readonly SegmentHandle[]): Promise<void> {
     const { clock, metrics } = this.#parts;
     this.#isWritingHeld = true;
@@ -242,24 +241,8 @@ export class Journal implements SegmentJournal {
         metrics.write.observe((clock.monotonicMs() - startMs) / 1000);
       });
     } catch (error) {
-      this.#noteStuck(error);
+      this.#step({ kind: 'segmentFailed', failure: { error } });
     }
     this.#isWritingHeld = false;
-  }
-
-  #inBackground(work: () => Promise<void>): void {
-    this.#tasks.run(work).catch((error: unknown) => this.#noteStuck(error));
-  }
-
-  #noteStuck(error: unknown): void {
-    if (!this.#isStuck) this.#parts.logger.error('journal.stuck', { reason: messageOf(error) });
-    this.#isStuck = true;
-  }
-
-  #fail(error: unknown): void {
-    this.#parts.logger.error('journal.failed', { reason: messageOf(error) });
-    if (this.#state === 'ended') return;
-    this.#state = 'ended';
-    this.#inBackground(() => this.#removeAll());
   }
 }

@@ -1,7 +1,7 @@
 /** The file system as the logs see it: a segment contains the bytes that so far only the journal has. */
 import type { FileHandle, FileSystem } from '@ottla/base';
-import { SegmentSuffix } from '../segments/paths.ts';
-import { changedFiles } from '../writing/changed-files.ts';
+import { changedFiles } from '../files/changed-files.ts';
+import { SegmentSuffix } from '../files/paths.ts';
 import type { Journal } from './journal.ts';
 import { SegmentHandle } from './segment-handle.ts';
 

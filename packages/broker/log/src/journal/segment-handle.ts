@@ -3,8 +3,9 @@
  * sync is that of the journal. The bytes reach the file later, many groups at a time.
  */
 import { type FileHandle, FileSystemError, messageOf } from '@ottla/base';
-import { SerialQueue } from '../writing/serial-queue.ts';
+import { SerialQueue } from '../scheduling/serial-queue.ts';
 import { type Group, HeldBytes } from './held-bytes.ts';
+import { SegmentDurability } from './segment-durability.ts';
 
 /** The journal, as a segment uses it. */
 export interface SegmentJournal {
@@ -27,11 +28,7 @@ export class SegmentHandle implements FileHandle {
   readonly #syncs = new SerialQueue();
   /** The outcome of the last `hold`. */
   #journaled: Promise<boolean> | undefined;
-  /** Changes that are not in the journal: how many there were, and how many of them are synced. */
-  #changes = 0;
-  #syncedChanges = 0;
-  /** Whether only the journal has some bytes durably. */
-  #needsJournal = false;
+  readonly #durability = new SegmentDurability();
   /** A sync has failed, so only the next start can restore the file from the journal. */
   #failure: Error | undefined;
   /** Called if that happens to bytes that only the journal has. Their log may not be waiting for this sync. */
@@ -49,15 +46,14 @@ export class SegmentHandle implements FileHandle {
   /**
    * Appends the group through the journal, and takes over its references. Undefined if the caller has to `write` it.
    * Otherwise resolves with true when it is durable, and with false if it still needs a `sync`.
-   * INV-JOURNAL-1: everything before the position of an entry is synced, or in an earlier entry.
    */
   hold(group: Group, position: number): Promise<boolean> | undefined {
-    if (this.#changes > this.#syncedChanges || this.#failure !== undefined || this.isClosed) return undefined;
+    if (this.#durability.hasUnsyncedChanges || this.#failure !== undefined || this.isClosed) return undefined;
     const journaled = this.#journal.add(this, group, position);
     if (journaled === undefined) return undefined;
     this.held.add(group, position);
     this.#journaled = journaled;
-    this.#needsJournal = true;
+    this.#durability.noteEntry();
     return journaled;
   }
 
@@ -71,20 +67,20 @@ export class SegmentHandle implements FileHandle {
     try {
       await this.#file.write(chunks, position);
     } finally {
-      this.#changes += 1;
+      this.#durability.noteChange();
     }
   }
 
   async sync(): Promise<void> {
     const journaled = this.#journaled;
     if (journaled !== undefined && !(await journaled)) await this.settle();
-    if (journaled === undefined || this.#changes > this.#syncedChanges) await this.#syncs.run(() => this.#syncFile());
+    if (journaled === undefined || this.#durability.hasUnsyncedChanges) await this.#syncs.run(() => this.#syncFile());
   }
 
   async truncate(size: number): Promise<void> {
     await this.#journal.release(this.path, size);
     await this.#file.truncate(size);
-    this.#changes += 1;
+    this.#durability.noteChange();
   }
 
   async size(): Promise<number> {
@@ -95,7 +91,7 @@ export class SegmentHandle implements FileHandle {
   /** If the file does not take the held bytes, it stays open, and the journal tries again and reports the error. */
   async close(): Promise<void> {
     this.isClosed = true;
-    if (this.#needsJournal) await this.settle().catch(() => undefined);
+    if (this.needsJournal) await this.settle().catch(() => undefined);
     else await this.#file.close();
   }
 
@@ -105,10 +101,10 @@ export class SegmentHandle implements FileHandle {
 
   /** Resolves when everything that was held before the call is synced in the file. */
   async settle(): Promise<void> {
-    if (!this.#needsJournal) return;
+    if (!this.needsJournal) return;
     await this.writeHeld();
     await this.#syncs.run(async () => {
-      if (this.#needsJournal) await this.#syncFile();
+      if (this.needsJournal) await this.#syncFile();
     });
     // Bytes that were held during the sync need the file once more.
     if (this.isClosed && !this.needsJournal) await this.#file.close();
@@ -118,28 +114,26 @@ export class SegmentHandle implements FileHandle {
   discard(): Promise<void> {
     return this.#writes.run(async () => {
       this.held.drop();
-      this.#needsJournal = false;
+      this.#durability.discard();
       await this.#file.close().catch(() => undefined);
     });
   }
 
   get needsJournal(): boolean {
-    return this.#needsJournal;
+    return this.#durability.needsJournal;
   }
 
   async #syncFile(): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
-    const changes = this.#changes;
-    const written = this.held.isEmpty ? this.#journaled : undefined;
+    const scope = this.#durability.beginSync(!this.held.isEmpty);
     try {
       await this.#file.sync();
     } catch (error) {
       // Never as a lack of space, for which a log would wait.
       this.#failure = new FileSystemError('io', this.path, messageOf(error), { cause: error });
-      if (this.#needsJournal) this.onLost?.(this.#failure);
+      if (this.needsJournal) this.onLost?.(this.#failure);
       throw this.#failure;
     }
-    this.#syncedChanges = changes;
-    if (written === this.#journaled && this.held.isEmpty) this.#needsJournal = false;
+    this.#durability.endSync(scope);
   }
 }

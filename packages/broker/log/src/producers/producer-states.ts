@@ -8,7 +8,7 @@
  */
 import { ErrorCode } from '@ottla/base';
 import { PRODUCER_WINDOW_BATCHES, PRODUCERS_MAX, REFUSED_PRODUCERS_MAX } from '../limits.ts';
-import type { ProducerDescription } from '../reading/read-outcome.ts';
+import type { ProducerDescription } from '../outcomes/read-outcome.ts';
 import { type EndingRow, EndingTransactions } from './ending-transactions.ts';
 import {
   checkKnown,

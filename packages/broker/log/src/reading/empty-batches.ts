@@ -8,7 +8,7 @@
 import { type Offset, releaseAll } from '@ottla/base';
 import { batchBaseOffset, batchEndOffset, batchRecordCount, batchSizeBytes, forEachBatch } from '@ottla/record-batch';
 import { EMPTY_BATCHES_SCAN_BYTES } from '../limits.ts';
-import type { ReadBatches, ReadOutcome, ReadRequest } from './read-outcome.ts';
+import type { ReadBatches, ReadOutcome, ReadRequest } from '../outcomes/read-outcome.ts';
 
 type Read = (request: ReadRequest) => ReadOutcome | Promise<ReadOutcome>;
 

@@ -12,12 +12,12 @@ import {
   batchMagic2,
   batchSizeBytes,
 } from '@ottla/record-batch';
+import type { TrustedFile } from '../caches/trusted-bytes.ts';
 import type { SparseIndex } from '../indexes/sparse-index.ts';
 import { RANGE_HEADER_READS_MAX, RANGES_PER_READER_MAX, READ_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
+import type { RangeRequest, ReadBatches, ReadRequest } from '../outcomes/read-outcome.ts';
 import type { Segment } from '../segments/segment.ts';
-import type { RangeRequest, ReadBatches, ReadRequest } from './read-outcome.ts';
-import type { TrustedFile } from './trusted-bytes.ts';
 
 /** The boundary before a batch. `offset` is the base offset of that batch, or lies in a gap before it. */
 interface Boundary {
@@ -41,9 +41,9 @@ export function readRange(
   if (trusted === undefined || core.rewinding) return undefined;
   const isInTail = request.startOffset >= (core.tail.startOffset ?? Number.POSITIVE_INFINITY);
   const bytesMin = isInTail ? rangeBytesMin.inTail : rangeBytesMin.inFiles;
-  const segment = core.segments[core.segmentIndexOf(request.startOffset)];
-  const offsets = segment?.index?.offsets;
-  if (segment === undefined || offsets === undefined || wanted.reader.ranges >= RANGES_PER_READER_MAX) return undefined;
+  const segment = core.segments.at(request.startOffset);
+  const offsets = segment.index?.offsets;
+  if (offsets === undefined || wanted.reader.ranges >= RANGES_PER_READER_MAX) return undefined;
   const start = boundaryAt(offsets, offsets.floor(request.startOffset), segment);
   const afterEnd = boundaryAt(offsets, offsets.floor(request.endOffsetMax - 1) + 1, segment);
   const latestEnd = Math.min(afterEnd.position, segment.writtenBytes);
@@ -77,9 +77,9 @@ export function readRange(
 
 /** Whether the batches at this offset are probably trusted, so that nothing is gained by reading them ahead. */
 export function seemsTrusted(core: LogCore, offset: number): boolean {
-  const segment = core.segments[core.segmentIndexOf(offset)];
-  const offsets = segment?.index?.offsets;
-  if (segment === undefined || offsets === undefined) return false;
+  const segment = core.segments.at(offset);
+  const offsets = segment.index?.offsets;
+  if (offsets === undefined) return false;
   const { position } = boundaryAt(offsets, offsets.floor(offset) + 1, segment);
   return (core.shared.trusted?.at(core.pathOf(segment))?.endFrom(position - 1) ?? 0) >= position;
 }

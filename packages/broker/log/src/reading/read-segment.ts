@@ -15,13 +15,13 @@ import {
   storedBatchRules,
   validateBatch,
 } from '@ottla/record-batch';
+import { indexOf, rebuildIndex } from '../checkpoints/load-index.ts';
 import { fileNameOf } from '../damage/damage-file.ts';
-import { indexOf, rebuildIndex } from '../indexes/load-index.ts';
 import type { SegmentIndex } from '../indexes/segment-index.ts';
 import { READ_BYTES_MAX, STORED_BATCH_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
+import type { ReadDamaged, ReadOutcome, ReadRequest } from '../outcomes/read-outcome.ts';
 import type { Segment } from '../segments/segment.ts';
-import type { ReadDamaged, ReadOutcome, ReadRequest } from './read-outcome.ts';
 
 /** The position of a scan over batch headers. */
 interface Walk {
@@ -58,7 +58,7 @@ export async function readSegment(
   request: ReadRequest,
 ): Promise<ReadOutcome | undefined> {
   const path = core.pathOf(segment);
-  const { rewindsEnded } = core;
+  const { rewindsEnded } = core.status;
   const index = await indexOf(core, segment);
   const read = (from: SegmentIndex): Promise<Found> =>
     core.shared.filePool.use(path, (file) =>
@@ -67,7 +67,7 @@ export async function readSegment(
   let found = await read(index);
   // The damage may be in the index, so the read is repeated with a new index.
   if (found.kind === 'damaged' && segment !== core.active) found = await read(await rebuildIndex(core, segment));
-  if (found.kind === 'damaged' && core.rewindsBegun > rewindsEnded)
+  if (found.kind === 'damaged' && core.status.rewindsBegun > rewindsEnded)
     throw new FileSystemError('notFound', path, `${path} was truncated during the read`);
   if (found.kind === 'damaged') return damaged(core, segment, { ...found, offset: request.startOffset });
   return found.kind === 'batches' ? found.outcome : undefined;

@@ -2,15 +2,14 @@
  * Reads complete batches: from the tail cache immediately, otherwise from a segment file. For batches from a file, the
  * position, the epoch and the CRC are checked. A damaged batch is never returned, but the others can still be read.
  */
-import { ErrorCode, FileSystemError, messageOf, type Offset, releaseAll } from '@ottla/base';
+import { assert, ErrorCode, FileSystemError, messageOf, type Offset, releaseAll } from '@ottla/base';
 import { fileNameOf } from '../damage/damage-file.ts';
-import type { FoundDamage } from '../damage/log-damage.ts';
+import { isGone } from '../files/file-pool.ts';
 import { READ_ATTEMPTS_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
+import type { FoundDamage } from '../outcomes/log-damage.ts';
+import type { ReadDamaged, ReadOutcome, ReadRequest } from '../outcomes/read-outcome.ts';
 import { withoutEmptyBatches } from './empty-batches.ts';
-import { isGone } from './file-pool.ts';
-import { ReadAhead } from './read-ahead.ts';
-import type { ReadDamaged, ReadOutcome, ReadRequest } from './read-outcome.ts';
 import { readRange, seemsTrusted } from './read-range.ts';
 import { readSegment } from './read-segment.ts';
 
@@ -19,7 +18,7 @@ export function readLog(core: LogCore, request: ReadRequest): ReadOutcome | Prom
   const outcome = readStored(core, request);
   if (request.hidesEmptyBatches !== true) return outcome;
   const tailStart = core.tail.startOffset ?? Number.POSITIVE_INFINITY;
-  if (request.startOffset >= Math.max(tailStart, core.appendedEmptyEnd)) return outcome;
+  if (request.startOffset >= Math.max(tailStart, core.marks.appendedEmptyEnd)) return outcome;
   const hide = (found: ReadOutcome): ReadOutcome | Promise<ReadOutcome> =>
     withoutEmptyBatches(found, request, (next) => readStored(core, next));
   return outcome instanceof Promise ? outcome.then(hide) : hide(outcome);
@@ -28,7 +27,7 @@ export function readLog(core: LogCore, request: ReadRequest): ReadOutcome | Prom
 function readStored(core: LogCore, request: ReadRequest, hasOpened = false): ReadOutcome | Promise<ReadOutcome> {
   const outOfRange = checkRange(core, request.startOffset);
   if (outOfRange !== undefined) return outOfRange;
-  const endOffsetMax = Math.min(request.endOffsetMax, core.writtenEndOffset) as Offset;
+  const endOffsetMax = Math.min(request.endOffsetMax, core.offsets.writtenEnd) as Offset;
   if (request.startOffset >= endOffsetMax) return nothing(request.startOffset);
   const bounded = endOffsetMax === request.endOffsetMax ? request : { ...request, endOffsetMax };
   const { range } = request;
@@ -71,7 +70,7 @@ function asRange(core: LogCore, request: ReadRequest, outcome: ReadOutcome): Rea
 /** Reads from files, and reads ahead if the request continues an earlier one. */
 function readInOrder(core: LogCore, request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
   if (request.readAhead === false) return readFiles(core, request);
-  const ahead = (core.ahead ??= new ReadAhead(core.shared.readAheadBudget, (wanted) => readFiles(core, wanted)));
+  const ahead = core.ahead ?? core.beginReadAhead((wanted) => readFiles(core, wanted));
   const read = ahead.take(request) ?? readFiles(core, request);
   if (!(read instanceof Promise)) return readOn(core, request, read);
   return read.then((outcome) => readOn(core, request, outcome));
@@ -80,18 +79,18 @@ function readInOrder(core: LogCore, request: ReadRequest): ReadOutcome | Promise
 function readOn(core: LogCore, request: ReadRequest, outcome: ReadOutcome): ReadOutcome {
   if (request.range !== undefined && outcome.kind === 'batches' && seemsTrusted(core, outcome.nextOffset))
     return outcome;
-  const filesEnd = Math.min(core.writtenEndOffset, core.tail.startOffset ?? core.writtenEndOffset);
+  const filesEnd = Math.min(core.offsets.writtenEnd, core.tail.startOffset ?? core.offsets.writtenEnd);
   core.ahead?.readOn(request, outcome, filesEnd);
   return outcome;
 }
 
 function checkRange(core: LogCore, offset: number): ReadOutcome | undefined {
-  if (offset >= core.startOffset && offset <= core.endOffset) return undefined;
+  if (offset >= core.offsets.start && offset <= core.offsets.end) return undefined;
   return {
     kind: 'outOfRange',
     errorCode: ErrorCode.OFFSET_OUT_OF_RANGE,
-    startOffset: core.startOffset as Offset,
-    endOffset: core.endOffset as Offset,
+    startOffset: core.offsets.start as Offset,
+    endOffset: core.offsets.end as Offset,
   };
 }
 
@@ -104,7 +103,7 @@ function nothing(nextOffset: Offset): ReadOutcome {
  * read is repeated too. If the file stays missing or unreadable, another replica should serve the records.
  */
 async function readFiles(core: LogCore, request: ReadRequest): Promise<ReadOutcome> {
-  const { rewindsEnded } = core;
+  const { rewindsEnded } = core.status;
   for (let attempt = 1; ; attempt += 1) {
     const outOfRange = checkRange(core, request.startOffset);
     if (outOfRange !== undefined) return outOfRange;
@@ -114,7 +113,7 @@ async function readFiles(core: LogCore, request: ReadRequest): Promise<ReadOutco
       if (!(error instanceof FileSystemError)) throw error;
       const isLost = error.code === 'io' || error.code === 'notFound';
       if ((isLost || isGone(error)) && attempt < READ_ATTEMPTS_MAX) continue;
-      const wasTruncated = core.rewindsBegun > rewindsEnded;
+      const wasTruncated = core.status.rewindsBegun > rewindsEnded;
       if (isLost && !wasTruncated && core.state !== 'closed')
         core.listener.onDamaged?.(unreadable(core, request, error));
       return storageError(core, request, error);
@@ -123,7 +122,8 @@ async function readFiles(core: LogCore, request: ReadRequest): Promise<ReadOutco
 }
 
 async function readSegments(core: LogCore, request: ReadRequest): Promise<ReadOutcome> {
-  for (const segment of core.segments.slice(core.segmentIndexOf(request.startOffset))) {
+  assert(request.startOffset >= core.offsets.localStart, 'the local files have every offset that can be read');
+  for (const segment of core.segments.from(request.startOffset)) {
     if (segment.baseOffset >= request.endOffsetMax) break;
     if (segment.writtenBytes === 0 || segment.writtenEndOffset <= request.startOffset) continue;
     const found = await readSegment(core, segment, request);
@@ -133,7 +133,7 @@ async function readSegments(core: LogCore, request: ReadRequest): Promise<ReadOu
 }
 
 function unreadable(core: LogCore, { startOffset }: ReadRequest, error: FileSystemError): FoundDamage {
-  const { endOffset } = core.segments[core.segmentIndexOf(startOffset)] ?? core.active;
+  const { endOffset } = core.segments.at(startOffset);
   return { file: fileNameOf(error.path), reason: messageOf(error), endOffset };
 }
 

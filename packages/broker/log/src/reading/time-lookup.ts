@@ -12,15 +12,15 @@ import {
   batchProducerId,
   forEachBatch,
 } from '@ottla/record-batch';
-import { indexOf } from '../indexes/load-index.ts';
-import { abortedBetween } from '../indexes/transaction-index.ts';
+import { indexOf } from '../checkpoints/load-index.ts';
+import { abortedBetween } from '../checkpoints/transaction-index.ts';
+import { isGone } from '../files/file-pool.ts';
 import { READ_ATTEMPTS_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
+import type { TimestampedOffset } from '../outcomes/read-outcome.ts';
 import { largestTimestamp } from '../segments/batch-facts.ts';
 import type { Segment } from '../segments/segment.ts';
-import { isGone } from './file-pool.ts';
 import { readLog } from './read.ts';
-import type { TimestampedOffset } from './read-outcome.ts';
 import { findRecord, visitBatches } from './record-scan.ts';
 
 interface Range {
@@ -53,8 +53,8 @@ async function searchByTime(
   timestampMs: number,
   endOffsetMax: number,
 ): Promise<TimestampedOffset | undefined> {
-  const range = { startOffset: core.startOffset, endOffset: Math.min(endOffsetMax, core.writtenEndOffset) };
-  for (const segment of core.segments.slice()) {
+  const range = { startOffset: core.offsets.localStart, endOffset: Math.min(endOffsetMax, core.offsets.writtenEnd) };
+  for (const segment of core.segments.all.slice()) {
     if (segment.endOffset <= range.startOffset || segment.maxTimestampMs < timestampMs) continue;
     if (segment.baseOffset >= range.endOffset) return undefined;
     const found = await findInSegment(core, segment, timestampMs, range);
@@ -91,7 +91,7 @@ export async function findByOffset(
   offset: number,
   endOffset: Offset,
 ): Promise<TimestampedOffset | undefined> {
-  let startOffset = Math.max(core.startOffset, offset) as Offset;
+  let startOffset = Math.max(core.offsets.start, offset) as Offset;
   while (startOffset < endOffset) {
     const read = await readLog(core, { startOffset, endOffsetMax: endOffset, bytesMax: 1, minOneBatch: true });
     if (read.kind === 'outOfRange' && read.startOffset > startOffset) {
@@ -164,8 +164,8 @@ export function findMaxTimestamp(core: LogCore, endOffsetMax: number): Promise<T
 }
 
 async function searchMaxTimestamp(core: LogCore, endOffsetMax: number): Promise<TimestampedOffset | undefined> {
-  const range = { startOffset: core.startOffset, endOffset: Math.min(endOffsetMax, core.writtenEndOffset) };
-  const candidates = core.segments.filter(
+  const range = { startOffset: core.offsets.localStart, endOffset: Math.min(endOffsetMax, core.offsets.writtenEnd) };
+  const candidates = core.segments.all.filter(
     (segment) => segment.endOffset > range.startOffset && segment.baseOffset < range.endOffset,
   );
   candidates.sort((left, right) => right.maxTimestampMs - left.maxTimestampMs || left.baseOffset - right.baseOffset);

@@ -9,17 +9,17 @@
  * INV-PLOG-9: an entry is written only for a closed log whose every byte and file name is on stable storage.
  */
 
+import { partitionFilePlace } from '../checkpoints/checkpoint.ts';
+import { snapshotPlace } from '../checkpoints/load-producers.ts';
+import { type PartitionFile, parseSnapshot, segmentColumns } from '../checkpoints/side-files.ts';
+import type { SegmentName } from '../files/paths.ts';
+import { asObject, isInteger, isIntegerRows } from '../files/side-file.ts';
 import { SegmentIndex } from '../indexes/segment-index.ts';
 import { CLEAN_STOP_EPOCHS_MAX, CLEAN_STOP_INDEX_ENTRIES_MAX, CLEAN_STOP_PRODUCERS_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
-import { snapshotPlace } from '../producers/load-producers.ts';
 import { type ProducerSnapshot, ProducerStates } from '../producers/producer-states.ts';
 import { EpochCache } from '../segments/epoch-cache.ts';
-import type { SegmentName } from '../segments/paths.ts';
 import { type Segment, segmentOfRow, segmentRow } from '../segments/segment.ts';
-import { partitionFilePlace } from './checkpoint.ts';
-import { asObject, isInteger, isIntegerRows } from './side-file.ts';
-import { type PartitionFile, parseSnapshot, segmentColumns } from './side-files.ts';
 
 /** The state of a log after a clean shutdown. */
 export interface CleanStopEntry {
@@ -79,7 +79,7 @@ export async function cleanStopEntry(core: LogCore): Promise<CleanStopEntry | un
   return {
     topicId: place.topicId,
     partition: place.partition,
-    startOffset: core.startOffset,
+    startOffset: core.offsets.start,
     recoveryOffset: checkpoint.offset,
     recoverySegment: checkpoint.segment,
     recoveryPosition: checkpoint.position,
@@ -87,7 +87,7 @@ export async function cleanStopEntry(core: LogCore): Promise<CleanStopEntry | un
     baseOffset: active.baseOffset,
     sizeBytes: active.sizeBytes,
     segmentFile: await identityOf(core, core.pathOf(active)),
-    highWatermark: core.highWatermark,
+    highWatermark: core.offsets.highWatermark,
     tail,
   };
 }
@@ -104,7 +104,7 @@ export async function identityOf(core: LogCore, path: string): Promise<string> {
 async function isAtCheckpoint(core: LogCore): Promise<boolean> {
   const { active, checkpoint } = core;
   const isAtEnd =
-    checkpoint.offset === core.endOffset &&
+    checkpoint.offset === core.offsets.end &&
     checkpoint.segment === active.baseOffset &&
     checkpoint.position === active.sizeBytes;
   if (!isAtEnd || checkpoint.snapshotOffset < 0) return isAtEnd;
@@ -114,7 +114,8 @@ async function isAtCheckpoint(core: LogCore): Promise<boolean> {
 function storedTail(core: LogCore): StoredTail | undefined {
   const { active, checkpoint, producers } = core;
   const { index } = active;
-  if (core.segments.some((segment) => segment !== active && segment.baseOffset >= checkpoint.segment)) return undefined;
+  if (core.segments.all.some((segment) => segment !== active && segment.baseOffset >= checkpoint.segment))
+    return undefined;
   if (index === undefined || index.covered !== active.sizeBytes || active.abortedCount > 0) return undefined;
   if (index.offsets.count > CLEAN_STOP_INDEX_ENTRIES_MAX || producers.count > CLEAN_STOP_PRODUCERS_MAX)
     return undefined;

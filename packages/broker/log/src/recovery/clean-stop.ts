@@ -8,11 +8,11 @@
  *   <topic id>/<partition> <JSON of the log's state>
  */
 import { type Crc32c, type FileSystem, FileSystemError, type Logger, type Timers } from '@ottla/base';
+import { temporarySuffix } from '../files/paths.ts';
+import { parseHeaded, removeIfPresent, type SideFileKind, writeHeaded } from '../files/side-file.ts';
 import { CLEAN_STOP_BYTES_MAX, LOGS_PER_TURN_MAX } from '../limits.ts';
-import { temporarySuffix } from '../segments/paths.ts';
+import { Turns } from '../scheduling/turns.ts';
 import { type CleanStopEntry, parseCleanStopEntry } from './clean-stop-entry.ts';
-import { parseHeaded, removeIfPresent, type SideFileKind, writeHeaded } from './side-file.ts';
-import { Turns } from './turns.ts';
 
 const kind: SideFileKind = { name: 'ottla-clean-stop', version: 1 };
 const fileName = 'clean-stop';

@@ -1,11 +1,11 @@
 /** The clean shutdown of one log. */
+
+import { makeCheckpoint } from '../checkpoints/checkpoint.ts';
 import { saveDamage } from '../damage/damage-file.ts';
 import type { LogCore } from '../log-core.ts';
-import type { LogState } from '../partition-log.ts';
 import type { Segment } from '../segments/segment.ts';
 import { quietly } from '../upkeep/log-upkeep.ts';
 import type { GroupWriter } from '../writing/group-writer.ts';
-import { makeCheckpoint } from './checkpoint.ts';
 import { type CleanStopEntry, cleanStopEntry } from './clean-stop-entry.ts';
 
 /**
@@ -18,19 +18,19 @@ export async function closeLog(
   backgroundEnded: () => Promise<void>,
 ): Promise<CleanStopEntry | undefined> {
   const wasOpen = core.state === 'open' || core.state === 'noSpace';
-  core.state = 'closed';
+  core.status.close();
   await writer.idle();
   await backgroundEnded();
   await saveDamage(core);
-  const isWhole = wasOpen && (core.state as LogState) !== 'failed';
+  const isWhole = wasOpen && core.status.state !== 'failed';
   const entry = isWhole ? await finish(core, writer) : undefined;
   core.shared.writeFiles.left(writer);
   await core.tasks.run(async () => {
     core.tail.clear();
     core.ahead?.clear();
-    for (const segment of core.segments) await release(core, segment);
+    for (const segment of core.segments.all) await release(core, segment);
   });
-  core.state = 'closed';
+  core.status.close();
   return entry;
 }
 

@@ -1,8 +1,9 @@
 /** Removes the files that an interrupted operation left in the directory of a log. */
+
+import type { PartitionFile } from '../checkpoints/side-files.ts';
+import { deletedSuffix, SegmentSuffix, segmentOfName, temporarySuffix } from '../files/paths.ts';
 import type { LogCore } from '../log-core.ts';
-import { deletedSuffix, SegmentSuffix, segmentOfName, temporarySuffix } from '../segments/paths.ts';
 import { segmentOfRow } from '../segments/segment.ts';
-import type { PartitionFile } from './side-files.ts';
 
 /**
  * Removes incomplete files immediately. Deleted segments can be large and take seconds to remove, so periodic
@@ -21,11 +22,11 @@ export async function removeLeftovers(
   if (replaced.length > 0) await files.syncDirectory(directory);
   for (const name of replaced) {
     await files.rename(`${directory}/${name}`, `${directory}/${name}${deletedSuffix}`);
-    core.deletions.push({ path: `${directory}/${name}${deletedSuffix}`, dueMs: clock.monotonicMs() });
+    core.deleteLater({ path: `${directory}/${name}${deletedSuffix}`, dueMs: clock.monotonicMs() });
   }
   for (const name of names) {
     if (name.endsWith(temporarySuffix)) await files.remove(`${directory}/${name}`);
-    if (name.endsWith(deletedSuffix)) core.deletions.push({ path: `${directory}/${name}`, dueMs: clock.monotonicMs() });
+    if (name.endsWith(deletedSuffix)) core.deleteLater({ path: `${directory}/${name}`, dueMs: clock.monotonicMs() });
   }
   return names.filter((name) => !name.endsWith(temporarySuffix) && !name.endsWith(deletedSuffix) && !isReplaced(name));
 }

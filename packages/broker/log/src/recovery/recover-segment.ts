@@ -14,11 +14,11 @@ import {
   storedBatchRules,
   validateBatch,
 } from '@ottla/record-batch';
+import type { SegmentName } from '../files/paths.ts';
 import { GROUP_BYTES_MAX, RELATIVE_OFFSET_MAX, SCAN_CHUNK_BYTES, STORED_BATCH_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { largestTimestamp } from '../segments/batch-facts.ts';
 import { type ScannedBatch, scanBatches } from '../segments/batch-scan.ts';
-import type { SegmentName } from '../segments/paths.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { FlushPolicy } from '../settings.ts';
 import { noteLostRecords, noteUnreadable } from './recovery-damage.ts';
@@ -80,9 +80,8 @@ async function recoverFrom(
     position = resume;
     segment.hasGaps = true;
   }
-  segment.sizeBytes = position;
   await syncAnew(core, file, { from: startPosition, to: position, flushPolicy: tail.flushPolicy });
-  segment.settle(segment.sizeBytes, segment.endOffset);
+  segment.settle(position, segment.endOffset);
   return false;
 }
 
@@ -128,10 +127,7 @@ function checkAndNote(core: LogCore, segment: Segment): (batch: ScannedBatch) =>
     const maxTimestampMs = largestTimestamp(bytes, at);
     segment.index?.note({ baseOffset, position, sizeBytes, maxTimestampMs }, core.settings.indexIntervalBytes);
     segment.maxTimestampMs = Math.max(segment.maxTimestampMs, maxTimestampMs);
-    if (segment.firstAppendMs < 0) segment.firstAppendMs = nowMs;
-    segment.lastAppendMs = nowMs;
-    segment.endOffset = batchEndOffset(bytes, at);
-    segment.sizeBytes = position + sizeBytes;
+    segment.noteAppended(position + sizeBytes, batchEndOffset(bytes, at), nowMs);
     return true;
   };
 }

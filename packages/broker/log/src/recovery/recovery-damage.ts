@@ -1,9 +1,9 @@
 /** The damage that recovery can see without reading a batch: files that are missing, or shorter than they were. */
 import { FileSystemError } from '@ottla/base';
+import { partitionFilePlace } from '../checkpoints/checkpoint.ts';
 import { fileNameOf, noteDamage } from '../damage/damage-file.ts';
+import { partitionFileName, type SegmentName } from '../files/paths.ts';
 import type { LogCore } from '../log-core.ts';
-import { partitionFileName, type SegmentName } from '../segments/paths.ts';
-import { partitionFilePlace } from './checkpoint.ts';
 import { type CleanStopEntry, type FoundSegment, identityOf } from './clean-stop-entry.ts';
 
 /** The segments of a directory overlap, which cannot result from a crash. */
@@ -28,13 +28,13 @@ export function noteUnreadable(
 /** Records are missing, and the log cannot tell a reader so. `nextOffset` is the first offset after them, or the end of the log. */
 export function noteLostRecords(core: LogCore, segment: SegmentName, nextOffset: number, reason: string): void {
   const file = fileNameOf(core.pathOf(segment));
-  noteDamage(core, { file, reason, endOffset: Math.max(nextOffset, core.startOffset) + 1, mayLackRecords: true });
+  noteDamage(core, { file, reason, endOffset: Math.max(nextOffset, core.offsets.start) + 1, mayLackRecords: true });
 }
 
 /** The partition file is written before any other, so no crash explains its absence. Call this when the end of the log is known. */
 export function noteLostPartitionFile(core: LogCore): void {
   const reason = 'it was missing or invalid, so deleted records may have returned, and lost ones may go unnoticed';
-  noteDamage(core, { file: partitionFileName, reason, endOffset: core.endOffset + 1, mayLackRecords: true });
+  noteDamage(core, { file: partitionFileName, reason, endOffset: core.offsets.end + 1, mayLackRecords: true });
 }
 
 /**
@@ -51,5 +51,5 @@ export async function noteLostTail(
   if (sizeBytes >= entry.sizeBytes || entry.partitionFile !== (await identityOf(core, partitionFilePlace(core).path)))
     return;
   const reason = `it has ${sizeBytes} bytes, and had ${entry.sizeBytes} when the node stopped`;
-  noteLostRecords(core, { baseOffset, generation: 0 }, core.endOffset, reason);
+  noteLostRecords(core, { baseOffset, generation: 0 }, core.offsets.end, reason);
 }

@@ -15,16 +15,18 @@
  * INV-PLOG-7: recovery never makes the log end below the recovery offset.
  */
 import { FileSystemError } from '@ottla/base';
+import { partitionFilePlace, writePartitionFile } from '../checkpoints/checkpoint.ts';
+import { loadIndex } from '../checkpoints/load-index.ts';
+import { removeSnapshotsAbove, snapshotOffsetsIn } from '../checkpoints/load-producers.ts';
+import { type PartitionFile, partitionFormat } from '../checkpoints/side-files.ts';
 import { loadDamage, saveDamage } from '../damage/damage-file.ts';
-import { loadIndex } from '../indexes/load-index.ts';
+import { damageFileName, gapsFileName, type SegmentName, SegmentSuffix, segmentOfName } from '../files/paths.ts';
+import { readSideFile } from '../files/side-file.ts';
 import { SegmentIndex } from '../indexes/segment-index.ts';
 import type { LogCore } from '../log-core.ts';
-import { removeSnapshotsAbove, snapshotOffsetsIn } from '../producers/load-producers.ts';
-import { damageFileName, gapsFileName, type SegmentName, SegmentSuffix, segmentOfName } from '../segments/paths.ts';
 import { newSegment, type Segment, segmentOfRow, segmentRow } from '../segments/segment.ts';
 import { finishEmptying, isEmptying } from '../writing/empty-log.ts';
 import { removeSegmentFiles } from '../writing/truncate.ts';
-import { partitionFilePlace, writePartitionFile } from './checkpoint.ts';
 import {
   belongsTo,
   type CleanStopEntry,
@@ -43,8 +45,6 @@ import {
   noteUnreadable,
 } from './recovery-damage.ts';
 import { restoreStates } from './restore-states.ts';
-import { readSideFile } from './side-file.ts';
-import { type PartitionFile, partitionFormat } from './side-files.ts';
 
 /** The directory is not that of this partition. */
 export class LogIdentityError extends Error {
@@ -72,7 +72,7 @@ export async function recoverLog(core: LogCore, entry?: CleanStopEntry): Promise
   // them.
   if (!isUnchanged || (tail === undefined && entry.tail !== null))
     await core.shared.ports.files.syncDirectory(core.place.directory);
-  core.gapsAreNoted = names.includes(gapsFileName);
+  if (names.includes(gapsFileName)) core.noteGapsFile();
   restoreCheckpoint(core, file);
   if (names.includes(damageFileName)) await loadDamage(core);
   restoreClosedSegments(core, file, found);
@@ -82,20 +82,26 @@ export async function recoverLog(core: LogCore, entry?: CleanStopEntry): Promise
     else if (entry !== undefined) await noteLostTail(core, entry, found);
     await restoreStates(core, file, names);
   } else await takeTail(core, tail, names);
-  core.recordTimesFrom = file?.recordTimesFrom ?? core.endOffset;
-  core.compactedOffset = file?.compactedOffset ?? 0;
-  const isCompacted = core.segments.some(({ generation }) => generation > 0);
-  core.compactionEndOffset = file?.compactionEndOffset ?? (isCompacted ? core.active.baseOffset : 0);
-  core.removedTombstonesEnd = file?.removedTombstonesEnd ?? 0;
+  restoreMarks(core, file);
   nameGenerations(core, file);
   const highWatermark = (isUnchanged ? entry.highWatermark : undefined) ?? file?.highWatermark ?? 0;
-  core.highWatermark = Math.max(core.startOffset, Math.min(highWatermark, core.endOffset));
-  core.possiblyCommittedEnd = Math.min(entry?.highWatermark ?? core.endOffset, core.endOffset);
+  core.offsets.raiseHighWatermark(highWatermark);
+  core.marks.notePossiblyCommitted(Math.min(entry?.highWatermark ?? core.offsets.end, core.offsets.end));
   await saveDamage(core);
   // The partition file must contain the identity and the flush policy before the first append, because with policy `os`
   // appends are acknowledged before their sync.
-  if (file?.flushPolicy !== core.flushPolicy) await writePartitionFile(core, core.checkpoint, core.startOffset);
+  if (file?.flushPolicy !== core.flushPolicy) await writePartitionFile(core, core.checkpoint, core.offsets.start);
   return true;
+}
+
+function restoreMarks(core: LogCore, file: PartitionFile | undefined): void {
+  const isCompacted = core.segments.all.some(({ generation }) => generation > 0);
+  core.marks.restore({
+    recordTimesFrom: file?.recordTimesFrom ?? core.offsets.end,
+    compactedOffset: file?.compactedOffset ?? 0,
+    compactionEndOffset: file?.compactionEndOffset ?? (isCompacted ? core.active.baseOffset : 0),
+    removedTombstonesEnd: file?.removedTombstonesEnd ?? 0,
+  });
 }
 
 async function isOf(
@@ -110,23 +116,23 @@ async function isOf(
 
 /** Restores the state from the entry of the clean shutdown. The checkpoint remains the one in the log's own files. */
 async function takeTail(core: LogCore, tail: RestoredTail, names: readonly string[]): Promise<void> {
-  core.segments.push(tail.segment);
+  core.segments.restore(tail.segment);
   endLog(core);
   await removeSnapshotsAbove(core, core.checkpoint.offset, snapshotOffsetsIn(names));
-  core.epochs = tail.epochs;
-  core.producers = tail.producers;
+  core.replaceEpochs(tail.epochs);
+  core.replaceProducers(tail.producers);
 }
 
 /** Without a partition file, the next one must name the compacted segments, because recovery removes unnamed ones. */
 function nameGenerations(core: LogCore, file: PartitionFile | undefined): void {
-  if (file !== undefined || core.segments.every(({ generation }) => generation === 0)) return;
-  core.checkpoint = { ...core.checkpoint, rows: core.segments.map(segmentRow) };
+  if (file !== undefined || core.segments.all.every(({ generation }) => generation === 0)) return;
+  core.noteCheckpoint({ ...core.checkpoint, rows: core.segments.all.map(segmentRow) });
 }
 
 /** Creates the log of a new, empty directory. */
 export async function beginLog(core: LogCore): Promise<void> {
   endLog(core);
-  await writePartitionFile(core, core.checkpoint, core.startOffset);
+  await writePartitionFile(core, core.checkpoint, core.offsets.start);
 }
 
 /** The file names in the directory. Creates the directory if it is missing. */
@@ -172,14 +178,14 @@ async function findSegments(core: LogCore, names: readonly string[]): Promise<Fo
 
 function restoreCheckpoint(core: LogCore, file: PartitionFile | undefined): void {
   if (file === undefined) return;
-  core.startOffset = file.startOffset;
-  core.checkpoint = {
+  core.offsets.reset(file.startOffset, file.startOffset);
+  core.noteCheckpoint({
     offset: file.recoveryOffset,
     segment: file.recoverySegment,
     position: file.recoveryPosition,
     snapshotOffset: file.snapshotOffset,
     rows: file.segments,
-  };
+  });
 }
 
 /** Restores the segments before the recovery position from the partition file, without reading them. */
@@ -192,7 +198,7 @@ function restoreClosedSegments(core: LogCore, file: PartitionFile | undefined, f
     const size = sizes.get(segment.baseOffset) ?? 0;
     // Retention first saves the new start offset and then removes files, so the partition file may still list removed
     // segments.
-    if (size === 0 && segment.endOffset <= core.startOffset) continue;
+    if (size === 0 && segment.endOffset <= core.offsets.localStart) continue;
     if (size < segment.sizeBytes) {
       noteUnreadable(core, segment, `it has ${size} bytes instead of ${segment.sizeBytes}`);
       core.shared.ports.logger.error('log.segment_short', {
@@ -203,7 +209,7 @@ function restoreClosedSegments(core: LogCore, file: PartitionFile | undefined, f
         expectedBytes: segment.sizeBytes,
       });
     }
-    core.segments.push(segment);
+    core.segments.restore(segment);
   }
 }
 
@@ -227,7 +233,7 @@ async function recoverTail(
       await removeSegmentFiles(core, segment);
       continue;
     }
-    core.segments.push(segment);
+    core.segments.restore(segment);
     if (sizeBytes === segment.sizeBytes) continue;
     if (sizeBytes < segment.sizeBytes)
       noteLostRecords(
@@ -251,7 +257,7 @@ async function recoverTail(
  * still be there.
  */
 function isReplacedBefore(core: LogCore, baseOffset: number): boolean {
-  const last = core.segments.at(-1);
+  const last = core.segments.all.at(-1);
   return last !== undefined && last.generation > 0 && baseOffset < last.endOffset;
 }
 
@@ -264,9 +270,9 @@ function addLostSegment(core: LogCore, file: PartitionFile | undefined, rest: re
   lost.settle(position, offset);
   lost.index = new SegmentIndex();
   lost.nameIsDurable = false;
-  core.segments.push(lost);
+  core.segments.restore(lost);
   // If the next segment has the same base offset, no new one is added, because both would use the same file.
-  if (rest[0]?.baseOffset !== offset) core.segments.push(newSegment(offset));
+  if (rest[0]?.baseOffset !== offset) core.segments.restore(newSegment(offset));
   noteLostRecords(core, lost, offset, 'it is missing');
   core.shared.ports.logger.error('log.segment_lost', {
     topicId: core.place.topicId,
@@ -281,7 +287,7 @@ function addLostSegment(core: LogCore, file: PartitionFile | undefined, rest: re
  * segments cannot result from a crash.
  */
 function isBehindHole(core: LogCore, file: PartitionFile | undefined, baseOffset: number): boolean {
-  const last = core.segments.at(-1);
+  const last = core.segments.all.at(-1);
   if (last === undefined || baseOffset === last.endOffset) return false;
   const { topicId, partition, directory } = core.place;
   if (baseOffset < last.endOffset)
@@ -323,8 +329,8 @@ async function startSegment(
  * segment that was closed at the checkpoint stays closed, even if the next one was empty and has no file.
  */
 function endLog(core: LogCore): void {
-  const last = core.segments.at(-1);
-  const least = Math.max(core.checkpoint.offset, core.startOffset);
+  const last = core.segments.all.at(-1);
+  const least = Math.max(core.checkpoint.offset, core.offsets.start);
   const isClosed = last !== undefined && last.baseOffset < core.checkpoint.segment;
   if (last === undefined || last.endOffset < least || isClosed) {
     if (last !== undefined && last.endOffset < core.checkpoint.offset) {
@@ -336,12 +342,11 @@ function endLog(core: LogCore): void {
         recoveryOffset: least,
       });
     }
-    core.segments.push(newSegment(least));
+    core.segments.restore(newSegment(least));
   }
-  // The copy has no spare capacity. Most logs never need more.
-  core.segments = core.segments.slice();
+  core.segments.restored();
   const end = core.active.endOffset;
-  core.endOffset = core.writtenEndOffset = core.syncedEndOffset = core.durableEndOffset = end;
-  const first = core.segments[0];
-  if (first !== undefined && core.startOffset < first.baseOffset) core.startOffset = first.baseOffset;
+  // The files have all records of the log, so it starts where they start.
+  const filesStart = Math.min(core.segments.all[0]?.baseOffset ?? end, end);
+  core.offsets.reset(Math.max(core.offsets.start, filesStart), end);
 }

@@ -1,18 +1,18 @@
 /** Restores what a log knows about its batches: leader epochs, producer states and aborted transactions. */
 import { messageOf } from '@ottla/base';
+import { epochFilePlace } from '../checkpoints/checkpoint.ts';
+import { loadProducers, removeSnapshotsAbove, scanInto, snapshotOffsetsIn } from '../checkpoints/load-producers.ts';
+import { epochFormat, type PartitionFile } from '../checkpoints/side-files.ts';
+import { abortedOf } from '../checkpoints/transaction-index.ts';
 import { checkLog } from '../damage/check-batches.ts';
 import { fileNameOf, noteDamage, noteRebuilt } from '../damage/damage-file.ts';
-import { abortedOf } from '../indexes/transaction-index.ts';
+import { isOutOfFiles } from '../files/file-shortage.ts';
+import { SegmentSuffix, segmentFile } from '../files/paths.ts';
+import { readSideFile, type SideFile } from '../files/side-file.ts';
 import type { LogCore } from '../log-core.ts';
-import { loadProducers, removeSnapshotsAbove, scanInto, snapshotOffsetsIn } from '../producers/load-producers.ts';
+import type { AbortedTransaction } from '../outcomes/read-outcome.ts';
 import { ProducerStates } from '../producers/producer-states.ts';
-import type { AbortedTransaction } from '../reading/read-outcome.ts';
 import { EpochCache } from '../segments/epoch-cache.ts';
-import { SegmentSuffix, segmentFile } from '../segments/paths.ts';
-import { isOutOfFiles } from '../writing/file-shortage.ts';
-import { epochFilePlace } from './checkpoint.ts';
-import { readSideFile, type SideFile } from './side-file.ts';
-import { epochFormat, type PartitionFile } from './side-files.ts';
 
 /** Loads epochs and producer states from the side files if these are valid, and the rest from the batches. */
 export async function restoreStates(
@@ -21,27 +21,29 @@ export async function restoreStates(
   names: readonly string[],
 ): Promise<void> {
   const { offset } = core.checkpoint;
-  const { repairs } = core;
+  const { repairs } = core.damage.content;
   await removeSnapshotsAbove(core, offset, snapshotOffsetsIn(names));
   const read = await readEpochs(core);
   const isKnown = file !== undefined && read.kind === 'content';
-  core.epochs = read.kind === 'content' ? read.content : new EpochCache();
+  core.replaceEpochs(read.kind === 'content' ? read.content : new EpochCache());
   core.epochs.truncateAt(offset);
   if (!isKnown && (offset > 0 || file === undefined)) {
-    core.epochs = new EpochCache();
+    core.replaceEpochs(new EpochCache());
     await scanInto(core, { epochs: core.epochs, producers: new ProducerStates() }, { from: 0, to: offset });
     if (file !== undefined) noteRebuilt(core, epochFilePlace(core).path);
   }
-  core.producers = await loadProducers(core, offset, file === undefined ? offset : core.checkpoint.snapshotOffset);
+  core.replaceProducers(
+    await loadProducers(core, offset, file === undefined ? offset : core.checkpoint.snapshotOffset),
+  );
   // The log is a copy that began at a later offset than its leader's log, see `emptyLog`.
-  if (offset === 0 && (core.segments[0]?.baseOffset ?? 0) > 0) core.producers.noteMissingBatches();
+  if (offset === 0 && (core.segments.all[0]?.baseOffset ?? 0) > 0) core.producers.noteMissingBatches();
   await scanInto(
     core,
     { epochs: core.epochs, producers: core.producers, onAborted: await abortedCollector(core) },
-    { from: offset, to: core.endOffset },
+    { from: offset, to: core.offsets.end },
   );
   // States that were built from the batches before the checkpoint are right only if those are.
-  if (core.repairs !== repairs) await checkLog(core);
+  if (core.damage.content.repairs !== repairs) await checkLog(core);
 }
 
 /** A checkpoint at offset 0 has no epochs, whatever the file contains. */
@@ -56,7 +58,7 @@ function readEpochs(core: LogCore): Promise<SideFile<EpochCache>> {
  * replaced since.
  */
 async function abortedCollector(core: LogCore): Promise<(aborted: AbortedTransaction) => void> {
-  for (const segment of core.segments) {
+  for (const segment of core.segments.all) {
     if (segment.baseOffset < core.checkpoint.segment || segment.aborted !== undefined) continue;
     try {
       const listed = await abortedOf(core, segment);
@@ -70,8 +72,8 @@ async function abortedCollector(core: LogCore): Promise<(aborted: AbortedTransac
     }
   }
   return (aborted) => {
-    const segment = core.segments[core.segmentIndexOf(aborted.markerOffset)];
-    segment?.aborted?.push(aborted);
-    if (segment !== undefined) segment.abortedCount += 1;
+    const segment = core.segments.at(aborted.markerOffset);
+    segment.aborted?.push(aborted);
+    segment.abortedCount += 1;
   };
 }

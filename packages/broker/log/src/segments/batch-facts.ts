@@ -18,10 +18,10 @@ import {
   batchTimestampType,
   TimestampType,
 } from '@ottla/record-batch';
+import type { AbortedTransaction } from '../outcomes/read-outcome.ts';
 import type { ProducerStates } from '../producers/producer-states.ts';
 import type { ProducerBatch } from '../producers/sequence-check.ts';
 import { readTransactionMarker } from '../producers/transaction-marker.ts';
-import type { AbortedTransaction } from '../reading/read-outcome.ts';
 import type { EpochCache } from './epoch-cache.ts';
 
 /** The largest timestamp in the header. Some clients state a maximum below the base timestamp. */

@@ -1,25 +1,24 @@
-/** One segment file and its state. Reading and writing are elsewhere. */
-import type { FileHandle } from '@ottla/base';
+/**
+ * One segment file and its state. Reading and writing are elsewhere.
+ *
+ * INV-PLOG-14: syncedBytes <= writtenBytes <= sizeBytes.
+ */
+import { assert, type FileHandle } from '@ottla/base';
+import type { SegmentName } from '../files/paths.ts';
 import { SegmentIndex } from '../indexes/segment-index.ts';
-import type { AbortedTransaction } from '../reading/read-outcome.ts';
-import type { SegmentName } from './paths.ts';
+import type { AbortedTransaction } from '../outcomes/read-outcome.ts';
 
 export class Segment implements SegmentName {
   readonly baseOffset: number;
   readonly generation: number;
-  /** One after the last record that was appended to it. */
-  endOffset: number;
-  /** Appended bytes, written or not. */
-  sizeBytes = 0;
-  /** Bytes that have been written. Reads go at most this far. */
-  writtenBytes = 0;
-  /** Bytes that have been synced. */
-  syncedBytes = 0;
+  #endOffset: number;
+  #sizeBytes = 0;
+  #writtenEndOffset: number;
+  #writtenBytes = 0;
+  #syncedEndOffset: number;
+  #syncedBytes = 0;
   /** The end of the bytes that were given to readers as ranges of the file. Sockets may still use their pages. */
   lentBytes = 0;
-  /** The end offsets that belong to `writtenBytes` and `syncedBytes`. */
-  writtenEndOffset: number;
-  syncedEndOffset: number;
   /** The largest timestamp of its records; -1 if there is none. */
   maxTimestampMs = -1;
   /** Whether that timestamp was read from the records. A header may contain another value. */
@@ -46,19 +45,69 @@ export class Segment implements SegmentName {
     this.baseOffset = baseOffset;
     this.generation = generation;
     this.hasGaps = generation > 0;
-    this.endOffset = baseOffset;
-    this.writtenEndOffset = baseOffset;
-    this.syncedEndOffset = baseOffset;
+    this.#endOffset = baseOffset;
+    this.#writtenEndOffset = baseOffset;
+    this.#syncedEndOffset = baseOffset;
+  }
+
+  /** One after the last record that was appended to it. */
+  get endOffset(): number {
+    return this.#endOffset;
+  }
+
+  /** Appended bytes, written or not. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
+
+  get writtenEndOffset(): number {
+    return this.#writtenEndOffset;
+  }
+
+  /** Bytes that have been written. Reads go at most this far. */
+  get writtenBytes(): number {
+    return this.#writtenBytes;
+  }
+
+  get syncedEndOffset(): number {
+    return this.#syncedEndOffset;
+  }
+
+  get syncedBytes(): number {
+    return this.#syncedBytes;
+  }
+
+  /** Batches were appended, and the segment has this size now. */
+  noteAppended(sizeBytes: number, endOffset: number, nowMs: number): void {
+    assert(sizeBytes > this.#sizeBytes, 'an append makes its segment larger');
+    this.#sizeBytes = sizeBytes;
+    this.#endOffset = endOffset;
+    if (this.firstAppendMs < 0) this.firstAppendMs = nowMs;
+    this.lastAppendMs = nowMs;
+  }
+
+  /** The next `bytes` were written. */
+  noteWritten(bytes: number, endOffset: number): void {
+    assert(this.#writtenBytes + bytes <= this.#sizeBytes, 'written bytes were appended');
+    this.#writtenBytes += bytes;
+    this.#writtenEndOffset = endOffset;
+  }
+
+  /** The first `bytes` are synced. */
+  noteSynced(bytes: number, endOffset: number): void {
+    assert(bytes <= this.#writtenBytes, 'synced bytes are written');
+    this.#syncedBytes = bytes;
+    this.#syncedEndOffset = endOffset;
   }
 
   /** Everything in the file is on stable storage, as after recovery. */
   settle(sizeBytes: number, endOffset: number): void {
-    this.sizeBytes = sizeBytes;
-    this.writtenBytes = sizeBytes;
-    this.syncedBytes = sizeBytes;
-    this.endOffset = endOffset;
-    this.writtenEndOffset = endOffset;
-    this.syncedEndOffset = endOffset;
+    this.#sizeBytes = sizeBytes;
+    this.#writtenBytes = sizeBytes;
+    this.#syncedBytes = sizeBytes;
+    this.#endOffset = endOffset;
+    this.#writtenEndOffset = endOffset;
+    this.#syncedEndOffset = endOffset;
   }
 }
 

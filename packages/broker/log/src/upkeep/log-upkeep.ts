@@ -1,12 +1,12 @@
 /** The background work of one log: checkpoints, periodic syncs, retention and the expiry of producers. */
 import { FileSystemError, messageOf } from '@ottla/base';
+import { makeCheckpoint } from '../checkpoints/checkpoint.ts';
 import { saveDamage } from '../damage/damage-file.ts';
 import { CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS, CHECKPOINT_INTERVAL_OS_MS } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
-import { makeCheckpoint } from '../recovery/checkpoint.ts';
+import { removeDue } from '../writing/deletion.ts';
 import { probeSpace } from '../writing/failure.ts';
 import type { GroupWriter } from '../writing/group-writer.ts';
-import { removeDue } from './deletion.ts';
 import { isRetentionDue, retain } from './retention.ts';
 
 export class LogUpkeep {
@@ -65,22 +65,22 @@ export class LogUpkeep {
 
   #syncIfDue(nowMs: number): void {
     const core = this.#core;
-    if (core.flushPolicy !== 'os' || core.syncedEndOffset >= core.writtenEndOffset) this.#syncedAtMs = nowMs;
+    if (core.flushPolicy !== 'os' || core.offsets.syncedEnd >= core.offsets.writtenEnd) this.#syncedAtMs = nowMs;
     else if (nowMs - this.#syncedAtMs >= core.settings.flushMs) void this.#writer.syncWritten();
   }
 
   /** Whether maintenance has nothing to do. This is the case for most logs, so the check must be cheap. */
   #isQuiet(nowMs: number): boolean {
     const core = this.#core;
-    if (core.state !== 'open' || core.rewinding || core.deletions.length > 0) return false;
-    if (this.#checkpointWanted || this.#isCheckpointDue() || core.hasUnsavedDamage) return false;
-    if (core.flushPolicy === 'os' && core.syncedEndOffset < core.writtenEndOffset) return false;
+    if (core.state !== 'open' || core.rewinding || core.hasDeletions) return false;
+    if (this.#checkpointWanted || this.#isCheckpointDue() || core.damage.isUnsaved) return false;
+    if (core.flushPolicy === 'os' && core.offsets.syncedEnd < core.offsets.writtenEnd) return false;
     return core.producers.count === 0 && !isRetentionDue(core, nowMs);
   }
 
   /** A log that grows slowly also gets checkpoints. Otherwise many such logs together would need a long recovery. */
   #isCheckpointDue(): boolean {
-    if (this.#core.hasRebuiltFiles) return true;
+    if (this.#core.damage.hasRebuiltFiles) return true;
     const now = this.#core.shared.ports.clock.monotonicMs();
     const intervalMs = this.#core.flushPolicy === 'os' ? CHECKPOINT_INTERVAL_OS_MS : CHECKPOINT_INTERVAL_MS;
     if (now - this.#checkpointedAtMs < intervalMs) return false;
@@ -95,7 +95,8 @@ export class LogUpkeep {
   }
 
   get #bytesBehindCheckpoint(): number {
-    const { checkpoint, segments } = this.#core;
+    const { checkpoint } = this.#core;
+    const segments = this.#core.segments.all;
     let bytes = 0;
     for (let at = segments.length - 1; at >= 0; at -= 1) {
       const segment = segments[at];
@@ -117,7 +118,7 @@ export class LogUpkeep {
     const core = this.#core;
     while (this.#checkpointWanted && core.state === 'open' && !core.rewinding) {
       this.#checkpointWanted = false;
-      core.hasRebuiltFiles = false;
+      core.damage.checkpointBegins();
       this.#checkpointedAtMs = core.shared.ports.clock.monotonicMs();
       const isDone = await quietly(core, 'log.checkpoint_failed', () =>
         core.tasks.run(() => makeCheckpoint(core, this.#writer)),

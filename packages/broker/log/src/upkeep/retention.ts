@@ -6,15 +6,15 @@
  * INV-PLOG-8: the start offset never goes back, and retention never raises it above the high watermark.
  */
 import { FileSystemError, messageOf, WorkerError } from '@ottla/base';
-import { indexOf } from '../indexes/load-index.ts';
+import { makeCheckpoint, writePartitionFile } from '../checkpoints/checkpoint.ts';
+import { indexOf } from '../checkpoints/load-index.ts';
 import { RECORD_TIMES_DELAY_MS } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { findRecord, visitBatches } from '../reading/record-scan.ts';
-import { makeCheckpoint, writePartitionFile } from '../recovery/checkpoint.ts';
 import type { Segment } from '../segments/segment.ts';
+import { makingRoom, renameSegment } from '../writing/deletion.ts';
 import type { GroupWriter } from '../writing/group-writer.ts';
 import { rollSegment } from '../writing/roll.ts';
-import { makingRoom, renameSegment } from './deletion.ts';
 
 /** One run of retention. */
 export interface RetentionRun {
@@ -34,20 +34,20 @@ export async function retain(core: LogCore, writer: GroupWriter, run: RetentionR
     core.shared.ports.logger.warn('log.times_not_read', { topicId: core.place.topicId, reason: messageOf(error) });
   }
   const offset = retainedFrom(core, writer, nowMs);
-  if (offset > core.startOffset) await raiseStart(core, writer, offset);
+  if (offset > core.offsets.start) await raiseStart(core, writer, offset);
 }
 
 /** Whether `retain` has something to delete. It checks only the oldest segment and changes nothing. */
 export function isRetentionDue(core: LogCore, nowMs: number): boolean {
-  const [oldest] = core.segments;
+  const [oldest] = core.segments.all;
   if (oldest === undefined || !isDeletable(core, oldest)) return false;
   const { retentionBytes } = core.settings;
   if (isTooOld(core, oldest, nowMs)) return true;
-  return retentionBytes >= 0 && oldest !== core.active && core.sizeBytes - retentionBytes >= oldest.sizeBytes;
+  return retentionBytes >= 0 && oldest !== core.active && core.segments.sizeBytes - retentionBytes >= oldest.sizeBytes;
 }
 
 function isDeletable(core: LogCore, segment: Segment): boolean {
-  return segment.sizeBytes > 0 && segment.endOffset <= Math.min(core.highWatermark, core.durableEndOffset);
+  return segment.sizeBytes > 0 && segment.endOffset <= Math.min(core.offsets.highWatermark, core.offsets.durableEnd);
 }
 
 /**
@@ -66,7 +66,7 @@ function isTooOld({ settings }: LogCore, segment: Segment, nowMs: number, delayM
  * stated.
  */
 function hasRecordTimes(core: LogCore, segment: Segment): boolean {
-  return segment.hasRecordTimes || segment.baseOffset >= core.recordTimesFrom;
+  return segment.hasRecordTimes || segment.baseOffset >= core.marks.recordTimesFrom;
 }
 
 /**
@@ -74,10 +74,10 @@ function hasRecordTimes(core: LogCore, segment: Segment): boolean {
  * skipped. The next maintenance run reads the next segment.
  */
 async function readTimesOfDue(core: LogCore, { nowMs, isStopped }: RetentionRun): Promise<void> {
-  const unknown = core.segments.find((segment) => !hasRecordTimes(core, segment));
+  const unknown = core.segments.all.find((segment) => !hasRecordTimes(core, segment));
   if (unknown === undefined || !isDeletable(core, unknown)) return;
   if (!isTooOld(core, unknown, nowMs, RECORD_TIMES_DELAY_MS)) return;
-  const from = (await indexOf(core, unknown)).positionOfOffset(core.startOffset);
+  const from = (await indexOf(core, unknown)).positionOfOffset(core.offsets.localStart);
   await visitBatches(core, unknown, from, async (batches) => {
     for (const batch of batches) {
       const { isUnreadable, timestampMs } = await findRecord(core, batch, wholeBatch);
@@ -93,14 +93,14 @@ const wholeBatch = { startOffset: 0, endOffset: Number.MAX_SAFE_INTEGER, timesta
 /** The new start offset according to the retention settings. */
 function retainedFrom(core: LogCore, writer: GroupWriter, nowMs: number): number {
   const { retentionBytes } = core.settings;
-  let excess = retentionBytes < 0 ? -1 : core.sizeBytes - retentionBytes;
-  let offset = core.startOffset;
-  for (const segment of core.segments.slice()) {
+  let excess = retentionBytes < 0 ? -1 : core.segments.sizeBytes - retentionBytes;
+  let offset = core.offsets.start;
+  for (const segment of core.segments.all.slice()) {
     if (!isDeletable(core, segment)) break;
     const isTooMuch = retentionBytes >= 0 && excess - segment.sizeBytes >= 0;
     const isExpired = hasRecordTimes(core, segment) && isTooOld(core, segment, nowMs);
     if (!isExpired && !(isTooMuch && segment !== core.active)) break;
-    if (segment === core.active) rollSegment(core, writer, core.endOffset);
+    if (segment === core.active) rollSegment(core, writer, core.offsets.end);
     excess -= segment.sizeBytes;
     offset = segment.endOffset;
   }
@@ -118,19 +118,17 @@ function ageOf(segment: Segment, nowMs: number): number {
 
 /** Makes `offset` the start of the log, durably, and deletes the segments below it. Runs in the log's serial queue. */
 export async function raiseStart(core: LogCore, writer: GroupWriter, offset: number): Promise<void> {
-  if (offset <= core.startOffset) return;
-  const isBehindCheckpoint = core.segments.some(
-    (segment) =>
-      segment !== core.active && segment.endOffset <= offset && segment.baseOffset >= core.checkpoint.segment,
-  );
+  if (offset <= core.offsets.start) return;
+  const isBehindCheckpoint = core.segments
+    .below(offset)
+    .some(({ baseOffset }) => baseOffset >= core.checkpoint.segment);
   if (isBehindCheckpoint) await makeCheckpoint(core, writer);
-  if (offset === core.endOffset && core.active.sizeBytes === 0) await createFile(core, core.active);
-  const gone = core.segments.filter((segment) => segment !== core.active && segment.endOffset <= offset);
+  if (offset === core.offsets.end && core.active.sizeBytes === 0) await createFile(core, core.active);
+  const gone = core.segments.below(offset);
   await makingRoom(core, gone, () => writePartitionFile(core, core.checkpoint, offset));
-  core.startOffset = offset;
-  core.highWatermark = Math.max(core.highWatermark, offset);
+  core.offsets.raiseStart(offset);
   core.epochs.startAt(offset);
-  await dropBelowStart(core);
+  await dropBelowLocalStart(core);
 }
 
 /**
@@ -142,17 +140,15 @@ async function createFile(core: LogCore, segment: Segment): Promise<void> {
   await file.close();
 }
 
-/** Removes the segments that are completely below the start offset: from memory immediately, their files later. */
-export async function dropBelowStart(core: LogCore): Promise<void> {
-  const gone = core.segments.filter((segment) => segment !== core.active && segment.endOffset <= core.startOffset);
+/** Removes the segments that are completely below the local start: from memory immediately, their files later. */
+export async function dropBelowLocalStart(core: LogCore): Promise<void> {
+  const gone = core.segments.removeBelow(core.offsets.localStart);
   if (gone.length === 0) return;
-  if (gone.some(({ abortedCount }) => abortedCount > 0)) core.abortRemovals += 1;
-  core.segments = core.segments.filter((segment) => !gone.includes(segment));
   for (const segment of gone) await renameSegment(core, segment);
   core.shared.ports.logger.info('log.segments_deleted', {
     topicId: core.place.topicId,
     partition: core.place.partition,
     segments: gone.length,
-    startOffset: core.startOffset,
+    startOffset: core.offsets.start,
   });
 }

@@ -30,10 +30,9 @@ import {
 } from '@ottla/record-batch';
 import { RELATIVE_OFFSET_MAX, STORED_BATCH_BYTES_MAX } from '../limits.ts';
 import { type LogCore, refused } from '../log-core.ts';
+import type { AppendOptions, AppendOutcome, DuplicateBatch, RefusedAppend } from '../outcomes/append-outcome.ts';
 import { readTransactionMarker } from '../producers/transaction-marker.ts';
 import { largestTimestamp, noteBatch, producerFields } from '../segments/batch-facts.ts';
-import { newSegment } from '../segments/segment.ts';
-import type { AppendOptions, AppendOutcome, DuplicateBatch, RefusedAppend } from './append-outcome.ts';
 import type { GroupWriter } from './group-writer.ts';
 import { mustRoll, rollSegment } from './roll.ts';
 
@@ -112,7 +111,7 @@ function checkNew(
   } while (at < bytes.length);
   if (bytes.length > core.settings.segmentBytes)
     return refused('invalid', ErrorCode.RECORD_LIST_TOO_LARGE, 'the batches are larger than segment.bytes; send fewer');
-  if (!Number.isSafeInteger(core.endOffset + offsets)) return invalidRecord('this log has no offsets left');
+  if (!Number.isSafeInteger(core.offsets.end + offsets)) return invalidRecord('this log has no offsets left');
   return undefined;
 }
 
@@ -184,7 +183,7 @@ function checkProducer(
     startOffset: verdict.startOffset as Offset,
     endOffset: verdict.endOffset as Offset,
     logAppendTimeMs: core.settings.messageTimestampType === 'LogAppendTime' ? verdict.timestampMs : noTime,
-    logStartOffset: core.startOffset as Offset,
+    logStartOffset: core.offsets.start as Offset,
   };
 }
 
@@ -195,7 +194,7 @@ function checkProducer(
  */
 function checkReplica(core: LogCore, bytes: Uint8Array): RefusedAppend | undefined {
   const rules = storedBatchRules(core.shared.ports.crc32c, { batchBytesMax: STORED_BATCH_BYTES_MAX });
-  let expected = beginsBeforeStart(core, bytes) ? 0 : core.endOffset;
+  let expected = beginsBeforeStart(core, bytes) ? 0 : core.offsets.end;
   let epoch = core.lastRecordEpoch;
   let at = 0;
   do {
@@ -216,7 +215,7 @@ function beginsBeforeStart(core: LogCore, bytes: Uint8Array): boolean {
   if (!core.isUnwritten || bytes.length < batchHeaderBytes) return false;
   const { baseOffset, nameIsDurable } = core.active;
   const hasPlace = !nameIsDurable || batchBaseOffset(bytes, 0) >= baseOffset;
-  return hasPlace && batchEndOffset(bytes, 0) > core.startOffset;
+  return hasPlace && batchEndOffset(bytes, 0) > core.offsets.end;
 }
 
 function outOfPlace(message: string): RefusedAppend {
@@ -259,32 +258,27 @@ function ownBytes(core: LogCore, batches: Uint8Array, { bufferRef, origin }: App
 function take(core: LogCore, writer: GroupWriter, kept: NewBytes, options: AppendOptions): AppendOutcome {
   const { bytes, bufferRef } = kept;
   const isReplica = options.origin === 'replica';
-  const startOffset = isReplica ? batchBaseOffset(bytes, 0) : core.endOffset;
+  const startOffset = isReplica ? batchBaseOffset(bytes, 0) : core.offsets.end;
   const offsetsEnd = isReplica ? lastEndOffset(bytes) : startOffset + countOffsets(bytes);
-  if (startOffset < core.active.baseOffset) core.segments = [newSegment(startOffset)];
+  if (startOffset < core.active.baseOffset) core.segments.beginAt(startOffset);
   // Epochs in which this log led without writing a record may be later than those of its leader's batches.
-  if (isReplica) core.epochs.truncateAt(core.endOffset);
+  if (isReplica) core.epochs.truncateAt(core.offsets.end);
   if (mustRoll(core, { startOffset, endOffset: offsetsEnd, bytes: bytes.length, nowMs: options.nowMs }))
     rollSegment(core, writer, baseOffsetFor(core, startOffset, offsetsEnd));
   const logAppendTimeMs = !isReplica && core.settings.messageTimestampType === 'LogAppendTime' ? options.nowMs : noTime;
   const endOffset = assign(core, kept, options, logAppendTimeMs);
   const { active } = core;
-  active.sizeBytes += bytes.length;
-  active.endOffset = endOffset;
-  if (active.firstAppendMs < 0) active.firstAppendMs = options.nowMs;
-  active.lastAppendMs = options.nowMs;
-  core.endOffset = endOffset;
-  // The leader's log may contain batches of an earlier release, whose headers have the timestamps that producers
-  // stated.
-  if (isReplica) core.recordTimesFrom = endOffset;
-  core.tail.add({ bytes, bufferRef, startOffset, endOffset }, core.highWatermark);
+  active.noteAppended(active.sizeBytes + bytes.length, endOffset, options.nowMs);
+  core.offsets.noteAppended(endOffset);
+  if (isReplica) core.marks.noteReplicated(endOffset);
+  core.tail.add({ bytes, bufferRef, startOffset, endOffset }, core.offsets.highWatermark);
   writer.enqueue({ bytes, bufferRef, segment: active, endOffset, records: endOffset - startOffset });
   return {
     kind: 'appended',
     startOffset: startOffset as Offset,
     endOffset: endOffset as Offset,
     logAppendTimeMs,
-    logStartOffset: core.startOffset as Offset,
+    logStartOffset: core.offsets.start as Offset,
   };
 }
 
@@ -293,7 +287,7 @@ function take(core: LogCore, writer: GroupWriter, kept: NewBytes, options: Appen
  * a gap between two segments is lost data. Only an offset that is too far away for one segment makes an exception.
  */
 function baseOffsetFor(core: LogCore, startOffset: number, endOffset: number): number {
-  return endOffset - 1 - core.endOffset > RELATIVE_OFFSET_MAX ? startOffset : core.endOffset;
+  return endOffset - 1 - core.offsets.end > RELATIVE_OFFSET_MAX ? startOffset : core.offsets.end;
 }
 
 function countOffsets(bytes: Uint8Array): number {
@@ -314,13 +308,13 @@ function lastEndOffset(bytes: Uint8Array): number {
  */
 function assign(core: LogCore, { bytes, latest }: NewBytes, options: AppendOptions, logAppendTimeMs: number): number {
   const { active } = core;
-  let end = core.endOffset;
+  let end = core.offsets.end;
   for (let at = 0, size = 0, index = 0; at < bytes.length; at += size, index += 1) {
     size = batchSizeBytes(bytes, at);
     if (options.origin === 'replica') {
       const expected = active.sizeBytes + at === 0 ? active.baseOffset : end;
       if (batchBaseOffset(bytes, at) > expected || lacksRecords(bytes, at)) active.hasGaps = true;
-      if (batchRecordCount(bytes, at) === 0) core.appendedEmptyEnd = batchEndOffset(bytes, at);
+      if (batchRecordCount(bytes, at) === 0) core.marks.noteEmptyBatch(batchEndOffset(bytes, at));
     } else {
       setBatchBaseOffset(bytes, at, end as Offset);
       setBatchLeaderEpoch(bytes, at, options.leaderEpoch);

@@ -7,28 +7,22 @@
  * 2. The files are renamed. Maintenance removes them, because reads may still use them.
  * 3. The partition file gets the recovery position of a new log, so that a segment may begin at any offset.
  */
-import type { Checkpoint, LogCore } from '../log-core.ts';
-import { ProducerStates } from '../producers/producer-states.ts';
-import { writePartitionFile } from '../recovery/checkpoint.ts';
-import type { PartitionFile } from '../recovery/side-files.ts';
-import { EpochCache } from '../segments/epoch-cache.ts';
-import { deletedSuffix, partitionFileName, temporarySuffix } from '../segments/paths.ts';
-import { newSegment } from '../segments/segment.ts';
-import { makingRoom } from '../upkeep/deletion.ts';
-import { waitingForFilesAndSpace } from './file-shortage.ts';
 
-/** The checkpoint of a log without records. Recovery reads all segments that it finds. */
-const firstCheckpoint: Checkpoint = { offset: 0, segment: 0, position: 0, snapshotOffset: -1, rows: [] };
+import { writePartitionFile } from '../checkpoints/checkpoint.ts';
+import type { PartitionFile } from '../checkpoints/side-files.ts';
+import { waitingForFilesAndSpace } from '../files/file-shortage.ts';
+import { deletedSuffix, partitionFileName, temporarySuffix } from '../files/paths.ts';
+import { firstCheckpoint, type LogCore } from '../log-core.ts';
+import { makingRoom } from './deletion.ts';
 
 /** Removes everything. Start and end of the log are then `offset`. Runs in the log's serial queue while appends are refused. */
 export async function emptyLog(core: LogCore, offset: number): Promise<void> {
-  const old = core.segments;
+  const old = core.segments.all;
   const recoverySegment = Math.max(core.active.baseOffset, offset) + 1;
-  core.compactedOffset = core.compactionEndOffset = core.removedTombstonesEnd = 0;
-  core.recordTimesFrom = core.osEndOffset = 0;
+  core.forgetMarks();
   const nothing = { ...firstCheckpoint, offset, segment: recoverySegment };
   await waitingForFilesAndSpace(core, () => makingRoom(core, old, () => writePartitionFile(core, nothing, offset)));
-  beginAt(core, offset);
+  core.beginAt(offset);
   for (const { file } of old) await file?.close();
   await waitingForFilesAndSpace(core, () => removeFiles(core));
   for (const segment of old) {
@@ -49,19 +43,6 @@ export async function finishEmptying(core: LogCore, offset: number): Promise<voi
   await writePartitionFile(core, firstCheckpoint, offset);
 }
 
-function beginAt(core: LogCore, offset: number): void {
-  core.tail.clear();
-  core.ahead?.clear();
-  core.segments = [newSegment(offset)];
-  core.epochs = new EpochCache();
-  core.producers = new ProducerStates();
-  if (offset > 0) core.producers.noteMissingBatches();
-  core.gapsAreNoted = false;
-  core.damage = undefined;
-  core.startOffset = core.endOffset = core.highWatermark = offset;
-  core.writtenEndOffset = core.syncedEndOffset = core.durableEndOffset = offset;
-}
-
 /** Removes all files except the partition file, durably. Unfinished files of a compaction are left to that compaction. */
 async function removeFiles(core: LogCore): Promise<void> {
   const { files, clock } = core.shared.ports;
@@ -71,7 +52,7 @@ async function removeFiles(core: LogCore): Promise<void> {
     if (name === partitionFileName || name.endsWith(deletedSuffix) || name.endsWith(temporarySuffix)) continue;
     const path = `${directory}/${name}${deletedSuffix}`;
     await files.rename(`${directory}/${name}`, path);
-    core.deletions.push({ path, dueMs });
+    core.deleteLater({ path, dueMs });
   }
   await files.syncDirectory(directory);
 }

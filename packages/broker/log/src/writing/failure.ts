@@ -4,9 +4,9 @@
  * truncated, and the log continues when there is space.
  */
 import { messageOf, type Offset } from '@ottla/base';
+import { waitingForFilesAndSpace } from '../files/file-shortage.ts';
 import { SPACE_RESUME_BYTES } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
-import { waitingForFilesAndSpace } from './file-shortage.ts';
 import type { GroupWriter } from './group-writer.ts';
 import { truncateFilesAt } from './truncate.ts';
 
@@ -21,28 +21,25 @@ function asError(thrown: unknown): Error {
 export function failLog(core: LogCore, writer: GroupWriter, thrown: unknown): void {
   if (core.state === 'failed') return;
   const error = asError(thrown);
-  core.state = 'failed';
-  core.fault = error;
+  core.status.fail(error);
   writer.drop();
   dropUndurable(core);
   core.shared.ports.logger.error('log.failed', {
     topicId: core.place.topicId,
     partition: core.place.partition,
-    durableEndOffset: core.durableEndOffset,
+    durableEndOffset: core.offsets.durableEnd,
     reason: error.message,
   });
-  core.listener.onFailed(core.durableEndOffset as Offset, error);
+  core.listener.onFailed(core.offsets.durableEnd as Offset, error);
 }
 
 /** In memory, the log ends at its durable end. */
 function dropUndurable(core: LogCore): void {
-  const end = core.durableEndOffset;
-  while (core.segments.length > 1 && core.active.baseOffset >= end) {
+  const end = core.offsets.durableEnd;
+  while (core.segments.all.length > 1 && core.active.baseOffset >= end) {
     // No valid data was written through this file, so an error of `close` loses nothing.
-    void core.segments
-      .pop()
-      ?.file?.close()
-      .catch(() => undefined);
+    void core.active.file?.close().catch(() => undefined);
+    core.segments.removeActive();
   }
   const { active } = core;
   const bytes = active.syncedEndOffset === end ? active.syncedBytes : active.writtenBytes;
@@ -55,10 +52,9 @@ function dropUndurable(core: LogCore): void {
 /** A write found a full volume. The log ends before this write, and the file is truncated there. */
 export async function rewindAfterNoSpace(core: LogCore, writer: GroupWriter, thrown: unknown): Promise<void> {
   const error = asError(thrown);
-  const end = core.writtenEndOffset;
-  core.state = 'noSpace';
-  core.fault = error;
-  core.rewindsBegun += 1;
+  const end = core.offsets.writtenEnd;
+  core.status.waitForSpace(error);
+  core.status.beginRewind();
   writer.drop();
   core.moveEnd(end);
   core.shared.ports.logger.error('log.no_space', {
@@ -75,7 +71,7 @@ export async function rewindAfterNoSpace(core: LogCore, writer: GroupWriter, thr
       core.keepLeadingEpoch();
       core.producers.noteTakenBack(before);
     });
-    core.rewindsEnded += 1;
+    core.status.endRewind();
   } catch (failure) {
     failLog(core, writer, failure);
   }
@@ -86,8 +82,7 @@ export async function probeSpace(core: LogCore): Promise<void> {
   if (!waitsForSpace(core)) return;
   const free = await core.shared.ports.files.freeBytes(core.place.directory);
   if (free < SPACE_RESUME_BYTES || !waitsForSpace(core)) return;
-  core.state = 'open';
-  core.fault = undefined;
+  core.status.resume();
   core.shared.ports.logger.info('log.space_again', {
     topicId: core.place.topicId,
     partition: core.place.partition,

@@ -3,11 +3,11 @@
  * offset. Appends are refused meanwhile, and the listener learns of no offset that is about to be removed.
  */
 import type { Offset } from '@ottla/base';
+import { snapshotOffsets } from '../checkpoints/load-producers.ts';
+import { waitingForFilesAndSpace } from '../files/file-shortage.ts';
 import type { LogCore } from '../log-core.ts';
-import { snapshotOffsets } from '../producers/load-producers.ts';
 import { emptyLog } from './empty-log.ts';
 import { failLog } from './failure.ts';
-import { waitingForFilesAndSpace } from './file-shortage.ts';
 import type { GroupWriter } from './group-writer.ts';
 import { truncateFilesAt, wholeBatchesEnd } from './truncate.ts';
 
@@ -16,19 +16,19 @@ import { truncateFilesAt, wholeBatchesEnd } from './truncate.ts';
  * remains, the log continues at `offset`, or at its start offset if that is lower.
  */
 export async function truncateLog(core: LogCore, writer: GroupWriter, offset: number): Promise<number> {
-  if (offset >= core.endOffset && !core.rewinding) return keepRecords(core);
+  if (offset >= core.offsets.end && !core.rewinding) return keepRecords(core);
   return rewind(core, writer, offset, async () => {
-    if (offset >= core.endOffset) return keepRecords(core);
+    if (offset >= core.offsets.end) return keepRecords(core);
+    const { start, localStart } = core.offsets;
     const end =
-      offset <= core.startOffset ? offset : await waitingForFilesAndSpace(core, () => wholeBatchesEnd(core, offset));
+      offset <= localStart ? offset : await waitingForFilesAndSpace(core, () => wholeBatchesEnd(core, offset));
     writer.drop();
-    if (end <= core.startOffset || (await dependsOnLater(core, end)))
-      await emptyLog(core, Math.min(offset, core.startOffset));
+    if (end <= localStart || (await dependsOnLater(core, end))) await emptyLog(core, Math.min(offset, start));
     else {
       core.moveEnd(end);
       await waitingForFilesAndSpace(core, () => truncateFilesAt(core, end));
     }
-    return core.endOffset;
+    return core.offsets.end;
   });
 }
 
@@ -38,10 +38,11 @@ export async function truncateLog(core: LogCore, writer: GroupWriter, offset: nu
  * records may have been removed on an earlier leader, whose log was copied.
  */
 async function dependsOnLater(core: LogCore, end: number): Promise<boolean> {
-  if (end < core.compactionEndOffset) return true;
-  if (end < core.highWatermark && core.segments.some(({ hasGaps }) => hasGaps)) return true;
-  if (core.compactionEndOffset === 0 || core.producers.count === 0) return false;
-  const { checkpoint, compactionEndOffset } = core;
+  if (end < core.marks.compactionEndOffset) return true;
+  if (end < core.offsets.highWatermark && core.segments.all.some(({ hasGaps }) => hasGaps)) return true;
+  if (core.marks.compactionEndOffset === 0 || core.producers.count === 0) return false;
+  const { checkpoint } = core;
+  const { compactionEndOffset } = core.marks;
   const snapshot = (await snapshotOffsets(core)).find((offset) => offset <= end);
   const withoutProducers = checkpoint.snapshotOffset < 0 ? checkpoint.offset : 0;
   return (snapshot ?? withoutProducers) < compactionEndOffset;
@@ -58,8 +59,8 @@ export async function startLogAt(core: LogCore, writer: GroupWriter, offset: num
 
 /** Removes no record, but the epochs in which this log led without writing one. */
 function keepRecords(core: LogCore): number {
-  core.epochs.truncateAt(core.endOffset);
-  return core.endOffset;
+  core.epochs.truncateAt(core.offsets.end);
+  return core.offsets.end;
 }
 
 /**
@@ -72,25 +73,21 @@ async function rewind(
   offset: number,
   work: () => Promise<number>,
 ): Promise<number> {
-  core.rewindsBegun += 1;
-  core.reportedEndMax = Math.min(core.reportedEndMax, offset);
+  core.status.beginRewind(offset);
   try {
     await writer.idle();
     return await core.tasks.run(() => truncateOrFail(core, writer, work));
   } finally {
-    core.rewindsEnded += 1;
-    if (!core.rewinding) {
-      core.reportedEndMax = Number.POSITIVE_INFINITY;
-      core.advanceDurable();
-    }
+    core.status.endRewind();
+    if (!core.rewinding) core.advanceDurable();
   }
 }
 
 async function truncateOrFail(core: LogCore, writer: GroupWriter, work: () => Promise<number>): Promise<number> {
   if (core.state === 'failed' || core.state === 'closed')
-    throw core.fault ?? new Error('the log is closed and cannot be truncated');
-  const { startOffset, endOffset } = core;
-  core.truncations += 1;
+    throw core.status.fault ?? new Error('the log is closed and cannot be truncated');
+  const { start: startOffset, end: endOffset } = core.offsets;
+  core.status.noteTruncation();
   try {
     const end = await work();
     const { topicId, partition } = core.place;

@@ -7,13 +7,13 @@
  * one that is being synced and the next one. So a crash leaves no more than that.
  */
 import { releaseAll } from '@ottla/base';
+import type { FileUser } from '../files/write-files.ts';
 import { SegmentHandle } from '../journal/segment-handle.ts';
 import { CHECKPOINT_BYTES, GROUP_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
+import { SerialQueue } from '../scheduling/serial-queue.ts';
 import type { Segment } from '../segments/segment.ts';
 import { openForWriting } from './open-segment.ts';
-import { SerialQueue } from './serial-queue.ts';
-import type { FileUser } from './write-files.ts';
 import { type Group, type PendingBytes, WriteQueue } from './write-queue.ts';
 
 /** What the log does after events of the writer. */
@@ -60,7 +60,7 @@ export class GroupWriter implements FileUser {
   /** Queues bytes. They are written after this turn of the event loop, together with the other bytes of the turn. */
   enqueue(pending: PendingBytes): void {
     this.#queue.push(pending);
-    this.#core.pendingBytes += pending.bytes.length;
+    this.#core.addPendingBytes(pending.bytes.length);
     if (this.#notifyChange !== undefined && this.#mayWriteNext) this.#changed();
     if (this.#isScheduled || this.#running !== undefined) return;
     this.#isScheduled = true;
@@ -97,15 +97,15 @@ export class GroupWriter implements FileUser {
 
   /** Resolves when everything that was appended before the call is synced. Rejects if that fails. */
   async flush(): Promise<void> {
-    const { endOffset } = this.#core;
+    const endOffset = this.#core.offsets.end;
     const drops = this.#drops;
-    while (this.#core.syncedEndOffset < endOffset) {
-      if (this.#drops !== drops) throw this.#core.fault ?? new Error('the bytes to flush were dropped');
-      const before = this.#core.syncedEndOffset;
-      if (this.#core.writtenEndOffset < endOffset || this.journaling !== undefined) await this.#afterStep();
+    while (this.#core.offsets.syncedEnd < endOffset) {
+      if (this.#drops !== drops) throw this.#core.status.fault ?? new Error('the bytes to flush were dropped');
+      const before = this.#core.offsets.syncedEnd;
+      if (this.#core.offsets.writtenEnd < endOffset || this.journaling !== undefined) await this.#afterStep();
       else await this.syncWritten();
-      const isStuck = this.#core.syncedEndOffset === before && this.#running === undefined;
-      if (isStuck && this.#core.writtenEndOffset < endOffset && this.#drops === drops)
+      const isStuck = this.#core.offsets.syncedEnd === before && this.#running === undefined;
+      if (isStuck && this.#core.offsets.writtenEnd < endOffset && this.#drops === drops)
         throw new Error('the log is being truncated; flush it again afterwards');
     }
   }
@@ -137,7 +137,7 @@ export class GroupWriter implements FileUser {
     this.#bytesAhead = 0;
     this.#drops += 1;
     this.#unsynced.clear();
-    this.#core.pendingBytes = 0;
+    this.#core.addPendingBytes(-this.#core.pendingBytes);
     this.#stepped();
   }
 
@@ -211,7 +211,7 @@ export class GroupWriter implements FileUser {
     const core = this.#core;
     const { file, nameIsDurable, hasGaps, writtenBytes } = group.segment;
     if (core.flushPolicy !== 'group' || core.settings.flushPolicy !== 'group') return undefined;
-    if (this.#syncing !== undefined || core.syncedEndOffset < core.writtenEndOffset) return undefined;
+    if (this.#syncing !== undefined || core.offsets.syncedEnd < core.offsets.writtenEnd) return undefined;
     if (!(file instanceof SegmentHandle) || !nameIsDurable || (hasGaps && !core.gapsAreNoted)) return undefined;
     file.onLost ??= (error) => {
       // A truncation meets the error itself.
@@ -289,7 +289,7 @@ export class GroupWriter implements FileUser {
 
   /** These bytes are synced, or only written if the flush policy requires no sync. */
   #settled(bytes: number): void {
-    this.#core.pendingBytes -= bytes;
+    this.#core.addPendingBytes(-bytes);
     this.#core.advanceDurable();
     this.#bytesSinceCheckpoint += bytes;
     if (this.#bytesSinceCheckpoint >= CHECKPOINT_BYTES) this.wantCheckpoint();
@@ -304,10 +304,9 @@ export class GroupWriter implements FileUser {
     const { segment } = group;
     const { file, writtenBytes } = segment;
     // A leader may send batches without records, which consumers must not get.
-    if (file !== undefined && segment.writtenEndOffset >= this.#core.appendedEmptyEnd)
+    if (file !== undefined && segment.writtenEndOffset >= this.#core.marks.appendedEmptyEnd)
       this.#core.shared.trusted?.at(file.path)?.add(writtenBytes, writtenBytes + group.bytes);
-    segment.writtenBytes += group.bytes;
-    segment.writtenEndOffset = group.endOffset;
+    segment.noteWritten(group.bytes, group.endOffset);
     this.#writtenTo = segment;
     this.#core.shared.metrics.groupBytes.observe(group.bytes);
     this.#core.shared.metrics.groupRecords.observe(group.records);
@@ -340,8 +339,7 @@ export class GroupWriter implements FileUser {
   }
 
   #noteSynced({ segment, bytes, endOffset }: { segment: Segment; bytes: number; endOffset: number }): void {
-    segment.syncedBytes = bytes;
-    segment.syncedEndOffset = endOffset;
-    this.#core.syncedEndOffset = Math.max(this.#core.syncedEndOffset, endOffset);
+    segment.noteSynced(bytes, endOffset);
+    this.#core.offsets.noteSynced(endOffset);
   }
 }

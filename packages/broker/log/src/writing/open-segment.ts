@@ -1,10 +1,10 @@
 /** Makes the file of a segment ready for a write. */
 import { type FileHandle, messageOf } from '@ottla/base';
+import { isOutOfFiles } from '../files/file-shortage.ts';
+import { gapsFileName } from '../files/paths.ts';
+import type { FileUser } from '../files/write-files.ts';
 import type { LogCore } from '../log-core.ts';
-import { gapsFileName } from '../segments/paths.ts';
 import type { Segment } from '../segments/segment.ts';
-import { isOutOfFiles } from './file-shortage.ts';
-import type { FileUser } from './write-files.ts';
 
 /** The file of the segment. If no file descriptor is free, the queued bytes wait; nothing is lost. */
 export async function openForWriting(core: LogCore, segment: Segment, user: FileUser): Promise<FileHandle> {
@@ -44,5 +44,5 @@ async function noteGaps(core: LogCore): Promise<void> {
   const file = await shared.ports.files.open(`${place.directory}/${gapsFileName}`, 'write');
   await file.close();
   await shared.ports.files.syncDirectory(place.directory);
-  core.gapsAreNoted = true;
+  core.noteGapsFile();
 }

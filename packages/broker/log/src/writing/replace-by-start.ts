@@ -4,12 +4,12 @@
  * committed records, so this happens only after an unclean election or another loss of records.
  */
 import { FileSystemError } from '@ottla/base';
+import { isNoSpace } from '../files/file-shortage.ts';
+import { temporarySuffix } from '../files/paths.ts';
+import { removeIfPresent } from '../files/side-file.ts';
 import { COPY_FREE_BYTES_MIN, SCAN_CHUNK_BYTES } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
-import { removeIfPresent } from '../recovery/side-file.ts';
-import { temporarySuffix } from '../segments/paths.ts';
 import type { Segment } from '../segments/segment.ts';
-import { isNoSpace } from './file-shortage.ts';
 
 /** False if the volume has no room for the copy. The file is unchanged then, and its unsent ranges are recalled. */
 export async function replaceByStart(core: LogCore, segment: Segment): Promise<boolean> {

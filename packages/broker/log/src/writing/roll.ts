@@ -2,7 +2,6 @@
 
 import { RELATIVE_OFFSET_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
-import { newSegment } from '../segments/segment.ts';
 import type { GroupWriter } from './group-writer.ts';
 
 const indexEntryBytes = 8;
@@ -30,7 +29,7 @@ export function mustRoll(core: LogCore, append: NextAppend): boolean {
  * are synced.
  */
 export function rollSegment(core: LogCore, writer: GroupWriter, startOffset: number): void {
-  core.segments.push(newSegment(startOffset));
+  core.segments.roll(startOffset);
   writer.wantCheckpoint();
   core.shared.ports.logger.debug('segment.rolled', {
     topicId: core.place.topicId,

@@ -1,15 +1,15 @@
 /** Truncates the end of a log: after a write to a full volume, or when a follower has diverged from its leader. */
 import { batchBaseOffset, batchEndOffset } from '@ottla/record-batch';
-import { coverRest, indexOf } from '../indexes/load-index.ts';
-import { abortedOf, persistAborted, removeAborted } from '../indexes/transaction-index.ts';
+import { writePartitionFile } from '../checkpoints/checkpoint.ts';
+import { coverRest, indexOf } from '../checkpoints/load-index.ts';
+import { loadProducers, removeSnapshotsAbove } from '../checkpoints/load-producers.ts';
+import { abortedOf, persistAborted, removeAborted } from '../checkpoints/transaction-index.ts';
+import { SegmentSuffix, segmentFile } from '../files/paths.ts';
+import { removeIfPresent } from '../files/side-file.ts';
 import type { LogCore } from '../log-core.ts';
-import { loadProducers, removeSnapshotsAbove } from '../producers/load-producers.ts';
-import { writePartitionFile } from '../recovery/checkpoint.ts';
-import { removeIfPresent } from '../recovery/side-file.ts';
 import { scanBatches } from '../segments/batch-scan.ts';
-import { SegmentSuffix, segmentFile } from '../segments/paths.ts';
 import { type Segment, segmentRow } from '../segments/segment.ts';
-import { makingRoom } from '../upkeep/deletion.ts';
+import { makingRoom } from './deletion.ts';
 import { replaceByStart } from './replace-by-start.ts';
 
 /**
@@ -17,13 +17,12 @@ import { replaceByStart } from './replace-by-start.ts';
  * are refused. The checkpoint is changed first, so that after a crash the log never has less than the checkpoint says.
  */
 export async function truncateFilesAt(core: LogCore, end: number): Promise<void> {
-  const last = core.segments[core.segmentIndexOf(end)] ?? core.active;
+  const last = core.segments.at(end);
   const position = await positionOf(core, last, end);
   await truncateInMemory(core, last, { end, position });
-  core.compactedOffset = Math.min(core.compactedOffset, end);
-  core.removedTombstonesEnd = Math.min(core.removedTombstonesEnd, end);
+  core.marks.truncateAt(end);
   if (core.checkpoint.offset > end) {
-    const changed = core.segments.slice(core.segments.indexOf(last));
+    const changed = core.segments.from(last.baseOffset);
     await makingRoom(core, changed, () => truncateCheckpoint(core, last, { end, position }));
   }
   await removeSnapshotsAbove(core, end);
@@ -31,10 +30,11 @@ export async function truncateFilesAt(core: LogCore, end: number): Promise<void>
   await core.shared.ports.files.syncDirectory(core.place.directory);
   await cutFile(core, last);
   await syncRest(core);
-  core.endOffset = core.writtenEndOffset = core.syncedEndOffset = end;
+  // A failure of the log may have lowered its end further meanwhile.
+  core.offsets.noteSynced(Math.min(end, core.offsets.writtenEnd));
   core.epochs.truncateAt(end);
   // Without this condition, the whole log would be read to find no producer.
-  if (!core.producers.isBlank) core.producers = await loadProducers(core, end, end);
+  if (!core.producers.isBlank) core.replaceProducers(await loadProducers(core, end, end));
 }
 
 /**
@@ -43,7 +43,7 @@ export async function truncateFilesAt(core: LogCore, end: number): Promise<void>
  * end without a batch.
  */
 export async function wholeBatchesEnd(core: LogCore, offset: number): Promise<number> {
-  const segment = core.segments[core.segmentIndexOf(offset)] ?? core.active;
+  const segment = core.segments.at(offset);
   if (offset >= segment.writtenEndOffset) return offset;
   const index = await indexOf(core, segment);
   const from = index.positionOfOffset(offset);
@@ -76,7 +76,7 @@ async function removeAfter(core: LogCore, last: Segment): Promise<void> {
   while (core.active !== last) {
     await removeSegmentFiles(core, core.active);
     await core.shared.ports.files.syncDirectory(core.place.directory);
-    core.segments.pop();
+    core.segments.removeActive();
   }
 }
 
@@ -117,7 +117,7 @@ async function truncateCheckpoint(core: LogCore, last: Segment, { end, position 
   const before = core.checkpoint.rows.filter(([baseOffset = 0]) => baseOffset < last.baseOffset);
   const rows = [...before, segmentRow(last)];
   const checkpoint = { offset: end, segment: last.baseOffset, position, snapshotOffset: end, rows };
-  await writePartitionFile(core, checkpoint, core.startOffset);
+  await writePartitionFile(core, checkpoint, core.offsets.start);
   if (last.abortedCount > 0) await persistAborted(core, last);
   else await removeAborted(core, last);
 }
@@ -137,7 +137,7 @@ async function cutFile(core: LogCore, segment: Segment): Promise<void> {
 
 /** With policy `os`, earlier segments may still need a sync. */
 async function syncRest(core: LogCore): Promise<void> {
-  for (const segment of core.segments) {
+  for (const segment of core.segments.all) {
     if (segment.syncedBytes === segment.writtenBytes) continue;
     await segment.file?.sync();
     segment.settle(segment.writtenBytes, segment.writtenEndOffset);

@@ -1,6 +1,6 @@
 /** The first step of a compaction run: reads the uncompacted records and remembers the latest offset of each key. */
 import { batchBaseOffset, batchEndOffset, batchIsControl, forEachBatch } from '@ottla/record-batch';
-import { abortedBetween } from '../../indexes/transaction-index.ts';
+import { abortedBetween } from '../../checkpoints/transaction-index.ts';
 import { OffsetMap } from './offset-map.ts';
 import type { CompactionRange } from './range.ts';
 import type { CompactionRun } from './run.ts';

@@ -13,8 +13,8 @@ import {
   DECOMPRESSION_LIMITS,
   forEachBatch,
 } from '@ottla/record-batch';
+import type { AbortedTransaction } from '../../outcomes/read-outcome.ts';
 import type { LastBatches } from '../../producers/producer-states.ts';
-import type { AbortedTransaction } from '../../reading/read-outcome.ts';
 import type { Segment } from '../../segments/segment.ts';
 import type { LatestOffsets } from './build-map.ts';
 import { type ChunkKeys, CompactionError, type CompactionRun } from './run.ts';

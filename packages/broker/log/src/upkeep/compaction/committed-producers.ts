@@ -3,8 +3,9 @@
  * that these states consist of. So the states are known again after a truncation to the high watermark: from the snapshot
  * at that offset and the complete batches after it.
  */
+
+import { loadProducers, snapshotOffsets } from '../../checkpoints/load-producers.ts';
 import type { LogCore } from '../../log-core.ts';
-import { loadProducers, snapshotOffsets } from '../../producers/load-producers.ts';
 import { ProducerStates } from '../../producers/producer-states.ts';
 
 export interface CommittedProducers {
@@ -15,7 +16,8 @@ export interface CommittedProducers {
 
 /** The states of the newest snapshot at or below the high watermark. Without such a snapshot, the offset is 0. */
 export async function committedProducers(core: LogCore): Promise<CommittedProducers> {
-  const { highWatermark, checkpoint, producers } = core;
+  const { checkpoint, producers } = core;
+  const { highWatermark } = core.offsets;
   if (producers.isBlank) return { producers, offset: highWatermark };
   const offset = (await snapshotOffsets(core)).find((snapshot) => snapshot <= highWatermark);
   if (offset !== undefined) return { producers: await loadProducers(core, offset, offset), offset };

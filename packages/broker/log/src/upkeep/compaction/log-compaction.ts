@@ -5,12 +5,12 @@
  * INV-PLOG-10: a tombstone is removed only after all older records of its key. So the oldest segments come first.
  */
 import { FileSystemError, messageOf, WorkerError } from '@ottla/base';
+import { writePartitionFile } from '../../checkpoints/checkpoint.ts';
+import { abortedBetween } from '../../checkpoints/transaction-index.ts';
 import { checkLog } from '../../damage/check-batches.ts';
 import { damageOf } from '../../damage/damage-file.ts';
-import { abortedBetween } from '../../indexes/transaction-index.ts';
 import { COMPACTION_RETRY_MS, RELATIVE_OFFSET_MAX, UPKEEP_INTERVAL_MS } from '../../limits.ts';
 import type { LogCore } from '../../log-core.ts';
-import { writePartitionFile } from '../../recovery/checkpoint.ts';
 import type { Segment } from '../../segments/segment.ts';
 import type { GroupWriter } from '../../writing/group-writer.ts';
 import { rollSegment } from '../../writing/roll.ts';
@@ -53,7 +53,7 @@ export class LogCompaction {
     if (!this.#isPossible || core.shared.ports.clock.monotonicMs() < this.#retryAtMs) return undefined;
     const { active, settings } = core;
     const isOld = active.firstAppendMs >= 0 && nowMs - active.firstAppendMs >= settings.maxCompactionLagMs;
-    if (isOld && active.sizeBytes > 0) rollSegment(core, this.#writer, core.endOffset);
+    if (isOld && active.sizeBytes > 0) rollSegment(core, this.#writer, core.offsets.end);
     const range = compactionRange(core, nowMs);
     if (range === undefined) return undefined;
     return range.isOverdue || range.dirtyRatio > settings.minCleanableDirtyRatio ? range.dirtyRatio : undefined;
@@ -84,19 +84,20 @@ export class LogCompaction {
     const { topicId, partition } = core.place;
     const run = new CompactionRun(core, () => options.isStopped() || !this.#isPossible);
     const startMs = clock.monotonicMs();
-    const { sizeBytes, compactedOffset } = core;
+    const { sizeBytes } = core.segments;
+    const { compactedOffset } = core.marks;
     try {
       const isDone = await this.#compact(run, options.keysMax);
       this.#retryAtMs = clock.monotonicMs() + (isDone ? 0 : UPKEEP_INTERVAL_MS);
       this.#noteOutcome(false);
       // The high watermark must pass the next snapshot of the producer states first.
-      if (!isDone && core.compactedOffset === compactedOffset) return;
+      if (!isDone && core.marks.compactedOffset === compactedOffset) return;
       core.shared.metrics.compaction.completed.add(1);
       const fields = {
         topicId,
         partition,
-        removedBytes: sizeBytes - core.sizeBytes,
-        compactedOffset: core.compactedOffset,
+        removedBytes: sizeBytes - core.segments.sizeBytes,
+        compactedOffset: core.marks.compactedOffset,
       };
       logger.info('log.compacted', { ...fields, ms: clock.monotonicMs() - startMs });
     } catch (error) {
@@ -158,8 +159,8 @@ export class LogCompaction {
       if (!(await this.#clean(run, rules, group))) return false;
     await core.tasks.run(async () => {
       run.check();
-      core.compactedOffset = Math.min(latest.endOffset, core.endOffset);
-      await writePartitionFile(core, core.checkpoint, core.startOffset);
+      core.marks.noteCompacted(Math.min(latest.endOffset, core.offsets.end));
+      await writePartitionFile(core, core.checkpoint, core.offsets.start);
     });
     return true;
   }
@@ -167,7 +168,7 @@ export class LogCompaction {
   /** Writes a group of segments again. */
   async #clean(run: CompactionRun, rules: CleaningRules, group: readonly Segment[]): Promise<boolean> {
     const core = this.#core;
-    this.#generation = 1 + Math.max(this.#generation, ...core.segments.map(({ generation }) => generation));
+    this.#generation = 1 + Math.max(this.#generation, ...core.segments.all.map(({ generation }) => generation));
     const writer = new SegmentWriter(core, group[0]?.baseOffset ?? 0, this.#generation);
     try {
       const cleaner = new SegmentCleaner(run, rules, writer);
@@ -176,7 +177,7 @@ export class LogCompaction {
       return await replaceSegments(run, group, await writer.finish(group, cleaner.aborted));
     } finally {
       await writer.close();
-      if (!core.segments.includes(writer.segment)) await this.#remove(writer.segment);
+      if (!core.segments.has(writer.segment)) await this.#remove(writer.segment);
     }
   }
 

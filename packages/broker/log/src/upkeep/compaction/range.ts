@@ -25,14 +25,15 @@ export function compactionRange(
   endOffsetMax: number = Number.POSITIVE_INFINITY,
 ): CompactionRange | undefined {
   const { minCompactionLagMs, maxCompactionLagMs } = core.settings;
-  const { compactedOffset, startOffset, endOffset } = core;
-  const dirtyOffset = compactedOffset > endOffset ? startOffset : Math.max(compactedOffset, startOffset);
+  const { compactedOffset } = core.marks;
+  const { localStart, end } = core.offsets;
+  const dirtyOffset = compactedOffset > end ? localStart : Math.max(compactedOffset, localStart);
   const stableOffset = Math.min(stableEnd(core), endOffsetMax);
   const segments: Segment[] = [];
   let cleanBytes = 0;
   let dirtyBytes = 0;
   let oldestMs = Number.POSITIVE_INFINITY;
-  for (const segment of core.segments) {
+  for (const segment of core.segments.all) {
     if (!isClosed(core, segment) || segment.endOffset > stableOffset) break;
     const isDirty = segment.endOffset > dirtyOffset;
     if (isDirty && minCompactionLagMs > 0 && newestOf(segment) > nowMs - minCompactionLagMs) break;
@@ -55,8 +56,8 @@ export function compactionRange(
 }
 
 /** Below this offset, no transaction is open and no record can disappear. */
-function stableEnd({ highWatermark, durableEndOffset, firstUnstableOffset }: LogCore): number {
-  return Math.min(highWatermark, durableEndOffset, firstUnstableOffset ?? Number.POSITIVE_INFINITY);
+function stableEnd({ offsets, firstUnstableOffset }: LogCore): number {
+  return Math.min(offsets.highWatermark, offsets.durableEnd, firstUnstableOffset ?? Number.POSITIVE_INFINITY);
 }
 
 /** Whether the segment is complete, synced, and covered by the checkpoint. */

@@ -5,14 +5,15 @@
  *
  * INV-PLOG-11: the segments that the partition file names are complete and on stable storage up to its recovery position.
  */
+
+import { partitionFilePlace, writePartitionFile } from '../../checkpoints/checkpoint.ts';
+import { partitionFormat } from '../../checkpoints/side-files.ts';
+import { temporarySuffix } from '../../files/paths.ts';
+import { readSideFile, removeIfPresent } from '../../files/side-file.ts';
 import type { LogCore } from '../../log-core.ts';
-import { partitionFilePlace, writePartitionFile } from '../../recovery/checkpoint.ts';
-import { readSideFile, removeIfPresent } from '../../recovery/side-file.ts';
-import { partitionFormat } from '../../recovery/side-files.ts';
-import { temporarySuffix } from '../../segments/paths.ts';
 import { type Segment, segmentOfRow, segmentRow } from '../../segments/segment.ts';
+import { renameSegment } from '../../writing/deletion.ts';
 import { removeSegmentFiles } from '../../writing/truncate.ts';
-import { renameSegment } from '../deletion.ts';
 import type { CompactionRun } from './run.ts';
 
 /**
@@ -23,21 +24,18 @@ export function replaceSegments(run: CompactionRun, replaced: readonly Segment[]
   const { core } = run;
   return core.tasks.run(async () => {
     const isCurrent = replaced.every(
-      (segment) => core.segments.includes(segment) && segment.baseOffset < core.checkpoint.segment,
+      (segment) => core.segments.has(segment) && segment.baseOffset < core.checkpoint.segment,
     );
     if (core.state !== 'open' || core.rewinding || run.isOutdated || !isCurrent) return false;
-    core.compactionEndOffset = Math.max(core.compactionEndOffset, run.usedEndOffset);
-    core.noteRemovedTombstones(run.removedTombstonesEnd);
+    core.marks.noteSuperseded(run.usedEndOffset);
+    core.marks.noteRemovedTombstones(run.removedTombstonesEnd);
     const bases = new Set(replaced.map(({ baseOffset }) => baseOffset));
     const rows = core.checkpoint.rows.filter(([baseOffset = -1]) => !bases.has(baseOffset));
     rows.push(segmentRow(cleaned));
     rows.sort(([left = 0], [right = 0]) => left - right);
     await core.shared.ports.files.syncDirectory(core.place.directory);
-    await writePartitionFile(core, { ...core.checkpoint, rows }, core.startOffset);
-    const first = core.segments.findIndex((segment) => segment === replaced[0]);
-    core.segments = core.segments.toSpliced(first, replaced.length, cleaned);
-    if (replaced.reduce((sum, { abortedCount }) => sum + abortedCount, 0) > cleaned.abortedCount)
-      core.abortRemovals += 1;
+    await writePartitionFile(core, { ...core.checkpoint, rows }, core.offsets.start);
+    core.segments.replace(replaced, cleaned);
     core.shared.indexCache.used(cleaned);
     // These caches may have batches of aborted transactions whose entries in the index will be removed.
     core.tail.dropBefore(cleaned.endOffset);
@@ -53,12 +51,12 @@ export function replaceSegments(run: CompactionRun, replaced: readonly Segment[]
  */
 export function removeUnused(core: LogCore, segment: Segment): Promise<void> {
   return core.tasks.run(async () => {
-    if (core.segments.includes(segment)) return;
+    if (core.segments.has(segment)) return;
     const read = await readSideFile(partitionFilePlace(core), partitionFormat);
     const [named] =
       read.kind !== 'content' ? [] : read.content.segments.filter(([base]) => base === segment.baseOffset);
     const isUnnamed = named !== undefined && segmentOfRow(named).generation !== segment.generation;
-    if (!isUnnamed) await writePartitionFile(core, core.checkpoint, core.startOffset);
+    if (!isUnnamed) await writePartitionFile(core, core.checkpoint, core.offsets.start);
     await removeIfPresent(core.shared.ports.files, core.pathOf(segment) + temporarySuffix);
     await removeSegmentFiles(core, segment);
   });

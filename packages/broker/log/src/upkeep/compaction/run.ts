@@ -1,10 +1,10 @@
 /** What the steps of one compaction run share, and how they read the log. */
 import { DECOMPRESSION_LIMITS, keyRowWords, listKeysTask } from '@ottla/record-batch';
+import { isGone } from '../../files/file-pool.ts';
 import { COMPACTION_KEYS_PER_TURN_MAX } from '../../limits.ts';
 import type { LogCore } from '../../log-core.ts';
-import { isGone } from '../../reading/file-pool.ts';
 import { visitBatches } from '../../reading/record-scan.ts';
-import { Turns } from '../../recovery/turns.ts';
+import { Turns } from '../../scheduling/turns.ts';
 import type { Segment } from '../../segments/segment.ts';
 
 /** The run ends early because the log is being closed, is no longer to be compacted, or has lost segments. */
@@ -41,12 +41,12 @@ export class CompactionRun {
     this.nowMs = clock.wallMs();
     this.#isStopped = isStopped;
     this.#turns = new Turns(timers, COMPACTION_KEYS_PER_TURN_MAX);
-    this.#truncations = core.truncations;
+    this.#truncations = core.status.truncations;
   }
 
   /** Whether the log was truncated since the run began. The newer records that the run has seen may be gone. */
   get isOutdated(): boolean {
-    return this.core.truncations !== this.#truncations;
+    return this.core.status.truncations !== this.#truncations;
   }
 
   /** Throws if the run must end. */
@@ -65,7 +65,7 @@ export class CompactionRun {
     try {
       await this.#read(segment, visit);
     } catch (error) {
-      if (!isGone(error) || this.core.segments.includes(segment)) throw error;
+      if (!isGone(error) || this.core.segments.has(segment)) throw error;
       throw new CompactionStopped('retention deleted a segment during the compaction');
     }
   }

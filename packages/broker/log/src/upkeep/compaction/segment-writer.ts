@@ -4,14 +4,14 @@
  */
 import type { FileHandle } from '@ottla/base';
 import { batchBaseOffset, forEachBatch } from '@ottla/record-batch';
-import { indexPlace } from '../../indexes/load-index.ts';
+import { indexPlace } from '../../checkpoints/load-index.ts';
+import { persistAborted } from '../../checkpoints/transaction-index.ts';
+import { temporarySuffix } from '../../files/paths.ts';
 import { SegmentIndex } from '../../indexes/segment-index.ts';
-import { persistAborted } from '../../indexes/transaction-index.ts';
 import { COMPACTION_INDEX_BYTES } from '../../limits.ts';
 import type { LogCore } from '../../log-core.ts';
-import type { AbortedTransaction } from '../../reading/read-outcome.ts';
+import type { AbortedTransaction } from '../../outcomes/read-outcome.ts';
 import { largestTimestamp } from '../../segments/batch-facts.ts';
-import { temporarySuffix } from '../../segments/paths.ts';
 import { Segment } from '../../segments/segment.ts';
 
 export class SegmentWriter {

@@ -4,8 +4,8 @@
  * aborted transaction for a committed one, or for an open one.
  */
 import { batchIsTransactional, batchLastOffset, batchProducerId } from '@ottla/record-batch';
+import type { AbortedTransaction } from '../../outcomes/read-outcome.ts';
 import { readTransactionMarker } from '../../producers/transaction-marker.ts';
-import type { AbortedTransaction } from '../../reading/read-outcome.ts';
 
 /** A marker, as far as compaction needs it. */
 export interface SeenMarker {

@@ -5,7 +5,7 @@
  */
 import { type FileHandle, type FileSystem, FileSystemError } from '@ottla/base';
 import { LENT_FILES_SHARE } from '../limits.ts';
-import { isOutOfFiles } from '../writing/file-shortage.ts';
+import { isOutOfFiles } from './file-shortage.ts';
 
 interface PooledFile {
   readonly opening: Promise<FileHandle>;

@@ -6,16 +6,16 @@
 import { messageOf } from '@ottla/base';
 import { checkSegment } from '../damage/check-batches.ts';
 import { damageOf, noteRebuilt } from '../damage/damage-file.ts';
+import { SegmentSuffix, segmentFile } from '../files/paths.ts';
+import { removeIfPresent, replaceFile } from '../files/side-file.ts';
+import { decodeRows, encodeRows } from '../indexes/row-file.ts';
+import { readIfPresent } from '../indexes/segment-index.ts';
 import type { LogCore } from '../log-core.ts';
+import type { AbortedTransaction } from '../outcomes/read-outcome.ts';
 import { ProducerStates } from '../producers/producer-states.ts';
-import type { AbortedTransaction } from '../reading/read-outcome.ts';
-import { removeIfPresent, replaceFile } from '../recovery/side-file.ts';
 import { noteBatch } from '../segments/batch-facts.ts';
 import { EpochCache } from '../segments/epoch-cache.ts';
-import { SegmentSuffix, segmentFile } from '../segments/paths.ts';
 import type { Segment } from '../segments/segment.ts';
-import { decodeRows, encodeRows } from './row-file.ts';
-import { readIfPresent } from './segment-index.ts';
 
 const width = 4;
 
@@ -51,7 +51,7 @@ export async function abortedBetween(
   endOffset: number,
 ): Promise<readonly AbortedTransaction[]> {
   const found: AbortedTransaction[] = [];
-  for (const segment of core.segments.slice(core.segmentIndexOf(startOffset))) {
+  for (const segment of core.segments.from(startOffset)) {
     if (segment.abortedCount === 0) continue;
     try {
       const listed = await abortedOf(core, segment);
@@ -61,7 +61,7 @@ export async function abortedBetween(
         if (aborted.lastStableOffset >= endOffset) return found;
       }
     } catch (error) {
-      if (core.segments.includes(segment)) throw error;
+      if (core.segments.has(segment)) throw error;
       // The segment was deleted or compacted meanwhile.
       return abortedBetween(core, startOffset, endOffset);
     }
@@ -117,7 +117,7 @@ function rebuilt(core: LogCore, segment: Segment): Promise<readonly AbortedTrans
 
 async function rebuild(core: LogCore, segment: Segment): Promise<readonly AbortedTransaction[]> {
   const path = pathOf(core, segment);
-  const canScan = segment.aborted === undefined && core.segments.includes(segment) && damageOf(core) === undefined;
+  const canScan = segment.aborted === undefined && core.segments.has(segment) && damageOf(core) === undefined;
   const aborted = canScan ? await scanAborted(core, segment) : undefined;
   if (segment.aborted !== undefined) return segment.aborted;
   if (aborted === undefined) throw new Error(`${path} is damaged, and the segments cannot be read to build it again`);
@@ -126,7 +126,7 @@ async function rebuild(core: LogCore, segment: Segment): Promise<readonly Aborte
   noteRebuilt(core, path);
   // A checkpoint writes only the lists of segments that are open. The caller may hold the queue, so this does not wait.
   const persist = async (): Promise<void> => {
-    if (core.state === 'open' && core.segments.includes(segment) && segment.aborted === aborted)
+    if (core.state === 'open' && core.segments.has(segment) && segment.aborted === aborted)
       await persistAborted(core, segment);
   };
   if (segment.baseOffset < core.checkpoint.segment)
@@ -145,7 +145,7 @@ async function scanAborted(core: LogCore, segment: Segment): Promise<AbortedTran
   const place = { previousEnd: Number.POSITIVE_INFINITY, nowMs: core.shared.ports.clock.wallMs() };
   const { writtenBytes } = segment;
   const found: AbortedTransaction[] = [];
-  for (const one of core.segments.slice(0, core.segments.indexOf(segment) + 1)) {
+  for (const one of core.segments.all.slice(0, core.segments.all.indexOf(segment) + 1)) {
     const result = await checkSegment(core, one, ({ bytes, at }) => {
       const aborted = noteBatch(states, bytes, at, place);
       if (aborted !== undefined && one === segment) found.push(aborted);

@@ -6,9 +6,9 @@
  * INV-RANGE-1: trusted bytes are complete batches with valid checksums, and none of them is without records.
  */
 import type { Clock, FileHandle, FileSystem, FileVersion } from '@ottla/base';
+import { changedFiles } from '../files/changed-files.ts';
+import { SegmentSuffix } from '../files/paths.ts';
 import { TRUSTED_FILES_MAX, TRUSTED_SPAN_SHARE, TRUSTED_SPANS_MAX } from '../limits.ts';
-import { SegmentSuffix } from '../segments/paths.ts';
-import { changedFiles } from '../writing/changed-files.ts';
 
 /** Positions of a file; `to` is exclusive. The time is that of the span's oldest byte. */
 interface Span {

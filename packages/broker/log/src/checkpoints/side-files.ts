@@ -1,9 +1,9 @@
 /** The side files of a log and their formats: partition file, leader epochs, and producer snapshots. */
 
+import { asObject, isInteger, isIntegerRows, type SideFileFormat } from '../files/side-file.ts';
 import { type ProducerSnapshot, ProducerStates } from '../producers/producer-states.ts';
 import { EpochCache } from '../segments/epoch-cache.ts';
 import type { FlushPolicy } from '../settings.ts';
-import { asObject, isInteger, isIntegerRows, type SideFileFormat } from './side-file.ts';
 
 /**
  * The identity of the log, and what of it is on stable storage. Everything below `recoveryOffset` was synced before the
@@ -22,13 +22,13 @@ export interface PartitionFile {
   /** The offset of the checkpoint's producer snapshot; -1 if there were no producers. */
   readonly snapshotOffset: number;
   /**
-   * See `LogCore.recordTimesFrom`. Undefined in files of earlier releases, whose batch headers may contain other
+   * See `LogMarks.recordTimesFrom`. Undefined in files of earlier releases, whose batch headers may contain other
    * timestamps.
    */
   readonly recordTimesFrom: number | undefined;
-  /** See `LogCore.compactedOffset`. Undefined in files of earlier releases. */
+  /** See `LogMarks.compactedOffset`. Undefined in files of earlier releases. */
   readonly compactedOffset: number | undefined;
-  /** See `LogCore.compactionEndOffset`. Undefined in files of earlier releases. */
+  /** See `LogMarks.compactionEndOffset`. Undefined in files of earlier releases. */
   readonly compactionEndOffset: number | undefined;
   /** See `PartitionLog.removedTombstonesEnd`. Undefined in files of earlier releases. */
   readonly removedTombstonesEnd: number | undefined;

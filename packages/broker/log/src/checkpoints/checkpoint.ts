@@ -5,18 +5,16 @@
  * INV-PLOG-3: the recovery offset in the partition file is never above what was synced before the file was written.
  */
 import { FileSystemError, messageOf } from '@ottla/base';
-import { indexPlace } from '../indexes/load-index.ts';
-import { persistAborted } from '../indexes/transaction-index.ts';
+import { epochFileName, partitionFileName } from '../files/paths.ts';
+import { type SideFilePlace, writeSideFile } from '../files/side-file.ts';
 import { SNAPSHOTS_KEPT } from '../limits.ts';
 import type { Checkpoint, LogCore } from '../log-core.ts';
-import { snapshotOffsets, snapshotPlace } from '../producers/load-producers.ts';
 import type { ProducerSnapshot } from '../producers/producer-states.ts';
-import { epochFileName, partitionFileName } from '../segments/paths.ts';
 import { segmentRow } from '../segments/segment.ts';
-import type { FlushPolicy } from '../settings.ts';
-import type { GroupWriter } from '../writing/group-writer.ts';
-import { type SideFilePlace, writeSideFile } from './side-file.ts';
+import { indexPlace } from './load-index.ts';
+import { snapshotOffsets, snapshotPlace } from './load-producers.ts';
 import { epochFormat, type PartitionFile, partitionFormat, snapshotFormat } from './side-files.ts';
+import { persistAborted } from './transaction-index.ts';
 
 interface Captured {
   readonly checkpoint: Checkpoint;
@@ -41,7 +39,7 @@ function sidePlace(core: LogCore, name: string): SideFilePlace {
 
 /** Writes the partition file with a checkpoint and the start offset. Runs in the log's serial queue. */
 export async function writePartitionFile(core: LogCore, checkpoint: Checkpoint, startOffset: number): Promise<void> {
-  const live = new Set(core.segments.map((segment) => segment.baseOffset));
+  const live = new Set(core.segments.all.map((segment) => segment.baseOffset));
   const content: PartitionFile = {
     topicId: core.place.topicId,
     partition: core.place.partition,
@@ -49,32 +47,26 @@ export async function writePartitionFile(core: LogCore, checkpoint: Checkpoint, 
     recoveryOffset: checkpoint.offset,
     recoverySegment: checkpoint.segment,
     recoveryPosition: checkpoint.position,
-    flushPolicy: flushPolicyBehind(core, checkpoint),
+    flushPolicy: core.flushPolicyFrom(checkpoint.offset),
     snapshotOffset: checkpoint.snapshotOffset,
-    recordTimesFrom: core.recordTimesFrom,
-    compactedOffset: core.compactedOffset,
-    compactionEndOffset: core.compactionEndOffset,
-    removedTombstonesEnd: core.removedTombstonesEnd,
-    highWatermark: Math.min(core.highWatermark, checkpoint.offset),
+    recordTimesFrom: core.marks.recordTimesFrom,
+    compactedOffset: core.marks.compactedOffset,
+    compactionEndOffset: core.marks.compactionEndOffset,
+    removedTombstonesEnd: core.marks.removedTombstonesEnd,
+    highWatermark: Math.min(core.offsets.highWatermark, checkpoint.offset),
     segments: checkpoint.rows.filter(([baseOffset = -1]) => live.has(baseOffset)),
   };
   await writeSideFile(partitionFilePlace(core), partitionFormat, content);
-  core.checkpoint = checkpoint;
-}
-
-/** The flush policy under which the bytes after a checkpoint may have been written. */
-function flushPolicyBehind(core: LogCore, checkpoint: Checkpoint): FlushPolicy {
-  const isOs = core.settings.flushPolicy === 'os' || core.flushPolicy === 'os';
-  return isOs || checkpoint.offset < core.osEndOffset ? 'os' : 'group';
+  core.noteCheckpoint(checkpoint);
 }
 
 /** The current state. Appends may change the log while these values are synced and written. */
 function capture(core: LogCore): Captured {
   const { active } = core;
   const hasProducers = !core.producers.isBlank && !core.isUnwritten;
-  const snapshotOffset = hasProducers ? core.endOffset : -1;
-  const rows = core.segments.map(segmentRow);
-  const current = { offset: core.endOffset, segment: active.baseOffset, position: active.sizeBytes, rows };
+  const snapshotOffset = hasProducers ? core.offsets.end : -1;
+  const rows = core.segments.all.map(segmentRow);
+  const current = { offset: core.offsets.end, segment: active.baseOffset, position: active.sizeBytes, rows };
   // The first segment of a log without records may still get a lower base offset, see `isUnwritten`.
   const checkpoint = { ...(core.isUnwritten ? core.checkpoint : current), snapshotOffset };
   return {
@@ -89,8 +81,9 @@ function capture(core: LogCore): Captured {
  * cannot be written, and while the end of the log is being truncated, because the segments then still contain removed
  * batches.
  */
-export async function makeCheckpoint(core: LogCore, writer: GroupWriter): Promise<void> {
-  if (core.rewinding) throw core.fault ?? new Error('the log is being truncated; a checkpoint follows afterwards');
+export async function makeCheckpoint(core: LogCore, writer: { flush(): Promise<void> }): Promise<void> {
+  if (core.rewinding)
+    throw core.status.fault ?? new Error('the log is being truncated; a checkpoint follows afterwards');
   const captured = capture(core);
   await writer.flush();
   await persistIndexes(core);
@@ -99,13 +92,13 @@ export async function makeCheckpoint(core: LogCore, writer: GroupWriter): Promis
     const place = snapshotPlace(core, captured.checkpoint.offset);
     await writeSideFile(place, snapshotFormat, captured.producers);
   }
-  await writePartitionFile(core, captured.checkpoint, core.startOffset);
+  await writePartitionFile(core, captured.checkpoint, core.offsets.start);
   await closeDone(core);
   await removeOldSnapshots(core);
 }
 
 async function persistIndexes(core: LogCore): Promise<void> {
-  for (const segment of core.segments) {
+  for (const segment of core.segments.all) {
     // The file of a segment after the last checkpoint may be closed for a while. Such a segment still needs a
     // checkpoint.
     if (segment.file === undefined && segment.baseOffset < core.checkpoint.segment) continue;
@@ -116,7 +109,7 @@ async function persistIndexes(core: LogCore): Promise<void> {
 
 /** Closes the files of completed segments that are synced and covered by the checkpoint. */
 async function closeDone(core: LogCore): Promise<void> {
-  for (const segment of core.segments) {
+  for (const segment of core.segments.all) {
     if (segment.syncedBytes < segment.sizeBytes || segment.baseOffset >= core.checkpoint.segment) continue;
     const { file } = segment;
     if (file === undefined && (segment.index === undefined || core.shared.indexCache.has(segment))) continue;
@@ -134,7 +127,7 @@ async function closeDone(core: LogCore): Promise<void> {
 async function removeOldSnapshots(core: LogCore): Promise<void> {
   try {
     const offsets = await snapshotOffsets(core);
-    const committed = offsets.find((offset) => offset <= core.highWatermark);
+    const committed = offsets.find((offset) => offset <= core.offsets.highWatermark);
     const old = offsets.slice(SNAPSHOTS_KEPT).filter((offset) => offset !== committed);
     for (const offset of old) await core.shared.ports.files.remove(snapshotPlace(core, offset).path);
   } catch (error) {

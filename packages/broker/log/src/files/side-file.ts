@@ -4,7 +4,7 @@
  * So after a crash there is either the old or the new content. This is too slow for the path of an append.
  */
 import { type Crc32c, type FileSystem, FileSystemError } from '@ottla/base';
-import { temporarySuffix } from '../segments/paths.ts';
+import { temporarySuffix } from './paths.ts';
 
 /** The content of a side file, or why it cannot be used. */
 export type SideFile<Content> =

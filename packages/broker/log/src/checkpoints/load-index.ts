@@ -2,11 +2,11 @@
 import { FileSystemError, messageOf } from '@ottla/base';
 import { batchBaseOffset, batchEndOffset } from '@ottla/record-batch';
 import { noteRebuilt } from '../damage/damage-file.ts';
+import { type IndexPlace, SegmentIndex } from '../indexes/segment-index.ts';
 import type { LogCore } from '../log-core.ts';
 import { largestTimestamp } from '../segments/batch-facts.ts';
 import { type ScannedBatch, scanBatches } from '../segments/batch-scan.ts';
 import type { Segment } from '../segments/segment.ts';
-import { type IndexPlace, SegmentIndex } from './segment-index.ts';
 
 /** The location of a segment's index files. */
 export function indexPlace(core: LogCore, segment: Segment): IndexPlace {
@@ -19,9 +19,9 @@ export async function indexOf(core: LogCore, segment: Segment): Promise<SegmentI
   if (segment !== core.active && segment.index !== undefined) core.shared.indexCache.used(segment);
   if (segment.index !== undefined) return segment.index;
   const index = await loadIndex(core, segment, segment.writtenBytes);
-  if (!core.segments.includes(segment)) return index;
+  if (!core.segments.has(segment)) return index;
   if (index.isDirty) await persistQuietly(core, segment, index);
-  if (core.segments.includes(segment)) {
+  if (core.segments.has(segment)) {
     segment.index ??= index;
     core.shared.indexCache.used(segment);
   }
@@ -49,7 +49,7 @@ export async function loadIndex(core: LogCore, segment: Segment, to: number, may
   index.truncateAt(to);
   await coverRest(core, segment, { index, to });
   // The files of a deleted or compacted segment are gone for a good reason.
-  const isCurrent = core.segments.includes(segment) || segment.baseOffset > (core.segments.at(-1)?.baseOffset ?? -1);
+  const isCurrent = core.segments.has(segment) || segment.baseOffset > (core.segments.all.at(-1)?.baseOffset ?? -1);
   if (isCurrent && !core.rewinding && !mayBeTorn) for (const path of short) noteRebuilt(core, path);
   return index;
 }

@@ -5,7 +5,7 @@
  */
 import { type Offset, releaseAll } from '@ottla/base';
 import { READ_AHEAD_BYTES, READ_AHEAD_ENDS, READ_AHEAD_REPLACES_EVERY } from '../limits.ts';
-import type { ReadOutcome, ReadRequest } from './read-outcome.ts';
+import type { ReadOutcome, ReadRequest } from '../outcomes/read-outcome.ts';
 
 /** Bytes that are read ahead, or are being read. */
 interface Ahead {

@@ -5,15 +5,15 @@
 import { FileSystemError, messageOf } from '@ottla/base';
 import { batchBaseOffset, batchEndOffset } from '@ottla/record-batch';
 import { noteRebuilt } from '../damage/damage-file.ts';
+import { offsetFile, offsetOfName, snapshotSuffix } from '../files/paths.ts';
+import { readSideFile, type SideFilePlace } from '../files/side-file.ts';
 import type { LogCore } from '../log-core.ts';
-import type { AbortedTransaction } from '../reading/read-outcome.ts';
-import { readSideFile, type SideFilePlace } from '../recovery/side-file.ts';
-import { snapshotFormat } from '../recovery/side-files.ts';
+import type { AbortedTransaction } from '../outcomes/read-outcome.ts';
+import { ProducerStates } from '../producers/producer-states.ts';
 import { noteBatch } from '../segments/batch-facts.ts';
 import { type ScannedBatch, scanBatches } from '../segments/batch-scan.ts';
 import { EpochCache } from '../segments/epoch-cache.ts';
-import { offsetFile, offsetOfName, snapshotSuffix } from '../segments/paths.ts';
-import { ProducerStates } from './producer-states.ts';
+import { snapshotFormat } from './side-files.ts';
 
 /** The states that a scan of the batches after a snapshot updates. */
 export interface ScannedStates {
@@ -70,7 +70,7 @@ async function scanStates(
   producers: ProducerStates,
   range: { readonly from: number; readonly to: number },
 ): Promise<ProducerStates> {
-  if (range.from < (core.segments[0]?.baseOffset ?? 0)) producers.forgetOpenTransactions();
+  if (range.from < (core.segments.all[0]?.baseOffset ?? 0)) producers.forgetOpenTransactions();
   await scanInto(core, { producers, epochs: new EpochCache() }, range);
   return producers;
 }
@@ -85,7 +85,7 @@ export async function scanInto(
   range: { readonly from: number; readonly to: number },
 ): Promise<void> {
   const nowMs = core.shared.ports.clock.wallMs();
-  let previousEnd = Math.max(range.from, core.segments[0]?.baseOffset ?? 0);
+  let previousEnd = Math.max(range.from, core.segments.all[0]?.baseOffset ?? 0);
   const visit = ({ bytes, at }: ScannedBatch): boolean => {
     if (batchEndOffset(bytes, at) <= range.from) return true;
     if (batchBaseOffset(bytes, at) >= range.to) return false;
@@ -95,7 +95,7 @@ export async function scanInto(
     return true;
   };
   if (range.from >= range.to) return;
-  for (const segment of core.segments.slice(core.segmentIndexOf(range.from))) {
+  for (const segment of core.segments.from(range.from)) {
     if (segment.baseOffset >= range.to || segment.writtenBytes === 0) continue;
     try {
       const from = segment.baseOffset < range.from ? (segment.index?.positionOfOffset(range.from) ?? 0) : 0;

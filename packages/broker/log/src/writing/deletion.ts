@@ -2,11 +2,11 @@
  * Deletes the files of segments: they are renamed first and removed after a delay, because reads may still use them.
  */
 import { FileSystemError, messageOf } from '@ottla/base';
+import { isNoSpace } from '../files/file-shortage.ts';
+import { deletedSuffix, SegmentSuffix, segmentFile } from '../files/paths.ts';
+import { removeIfPresent } from '../files/side-file.ts';
 import type { LogCore } from '../log-core.ts';
-import { removeIfPresent } from '../recovery/side-file.ts';
-import { deletedSuffix, SegmentSuffix, segmentFile } from '../segments/paths.ts';
 import type { Segment } from '../segments/segment.ts';
-import { isNoSpace } from '../writing/file-shortage.ts';
 
 /** Renames the files of a deleted or replaced segment. They are removed after `file.delete.delay.ms`. */
 export async function renameSegment(core: LogCore, segment: Segment): Promise<void> {
@@ -18,7 +18,7 @@ export async function renameSegment(core: LogCore, segment: Segment): Promise<vo
   for (const suffix of Object.values(SegmentSuffix)) {
     const path = segmentFile(core.place.directory, segment, suffix);
     if (await quietly(core, () => files.rename(path, path + deletedSuffix)))
-      core.deletions.push({ path: path + deletedSuffix, dueMs });
+      core.deleteLater({ path: path + deletedSuffix, dueMs });
   }
   // Only now can no read open the file again. An open file would keep its space on the volume.
   await core.shared.filePool.forget(core.pathOf(segment));
@@ -43,10 +43,7 @@ export async function makingRoom(core: LogCore, gone: readonly Segment[], work: 
 /** Removes files whose delay is over. */
 export async function removeDue(core: LogCore): Promise<void> {
   const { files, clock } = core.shared.ports;
-  const now = clock.monotonicMs();
-  const due = core.deletions.filter(({ dueMs }) => dueMs <= now);
-  core.deletions = core.deletions.filter(({ dueMs }) => dueMs > now);
-  for (const { path } of due) await quietly(core, () => files.remove(path));
+  for (const { path } of core.takeDueDeletions(clock.monotonicMs())) await quietly(core, () => files.remove(path));
 }
 
 /**
