@@ -5,8 +5,8 @@
 import { BufferPool } from '@ottla/base';
 import { FrameSplitter, openRequest, openResponse, ProtocolError } from '@ottla/kafka-protocol';
 import { createSeededRandomness } from '@ottla/testing';
-import { frameBytesMin } from '../../packages/broker/broker/src/limits.ts';
-import { FrameReader } from '../../packages/broker/broker/src/listeners/kafka/connection/frame-reader.ts';
+import { FrameReader } from '../../packages/broker/kafka-listener/src/connection/frame-reader.ts';
+import { frameBytesMin } from '../../packages/broker/kafka-listener/src/limits.ts';
 import { refusalOf, requireProperty, type Target } from '../core/target.ts';
 import { FramePool } from '../generate/kafka-frames.ts';
 import { nowhere } from '../generate/kafka-values.ts';

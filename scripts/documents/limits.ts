@@ -16,15 +16,17 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'schemaLengthMax referencedLengthMax referencesMax nestingDepthMax protobufDepthMax walkDepthMax walkStepsMax nameLengthMax',
   },
   Requests: {
-    'broker/broker':
-      'plainRequestBytesMax produceWaitMsMax fetchWaitMsMax adminWaitMsMax deletionWaitMsMax autoCreateTopicsPerRequestMax fetchSessionPartitionsMax parkedRequestsMax',
+    'broker/kafka-listener': 'plainRequestBytesMax fetchSessionPartitionsMax',
+    'broker/services': 'produceWaitMsMax fetchWaitMsMax adminWaitMsMax deletionWaitMsMax autoCreateTopicsPerRequestMax',
+    'broker/partitions': 'parkedRequestsMax',
     'formats/kafka-protocol': 'stringBytesMax requestElementsMax',
     'programs/node': 'grpcMessageBytesMax grpcStreamsPerConnectionMax',
     'metadata/metadata-service': 'commandsInFlightMax leaderWaitMsMax',
   },
   Connections: {
-    'broker/broker':
-      'connectionsShare requestsInFlightPerConnectionMax frameSilenceMsMax frameBytesPerSecondMin frameSilenceMsPressed frameBytesPerSecondPressed answerStallMsMax',
+    'broker/admission': 'connectionsShare',
+    'broker/kafka-listener':
+      'requestsInFlightPerConnectionMax frameSilenceMsMax frameBytesPerSecondMin frameSilenceMsPressed frameBytesPerSecondPressed answerStallMsMax',
     'programs/node': 'listenersPerProtocolMax httpConnectionsMax',
     'foundation/platform-node': 'tlsHandshakeMsMax tlsHandshakesMax',
   },
@@ -35,8 +37,10 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'httpRequestsMax httpHeapShare httpHeapBytesMin httpHeapBytesMax httpUnsentShare httpSilenceMsMax registryChecksAtOnceMax',
   },
   Logins: {
-    'broker/broker':
-      'loginMsMax credentialCharsMax passwordCharsMax pendingLoginsPerHostMax freeLoginFailuresMax loginDelayMsMax auditEventsPerSecondMax auditRepeatMs',
+    'broker/kafka-listener': 'loginMsMax',
+    'broker/login':
+      'credentialCharsMax pendingLoginsPerHostMax freeLoginFailuresMax loginDelayMsMax auditEventsPerSecondMax auditRepeatMs',
+    'broker/services': 'passwordCharsMax',
     'metadata/metadata-core': 'credentialsMax',
     'programs/node': 'tokenKeysAgeMsMax',
   },
@@ -44,27 +48,29 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   Memory: {
     'programs/node': 'grantedMemoryShare heapMemoryFactor',
     'broker/broker':
-      'requestMemoryShare frameShareOfMemory responseMemoryShare tailCacheMemoryShare writeQueueMemoryShare coordinationMemoryShare',
+      'requestMemoryShare responseMemoryShare tailCacheMemoryShare writeQueueMemoryShare coordinationMemoryShare',
+    'broker/admission': 'frameShareOfMemory',
     'metadata/metadata-core':
       'metadataHeapShare metadataKindReservedBytes nodeHeapBytes partitionStateHeapBytes partitionLogHeapBytes',
   },
   'Consumer groups': {
     'broker/coordinators':
       'groupIdCharsMax groupMembersMax groupBytesMax subscribedCharsMax expressionCharsMax expressionWorkMax groupGrowthFactorMax groupLoadFactorMax',
-    'broker/broker': 'groupHeapShare',
+    'broker/services': 'groupHeapShare',
     'metadata/metadata-core': 'configuredGroupsMax',
   },
-  Transactions: { 'broker/coordinators': 'transactionalIdCharsMax', 'broker/broker': 'transactionHeapShare' },
+  Transactions: { 'broker/coordinators': 'transactionalIdCharsMax', 'broker/services': 'transactionHeapShare' },
   'Schema registry': {
     'metadata/metadata-core': 'subjectCharsMax versionsPerSubjectMax registryBytesMax registryHeapShare',
-    'broker/broker': 'referencedSchemasMax checkedSchemaCharsMax schemasPerBatchMax',
+    'broker/registry': 'referencedSchemasMax checkedSchemaCharsMax',
+    'broker/services': 'schemasPerBatchMax',
     'programs/node': 'schemaJobMsMax schemaJobHeapBytesMax',
   },
   Coordination: {
     'metadata/metadata-core':
       'keyPathCharsMax keyValueBytesMax keysMax childrenMax keyBytesMax conditionsPerTransactionMax operationsPerTransactionMax transactionBytesMax transactionReplyBytesMax sessionsMax sessionTimeoutMsMin sessionTimeoutMsMax holdingsPerSessionMax electionNameCharsMax candidateValueBytesMax candidatesPerElectionMax candidatesMax',
     'metadata/metadata-service': 'watchesMax watchHistoryRevisionsMax',
-    'broker/broker': 'watchPartsMax',
+    'broker/grpc-listener': 'watchPartsMax',
   },
   Connect: {
     'connect/connect-worker':
@@ -74,7 +80,8 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/raft-core': 'membersMax',
     'metadata/raft-node': 'initialVotersMax',
     'metadata/metadata-core': 'quotaEntitiesMax',
-    'broker/broker': 'quotaClientIdCharsMax throttleMsMax groupLagPartitionsMax',
+    'broker/admission': 'quotaClientIdCharsMax throttleMsMax',
+    'broker/broker': 'groupLagPartitionsMax',
     'foundation/platform-node': 'metricSeriesMax logWaitingBytesMax',
   },
   'Connectors for files, S3 and HTTP': {

@@ -1,15 +1,13 @@
+import type { Admission } from '@ottla/admission';
 import type { BrokerId, NetworkAddress, Platform, ProtocolOutcome, ResolvedSettings, RpcNetwork } from '@ottla/base';
+import type { KafkaListenerAddress } from '@ottla/kafka-listener';
 import type { LogManager } from '@ottla/log';
+import type { LoginOptions } from '@ottla/login';
 import type { BrokerEndpoint, MetadataAccess } from '@ottla/metadata-core';
+import type { ReplicationServer } from '@ottla/partitions';
+import type { SchemaWorkers } from '@ottla/registry';
 import type { ReplicationRules } from '@ottla/replication';
-import type { Admission } from './admission/admission.ts';
-import type { KafkaListenerAddress } from './listeners/kafka/handlers/handler.ts';
-import type { LoginOptions } from './login/login-types.ts';
-import type { BrokerMetrics } from './measuring/broker-metrics.ts';
-import type { PeerCallServer } from './peers/peer-call-server.ts';
-import type { ReplicationServer } from './replication/replication-server.ts';
-import type { SchemaWorkers } from './schemas/schema-workers.ts';
-import type { BrokerServices } from './services/broker-services.ts';
+import type { BrokerMetrics, BrokerServices, PeerCallServer } from '@ottla/services';
 
 /** The parts that a broker needs. The caller opens them, and closes them after `stop`. */
 export interface BrokerOptions {

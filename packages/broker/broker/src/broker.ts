@@ -1,48 +1,55 @@
+import { type Admission, DiskSpace } from '@ottla/admission';
 import { type NetworkAddress, type ProtocolOutcome, randomHex } from '@ottla/base';
+import {
+  FetchSessions,
+  KafkaListener,
+  type KafkaListenerAddress,
+  type KafkaListenerParts,
+  MissingFeatures,
+  servedApis,
+} from '@ottla/kafka-listener';
 import type { BrokerEndpoint } from '@ottla/metadata-core';
-import type { Admission } from './admission/admission.ts';
-import { admissionOf } from './admission/admission-of.ts';
-import { DiskSpace } from './admission/disk-space.ts';
+import {
+  countWithoutLeader,
+  Deadlines,
+  MetadataPublisher,
+  PartitionTable,
+  Purgatory,
+  Readiness,
+  Registration,
+  Replication,
+} from '@ottla/partitions';
+import { SchemasService } from '@ottla/registry';
+import {
+  AclsService,
+  BrokerMetrics,
+  type BrokerServices,
+  ClusterService,
+  ConfigsService,
+  CoordinationService,
+  DiagnosisService,
+  FetchService,
+  GroupOffsetsService,
+  GroupsService,
+  groupSettings,
+  OffsetsService,
+  offsetsTopicSettings,
+  ProducersService,
+  ProduceService,
+  QuorumService,
+  QuotasService,
+  ReplicasService,
+  TopicsService,
+  Transactions,
+  UsersService,
+} from '@ottla/services';
+import { admissionOf } from './admission-of.ts';
 import type { Broker, BrokerOptions } from './broker-options.ts';
-import { MetadataPublisher } from './cluster/metadata-publisher.ts';
-import { Readiness } from './cluster/readiness.ts';
-import { Registration } from './cluster/registration/registration.ts';
-import { nodeDefaults } from './cluster/topic-settings.ts';
-import { groupSettings, offsetsTopicSettings } from './coordinators/group-settings.ts';
 import { leaveMsMax, partitionsClosedPerTurnMax, shutDownMsMax, stopGraceMsDefault } from './limits.ts';
-import type { KafkaListenerAddress, KafkaListenerParts } from './listeners/kafka/handlers/handler.ts';
-import { servedApis } from './listeners/kafka/handlers/table.ts';
-import { KafkaListener } from './listeners/kafka/kafka-listener.ts';
-import { MissingFeatures } from './listeners/kafka/missing-features.ts';
-import { FetchSessions } from './listeners/kafka/sessions/fetch-sessions.ts';
-import { BrokerMetrics } from './measuring/broker-metrics.ts';
 import { GroupLagMetrics } from './measuring/group-lag.ts';
 import { declareReadings } from './measuring/readings.ts';
-import { countWithoutLeader } from './partitions/led-partitions.ts';
-import { PartitionTable } from './partitions/partition-table.ts';
-import { Replication } from './replication/replication.ts';
-import { SchemasService } from './schemas/schemas-service.ts';
-import { AclsService } from './services/acls-service.ts';
-import type { BrokerServices } from './services/broker-services.ts';
-import { ClusterService } from './services/cluster-service.ts';
-import { ConfigsService } from './services/configs-service.ts';
-import { CoordinationService } from './services/coordination-service.ts';
-import { DiagnosisService } from './services/diagnosis-service.ts';
-import { FetchService } from './services/fetch.ts';
-import { GroupOffsetsService } from './services/group-offsets-service.ts';
-import { GroupsService } from './services/groups-service.ts';
-import { OffsetsService } from './services/offsets-service.ts';
-import { ProduceService } from './services/produce-service.ts';
-import { ProducersService } from './services/producers-service.ts';
-import { QuorumService } from './services/quorum-service.ts';
-import { QuotasService } from './services/quotas-service.ts';
-import { ReplicasService } from './services/replicas-service.ts';
-import { TopicsService } from './services/topics-service.ts';
-import { UsersService } from './services/users-service.ts';
+import { nodeDefaults } from './node-defaults.ts';
 import { type BrokerSettings, brokerSettings } from './settings.ts';
-import { Transactions } from './transactions/transactions.ts';
-import { Deadlines } from './waiting/deadlines.ts';
-import { Purgatory } from './waiting/purgatory.ts';
 
 /** Creates a broker. Nothing runs before `start`. */
 export function createBroker(options: BrokerOptions): Broker {

@@ -1,12 +1,76 @@
-/** The bounds of the broker that are not settings, one file for each job. The settings are in settings.ts. */
-export * from './limits/connections.ts';
-export * from './limits/coordinators.ts';
-export * from './limits/grpc.ts';
-export * from './limits/logins.ts';
-export * from './limits/memory.ts';
-export * from './limits/partitions.ts';
-export * from './limits/registration.ts';
-export * from './limits/replication.ts';
-export * from './limits/requests.ts';
-export * from './limits/schemas.ts';
-export * from './limits/transactions.ts';
+/** The shares of memory for each kind of work, and the bounds of measurements and of a shutdown. The settings are in settings.ts. */
+
+/** Milliseconds that a shutdown waits for requests in flight. Then their connections are closed. */
+export const stopGraceMsDefault = 5000;
+
+/**
+ * Partitions of consumer groups whose lag a node measures for its metrics. Groups beyond that are only counted, in
+ * `ottla_groups_unmeasured`; `ottla group describe` shows the lag of every group.
+ */
+export const groupLagPartitionsMax = 1_000;
+/** Milliseconds that a scrape waits for the lag of groups. Then it contains the lags of the previous one. */
+export const groupLagWaitMs = 1_000;
+/** Milliseconds that another node may take to answer for the partitions that it leads. Then their lags are missing. */
+export const groupLagCallMs = 500;
+
+/**
+ * The share of `memory.max.bytes` for requests, from the frame to the response, unless `queued.max.request.bytes` is
+ * set. At the limit, connections are not read.
+ */
+export const requestMemoryShare = 0.375;
+/**
+ * The share of `memory.max.bytes` for the decoded objects of all unanswered large requests. Beyond it, the next one
+ * waits, unless it is the only one.
+ */
+export const requestObjectsMemoryShare: number = 1 / 32;
+/**
+ * The share of `memory.max.bytes` for bytes that are read ahead, over all connections. At the limit, connections that
+ * wait for responses are not read.
+ */
+export const readAheadMemoryShare: number = 1 / 32;
+/**
+ * The share of `memory.max.bytes` for fetched batches that are not sent yet, over all connections. At the limit,
+ * fetches return less, and then wait.
+ */
+export const responseMemoryShare: number = 1 / 8;
+/** The share of `memory.max.bytes` for the tail caches of all logs. Older batches are read from files. */
+export const tailCacheMemoryShare: number = 3 / 64;
+/** The share of `memory.max.bytes` for bytes that are read ahead from the files of all logs. */
+export const fileReadAheadMemoryShare: number = 1 / 32;
+/** The share of `memory.max.bytes` for the loaded indexes of closed segments. Others are loaded again when needed. */
+export const indexCacheMemoryShare: number = 1 / 64;
+/**
+ * The share of `memory.max.bytes` for the write queues of all logs. Above: the connections of producers are not read until
+ * half of it is written.
+ */
+export const writeQueueMemoryShare: number = 1 / 32;
+/**
+ * The share of `memory.max.bytes` for the entries of the Raft log: one half for slow followers, the other one for entries
+ * after the last snapshot. If a snapshot is larger than that half, the next one follows after as many bytes of entries.
+ */
+export const metadataLogMemoryShare: number = 1 / 32;
+/**
+ * The share of `memory.max.bytes` for the revisions that a node keeps for resumed watches. A watch that resumes at an older
+ * revision gets the complete state.
+ */
+export const watchHistoryMemoryShare: number = 1 / 64;
+/**
+ * The share of `memory.max.bytes` for paths and values of coordination keys on the metadata leader. Above:
+ * POLICY_VIOLATION.
+ */
+export const coordinationMemoryShare: number = 1 / 8;
+
+/** The share of `memory.max.bytes` for waiting produce and fetch requests; each counts as `parkedRequestBytes`. */
+export const parkedRequestsMemoryShare: number = 3 / 64;
+/** The smallest effective value of `queued.max.request.bytes`, because a few ordinary requests must fit. */
+export const queuedBytesMin: number = 1024 * 1024;
+/** Bytes that are counted for a waiting produce or fetch request. */
+export const parkedRequestBytes: number = 2 * 1024;
+
+/** Partitions that are closed at shutdown before other work gets its turn. */
+export const partitionsClosedPerTurnMax = 64;
+
+/** Milliseconds that a shutdown waits until other brokers have taken over the leaderships. Then it continues without that. */
+export const shutDownMsMax = 3000;
+/** Milliseconds that a shutdown waits until the session is closed. Then the session expires by itself. */
+export const leaveMsMax = 2000;

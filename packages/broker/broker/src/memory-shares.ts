@@ -1,10 +1,10 @@
+import { parkedRequestsMax } from '@ottla/partitions';
 import {
   coordinationMemoryShare,
   fileReadAheadMemoryShare,
   indexCacheMemoryShare,
   metadataLogMemoryShare,
   parkedRequestBytes,
-  parkedRequestsMax,
   parkedRequestsMemoryShare,
   readAheadMemoryShare,
   requestMemoryShare,

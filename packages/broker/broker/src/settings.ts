@@ -1,3 +1,4 @@
+import { authorizerSettingDeclarations } from '@ottla/admission';
 import {
   type EnumSetting,
   type NumberSetting,
@@ -6,13 +7,12 @@ import {
   type StringSetting,
   settingValue,
 } from '@ottla/base';
+import { loginSettingDeclarations } from '@ottla/login';
 import { sessionTimeoutMsMax, sessionTimeoutMsMin } from '@ottla/metadata-core';
-import { authorizerSettingDeclarations } from './admission/authorization/settings.ts';
-import { groupSettingDeclarations } from './coordinators/group-settings.ts';
-import { heartbeatsPerTimeoutMin, queuedBytesMin } from './limits.ts';
-import { loginSettingDeclarations } from './login/login-settings.ts';
+import { heartbeatsPerTimeoutMin } from '@ottla/partitions';
+import { groupSettingDeclarations, transactionSettingDeclarations } from '@ottla/services';
+import { queuedBytesMin } from './limits.ts';
 import { type MemoryShares, memoryShares } from './memory-shares.ts';
-import { transactionSettingDeclarations } from './transactions/transaction-settings.ts';
 
 /**
  * The broker's settings, one declaration each, with Kafka's names where they exist. They are resolved once at start.

@@ -1,10 +1,10 @@
 /** The SDKs that work for the callers of the routes. Each is opened by the first request that needs it. */
 import { Admin } from '@ottla/admin';
 import { type Clock, silentLogger, type Timer } from '@ottla/base';
-import type { Caller } from '@ottla/broker';
 import type { ClientOptions } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';
+import type { Caller } from '@ottla/login';
 import { Producer } from '@ottla/producer';
 import { HttpError } from './http-error.ts';
 import {

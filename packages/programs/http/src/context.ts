@@ -1,5 +1,5 @@
 /** What the routes know about a request. */
-import type { Caller } from '@ottla/broker';
+import type { Caller } from '@ottla/login';
 import type { CallerClients } from './caller-clients.ts';
 import type { Budget } from './guards/budget.ts';
 import type { LoginSessions } from './guards/login-sessions.ts';

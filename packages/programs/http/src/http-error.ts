@@ -1,6 +1,7 @@
 /** Refusals, and the status of each error of the SDKs. */
-import { RegistryError } from '@ottla/broker';
+
 import { OttlaClientError } from '@ottla/client-core';
+import { RegistryError } from '@ottla/registry';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 
 export interface HttpErrorDetails {

@@ -2,17 +2,17 @@
 // oxlint-disable-next-line no-restricted-imports -- only a type is imported
 import type { IncomingHttpHeaders } from 'node:http';
 import type { RpcNetwork } from '@ottla/base';
+import type { ClientPlatform } from '@ottla/client-core';
+import type { Caller } from '@ottla/login';
+import type { TopicConfig } from '@ottla/metadata-core';
 import type {
-  Caller,
   DecodedValue,
   DeletedFilter,
   FramedValue,
   RegistryView,
   SchemaJobs,
   SchemasService,
-} from '@ottla/broker';
-import type { ClientPlatform } from '@ottla/client-core';
-import type { TopicConfig } from '@ottla/metadata-core';
+} from '@ottla/registry';
 
 /** A request whose connection the node has. */
 export interface Incoming {

@@ -2,7 +2,7 @@
  * The rights that each route needs. The services check them. This table states them, for the reference page and for a test
  * that sends every route with and without them. A route without a row fails that test.
  */
-import type { RequestRules } from '@ottla/broker';
+import type { RequestRules } from '@ottla/admission';
 
 type Rule = RequestRules[string] & {
   /** The route needs no login. */

@@ -2,18 +2,22 @@
  * The lag of the consumer groups that this node coordinates. It is measured before a scrape, at the leaders of the
  * partitions.
  */
+
+import { nodeCaller as caller } from '@ottla/admission';
 import { type BrokerId, type Clock, ErrorCode, type Logger, type Metrics, messageOf, type Timers } from '@ottla/base';
 import type { ListedGroup } from '@ottla/coordinators';
 import { type MetadataAccess, topicByName } from '@ottla/metadata-core';
+import { topicNamed } from '@ottla/partitions';
 import { type LagPosition, type MeasuredLag, peerGroupsService } from '@ottla/rpc';
-import { nodeCaller as caller } from '../admission/authorization/authorizer.ts';
+import {
+  type BrokerServices,
+  type OffsetAnswer,
+  type OffsetResult,
+  type PeerCallServer,
+  type PeerCalls,
+  resultOf,
+} from '@ottla/services';
 import { groupLagCallMs, groupLagPartitionsMax, groupLagWaitMs } from '../limits.ts';
-import type { PeerCallServer } from '../peers/peer-call-server.ts';
-import type { PeerCalls } from '../peers/peer-calls.ts';
-import type { BrokerServices } from '../services/broker-services.ts';
-import { type OffsetResult, resultOf } from '../services/groups-types.ts';
-import type { OffsetAnswer } from '../services/offsets-types.ts';
-import { topicNamed } from '../services/request-types.ts';
 
 /** The collaborators. */
 export interface GroupLagContext {

@@ -1,12 +1,11 @@
 /**
  * Metrics whose values are read only when they are scraped: sizes of logs, memory, connections, and waiting requests.
  */
+
+import type { Admission, DiskSpace } from '@ottla/admission';
 import type { Metrics } from '@ottla/base';
 import type { LogManager } from '@ottla/log';
-import type { Admission } from '../admission/admission.ts';
-import type { DiskSpace } from '../admission/disk-space.ts';
-import type { PartitionTable } from '../partitions/partition-table.ts';
-import type { Purgatory } from '../waiting/purgatory.ts';
+import type { PartitionTable, Purgatory } from '@ottla/partitions';
 
 /** The sources of the values. */
 export interface Readable {

@@ -2,13 +2,14 @@
  * FAULT-152: every request of both listeners is sent without rights, with all but one of the rights of its rule, and with
  * exactly these rights. The requests come from the lists of handlers, so a new handler needs a rule and a sample.
  */
+
+import { grpcRules, kafkaRules, type RequestRules } from '@ottla/admission';
 import { ErrorCode } from '@ottla/base';
 import { ApiKey } from '@ottla/kafka-protocol';
+import { topicNamed } from '@ottla/partitions';
+import { resultOf } from '@ottla/services';
 import { expect, test } from 'vitest';
-import { grpcRules, kafkaRules, type RequestRules } from '../../src/admission/authorization/request-rules.ts';
 import { nodeCaller } from '../../src/index.ts';
-import { resultOf } from '../../src/services/groups-types.ts';
-import { topicNamed } from '../../src/services/request-types.ts';
 import { batchOf } from '../support/batches.ts';
 import type { GrpcRig } from '../support/grpc-rig.ts';
 import { grpcSamples, nameOf } from './grpc-samples.ts';

@@ -1,6 +1,6 @@
 /** The requests for each row of `kafkaRules`, in every served version. */
 import { ApiKey, findApi, noUuid } from '@ottla/kafka-protocol';
-import { handlersByKey } from '../../src/listeners/kafka/handlers/table.ts';
+import { handlersByKey } from '../../../kafka-listener/src/handlers/table.ts';
 import { batchOf } from '../support/batches.ts';
 import { sampleRequests } from '../support/sample-requests.ts';
 

@@ -1,4 +1,6 @@
 /** The decisions of the authorizer, and what follows from them for topics, groups, keys and open streams. */
+
+import { Authorizer } from '@ottla/admission';
 import { ErrorCode } from '@ottla/base';
 import {
   ApiKey,
@@ -12,9 +14,8 @@ import {
 import { AclPattern, AclPermission, emptyImage, levelOf, type SessionId } from '@ottla/metadata-core';
 import { coordinationService, membershipService, messagesService } from '@ottla/rpc';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Authorizer } from '../../src/admission/authorization/authorizer.ts';
+import { costOfProduced } from '../../../grpc-listener/src/quota-costs.ts';
 import { type Caller, clusterResource, nodeCaller, servedApis } from '../../src/index.ts';
-import { costOfProduced } from '../../src/listeners/grpc/quota-costs.ts';
 import { batchOf } from '../support/batches.ts';
 import type { GrpcRig } from '../support/grpc-rig.ts';
 import { sampleRequests } from '../support/sample-requests.ts';

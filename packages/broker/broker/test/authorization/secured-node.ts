@@ -2,7 +2,7 @@
 import type { RpcMethod } from '@ottla/base';
 import { AclOperation, AclPattern, AclPermission, AclResourceType, type NamedAcl } from '@ottla/metadata-core';
 import { expect } from 'vitest';
-import type { RequestRight } from '../../src/admission/authorization/request-rules.ts';
+import type { RequestRight } from '../../../admission/src/authorization/request-rules.ts';
 import { type Caller, nodeCaller } from '../../src/index.ts';
 import { type GrpcRig, startGrpcRig } from '../support/grpc-rig.ts';
 

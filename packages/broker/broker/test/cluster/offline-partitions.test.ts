@@ -1,7 +1,7 @@
 /** Partitions whose logs could not be opened for a while. */
 import type { BrokerEpoch, BrokerId } from '@ottla/base';
 import { expect, test } from 'vitest';
-import { diskSpaceCheckMs } from '../../src/limits.ts';
+import { diskSpaceCheckMs } from '../../../admission/src/limits.ts';
 import { startTestNode, type TestNode, testCaller } from '../support/test-node.ts';
 
 const brokerId = 1 as BrokerId;

@@ -6,13 +6,12 @@ import { type BrokerId, ErrorCode, type LeaderEpoch, type PartitionIndex, type T
 import type { CoordinatorMachine, CoordinatorRecord, RequestId } from '@ottla/coordinators';
 import { defaultLogSettings } from '@ottla/log';
 import type { PartitionState } from '@ottla/metadata-core';
+import { Deadlines, Partition } from '@ottla/partitions';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
+import { BrokerMetrics } from '@ottla/services';
 import { expect, test } from 'vitest';
-import { CoordinatorPartition } from '../../src/coordinators/coordinator-partition.ts';
-import { LoadQueue } from '../../src/coordinators/load-queue.ts';
-import { BrokerMetrics } from '../../src/measuring/broker-metrics.ts';
-import { Partition } from '../../src/partitions/partition.ts';
-import { Deadlines } from '../../src/waiting/deadlines.ts';
+import { CoordinatorPartition } from '../../../services/src/coordinators/coordinator-partition.ts';
+import { LoadQueue } from '../../../services/src/coordinators/load-queue.ts';
 import { startTestNode } from '../support/test-node.ts';
 
 const topicId = 'a'.repeat(32) as TopicId;

@@ -5,11 +5,11 @@
 import { ApiKey } from '@ottla/kafka-protocol';
 import { logService, messagesService } from '@ottla/rpc';
 import { describe, expect, test } from 'vitest';
+import { streamRequestsInFlightMax } from '../../../grpc-listener/src/limits.ts';
 import {
   fetchesWaitingPerConnectionMax,
   requestsInFlightPerConnectionMax,
-  streamRequestsInFlightMax,
-} from '../../src/limits.ts';
+} from '../../../kafka-listener/src/limits.ts';
 import { batchOf } from '../support/batches.ts';
 import { type GrpcRig, limitEveryClient, openStream, startGrpcRig } from '../support/grpc-rig.ts';
 import { type TestNode, testCaller } from '../support/test-node.ts';

@@ -2,8 +2,13 @@
 import { ErrorCode, type RpcChannel, type RpcRegistration } from '@ottla/base';
 import { clusterService, coordinationService, createMemoryRpc, logService, usersService } from '@ottla/rpc';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import {
+  auditEventsPerSecondMax,
+  auditRepeatMs,
+  pendingLoginsMax,
+  pendingLoginsPerHostMax,
+} from '../../../login/src/limits.ts';
 import { type Authentication, anonymous, type ClientRequest, withCaller } from '../../src/index.ts';
-import { auditEventsPerSecondMax, auditRepeatMs, pendingLoginsMax, pendingLoginsPerHostMax } from '../../src/limits.ts';
 import { type GrpcRig, openStream, startGrpcRig } from '../support/grpc-rig.ts';
 import { allMechanisms, createUser, verifyToken } from '../support/logins.ts';
 import { type TestNode, testCaller } from '../support/test-node.ts';

@@ -2,7 +2,7 @@
 import { pbkdf2Sync } from 'node:crypto';
 import { ErrorCode } from '@ottla/base';
 import { afterEach, expect, test } from 'vitest';
-import type { SaltedChange } from '../../src/services/users-service.ts';
+import type { SaltedChange } from '../../../services/src/admin/users-service.ts';
 import { createUser, listenWithSasl, SaslClient } from '../support/logins.ts';
 import { startTestNode, type TestNode, testCaller } from '../support/test-node.ts';
 

@@ -1,11 +1,12 @@
 /** Logins on the Kafka listener. */
 import { pbkdf2Sync } from 'node:crypto';
+import { ungrantedFrameBytesMax } from '@ottla/admission';
 import { ErrorCode } from '@ottla/base';
 import { ApiKey, type DescribeUserScramCredentialsResponse } from '@ottla/kafka-protocol';
 import { ScramMechanism } from '@ottla/metadata-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { loginMsMax, requestsBeforeLoginMax, ungrantedFrameBytesMax } from '../../src/limits.ts';
-import { handlersByKey } from '../../src/listeners/kafka/handlers/table.ts';
+import { handlersByKey } from '../../../kafka-listener/src/handlers/table.ts';
+import { loginMsMax, requestsBeforeLoginMax } from '../../../kafka-listener/src/limits.ts';
 import { allMechanisms, clientNonce, createUser, listenWithSasl, SaslClient, verifyToken } from '../support/logins.ts';
 import { startTestNode, type TestNode, testCaller } from '../support/test-node.ts';
 

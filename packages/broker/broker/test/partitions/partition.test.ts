@@ -1,4 +1,6 @@
 /** A partition with a real log: roles, waits, and FAULT-130: a log that ends with control batches. */
+
+import { Admission } from '@ottla/admission';
 import {
   type BrokerId,
   ErrorCode,
@@ -10,17 +12,11 @@ import {
 } from '@ottla/base';
 import { defaultLogSettings } from '@ottla/log';
 import type { PartitionState } from '@ottla/metadata-core';
+import { Partition, PartitionTable, Purgatory, topicNamed } from '@ottla/partitions';
 import { nodeCrc32c } from '@ottla/platform-node';
 import { buildEndTransactionBatch } from '@ottla/record-batch';
+import { BrokerMetrics, type FetchAnswer, FetchService } from '@ottla/services';
 import { expect, test } from 'vitest';
-import { Admission } from '../../src/admission/admission.ts';
-import { BrokerMetrics } from '../../src/measuring/broker-metrics.ts';
-import { Partition } from '../../src/partitions/partition.ts';
-import { PartitionTable } from '../../src/partitions/partition-table.ts';
-import { FetchService } from '../../src/services/fetch.ts';
-import type { FetchAnswer } from '../../src/services/fetch-types.ts';
-import { topicNamed } from '../../src/services/request-types.ts';
-import { Purgatory } from '../../src/waiting/purgatory.ts';
 import { batchOf, storedBatches } from '../support/batches.ts';
 import { noLogins } from '../support/no-logins.ts';
 import { openAuthorizer } from '../support/open-authorizer.ts';

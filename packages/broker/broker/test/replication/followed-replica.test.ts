@@ -2,7 +2,7 @@
 import { ErrorCode, type Offset, ThrottledLog } from '@ottla/base';
 import type { ReplicaSubscription } from '@ottla/rpc';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { FollowedReplica } from '../../src/replication/followed-replica.ts';
+import { FollowedReplica } from '../../../partitions/src/replication/followed-replica.ts';
 import { batchOf, storedBatches } from '../support/batches.ts';
 import { startTestNode, type TestNode } from '../support/test-node.ts';
 import { other, testPartition } from '../support/test-partition.ts';

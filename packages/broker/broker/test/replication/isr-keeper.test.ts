@@ -22,17 +22,16 @@ import {
   type SubmitResult,
   topicByName,
 } from '@ottla/metadata-core';
+import { Partition, PartitionTable } from '@ottla/partitions';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
+import { BrokerMetrics } from '@ottla/services';
 import { createRecordingMetrics, VirtualDisk } from '@ottla/testing';
 import { expect, test } from 'vitest';
-import { isrCheckMs } from '../../src/limits.ts';
-import { BrokerMetrics } from '../../src/measuring/broker-metrics.ts';
-import { Partition } from '../../src/partitions/partition.ts';
-import { PartitionTable } from '../../src/partitions/partition-table.ts';
-import type { ReplicaReader } from '../../src/partitions/replica-tracker.ts';
-import { IsrKeeper } from '../../src/replication/isr-keeper.ts';
-import { OfflineLeaders } from '../../src/replication/offline-leaders.ts';
-import { unreadAt } from '../../src/services/fetch-results.ts';
+import { isrCheckMs } from '../../../partitions/src/limits.ts';
+import type { ReplicaReader } from '../../../partitions/src/partition/replica-tracker.ts';
+import { IsrKeeper } from '../../../partitions/src/replication/isr-keeper.ts';
+import { OfflineLeaders } from '../../../partitions/src/replication/offline-leaders.ts';
+import { unreadAt } from '../../../services/src/fetch/fetch-results.ts';
 import { RegistrationRig } from '../cluster/registration/rig.ts';
 import { batchOf } from '../support/batches.ts';
 

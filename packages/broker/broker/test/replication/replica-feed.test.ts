@@ -1,15 +1,13 @@
 /** The records of several partitions on one stream to a follower. FAULT-60: a large partition does not delay the others. */
 import { type BrokerEpoch, ErrorCode, type LeaderEpoch, type Offset, type RpcStream } from '@ottla/base';
 import type { MetadataImage } from '@ottla/metadata-core';
+import { type Partition, PartitionTable, Purgatory } from '@ottla/partitions';
 import type { ReplicaSubscription, ReplicateRequest, ReplicateResponse } from '@ottla/rpc';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Partition } from '../../src/partitions/partition.ts';
-import { PartitionTable } from '../../src/partitions/partition-table.ts';
-import { ReplicaFeed } from '../../src/replication/replica-feed.ts';
-import { ReplicationThrottle } from '../../src/replication/replication-throttle.ts';
-import type { DeletedRecords } from '../../src/services/offsets-types.ts';
-import { deletedEverywhere } from '../../src/waiting/delayed-deletion.ts';
-import { Purgatory } from '../../src/waiting/purgatory.ts';
+import { ReplicaFeed } from '../../../partitions/src/replication/replica-feed.ts';
+import { ReplicationThrottle } from '../../../partitions/src/replication/replication-throttle.ts';
+import { deletedEverywhere } from '../../../services/src/offsets/delayed-deletion.ts';
+import type { DeletedRecords } from '../../../services/src/offsets/offsets-types.ts';
 import { batchOf } from '../support/batches.ts';
 import { startTestNode, type TestNode } from '../support/test-node.ts';
 import { other, self, testPartition, testTopicId } from '../support/test-partition.ts';

@@ -1,10 +1,9 @@
 /** The streams of followers, as a leader serves them. */
 import { RpcError, type RpcStream, type RpcStreamHandler } from '@ottla/base';
+import { PartitionTable, ReplicationServer } from '@ottla/partitions';
 import type { ReplicateRequest, ReplicateResponse, ReplicationHello } from '@ottla/rpc';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { PartitionTable } from '../../src/partitions/partition-table.ts';
-import { ReplicationServer } from '../../src/replication/replication-server.ts';
-import { ReplicationThrottle } from '../../src/replication/replication-throttle.ts';
+import { ReplicationThrottle } from '../../../partitions/src/replication/replication-throttle.ts';
 import { batchOf } from '../support/batches.ts';
 import { startTestNode, type TestNode } from '../support/test-node.ts';
 import { other, self, testPartition, testTopicId } from '../support/test-partition.ts';

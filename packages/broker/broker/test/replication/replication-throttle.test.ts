@@ -2,8 +2,11 @@
 import type { BrokerEpoch, BrokerId, PartitionIndex } from '@ottla/base';
 import { type ConfigOperation, type MetadataCommand, topicByName } from '@ottla/metadata-core';
 import { expect, test } from 'vitest';
-import { replicaThrottleMsMax } from '../../src/limits.ts';
-import { ReplicationThrottle, type ThrottledPartition } from '../../src/replication/replication-throttle.ts';
+import { replicaThrottleMsMax } from '../../../partitions/src/limits.ts';
+import {
+  ReplicationThrottle,
+  type ThrottledPartition,
+} from '../../../partitions/src/replication/replication-throttle.ts';
 import { RegistrationRig } from '../cluster/registration/rig.ts';
 
 const [one, two, three] = [1, 2, 3] as BrokerId[] as [BrokerId, BrokerId, BrokerId];

@@ -1,10 +1,9 @@
 /** FAULT-47: an unclean election is counted by the broker that leads after it. */
 import { type BrokerEpoch, type BrokerId, ErrorCode, type PartitionIndex } from '@ottla/base';
 import type { MetadataCommand } from '@ottla/metadata-core';
+import { PartitionTable, Replication } from '@ottla/partitions';
 import { createRecordingMetrics, createSeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
-import { PartitionTable } from '../../src/partitions/partition-table.ts';
-import { Replication } from '../../src/replication/replication.ts';
 import { RegistrationRig } from '../cluster/registration/rig.ts';
 import { startTestNode } from '../support/test-node.ts';
 

@@ -1,9 +1,9 @@
 import { CodecId, ErrorCode, type ProducerId } from '@ottla/base';
+import { topicNamed } from '@ottla/partitions';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { RecordBatchBuilder } from '@ottla/record-batch';
+import type { ProduceResult } from '@ottla/services';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { ProduceResult } from '../../src/services/produce-types.ts';
-import { topicNamed } from '../../src/services/request-types.ts';
 import { startTestNode, type TestNode, testCaller } from '../support/test-node.ts';
 import { addition, changeRegistry, guidOf } from './stored-schemas.ts';
 

@@ -1,9 +1,9 @@
 /** The controller that clients get, to which they send changes. */
 import type { BrokerId } from '@ottla/base';
 import type { LocalQuorum, MetadataAccess, QuorumAccess } from '@ottla/metadata-core';
+import { ClusterService } from '@ottla/services';
 import { createSeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
-import { ClusterService } from '../../src/services/cluster-service.ts';
 import { startTestNode, type TestNode } from '../support/test-node.ts';
 
 /**

@@ -1,8 +1,9 @@
 /** The configs of a compacted topic take effect in its logs. */
+
+import { topicNamed } from '@ottla/partitions';
 import { createNodeCompression } from '@ottla/platform-node';
 import { readRecords } from '@ottla/record-batch';
 import { expect, it } from 'vitest';
-import { topicNamed } from '../../src/services/request-types.ts';
 import { batchOf, storedBatches } from '../support/batches.ts';
 import { startTestNode, testCaller } from '../support/test-node.ts';
 

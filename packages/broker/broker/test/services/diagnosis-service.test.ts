@@ -1,7 +1,8 @@
 /** The examination of a node answers also if its disk cannot be measured. */
+
+import { PartitionTable } from '@ottla/partitions';
+import { DiagnosisService } from '@ottla/services';
 import { expect, test } from 'vitest';
-import { PartitionTable } from '../../src/partitions/partition-table.ts';
-import { DiagnosisService } from '../../src/services/diagnosis-service.ts';
 import { startTestNode, testCaller } from '../support/test-node.ts';
 
 const later = (value: number): Promise<number> => new Promise((resolve) => void setImmediate(resolve, value));

@@ -1,4 +1,6 @@
 /** Clients that name their rack read from the nearest replica (KIP-392): the choice of the leader, and the reads of a follower. */
+
+import { Admission } from '@ottla/admission';
 import {
   type BrokerEpoch,
   type BrokerId,
@@ -9,18 +11,12 @@ import {
   type TopicId,
 } from '@ottla/base';
 import { defaultLogSettings } from '@ottla/log';
+import type { Caller } from '@ottla/login';
 import type { PartitionState } from '@ottla/metadata-core';
+import { Partition, PartitionTable, Purgatory, topicNamed } from '@ottla/partitions';
+import { BrokerMetrics, type FetchResult, FetchService } from '@ottla/services';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Admission } from '../../src/admission/admission.ts';
-import type { Caller } from '../../src/admission/principal.ts';
-import { BrokerMetrics } from '../../src/measuring/broker-metrics.ts';
-import { Partition } from '../../src/partitions/partition.ts';
-import { PartitionTable } from '../../src/partitions/partition-table.ts';
-import type { ReplicaReader } from '../../src/partitions/replica-tracker.ts';
-import { FetchService } from '../../src/services/fetch.ts';
-import type { FetchResult } from '../../src/services/fetch-types.ts';
-import { topicNamed } from '../../src/services/request-types.ts';
-import { Purgatory } from '../../src/waiting/purgatory.ts';
+import type { ReplicaReader } from '../../../partitions/src/partition/replica-tracker.ts';
 import { batchOf } from '../support/batches.ts';
 import { noLogins } from '../support/no-logins.ts';
 import { openAuthorizer } from '../support/open-authorizer.ts';

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@ottla/base';
+import { topicNamed } from '@ottla/partitions';
 import { expect, test } from 'vitest';
-import { topicNamed } from '../../src/services/request-types.ts';
 import { batchOf } from '../support/batches.ts';
 import { startTestNode, testCaller } from '../support/test-node.ts';
 

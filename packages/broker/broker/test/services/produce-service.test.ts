@@ -1,8 +1,8 @@
 /** The produce service without a listener. FAULT-52: acks=all with too few replicas is refused before the write. */
 import { type BrokerId, ErrorCode, type PartitionIndex } from '@ottla/base';
+import { topicNamed } from '@ottla/partitions';
+import type { ProduceResult } from '@ottla/services';
 import { expect, test } from 'vitest';
-import type { ProduceResult } from '../../src/services/produce-types.ts';
-import { topicNamed } from '../../src/services/request-types.ts';
 import { batchOf } from '../support/batches.ts';
 import { startTestNode, testCaller } from '../support/test-node.ts';
 

@@ -1,10 +1,10 @@
 /** `compression.type`: a leader stores batches in the codec of the topic, and preserves the order of a partition. */
 import { CodecId, ErrorCode } from '@ottla/base';
+import { type Acks, topicNamed } from '@ottla/partitions';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { batchCodec, readRecords, storedBatchRules, validateBatch } from '@ottla/record-batch';
+import type { ProduceResult } from '@ottla/services';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { ProduceResult } from '../../src/services/produce-types.ts';
-import { type Acks, topicNamed } from '../../src/services/request-types.ts';
 import { batchOf, storedBatches } from '../support/batches.ts';
 import { startTestNode, type TestNode, testCaller } from '../support/test-node.ts';
 

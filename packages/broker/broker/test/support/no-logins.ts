@@ -1,13 +1,10 @@
 /** The parts of an `Admission` for logins, in a cluster without users. */
 import { type Platform, silentLogger } from '@ottla/base';
+import { AuditLog, Authenticator, OpenCalls, Passwords } from '@ottla/login';
 import { emptyImage } from '@ottla/metadata-core';
 import { nodeHashing as hashing } from '@ottla/platform-node';
 import { createSeededRandomness } from '@ottla/testing';
-import type { AdmissionOptions } from '../../src/admission/admission.ts';
-import { AuditLog } from '../../src/login/audit-log.ts';
-import { Authenticator } from '../../src/login/authenticator.ts';
-import { OpenCalls } from '../../src/login/open-calls.ts';
-import { Passwords } from '../../src/login/passwords.ts';
+import type { AdmissionOptions } from '../../../admission/src/admission.ts';
 
 export function noLogins({
   clock,

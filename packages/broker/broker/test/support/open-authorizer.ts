@@ -1,4 +1,4 @@
-import { Authorizer } from '../../src/admission/authorization/authorizer.ts';
+import { Authorizer } from '@ottla/admission';
 
 /** The authorizer of a node that enforces no ACLs. */
 export function openAuthorizer(): Authorizer {

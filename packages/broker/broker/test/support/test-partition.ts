@@ -1,8 +1,8 @@
 /** Partitions with real logs, and without a broker around them. */
 import type { BrokerId, LeaderEpoch, PartitionIndex, TopicId } from '@ottla/base';
 import { defaultLogSettings } from '@ottla/log';
-import { BrokerMetrics } from '../../src/measuring/broker-metrics.ts';
-import { Partition } from '../../src/partitions/partition.ts';
+import { Partition } from '@ottla/partitions';
+import { BrokerMetrics } from '@ottla/services';
 import type { TestNode } from './test-node.ts';
 
 export const testTopicId = 'a'.repeat(32) as TopicId;

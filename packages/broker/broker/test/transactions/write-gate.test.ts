@@ -1,12 +1,12 @@
 /** The gate for transactional writes, with a coordinator that responds when the test says so. INV-TXN-3, FAULT-97. */
 import { ErrorCode, type LeaderEpoch, type ProducerId } from '@ottla/base';
+import type { Partition } from '@ottla/partitions';
 import { nodeCrc32c } from '@ottla/platform-node';
 import { buildEndTransactionBatch } from '@ottla/record-batch';
 import type { EnlistPartitionsResponse } from '@ottla/rpc';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { unverifiedBytesMax } from '../../src/limits.ts';
-import type { Partition } from '../../src/partitions/partition.ts';
-import { WriteGate, type WritePass } from '../../src/transactions/write-gate.ts';
+import { unverifiedBytesMax } from '../../../services/src/limits.ts';
+import { WriteGate, type WritePass } from '../../../services/src/transactions/write-gate.ts';
 import { batchOf } from '../support/batches.ts';
 import { startTestNode, type TestNode } from '../support/test-node.ts';
 import { self, testPartition } from '../support/test-partition.ts';

@@ -1,6 +1,7 @@
 /** Reads the paths, parameters and bodies of Confluent's API. Throws a `RegistryError` or an `HttpError`. */
-import { type DeletedFilter, RegistryError, type SchemaRequest } from '@ottla/broker';
+
 import { latestVersion, RegistryCode, type SchemaReference, schemaIdMax } from '@ottla/metadata-core';
+import { type DeletedFilter, RegistryError, type SchemaRequest } from '@ottla/registry';
 import { referencesMax, schemaLengthMax, schemaTypes } from '@ottla/schema-formats';
 import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';

@@ -1,5 +1,5 @@
 /** The responses of Confluent's API. */
-import type { RegisteredSchema } from '@ottla/broker';
+import type { RegisteredSchema } from '@ottla/registry';
 import type { Listing } from '../node-access.ts';
 import { schemasPerListMax } from './limits.ts';
 import { type Call, pageIn } from './requests.ts';

@@ -1,6 +1,7 @@
 /** The REST API of Confluent's Schema Registry, without contexts, data rules and exporters. */
-import { type RegisteredSchema, RegistryError } from '@ottla/broker';
+
 import { RegistryCode } from '@ottla/metadata-core';
+import { type RegisteredSchema, RegistryError } from '@ottla/registry';
 import { schemaTypes } from '@ottla/schema-formats';
 import { Hono } from 'hono';
 import type { HttpEnv } from '../context.ts';

@@ -1,5 +1,5 @@
 /** The configs and modes of subjects and of the whole registry. */
-import { RegistryError } from '@ottla/broker';
+
 import {
   emptyRegistry,
   type RegistryChange,
@@ -10,6 +10,7 @@ import {
   subjectNotFound,
   wholeRegistry,
 } from '@ottla/metadata-core';
+import { RegistryError } from '@ottla/registry';
 import { compatibilityLevels } from '@ottla/schema-formats';
 import type { Hono } from 'hono';
 import type { HttpEnv } from '../context.ts';

@@ -1,5 +1,5 @@
 /** Keys and values with a schema of the registry, as JSON. */
-import type { DecodedValue, FramedValue } from '@ottla/broker';
+import type { DecodedValue, FramedValue } from '@ottla/registry';
 import { CodecError, readFrame, schemaHeaderNames } from '@ottla/schema-formats';
 import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';

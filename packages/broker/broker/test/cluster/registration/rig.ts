@@ -5,9 +5,9 @@
 import type { BrokerId, ProtocolOutcome } from '@ottla/base';
 import type { BrokerEndpoint, BrokerRegistration, KeepAliveResult, MetadataAccess } from '@ottla/metadata-core';
 import { MetadataService, quorumOfOne } from '@ottla/metadata-service';
+import { Registration } from '@ottla/partitions';
 import { nodeCrc32c } from '@ottla/platform-node';
 import { createRecordingLogger, createSeededRandomness, VirtualKeyValueStores, VirtualTime } from '@ottla/testing';
-import { Registration } from '../../../src/cluster/registration/registration.ts';
 
 /** The connection between a broker and the metadata leader. */
 export interface Wire {

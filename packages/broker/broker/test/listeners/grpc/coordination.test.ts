@@ -10,7 +10,7 @@ import {
   coordinationCallsPerMessageMax,
   coordinationLongReadsMax,
   watchPartsMax,
-} from '../../../src/limits.ts';
+} from '../../../../grpc-listener/src/limits.ts';
 import { type GrpcRig, openStream, startGrpcRig } from '../../support/grpc-rig.ts';
 
 type Ask = NonNullable<CallRequest['ask']>;

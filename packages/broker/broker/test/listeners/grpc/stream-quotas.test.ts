@@ -1,10 +1,11 @@
 /** Quotas for streams of the gRPC listener: the measured usage, delayed responses, and the throttling of reads. */
+
+import { Admission } from '@ottla/admission';
 import type { Clock } from '@ottla/base';
 import { IsolationLevel, logService, messagesService } from '@ottla/rpc';
 import { createRecordingMetrics, VirtualTime } from '@ottla/testing';
 import { expect, test } from 'vitest';
-import { Admission } from '../../../src/admission/admission.ts';
-import { ReadingGate } from '../../../src/listeners/grpc/reading-gate.ts';
+import { ReadingGate } from '../../../../grpc-listener/src/reading-gate.ts';
 import { batchOf } from '../../support/batches.ts';
 import { limitEveryClient, openStream, startGrpcRig } from '../../support/grpc-rig.ts';
 import { noLogins } from '../../support/no-logins.ts';

@@ -2,7 +2,7 @@
 import { type Clock, RpcError } from '@ottla/base';
 import { Acks, clusterService, messagesService, type PublishBatchResponse } from '@ottla/rpc';
 import { expect, test } from 'vitest';
-import { heldAnswerMsMax } from '../../../src/limits.ts';
+import { heldAnswerMsMax } from '../../../../grpc-listener/src/limits.ts';
 import { type GrpcRig, limitEveryClient, openStream, startGrpcRig } from '../../support/grpc-rig.ts';
 
 async function rigWithQuota(name: string, value: number, clock?: Clock): Promise<GrpcRig> {

@@ -2,7 +2,7 @@
 import { ErrorCode } from '@ottla/base';
 import { ApiKey } from '@ottla/kafka-protocol';
 import { expect, test } from 'vitest';
-import { handlersByKey } from '../../../src/listeners/kafka/handlers/table.ts';
+import { handlersByKey } from '../../../../kafka-listener/src/handlers/table.ts';
 import { batchOf } from '../../support/batches.ts';
 import { sampleRequests } from '../../support/sample-requests.ts';
 import { startTestNode } from '../../support/test-node.ts';

@@ -2,10 +2,11 @@
  * FAULT-138: huge frame sizes, slow senders, and connections that never complete a frame. FAULT-145: too many
  * connections.
  */
+
+import { ungrantedFrameBytesMax } from '@ottla/admission';
 import { ErrorCode } from '@ottla/base';
 import { ApiKey } from '@ottla/kafka-protocol';
 import { expect, test } from 'vitest';
-import { ungrantedFrameBytesMax } from '../../../src/limits.ts';
 import { batchOf } from '../../support/batches.ts';
 import { produceRequest, requestFrame, type TestClient } from '../../support/test-client.ts';
 import { startTestNode, type TestNode } from '../../support/test-node.ts';

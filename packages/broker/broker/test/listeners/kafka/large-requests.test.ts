@@ -1,7 +1,8 @@
 /** FAULT-139: requests with many elements are refused, or are served together with others. */
 import { ApiKey, type ListOffsetsResponse, type MetadataResponse, requestElementsMax } from '@ottla/kafka-protocol';
+import { parkedRequestsMax } from '@ottla/partitions';
 import { expect, test } from 'vitest';
-import { fetchesWaitingPerConnectionMax, parkedRequestsMax, plainRequestBytesMax } from '../../../src/limits.ts';
+import { fetchesWaitingPerConnectionMax, plainRequestBytesMax } from '../../../../kafka-listener/src/limits.ts';
 import { batchOf } from '../../support/batches.ts';
 import { startTestNode, type TestNode } from '../../support/test-node.ts';
 

@@ -1,7 +1,7 @@
 import { noTopicId } from '@ottla/base';
 import { ApiKey, type DeleteTopicsResponse, type MetadataResponse } from '@ottla/kafka-protocol';
 import { expect, test } from 'vitest';
-import { topicsDescribedPerTurnMax } from '../../../src/limits.ts';
+import { topicsDescribedPerTurnMax } from '../../../../kafka-listener/src/limits.ts';
 import { batchOf } from '../../support/batches.ts';
 import { startTestNode } from '../../support/test-node.ts';
 

@@ -1,7 +1,7 @@
 /** FAULT-163: clients that request much data and never read it use a limited amount of memory. */
 import { expect, test } from 'vitest';
+import { responseReserveShare } from '../../../../admission/src/limits.ts';
 import { memoryShares } from '../../../src/index.ts';
-import { responseReserveShare } from '../../../src/limits.ts';
 import { batchOf } from '../../support/batches.ts';
 import { startTestNode } from '../../support/test-node.ts';
 

@@ -4,7 +4,7 @@
  */
 import { ApiKey } from '@ottla/kafka-protocol';
 import { expect, test } from 'vitest';
-import { frameSilenceMsPressed } from '../../../../src/limits.ts';
+import { frameSilenceMsPressed } from '../../../../../kafka-listener/src/limits.ts';
 import { batchOf } from '../../../support/batches.ts';
 import type { TestClient } from '../../../support/test-client.ts';
 import { startTestNode, type TestNode } from '../../../support/test-node.ts';

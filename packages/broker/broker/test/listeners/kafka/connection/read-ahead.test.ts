@@ -1,6 +1,6 @@
 /** FAULT-133: the disconnect of a client with unread requests is detected immediately. */
 import { expect, test } from 'vitest';
-import { readAheadBytesMax } from '../../../../src/limits.ts';
+import { readAheadBytesMax } from '../../../../../kafka-listener/src/limits.ts';
 import { batchOf } from '../../../support/batches.ts';
 import { startTestNode } from '../../../support/test-node.ts';
 

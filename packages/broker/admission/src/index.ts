@@ -1,0 +1,12 @@
+export { Admission } from './admission.ts';
+export { Authorizer, type Ground, nodeCaller, type Requester } from './authorization/authorizer.ts';
+export { grpcRules, kafkaRules, type RequestRules } from './authorization/request-rules.ts';
+export { authorizerSettingDeclarations, authorizerSettings } from './authorization/settings.ts';
+export { authorizedOperations } from './authorized-operations.ts';
+export { connectionsAllowed } from './connection-limits.ts';
+export { DiskSpace } from './disk-space.ts';
+export { ungrantedFrameBytesMax } from './limits.ts';
+export { MemoryBudget } from './memory-budget.ts';
+export { ClientQuotas } from './quotas/client-quotas.ts';
+export { RateWindow } from './quotas/rate-window.ts';
+export { Throttle } from './quotas/throttle.ts';

@@ -1,0 +1,56 @@
+/** The bounds of connections, memory, disk space and quotas. */
+
+/**
+ * Bytes of a frame that a connection may hold before the frame's memory is granted. Beyond it, reading stops until
+ * memory is granted. An unauthenticated connection may send no larger frame; it is closed.
+ */
+export const ungrantedFrameBytesMax: number = 64 * 1024;
+
+/**
+ * The share of the request memory for large incomplete frames. Beyond it, such frames wait, unless there is no other
+ * one.
+ */
+export const frameShareOfMemory: number = 1 / 3;
+/**
+ * The same share for smaller incomplete frames. Even beside the largest possible frame, some memory remains for frames
+ * that arrive complete.
+ */
+export const ordinaryFrameShareOfMemory = 0.45;
+/** Bytes from which a frame counts as large. */
+export const largeFrameBytesMin: number = 2 * 1024 * 1024;
+
+/**
+ * Connections of one public port, as a share of the files that the process may open. Further connections are closed
+ * immediately.
+ */
+export const connectionsShare = 0.25;
+/**
+ * Open files that are reserved for logs, metadata and other ports, if the process may open many. All others are
+ * available for the connections of one port.
+ */
+export const filesBesideConnections = 8_000;
+
+/** The share of the response memory that is reserved for clients that hold none, however slowly the others read. */
+export const responseReserveShare = 0.25;
+
+/** Milliseconds between two checks of the free space on the volume of the logs. */
+export const diskSpaceCheckMs = 1000;
+/** The share of the volume that must be free for writes of clients, if `log.min.free.bytes` is not set. */
+export const freeBytesShare = 0.05;
+/** The free space in bytes with which clients can always write, if `log.min.free.bytes` is not set. */
+export const freeBytesWantedMax: number = 1024 * 1024 * 1024;
+
+/**
+ * Clients (pairs of user and client id) whose quotas are cached. Beyond it, the least recently used one is removed and
+ * looked up again when needed.
+ */
+export const quotaClientsMax = 10_000;
+/** Windows that measure clients with quotas. Beyond it, an idle one is removed, or else the oldest. */
+export const quotaWindowsMax = 20_000;
+/** Characters of a client id that count for quotas. Longer ids with the same beginning share a quota. */
+export const quotaClientIdCharsMax = 256;
+/**
+ * The maximum time for which a client over its quota is not read, in milliseconds. Then one more request is read and
+ * checked.
+ */
+export const throttleMsMax = 300_000;

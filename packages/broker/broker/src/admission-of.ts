@@ -1,0 +1,41 @@
+import { Admission, Authorizer, authorizerSettings, connectionsAllowed } from '@ottla/admission';
+import { AuditLog, Authenticator, loginSettings, OpenCalls, Passwords } from '@ottla/login';
+import type { BrokerOptions } from './broker-options.ts';
+import type { BrokerSettings } from './settings.ts';
+
+/** The checks of a broker with these settings. */
+export function admissionOf(options: BrokerOptions, settings: BrokerSettings): Admission {
+  const { platform, metadata, login } = options;
+  const audit = new AuditLog(platform, login.isSecured);
+  const ports = { clock: platform.clock, timers: platform.timers, randomness: platform.randomness.stream('logins') };
+  const passwords = new Passwords({ ...ports, hashing: login.hashing, metadata });
+  const authenticator = new Authenticator({
+    ...ports,
+    ...login,
+    settings: loginSettings(options.settings),
+    passwords,
+    audit,
+  });
+  return new Admission({
+    audit,
+    authenticator,
+    openCalls: new OpenCalls({ ...ports, endOf: (principal) => authenticator.endOf(principal) }),
+    authorizer: new Authorizer({
+      ...authorizerSettings(options.settings),
+      refused: (caller, operation, resource) => audit.refused(caller, { operation, resource }),
+    }),
+    connectionsMax: connectionsAllowed(settings.connectionsMax, options.handlesMax),
+    connectionsPerAddressMax: settings.connectionsPerIpMax,
+    requestMemoryBytes: settings.memory.requestBytes,
+    readAheadMemoryBytes: settings.memory.readAheadBytes,
+    responseMemoryBytes: settings.memory.responseBytes,
+    pendingWrites: options.logManager.pendingWrites,
+    pendingWriteBytesMax: settings.memory.writeQueueBytes,
+    quotas: {
+      clock: options.platform.clock,
+      metrics: options.platform.metrics,
+      samples: settings.quotaWindowNum,
+      sampleMs: settings.quotaWindowSizeSeconds * 1000,
+    },
+  });
+}

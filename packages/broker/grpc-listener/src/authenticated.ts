@@ -1,0 +1,204 @@
+/**
+ * Gives each gRPC call its caller before its handler begins. No message is read until then. The call ends when the login
+ * ends or the caller loses a right.
+ */
+
+import type { Admission } from '@ottla/admission';
+import {
+  assert,
+  type BufferRef,
+  ErrorCode,
+  type RpcCallInfo,
+  RpcError,
+  type RpcRegistration,
+  type RpcStream,
+  type RpcStreamHandler,
+  type Timer,
+  type Timers,
+} from '@ottla/base';
+import { type Authentication, type Caller, type Principal, refused, type TrackedCall } from '@ottla/login';
+import { asRpcError, coordinationService } from '@ottla/rpc';
+import { expiredCallsMsMax } from './limits.ts';
+
+// Only this process can set it, because no message can contain a symbol.
+const callerKey = Symbol('caller');
+
+interface MarkedCall extends RpcCallInfo {
+  readonly [callerKey]?: Caller;
+}
+
+/** The same call from a caller that was authenticated elsewhere, for example by the HTTP listener. */
+export function withCaller(call: RpcCallInfo, caller: Caller): RpcCallInfo {
+  const marked: MarkedCall = { ...call, [callerKey]: caller };
+  return marked;
+}
+
+/** The caller of a call that has passed `authenticated`. */
+export function knownCaller(call: RpcCallInfo): Caller {
+  const caller = (call as MarkedCall)[callerKey];
+  assert(caller !== undefined, 'a handler gets only authenticated calls');
+  return caller;
+}
+
+/** The same method for authenticated callers only. */
+export function authenticated(registration: RpcRegistration, admission: Admission, timers: Timers): RpcRegistration {
+  const parts = { admission, registration, timers };
+  return { ...registration, handler: (stream, call) => new AuthenticatedCall(parts, stream, call) };
+}
+
+function authenticate({ authenticator }: Admission, call: MarkedCall): Authentication | Promise<Authentication> {
+  const { [callerKey]: caller, security, peer, metadata } = call;
+  if (caller !== undefined) return { caller };
+  if (security === undefined) return refused('The listener has no security protocol.');
+  // The library writes an IPv6 address without brackets, so the port follows the last colon.
+  const [, host = peer, port] = /^\[?(.*?)\]?:(\d+)$/.exec(peer) ?? [];
+  return authenticator.authenticateSoon({
+    listener: 'grpc',
+    security,
+    host,
+    port: port === undefined ? undefined : Number(port),
+    authorization: metadata.get('authorization'),
+    clientId: metadata.get('ottla-client-id'),
+    through: call.listener,
+  });
+}
+
+interface MethodParts {
+  readonly admission: Admission;
+  readonly registration: RpcRegistration;
+  readonly timers: Timers;
+}
+
+/** waiting for the login → open → over. */
+class AuthenticatedCall implements RpcStreamHandler<unknown> {
+  readonly #admission: Admission;
+  readonly #registration: RpcRegistration;
+  readonly #timers: Timers;
+  readonly #stream: RpcStream<unknown>;
+  readonly #call: RpcCallInfo;
+  #inner: RpcStreamHandler<unknown> | undefined;
+  #tracked: TrackedCall | undefined;
+  #grace: Timer | undefined;
+  /** It is checked again with the request, because a client can delay that. */
+  #unaryPrincipal: Principal | undefined;
+  #hasEnded = false;
+  #isOver = false;
+
+  constructor({ admission, registration, timers }: MethodParts, stream: RpcStream<unknown>, call: RpcCallInfo) {
+    this.#admission = admission;
+    this.#registration = registration;
+    this.#timers = timers;
+    this.#stream = stream;
+    this.#call = call;
+    const result = authenticate(admission, call);
+    if (!('then' in result)) {
+      this.#begin(result);
+      return;
+    }
+    stream.pause();
+    result
+      .then((later) => {
+        if (this.#isOver) return;
+        if (later.refusal === undefined) stream.resume();
+        this.#begin(later);
+        if (this.#hasEnded) this.#inner?.ended();
+      })
+      .catch((thrown: unknown) => this.#abort(asRpcError(thrown)));
+  }
+
+  #begin({ caller, refusal }: Authentication): void {
+    if (refusal !== undefined) {
+      const kafkaCode = refusal.isRetriable ? undefined : ErrorCode.SASL_AUTHENTICATION_FAILED;
+      this.#abort(
+        new RpcError(refusal.isRetriable ? 'unavailable' : 'unauthenticated', refusal.message, { kafkaCode }),
+      );
+      return;
+    }
+    const { authenticator, openCalls } = this.#admission;
+    const ended = authenticator.endOf(caller.principal);
+    if (ended !== undefined) {
+      this.#abort(ended);
+      return;
+    }
+    this.#call.loggedIn?.();
+    // A unary call that has begun its work may complete, so that its client knows the result.
+    const isUnary = this.#registration.method.kind === 'unary';
+    const openCall = isUnary ? undefined : openCalls.open(caller.principal, (error) => this.#lose(error));
+    this.#tracked = openCall;
+    this.#unaryPrincipal = isUnary ? caller.principal : undefined;
+    const stream = openCall === undefined ? this.#stream : this.#innerStream();
+    try {
+      this.#inner = this.#registration.handler(stream, withCaller(this.#call, { ...caller, openCall }));
+    } catch (thrown) {
+      this.#abort(asRpcError(thrown));
+    }
+  }
+
+  #innerStream(): RpcStream<unknown> {
+    const stream = this.#stream;
+    return {
+      write: (message, released) => stream.write(message, released),
+      pause: () => stream.pause(),
+      resume: () => stream.resume(),
+      end: () => {
+        this.#release();
+        stream.end();
+      },
+      abort: (error) => {
+        this.#release();
+        stream.abort(error);
+      },
+    };
+  }
+
+  /**
+   * The login or a right has ended. Clients cannot repeat a change of a key whose result is unknown. So at the expiry of a
+   * token, which has no Kafka code, that stream begins no further request and answers the begun ones.
+   */
+  #lose(error: RpcError): void {
+    if (error.kafkaCode !== undefined || this.#registration.method.path !== coordinationService.call.path) {
+      this.#abort(error);
+      return;
+    }
+    this.#grace = this.#timers.after(expiredCallsMsMax, () => this.#abort(error));
+    this.#inner?.closing?.();
+  }
+
+  #release(): void {
+    this.#tracked?.close();
+    this.#grace?.cancel();
+  }
+
+  #abort(error: RpcError): void {
+    this.#stream.pause();
+    this.#stream.abort(error);
+    this.failed(error);
+  }
+
+  message(message: unknown, bufferRef?: BufferRef): void {
+    const ended = this.#unaryPrincipal && this.#admission.authenticator.endOf(this.#unaryPrincipal);
+    if (ended === undefined) this.#inner?.message(message, bufferRef);
+    else this.#abort(ended);
+  }
+
+  drained(): void {
+    this.#inner?.drained();
+  }
+
+  ended(): void {
+    this.#hasEnded = true;
+    this.#inner?.ended();
+  }
+
+  closing(): void {
+    if (this.#inner === undefined) this.#abort(new RpcError('unavailable', 'The node is stopping.'));
+    else this.#inner.closing?.();
+  }
+
+  failed(error: RpcError): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#release();
+    this.#inner?.failed(error);
+  }
+}

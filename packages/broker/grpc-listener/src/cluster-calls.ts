@@ -1,0 +1,79 @@
+/** The calls of the `Cluster` service: the nodes, and the leaders of partitions. */
+
+import { nodeCaller } from '@ottla/admission';
+import { type Caller, clusterResource } from '@ottla/login';
+import { topicNamed } from '@ottla/partitions';
+import type { DescribeClusterResponse, GetMetadataRequest, GetMetadataResponse, Node, TopicMetadata } from '@ottla/rpc';
+import { type NodeDescription, offsetsTopicName, type TopicDescription, transactionTopicName } from '@ottla/services';
+import type { GrpcListenerParts } from './listener-parts.ts';
+import { itemError } from './proto-values.ts';
+
+export async function getMetadata(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  request: GetMetadataRequest,
+): Promise<GetMetadataResponse> {
+  const requested = request.allTopics ? ('all' as const) : request.topics.map(topicNamed);
+  const outcomes =
+    request.allowAutoCreate && requested !== 'all' ? await parts.services.topics.ensure(caller, requested) : undefined;
+  const { clusterId, controllerId, nodes } = nodesFor(parts, caller);
+  const described =
+    requested === 'all'
+      ? parts.services.topics.describe(caller, requested)
+      : requested.flatMap((topic) =>
+          parts.services.topics.describe(mayFindCoordinators(parts, caller, topic.name) ? nodeCaller : caller, [topic]),
+        );
+  const topics = described.map((topic) => {
+    const creation = topic.name === undefined ? undefined : outcomes?.get(topic.name);
+    const why = creation === undefined || creation.code === 0 ? topic.outcome : creation;
+    return { ...metadataOf(topic, why), created: creation?.isNew === true ? true : undefined };
+  });
+  return { clusterId, controllerId, nodes, topics };
+}
+
+/** The admin client finds coordinators as the leaders of these topics. Their records need the usual rights. */
+function mayFindCoordinators({ admission }: GrpcListenerParts, caller: Caller, topic: string | undefined): boolean {
+  if (topic === transactionTopicName) return admission.authorizer.permitsAny(caller, 'describe', 'transactionalId');
+  if (topic !== offsetsTopicName) return false;
+  return (
+    admission.authorizer.permitsAny(caller, 'describe', 'group') ||
+    admission.permits(caller, 'describe', clusterResource)
+  );
+}
+
+export async function describeCluster(parts: GrpcListenerParts, caller: Caller): Promise<DescribeClusterResponse> {
+  return nodesFor(parts, caller);
+}
+
+/** The nodes with their addresses for the caller. A named listener leads only to nodes that have it too. */
+function nodesFor({ services }: GrpcListenerParts, { through }: Caller): DescribeClusterResponse {
+  const { nodes, ...cluster } = services.cluster.describe('grpc', { through });
+  const reachable = through === undefined ? nodes : nodes.filter(({ port }) => port !== undefined);
+  return { ...cluster, nodes: reachable.map(nodeOf) };
+}
+
+/**
+ * A node without a known address has an empty host. The client then continues to use the address that it is connected
+ * to.
+ */
+function nodeOf(node: NodeDescription): Node {
+  return { id: node.id, host: node.host ?? '', port: node.port ?? 0, rack: node.rack ?? '' };
+}
+
+function metadataOf(topic: TopicDescription, why: TopicDescription['outcome']): TopicMetadata {
+  return {
+    error: itemError(why.code, why.message),
+    name: topic.name ?? '',
+    topicId: topic.topicId,
+    internal: topic.internal,
+    partitions: topic.partitions.map((partition) => ({
+      error: itemError(partition.error),
+      partition: partition.index,
+      leaderId: partition.leaderId,
+      leaderEpoch: partition.leaderEpoch,
+      replicaIds: partition.replicas,
+      inSyncReplicaIds: partition.isr,
+      offlineReplicaIds: partition.offlineReplicas,
+    })),
+  };
+}

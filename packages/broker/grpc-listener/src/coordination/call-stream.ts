@@ -1,0 +1,192 @@
+/**
+ * `Coordination.Call`: a client may have many requests in flight. Each one has an id and is answered when it is
+ * complete.
+ */
+import { messageOf, RpcError, type RpcServerHandler, type RpcStream, type RpcStreamHandler } from '@ottla/base';
+import type { Caller } from '@ottla/login';
+import {
+  type CallRequest,
+  type CallRequests,
+  type CallResponse,
+  type CallResponses,
+  coordinationService,
+  PackWriter,
+} from '@ottla/rpc';
+import type { ApiMeter } from '@ottla/services';
+import { resumeCall } from '../guarded.ts';
+import { coordinationCallsInFlightMax, coordinationCallsPerMessageMax } from '../limits.ts';
+import { callerOf, type GrpcListenerParts } from '../listener-parts.ts';
+import { costOfRequest } from '../quota-costs.ts';
+import { ReadingGate } from '../reading-gate.ts';
+import { answerTo } from './coordination-calls.ts';
+import { bytesOfAnswer } from './coordination-to-proto.ts';
+import { LongReads } from './long-reads.ts';
+
+/** Serves the stream. */
+export function callStream(parts: GrpcListenerParts): RpcServerHandler<CallRequests, CallResponses> {
+  return (stream, call) => new CallStream(parts, stream, callerOf(parts, call));
+}
+
+/** A request in flight. */
+interface Call {
+  readonly request: CallRequest;
+  /** The memory that it uses until it is answered. */
+  readonly bytes: number;
+  readonly isLong: boolean;
+}
+
+class CallStream implements RpcStreamHandler<CallRequests> {
+  readonly #parts: GrpcListenerParts;
+  readonly #stream: RpcStream<CallResponses>;
+  readonly #answers: PackWriter<CallResponse>;
+  readonly #caller: Caller;
+  readonly #gate: ReadingGate;
+  readonly #meter: ApiMeter;
+  readonly #longReads: LongReads;
+  /** Responses that wait until the client has read the earlier ones. */
+  #late: (readonly [Call, CallResponse])[] = [];
+  #isEnding = false;
+  #isOver = false;
+
+  constructor(parts: GrpcListenerParts, stream: RpcStream<CallResponses>, caller: Caller) {
+    this.#parts = parts;
+    this.#stream = stream;
+    this.#caller = caller;
+    this.#meter = parts.metrics.api('Call');
+    this.#gate = new ReadingGate(stream, parts, { inFlightMax: coordinationCallsInFlightMax });
+    this.#longReads = new LongReads(() => this.#gate.isWritable);
+    this.#answers = new PackWriter({
+      timers: parts.platform.timers,
+      bytesOf: bytesOfAnswer,
+      write: (responses) => this.#gate.wrote(stream.write({ responses })),
+      failed: (error) => this.#fail(error),
+    });
+  }
+
+  message({ requests }: CallRequests): void {
+    // The stream ends: what comes in late is not begun, and the client asks another node.
+    if (requests.length > coordinationCallsPerMessageMax) {
+      const most = `one message holds at most ${coordinationCallsPerMessageMax} requests, not ${requests.length}; send more messages`;
+      this.#fail(new RpcError('invalidArgument', most));
+      return;
+    }
+    for (const request of requests) if (!this.#isEnding && !this.#isOver) this.#begin(request);
+  }
+
+  #begin(request: CallRequest): void {
+    const bytes = bytesOf(request);
+    const isLong = longReads.has(request.ask?.kind);
+    const call = { request, bytes, isLong };
+    this.#gate.entered(bytes);
+    this.#gate.throttle(costOfRequest(this.#parts, this.#caller));
+    if (isLong) this.#longReads.add(() => this.#do(call));
+    else this.#do(call);
+  }
+
+  #do(call: Call): void {
+    const timing = this.#parts.metrics.begin(this.#meter, 0);
+    answerTo(this.#parts, this.#caller, call.request).then(
+      (response) => {
+        timing.answered();
+        this.#resume(() => this.#done(call, response));
+      },
+      (thrown: unknown) => {
+        timing.answered();
+        this.#fail(thrown);
+      },
+    );
+    timing.handled();
+  }
+
+  drained(): void {
+    this.#gate.drained();
+    this.#resume(() => {
+      this.#giveLate();
+      this.#longReads.startWaiting();
+    });
+  }
+
+  ended(): void {
+    this.#isEnding = true;
+    this.#endWhenIdle();
+  }
+
+  /** The server is shutting down: requests in flight are answered, and then the stream ends. */
+  closing(): void {
+    this.ended();
+  }
+
+  failed(): void {
+    this.#isOver = true;
+    this.#late = [];
+    this.#longReads.drop();
+    this.#answers.drop();
+    this.#gate.close();
+  }
+
+  /**
+   * A response that cannot be sent yet is not encoded. In this form it shares its values with the metadata image and
+   * needs little memory.
+   */
+  #done(call: Call, response: CallResponse): void {
+    if (this.#isOver) return;
+    if (this.#gate.isWritable) this.#answer(call, response);
+    else this.#late.push([call, response]);
+  }
+
+  #giveLate(): void {
+    let given = 0;
+    while (!this.#isOver && this.#gate.isWritable) {
+      const next = this.#late[given];
+      if (next === undefined) break;
+      given += 1;
+      this.#answer(...next);
+    }
+    this.#late.splice(0, given);
+  }
+
+  #answer({ bytes, isLong }: Call, response: CallResponse): void {
+    this.#answers.add(response);
+    this.#gate.answered(bytes, true);
+    if (isLong) this.#longReads.answered();
+    this.#endWhenIdle();
+  }
+
+  /** A request was invalid. The stream ends, because the client's next requests may be invalid too. */
+  #fail(thrown: unknown): void {
+    if (this.#isOver) return;
+    this.failed();
+    this.#stream.abort(
+      thrown instanceof RpcError ? thrown : new RpcError('internal', messageOf(thrown), { cause: thrown }),
+    );
+  }
+
+  /** Continues the call from a callback outside the stream. */
+  #resume(work: () => void): void {
+    const call = { path: coordinationService.call.path, stream: this.#stream, failed: () => this.failed() };
+    resumeCall(this.#parts.platform.logger, call, work);
+  }
+
+  #endWhenIdle(): void {
+    if (!this.#isEnding || this.#isOver || this.#gate.inFlight > 0) return;
+    this.#answers.flush();
+    this.failed();
+    this.#stream.end();
+  }
+}
+
+/** Reads whose answers may have many parts. */
+const longReads: ReadonlySet<string | undefined> = new Set(['list', 'election', 'sessions', 'elections']);
+
+/** The memory that a request uses until it is answered. */
+function bytesOf({ ask }: CallRequest): number {
+  if (ask?.kind === 'campaign') return ask.value.value.byteLength + requestBytes;
+  if (ask?.kind !== 'transaction') return requestBytes;
+  let bytes = requestBytes;
+  for (const { operation } of [...ask.value.operations, ...ask.value.otherwise])
+    bytes += operation?.kind === 'put' ? operation.value.value.byteLength : requestBytes;
+  return bytes;
+}
+
+/** The size of a small request and its bookkeeping. */
+const requestBytes = 200;

@@ -1,0 +1,169 @@
+/** Serves one request of the `Coordination` service. */
+import { ErrorCode, type ProtocolOutcome, RpcError } from '@ottla/base';
+import type { Caller } from '@ottla/login';
+import { type Candidate, type KeyList, type KeyState, type ReplyTo, sizeOfKey } from '@ottla/metadata-core';
+import type { CallRequest, CallResponse } from '@ottla/rpc';
+import type { CoordinationCommand, Found } from '@ottla/services';
+import { electionBytesMax, listBytesMax } from '../limits.ts';
+import { failureOf, itemError } from '../proto-values.ts';
+import { wireCandidacy, wireCandidate, wireKey, wireTransaction } from './coordination-to-proto.ts';
+import { type ListingParts, listElections, listSessions } from './listings.ts';
+import { electionOf, mustBePath, mustBePrefix, sessionOf, transactOf } from './proto-to-coordination.ts';
+
+type Answer = NonNullable<CallResponse['answer']>;
+type Ask = NonNullable<CallRequest['ask']>;
+
+/**
+ * An invalid request gets an error response and does not end the stream, because other requests of the client are in
+ * flight.
+ */
+export async function answerTo(parts: ListingParts, caller: Caller, request: CallRequest): Promise<CallResponse> {
+  const { correlationId } = request;
+  const answer = await orRefused(() => answerOf(parts, caller, askOf(request), request.requestId));
+  return 'kind' in answer
+    ? { correlationId, error: undefined, answer }
+    : { correlationId, error: itemError(answer.code, answer.message), answer: undefined };
+}
+
+function askOf({ correlationId, ask }: CallRequest): Ask {
+  if (ask !== undefined) return ask;
+  throw failureOf(ErrorCode.INVALID_REQUEST, `request ${correlationId} is empty; set one field of ask`);
+}
+
+async function orRefused(work: () => Promise<Answer | ProtocolOutcome>): Promise<Answer | ProtocolOutcome> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!(error instanceof RpcError) || error.kafkaCode === undefined) throw error;
+    return { code: error.kafkaCode as ErrorCode, message: error.message };
+  }
+}
+
+async function answerOf(
+  parts: ListingParts,
+  caller: Caller,
+  ask: Ask,
+  requestId: string,
+): Promise<Answer | ProtocolOutcome> {
+  const { coordination } = parts.services;
+  const change = async <Command extends CoordinationCommand>(
+    command: Command,
+    notify: (reply: ReplyTo<Command>) => Answer | ProtocolOutcome,
+  ): Promise<Answer | ProtocolOutcome> => {
+    const result = await coordination.change(caller, command, requestId);
+    return result.ok ? notify(result.reply) : result.outcome;
+  };
+  switch (ask.kind) {
+    case 'openSession': {
+      const { owner, timeoutMs } = ask.value;
+      return change({ kind: 'openSession', owner, timeoutMs }, ({ outcome, sessionId }) =>
+        unless(outcome, { kind: 'sessionOpened', value: { sessionId } }),
+      );
+    }
+    case 'keepAlive':
+      return unless(await coordination.keepAlive(caller, sessionOf(ask.value.sessionId)), { kind: 'keptAlive' });
+    case 'closeSession': {
+      const sessionIds = [sessionOf(ask.value.sessionId)];
+      return change({ kind: 'endSessions', sessionIds, reason: 'closed' }, ({ sessions: [ended] }) =>
+        unless(ended?.outcome, { kind: 'sessionClosed' }),
+      );
+    }
+    case 'transaction':
+      return change(transactOf(ask.value), (reply) =>
+        unless(reply.outcome, { kind: 'transaction', value: wireTransaction(reply) }),
+      );
+    case 'campaign': {
+      const { election, sessionId, value, immediate } = ask.value;
+      const requested = { ...electionOf(election), sessionId: sessionOf(sessionId), value, wait: !immediate };
+      return change({ kind: 'campaign', ...requested }, (reply) =>
+        unless(reply.outcome, { kind: 'campaign', value: wireCandidacy(reply) }),
+      );
+    }
+    case 'resign': {
+      const { election, sessionId, campaigned } = ask.value;
+      const requested = { ...electionOf(election), sessionId: sessionOf(sessionId), campaigned: campaigned as never };
+      return change({ kind: 'resign', ...requested }, ({ outcome }) => unless(outcome, { kind: 'resigned' }));
+    }
+    default:
+      return readOf(parts, caller, ask);
+  }
+}
+
+async function readOf(
+  parts: ListingParts,
+  caller: Caller,
+  ask: Extract<Ask, { kind: 'get' | 'list' | 'election' | 'sessions' | 'elections' }>,
+): Promise<Answer | ProtocolOutcome> {
+  const { coordination } = parts.services;
+  switch (ask.kind) {
+    case 'get':
+      mustBePath(ask.value.path);
+      return answered(await coordination.key(caller, ask.value), gotten);
+    case 'list': {
+      const { prefix, after, limit } = ask.value;
+      mustBePrefix(prefix);
+      mustBePrefix(after);
+      const query = { ...ask.value, after: after === '' ? undefined : after, limit: limit > 0 ? limit : Infinity };
+      return answered(await coordination.keys(caller, query), listed);
+    }
+    case 'election': {
+      const { election, limit, stale } = ask.value;
+      const query = { election: electionOf(election), limit: Math.max(1, limit), stale };
+      return answered(await coordination.candidates(caller, query), elected);
+    }
+    case 'sessions':
+      return { kind: 'sessions', value: await listSessions(parts, caller, ask.value) };
+    case 'elections':
+      return { kind: 'elections', value: await listElections(parts, caller, ask.value) };
+  }
+}
+
+function answered<Value>(
+  found: Found<Value>,
+  answer: (value: Value, revision: number) => Answer,
+): Answer | ProtocolOutcome {
+  return 'code' in found ? found : answer(found.value, found.image.coordination.revision);
+}
+
+function gotten(key: KeyState | undefined, revision: number): Answer {
+  return { kind: 'get', value: { key: wireKey(key), revision } };
+}
+
+/** As many keys as fit into one response. */
+function listed({ keys, more }: KeyList, revision: number): Answer {
+  const fitting = fittingCount(keys);
+  const value = {
+    keys: keys.slice(0, fitting).map((key) => wireKey(key)),
+    more: more || fitting < keys.length,
+    revision,
+  };
+  return { kind: 'list', value };
+}
+
+function fittingCount(keys: readonly KeyState[]): number {
+  let bytes = 0;
+  for (const [at, key] of keys.entries()) {
+    bytes += sizeOfKey(key);
+    if (bytes > listBytesMax && at > 0) return at;
+  }
+  return keys.length;
+}
+
+function elected(candidates: readonly Candidate[], revision: number): Answer {
+  let bytes = 0;
+  for (const [at, { value }] of candidates.entries()) {
+    bytes += candidateBytes + value.byteLength;
+    if (bytes > electionBytesMax) {
+      const sentence = `${candidates.length} candidates do not fit into a response of 4 MiB; set limit to ${at} or less`;
+      throw failureOf(ErrorCode.INVALID_REQUEST, sentence);
+    }
+  }
+  return { kind: 'election', value: { candidates: candidates.map((candidate) => wireCandidate(candidate)), revision } };
+}
+
+/** The numbers of a candidate and the headers of its fields, at most. */
+const candidateBytes = 48;
+
+function unless(outcome: ProtocolOutcome | undefined, answer: Answer): Answer | ProtocolOutcome {
+  return outcome === undefined || outcome.code === ErrorCode.NONE ? answer : outcome;
+}

@@ -1,0 +1,19 @@
+/** The call of the `Diagnosis` service. */
+
+import type { Caller } from '@ottla/login';
+import type { ExamineNodeResponse } from '@ottla/rpc';
+import type { GrpcListenerParts } from './listener-parts.ts';
+import { failureOf } from './proto-values.ts';
+
+export async function examineNode(parts: GrpcListenerParts, caller: Caller): Promise<ExamineNodeResponse> {
+  const found = await parts.services.diagnosis.examine(caller);
+  if ('code' in found) throw failureOf(found.code, found.message);
+  const { openFilesMax = 0, kafka, disk, ...rest } = found;
+  const { syncMs, ...volume } = disk;
+  return {
+    ...rest,
+    openFilesMax,
+    disk: { ...volume, syncMicros: syncMs.map((ms) => Math.round(ms * 1000)) },
+    kafka: kafka === undefined ? undefined : { host: kafka.host ?? '', port: kafka.port ?? 0 },
+  };
+}

@@ -1,0 +1,25 @@
+/** The address of the node that coordinates a group or a transactional id, for clients that asked another one. */
+import { ErrorCode } from '@ottla/base';
+import type { Caller } from '@ottla/login';
+import type { Node } from '@ottla/rpc';
+import type { GrpcListenerParts } from '../listener-parts.ts';
+
+/** The coordinator, or the reason why there is none. */
+export type FoundCoordinator = { readonly node: Node } | { readonly error: ErrorCode; readonly message: string };
+
+export async function coordinatorOf(
+  { services }: Pick<GrpcListenerParts, 'services'>,
+  caller: Caller,
+  id: string,
+  of: 'groups' | 'transactions' = 'groups',
+): Promise<FoundCoordinator> {
+  const { error, message, nodeId } = await services[of].findCoordinator(caller, id);
+  if (error !== ErrorCode.NONE) return { error, message };
+  const node = services.cluster.describe('grpc', { through: caller.through }).nodes.find((one) => one.id === nodeId);
+  if (node?.port === undefined)
+    return {
+      error: ErrorCode.COORDINATOR_NOT_AVAILABLE,
+      message: `node ${nodeId} coordinates the ${of === 'groups' ? 'group' : 'transaction'} and is down`,
+    };
+  return { node: { id: node.id, host: node.host ?? '', port: node.port, rack: node.rack ?? '' } };
+}

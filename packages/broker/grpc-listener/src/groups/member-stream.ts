@@ -1,0 +1,294 @@
+/**
+ * `Membership.Join`: passes the state of a member to the coordinator, and sends the assignment back.
+ *
+ *   new ── first request ──▶ member ── leaves | refused | session timeout ──▶ over
+ *                             member ── stream breaks ──▶ away ── session timeout | another stream ──▶ over
+ *
+ * There are no quotas here, because a delayed heartbeat would cost the member its partitions.
+ */
+import {
+  ErrorCode,
+  RpcError,
+  type RpcServerHandler,
+  type RpcStream,
+  type RpcStreamHandler,
+  type Timer,
+} from '@ottla/base';
+import type { ConsumerHeartbeatReply } from '@ottla/coordinators';
+import type { ConsumerGroupHeartbeatRequest } from '@ottla/kafka-protocol';
+import type { Caller } from '@ottla/login';
+import { type JoinRequest, type JoinResponse, type MemberTopic, membershipService } from '@ottla/rpc';
+import type { GroupResult } from '@ottla/services';
+import { resumeCall } from '../guarded.ts';
+import { callerOf, type GrpcListenerParts } from '../listener-parts.ts';
+import { itemError } from '../proto-values.ts';
+import { coordinatorOf } from './coordinator-node.ts';
+import type { GroupStreams, StreamedMember } from './group-streams.ts';
+
+/** Serves the stream. */
+export function memberStream(
+  parts: GrpcListenerParts,
+  groups: GroupStreams,
+): RpcServerHandler<JoinRequest, JoinResponse> {
+  return (stream, call) => new MemberStream(parts, groups, stream, callerOf(parts, call));
+}
+
+/** The epoch with which a member leaves. */
+const leavingEpoch = -1;
+
+class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
+  readonly #parts: GrpcListenerParts;
+  readonly #groups: GroupStreams;
+  readonly #stream: RpcStream<JoinResponse>;
+  readonly #caller: Caller;
+  #request: JoinRequest | undefined;
+  #epoch = 0;
+  #assignment = 0;
+  #partitions: readonly MemberTopic[] = [];
+  #heartbeatIntervalMs = 0;
+  #answeredId: number | undefined;
+  #lastRequestMs = 0;
+  #timer: Timer | undefined;
+  #isAsking = false;
+  #asksAgain = false;
+  #isAway = false;
+  #isOver = false;
+
+  constructor(parts: GrpcListenerParts, groups: GroupStreams, stream: RpcStream<JoinResponse>, caller: Caller) {
+    this.#parts = parts;
+    this.#groups = groups;
+    this.#stream = stream;
+    this.#caller = caller;
+  }
+
+  get groupId(): string {
+    return this.#request?.groupId ?? '';
+  }
+
+  get memberId(): string {
+    return this.#request?.memberId ?? '';
+  }
+
+  get epoch(): number {
+    return this.#epoch;
+  }
+
+  message(request: JoinRequest): void {
+    if (this.#isOver) return;
+    const first = this.#request;
+    const problem = problemOf(request, first);
+    if (problem !== undefined) {
+      this.#finish();
+      this.#stream.abort(new RpcError('invalidArgument', problem));
+      return;
+    }
+    this.#request = request;
+    this.#lastRequestMs = this.#parts.platform.clock.monotonicMs();
+    if (first === undefined) this.#enter(request);
+    this.refresh();
+  }
+
+  /** A client that reconnects may have missed responses, so the epoch of its previous stream can be newer. */
+  #enter({ memberEpoch, sessionTimeoutMs }: JoinRequest): void {
+    const previous = this.#groups.enter(this);
+    this.#epoch = memberEpoch > 0 ? Math.max(memberEpoch, previous ?? 0) : 0;
+    this.#watch(sessionTimeoutMs);
+    // After a change of the ACLs the heartbeat is repeated. Its refusal ends the stream.
+    this.#caller.openCall?.keepWhile('group', () => {
+      this.refresh();
+      return undefined;
+    });
+  }
+
+  refresh(): void {
+    const request = this.#request;
+    if (request === undefined || this.#isOver || (this.#isAway && request.memberEpoch >= 0)) return;
+    if (this.#isAsking) {
+      this.#asksAgain = true;
+      return;
+    }
+    this.#isAsking = true;
+    this.#asksAgain = false;
+    const epoch = request.memberEpoch < 0 ? request.memberEpoch : this.#epoch;
+    this.#ask(heartbeatOf(request, epoch, this.#assignment), (result) => {
+      this.#isAsking = false;
+      if (!this.#isOver) this.#answered(request, epoch, result);
+    });
+  }
+
+  replaced(): void {
+    this.#finish();
+    if (!this.#isAway) this.#stream.end();
+  }
+
+  drained(): void {
+    // The responses are small, and there is at most one for each request or change.
+  }
+
+  /** The client stays a member until its session times out, unless it is leaving. Then the answer ends the stream. */
+  ended(): void {
+    if (this.#isOver || this.#isAway || (this.#request?.memberEpoch ?? 0) < 0) return;
+    this.failed();
+    this.#stream.end();
+  }
+
+  /** The node is shutting down. The member continues on another one. */
+  closing(): void {
+    if (this.#isOver || this.#isAway) return;
+    this.#finish();
+    this.#stream.abort(new RpcError('unavailable', 'the node is shut down; continue on another one'));
+  }
+
+  failed(): void {
+    this.#isAway = true;
+    if (this.#request === undefined) this.#finish();
+  }
+
+  #ask(request: ConsumerGroupHeartbeatRequest, answer: (result: GroupResult<ConsumerHeartbeatReply>) => void): void {
+    const { clientId = '', host } = this.#caller;
+    const heartbeat = { request, clientId, clientHost: host };
+    const call = { path: membershipService.join.path, stream: this.#stream, failed: () => this.#finish() };
+    this.#parts.services.groups.heartbeat(this.#caller, heartbeat, (result) =>
+      resumeCall(this.#parts.platform.logger, call, () => answer(result)),
+    );
+  }
+
+  #answered(request: JoinRequest, epoch: number, result: GroupResult<ConsumerHeartbeatReply>): void {
+    if (!result.ok) {
+      void this.#refused(request, result.error);
+      return;
+    }
+    const { errorCode, errorMessage, memberEpoch, heartbeatIntervalMs } = result.reply;
+    if (errorCode !== ErrorCode.NONE) {
+      this.#end(request, { error: itemError(errorCode as ErrorCode, errorMessage ?? '') });
+      return;
+    }
+    const isChanged = memberEpoch !== epoch;
+    if (isChanged || request.memberEpoch < 0) this.#groups.changed(request.groupId);
+    if (request.memberEpoch < 0) {
+      this.#end(request, {});
+      return;
+    }
+    this.#epoch = memberEpoch;
+    this.#heartbeatIntervalMs = heartbeatIntervalMs;
+    const isReassigned = this.#assign(result.reply);
+    if (isChanged || isReassigned || this.#answeredId !== request.correlationId) this.#send(request);
+    if (this.#asksAgain || this.#request !== request) this.refresh();
+  }
+
+  /** Returns whether the assignment has changed. */
+  #assign({ assignment, addedFrom }: ConsumerHeartbeatReply): boolean {
+    if (assignment === null || assignment === undefined) return false;
+    const { metadata, admission } = this.#parts;
+    const { topics: known } = metadata.image();
+    const partitions = assignment.topicPartitions.flatMap(({ topicId, partitions: indexes }): MemberTopic[] => {
+      const topic = known.get(topicId)?.name;
+      // Members with the same regular expression share its topics, but may have different rights.
+      if (topic === undefined || !admission.permits(this.#caller, 'describe', { kind: 'topic', name: topic }))
+        return [];
+      const first = addedFrom?.get(topicId) ?? Infinity;
+      const hasAdded = indexes.some((index) => index >= first);
+      return [{ topic, topicId, partitions: indexes, ...(hasAdded ? { addedFrom: first } : {}) }];
+    });
+    if (this.#assignment > 0 && JSON.stringify(partitions) === JSON.stringify(this.#partitions)) return false;
+    this.#assignment += 1;
+    this.#partitions = partitions;
+    return true;
+  }
+
+  #send({ correlationId, groupId, sessionTimeoutMs }: JoinRequest): void {
+    this.#answeredId = correlationId;
+    if (this.#isAway) return;
+    this.#stream.write({
+      correlationId,
+      memberEpoch: this.#epoch,
+      heartbeatIntervalMs: this.#heartbeatIntervalMs,
+      sessionTimeoutMs: Math.min(
+        sessionTimeoutMs,
+        this.#parts.services.groups.timesOf(groupId).consumerSessionTimeoutMs,
+      ),
+      assignment: this.#assignment,
+      partitions: this.#partitions,
+    });
+  }
+
+  async #refused(request: JoinRequest, error: ErrorCode): Promise<void> {
+    if (error !== ErrorCode.NOT_COORDINATOR) {
+      this.#end(request, { error: itemError(error) });
+      return;
+    }
+    // Later requests of this stream must not join while the client is about to be sent away.
+    this.#isAsking = true;
+    const found = await coordinatorOf(this.#parts, this.#caller, request.groupId);
+    if (this.#isOver) return;
+    if ('error' in found) this.#end(request, { error: itemError(found.error, found.message) });
+    else this.#end(request, { coordinator: found.node });
+  }
+
+  #end({ correlationId }: JoinRequest, why: Pick<JoinResponse, 'error' | 'coordinator'>): void {
+    this.#finish();
+    if (this.#isAway) return;
+    const nothing = { memberEpoch: 0, heartbeatIntervalMs: 0, sessionTimeoutMs: 0, assignment: 0, partitions: [] };
+    this.#stream.write({ correlationId, ...nothing, ...why });
+    this.#stream.end();
+  }
+
+  #finish(): void {
+    this.#isOver = true;
+    this.#timer?.cancel();
+    this.#groups.leave(this);
+  }
+
+  #watch(delayMs: number): void {
+    this.#timer = this.#parts.platform.timers.after(delayMs, () => {
+      const request = this.#request;
+      if (request === undefined || this.#isOver) return;
+      const leftMs = this.#lastRequestMs + request.sessionTimeoutMs - this.#parts.platform.clock.monotonicMs();
+      if (leftMs > 0) this.#watch(leftMs);
+      else this.#expire(request);
+    });
+  }
+
+  /** The client is silent: it leaves the group, and the others take over its partitions. */
+  #expire(request: JoinRequest): void {
+    this.#parts.platform.logger.info('group.member.expired', { group: request.groupId, member: request.memberId });
+    this.#ask(heartbeatOf(request, leavingEpoch, this.#assignment), () => this.#groups.changed(request.groupId));
+    const message = `nothing was received from the member for ${request.sessionTimeoutMs} ms`;
+    this.#end(request, { error: itemError(ErrorCode.UNKNOWN_MEMBER_ID, message) });
+  }
+}
+
+type HeartbeatTopic = NonNullable<ConsumerGroupHeartbeatRequest['topicPartitions']>[number];
+
+function problemOf(request: JoinRequest, first: JoinRequest | undefined): string | undefined {
+  if (request.memberId === '') return 'member_id is empty; choose a random UUID';
+  if (request.sessionTimeoutMs < 1 || request.rebalanceTimeoutMs < 1)
+    return 'session_timeout_ms and rebalance_timeout_ms must be at least 1';
+  if (first !== undefined && (request.groupId !== first.groupId || request.memberId !== first.memberId))
+    return 'all requests of a stream are about one member; open another stream for another one';
+  return undefined;
+}
+
+/**
+ * The owned partitions are passed only if the client knows the last assignment. A client that does not know it yet may
+ * still begin to read partitions of an earlier one.
+ */
+function heartbeatOf(request: JoinRequest, memberEpoch: number, assignment: number): ConsumerGroupHeartbeatRequest {
+  const { groupId, memberId, instanceId, rack, rebalanceTimeoutMs, topics, topicPattern } = request;
+  const isCurrent = request.assignment === assignment;
+  return {
+    ...{ groupId, memberId, memberEpoch, rebalanceTimeoutMs },
+    instanceId: instanceId === '' ? null : instanceId,
+    rackId: rack === '' ? null : rack,
+    // A member may leave without a right on its topics.
+    subscribedTopicNames: memberEpoch < 0 ? null : topics,
+    subscribedTopicRegex: memberEpoch === 0 && topicPattern === '' ? null : topicPattern,
+    serverAssignor: request.assignor ?? null,
+    topicPartitions: isCurrent
+      ? request.partitions.map(({ topicId, partitions }) => ({
+          topicId: topicId as HeartbeatTopic['topicId'],
+          partitions,
+        }))
+      : null,
+  };
+}

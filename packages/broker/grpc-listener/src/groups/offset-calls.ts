@@ -1,0 +1,73 @@
+/** `Membership.CommitOffsets` and `Membership.FetchOffsets`. */
+import { ErrorCode } from '@ottla/base';
+import type { Caller } from '@ottla/login';
+import type {
+  CommitOffsetsRequest,
+  CommitOffsetsResponse,
+  FetchOffsetsRequest,
+  FetchOffsetsResponse,
+} from '@ottla/rpc';
+import type { GroupResult } from '@ottla/services';
+import { lacking, type Rights } from '../lacking.ts';
+import type { GrpcListenerParts } from '../listener-parts.ts';
+import { failureOf, itemError, topicReference } from '../proto-values.ts';
+import { coordinatorOf } from './coordinator-node.ts';
+
+export async function commitOffsets(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  request: CommitOffsetsRequest,
+): Promise<CommitOffsetsResponse> {
+  const { groupId, memberId, memberEpoch, instanceId } = request;
+  const offsets = request.offsets.map((item) => ({ ...item, topic: topicReference(item.topic, item.topicId) }));
+  const commit = {
+    ...{ groupId, memberId, offsets },
+    instanceId: instanceId === '' ? null : instanceId,
+    generation: memberEpoch,
+    retentionMs: -1,
+  };
+  const result = await new Promise<GroupResult<readonly ErrorCode[]>>((resolve) => {
+    parts.services.groupOffsets.commit(caller, commit, resolve);
+  });
+  if (!result.ok) return { coordinator: await elsewhere(parts, caller, ['read', groupId], result.error), offsets: [] };
+  return {
+    offsets: request.offsets.map(({ topic, partition }, index) => {
+      const code = result.reply[index] ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+      return { topic, partition, error: itemError(...lacking(parts, caller, code, { topic: ['read', topic] })) };
+    }),
+  };
+}
+
+export async function fetchOffsets(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  { groupId, partitions, requireStable }: FetchOffsetsRequest,
+): Promise<FetchOffsetsResponse> {
+  const requested = partitions.map(({ topic, partition }) => ({ topic: topicReference(topic), partition }));
+  type Fetched = Parameters<Parameters<typeof parts.services.groupOffsets.fetch>[2]>[0];
+  const result = await new Promise<Fetched>((resolve) => {
+    parts.services.groupOffsets.fetch(caller, { groupId, partitions: requested, requireStable }, resolve);
+  });
+  if (!result.ok)
+    return { coordinator: await elsewhere(parts, caller, ['describe', groupId], result.error), offsets: [] };
+  return {
+    offsets: result.reply.map(({ offset, leaderEpoch, metadata, error: code }, index) => {
+      const { topic = '', partition = -1 } = partitions[index] ?? {};
+      const error = itemError(...lacking(parts, caller, code, { topic: ['describe', topic] }));
+      return { topic, partition, error, offset, leaderEpoch, metadata };
+    }),
+  };
+}
+
+/** The node to ask instead. Throws if the request failed for another reason. */
+async function elsewhere(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  group: NonNullable<Rights['group']>,
+  error: ErrorCode,
+) {
+  if (error !== ErrorCode.NOT_COORDINATOR) throw failureOf(...lacking(parts, caller, error, { group }));
+  const found = await coordinatorOf(parts, caller, group[1]);
+  if ('error' in found) throw failureOf(found.error, found.message);
+  return found.node;
+}

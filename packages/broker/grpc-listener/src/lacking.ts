@@ -1,0 +1,26 @@
+/** Several services return only an error code. The call knows which right the code stands for, and names it. */
+import { ErrorCode } from '@ottla/base';
+import type { Caller, Operation } from '@ottla/login';
+import type { GrpcListenerParts } from './listener-parts.ts';
+
+/** The operations that a call performs, each with the name of its resource. */
+export type Rights = Readonly<Partial<Record<'topic' | 'group' | 'transactionalId', readonly [Operation, string]>>>;
+
+const kinds: ReadonlyMap<ErrorCode, keyof Rights> = new Map<ErrorCode, keyof Rights>([
+  [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'topic'],
+  [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'group'],
+  [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 'transactionalId'],
+]);
+
+/** The code and the sentence that says who lacks which right. The sentence is empty for other errors. */
+export function lacking(
+  { admission }: Pick<GrpcListenerParts, 'admission'>,
+  caller: Caller,
+  code: ErrorCode,
+  rights: Rights,
+): [ErrorCode, string] {
+  const kind = kinds.get(code);
+  const right = kind && rights[kind];
+  if (kind === undefined || right === undefined) return [code, ''];
+  return [code, admission.authorizer.denial(caller, right[0], { kind, name: right[1] }).message];
+}

@@ -1,0 +1,150 @@
+/**
+ * The common part of the streams that carry records (produce, publish, fetch): quotas, back-pressure, the requests that
+ * wait, and the end of the stream. Each stream supplies only what it does with a request.
+ *
+ *   open ── client ends, rights end, or server stops ──▶ ending ── all requests answered ──▶ over        either ── failure ──▶ over
+ */
+import {
+  type BufferRef,
+  type ProtocolOutcome,
+  type RpcCallInfo,
+  RpcError,
+  type RpcStream,
+  type RpcStreamHandler,
+} from '@ottla/base';
+import type { Caller } from '@ottla/login';
+import type { Cancel } from '@ottla/partitions';
+import { giveUpCall, resumeCall } from './guarded.ts';
+import { callerOf, type GrpcListenerParts } from './listener-parts.ts';
+import { costOfWork } from './quota-costs.ts';
+import { ReadingGate } from './reading-gate.ts';
+import { StreamRights, type TopicItem } from './stream-rights.ts';
+import { WaitingRequests } from './waiting-requests.ts';
+
+/** What one kind of stream does. */
+export interface RequestServer<Request> {
+  /** Begins a request. It calls `gate.entered`, and later `answered` once. */
+  begin(request: Request, bufferRef: BufferRef | undefined): void;
+  /** The stream holds no more responses: they were sent, or it is over. */
+  emptied?(): void;
+}
+
+/** One call. */
+export interface RequestCall<Response> {
+  readonly path: string;
+  readonly stream: RpcStream<Response>;
+  readonly info: RpcCallInfo;
+  /** Whether its requests append to logs. It is then paused while the disk is behind. */
+  readonly appends: boolean;
+}
+
+export class RequestStream<Request, Response> implements RpcStreamHandler<Request> {
+  readonly parts: GrpcListenerParts;
+  readonly path: string;
+  readonly stream: RpcStream<Response>;
+  readonly caller: Caller;
+  readonly gate: ReadingGate;
+  readonly #server: RequestServer<Request>;
+  readonly #waiting = new WaitingRequests();
+  /** Undefined if the node enforces no ACLs. */
+  readonly #rights: StreamRights | undefined;
+  readonly #unsubscribe: (() => void) | undefined;
+  #refusal: ProtocolOutcome | undefined;
+  #isEnding = false;
+  #isOver = false;
+
+  constructor(
+    parts: GrpcListenerParts,
+    { path, stream, info, appends }: RequestCall<Response>,
+    serve: (call: RequestStream<Request, Response>) => RequestServer<Request>,
+  ) {
+    this.parts = parts;
+    this.path = path;
+    this.stream = stream;
+    this.caller = callerOf(parts, info);
+    this.gate = new ReadingGate(stream, parts, { appends });
+    this.#server = serve(this);
+    const { authorizer } = parts.admission;
+    if (!authorizer.isEnforced) return;
+    this.#rights = new StreamRights(parts, this.caller, appends ? 'write' : 'read');
+    this.#unsubscribe = authorizer.onChange(() => {
+      this.#refusal ??= this.#rights?.lost();
+      if (this.#refusal !== undefined) this.ended();
+    });
+  }
+
+  /** A request names these topics. */
+  uses(items: readonly TopicItem[]): void {
+    this.#rights?.add(items);
+  }
+
+  /** Whether the stream has ended or failed, so that nothing may be written to it. */
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  message(request: Request, bufferRef?: BufferRef): void {
+    // The stream is ending. Late requests are ignored, and the client sends them to another node.
+    if (this.#isEnding) return;
+    this.gate.throttle(costOfWork(this.parts, this.caller, () => this.#server.begin(request, bufferRef)));
+  }
+
+  /**
+   * Starts work whose result arrives in a callback, and which is cancelled if the stream fails. If `done` throws, only
+   * this call ends.
+   */
+  wait<Result>(start: (finished: (result: Result) => void) => Cancel, done: (result: Result) => void): void {
+    this.#waiting.begin((finished) =>
+      start((result) => {
+        finished();
+        resumeCall(this.parts.platform.logger, this, () => done(result));
+      }),
+    );
+  }
+
+  /** The response to a request of this size was written. `writable` is the return value of `write`. */
+  answered(requestBytes: number, writable: boolean): void {
+    this.gate.answered(requestBytes, writable);
+    this.#endWhenIdle();
+  }
+
+  /** Ends the call after an unexpected error. */
+  giveUp(thrown: unknown): void {
+    this.failed();
+    giveUpCall(this.parts.platform.logger, this, thrown);
+  }
+
+  drained(): void {
+    this.#server.emptied?.();
+    this.gate.drained();
+  }
+
+  ended(): void {
+    this.#isEnding = true;
+    this.#endWhenIdle();
+  }
+
+  /** The server is shutting down: requests in flight are answered, and then the stream ends. */
+  closing(): void {
+    this.ended();
+  }
+
+  failed(): void {
+    this.#isOver = true;
+    this.#unsubscribe?.();
+    this.#waiting.cancelAll();
+    this.#server.emptied?.();
+    this.gate.close();
+  }
+
+  #endWhenIdle(): void {
+    if (!this.#isEnding || this.#isOver || this.gate.inFlight > 0) return;
+    this.#isOver = true;
+    this.#server.emptied?.();
+    this.gate.close();
+    this.#unsubscribe?.();
+    if (this.#refusal === undefined) this.stream.end();
+    // Clients repeat requests after this status. One that is on its way may be for a further topic, which is allowed.
+    else this.stream.abort(new RpcError('aborted', this.#refusal.message));
+  }
+}

@@ -1,0 +1,108 @@
+/** `Transactions.Transact`: the calls of transactional producers, many on one stream. */
+import { ErrorCode, type ProtocolOutcome, type RpcServerHandler } from '@ottla/base';
+import {
+  type CommitOffsetsRequest,
+  type TransactRequest,
+  type TransactResponse,
+  transactionsService,
+} from '@ottla/rpc';
+import type { ApiMeter } from '@ottla/services';
+import { coordinatorOf } from '../groups/coordinator-node.ts';
+import { lacking } from '../lacking.ts';
+import type { GrpcListenerParts } from '../listener-parts.ts';
+import { itemError, topicReference } from '../proto-values.ts';
+import { RequestStream } from '../request-stream.ts';
+
+type TransactCall = RequestStream<TransactRequest, TransactResponse>;
+type Result = Omit<TransactResponse, 'correlationId'>;
+
+/** Serves the stream. */
+export function transactStream(parts: GrpcListenerParts): RpcServerHandler<TransactRequest, TransactResponse> {
+  return (stream, info) => {
+    const meter = parts.metrics.api('Transact');
+    const options = { path: transactionsService.transact.path, stream, info, appends: false };
+    return new RequestStream(parts, options, (call: TransactCall) => ({
+      begin: (request) => begin(call, meter, request),
+    }));
+  };
+}
+
+function begin(call: TransactCall, meter: ApiMeter, request: TransactRequest): void {
+  const bytes = bytesOf(request);
+  call.gate.entered(bytes);
+  const timing = call.parts.metrics.begin(meter, 0);
+  resultOf(call, request)
+    .finally(() => timing.answered())
+    .then((result) => {
+      if (!call.isOver) call.answered(bytes, call.stream.write({ ...result, correlationId: request.correlationId }));
+    })
+    .catch((thrown: unknown) => call.giveUp(thrown));
+  timing.handled();
+}
+
+function bytesOf({ transactionalId, call }: TransactRequest): number {
+  const offsets = call?.kind === 'commitOffsets' ? call.value.offsets : [];
+  return offsets.reduce((sum, { topic, metadata }) => sum + topic.length + metadata.length, transactionalId.length);
+}
+
+const nothing: Result = { producerId: -1, producerEpoch: -1, offsets: [], idExpirationMs: 0 };
+
+async function resultOf(call: TransactCall, request: TransactRequest): Promise<Result> {
+  const { transactions } = call.parts.services;
+  const { transactionalId, producerId, producerEpoch, call: asked } = request;
+  if (asked === undefined)
+    return { ...nothing, error: itemError(ErrorCode.INVALID_REQUEST, 'The request has no call that this node knows.') };
+  if (asked.kind === 'commitOffsets') return commitOffsets(call, request, asked.value);
+  const producer = { transactionalId, producerId, producerEpoch };
+  // The first transactional producer of the cluster creates the topic.
+  if (asked.kind === 'init') await transactions.findCoordinator(call.caller, transactionalId);
+  const { outcome: result, ...identity } = await (asked.kind === 'init'
+    ? transactions.init(call.caller, { ...producer, timeoutMs: asked.value.timeoutMs })
+    : transactions.end(call.caller, { ...producer, commit: asked.value.commit, raisesEpoch: true }));
+  return result.code === ErrorCode.NONE
+    ? { ...nothing, ...identity, idExpirationMs: transactions.idExpirationMs }
+    : refusal(call, result, transactionalId, 'transactions');
+}
+
+async function commitOffsets(
+  call: TransactCall,
+  request: TransactRequest,
+  commit: CommitOffsetsRequest,
+): Promise<Result> {
+  const { transactionalId, producerId, producerEpoch } = request;
+  const { groupId, memberId, memberEpoch: generation, instanceId } = commit;
+  const offsets = commit.offsets.map((item) => ({ ...item, topic: topicReference(item.topic, item.topicId) }));
+  const result = await call.parts.services.transactions.commitOffsets(
+    call.caller,
+    { transactionalId, producerId, producerEpoch, verifyOnly: false },
+    { groupId, memberId, generation, offsets, instanceId: instanceId === '' ? null : instanceId },
+  );
+  const { parts, caller } = call;
+  if (!result.ok) {
+    const [code, message] = lacking(parts, caller, result.error, {
+      transactionalId: ['write', transactionalId],
+      group: ['read', groupId],
+    });
+    return refusal(call, { code, message }, groupId, 'groups');
+  }
+  const results = commit.offsets.map(({ topic, partition }, index) => {
+    const code = result.reply[index] ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+    return { topic, partition, error: itemError(...lacking(parts, caller, code, { topic: ['read', topic] })) };
+  });
+  return { ...nothing, offsets: results };
+}
+
+/** The error, with the node to ask instead if there is one. */
+async function refusal(
+  { parts, caller }: TransactCall,
+  { code, message }: ProtocolOutcome,
+  id: string,
+  of: 'groups' | 'transactions',
+): Promise<Result> {
+  const refused = { ...nothing, error: itemError(code, message) };
+  if (code !== ErrorCode.NOT_COORDINATOR) return refused;
+  const found = await coordinatorOf(parts, caller, id, of);
+  return 'error' in found
+    ? { ...nothing, error: itemError(found.error, found.message) }
+    : { ...refused, coordinator: found.node };
+}

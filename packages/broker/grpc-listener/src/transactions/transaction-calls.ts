@@ -1,0 +1,89 @@
+/** The service `Transactions`: the stream of producers, and the calls of operators. */
+import { ErrorCode, type RpcRegistration, serve, succeeded } from '@ottla/base';
+import type { Transaction } from '@ottla/coordinators';
+import type { Caller } from '@ottla/login';
+import {
+  type AbortTransactionRequest,
+  type AbortTransactionResponse,
+  type DescribeTransactionRequest,
+  type DescribeTransactionResponse,
+  type ListTransactionsRequest,
+  type ListTransactionsResponse,
+  type Node,
+  type TransactionDescription,
+  transactionsService,
+} from '@ottla/rpc';
+import { coordinatorOf } from '../groups/coordinator-node.ts';
+import { lacking, type Rights } from '../lacking.ts';
+import type { GrpcListenerParts } from '../listener-parts.ts';
+import { failureOf } from '../proto-values.ts';
+import { unary } from '../unary-call.ts';
+import { transactStream } from './transact-stream.ts';
+
+export function transactionRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
+  return [
+    serve(transactionsService.transact, transactStream(parts)),
+    unary(parts, transactionsService.listTransactions, listTransactions),
+    unary(parts, transactionsService.describeTransaction, describeTransaction),
+    unary(parts, transactionsService.abortTransaction, abortTransaction),
+    unary(parts, transactionsService.listOpenTransactions, ({ services }, caller) =>
+      Promise.resolve({ transactions: services.transactionAdmin.listOpen(caller) }),
+    ),
+    unary(parts, transactionsService.abortOpenTransaction, async ({ services }, caller, request) => {
+      const result = await services.transactionAdmin.abortOpen(caller, request);
+      if (!succeeded(result)) throw failureOf(result.code, result.message);
+      return {};
+    }),
+  ];
+}
+
+function listTransactions(
+  { services }: GrpcListenerParts,
+  caller: Caller,
+  { states }: ListTransactionsRequest,
+): Promise<ListTransactionsResponse> {
+  const result = services.transactionAdmin.list(caller);
+  if (!result.ok) return Promise.reject(failureOf(result.error));
+  const wanted = new Set(states);
+  const listed = result.reply.filter(({ state }) => wanted.size === 0 || wanted.has(state));
+  return Promise.resolve({ transactions: listed.map(summary) });
+}
+
+async function describeTransaction(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  { transactionalId }: DescribeTransactionRequest,
+): Promise<DescribeTransactionResponse> {
+  const result = await parts.services.transactionAdmin.describe(caller, transactionalId);
+  if (!result.ok) return { coordinator: await elsewhere(parts, caller, ['describe', transactionalId], result.error) };
+  const topics = [...result.reply.partitions].map(([topic, indexes]) => ({ topic, partitions: [...indexes] }));
+  return { transaction: { ...summary(result.reply), topics } };
+}
+
+async function abortTransaction(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  { transactionalId }: AbortTransactionRequest,
+): Promise<AbortTransactionResponse> {
+  const code = await parts.services.transactionAdmin.abort(caller, transactionalId);
+  if (code === ErrorCode.NONE || code === ErrorCode.INVALID_TXN_STATE) return { aborted: code === ErrorCode.NONE };
+  return { coordinator: await elsewhere(parts, caller, ['write', transactionalId], code), aborted: false };
+}
+
+function summary(transaction: Transaction): TransactionDescription {
+  const { transactionalId, state, producerId, producerEpoch, timeoutMs, startedMs } = transaction;
+  return { transactionalId, state, producerId, producerEpoch, timeoutMs, startTimeMs: startedMs, topics: [] };
+}
+
+/** The node to ask instead. Throws if the request failed for another reason. */
+async function elsewhere(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  transactionalId: NonNullable<Rights['transactionalId']>,
+  error: ErrorCode,
+): Promise<Node> {
+  if (error !== ErrorCode.NOT_COORDINATOR) throw failureOf(...lacking(parts, caller, error, { transactionalId }));
+  const found = await coordinatorOf(parts, caller, transactionalId[1], 'transactions');
+  if ('error' in found) throw failureOf(found.error, found.message);
+  return found.node;
+}

@@ -1,0 +1,110 @@
+/**
+ * ListOffsets (2), versions 1 to 11. Negative timestamps have special meanings: -2 earliest, -1 latest, -3 greatest
+ * timestamp (from version 7), -4 earliest on this broker's disk (from 8), -5 and -6 bounds of remote storage (from 9
+ * and 11), which does not exist here.
+ */
+import { ErrorCode } from '@ottla/base';
+import {
+  ApiKey,
+  decodeListOffsetsRequest,
+  encodeListOffsetsResponse,
+  type ListOffsetsRequest,
+  type ListOffsetsResponseInput,
+} from '@ottla/kafka-protocol';
+import { topicNamed } from '@ottla/partitions';
+import type { OffsetAnswer, OffsetQuestion, OffsetsPartition } from '@ottla/services';
+import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+
+const handler: ApiHandler<ListOffsetsRequest, ListOffsetsResponseInput> = {
+  key: ApiKey.ListOffsets,
+  minVersion: 1,
+  maxVersion: 11,
+  decode: decodeListOffsetsRequest,
+  encode: encodeListOffsetsResponse,
+  handle(call, request, answer) {
+    answerLater(call, listOffsets(call, request), answer);
+  },
+};
+
+/** ListOffsets. */
+export const listOffsetsHandler: AnyApiHandler = sealed(handler);
+
+/** Each topic and each partition has one result. */
+async function listOffsets(call: KafkaCall, request: ListOffsetsRequest): Promise<ListOffsetsResponseInput> {
+  const isolation = request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted';
+  const questions = questionsOf(request);
+  const requested: OffsetsPartition[] = [];
+  for (const { name, item, isRepeated } of questions) {
+    const { partitionIndex: partition, currentLeaderEpoch, timestamp } = item;
+    const at = questionOf(timestamp, call.version);
+    if (at !== undefined && !isRepeated) requested.push({ topic: topicNamed(name), partition, currentLeaderEpoch, at });
+  }
+  const answers = (await call.listener.services.offsets.listOffsets(call.caller, isolation, requested)).values();
+  const topics = new Map<string, ListOffsetsResponseInput['topics'][number]['partitions'][number][]>();
+  for (const { name, item, isRepeated } of questions) {
+    const { partitionIndex, timestamp } = item;
+    const isAsked = !isRepeated && questionOf(timestamp, call.version) !== undefined;
+    const answer = (isAsked ? answers.next().value : undefined) ?? (isRepeated ? askedTwice : unsupported);
+    const partitions = topics.get(name) ?? [];
+    partitions.push(response(call.version, partitionIndex, answer));
+    topics.set(name, partitions);
+  }
+  return { topics: [...topics].map(([name, partitions]) => ({ name, partitions })) };
+}
+
+interface Question {
+  readonly name: string;
+  readonly item: ListOffsetsRequest['topics'][number]['partitions'][number];
+  /** The request contains the partition more than once, so it is unclear which question applies. */
+  isRepeated: boolean;
+}
+
+/** Each partition once. A request may contain thousands, so this makes neither copies nor texts for them. */
+function questionsOf({ topics }: ListOffsetsRequest): readonly Question[] {
+  const questions: Question[] = [];
+  const byTopic = new Map<string, Map<number, Question>>();
+  for (const { name, partitions } of topics) {
+    const known = byTopic.get(name) ?? new Map<number, Question>();
+    byTopic.set(name, known);
+    for (const item of partitions) {
+      const before = known.get(item.partitionIndex);
+      if (before === undefined) {
+        const question = { name, item, isRepeated: false };
+        known.set(item.partitionIndex, question);
+        questions.push(question);
+      } else before.isRepeated = true;
+    }
+  }
+  return questions;
+}
+
+const unsupported: OffsetAnswer = {
+  error: ErrorCode.UNSUPPORTED_VERSION,
+  offset: -1,
+  timestampMs: -1,
+  leaderEpoch: -1,
+};
+
+const askedTwice: OffsetAnswer = { ...unsupported, error: ErrorCode.INVALID_REQUEST };
+
+/** Undefined if this version does not define the timestamp. */
+function questionOf(timestamp: number, version: number): OffsetQuestion | undefined {
+  if (timestamp >= 0) return { kind: 'timestamp', timestampMs: timestamp };
+  if (timestamp === -1) return { kind: 'latest' };
+  if (timestamp === -2) return { kind: 'earliest' };
+  if (timestamp === -3 && version >= 7) return { kind: 'maxTimestamp' };
+  if (timestamp === -4 && version >= 8) return { kind: 'earliest' };
+  if ((timestamp === -5 && version >= 9) || (timestamp === -6 && version >= 11)) return { kind: 'remote' };
+  return undefined;
+}
+
+function response(
+  version: number,
+  partitionIndex: number,
+  answer: OffsetAnswer,
+): ListOffsetsResponseInput['topics'][number]['partitions'][number] {
+  const { error, offset, timestampMs: timestamp, leaderEpoch } = answer;
+  // Clients of older versions do not know that error.
+  const errorCode = error === ErrorCode.OFFSET_NOT_AVAILABLE && version < 5 ? ErrorCode.LEADER_NOT_AVAILABLE : error;
+  return { partitionIndex, errorCode, offset, timestamp, leaderEpoch: version >= 4 ? leaderEpoch : -1 };
+}

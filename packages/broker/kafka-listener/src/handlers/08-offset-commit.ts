@@ -1,0 +1,70 @@
+/**
+ * OffsetCommit (8), versions 2 to 10. The response is sent when the offsets are committed. From version 10 on, topics have
+ * ids.
+ */
+import { ErrorCode } from '@ottla/base';
+import {
+  ApiKey,
+  decodeOffsetCommitRequest,
+  encodeOffsetCommitResponse,
+  type OffsetCommitRequest,
+  type OffsetCommitResponseInput,
+} from '@ottla/kafka-protocol';
+import { topicNamed, topicWithId } from '@ottla/partitions';
+import type { CommitItem } from '@ottla/services';
+import { type AnyApiHandler, type ApiHandler, sealed } from './handler.ts';
+
+const handler: ApiHandler<OffsetCommitRequest, OffsetCommitResponseInput> = {
+  key: ApiKey.OffsetCommit,
+  minVersion: 2,
+  maxVersion: 10,
+  decode: decodeOffsetCommitRequest,
+  encode: encodeOffsetCommitResponse,
+  handle(call, request, answer) {
+    const { groupId, memberId, groupInstanceId: instanceId, generationIdOrMemberEpoch: generation } = request;
+    const offsets = offsetsOf(request, call.version);
+    const commit = { groupId, memberId, instanceId, generation, retentionMs: request.retentionTimeMs, offsets };
+    const cancel = call.listener.services.groupOffsets.commit(call.caller, commit, (result) =>
+      call.resume(() => {
+        const codeAt = (place: number): number => (result.ok ? (result.reply[place] ?? ErrorCode.NONE) : result.error);
+        answer(responseOf(request, (place) => inVersion(call.version, codeAt(place))));
+      }),
+    );
+    call.whenGone(cancel);
+  },
+};
+
+/** OffsetCommit. */
+export const offsetCommitHandler: AnyApiHandler = sealed(handler);
+
+function offsetsOf({ topics }: OffsetCommitRequest, version: number): readonly CommitItem[] {
+  const offsets: CommitItem[] = [];
+  for (const { name, topicId, partitions } of topics) {
+    const topic = version >= 10 ? topicWithId(topicId) : topicNamed(name);
+    for (const { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata } of partitions) {
+      offsets.push({
+        topic,
+        partition: partitionIndex,
+        offset: committedOffset,
+        leaderEpoch: committedLeaderEpoch,
+        metadata: committedMetadata ?? '',
+      });
+    }
+  }
+  return offsets;
+}
+
+/** Older clients know no error for a missing group. */
+function inVersion(version: number, code: number): number {
+  return version < 9 && code === ErrorCode.GROUP_ID_NOT_FOUND ? ErrorCode.ILLEGAL_GENERATION : code;
+}
+
+function responseOf(request: OffsetCommitRequest, codeAt: (place: number) => number): OffsetCommitResponseInput {
+  let place = 0;
+  const topics = request.topics.map(({ name, topicId, partitions }) => ({
+    name,
+    topicId,
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: codeAt(place++) })),
+  }));
+  return { topics };
+}

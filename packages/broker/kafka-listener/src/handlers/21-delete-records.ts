@@ -1,0 +1,51 @@
+/** DeleteRecords (21), versions 0 to 2. Offset -1 means all records up to the high watermark. */
+import {
+  ApiKey,
+  type DeleteRecordsRequest,
+  type DeleteRecordsResponse,
+  decodeDeleteRecordsRequest,
+  encodeDeleteRecordsResponse,
+} from '@ottla/kafka-protocol';
+import { topicNamed } from '@ottla/partitions';
+import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+
+const handler: ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse> = {
+  key: ApiKey.DeleteRecords,
+  minVersion: 0,
+  maxVersion: 2,
+  exclusive: true,
+  decode: decodeDeleteRecordsRequest,
+  encode: encodeDeleteRecordsResponse,
+  handle(call, request, answer) {
+    answerLater(call, deleteRecords(call, request), answer);
+  },
+};
+
+/** DeleteRecords. */
+export const deleteRecordsHandler: AnyApiHandler = sealed(handler);
+
+/** Each partition has one result. If it has several offsets, the last one applies. */
+async function deleteRecords(call: KafkaCall, request: DeleteRecordsRequest): Promise<DeleteRecordsResponse> {
+  const wanted = new Map<string, Map<number, number>>();
+  for (const { name, partitions } of request.topics) {
+    const offsets = wanted.get(name) ?? new Map<number, number>();
+    for (const { partitionIndex, offset } of partitions) offsets.set(partitionIndex, offset);
+    wanted.set(name, offsets);
+  }
+  for (const [name, offsets] of wanted) if (offsets.size === 0) wanted.delete(name);
+  const requested = [...wanted].flatMap(([name, offsets]) =>
+    [...offsets].map(([partition, beforeOffset]) => ({ topic: topicNamed(name), partition, beforeOffset })),
+  );
+  const { offsets } = call.listener.services;
+  const answers = (await offsets.deleteRecords(call.caller, requested, request.timeoutMs)).values();
+  return {
+    throttleTimeMs: 0,
+    topics: [...wanted].map(([name, offsets]) => ({
+      name,
+      partitions: [...offsets.keys()].map((partitionIndex) => {
+        const { value } = answers.next();
+        return { partitionIndex, lowWatermark: value?.logStartOffset ?? -1, errorCode: value?.error ?? 0 };
+      }),
+    })),
+  };
+}

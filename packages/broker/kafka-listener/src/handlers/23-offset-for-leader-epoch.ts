@@ -1,0 +1,42 @@
+/** OffsetForLeaderEpoch (23), versions 2 to 4: the end offset of a leader epoch in this log (KIP-320). */
+import {
+  ApiKey,
+  decodeOffsetForLeaderEpochRequest,
+  encodeOffsetForLeaderEpochResponse,
+  type OffsetForLeaderEpochRequest,
+  type OffsetForLeaderEpochResponseInput,
+} from '@ottla/kafka-protocol';
+import { topicNamed } from '@ottla/partitions';
+import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+
+const handler: ApiHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponseInput> = {
+  key: ApiKey.OffsetForLeaderEpoch,
+  minVersion: 2,
+  maxVersion: 4,
+  decode: decodeOffsetForLeaderEpochRequest,
+  encode: encodeOffsetForLeaderEpochResponse,
+  handle(call, request, answer) {
+    answer(epochEnds(call, request));
+  },
+};
+
+/** OffsetForLeaderEpoch. */
+export const offsetForLeaderEpochHandler: AnyApiHandler = sealed(handler);
+
+function epochEnds(call: KafkaCall, request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResponseInput {
+  const requested = request.topics.flatMap(({ topic, partitions }) =>
+    partitions.map((item) => ({ ...item, topic: topicNamed(topic) })),
+  );
+  const answers = call.listener.services.offsets.epochEnds(call.caller, requested).values();
+  return {
+    throttleTimeMs: 0,
+    topics: request.topics.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map(({ partition }) => {
+        const { value } = answers.next();
+        const { error: errorCode = 0, leaderEpoch = -1, endOffset = -1 } = value ?? {};
+        return { errorCode, partition, leaderEpoch, endOffset };
+      }),
+    })),
+  };
+}

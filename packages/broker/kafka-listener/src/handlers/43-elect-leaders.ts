@@ -1,0 +1,64 @@
+/**
+ * ElectLeaders (43), versions 0 to 2: elects the preferred leaders (type 0), or any leader for partitions without one
+ * (type 1).
+ */
+import { ErrorCode } from '@ottla/base';
+import {
+  ApiKey,
+  decodeElectLeadersRequest,
+  type ElectLeadersRequest,
+  type ElectLeadersResponseInput,
+  encodeElectLeadersResponse,
+} from '@ottla/kafka-protocol';
+import type { ElectLeaders } from '@ottla/metadata-core';
+import type { PartitionResults } from '@ottla/services';
+import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, messageOrNull, sealed } from './handler.ts';
+import { byTopic } from './partition-topics.ts';
+
+const handler: ApiHandler<ElectLeadersRequest, ElectLeadersResponseInput> = {
+  key: ApiKey.ElectLeaders,
+  minVersion: 0,
+  maxVersion: 2,
+  exclusive: true,
+  decode: decodeElectLeadersRequest,
+  encode: encodeElectLeadersResponse,
+  handle(call, request, answer) {
+    answerLater(call, elect(call, request), answer);
+  },
+};
+
+/** ElectLeaders. */
+export const electLeadersHandler: AnyApiHandler = sealed(handler);
+
+const elections: ReadonlyMap<number, ElectLeaders['election']> = new Map([
+  [0, 'preferred'],
+  [1, 'unclean'],
+]);
+
+async function elect(call: KafkaCall, request: ElectLeadersRequest): Promise<ElectLeadersResponseInput> {
+  const election = elections.get(call.version === 0 ? 0 : request.electionType);
+  if (election === undefined) return responseOf(call.version, ErrorCode.INVALID_REQUEST, []);
+  const partitions = request.topicPartitions?.flatMap(({ topic, partitions: all }) =>
+    all.map((partition) => ({ topic, partition })),
+  );
+  const elected = await call.listener.services.replicas.electLeaders(call.caller, { election, partitions });
+  if ('code' in elected) {
+    // Version 0 has no error of the whole response.
+    const refused = (partitions ?? []).map((partition) => ({ ...partition, outcome: elected }));
+    return responseOf(call.version, elected.code, refused);
+  }
+  return responseOf(call.version, ErrorCode.NONE, elected);
+}
+
+function responseOf(version: number, errorCode: ErrorCode, results: PartitionResults): ElectLeadersResponseInput {
+  const replicaElectionResults = byTopic(results).map(([topic, partitions]) => ({
+    topic,
+    partitionResult: partitions.map(({ partition: partitionId, outcome }) => ({
+      partitionId,
+      errorCode: outcome.code,
+      errorMessage: messageOrNull(outcome),
+    })),
+  }));
+  const base = { throttleTimeMs: 0, replicaElectionResults };
+  return version === 0 ? base : { ...base, errorCode };
+}

@@ -1,0 +1,49 @@
+/** OffsetDelete (47), version 0: deletes committed offsets of topics that the group does not subscribe to. */
+import { ErrorCode } from '@ottla/base';
+import {
+  ApiKey,
+  decodeOffsetDeleteRequest,
+  encodeOffsetDeleteResponse,
+  type OffsetDeleteRequest,
+  type OffsetDeleteResponse,
+} from '@ottla/kafka-protocol';
+import { topicNamed } from '@ottla/partitions';
+import { type AnyApiHandler, type ApiHandler, sealed } from './handler.ts';
+
+const handler: ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse> = {
+  key: ApiKey.OffsetDelete,
+  minVersion: 0,
+  maxVersion: 0,
+  exclusive: true,
+  decode: decodeOffsetDeleteRequest,
+  encode: encodeOffsetDeleteResponse,
+  handle(call, request, answer) {
+    const partitions = request.topics.flatMap(({ name, partitions: requested }) => {
+      const topic = topicNamed(name);
+      return requested.map(({ partitionIndex: partition }) => ({ topic, partition }));
+    });
+    const deletion = { groupId: request.groupId, partitions };
+    const cancel = call.listener.services.groupOffsets.delete(call.caller, deletion, (result) =>
+      call.resume(() => {
+        if (result.ok) answer(responseOf(request, result.reply));
+        else answer({ throttleTimeMs: 0, errorCode: result.error, topics: [] });
+      }),
+    );
+    call.whenGone(cancel);
+  },
+};
+
+/** OffsetDelete. */
+export const offsetDeleteHandler: AnyApiHandler = sealed(handler);
+
+function responseOf(request: OffsetDeleteRequest, codes: readonly ErrorCode[]): OffsetDeleteResponse {
+  const inOrder = codes.values();
+  const topics = request.topics.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({
+      partitionIndex,
+      errorCode: inOrder.next().value ?? ErrorCode.NONE,
+    })),
+  }));
+  return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, topics };
+}

@@ -1,0 +1,61 @@
+/** DescribeProducers (61), version 0: the idempotent producers that a partition has state of. */
+
+import { describeError, ErrorCode } from '@ottla/base';
+import {
+  ApiKey,
+  type DescribeProducersRequest,
+  type DescribeProducersResponseInput,
+  decodeDescribeProducersRequest,
+  encodeDescribeProducersResponse,
+} from '@ottla/kafka-protocol';
+import type { ProducerDescription } from '@ottla/log';
+import { topicNameProblem } from '@ottla/metadata-core';
+import { topicNamed } from '@ottla/partitions';
+import { type AnyApiHandler, type ApiHandler, type KafkaCall, sealed } from './handler.ts';
+
+const handler: ApiHandler<DescribeProducersRequest, DescribeProducersResponseInput> = {
+  key: ApiKey.DescribeProducers,
+  minVersion: 0,
+  maxVersion: 0,
+  decode: decodeDescribeProducersRequest,
+  encode: encodeDescribeProducersResponse,
+  handle(call, request, answer) {
+    answer({
+      throttleTimeMs: 0,
+      topics: request.topics.map(({ name, partitionIndexes }) => ({
+        name,
+        partitions: partitionIndexes.map((index) => partitionResponse(call, name, index)),
+      })),
+    });
+  },
+};
+
+/** DescribeProducers. */
+export const describeProducersHandler: AnyApiHandler = sealed(handler);
+
+function partitionResponse(
+  call: KafkaCall,
+  topic: string,
+  partitionIndex: number,
+): DescribeProducersResponseInput['topics'][number]['partitions'][number] {
+  const { producers } = call.listener.services;
+  const { error, producers: found } = producers.describeProducers(call.caller, topicNamed(topic), partitionIndex);
+  const errorCode = topicNameProblem(topic) === undefined ? error : ErrorCode.INVALID_TOPIC_EXCEPTION;
+  const errorMessage = errorCode === 0 ? null : describeError(errorCode).sentence;
+  return { partitionIndex, errorCode, errorMessage, activeProducers: found.map(producerState) };
+}
+
+function producerState(
+  producer: ProducerDescription,
+): DescribeProducersResponseInput['topics'][number]['partitions'][number]['activeProducers'][number] {
+  const { producerId, producerEpoch, lastSequence, lastTimestampMs, coordinatorEpoch, transactionStartOffset } =
+    producer;
+  return {
+    producerId,
+    producerEpoch,
+    lastSequence,
+    lastTimestamp: lastTimestampMs,
+    coordinatorEpoch,
+    currentTxnStartOffset: transactionStartOffset,
+  };
+}

@@ -1,0 +1,185 @@
+import type { BufferRef, NamedListener, NetworkAddress, SecurityProtocol, TlsServer } from '@ottla/base';
+import type { Reader, Writer } from '@ottla/kafka-protocol';
+import type { Caller } from '@ottla/login';
+import type { BrokerServices } from '@ottla/services';
+import type { ConnectionLogin } from '../connection/connection-login.ts';
+import type { MissingFeatures } from '../missing-features.ts';
+import type { FetchSessions } from '../sessions/fetch-sessions.ts';
+
+/** What clients of one Kafka listener see. */
+export interface KafkaListenerAddress {
+  /** Undefined if the listener has no name. */
+  readonly through: NamedListener | undefined;
+  /**
+   * The address that clients should connect to. Undefined parts are taken from the connection of the client itself.
+   */
+  readonly advertised: { readonly host: string | undefined; readonly port: number | undefined };
+  /** Default: PLAINTEXT. The `security` of a connection overrides it. */
+  readonly securityProtocol?: SecurityProtocol;
+  readonly tls?: TlsServer | undefined;
+}
+
+/** The parts of the broker that handlers use. */
+export interface KafkaListenerParts extends KafkaListenerAddress {
+  readonly services: BrokerServices;
+  readonly sessions: FetchSessions;
+  readonly nodeId: number;
+  /** The wall clock, in milliseconds since the epoch. */
+  readonly wallMs: () => number;
+  /** Resolves after other work had its turn of the event loop. */
+  readonly nextTurn: () => Promise<void>;
+  /** The advertised versions, for ApiVersions. */
+  readonly served: () => readonly ServedApi[];
+  readonly missingFeatures: MissingFeatures;
+  /** Runs a task after other work had its turn. */
+  readonly soon: (task: () => void) => void;
+}
+
+/** An API with its advertised versions. */
+export interface ServedApi {
+  readonly apiKey: number;
+  readonly minVersion: number;
+  readonly maxVersion: number;
+}
+
+/** One request, as its handler sees it. */
+export interface KafkaCall {
+  readonly caller: Caller;
+  /** The login of the client's connection. */
+  readonly login: Pick<ConnectionLogin, 'mechanisms' | 'handshake' | 'authenticate'>;
+  readonly version: number;
+  /** The local address of the client's connection. */
+  readonly local: NetworkAddress;
+  readonly listener: KafkaListenerParts;
+  /** Registers what to cancel if the client disconnects before the response. */
+  whenGone(cancel: () => void): void;
+  /** Registers what to call when the client closes its write side. It is called immediately if that has happened. */
+  whenEnded(answerNow: () => void): void;
+  /**
+   * The pooled memory of the request's frame, if it has any. A handler that keeps views of it after the response must
+   * retain it.
+   */
+  readonly frameRef: BufferRef | undefined;
+  /** Why the records of a produce request were skipped while it arrived; undefined if they are there. */
+  readonly recordsRefused: string | undefined;
+  /** The response uses this much response memory, and these buffers, until it is sent. */
+  holdResponse(bytes: number, bufferRefs: readonly BufferRef[]): void;
+  /** Whether responses that the client has not read yet hold response memory. */
+  readonly holdsResponses: boolean;
+  /** Counts the ranges of files in the responses of this connection. */
+  readonly rangeReader: { ranges: number };
+  /** Stops reading from the client for this many milliseconds. */
+  pauseReading(ms: number): void;
+  /**
+   * The maximum number of bytes for a fetch. 0: the client is over its quota, so the response is empty and the client
+   * is throttled.
+   */
+  fetchableBytes(): number;
+  /** Whether this many fetched bytes may be sent. If not, the response is empty and the client is throttled. */
+  mayTake(bytes: number): boolean;
+  /**
+   * Continues the call from a callback. If `work` throws, the connection is closed and other requests are not affected.
+   */
+  resume(work: () => void): void;
+  /** Closes the connection because of a bug in the broker, which is logged as an error. */
+  closeConnection(detail: string): void;
+  /**
+   * Closes the connection because a produce request with acks=0 was rejected. Without a response there is no other way
+   * to tell the client.
+   */
+  refuseSilentProduce(detail: string): void;
+}
+
+/** How one API is served. Request and response are the messages of the protocol. */
+export interface ApiHandler<Request, Response> {
+  readonly key: number;
+  readonly minVersion: number;
+  readonly maxVersion: number;
+  /** The first advertised version, if it is below `minVersion`. Versions between the two are not served. */
+  readonly advertisedFrom?: number;
+  /**
+   * No later request of the connection begins before this one has its response, because later requests may depend on
+   * the change.
+   */
+  readonly exclusive?: boolean;
+  /**
+   * Parts of the request are used after `handle` has returned: by the handler until the response, and later by the
+   * holders of `frameRef`.
+   */
+  readonly keepsFrame?: boolean;
+  /** The request may wait for an event. A connection may have only a few of these in flight. */
+  readonly waits?: boolean;
+  /** The request contains records, so its bytes count against `producer_byte_rate`. */
+  readonly bringsRecords?: boolean;
+  decode(body: Reader, version: number): Request;
+  /** Calls `answer` once, immediately or later. `undefined` means that no response is sent. */
+  handle(call: KafkaCall, request: Request, answer: (response: Response | undefined) => void): void;
+  encode(writer: Writer, response: Response, version: number): void;
+}
+
+/** Writes the body of a response. `throttleMs` is the throttle time to report to the client. */
+export type EncodeResponse = (writer: Writer, throttleMs: number) => void;
+
+/**
+ * Handles a decoded request. `respond` receives the function that writes the response body, or undefined if no response
+ * is sent.
+ */
+export type HandleRequest = (call: KafkaCall, respond: (encode: EncodeResponse | undefined) => void) => void;
+
+/** A handler with its message types hidden. */
+export interface AnyApiHandler extends Omit<ApiHandler<never, never>, 'decode' | 'handle' | 'encode'> {
+  /** Decodes a request and returns the function that handles it. */
+  open(body: Reader, version: number): HandleRequest;
+}
+
+/** Hides the message types of a handler, so that all handlers fit into one table. */
+export function sealed<Request, Response>(handler: ApiHandler<Request, Response>): AnyApiHandler {
+  const { key, minVersion, maxVersion, advertisedFrom = minVersion, exclusive = false, keepsFrame = false } = handler;
+  const { bringsRecords = false, waits = false } = handler;
+  return {
+    key,
+    minVersion,
+    maxVersion,
+    advertisedFrom,
+    exclusive,
+    keepsFrame,
+    bringsRecords,
+    waits,
+    open(body, version) {
+      const request = handler.decode(body, version);
+      return (call, respond) => {
+        handler.handle(call, request, (response) => {
+          respond(
+            response === undefined
+              ? undefined
+              : (writer, throttleMs) => handler.encode(writer, throttled(response, throttleMs), version),
+          );
+        });
+      };
+    },
+  };
+}
+
+/** Sets the throttle time. All responses use the same field name, and codecs omit it in versions without the field. */
+function throttled<Response>(response: Response, throttleTimeMs: number): Response {
+  return throttleTimeMs === 0 ? response : { ...response, throttleTimeMs };
+}
+
+/**
+ * Responds with the result of a promise. A rejection is a bug in the broker: the connection is closed, and the error is
+ * logged.
+ */
+export function answerLater<Response>(
+  call: KafkaCall,
+  response: Promise<Response>,
+  answer: (response: Response) => void,
+): void {
+  response.then(answer).catch((error: unknown) => {
+    call.closeConnection(error instanceof Error ? (error.stack ?? error.message) : String(error));
+  });
+}
+
+/** The message of an outcome in the protocol's form: null on success. */
+export function messageOrNull(result: { readonly code: number; readonly message: string }): string | null {
+  return result.code === 0 ? null : result.message;
+}

@@ -1,0 +1,40 @@
+import type { Count } from '@ottla/base';
+import { findApi } from '@ottla/kafka-protocol';
+import type { ApiMeter, BrokerMetrics, RequestMetrics, RequestTiming } from '@ottla/services';
+import type { Answer } from './connection/answer.ts';
+
+/** The four bytes before each frame. */
+const sizeBytes = 4;
+
+/** The metrics of the Kafka listener: requests by API key, and bytes. */
+export class ListenerMetrics {
+  readonly #requests: RequestMetrics;
+  readonly #received: Count;
+  readonly #sent: Count;
+  readonly #apis: ApiMeter[] = [];
+
+  constructor({ requests }: Pick<BrokerMetrics, 'requests'>) {
+    this.#requests = requests;
+    const { received, sent } = requests.bytes('kafka');
+    this.#received = received;
+    this.#sent = sent;
+  }
+
+  /** A frame has arrived. */
+  received(frameBytes: number): void {
+    this.#received.add(frameBytes + sizeBytes);
+  }
+
+  /** A frame is sent; its size field is counted too. */
+  sent(bytes: number): void {
+    this.#sent.add(bytes);
+  }
+
+  /** A request of a supported API begins. */
+  begin(key: number, answer: Answer): RequestTiming {
+    const meter = (this.#apis[key] ??= this.#requests.api('kafka', findApi(key)?.name ?? String(key)));
+    const timing = this.#requests.begin(meter, answer.begunMs, answer.arrivedMs);
+    answer.timing = timing;
+    return timing;
+  }
+}

@@ -1,0 +1,61 @@
+import { ungrantedFrameBytesMax } from '@ottla/admission';
+import { BufferPool } from '@ottla/base';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { FrameReader } from '../../src/connection/frame-reader.ts';
+
+function stream(sizes: readonly number[]): Buffer {
+  return Buffer.concat(
+    sizes.flatMap((size, index) => {
+      const prefix = Buffer.alloc(4);
+      prefix.writeInt32BE(size);
+      return [prefix, Buffer.alloc(size, index + 1)];
+    }),
+  );
+}
+
+test('the frames do not depend on the chunks of the stream, and each needs its memory first', () => {
+  const size = fc.oneof(fc.integer({ min: 8, max: 300 }), fc.integer({ min: 60_000, max: 150_000 }));
+  fc.assert(
+    fc.property(
+      fc.array(size, { maxLength: 6 }),
+      fc.array(fc.integer({ min: 1, max: 90_000 }), { minLength: 1 }),
+      (sizes, cuts) => {
+        const bytes = stream(sizes);
+        const reader = new FrameReader(1 << 20, new BufferPool({ poison: true }));
+        const frames: Uint8Array[] = [];
+        let cut = 0;
+        let mostUngranted = 0;
+        for (let at = 0; at < bytes.length; ) {
+          const length = cuts[cut++ % cuts.length]!;
+          const chunk = Buffer.from(bytes.subarray(at, at + length));
+          reader.push(chunk);
+          at += length;
+          for (;;) {
+            const frame = reader.next();
+            if (frame !== undefined) frames.push(frame);
+            else if (reader.want === 'memory') reader.grant();
+            else break;
+          }
+          reader.keepRest();
+          chunk.fill(0xff);
+          // The four bytes of the size were received too, but are stored as a number.
+          if (!reader.granted) mostUngranted = Math.max(mostUngranted, reader.filledBytes - 4);
+        }
+
+        expect(mostUngranted).toBeLessThanOrEqual(ungrantedFrameBytesMax);
+        expect(frames.map((frame) => frame.length)).toEqual(sizes);
+        frames.forEach((frame, index) => expect(Buffer.alloc(frame.length, index + 1).equals(frame)).toBe(true));
+        expect(reader.inFrame).toBe(false);
+      },
+    ),
+    // The examples: frames of exactly the maximum size, byte by byte.
+    {
+      numRuns: 60,
+      examples: [
+        [[65_534], [1]],
+        [[65_536, 65_537], [1]],
+      ],
+    },
+  );
+});

@@ -1,0 +1,105 @@
+/**
+ * The audit log: logins, refusals and administrative changes, as events `audit.*` of the node's log. Each kind has its
+ * own limit, so a flood of refusals cannot displace a change.
+ */
+import { type LogFields, type Platform, printable, type Timer } from '@ottla/base';
+import { auditEventsPerSecondMax, auditRepeatMs, auditTextCharsMax } from './limits.ts';
+import type { Client } from './login-types.ts';
+import type { Caller, Operation, Principal, Resource } from './principal.ts';
+import { RecentMap } from './recent-map.ts';
+
+type Kind = keyof typeof auditEventsPerSecondMax;
+
+/** The facts of an event. They must contain no secret. */
+export type AuditFields = Readonly<Record<string, string | number | boolean | undefined>>;
+
+export class AuditLog {
+  readonly #platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
+  readonly #isSecured: boolean;
+  readonly #repeats = new RecentMap<{ readonly loggedMs: number; count: number }>();
+  /** The events of each kind in its current second, including the dropped ones. */
+  readonly #counts = new Map<Kind, number>();
+  readonly #seconds = new Map<Kind, Timer>();
+
+  constructor(platform: Pick<Platform, 'clock' | 'timers' | 'logger'>, isSecured: boolean) {
+    this.#platform = platform;
+    this.#isSecured = isSecured;
+  }
+
+  loggedIn({ host, listener }: Client, { name, mechanism }: Principal): void {
+    this.#merged('login', { user: name, remote: host, listener, mechanism });
+  }
+
+  /** `user` must be a known user. Any other name may be a password that was typed into the wrong field. */
+  loginFailed(
+    { host, listener }: Client,
+    failure: { mechanism?: string; user?: string | undefined; reason: string },
+  ): void {
+    this.#merged('login_failed', { remote: host, listener, ...failure });
+  }
+
+  /** The caller lacks a right. */
+  refused(caller: Caller, { operation, resource }: { operation: Operation; resource: Resource }): void {
+    this.#merged('refused', { ...who(caller), operation, resourceType: resource.kind, resourceName: resource.name });
+  }
+
+  /** The caller has changed the cluster. `action` is like `topic.create`. */
+  changed(caller: Caller, action: string, fields: AuditFields = {}): void {
+    if (this.#hasRoom('changed'))
+      this.#write('changed', shown({ action, ...fields, ...who(caller), clientId: caller.clientId }));
+  }
+
+  /** Reports the events that were dropped in the current second, and leaves no timer. */
+  close(): void {
+    for (const kind of this.#counts.keys()) this.#endSecond(kind);
+  }
+
+  /** The next event that is logged has the number of repeats that were left out before it. */
+  #merged(kind: Kind, facts: AuditFields): void {
+    const fields = shown(facts);
+    const key = kind + JSON.stringify(fields);
+    const nowMs = this.#platform.clock.monotonicMs();
+    const before = this.#repeats.get(key);
+    if (before !== undefined && nowMs - before.loggedMs < auditRepeatMs) before.count += 1;
+    else if (this.#hasRoom(kind)) {
+      this.#repeats.set(key, { loggedMs: nowMs, count: 0 });
+      this.#write(kind, before === undefined || before.count === 0 ? fields : { ...fields, repeats: before.count });
+    }
+  }
+
+  #hasRoom(kind: Kind): boolean {
+    const count = (this.#counts.get(kind) ?? 0) + 1;
+    this.#counts.set(kind, count);
+    if (count === 1)
+      this.#seconds.set(
+        kind,
+        this.#platform.timers.after(1000, () => this.#endSecond(kind)),
+      );
+    return count <= auditEventsPerSecondMax[kind];
+  }
+
+  #endSecond(kind: Kind): void {
+    const count = (this.#counts.get(kind) ?? 0) - auditEventsPerSecondMax[kind];
+    this.#counts.delete(kind);
+    this.#seconds.get(kind)?.cancel();
+    if (count > 0) this.#write('dropped', { kind, count });
+  }
+
+  #write(kind: Kind | 'dropped', fields: LogFields): void {
+    const isRoutine = kind === 'login' || kind === 'changed';
+    const level = !this.#isSecured && kind !== 'refused' ? 'debug' : isRoutine ? 'info' : 'warn';
+    this.#platform.logger[level](`audit.${kind}`, fields);
+  }
+}
+
+function who({ principal, host, listener }: Caller): AuditFields {
+  return { user: principal.name, remote: host, listener };
+}
+
+function shown(fields: AuditFields): LogFields {
+  const texts: Record<string, unknown> = {};
+  for (const [name, value] of Object.entries(fields))
+    if (value !== undefined)
+      texts[name] = typeof value === 'string' ? printable(value.slice(0, auditTextCharsMax)) : value;
+  return texts;
+}

@@ -1,0 +1,36 @@
+/** The bounds of logins and of the audit log. */
+
+/** Characters of a password, a token or a SASL message. A longer one is refused. */
+export const credentialCharsMax: number = 16 * 1024;
+/** Logins of one address that are being checked or delayed. Further ones are refused, and clients try again. */
+export const pendingLoginsPerHostMax = 256;
+/** The same for all addresses. */
+export const pendingLoginsMax = 4096;
+/** The same for one address while half of those are pending, so that a few addresses cannot take all. */
+export const pendingLoginsPerHostBusyMax = 2;
+/** The longest delay of a failed login in milliseconds, unless the setting is higher. It doubles with each failure. */
+export const loginDelayMsMax = 1000;
+/** Failed logins of a user from one address, after which its attempts are checked one in each delay. */
+export const freeLoginFailuresMax = 3;
+/** Failed logins of an address, with any users, that double the delay once. */
+export const hostFailuresPerDoubling = 10;
+/** Milliseconds that such an attempt waits for its turn. One that would wait longer is refused. */
+export const loginWaitMsMax = 5000;
+/** Milliseconds after which failed logins are forgotten. */
+export const loginFailureMemoryMs = 60_000;
+/** Entries in each table of recent logins, failures and audit events. Beyond it, the oldest one is dropped. */
+export const recentEntriesMax = 10_000;
+/** Milliseconds for which a verified Authorization header is not verified again, unless the user changes. */
+export const verifiedHeaderMsMax = 300_000;
+/** Milliseconds that a login waits for the newest users from the metadata leader. Then it uses the known ones. */
+export const newestUsersMsMax = 500;
+
+/** Iterations of the hash of a new password. */
+export const passwordIterations = 8192;
+
+/** Events of one kind in the audit log in a second. Further ones are counted in `audit.dropped`. */
+export const auditEventsPerSecondMax = { login: 100, login_failed: 100, refused: 100, changed: 2000 } as const;
+/** Milliseconds in which repeats of a login or refusal are counted instead of logged. */
+export const auditRepeatMs = 10_000;
+/** Characters of a text in an audit event. The rest is cut off. */
+export const auditTextCharsMax = 300;

@@ -1,0 +1,139 @@
+/** The settings of logins, with Kafka's names where they exist. */
+import {
+  type ListSetting,
+  type NumberSetting,
+  type ResolvedSettings,
+  type SettingDeclaration,
+  type StringSetting,
+  settingValue,
+} from '@ottla/base';
+import type { SaslMechanism } from './principal.ts';
+
+const passwordMechanisms: readonly SaslMechanism[] = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
+
+const mechanisms: ListSetting<SaslMechanism> = {
+  kind: 'list',
+  name: 'sasl.enabled.mechanisms',
+  documentation:
+    'The mechanisms of listeners that require a login. Over gRPC and HTTP, OAUTHBEARER enables Bearer, and each other one Basic. Empty: all, but OAUTHBEARER only with `sasl.oauthbearer.jwks.endpoint.url`.',
+  default: [],
+  allowed: [...passwordMechanisms, 'OAUTHBEARER'],
+  applies: 'restart',
+};
+
+function text(name: string, documentation: string, initial = ''): StringSetting {
+  return { kind: 'string', name, documentation, default: initial, charsMax: 4096, applies: 'restart' };
+}
+
+const adminPasswordFile = text(
+  'admin.password.file',
+  'A file with the first password of the user `admin`. The node creates this user if the cluster has never had it. A later change or deletion of the user stays.',
+);
+const keysUrl = text(
+  'sasl.oauthbearer.jwks.endpoint.url',
+  'The public keys (JWKS) of the issuer of tokens, as an `https:`, `http:` or `file:` URL. Empty: tokens are refused.',
+);
+const keysTruststore = text(
+  'sasl.oauthbearer.jwks.truststore.location',
+  'The PEM file with the CAs that are trusted for an `https:` URL of the keys. Empty: the public CAs that Node knows.',
+);
+const issuer = text('sasl.oauthbearer.expected.issuer', 'The claim `iss` that a token must have.');
+const audiences: ListSetting = {
+  kind: 'list',
+  name: 'sasl.oauthbearer.expected.audience',
+  documentation: 'The claim `aud` of a token must contain one of these.',
+  default: [],
+  applies: 'restart',
+};
+const userClaim = text('sasl.oauthbearer.sub.claim.name', 'The claim of a token that has the name of the user.', 'sub');
+const sessionMsMax: NumberSetting = {
+  kind: 'duration',
+  name: 'connections.max.reauth.ms',
+  documentation:
+    'A Kafka connection must log in again after this time, or it is closed at its next request. 0: only before its token expires.',
+  default: 0,
+  min: 0,
+  applies: 'restart',
+};
+const failureDelayMs: NumberSetting = {
+  kind: 'duration',
+  name: 'connection.failed.authentication.delay.ms',
+  documentation: 'The delay of the response to a failed login. It doubles with further failures, up to a second.',
+  default: 100,
+  min: 0,
+  max: 10_000,
+  boundReason: 'clients would time out before they get the reason',
+  applies: 'restart',
+};
+
+export const loginSettingDeclarations: readonly SettingDeclaration[] = [
+  mechanisms,
+  adminPasswordFile,
+  keysUrl,
+  keysTruststore,
+  issuer,
+  audiences,
+  userClaim,
+  sessionMsMax,
+  failureDelayMs,
+];
+
+/** What a token must be like. */
+export interface TokenSettings {
+  readonly keysUrl: string;
+  /** Empty for the CAs of Node. */
+  readonly keysTruststore: string;
+  readonly issuer: string;
+  readonly audiences: readonly string[];
+  readonly userClaim: string;
+}
+
+export interface LoginSettings {
+  readonly mechanisms: readonly SaslMechanism[];
+  readonly adminPasswordFile: string | undefined;
+  /** Undefined if tokens are refused. */
+  readonly tokens: TokenSettings | undefined;
+  /** Infinity if there is no limit. */
+  readonly sessionMsMax: number;
+  readonly failureDelayMs: number;
+}
+
+export function loginSettings(resolved: ResolvedSettings): LoginSettings {
+  const tokens = {
+    keysUrl: settingValue(resolved, keysUrl),
+    keysTruststore: settingValue(resolved, keysTruststore),
+    issuer: settingValue(resolved, issuer),
+    audiences: settingValue(resolved, audiences),
+    userClaim: settingValue(resolved, userClaim),
+  };
+  const named = settingValue(resolved, mechanisms);
+  const all: readonly SaslMechanism[] =
+    tokens.keysUrl === '' ? passwordMechanisms : [...passwordMechanisms, 'OAUTHBEARER'];
+  const enabled = named.length > 0 ? named : all;
+  return {
+    mechanisms: enabled,
+    adminPasswordFile: settingValue(resolved, adminPasswordFile) || undefined,
+    tokens: enabled.includes('OAUTHBEARER') ? tokens : undefined,
+    sessionMsMax: settingValue(resolved, sessionMsMax) || Infinity,
+    failureDelayMs: settingValue(resolved, failureDelayMs),
+  };
+}
+
+/** One sentence for each of these settings that does not fit the others. */
+export function loginSettingProblems(resolved: ResolvedSettings): string[] {
+  const { tokens } = loginSettings(resolved);
+  if (tokens === undefined) return [];
+  if (tokens.keysUrl === '') return [`${mechanisms.name} has OAUTHBEARER, which needs ${keysUrl.name}.`];
+  const url = URL.canParse(tokens.keysUrl) ? new URL(tokens.keysUrl) : undefined;
+  const isUsable = url !== undefined && /^(https?|file):$/.test(url.protocol) && url.username + url.password === '';
+  const needed = (name: string, whose: string): string =>
+    `${keysUrl.name} needs ${name}; without it, tokens ${whose} would be accepted.`;
+  return [
+    ...(isUsable ? [] : [`${keysUrl.name} must begin with https://, http:// or file://, and contain no password.`]),
+    ...(tokens.keysTruststore === '' || url?.protocol === 'https:'
+      ? []
+      : [`${keysTruststore.name} needs an https:// URL in ${keysUrl.name}.`]),
+    ...(tokens.issuer === '' ? [needed(issuer.name, 'of all issuers with these keys')] : []),
+    ...(tokens.audiences.length === 0 ? [needed(audiences.name, 'for other services')] : []),
+  ];
+}

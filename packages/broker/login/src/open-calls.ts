@@ -1,0 +1,96 @@
+/** The open gRPC calls and Kafka connections. They end when their login ends or they lose a right. */
+import { type Platform, RpcError, type Timer } from '@ottla/base';
+import type { OpenCall, Principal, RightCheck } from './principal.ts';
+
+interface OpenCallsParts extends Pick<Platform, 'clock' | 'timers'> {
+  /** Why the login of this principal has ended; undefined if it is valid. */
+  readonly endOf: (principal: Principal) => RpcError | undefined;
+}
+
+/** The listener's handle of an open call. */
+export interface TrackedCall extends OpenCall {
+  /** The call is over. */
+  close(): void;
+}
+
+export class OpenCalls {
+  readonly #parts: OpenCallsParts;
+  readonly #calls = new Set<Tracked>();
+  #isScheduled = false;
+
+  constructor(parts: OpenCallsParts) {
+    this.#parts = parts;
+  }
+
+  /** `end` is called at most once, and never during this call or after `close`. */
+  open(principal: Principal, end: (error: RpcError) => void): TrackedCall {
+    return new Tracked(this.#parts, this.#calls, principal, end);
+  }
+
+  /** Checks all calls again, in the next turn. Call it when users or ACLs have changed. */
+  recheck(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#parts.timers.soon(() => {
+      this.#isScheduled = false;
+      for (const call of this.#calls) call.check();
+    });
+  }
+}
+
+class Tracked implements TrackedCall {
+  readonly #parts: OpenCallsParts;
+  readonly #calls: Set<Tracked>;
+  readonly #principal: Principal;
+  readonly #end: (error: RpcError) => void;
+  #checks: Map<string, RightCheck> | undefined;
+  #expiry: Timer | undefined;
+
+  constructor(parts: OpenCallsParts, calls: Set<Tracked>, principal: Principal, end: (error: RpcError) => void) {
+    this.#parts = parts;
+    this.#calls = calls;
+    this.#principal = principal;
+    this.#end = end;
+    calls.add(this);
+    this.#awaitExpiry();
+  }
+
+  has(key: string): boolean {
+    return this.#checks?.has(key) === true;
+  }
+
+  keepWhile(key: string, check: RightCheck): void {
+    this.#checks ??= new Map();
+    this.#checks.set(key, check);
+  }
+
+  close(): void {
+    this.#calls.delete(this);
+    this.#expiry?.cancel();
+  }
+
+  check(): void {
+    const error = this.#parts.endOf(this.#principal) ?? this.#lostRight();
+    if (error === undefined) return;
+    this.close();
+    this.#end(error);
+  }
+
+  #lostRight(): RpcError | undefined {
+    for (const check of this.#checks?.values() ?? []) {
+      const refusal = check();
+      if (refusal !== undefined) return new RpcError('permissionDenied', refusal.message, { kafkaCode: refusal.code });
+    }
+    return undefined;
+  }
+
+  /** Timers follow the monotonic clock and tokens the wall clock, so the timer may be early. */
+  #awaitExpiry(): void {
+    const { expiresAtMs } = this.#principal;
+    if (expiresAtMs === undefined) return;
+    this.#expiry = this.#parts.timers.after(expiresAtMs - this.#parts.clock.wallMs(), () => {
+      this.#awaitExpiry();
+      this.check();
+    });
+  }
+}

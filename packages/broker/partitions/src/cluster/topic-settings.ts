@@ -1,0 +1,65 @@
+import { CodecId } from '@ottla/base';
+import type { LogSettings } from '@ottla/log';
+import { type MetadataImage, type NodeDefaults, resolveTopicConfig } from '@ottla/metadata-core';
+import { type SchemaRule, schemaRuleOf } from '../partition/schema-rule.ts';
+
+const storedCodecs = {
+  producer: undefined,
+  uncompressed: CodecId.none,
+  gzip: CodecId.gzip,
+  snappy: CodecId.snappy,
+  lz4: CodecId.lz4,
+  zstd: CodecId.zstd,
+} as const;
+
+/** The settings of a topic, in the form that its partitions use. */
+export interface TopicSettings {
+  readonly log: LogSettings;
+  readonly minInsyncReplicas: number;
+  readonly schemaRule: SchemaRule | undefined;
+}
+
+/** The settings of a node that apply to all of its logs. */
+interface NodeLogSettings extends Pick<LogSettings, 'producerIdExpirationMs' | 'retentionCheckIntervalMs'> {
+  readonly defaults: NodeDefaults;
+}
+
+/** The effective settings of a topic on this node. */
+export function topicSettings(image: MetadataImage, topic: string, node: NodeLogSettings): TopicSettings {
+  const config = resolveTopicConfig(image, topic, node.defaults);
+  const log: LogSettings = Object.freeze({
+    segmentBytes: config.segmentBytes,
+    segmentMs: config.segmentMs,
+    segmentIndexBytes: config.segmentIndexBytes,
+    indexIntervalBytes: config.indexIntervalBytes,
+    retentionMs: config.cleanupPolicy.includes('delete') ? config.retentionMs : -1,
+    retentionCheckIntervalMs: node.retentionCheckIntervalMs,
+    retentionBytes: config.cleanupPolicy.includes('delete') ? config.retentionBytes : -1,
+    maxMessageBytes: config.maxMessageBytes,
+    compressionCodec: storedCodecs[config.compressionType],
+    messageTimestampType: config.messageTimestampType,
+    messageTimestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
+    messageTimestampAfterMaxMs: config.messageTimestampAfterMaxMs,
+    flushPolicy: config.flushPolicy,
+    flushMessages: config.flushMessages,
+    flushMs: config.flushMs,
+    fileDeleteDelayMs: config.fileDeleteDelayMs,
+    producerIdExpirationMs: node.producerIdExpirationMs,
+    compacted: config.cleanupPolicy.includes('compact'),
+    minCleanableDirtyRatio: config.minCleanableDirtyRatio,
+    minCompactionLagMs: config.minCompactionLagMs,
+    maxCompactionLagMs: config.maxCompactionLagMs,
+    deleteRetentionMs: config.deleteRetentionMs,
+  });
+  return { log, minInsyncReplicas: config.minInsyncReplicas, schemaRule: schemaRuleOf(topic, config) };
+}
+
+/** `topicSettings` with a cache for the last topic, because successive partitions often belong to the same topic. */
+export function rememberedSettings(node: NodeLogSettings): (image: MetadataImage, topic: string) => TopicSettings {
+  let last: { readonly image: MetadataImage; readonly topic: string; readonly settings: TopicSettings } | undefined;
+  return (image, topic) => {
+    if (last?.image !== image || last.topic !== topic)
+      last = { image, topic, settings: topicSettings(image, topic, node) };
+    return last.settings;
+  };
+}

@@ -1,0 +1,32 @@
+export { type ClientProtocol, endpointFor, endpointName } from './cluster/listener-endpoints.ts';
+export { MetadataPublisher } from './cluster/metadata-publisher.ts';
+export { Readiness } from './cluster/readiness.ts';
+export { Registration } from './cluster/registration/registration.ts';
+export { isBrokerOwner } from './cluster/registration/registration-step.ts';
+export { rememberedSettings } from './cluster/topic-settings.ts';
+export { heartbeatsPerTimeoutMin, parkedRequestsMax } from './limits.ts';
+export { countLed, countWithoutLeader, type LedPartitions } from './partition/led-partitions.ts';
+export { findPartition, findPermitted, type PartitionLookup, topicDenial, topicOf } from './partition/lookup.ts';
+export { Partition } from './partition/partition.ts';
+export { PartitionTable } from './partition/partition-table.ts';
+export type { AppendWaiter, ReadWaiter } from './partition/partition-types.ts';
+export type { SchemaRule } from './partition/schema-rule.ts';
+export { type TopicTraffic, TrafficMetrics } from './partition/topic-traffic.ts';
+export { type DamagedReplica, damagedReplicas } from './replication/damaged-replicas.ts';
+export { ReplicaRepairs } from './replication/replica-repairs.ts';
+export { Replication } from './replication/replication.ts';
+export { ReplicationServer } from './replication/replication-server.ts';
+export {
+  type Acks,
+  type Cancel,
+  type CurrentLeader,
+  type IsolationLevel,
+  nothingToCancel,
+  type Submitted,
+  topicNamed,
+  topicWithId,
+  unknownTopic,
+} from './request-types.ts';
+export { type Deadline, Deadlines } from './waiting/deadlines.ts';
+export { DelayedFetch } from './waiting/delayed-fetch.ts';
+export { Purgatory } from './waiting/purgatory.ts';

@@ -1,0 +1,159 @@
+import { ErrorCode as Code, type Offset } from '@ottla/base';
+import type { AppendOutcome, PartitionLog } from '@ottla/log';
+import { type PartitionState, replicaCountOf } from '@ottla/metadata-core';
+import type { LeaderEffect, LeaderInput, LeaderState, ReplicationRules, WaitId } from '@ottla/replication';
+import type { Acks } from '../request-types.ts';
+import type { Following } from './following.ts';
+import type { AppendWaiter, PartitionContext } from './partition-types.ts';
+import type { ReadWaiters } from './read-waiters.ts';
+import { isrOf, ReplicaTracker } from './replica-tracker.ts';
+
+type LeadingContext = Pick<PartitionContext<unknown>, 'nodeId' | 'nowMs'>;
+
+/** Shared by all partitions without waiting appends. It always stays empty. */
+const noAppendWaiters = new Map<WaitId, { readonly waiter: AppendWaiter; readonly slot: number }>();
+
+/** The leader's side of a partition: it runs the replication rules and applies their effects to the waiting requests. */
+export class Leading {
+  readonly #log: PartitionLog;
+  readonly #readers: ReadWaiters;
+  readonly #context: LeadingContext;
+  readonly #rules: ReplicationRules;
+  #leader: LeaderState | undefined;
+  #replicas: ReplicaTracker | undefined;
+  #appendWaiters = noAppendWaiters;
+  #nextWait = 0;
+
+  constructor(log: PartitionLog, readers: ReadWaiters, context: LeadingContext, rules: ReplicationRules) {
+    this.#log = log;
+    this.#readers = readers;
+    this.#context = context;
+    this.#rules = rules;
+  }
+
+  /** Undefined if this broker does not lead. */
+  get state(): LeaderState | undefined {
+    return this.#leader;
+  }
+
+  get replicas(): ReplicaTracker | undefined {
+    return this.#replicas;
+  }
+
+  /** The number of waiting appends. */
+  get waiting(): number {
+    return this.#appendWaiters.size;
+  }
+
+  /** Begins or continues to lead. `isNew`: the partition epoch has changed. */
+  lead(state: PartitionState, minInsyncReplicas: number, isNew: boolean, following: Following | undefined): void {
+    const committed = { isr: isrOf(state.isr), minInsyncReplicas, replicaCount: replicaCountOf(state) };
+    const leader = this.#leader;
+    if (leader === undefined || leader.resigned) {
+      this.#log.startEpoch(state.leaderEpoch);
+      this.#leader = this.#rules.openLeader({
+        self: this.#context.nodeId,
+        leaderEpoch: state.leaderEpoch,
+        logStart: this.#log.startOffset,
+        logEnd: this.#log.endOffset,
+        ownDurable: this.#log.durableEndOffset,
+        highWatermark: (leader ?? following ?? this.#log).highWatermark,
+        ...committed,
+      });
+      this.#log.noteHighWatermark(this.#leader.highWatermark);
+      this.#trackReplicas(this.#leader, state);
+    } else if (state.leaderEpoch > leader.leaderEpoch) {
+      this.#log.startEpoch(state.leaderEpoch);
+      this.#run(this.#rules.stepLeader(leader, { kind: 'epochChanged', leaderEpoch: state.leaderEpoch, ...committed }));
+      this.#trackReplicas(leader, state);
+    } else if (isNew) {
+      // A change of the ISR, the replicas or the recovery. A proposal that is based on the previous state is refused.
+      this.#run(this.#rules.stepLeader(leader, { kind: 'isrCommitted', ...committed }));
+      if (this.#replicas === undefined) this.#trackReplicas(leader, state);
+    }
+  }
+
+  /** Rejects the waiting appends and ends the streams to the followers. */
+  stepDown(following: Following | undefined): void {
+    if (this.#leader === undefined) return;
+    const { highWatermark } = this.#leader;
+    this.#run(this.#rules.stepLeader(this.#leader, { kind: 'resigned' }));
+    this.#leader = undefined;
+    following?.led(highWatermark);
+    this.#replicas?.end(Code.NOT_LEADER_OR_FOLLOWER);
+    this.#replicas = undefined;
+  }
+
+  /** Passes an event to the replication rules, if this broker leads. */
+  step(input: LeaderInput): void {
+    if (this.#leader !== undefined) this.#run(this.#rules.stepLeader(this.#leader, input));
+  }
+
+  /** See `Partition.noteAppended`. */
+  noteAppended(
+    outcome: Exclude<AppendOutcome, { kind: 'refused' }>,
+    acks: Acks,
+    waiter: AppendWaiter,
+    slot: number,
+  ): WaitId | undefined {
+    const leader = this.#leader;
+    if (leader === undefined) return undefined;
+    const wait = acks === 'none' ? undefined : this.#park(waiter, slot);
+    const { endOffset } = outcome;
+    const awaited = acks === 'none' ? undefined : acks;
+    if (outcome.kind === 'appended')
+      this.#run(this.#rules.stepLeader(leader, { kind: 'appended', endOffset, wait, acks: awaited }));
+    else if (wait !== undefined && awaited !== undefined)
+      this.#run(this.#rules.stepLeader(leader, { kind: 'awaited', endOffset, wait, acks: awaited }));
+    return wait;
+  }
+
+  whenCommitted(endOffset: Offset, waiter: AppendWaiter, slot: number): void {
+    if (this.#leader !== undefined)
+      this.step({ kind: 'awaited', endOffset, wait: this.#park(waiter, slot), acks: 'all' });
+  }
+
+  forget(wait: WaitId): void {
+    if (this.#appendWaiters.delete(wait)) this.step({ kind: 'waitCancelled', wait });
+  }
+
+  /** Followers subscribe again in each leader epoch. */
+  #trackReplicas(leader: LeaderState, state: PartitionState): void {
+    this.#replicas?.end(Code.FENCED_LEADER_EPOCH);
+    this.#replicas = undefined;
+    if (state.replicas.length === 1) return;
+    const step = (input: LeaderInput): void => this.#run(this.#rules.stepLeader(leader, input));
+    this.#replicas = new ReplicaTracker(leader, step, this.#context.nowMs(), this.#rules);
+  }
+
+  #park(waiter: AppendWaiter, slot: number): WaitId {
+    this.#nextWait += 1;
+    const wait = this.#nextWait as WaitId;
+    if (this.#appendWaiters === noAppendWaiters) this.#appendWaiters = new Map();
+    this.#appendWaiters.set(wait, { waiter, slot });
+    return wait;
+  }
+
+  #advance(to: Offset): void {
+    const log = this.#log;
+    const { highWatermark, firstUnstableOffset: before } = log;
+    log.noteHighWatermark(to);
+    this.#replicas?.progressed();
+    if (before === undefined || before > highWatermark) this.#readers.advanced('follows');
+    else this.#readers.advanced(log.firstUnstableOffset === before ? 'stays' : 'catchesUp');
+  }
+
+  /** Applies the effects in their order. */
+  #run(effects: readonly LeaderEffect[]): void {
+    for (const effect of effects) {
+      if (effect.kind === 'advanceHighWatermark') {
+        this.#advance(effect.to);
+        continue;
+      }
+      const found = this.#appendWaiters.get(effect.wait);
+      this.#appendWaiters.delete(effect.wait);
+      if (effect.kind === 'acknowledge') found?.waiter.acknowledged(found.slot);
+      else found?.waiter.rejected(found.slot, effect.code);
+    }
+  }
+}

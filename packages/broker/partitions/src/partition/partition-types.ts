@@ -1,0 +1,53 @@
+import type { BrokerId, ErrorCode, PartitionIndex, TopicId } from '@ottla/base';
+import type { AppendOptions, PartitionLog } from '@ottla/log';
+import type { ReplicationRules } from '@ottla/replication';
+import type { TopicTraffic } from './topic-traffic.ts';
+
+/** Receives the result of one append. */
+export interface AppendWaiter {
+  /** The append has the durability that `acks` demands. */
+  acknowledged(slot: number): void;
+  /** The append failed, or its result is unknown. */
+  rejected(slot: number, code: ErrorCode): void;
+}
+
+/** Waits for new records. */
+export interface ReadWaiter {
+  /**
+   * About this many more bytes can be read; at least 1. `stableBytes` is the same for `readCommitted`: 0 while a transaction
+   * holds the last stable offset back, and infinite when that has ended.
+   */
+  moreBytes(bytes: number, stableBytes: number): void;
+  /** The leader, the epoch or the readable range changed, or the partition is closed. The reader must check again. */
+  changed(): void;
+}
+
+/** What the caller knows about a batch: its origin, its pooled memory, and its timestamps if they were read. */
+export type KnownOfBatch = Partial<Pick<AppendOptions, 'origin' | 'bufferRef' | 'recordTimes' | 'keepsSequence'>>;
+
+/** The parts of the broker that a partition uses. */
+export interface PartitionContext<Partition> {
+  readonly nodeId: BrokerId;
+  /** Monotonic time. */
+  readonly nowMs: () => number;
+  /** The partition follows another broker, leads in another epoch, or is closed. */
+  readonly roleChanged: (partition: Partition) => void;
+  /**
+   * Whether the metadata contains the registration of this process. Default: true. Before that, the leader epochs in the
+   * metadata belong to an earlier process, which may have lost records that the followers have. New records would get
+   * the same offsets and the same epoch, and the logs would differ unnoticed.
+   */
+  readonly isRegistered?: () => boolean;
+  /** Default: `replicationRules`. */
+  readonly rules?: ReplicationRules | undefined;
+}
+
+/** The partition's identity and its log. */
+export interface PartitionIdentity {
+  readonly topicId: TopicId;
+  readonly topicName: string;
+  readonly index: PartitionIndex;
+  readonly log: PartitionLog;
+  /** The byte and message counters of the topic. */
+  readonly traffic: TopicTraffic;
+}

@@ -1,0 +1,297 @@
+import {
+  type BrokerId,
+  ErrorCode as Code,
+  type ErrorCode,
+  type LeaderEpoch,
+  type Offset,
+  type PartitionIndex,
+  type TopicId,
+} from '@ottla/base';
+import type { AppendOutcome, LogListener, PartitionLog } from '@ottla/log';
+import type { PartitionState } from '@ottla/metadata-core';
+import { canCommit, knowsCommitted, type ReplicationRules, replicationRules, type WaitId } from '@ottla/replication';
+import type { Acks, CurrentLeader, IsolationLevel } from '../request-types.ts';
+import { AppendQueue } from './append-queue.ts';
+import { Following } from './following.ts';
+import { Leading } from './leading.ts';
+import type { AppendWaiter, KnownOfBatch, PartitionContext, PartitionIdentity, ReadWaiter } from './partition-types.ts';
+import { ReadWaiters } from './read-waiters.ts';
+import type { ReplicaTracker } from './replica-tracker.ts';
+import type { SchemaRule } from './schema-rule.ts';
+import type { TopicTraffic } from './topic-traffic.ts';
+
+/**
+ * One partition that this broker stores. It connects the log with the replication rules. Each event is handled in one
+ * synchronous step, so appends have one order and no event sees a half-finished change. It knows neither protocols nor
+ * requests.
+ *
+ *   following ── takeRole(leader = me) ──▶ leading ── takeRole(other) / close ──▶ following / closed
+ */
+export class Partition implements LogListener {
+  readonly topicId: TopicId;
+  readonly topicName: string;
+  readonly index: PartitionIndex;
+  readonly log: PartitionLog;
+  readonly traffic: TopicTraffic;
+  /** Appends that wait for the preparation of a batch. */
+  readonly appendQueue: AppendQueue = new AppendQueue();
+  readonly rules: ReplicationRules;
+  /** The validation that the topic demands of produced records; undefined if it demands none. */
+  schemaRule: SchemaRule | undefined;
+  readonly #context: PartitionContext<Partition>;
+  readonly #readers = new ReadWaiters();
+  readonly #leading: Leading;
+  #state: PartitionState;
+  #following: Following | undefined;
+  /** A role that waits for the end of a truncation. */
+  #nextRole: (() => void) | undefined;
+  #isTruncating = false;
+  #closed = false;
+
+  constructor(identity: PartitionIdentity, state: PartitionState, context: PartitionContext<Partition>) {
+    this.topicId = identity.topicId;
+    this.topicName = identity.topicName;
+    this.index = identity.index;
+    this.log = identity.log;
+    this.traffic = identity.traffic;
+    this.#state = state;
+    this.#context = context;
+    this.rules = context.rules ?? replicationRules;
+    this.#leading = new Leading(this.log, this.#readers, context, this.rules);
+    this.log.listen(this);
+  }
+
+  /** The partition's state in the metadata. */
+  get state(): PartitionState {
+    return this.#state;
+  }
+
+  /** Another replica leads then, if there is one, and this one is copied again (`ReplicaRepairs`). */
+  get isDamaged(): boolean {
+    return this.log.damage !== undefined;
+  }
+
+  get isLeader(): boolean {
+    return this.#leading.state?.resigned === false;
+  }
+
+  get leaderEpoch(): LeaderEpoch {
+    return this.#state.leaderEpoch;
+  }
+
+  get currentLeader(): CurrentLeader {
+    return { leaderId: this.#state.leader, leaderEpoch: this.#state.leaderEpoch };
+  }
+
+  /** The end of what readers may see (INV-HW-1). On a follower: the last value from the leader, within its own log. */
+  get highWatermark(): Offset {
+    return (this.#leading.state ?? this.#following ?? this.log).highWatermark;
+  }
+
+  /** The state as a follower. */
+  get following(): Following {
+    this.#following ??= new Following(this.log, () => this.wakeReaders());
+    return this.#following;
+  }
+
+  /**
+   * Whether the leader knows how much is committed. After an election it learns this when the in-sync replicas have confirmed what they
+   * have. Until then its high watermark may be lower than one that clients have seen (KIP-207).
+   */
+  get knowsCommitted(): boolean {
+    return this.#leading.state !== undefined && knowsCommitted(this.#leading.state);
+  }
+
+  /** The followers; undefined if this broker does not lead, or if there is no other replica. */
+  get replicas(): ReplicaTracker | undefined {
+    return this.#leading.replicas;
+  }
+
+  /** The end of what a reader with this isolation level may see. */
+  readEnd(isolation: IsolationLevel): Offset {
+    const unstable = isolation === 'readCommitted' ? this.log.firstUnstableOffset : undefined;
+    const end = this.highWatermark;
+    return unstable !== undefined && unstable < end ? unstable : end;
+  }
+
+  /** The number of waiting requests, for tests and metrics. */
+  get waiting(): { readonly appends: number; readonly reads: number } {
+    return { appends: this.#leading.waiting, reads: this.#readers.count };
+  }
+
+  /** Applies the leader, epoch and ISR from the metadata. */
+  takeRole(state: PartitionState, minInsyncReplicas: number): void {
+    const isNew = state.partitionEpoch !== this.#state.partitionEpoch;
+    this.#state = state;
+    if (this.#closed) return;
+    if (this.#isTruncating) {
+      this.#nextRole = () => this.takeRole(this.#state, minInsyncReplicas);
+      return;
+    }
+    if (state.leader === this.#context.nodeId && this.#mayLead(state))
+      this.#leading.lead(state, minInsyncReplicas, isNew, this.#following);
+    else this.#leading.stepDown(this.#following);
+    this.#context.roleChanged(this);
+    this.wakeReaders();
+  }
+
+  /** Runs a truncation of this follower's log. A new role waits until it has ended. */
+  async truncateWith(truncation: () => Promise<unknown>): Promise<void> {
+    this.#isTruncating = true;
+    try {
+      await truncation();
+    } finally {
+      this.#isTruncating = false;
+      this.#following?.truncated();
+      const next = this.#nextRole;
+      this.#nextRole = undefined;
+      next?.();
+    }
+  }
+
+  /** The leader has proposed this ISR to the metadata service. */
+  proposeIsr(isr: readonly BrokerId[]): void {
+    this.#leading.step({ kind: 'isrProposed', isr: new Set(isr) });
+  }
+
+  /** The proposed ISR was refused, or is in effect already. */
+  dropProposedIsr(): void {
+    if (this.#leading.state?.proposedIsr !== undefined) this.#leading.step({ kind: 'isrRefused' });
+  }
+
+  /** Applies `min.insync.replicas`. */
+  requireReplicas(minInsyncReplicas: number): void {
+    this.#leading.step({ kind: 'minInsyncReplicasChanged', minInsyncReplicas });
+  }
+
+  /**
+   * Why a request with this leader epoch cannot be served; NONE if it can. -1 means that the client knows no epoch. A follower serves only
+   * reads, and only if the client allows it.
+   */
+  checkEpoch(currentLeaderEpoch: number, mayFollow = false): ErrorCode {
+    if (!this.isLeader && !(mayFollow && this.#following?.mayServe === true)) return Code.NOT_LEADER_OR_FOLLOWER;
+    if (currentLeaderEpoch < 0 || currentLeaderEpoch === this.#state.leaderEpoch) return Code.NONE;
+    return currentLeaderEpoch < this.#state.leaderEpoch ? Code.FENCED_LEADER_EPOCH : Code.UNKNOWN_LEADER_EPOCH;
+  }
+
+  /** Whether the ISR is large enough for `acks=all`. */
+  get hasEnoughReplicas(): boolean {
+    return this.#leading.state !== undefined && canCommit(this.#leading.state);
+  }
+
+  /**
+   * Appends a batch, usually of a client. The caller has checked `isLeader`. After the outcome `appended` it must call
+   * `noteAppended` in the same turn, also with acks `none`: the replication rules learn the new end of the log from it.
+   * After `duplicate` it calls `noteAppended` only if it waits.
+   */
+  append(batches: Uint8Array, nowMs: number, known: KnownOfBatch = {}): AppendOutcome {
+    const bytes = batches.length;
+    const { leaderEpoch } = this.#state;
+    const outcome = this.log.append(batches, { leaderEpoch, origin: 'client', nowMs, ...known });
+    if (outcome.kind === 'appended') {
+      this.#readers.appended(bytes);
+      this.traffic.bytesIn.add(bytes);
+      this.traffic.messagesIn.add(outcome.endOffset - outcome.startOffset);
+    }
+    return outcome;
+  }
+
+  /**
+   * Passes the append, and the request that waits for it, to the replication rules. The waiter may be called
+   * immediately.
+   */
+  noteAppended(
+    outcome: Exclude<AppendOutcome, { kind: 'refused' }>,
+    acks: Acks,
+    waiter: AppendWaiter,
+    slot: number,
+  ): WaitId | undefined {
+    return this.#leading.noteAppended(outcome, acks, waiter, slot);
+  }
+
+  /** Calls the waiter when everything below `endOffset` is committed. That may be immediately. */
+  whenCommitted(endOffset: Offset, waiter: AppendWaiter, slot: number): void {
+    this.#leading.whenCommitted(endOffset, waiter, slot);
+  }
+
+  /** The request has stopped waiting for this append. */
+  forget(wait: WaitId): void {
+    this.#leading.forget(wait);
+  }
+
+  /** Calls `waiter` when there are new records, until `unwatch`. */
+  watch(waiter: ReadWaiter): void {
+    this.#readers.add(waiter);
+  }
+
+  unwatch(waiter: ReadWaiter): void {
+    this.#readers.delete(waiter);
+  }
+
+  /** The offset below which no replica that can lead has records. Only a leader knows it. */
+  get lowWatermark(): Offset {
+    return this.#leading.replicas?.lowWatermark(this.#state.eligibleLeaders) ?? this.log.startOffset;
+  }
+
+  /** Raises the log start offset. The caller has checked that `offset` is not above the high watermark. */
+  async deleteRecordsBefore(offset: Offset): Promise<Offset> {
+    const startOffset = await this.log.deleteRecordsBefore(offset);
+    if (this.#leading.state !== undefined && startOffset > this.#leading.state.logStart)
+      this.#leading.step({ kind: 'logStartMoved', to: startOffset });
+    this.#leading.replicas?.progressed();
+    this.wakeReaders();
+    return startOffset;
+  }
+
+  /** This broker gives the partition up: all waiting requests are informed. */
+  close(): void {
+    this.#leading.stepDown(this.#following);
+    this.#closed = true;
+    this.#context.roleChanged(this);
+    this.wakeReaders();
+  }
+
+  /** The state of this partition has changed, so readers and deletions that wait must check it again. */
+  wakeReaders(): void {
+    this.#readers.changed();
+  }
+
+  /** Whether the partition was closed. */
+  get isClosed(): boolean {
+    return this.#closed;
+  }
+
+  onWritten(): void {
+    this.#leading.replicas?.written();
+  }
+
+  onDurable(endOffset: Offset): void {
+    if (this.#leading.state !== undefined) this.#leading.step({ kind: 'ownDurable', endOffset });
+    else this.#following?.durable(endOffset);
+  }
+
+  onRolledBack(endOffset: Offset, _error: Error): void {
+    this.#giveUp(endOffset);
+    this.#leading.replicas?.rolledBack(endOffset);
+  }
+
+  onFailed(endOffset: Offset, _error: Error): void {
+    this.#giveUp(endOffset);
+  }
+
+  /** A follower ends its subscription at once, so that the leader sends no more clients here. */
+  onDamaged(): void {
+    this.#following?.reportRange();
+  }
+
+  #giveUp(endOffset: Offset): void {
+    if (this.#leading.state !== undefined)
+      this.#leading.step({ kind: 'rolledBack', endOffset, code: Code.KAFKA_STORAGE_ERROR });
+    else this.#following?.reportRange();
+  }
+
+  /** Without other replicas, no log can differ from this one. */
+  #mayLead({ replicas }: PartitionState): boolean {
+    return this.isLeader || replicas.length === 1 || this.#context.isRegistered?.() !== false;
+  }
+}

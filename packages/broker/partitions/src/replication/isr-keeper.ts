@@ -1,0 +1,196 @@
+import {
+  type BrokerId,
+  type Counter,
+  describeError,
+  ErrorCode,
+  type Logger,
+  type Metrics,
+  type Timer,
+} from '@ottla/base';
+import { type ChangePartition, hasCapability, isActive, type MetadataAccess } from '@ottla/metadata-core';
+import { isrCheckMs, replicaAbsenceMsMax } from '../limits.ts';
+import type { Partition } from '../partition/partition.ts';
+import type { PartitionTable } from '../partition/partition-table.ts';
+import { OfflineLeaders } from './offline-leaders.ts';
+import type { ReplicationTimers } from './replication-types.ts';
+
+export interface IsrKeeperOptions {
+  readonly nodeId: BrokerId;
+  readonly metadata: MetadataAccess;
+  readonly partitions: PartitionTable;
+  readonly timers: ReplicationTimers;
+  readonly nowMs: () => number;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  /** `replica.lag.time.max.ms` */
+  readonly lagMsMax: number;
+  /** Whether clients cannot write because the volume of the logs has too little free space. */
+  readonly lacksSpace: () => boolean;
+}
+
+/**
+ * Keeps the in-sync replicas of the partitions that this broker leads. It proposes each change to the metadata service. While the result is
+ * unknown, the members of both sets count, and the same proposal is repeated. If the disk of this broker has failed or is full, it
+ * hands the leadership over to another member. It does so too if its log is damaged. If only the
+ * reserve of free space is left, it does so when a client wants to write and enough members have space.
+ */
+export class IsrKeeper {
+  readonly #options: IsrKeeperOptions;
+  /** Partitions with an open proposal. */
+  readonly #open = new Set<Partition>();
+  /** Partitions whose proposal was refused since the last check. */
+  readonly #refused = new Set<Partition>();
+  readonly #changes: Counter<'change'>;
+  readonly #offline: OfflineLeaders;
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(options: IsrKeeperOptions) {
+    this.#options = options;
+    this.#offline = new OfflineLeaders(options);
+    this.#changes = options.metrics.counter({
+      name: 'ottla_isr_changes_total',
+      help: 'Changes of the in-sync replicas that this node has made as a leader: shrink or expand.',
+      labels: ['change'],
+    });
+  }
+
+  start(): void {
+    this.#timer = this.#options.timers.after(isrCheckMs, () => {
+      this.#checkAll();
+      if (!this.#isClosed) this.start();
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  /** Proposes another ISR for this partition if it is necessary. */
+  check(partition: Partition): void {
+    const { replicas, state } = partition;
+    if (replicas === undefined || this.#isClosed || this.#open.has(partition) || this.#refused.has(partition)) return;
+    const { metadata, lagMsMax, nowMs } = this.#options;
+    const { brokers } = metadata.image();
+    const next = replicas.nextIsr({
+      replicas: state.replicas,
+      nowMs: nowMs(),
+      limits: { lagMsMax, absenceMsMax: replicaAbsenceMsMax },
+      isActive: (broker) => isActive(brokers.get(broker)),
+    });
+    const isr = this.#successors(partition, next) ?? next;
+    if (isr !== undefined) void this.#propose(partition, isr);
+    else if (state.recovering) void this.#propose(partition, state.isr);
+  }
+
+  /** The members that can take over because this leader accepts no records. Undefined if there is no reason, or none. */
+  #successors(partition: Partition, next: readonly BrokerId[] = partition.state.isr): readonly BrokerId[] | undefined {
+    const { log, state, replicas } = partition;
+    const { nodeId, metadata, lacksSpace } = this.#options;
+    const { brokers } = metadata.image();
+    const others = state.isr.filter((id) => id !== nodeId && next.includes(id));
+    const active = others.filter((id) => isActive(brokers.get(id)));
+    const cannotWrite = log.state === 'failed' || log.state === 'noSpace';
+    if (cannotWrite || partition.isDamaged) {
+      // The process of a disconnected member may have crashed and lost records that this replica can still send.
+      const complete = active.filter((id) => replicas?.hasCommitted(id) === true);
+      if (complete.length === 0) return undefined;
+      if (cannotWrite || hasCapability(metadata.image(), 'replicaRepairs')) return complete;
+      // Without a repair, a damaged replica does not rejoin the ISR, so the others must be enough for `min.insync.replicas`.
+      const joining = replicas?.blocked.filter((id) => state.replicas.includes(id) && isActive(brokers.get(id))) ?? [];
+      return replicas?.areEnough([...complete, ...joining]) === true ? complete : undefined;
+    }
+    return lacksSpace() && replicas?.hasRefusedWrites === true ? replicas.membersWithSpace(active) : undefined;
+  }
+
+  #checkAll(): void {
+    this.#refused.clear();
+    const nowMs = this.#options.nowMs();
+    for (const partition of this.#options.partitions) {
+      const { replicas, state } = partition;
+      if (replicas === undefined) continue;
+      // Nearly all partitions are complete and healthy, and there may be tens of thousands.
+      const isComplete =
+        replicas.noteCaughtUp(nowMs) === state.replicas.length - 1 && state.isr.length === state.replicas.length;
+      const isHealthy = partition.log.state === 'open' && !partition.isDamaged && !replicas.hasRefusedWrites;
+      if (!isComplete || !isHealthy || state.recovering) this.check(partition);
+    }
+    this.#offline.handOver();
+  }
+
+  async #propose(partition: Partition, isr: readonly BrokerId[]): Promise<void> {
+    const { metadata, nodeId } = this.#options;
+    const command = this.#commandOf(partition, isr);
+    if (command === undefined) return;
+    const { isr: before, partitionEpoch } = partition.state;
+    this.#open.add(partition);
+    // Until a hand-over is committed, this broker remains a member.
+    if (isr.includes(nodeId)) partition.proposeIsr(isr);
+    let result = await metadata.submit(command);
+    let isOpen = result.kind === 'unknown';
+    while (isOpen && partition.state.partitionEpoch === partitionEpoch && !this.#isClosed) {
+      await this.#pause();
+      result = await metadata.submit(command);
+      // If only the repetition was refused, the first command may still take effect.
+      isOpen = result.kind !== 'committed';
+    }
+    // If the state has changed, the partition has taken the new one from the metadata.
+    if (!isOpen && partition.state.partitionEpoch === partitionEpoch) partition.dropProposedIsr();
+    this.#open.delete(partition);
+    const { code, message } = result.kind === 'committed' ? result.reply.outcome : result.outcome;
+    if (code === ErrorCode.NONE || code === ErrorCode.NEW_LEADER_ELECTED) this.#noteChange(partition, before, isr);
+    else this.#noteRefusal(partition, isr, message === '' ? describeError(code).name : message);
+  }
+
+  #noteChange(partition: Partition, before: readonly BrokerId[], isr: readonly BrokerId[]): void {
+    const { logger, nodeId } = this.#options;
+    const { topicName: topic, index, state } = partition;
+    const change = isr.length < before.length ? 'shrink' : 'expand';
+    this.#changes.add(1, { change });
+    logger.info('isr.changed', { topic, partition: index, before, isr, change });
+    if (isr.includes(nodeId)) return;
+    logger.warn('partition.handed_over', {
+      topic,
+      partition: index,
+      leader: state.leader,
+      reason: reasonFor(partition),
+    });
+  }
+
+  #noteRefusal(partition: Partition, isr: readonly BrokerId[], reason: string): void {
+    this.#refused.add(partition);
+    const { topicName: topic, index } = partition;
+    this.#options.logger.debug('isr.change_refused', { topic, partition: index, isr, reason });
+  }
+
+  #commandOf(partition: Partition, isr: readonly BrokerId[]): ChangePartition | undefined {
+    const { nodeId, metadata } = this.#options;
+    const brokerEpoch = metadata.image().brokers.get(nodeId)?.epoch;
+    const { replicas, topicId, index, state } = partition;
+    if (brokerEpoch === undefined || replicas === undefined) return undefined;
+    return {
+      kind: 'changePartition',
+      topicId,
+      partition: index,
+      brokerId: nodeId,
+      brokerEpoch,
+      leaderEpoch: state.leaderEpoch,
+      partitionEpoch: state.partitionEpoch,
+      isr: isr.map((id) => ({ brokerId: id, brokerEpoch: id === nodeId ? brokerEpoch : replicas.brokerEpochOf(id) })),
+      recovering: false,
+    };
+  }
+
+  #pause(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#options.timers.after(isrCheckMs, resolve);
+    });
+  }
+}
+
+/** Why a leader has handed the partition over. */
+function reasonFor({ log, isDamaged }: Partition): string {
+  if (log.state !== 'open') return `the log is ${log.state}`;
+  return isDamaged ? 'the log is damaged' : 'the volume has too little free space';
+}

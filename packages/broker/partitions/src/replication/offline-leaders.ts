@@ -1,0 +1,65 @@
+import { type BrokerEpoch, type BrokerId, describeError, ErrorCode, type Logger } from '@ottla/base';
+import { type ChangePartition, isActive, type MetadataAccess, partitionOf } from '@ottla/metadata-core';
+import type { OfflinePartition, PartitionTable } from '../partition/partition-table.ts';
+
+export interface OfflineLeadersOptions {
+  readonly nodeId: BrokerId;
+  readonly metadata: MetadataAccess;
+  readonly partitions: PartitionTable;
+  readonly logger: Logger;
+}
+
+/**
+ * The partitions that this broker leads according to the metadata, but cannot serve because their logs could not be opened. Each is handed
+ * over to another member of the ISR.
+ */
+export class OfflineLeaders {
+  readonly #options: OfflineLeadersOptions;
+  readonly #open = new Set<OfflinePartition>();
+
+  constructor(options: OfflineLeadersOptions) {
+    this.#options = options;
+  }
+
+  /** Hands over what can be handed over now. Call it periodically. */
+  handOver(): void {
+    for (const offline of this.#options.partitions.offline) {
+      const command = this.#open.has(offline) ? undefined : this.#commandFor(offline);
+      if (command !== undefined) void this.#submit(offline, command);
+    }
+  }
+
+  /** Undefined if this broker does not lead the partition, or if no other member of the ISR is active. */
+  #commandFor({ topicId, index }: OfflinePartition): ChangePartition | undefined {
+    const { metadata, nodeId } = this.#options;
+    const image = metadata.image();
+    const state = partitionOf(image, topicId, index);
+    const brokerEpoch = image.brokers.get(nodeId)?.epoch;
+    if (state?.leader !== nodeId || brokerEpoch === undefined) return undefined;
+    const others = state.isr.filter((id) => id !== nodeId);
+    if (!others.some((id) => isActive(image.brokers.get(id)))) return undefined;
+    return {
+      kind: 'changePartition',
+      topicId,
+      partition: index,
+      brokerId: nodeId,
+      brokerEpoch,
+      leaderEpoch: state.leaderEpoch,
+      partitionEpoch: state.partitionEpoch,
+      isr: others.map((brokerId) => ({ brokerId, brokerEpoch: -1 as BrokerEpoch })),
+      recovering: state.recovering,
+    };
+  }
+
+  async #submit(offline: OfflinePartition, command: ChangePartition): Promise<void> {
+    const { metadata, logger } = this.#options;
+    this.#open.add(offline);
+    const result = await metadata.submit(command);
+    this.#open.delete(offline);
+    const { code } = result.kind === 'committed' ? result.reply.outcome : result.outcome;
+    const { topicId, partition } = command;
+    if (code === ErrorCode.NEW_LEADER_ELECTED)
+      logger.warn('partition.handed_over', { topicId, partition, reason: 'the log could not be opened' });
+    else logger.debug('partition.not_handed_over', { topicId, partition, reason: describeError(code).name });
+  }
+}

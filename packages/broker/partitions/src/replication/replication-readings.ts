@@ -1,0 +1,58 @@
+/** Metrics of replication, read when they are scraped. The leader of a partition reports on all its replicas. */
+import type { BrokerId, Metrics } from '@ottla/base';
+import { countLed, type LedPartitions } from '../partition/led-partitions.ts';
+import type { PartitionTable } from '../partition/partition-table.ts';
+
+/** Declares these metrics. */
+export function declareReplicationReadings(metrics: Metrics, partitions: PartitionTable, nowMs: () => number): void {
+  const led = (name: string, help: string, of: keyof LedPartitions): void => {
+    metrics.reading({ name, help }, (report) => report(countLed(partitions)[of]));
+  };
+  led(
+    'ottla_partitions_under_replicated',
+    'Partitions that this node leads and that have fewer in-sync replicas than replicas.',
+    'underReplicated',
+  );
+  led(
+    'ottla_partitions_under_min_isr',
+    'Partitions that this node leads and that have fewer in-sync replicas than min.insync.replicas.',
+    'underMinIsr',
+  );
+  const help = 'Replicas on this node with damaged files whose copy from another replica has not begun.';
+  metrics.reading({ name: 'ottla_partitions_damaged', help }, (report) => {
+    report([...partitions].filter(({ isDamaged }) => isDamaged).length);
+  });
+  const lag = (name: string, help: string, of: 'records' | 'seconds'): void => {
+    metrics.reading({ name, help, labels: ['follower'] }, (report) => {
+      for (const [follower, lags] of largestLags(partitions, nowMs())) report(lags[of], String(follower));
+    });
+  };
+  lag(
+    'ottla_replica_lag_records',
+    'The largest number of records of one partition that a follower has not received from this leader.',
+    'records',
+  );
+  lag(
+    'ottla_replica_lag_seconds',
+    'The longest time since a follower of this node had all records of one partition.',
+    'seconds',
+  );
+}
+
+interface Lag {
+  records: number;
+  seconds: number;
+}
+
+function largestLags(partitions: PartitionTable, nowMs: number): ReadonlyMap<BrokerId, Lag> {
+  const found = new Map<BrokerId, Lag>();
+  for (const { replicas, state } of partitions) {
+    for (const { follower, records, sinceMs } of replicas?.lags(state.replicas) ?? []) {
+      const largest = found.get(follower) ?? { records: 0, seconds: 0 };
+      largest.records = Math.max(largest.records, records);
+      if (records > 0) largest.seconds = Math.max(largest.seconds, (nowMs - sinceMs) / 1000);
+      found.set(follower, largest);
+    }
+  }
+  return found;
+}

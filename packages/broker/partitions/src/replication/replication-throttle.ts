@@ -1,0 +1,111 @@
+import { RateWindow } from '@ottla/admission';
+import type { BrokerId } from '@ottla/base';
+import {
+  isThrottled,
+  type MetadataDelta,
+  type MetadataImage,
+  type NodeDefaults,
+  type ReplicationSide,
+  throttledRateOf,
+  throttledReplicasOf,
+} from '@ottla/metadata-core';
+import { replicaThrottleMsMax, replicaThrottleSampleMs, replicaThrottleSamples } from '../limits.ts';
+import type { Partition } from '../partition/partition.ts';
+import { CopiedLeaders } from './copied-leaders.ts';
+
+export interface ReplicationThrottleOptions {
+  readonly nodeId: BrokerId;
+  readonly image: () => MetadataImage;
+  readonly defaults: NodeDefaults;
+  readonly nowMs: () => number;
+}
+
+/** The partition whose records are sent. */
+export type ThrottledPartition = Pick<Partition, 'topicName' | 'index' | 'state'>;
+
+/** A limit that applies to a replica, and the bytes that count for it. */
+interface Limit {
+  readonly bytesPerSecond: number;
+  readonly sent: RateWindow;
+}
+
+/**
+ * The throttle of replication on the leader (KIP-73). It delays the records for followers that are not in sync, according to the rates
+ * of this broker and of the follower. If several brokers lead partitions that a follower copies, each of them uses an equal share of the
+ * follower's rate. Its questions come with each read of a follower, so the answers are kept until the metadata changes.
+ */
+export class ReplicationThrottle {
+  readonly #options: ReplicationThrottleOptions;
+  readonly #own = new RateWindow(shape);
+  readonly #followers = new Map<BrokerId, RateWindow>();
+  readonly #leaders = new CopiedLeaders();
+  /** Rates by side and broker. */
+  readonly #rates = new Map<string, number>();
+  /** Throttled replicas by side and topic. */
+  readonly #replicas = new Map<string, ReadonlySet<string>>();
+
+  constructor(options: ReplicationThrottleOptions) {
+    this.#options = options;
+  }
+
+  /** Applies a change of the metadata. The first one contains everything. */
+  follow(delta: MetadataDelta): void {
+    this.#leaders.follow(delta);
+    if (delta.configs.length === 0 && delta.topicsDeleted.length === 0) return;
+    this.#rates.clear();
+    this.#replicas.clear();
+  }
+
+  /** Milliseconds until the next records of the partition may be sent to this follower. */
+  delayMs(partition: ThrottledPartition, follower: BrokerId): number {
+    const nowMs = this.#options.nowMs();
+    let delayMs = 0;
+    for (const { bytesPerSecond, sent } of this.#limitsOf(partition, follower))
+      delayMs = Math.max(delayMs, sent.throttleMs(bytesPerSecond, nowMs));
+    return Math.min(delayMs, replicaThrottleMsMax);
+  }
+
+  sent(partition: ThrottledPartition, follower: BrokerId, bytes: number): void {
+    const nowMs = this.#options.nowMs();
+    for (const { sent } of this.#limitsOf(partition, follower)) sent.record(bytes, nowMs);
+  }
+
+  #limitsOf(partition: ThrottledPartition, follower: BrokerId): readonly Limit[] {
+    if (partition.state.isr.includes(follower)) return [];
+    const { nodeId, defaults } = this.#options;
+    const limits: Limit[] = [];
+    const own = this.#rateOf(partition, 'leader', defaults);
+    if (own < Number.POSITIVE_INFINITY) limits.push({ bytesPerSecond: own, sent: this.#own });
+    const theirs = this.#rateOf(partition, 'follower', { brokerId: follower, texts: new Map() });
+    if (theirs < Number.POSITIVE_INFINITY) {
+      const bytesPerSecond = theirs / this.#leaders.countFor(follower, nodeId);
+      limits.push({ bytesPerSecond, sent: this.#windowOf(follower) });
+    }
+    return limits;
+  }
+
+  /** The rate of a broker if its replica of the partition is throttled; otherwise infinite. */
+  #rateOf({ topicName: topic, index }: ThrottledPartition, side: ReplicationSide, node: NodeDefaults): number {
+    const { image } = this.#options;
+    const rate = known(this.#rates, `${side} ${node.brokerId}`, () => throttledRateOf(image(), side, node));
+    if (rate === Number.POSITIVE_INFINITY) return rate;
+    const replicas = known(this.#replicas, `${side} ${topic}`, () =>
+      throttledReplicasOf(image(), side, { topic, node }),
+    );
+    return isThrottled(replicas, index, node.brokerId) ? rate : Number.POSITIVE_INFINITY;
+  }
+
+  #windowOf(follower: BrokerId): RateWindow {
+    return known(this.#followers, follower, () => new RateWindow(shape));
+  }
+}
+
+function known<Key, Value>(values: Map<Key, Value>, key: Key, make: () => Value): Value {
+  const found = values.get(key);
+  if (found !== undefined) return found;
+  const made = make();
+  values.set(key, made);
+  return made;
+}
+
+const shape = { samples: replicaThrottleSamples, sampleMs: replicaThrottleSampleMs };

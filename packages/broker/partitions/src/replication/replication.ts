@@ -1,0 +1,86 @@
+import type { BrokerId, Counter, Platform, RpcNetwork } from '@ottla/base';
+import type { MetadataAccess, MetadataDelta, NodeDefaults } from '@ottla/metadata-core';
+import type { Partition } from '../partition/partition.ts';
+import type { PartitionTable } from '../partition/partition-table.ts';
+import { IsrKeeper } from './isr-keeper.ts';
+import { ReplicaManager } from './replica-manager.ts';
+import { type RepairParts, ReplicaRepairs } from './replica-repairs.ts';
+import { declareReplicationReadings } from './replication-readings.ts';
+import type { ReplicationServer } from './replication-server.ts';
+import { ReplicationThrottle } from './replication-throttle.ts';
+
+export interface ReplicationOptions extends RepairParts {
+  readonly rpc: Pick<RpcNetwork, 'channel'>;
+  readonly nodeId: BrokerId;
+  readonly metadata: MetadataAccess;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'randomness' | 'logger' | 'metrics'>;
+  readonly partitions: PartitionTable;
+  /** Serves the followers. Undefined: this broker has no peer port, so no other broker can replicate from it. */
+  readonly server: ReplicationServer | undefined;
+  readonly replicaLagMsMax: number;
+  /** Whether clients cannot write because the volume of the logs has too little free space. */
+  readonly lacksSpace: () => boolean;
+  /** The settings of the node, as far as they are broker configs. */
+  readonly defaults: NodeDefaults;
+}
+
+/** The replication of one broker: its replicas follow their leaders, and the followers of its partitions are served. */
+export class Replication {
+  readonly repairs: ReplicaRepairs;
+  readonly #manager: ReplicaManager;
+  readonly #isr: IsrKeeper;
+  readonly #server: ReplicationServer | undefined;
+  readonly #throttle: ReplicationThrottle;
+  readonly #nodeId: BrokerId;
+  readonly #uncleanElections: Counter;
+
+  constructor(options: ReplicationOptions) {
+    const { rpc, nodeId, metadata, platform, partitions, server, replicaLagMsMax, lacksSpace, defaults } = options;
+    const image = (): ReturnType<MetadataAccess['image']> => metadata.image();
+    const nowMs = (): number => platform.clock.monotonicMs();
+    const { timers } = platform;
+    const logger = platform.logger.child({ component: 'replication' });
+    this.#manager = new ReplicaManager({ nodeId, image, rpc, platform, lacksSpace });
+    const { metrics } = platform;
+    const common = { nodeId, metadata, partitions, timers, nowMs, logger, metrics };
+    this.#isr = new IsrKeeper({ ...common, lagMsMax: replicaLagMsMax, lacksSpace });
+    this.repairs = new ReplicaRepairs({ ...options, ...common });
+    declareReplicationReadings(metrics, partitions, nowMs);
+    this.#nodeId = nodeId;
+    this.#uncleanElections = metrics.counter({
+      name: 'ottla_unclean_elections_total',
+      help: 'Unclean elections that made this node the leader of a partition. Acknowledged records may be lost.',
+    });
+    this.#server = server;
+    const throttle = new ReplicationThrottle({ nodeId, image, defaults, nowMs });
+    this.#throttle = throttle;
+    const mayJoin = (partition: Partition): void => this.#isr.check(partition);
+    server?.attach({ nodeId, image, partitions, timers, nowMs, throttle, mayJoin });
+    this.#isr.start();
+    this.repairs.start();
+  }
+
+  roleChanged(partition: Partition): void {
+    this.#manager.update(partition);
+  }
+
+  follow(delta: MetadataDelta): void {
+    this.#manager.follow(delta);
+    this.#throttle.follow(delta);
+    for (const { before, after } of delta.partitions)
+      if (before?.recovering === false && after?.recovering === true && after.leader === this.#nodeId)
+        this.#uncleanElections.add(1);
+  }
+
+  /** The free space on the volume of the logs has fallen below the minimum for clients, or is sufficient again. */
+  spaceChanged(): void {
+    this.#manager.spaceChanged();
+  }
+
+  close(): void {
+    this.#isr.close();
+    this.repairs.close();
+    this.#manager.close();
+    this.#server?.close();
+  }
+}

@@ -1,0 +1,311 @@
+import type { Admission } from '@ottla/admission';
+import {
+  type BrokerId,
+  ErrorCode,
+  formatSetting,
+  outcome,
+  type ProtocolOutcome,
+  type ResolvedSettings,
+  type SettingDeclaration,
+  success,
+} from '@ottla/base';
+import { type Caller, clusterResource, type Operation, type Resource } from '@ottla/login';
+import {
+  allBrokers,
+  brokerConfigsByName,
+  type ConfigOperation,
+  ConfigResourceType,
+  ConfigSource,
+  configOf,
+  type EffectiveConfig,
+  effectiveBrokerConfig,
+  effectiveConfigOf,
+  effectiveGroupConfig,
+  groupConfigsByName,
+  groupNameProblem,
+  type MetadataAccess,
+  type NamedResource,
+  type NodeDefaults,
+  resourceOfKey,
+  topicByName,
+  topicNameProblem,
+} from '@ottla/metadata-core';
+import { submit } from '../submit.ts';
+import { audited } from './audited.ts';
+
+/** The collaborators of the service. */
+export interface ConfigsContext {
+  readonly nodeId: BrokerId;
+  readonly metadata: MetadataAccess;
+  readonly admission: Admission;
+  readonly defaults: NodeDefaults;
+  readonly settings: ResolvedSettings;
+}
+
+/** An effective config. */
+export interface ConfigDescription {
+  readonly name: string;
+  /** Undefined for secrets. */
+  readonly value: string | undefined;
+  readonly source: ConfigSource;
+  readonly readOnly: boolean;
+  readonly sensitive: boolean;
+  readonly declaration: SettingDeclaration;
+  readonly synonyms: readonly {
+    readonly name: string;
+    readonly value: string | undefined;
+    readonly source: ConfigSource;
+  }[];
+}
+
+/** The configs of one resource, or the error. */
+export interface DescribedResource extends NamedResource {
+  readonly outcome: ProtocolOutcome;
+  /** Sorted by name. */
+  readonly configs: readonly ConfigDescription[];
+}
+
+/** Descriptions by the configs that are set on a topic. Topics with the same ones share the description. */
+export type KnownDescriptions = Map<string, readonly ConfigDescription[]>;
+
+/** The result of changes to one resource. */
+export interface AlteredResource extends NamedResource {
+  readonly outcome: ProtocolOutcome;
+}
+
+/** Describes and changes the configs of topics, brokers and consumer groups. */
+export class ConfigsService {
+  readonly #context: ConfigsContext;
+
+  constructor(context: ConfigsContext) {
+    this.#context = context;
+  }
+
+  /**
+   * If `names` is undefined or empty, all configs are returned. The results have the order of the request. A request
+   * that is described in parts passes the same `known` each time.
+   */
+  describe(
+    caller: Caller,
+    requested: readonly (NamedResource & { readonly names: readonly string[] | undefined })[],
+    known: KnownDescriptions = new Map(),
+  ): DescribedResource[] {
+    return requested.map(({ type, name, names }) => {
+      const found = this.#find(caller, { type, name }, known);
+      if ('code' in found) return { type, name, outcome: found, configs: [] };
+      if (names === undefined || names.length === 0) return { type, name, outcome: success, configs: found };
+      const wanted = new Set(names);
+      return { type, name, outcome: success, configs: found.filter((config) => wanted.has(config.name)) };
+    });
+  }
+
+  /**
+   * The effective configs of a topic that is created with `configs`. Undefined if the caller is not authorized to read
+   * them.
+   */
+  ofNewTopic(
+    caller: Caller,
+    topic: string,
+    configs: ReadonlyMap<string, string | null>,
+  ): ConfigDescription[] | undefined {
+    if (!this.#context.admission.permits(caller, 'describeConfigs', { kind: 'topic', name: topic })) return undefined;
+    const own = new Map([...configs].flatMap(([name, value]) => (value === null ? [] : [[name, value.trim()]])));
+    const { metadata, defaults } = this.#context;
+    const effective = effectiveConfigOf(metadata.image(), own, defaults);
+    return sorted([...effective.values()].map(describeEffective));
+  }
+
+  /**
+   * All resources with configs: the brokers, the topics, then the groups that have any. Returns only an outcome if the caller is not authorized.
+   */
+  resources(caller: Caller): readonly NamedResource[] | ProtocolOutcome {
+    const { admission, metadata } = this.#context;
+    const refusal = admission.refusal(caller, 'describeConfigs', clusterResource);
+    if (refusal !== undefined) return refusal;
+    const { brokers, topics, configs } = metadata.image();
+    return [
+      ...[...brokers.values()].map(({ id }) => ({ type: ConfigResourceType.broker, name: String(id) })),
+      ...[...topics.values()].map(({ name }) => ({ type: ConfigResourceType.topic, name })),
+      ...[...configs.keys()].map(resourceOfKey).filter(({ type }) => type === ConfigResourceType.group),
+    ];
+  }
+
+  /** Changes single configs. */
+  async alter(
+    caller: Caller,
+    request: {
+      readonly resources: readonly (NamedResource & { readonly changes: readonly ConfigOperation[] })[];
+      readonly validateOnly: boolean;
+    },
+  ): Promise<readonly AlteredResource[]> {
+    const refusals = request.resources.map((resource) => this.#refusal(caller, 'alterConfigs', resource));
+    const allowed = request.resources.filter((_, slot) => refusals[slot] === undefined);
+    const { validateOnly } = request;
+    const result = await submit(this.#context.metadata, {
+      kind: 'incrementalAlterConfigs',
+      resources: allowed,
+      validateOnly,
+    });
+    const altered = merged(request.resources, refusals, result.ok ? result.reply.resources : result.outcome);
+    const names = request.resources.map(({ changes }) => changes.map(({ name }) => name));
+    if (!validateOnly) this.#audit(caller, 'config.alter', altered, names);
+    return altered;
+  }
+
+  /** Replaces all configs that are set on the resources. */
+  async replace(
+    caller: Caller,
+    request: {
+      readonly resources: readonly (NamedResource & { readonly configs: ReadonlyMap<string, string | null> })[];
+      readonly validateOnly: boolean;
+    },
+  ): Promise<readonly AlteredResource[]> {
+    const refusals = request.resources.map((resource) => this.#refusal(caller, 'alterConfigs', resource));
+    const allowed = request.resources.filter((_, slot) => refusals[slot] === undefined);
+    const { validateOnly } = request;
+    const result = await submit(this.#context.metadata, { kind: 'alterConfigs', resources: allowed, validateOnly });
+    const altered = merged(request.resources, refusals, result.ok ? result.reply.resources : result.outcome);
+    const names = request.resources.map(({ configs }) => [...configs.keys()]);
+    if (!validateOnly) this.#audit(caller, 'config.replace', altered, names);
+    return altered;
+  }
+
+  /** Logs the names of the configs and not their values, which may be secret. */
+  #audit(caller: Caller, action: string, altered: readonly AlteredResource[], names: readonly string[][]): void {
+    for (const [slot, resource] of altered.entries()) {
+      const fields = {
+        resourceType: resourceOf(resource).kind,
+        resourceName: resource.name,
+        configs: names[slot]?.join(),
+      };
+      audited(this.#context, caller, { action, outcome: resource.outcome, fields });
+    }
+  }
+
+  #find(
+    caller: Caller,
+    { type, name }: NamedResource,
+    known: KnownDescriptions,
+  ): readonly ConfigDescription[] | ProtocolOutcome {
+    const refusal = this.#refusal(caller, 'describeConfigs', { type, name });
+    if (refusal !== undefined) return refusal;
+    if (type === ConfigResourceType.group) return groupNameProblem(name) ?? this.#groupConfigs(name);
+    if (type === ConfigResourceType.topic) return this.#topicConfigs(name, known);
+    if (type === ConfigResourceType.broker) {
+      const configs = this.#brokerConfigs(name);
+      return 'code' in configs ? configs : sorted(configs);
+    }
+    return outcome(
+      ErrorCode.INVALID_REQUEST,
+      `Resources of type ${type} have no configs; name a topic (2), a broker (4) or a group (32).`,
+    );
+  }
+
+  #topicConfigs(name: string, known: KnownDescriptions): readonly ConfigDescription[] | ProtocolOutcome {
+    const image = this.#context.metadata.image();
+    const problem = topicNameProblem(name);
+    if (problem !== undefined) return outcome(ErrorCode.INVALID_TOPIC_EXCEPTION, problem);
+    if (topicByName(image, name) === undefined) return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    const own = configOf(image, { type: ConfigResourceType.topic, name });
+    const key = JSON.stringify([...own]);
+    const description =
+      known.get(key) ??
+      sorted([...effectiveConfigOf(image, own, this.#context.defaults).values()].map(describeEffective));
+    known.set(key, description);
+    return description;
+  }
+
+  #groupConfigs(name: string): readonly ConfigDescription[] {
+    const { metadata, defaults } = this.#context;
+    const own = configOf(metadata.image(), { type: ConfigResourceType.group, name });
+    return sorted(
+      [...groupConfigsByName.values()].map((one) => describeEffective(effectiveGroupConfig(own, defaults, one))),
+    );
+  }
+
+  #brokerConfigs(name: string): ConfigDescription[] | ProtocolOutcome {
+    const image = this.#context.metadata.image();
+    if (name === '') return this.#defaultsOfAllBrokers();
+    if (name !== String(this.#context.nodeId))
+      return outcome(
+        ErrorCode.INVALID_REQUEST,
+        `Node ${this.#context.nodeId} does not have the configs of broker "${name.slice(0, 20)}"; send the request to that broker.`,
+      );
+    const dynamic = [...effectiveBrokerConfig(image, this.#context.defaults).values()].map(describeEffective);
+    return [...dynamic, ...this.#nodeSettings()];
+  }
+
+  /** Only the configs that are set for all brokers, as in Kafka. */
+  #defaultsOfAllBrokers(): ConfigDescription[] {
+    const { metadata, defaults } = this.#context;
+    const set = configOf(metadata.image(), allBrokers);
+    return [...effectiveBrokerConfig(metadata.image(), { ...defaults, texts: new Map() }).values()]
+      .filter((config) => set.has(config.declaration.name))
+      .map(describeEffective);
+  }
+
+  /** Settings that are read only at start. */
+  #nodeSettings(): ConfigDescription[] {
+    return [...this.#context.settings.values.values()]
+      .filter(({ declaration }) => !brokerConfigsByName.has(declaration.name))
+      .map(({ declaration, value, source }) => {
+        const { name, sensitive = false } = declaration;
+        const text = sensitive ? undefined : formatSetting(value);
+        const fallback = sensitive ? undefined : formatSetting(declaration.default);
+        const given = source === undefined ? [] : [{ name, value: text, source: ConfigSource.staticBroker }];
+        return {
+          name,
+          value: text,
+          source: source === undefined ? ConfigSource.default : ConfigSource.staticBroker,
+          readOnly: true,
+          sensitive,
+          declaration,
+          synonyms: [...given, { name, value: fallback, source: ConfigSource.default }],
+        };
+      });
+  }
+
+  #refusal(caller: Caller, operation: Operation, resource: NamedResource): ProtocolOutcome | undefined {
+    return this.#context.admission.refusal(caller, operation, resourceOf(resource));
+  }
+}
+
+/** The resource whose ACLs protect these configs. */
+function resourceOf({ type, name }: NamedResource): Resource {
+  if (type === ConfigResourceType.group) return { kind: 'group', name };
+  return type === ConfigResourceType.topic ? { kind: 'topic', name } : clusterResource;
+}
+
+function sorted(configs: ConfigDescription[]): ConfigDescription[] {
+  return configs.sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function describeEffective(config: EffectiveConfig): ConfigDescription {
+  const { declaration, text, source, origins } = config;
+  const sensitive = declaration.sensitive === true;
+  const synonyms = origins.map((origin) => ({
+    name: origin.name,
+    value: sensitive ? undefined : origin.text,
+    source: origin.source,
+  }));
+  return {
+    name: declaration.name,
+    value: sensitive ? undefined : text,
+    source,
+    readOnly: declaration.applies === 'restart',
+    sensitive,
+    declaration,
+    synonyms,
+  };
+}
+
+/** Puts the replies in the order of the request, with errors for resources that the caller may not change. */
+function merged(
+  requested: readonly NamedResource[],
+  refusals: readonly (ProtocolOutcome | undefined)[],
+  replies: readonly AlteredResource[] | ProtocolOutcome,
+): AlteredResource[] {
+  const inOrder = 'code' in replies ? undefined : replies.values();
+  const next = (): ProtocolOutcome => ('code' in replies ? replies : (inOrder?.next().value?.outcome ?? success));
+  return requested.map(({ type, name }, slot) => ({ type, name, outcome: refusals[slot] ?? next() }));
+}

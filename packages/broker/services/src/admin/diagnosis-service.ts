@@ -1,0 +1,139 @@
+import type { Admission, DiskSpace } from '@ottla/admission';
+import { type Clock, type NetworkAddress, type ProtocolOutcome } from '@ottla/base';
+import type { LogManager } from '@ottla/log';
+import { type Caller, clusterResource } from '@ottla/login';
+import type { MetadataAccess } from '@ottla/metadata-core';
+import {
+  countLed,
+  countWithoutLeader,
+  type DamagedReplica,
+  damagedReplicas,
+  type LedPartitions,
+  type PartitionTable,
+  type ReplicaRepairs,
+} from '@ottla/partitions';
+import { damagedReplicasShownMax } from '../limits.ts';
+import type { ClusterService } from './cluster-service.ts';
+
+/** The collaborators of the service. */
+export interface DiagnosisContext {
+  readonly metadata: Pick<MetadataAccess, 'image' | 'quorum'>;
+  readonly admission: Admission;
+  readonly partitions: PartitionTable;
+  readonly diskSpace: Pick<DiskSpace, 'minBytes'>;
+  readonly clock: Clock;
+  readonly logDirectory: string;
+  readonly freeBytes: () => Promise<number>;
+  readonly volumeBytes: () => Promise<number>;
+  readonly handlesMax?: number | undefined;
+  readonly version: string;
+  /** Measures some syncs in the log directory, in milliseconds. Undefined if the logs are in memory. */
+  readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
+  readonly openPorts?: readonly string[];
+  readonly readPath?: NodeExamination['readPath'];
+  readonly cluster: ClusterService;
+  readonly logManager: Pick<LogManager, 'logs' | 'offline' | 'setAsideLogs'>;
+  /** Undefined if the broker does not replicate. */
+  readonly repairs?: ReplicaRepairs | undefined;
+}
+
+/** Numbers of partitions. All but the first count partitions of this node. */
+export interface PartitionHealth extends Readonly<LedPartitions> {
+  readonly withoutLeader: number;
+  readonly failed: number;
+}
+
+/** The state of a node and its machine. */
+export interface NodeExamination {
+  readonly nodeId: number;
+  readonly version: string;
+  readonly timeMs: number;
+  readonly openFilesMax: number | undefined;
+  readonly disk: {
+    readonly directory: string;
+    readonly freeBytes: number;
+    readonly volumeBytes: number;
+    readonly minFreeBytes: number;
+    readonly syncMs: readonly number[];
+  };
+  readonly partitions: PartitionHealth;
+  readonly kafka: Partial<NetworkAddress> | undefined;
+  readonly openPorts: readonly string[];
+  readonly readPath: { readonly usesSendfile: boolean; readonly reason: string } | undefined;
+  readonly damagedReplicas: readonly (Omit<DamagedReplica, 'topicId'> & { readonly topic: string })[];
+  readonly damagedReplicasOmitted: number;
+}
+
+/** Examines this node for `ottla doctor`. */
+export class DiagnosisService {
+  readonly #context: DiagnosisContext;
+  /** Callers at the same time share one measurement, so that they do not slow down the disk. */
+  #measuring: Promise<readonly number[]> | undefined;
+
+  constructor(context: DiagnosisContext) {
+    this.#context = context;
+  }
+
+  /** Returns only an outcome if the caller is not authorized. */
+  async examine(caller: Caller): Promise<NodeExamination | ProtocolOutcome> {
+    const { admission, metadata, version, clock, handlesMax, cluster, openPorts = [] } = this.#context;
+    const refusal = admission.refusal(caller, 'describe', clusterResource);
+    if (refusal !== undefined) return refusal;
+    const disk = await this.#disk();
+    const { nodeId } = metadata.quorum.local();
+    const options = { includeFenced: true, through: caller.through };
+    const self = cluster.describe('kafka', options).nodes.find(({ id }) => id === nodeId);
+    const kafka = self?.port === undefined ? undefined : { host: self.host ?? '', port: self.port };
+    const partitions = this.#partitionHealth();
+    const { readPath } = this.#context;
+    return {
+      nodeId,
+      version,
+      timeMs: clock.wallMs(),
+      openFilesMax: handlesMax,
+      disk,
+      partitions,
+      kafka,
+      openPorts,
+      readPath,
+      ...this.#damage(caller),
+    };
+  }
+
+  /** A topic has its id instead of its name if the caller may not describe it. */
+  #damage(caller: Caller): Pick<NodeExamination, 'damagedReplicas' | 'damagedReplicasOmitted'> {
+    const { logManager, repairs, clock, metadata, admission } = this.#context;
+    const all = damagedReplicas(logManager, repairs, clock.wallMs());
+    const shown = all.slice(0, damagedReplicasShownMax).map(({ topicId, ...replica }) => {
+      const name = metadata.image().topics.get(topicId)?.name;
+      const isVisible = name !== undefined && admission.authorize(caller, 'describe', { kind: 'topic', name });
+      return { ...replica, topic: isVisible ? name : topicId };
+    });
+    return { damagedReplicas: shown, damagedReplicasOmitted: all.length - shown.length };
+  }
+
+  async #disk(): Promise<NodeExamination['disk']> {
+    const { freeBytes, volumeBytes, diskSpace, logDirectory } = this.#context;
+    this.#measuring ??= this.#measure();
+    const [syncMs, free, volume] = await Promise.all([
+      this.#measuring,
+      freeBytes().catch(() => -1),
+      volumeBytes().catch(() => -1),
+    ]);
+    return { directory: logDirectory, freeBytes: free, volumeBytes: volume, minFreeBytes: diskSpace.minBytes, syncMs };
+  }
+
+  /** Never rejects: without figures, for example on a full disk, the rest of the examination is still useful. */
+  async #measure(): Promise<readonly number[]> {
+    const times = await this.#context.measureSyncs?.().catch(() => []);
+    this.#measuring = undefined;
+    return times ?? [];
+  }
+
+  #partitionHealth(): PartitionHealth {
+    const { metadata, partitions, logManager } = this.#context;
+    let failed = logManager.offline.length;
+    for (const { log } of partitions) if (log.state === 'failed') failed += 1;
+    return { withoutLeader: countWithoutLeader(metadata.image()), failed, ...countLed(partitions) };
+  }
+}

@@ -1,0 +1,153 @@
+import type { Admission } from '@ottla/admission';
+import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, succeeded } from '@ottla/base';
+import { type Caller, clusterResource } from '@ottla/login';
+import {
+  type BrokerRegistration,
+  isActive,
+  type LocalQuorum,
+  type MemberChange,
+  type MetadataAccess,
+  type MetadataImage,
+  type QuorumDescription,
+  type ReachableLevel,
+  reachableLevels,
+  type SnapshotTaken,
+} from '@ottla/metadata-core';
+import { submit } from '../submit.ts';
+import { audited } from './audited.ts';
+
+/** The collaborators of the service. */
+export interface QuorumContext {
+  readonly metadata: MetadataAccess;
+  readonly admission: Admission;
+}
+
+/** The quorum and the brokers. */
+export interface ClusterHealth {
+  readonly requested: LocalQuorum;
+  /** The quorum as its leader describes it, or the error if no leader could be reached. */
+  readonly quorum: QuorumDescription | ProtocolOutcome;
+  /** Sorted by id. */
+  readonly brokers: readonly BrokerRegistration[];
+}
+
+/** Describes the quorum of the metadata service, and performs changes that operators request. */
+export class QuorumService {
+  readonly #context: QuorumContext;
+
+  constructor(context: QuorumContext) {
+    this.#context = context;
+  }
+
+  /** Returns only an outcome if the caller is not authorized. */
+  async describe(caller: Caller): Promise<ClusterHealth | ProtocolOutcome> {
+    const { admission, metadata } = this.#context;
+    const refusal = admission.refusal(caller, 'describe', clusterResource);
+    if (refusal !== undefined) return refusal;
+    const described = await metadata.quorum.describe();
+    const brokers = [...metadata.image().brokers.values()].sort((a, b) => a.id - b.id);
+    return { requested: metadata.quorum.local(), quorum: described, brokers };
+  }
+
+  async changeMembers(caller: Caller, change: MemberChange): Promise<ProtocolOutcome> {
+    const result = this.#refusal(caller) ?? (await this.#context.metadata.quorum.changeMembers(change));
+    const members = JSON.stringify(change, (_, value: unknown) =>
+      value instanceof Map || value instanceof Set ? [...value] : value,
+    );
+    return audited(this.#context, caller, { action: 'quorum.change', outcome: result, fields: { members } });
+  }
+
+  async transferLeadership(caller: Caller, to: number): Promise<ProtocolOutcome> {
+    const result = this.#refusal(caller) ?? (await this.#context.metadata.quorum.transferLeadership(to));
+    return audited(this.#context, caller, { action: 'quorum.transfer', outcome: result, fields: { to } });
+  }
+
+  async takeSnapshot(caller: Caller): Promise<SnapshotTaken & { readonly nodeId: number }> {
+    const { quorum } = this.#context.metadata;
+    const { nodeId } = quorum.local();
+    const refusal = this.#refusal(caller);
+    if (refusal !== undefined) return { nodeId, outcome: refusal, position: 0 };
+    const taken = await quorum.takeSnapshot();
+    audited(this.#context, caller, { action: 'snapshot.take', outcome: taken.outcome });
+    return { nodeId, ...taken };
+  }
+
+  /**
+   * All metadata that was acknowledged before the call, including coordination keys and credentials. The caller must be
+   * authorized to alter the cluster.
+   */
+  async readAll(
+    caller: Caller,
+  ): Promise<{ readonly image: MetadataImage; readonly position: number } | ProtocolOutcome> {
+    const { metadata } = this.#context;
+    const refusal = this.#refusal(caller);
+    if (refusal !== undefined) return refusal;
+    if (await metadata.caughtUp()) {
+      this.#context.admission.audit.changed(caller, 'snapshot.save');
+      return { image: metadata.image(), position: metadata.position() - 1 };
+    }
+    return outcome(
+      ErrorCode.NOT_CONTROLLER,
+      'No metadata leader confirmed that this node has the latest metadata, so nothing was saved; try again, or use another node.',
+    );
+  }
+
+  /** Unregisters a broker that is out of service. Its partitions remain without a leader. */
+  async unregisterBroker(caller: Caller, id: number): Promise<ProtocolOutcome> {
+    const { metadata } = this.#context;
+    const refusal = this.#refusal(caller);
+    if (refusal !== undefined) return refusal;
+    const brokerId = id as BrokerId;
+    // This node may be behind, or may have been removed from the quorum, so its image may be old.
+    if (!(await metadata.caughtUp()))
+      return outcome(
+        ErrorCode.NOT_CONTROLLER,
+        `No metadata leader confirmed whether broker ${id} is in service. Nothing was changed; send the request to another node.`,
+      );
+    if (isActive(metadata.image().brokers.get(brokerId)))
+      return outcome(
+        ErrorCode.INVALID_REQUEST,
+        `Broker ${id} is in service and would register again at once; stop it first. Nothing was changed.`,
+      );
+    const result = await submit(metadata, { kind: 'unregisterBroker', brokerId });
+    if (!result.ok) return result.outcome;
+    return audited(this.#context, caller, {
+      action: 'broker.unregister',
+      outcome: result.reply.outcome,
+      fields: { brokerId },
+    });
+  }
+
+  /** Raises the feature levels as far as all nodes support it. Returns the levels before the change. */
+  async raiseFeatureLevels(
+    caller: Caller,
+    { validateOnly }: { readonly validateOnly: boolean },
+  ): Promise<readonly ReachableLevel[] | ProtocolOutcome> {
+    const { metadata } = this.#context;
+    const refusal = this.#refusal(caller);
+    if (refusal !== undefined) return refusal;
+    if (!(await metadata.caughtUp()))
+      return outcome(
+        ErrorCode.NOT_CONTROLLER,
+        'No metadata leader confirmed the feature levels. Nothing was changed; try again, or use another node.',
+      );
+    const levels = reachableLevels(metadata.image(), await metadata.quorum.metadataLevels());
+    const updates = levels
+      .filter(({ level, highest }) => highest > level)
+      .map(({ name, highest }) => ({ name, level: highest }));
+    if (validateOnly || updates.length === 0) return levels;
+    const result = await submit(metadata, { kind: 'updateFeatures', updates, validateOnly });
+    if (!result.ok) return result.outcome;
+    for (const [slot, update] of result.reply.updates.entries())
+      audited(this.#context, caller, {
+        action: 'feature.raise',
+        outcome: update.outcome,
+        fields: { ...updates[slot] },
+      });
+    return result.reply.updates.find((update) => !succeeded(update.outcome))?.outcome ?? levels;
+  }
+
+  #refusal(caller: Caller): ProtocolOutcome | undefined {
+    return this.#context.admission.refusal(caller, 'alter', clusterResource);
+  }
+}

@@ -1,0 +1,77 @@
+import type { Admission } from '@ottla/admission';
+import type { ProtocolOutcome } from '@ottla/base';
+import { type Caller, clusterResource } from '@ottla/login';
+import {
+  type ElectLeaders,
+  type ElectLeadersReply,
+  type MetadataAccess,
+  type MoveAim,
+  type ProposedMoves,
+  proposeMoves,
+  type ReassignPartitions,
+  reassignmentsIn,
+} from '@ottla/metadata-core';
+import { submit } from '../submit.ts';
+import { audited } from './audited.ts';
+
+/** The collaborators of the service. */
+export interface ReplicasContext {
+  readonly metadata: MetadataAccess;
+  readonly admission: Admission;
+}
+
+/** The results of a request about partitions, in its order. */
+export type PartitionResults = ElectLeadersReply['partitions'];
+
+/**
+ * Elects leaders and moves replicas. The methods return only an outcome if the caller is not authorized, or if the
+ * metadata cannot be changed.
+ */
+export class ReplicasService {
+  readonly #context: ReplicasContext;
+
+  constructor(context: ReplicasContext) {
+    this.#context = context;
+  }
+
+  /** Undefined partitions: all. Those that need no election are then omitted. */
+  async electLeaders(caller: Caller, request: Omit<ElectLeaders, 'kind'>): Promise<PartitionResults | ProtocolOutcome> {
+    const refusal = this.#refusal(caller, 'alter');
+    if (refusal !== undefined) return refusal;
+    const result = await submit(this.#context.metadata, { kind: 'electLeaders', ...request });
+    return result.ok
+      ? this.#audited(caller, `leader.elect.${request.election}`, result.reply.partitions)
+      : result.outcome;
+  }
+
+  async reassign(
+    caller: Caller,
+    request: Omit<ReassignPartitions, 'kind'>,
+  ): Promise<PartitionResults | ProtocolOutcome> {
+    const refusal = this.#refusal(caller, 'alter');
+    if (refusal !== undefined) return refusal;
+    const result = await submit(this.#context.metadata, { kind: 'reassignPartitions', ...request });
+    return result.ok ? this.#audited(caller, 'partition.reassign', result.reply.partitions) : result.outcome;
+  }
+
+  /** The partitions whose replicas are being moved. */
+  reassignments(caller: Caller): ReturnType<typeof reassignmentsIn> | ProtocolOutcome {
+    return this.#refusal(caller, 'describe') ?? reassignmentsIn(this.#context.metadata.image());
+  }
+
+  proposeMoves(caller: Caller, aim: MoveAim): ProposedMoves {
+    const refusal = this.#refusal(caller, 'describe');
+    if (refusal !== undefined) return { ok: false, outcome: refusal };
+    return proposeMoves(this.#context.metadata.image(), aim);
+  }
+
+  #audited(caller: Caller, action: string, results: PartitionResults): PartitionResults {
+    for (const { topic, partition, outcome } of results)
+      audited(this.#context, caller, { action, outcome, fields: { topic, partition } });
+    return results;
+  }
+
+  #refusal(caller: Caller, operation: 'alter' | 'describe'): ProtocolOutcome | undefined {
+    return this.#context.admission.refusal(caller, operation, clusterResource);
+  }
+}

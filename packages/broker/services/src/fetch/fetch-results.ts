@@ -1,0 +1,159 @@
+import { type BufferRef, ErrorCode, type Offset } from '@ottla/base';
+import type { ReadBatches } from '@ottla/log';
+import type { Caller } from '@ottla/login';
+import { hasCapability, type MetadataAccess } from '@ottla/metadata-core';
+import { type CurrentLeader, findPartition, type Partition } from '@ottla/partitions';
+import type { FetchedAbort, FetchPartition, FetchRequest, FetchResult } from './fetch-types.ts';
+import { nearestReplica } from './nearest-replica.ts';
+
+/** What to read from a partition, with known bounds. */
+export interface Reading {
+  readonly startOffset: Offset;
+  readonly endOffsetMax: Offset;
+}
+
+const none: readonly Uint8Array[] = Object.freeze([]);
+const noBufferRefs: readonly BufferRef[] = Object.freeze([]);
+
+/** The client of a fetch. */
+export interface Reader extends Pick<FetchRequest, 'isolation'> {
+  readonly rack: string | undefined;
+  readonly caller: Caller;
+}
+
+/** The parts of the broker that decide where a client reads. */
+export interface ReplicaSelection {
+  readonly metadata: MetadataAccess;
+  /** Whether clients are sent to a replica on their rack. */
+  readonly readsFromNearest: boolean;
+}
+
+/**
+ * Where to read, or a result that needs no read: a wrong epoch, a nearer replica, or a log that diverged from the reader's. Followers serve
+ * only clients that name their rack. All others would miss recent records if their metadata is old.
+ */
+export function readingAt(
+  partition: Partition,
+  item: FetchPartition,
+  { isolation, rack = '', caller }: Reader,
+  { metadata, readsFromNearest }: ReplicaSelection,
+): Reading | FetchResult {
+  const error = partition.checkEpoch(item.currentLeaderEpoch, rack !== '');
+  if (error !== ErrorCode.NONE) return failedFetch(error, partition.currentLeader, partition);
+  const reading = { startOffset: item.fetchOffset as Offset, endOffsetMax: partition.readEnd(isolation) };
+  if (readsFromNearest && rack !== '') {
+    const preferredReplica = nearestReplica(partition, metadata.image(), { rack, caller, offset: reading.startOffset });
+    if (preferredReplica !== undefined) return { ...foundFetch(partition, undefined, undefined), preferredReplica };
+  }
+  if (item.lastFetchedEpoch < 0) return reading;
+  const end = partition.log.endOffsetForEpoch(item.lastFetchedEpoch as typeof partition.leaderEpoch);
+  if (end.leaderEpoch < 0 || end.endOffset < 0) return failedFetch(ErrorCode.OFFSET_OUT_OF_RANGE, undefined, partition);
+  if (end.leaderEpoch >= item.lastFetchedEpoch && end.endOffset >= item.fetchOffset) return reading;
+  // A connected follower has the same records as its leader, but maybe not all of them.
+  if (!partition.isLeader) return unreadFetch(partition, ErrorCode.OFFSET_OUT_OF_RANGE);
+  const divergingEpoch = { epoch: end.leaderEpoch, endOffset: end.endOffset };
+  return { ...foundFetch(partition, undefined, undefined), divergingEpoch };
+}
+
+/** The result of a successful read. */
+export function foundFetch(
+  partition: Partition,
+  found: ReadBatches | undefined,
+  abortedTransactions: readonly FetchedAbort[] | undefined,
+  startOffset?: Offset,
+): FetchResult {
+  return {
+    error: ErrorCode.NONE,
+    highWatermark: partition.highWatermark,
+    lastStableOffset: partition.readEnd('readCommitted'),
+    logStartOffset: partition.log.startOffset,
+    chunks: found?.chunks ?? none,
+    range: found?.range,
+    bufferRefs: found?.bufferRefs ?? noBufferRefs,
+    bytes: found?.bytes ?? 0,
+    messages: found === undefined ? 0 : found.nextOffset - (startOffset ?? found.nextOffset),
+    traffic: partition.traffic,
+    abortedTransactions,
+    currentLeader: undefined,
+    divergingEpoch: undefined,
+  };
+}
+
+/**
+ * The result if the log could not be read. Only the leader may answer that an offset is out of range, because clients then reset their
+ * position. If a follower does not have the offset, the client returns to the leader, which must not send it here again. If a batch is
+ * damaged, the client asks again if another replica can take over.
+ */
+function unreadFetch(partition: Partition, error: ErrorCode, repairsReplicas = false): FetchResult {
+  if (error === ErrorCode.CORRUPT_MESSAGE) {
+    const { isr, replicas, leader } = partition.state;
+    const mayHandOver =
+      isr.length > 1 &&
+      (repairsReplicas || partition.replicas?.areEnough(replicas.filter((id) => id !== leader)) === true);
+    const isRetriable = mayHandOver || !partition.isLeader;
+    return failedFetch(isRetriable ? ErrorCode.KAFKA_STORAGE_ERROR : error, undefined, partition);
+  }
+  if (error !== ErrorCode.OFFSET_OUT_OF_RANGE || partition.isLeader) return failedFetch(error, undefined, partition);
+  partition.following.reportRange();
+  return failedFetch(ErrorCode.OFFSET_NOT_AVAILABLE, undefined, partition);
+}
+
+/**
+ * The same for a read that began at an offset. If the log ends before it, another broker may lead the partition since a moment ago and have
+ * the offset. So the leader answers only with current metadata.
+ */
+export function unreadAt(
+  partition: Partition,
+  { startOffset }: Reading,
+  error: ErrorCode,
+  { metadata }: Pick<ReplicaSelection, 'metadata'>,
+): FetchResult | Promise<FetchResult> {
+  const isBehindLog = error === ErrorCode.OFFSET_OUT_OF_RANGE && startOffset > partition.log.endOffset;
+  if (!isBehindLog || !partition.isLeader || partition.state.replicas.length === 1)
+    return unreadFetch(partition, error, hasCapability(metadata.image(), 'replicaRepairs'));
+  return metadata.caughtUp().then((isCurrent) => {
+    if (isCurrent && partition.isLeader) return unreadFetch(partition, error);
+    return failedFetch(ErrorCode.NOT_LEADER_OR_FOLLOWER, undefined, partition);
+  });
+}
+
+/**
+ * The results of a broker that the metadata leader does not answer. Another broker may lead its partitions and have new records, so readers
+ * that have reached the end, or are behind it, look for the leader. Otherwise clients would reset a position that only the new leader's log
+ * contains. All others get their records: if there is no metadata leader, nobody else has them.
+ */
+export function withoutLeader(
+  where: Parameters<typeof findPartition>[0],
+  { partitions, isolation }: Pick<FetchRequest, 'partitions' | 'isolation'>,
+  results: readonly FetchResult[],
+): FetchResult[] {
+  return results.map((result, slot) => {
+    const item = partitions[slot];
+    const isEmpty = result.error === ErrorCode.NONE && result.bytes === 0 && result.preferredReplica === undefined;
+    const isUnread = isEmpty || result.error === ErrorCode.OFFSET_OUT_OF_RANGE;
+    if (!isUnread || result.divergingEpoch !== undefined || item === undefined) return result;
+    const { partition } = findPartition(where, item.topic, item.partition);
+    const isAtEnd = partition !== undefined && item.fetchOffset >= partition.readEnd(isolation);
+    if (!isAtEnd || partition.state.replicas.length === 1) return result;
+    return failedFetch(ErrorCode.NOT_LEADER_OR_FOLLOWER, undefined, partition);
+  });
+}
+
+/** The result of a failed read. It contains the partition's offsets if this broker has the partition. */
+export function failedFetch(error: ErrorCode, currentLeader?: CurrentLeader, partition?: Partition): FetchResult {
+  return {
+    error,
+    highWatermark: partition?.highWatermark ?? -1,
+    lastStableOffset: partition?.readEnd('readCommitted') ?? -1,
+    logStartOffset: partition?.log.startOffset ?? -1,
+    chunks: none,
+    range: undefined,
+    bufferRefs: noBufferRefs,
+    bytes: 0,
+    messages: 0,
+    traffic: undefined,
+    abortedTransactions: undefined,
+    currentLeader,
+    divergingEpoch: undefined,
+  };
+}

@@ -1,0 +1,315 @@
+import { type BufferRef, ErrorCode, releaseAll } from '@ottla/base';
+import type { Caller } from '@ottla/login';
+import {
+  type Cancel,
+  DelayedFetch,
+  findPartition,
+  findPermitted,
+  nothingToCancel,
+  type Purgatory,
+} from '@ottla/partitions';
+import { fetchWaitMsMax, fullResponseBytes, partitionsReadPerTurnMax } from '../limits.ts';
+import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
+import { FetchMemory, memoryOfResponse, type ReadRoom } from './fetch-memory.ts';
+import { type ReadContext, readPartition } from './fetch-partition.ts';
+import { failedFetch, withoutLeader } from './fetch-results.ts';
+import type { FetchAnswer, FetchRequest, FetchResult } from './fetch-types.ts';
+
+/** A fetch that may still wait. After its answer neither function has an effect. */
+export interface OpenFetch {
+  readonly cancel: Cancel;
+  /** Ends the wait: the fetch returns the available records, as at the end of its wait time. */
+  readonly answerNow: () => void;
+}
+
+const noRoom: ReadRoom = Object.freeze({ bytesMax: 0, rangeBytesMax: 0, minOneBatch: false });
+const answeredFetch: OpenFetch = Object.freeze({ cancel: nothingToCancel, answerNow: () => undefined });
+
+/** The collaborators and settings of the service. */
+export interface FetchContext extends ReadContext {
+  readonly waiting: Purgatory;
+  readonly refusals: RefusalMetrics;
+  /** Runs a task after other work had its turn. */
+  readonly soon: (task: () => void) => void;
+  /** `fetch.max.bytes`. */
+  readonly bytesMax: number;
+  /** Whether the metadata leader does not answer this broker, so that others may lead its partitions. */
+  readonly isSilent: () => boolean;
+}
+
+/**
+ * Reads batches, and waits if there are too few. A waiting fetch holds no batches. It only remembers how many bytes are
+ * missing, and reads everything again when they are there.
+ */
+export class FetchService {
+  readonly #context: FetchContext;
+
+  constructor(context: FetchContext) {
+    this.#context = context;
+  }
+
+  /** Calls `answer` once, possibly before this returns, and never after a cancel. */
+  fetch(caller: Caller, request: FetchRequest, answer: (answer: FetchAnswer) => void): OpenFetch {
+    return new Fetch(this.#context, { caller, request, answer }).begin();
+  }
+
+  /** Returns the response memory of an answer (`FetchAnswer.heldBytes`). */
+  release(heldBytes: number): void {
+    this.#context.admission.responseMemory.give(heldBytes);
+  }
+}
+
+/** A fetch request with its client and its callback. */
+interface FetchCall {
+  readonly caller: Caller;
+  readonly request: FetchRequest;
+  readonly answer: (answer: FetchAnswer) => void;
+}
+
+/**
+ * One fetch request from its first read to its answer.
+ *
+ *   reading ── enough, an error, or time over ──▶ answered
+ *      ▲ └──── too little ──▶ waiting ── bytes, change, memory, time over ──┘
+ */
+class Fetch {
+  readonly #context: FetchContext;
+  readonly #call: FetchCall;
+  readonly #request: FetchRequest;
+  readonly #deadlineMs: number;
+  readonly #memory: FetchMemory;
+  #delayed: DelayedFetch | undefined;
+  #over = false;
+  #reading = false;
+  /** The current or last read had to wait for the disk. */
+  #slow = false;
+  /** The current read is answered, whatever it finds. */
+  #last = false;
+  /** The fetch should have waited, but there was no room for another waiting request. */
+  #hadNoRoom = false;
+  #results: FetchResult[] = [];
+  #bytes = 0;
+  /** The part of them that is in ranges of files. */
+  #rangeBytes = 0;
+  /** The pooled memory of the batches, if any. */
+  #bufferRefs: BufferRef[] = [];
+
+  constructor(context: FetchContext, call: FetchCall) {
+    this.#context = context;
+    this.#call = call;
+    this.#request = call.request;
+    this.#memory = new FetchMemory(context.admission.responseMemory, call.request, context.bytesMax);
+    this.#deadlineMs = context.waiting.after(Math.min(Math.max(call.request.maxWaitMs, 0), fetchWaitMsMax));
+  }
+
+  begin(): OpenFetch {
+    this.#read(false);
+    if (this.#over) return answeredFetch;
+    return {
+      cancel: () => this.#cancel(),
+      answerNow: () => {
+        if (!this.#over) this.#expired();
+      },
+    };
+  }
+
+  #cancel(): void {
+    if (this.#over) return;
+    this.#over = true;
+    this.#memory.giveBack();
+    this.#drop();
+    this.#unpark();
+  }
+
+  /** Reads all partitions, and then answers or waits. */
+  #read(last: boolean): void {
+    this.#memory.take();
+    this.#results = [];
+    this.#bytes = 0;
+    this.#rangeBytes = 0;
+    this.#last = last;
+    this.#slow = false;
+    this.#reading = true;
+    this.#readFrom(0);
+  }
+
+  /**
+   * Reads from the partition at `slot` on. The loop ends if a read must wait for the disk, or if other work needs its
+   * turn.
+   */
+  #readFrom(slot: number): void {
+    const { partitions } = this.#request;
+    for (let next = slot; next < partitions.length; next += 1) {
+      if (next - slot === partitionsReadPerTurnMax) {
+        this.#slow = true;
+        this.#context.soon(() => {
+          if (!this.#over) this.#readFrom(next);
+        });
+        return;
+      }
+      const item = partitions[next];
+      if (item === undefined) break;
+      const room = this.#isFull ? noRoom : this.#memory.roomAfter(this.#bytes, this.#rangeBytes);
+      const result = readPartition(this.#context, this.#call, item, room);
+      if (result instanceof Promise) {
+        this.#slow = true;
+        void result.catch(() => failedFetch(ErrorCode.KAFKA_STORAGE_ERROR)).then((found) => this.#readOn(next, found));
+        return;
+      }
+      this.#take(next, result);
+    }
+    this.#finish();
+  }
+
+  #readOn(slot: number, result: FetchResult): void {
+    if (this.#over) {
+      releaseAll(result.bufferRefs);
+      return;
+    }
+    this.#take(slot, result);
+    this.#readFrom(slot + 1);
+  }
+
+  #take(slot: number, result: FetchResult): void {
+    this.#results[slot] = result;
+    for (const bufferRef of result.bufferRefs) this.#bufferRefs.push(bufferRef);
+    this.#bytes += result.bytes;
+    if (result.range !== undefined) this.#rangeBytes += result.bytes;
+    const { error, divergingEpoch, preferredReplica } = result;
+    if (error !== ErrorCode.NONE || divergingEpoch !== undefined || preferredReplica !== undefined) this.#last = true;
+  }
+
+  get #memoryBytes(): number {
+    return memoryOfResponse(this.#bytes, this.#rangeBytes);
+  }
+
+  /** Whether the remaining partitions are left for the next response. */
+  get #isFull(): boolean {
+    const { takesTurns, minBytes } = this.#request;
+    return takesTurns === true && this.#bytes >= Math.max(minBytes, fullResponseBytes);
+  }
+
+  #finish(): void {
+    this.#reading = false;
+    const { minBytes, partitions } = this.#request;
+    if (this.#slow && this.#hasLostRight()) this.#readAgain();
+    else if (!this.#last && this.#bytes < minBytes && partitions.length > 0) this.#wait(minBytes - this.#bytes);
+    else if (this.#memory.holdAll(this.#memoryBytes)) this.#complete();
+    else if (this.#last) this.#withhold();
+    else this.#wait(minBytes);
+  }
+
+  /** Whether the right to batches was withdrawn while the read waited. */
+  #hasLostRight(): boolean {
+    const [context, { caller }] = [this.#context, this.#call];
+    if (!context.admission.authorizer.isEnforced) return false;
+    return this.#request.partitions.some(
+      (item, slot) =>
+        (this.#results[slot]?.bytes ?? 0) > 0 &&
+        findPermitted(context, caller, 'read', item).error === ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+    );
+  }
+
+  #readAgain(): void {
+    this.#memory.giveBack();
+    this.#drop();
+    this.#read(true);
+  }
+
+  #complete(): void {
+    this.#over = true;
+    this.#unpark();
+    if (this.#bytes > 0 && this.#request.mayGive?.(this.#bytes) === false) {
+      this.#withhold();
+      return;
+    }
+    this.#memory.handOver(this.#memoryBytes);
+    if (this.#context.isSilent()) this.#results = withoutLeader(this.#context, this.#request, this.#results);
+    this.#measure();
+    const bufferRefs = this.#bufferRefs;
+    this.#bufferRefs = [];
+    this.#call.answer({
+      isWithheld: false,
+      hadNoRoom: this.#hadNoRoom,
+      results: this.#results,
+      bytes: this.#bytes,
+      heldBytes: this.#memoryBytes,
+      bufferRefs,
+    });
+  }
+
+  #withhold(): void {
+    this.#over = true;
+    this.#unpark();
+    this.#memory.giveBack();
+    this.#drop();
+    this.#call.answer({ isWithheld: true, results: [], bytes: 0, heldBytes: 0, bufferRefs: [] });
+  }
+
+  #measure(): void {
+    for (const { error, traffic, bytes, messages } of this.#results) {
+      if (bytes > 0) {
+        traffic?.bytesOut.add(bytes);
+        traffic?.messagesOut.add(messages);
+      } else if (error !== ErrorCode.NONE) this.#context.refusals.partitionFailed('Fetch', error);
+    }
+  }
+
+  /** Drops the batches and waits for `lackingBytes` more, a change, free memory, or the end of the wait time. */
+  #wait(lackingBytes: number): void {
+    const { lacksMemory } = this.#memory;
+    this.#memory.giveBack();
+    this.#drop();
+    const { waiting } = this.#context;
+    if (this.#delayed === undefined) {
+      const isLate = this.#deadlineMs <= waiting.after(0);
+      this.#hadNoRoom = !isLate && !waiting.hasRoomForReads;
+      if (isLate || !waiting.takesReads) this.#read(true);
+      else this.#park(lackingBytes);
+    } else {
+      this.#delayed.rearm(lackingBytes);
+    }
+    if (lacksMemory && !this.#over && !this.#reading) this.#memory.whenFree(() => this.#delayed?.wakeNow());
+  }
+
+  /** Releases the batches. */
+  #drop(): void {
+    releaseAll(this.#bufferRefs);
+    this.#bufferRefs = [];
+    this.#results = [];
+  }
+
+  #park(lackingBytes: number): void {
+    const delayed = new DelayedFetch(this.#deadlineMs, lackingBytes, {
+      isolation: this.#request.isolation,
+      wake: () => this.#context.soon(() => this.#woken()),
+      expired: () => this.#expired(),
+    });
+    this.#delayed = delayed;
+    this.#context.waiting.enter(delayed);
+    for (const item of this.#request.partitions) {
+      const { partition } = findPartition(this.#context, item.topic, item.partition);
+      if (partition !== undefined) delayed.watch(partition);
+    }
+    // New records may have arrived during a slow read, when nothing watched for them.
+    if (this.#slow) delayed.wakeNow();
+  }
+
+  /** It runs after the turn of the event. So producers get their answers first, and one response has all batches of that turn. */
+  #woken(): void {
+    if (!this.#over && !this.#reading) this.#read(false);
+  }
+
+  #expired(): void {
+    if (this.#reading) this.#last = true;
+    else this.#read(true);
+  }
+
+  #unpark(): void {
+    this.#memory.stopWaiting();
+    if (this.#delayed === undefined) return;
+    this.#context.waiting.leave(this.#delayed);
+    this.#delayed.stop();
+    this.#delayed = undefined;
+  }
+}

@@ -1,0 +1,211 @@
+import type { Admission } from '@ottla/admission';
+import { ErrorCode, noTopicId, type TopicId } from '@ottla/base';
+import type { CommitOffsetsInput, FetchedOffset, OffsetToCommit, RequestId } from '@ottla/coordinators';
+import type { Caller, Operation } from '@ottla/login';
+import type { MetadataAccess, TopicReference } from '@ottla/metadata-core';
+import { type Cancel, nothingToCancel, topicOf, unknownTopic } from '@ottla/partitions';
+import type { GroupsService } from './groups-service.ts';
+import type {
+  CommitRequest,
+  DeleteOffsetsRequest,
+  FetchOffsetsRequest,
+  GroupResult,
+  OffsetItem,
+  OffsetResult,
+} from './groups-types.ts';
+
+/** The collaborators of the service. */
+export interface GroupOffsetsContext {
+  readonly metadata: MetadataAccess;
+  readonly admission: Admission;
+  readonly groups: GroupsService;
+}
+
+/** A topic of a request, as the coordinator knows it, or the reason why its partitions are refused. */
+interface FoundTopic {
+  readonly error: ErrorCode;
+  readonly topic: string;
+  readonly topicId: TopicId;
+  readonly partitions: readonly unknown[];
+}
+
+/**
+ * Commits, fetches and deletes offsets of groups. The coordinator does not know which topics exist, so this service looks
+ * them up. The results have the order of the request.
+ */
+export class GroupOffsetsService {
+  readonly #context: GroupOffsetsContext;
+
+  constructor(context: GroupOffsetsContext) {
+    this.#context = context;
+  }
+
+  /** A busy node handles thousands of small commits a second, so this path copies no object. */
+  commit(caller: Caller, request: CommitRequest, answer: (result: GroupResult<readonly ErrorCode[]>) => void): Cancel {
+    const found = this.#findAll(caller, 'read', request.offsets, 'must exist');
+    const offsets: OffsetToCommit[] = [];
+    request.offsets.forEach(({ partition, offset, leaderEpoch, metadata }, index) => {
+      const { error, topic, topicId } = found[index] ?? nowhere;
+      if (error === ErrorCode.NONE) offsets.push({ topic, topicId, partition, offset, leaderEpoch, metadata });
+    });
+    if (offsets.length === 0 && found.length > 0) {
+      const mayRead = this.#context.admission.authorize(caller, 'read', { kind: 'group', name: request.groupId });
+      answer(
+        mayRead
+          ? { ok: true, reply: found.map(({ error }) => error) }
+          : { ok: false, error: ErrorCode.GROUP_AUTHORIZATION_FAILED },
+      );
+      return nothingToCancel;
+    }
+    const { groupId, memberId, instanceId, generation, retentionMs, producer } = request;
+    const input = (to: RequestId): CommitOffsetsInput => {
+      return { kind: 'commitOffsets', to, groupId, memberId, instanceId, generation, retentionMs, offsets, producer };
+    };
+    return this.#context.groups.askWith(caller, { kind: 'commitOffsets', groupId, input }, (result) =>
+      answer(result.ok ? { ok: true, reply: merged(found, result.reply) } : result),
+    );
+  }
+
+  /** Whether the caller may commit none of these offsets, because it may not read their topics. */
+  refusesAll(caller: Caller, offsets: readonly OffsetItem[]): boolean {
+    if (!this.#context.admission.authorizer.isEnforced || offsets.length === 0) return false;
+    return this.#findAll(caller, 'read', offsets, 'must exist').every(
+      ({ error }) => error === ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+    );
+  }
+
+  fetch(
+    caller: Caller,
+    request: FetchOffsetsRequest,
+    answer: (result: GroupResult<readonly OffsetResult[]>) => void,
+  ): Cancel {
+    const { groupId, partitions, requireStable } = request;
+    const error = this.#reasonAgainstMember(caller, request);
+    if (error !== ErrorCode.NONE) {
+      answer({ ok: false, error });
+      return nothingToCancel;
+    }
+    if (partitions === 'all') {
+      return this.#context.groups.ask(caller, 'fetchOffsets', { groupId, partitions, requireStable }, (result) =>
+        answer(result.ok ? { ok: true, reply: this.#visible(caller, result.reply) } : result),
+      );
+    }
+    const found = this.#findAll(caller, 'describe', partitions, 'may be missing');
+    const wanted = partitions.map(({ partition }, index) => {
+      const { topic, topicId } = found[index] ?? nowhere;
+      return { topic, topicId, partition };
+    });
+    return this.#context.groups.ask(caller, 'fetchOffsets', { groupId, partitions: wanted, requireStable }, (result) =>
+      answer(
+        result.ok ? { ok: true, reply: result.reply.map((offset, index) => evaluated(offset, found[index])) } : result,
+      ),
+    );
+  }
+
+  delete(
+    caller: Caller,
+    request: DeleteOffsetsRequest,
+    answer: (result: GroupResult<readonly ErrorCode[]>) => void,
+  ): Cancel {
+    const { groupId } = request;
+    const found = this.#findAll(caller, 'read', request.partitions, 'must exist');
+    const partitions = request.partitions.flatMap(({ partition }, index) => {
+      const { error, topic, topicId } = found[index] ?? nowhere;
+      return error === ErrorCode.NONE ? [{ topic, topicId, partition }] : [];
+    });
+    return this.#context.groups.ask(caller, 'deleteOffsets', { groupId, partitions }, (result) => {
+      if (!result.ok) answer(result);
+      else if (result.reply.error !== ErrorCode.NONE) answer({ ok: false, error: result.reply.error });
+      else {
+        if (result.reply.partitions.includes(ErrorCode.NONE))
+          this.#context.admission.audit.changed(caller, 'group.offsets.delete', { group: groupId });
+        answer({ ok: true, reply: merged(found, result.reply.partitions) });
+      }
+    });
+  }
+
+  #reasonAgainstMember(caller: Caller, { groupId, member }: FetchOffsetsRequest): ErrorCode {
+    let error: ErrorCode = ErrorCode.NONE;
+    if (member === undefined) return error;
+    const check = { groupId, memberId: member.id, epoch: member.epoch };
+    // The coordinator answers immediately.
+    this.#context.groups.ask(caller, 'checkMember', check, (result) => {
+      error = result.ok ? result.reply : result.error;
+    });
+    return error;
+  }
+
+  /** Offsets of topics that the caller may see. The ids are those of the current topics. */
+  #visible(caller: Caller, offsets: readonly FetchedOffset[]): readonly OffsetResult[] {
+    const { metadata, admission } = this.#context;
+    const { topicIds } = metadata.image();
+    return offsets
+      .filter(({ topic }) => admission.permits(caller, 'describe', { kind: 'topic', name: topic }))
+      .map((offset) => ({ ...offset, topicId: topicIds.get(offset.topic) ?? noTopicId, error: errorOf(offset) }));
+  }
+
+  /** Successive partitions mostly belong to the same topic, which is looked up once. */
+  #findAll(
+    caller: Caller,
+    operation: Operation,
+    items: readonly OffsetItem[],
+    missing: 'must exist' | 'may be missing',
+  ): readonly FoundTopic[] {
+    const all: FoundTopic[] = [];
+    let requested: TopicReference | undefined;
+    let found = nowhere;
+    for (const { topic, partition } of items) {
+      if (requested !== topic) found = this.#find(caller, operation, topic, missing);
+      requested = topic;
+      const isMissing = missing === 'must exist' && found.partitions[partition] === undefined;
+      const isUnknown = isMissing && found.error === ErrorCode.NONE;
+      all.push(isUnknown ? { ...found, error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION } : found);
+    }
+    return all;
+  }
+
+  #find(caller: Caller, operation: Operation, requested: TopicReference, missing: string): FoundTopic {
+    const { metadata, admission } = this.#context;
+    const topic = topicOf(metadata, requested);
+    const name = topic?.name ?? requested.name;
+    const mayUse = name === undefined || admission.authorize(caller, operation, { kind: 'topic', name });
+    const isRefused = topic === undefined && (name === undefined || missing === 'must exist');
+    const error = isRefused ? unknownTopic(requested) : ErrorCode.NONE;
+    if (!mayUse) {
+      const { name: given = '', topicId = noTopicId } = requested;
+      return { error: ErrorCode.TOPIC_AUTHORIZATION_FAILED, topic: given, topicId, partitions: [] };
+    }
+    return {
+      error,
+      topic: name ?? '',
+      topicId: topic?.id ?? requested.topicId ?? noTopicId,
+      partitions: topic?.partitions ?? [],
+    };
+  }
+}
+
+const nowhere: FoundTopic = {
+  error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  topic: '',
+  topicId: noTopicId,
+  partitions: [],
+};
+
+/** The codes of the coordinator in the places of the partitions that were passed to it. */
+function merged(found: readonly FoundTopic[], codes: readonly ErrorCode[]): readonly ErrorCode[] {
+  // All partitions were passed to it.
+  if (found.length === codes.length) return codes;
+  const inOrder = codes.values();
+  return found.map(({ error }) =>
+    error === ErrorCode.NONE ? (inOrder.next().value ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) : error,
+  );
+}
+
+function evaluated(offset: FetchedOffset, found: FoundTopic = nowhere): OffsetResult {
+  if (found.error === ErrorCode.NONE) return { ...offset, error: errorOf(offset) };
+  return { ...offset, offset: -1, leaderEpoch: -1, metadata: '', error: found.error };
+}
+
+function errorOf({ isUnstable }: FetchedOffset): ErrorCode {
+  return isUnstable === true ? ErrorCode.UNSTABLE_OFFSET_COMMIT : ErrorCode.NONE;
+}

@@ -1,0 +1,321 @@
+import { type Admission, authorizedOperations } from '@ottla/admission';
+import {
+  type BrokerId,
+  describeError,
+  ErrorCode,
+  noTopicId,
+  type Randomness,
+  randomUuid,
+  ThrottledLog,
+  type TopicId,
+} from '@ottla/base';
+import {
+  type ConsumerTimes,
+  GroupCoordinator,
+  type GroupInput,
+  type GroupMemory,
+  type GroupReplies,
+  type GroupReply,
+  type GroupSettings,
+  groupIdCharsMax,
+  type ListedGroup,
+  partitionOfGroup,
+  type RequestId,
+  type TopicsView,
+  type TransactionEnd,
+} from '@ottla/coordinators';
+import type { AppendOutcome } from '@ottla/log';
+import { type Caller, clusterResource, type Operation } from '@ottla/login';
+import {
+  ConfigResourceType,
+  configOf,
+  effectiveGroupConfig,
+  type GroupConfig,
+  groupConfigs,
+  hasCapability,
+  type MetadataAccess,
+  type MetadataDelta,
+  type NodeDefaults,
+} from '@ottla/metadata-core';
+import { type Cancel, nothingToCancel, type PartitionTable, type Readiness } from '@ottla/partitions';
+import type { ReplyReceiver } from '../coordinators/active-coordinator.ts';
+import type { CoordinatorContext } from '../coordinators/coordinator-partition.ts';
+import { CoordinatorRuntime } from '../coordinators/coordinator-runtime.ts';
+import { InternalTopic, type InternalTopicSettings } from '../coordinators/internal-topic.ts';
+import { LoadQueue } from '../coordinators/load-queue.ts';
+import { groupHeapShare } from '../limits.ts';
+import type {
+  GroupCoordinatorNode,
+  GroupQuestion,
+  GroupRequest,
+  GroupRequestKind,
+  GroupResult,
+} from './groups-types.ts';
+
+/** The collaborators of the service. */
+export interface GroupsContext extends Omit<CoordinatorContext<GroupInput, GroupReply>, 'create' | 'loads'> {
+  readonly nodeId: BrokerId;
+  readonly metadata: MetadataAccess;
+  readonly partitions: PartitionTable;
+  readonly admission: Admission;
+  readonly readiness: Readiness;
+  readonly randomness: Randomness;
+  readonly groupSettings: GroupSettings;
+  readonly offsetsTopic: InternalTopicSettings;
+  readonly defaults: NodeDefaults;
+  /** The limit of the heap. Default: none. */
+  readonly heapBytesMax?: number | undefined;
+}
+
+/** The topic with the groups and their committed offsets. */
+export const offsetsTopicName = '__consumer_offsets';
+
+/** The permission on the group that each request needs, as in Kafka. */
+const operations: Readonly<Record<GroupRequestKind, Operation>> = {
+  join: 'read',
+  sync: 'read',
+  heartbeat: 'read',
+  leave: 'read',
+  consumerHeartbeat: 'read',
+  commitOffsets: 'read',
+  fetchOffsets: 'describe',
+  deleteOffsets: 'delete',
+  describe: 'describe',
+  describeConsumers: 'describe',
+  checkMember: 'describe',
+  delete: 'delete',
+};
+
+/** Old clients commit offsets without a group id, so the group with an empty id can be read and deleted. */
+const withoutId: ReadonlySet<GroupRequestKind> = new Set(['commitOffsets', 'fetchOffsets', 'describe', 'delete']);
+
+/** Finds the coordinators of consumer groups, and passes requests to those of this node. */
+export class GroupsService {
+  readonly #context: GroupsContext;
+  readonly #runtime: CoordinatorRuntime<GroupInput, GroupReply>;
+  readonly #topic: InternalTopic;
+  readonly #memory: GroupMemory;
+  readonly #problems: ThrottledLog;
+
+  constructor(context: GroupsContext) {
+    this.#context = context;
+    const newId = (): string => randomUuid(context.randomness);
+    this.#memory = { bytesMax: (context.heapBytesMax ?? Infinity) * groupHeapShare, usedBytes: 0 };
+    this.#problems = new ThrottledLog(context.logger, context.clock);
+    const settings: GroupSettings = { ...context.groupSettings, timesOf: (groupId) => this.timesOf(groupId) };
+    const create = (): GroupCoordinator =>
+      new GroupCoordinator(settings, newId, topicsView(context.metadata), this.#memory);
+    this.#runtime = new CoordinatorRuntime({ ...context, create, loads: new LoadQueue(), topic: offsetsTopicName });
+    this.#topic = new InternalTopic(offsetsTopicName, context.offsetsTopic, context);
+  }
+
+  /** Partitions of a topic were opened or removed on this node. */
+  topicChanged(topicId: TopicId): void {
+    if (this.#context.partitions.topicWithId(topicId)?.name === offsetsTopicName) this.#runtime.partitionsOpened();
+  }
+
+  /** Committed offsets are deleted with their topic. Groups may need another assignment. */
+  follow({ topicsCreated, topicsDeleted, partitions, acls }: MetadataDelta): void {
+    const hasGrown = partitions.some(({ before }) => before === undefined);
+    // Regular expressions match only the topics that their members may see.
+    if (topicsCreated.length > 0 || topicsDeleted.length > 0 || hasGrown || acls.length > 0)
+      this.#runtime.notify({ kind: 'topicsChanged' });
+    if (topicsDeleted.length === 0) return;
+    const topics = topicsDeleted.map(({ name, id }) => ({ name, topicId: id }));
+    this.#runtime.notify({ kind: 'topicsDeleted', topics });
+  }
+
+  /** The broker that coordinates a group. The first call creates the topic, and waits until it is ready. */
+  async findCoordinator(caller: Caller, groupId: string): Promise<GroupCoordinatorNode> {
+    const refusal = this.#context.admission.refusal(caller, 'describe', { kind: 'group', name: groupId });
+    if (refusal !== undefined) return unknownNode(refusal.code, refusal.message);
+    const problem = await this.#topic.ensure();
+    if (problem !== undefined) return unknownNode(ErrorCode.COORDINATOR_NOT_AVAILABLE, problem);
+    const partitions = this.#topic.partitions;
+    const partition = partitionOfGroup(groupId, partitions.length);
+    const leader = partitions[partition]?.leader ?? -1;
+    if (leader < 0) return { ...unknownNode(ErrorCode.COORDINATOR_NOT_AVAILABLE), partition };
+    return { error: ErrorCode.NONE, message: '', nodeId: leader, partition };
+  }
+
+  /** Passes a request to the coordinator of its group. `answer` may be called immediately. */
+  ask<Kind extends GroupRequestKind>(
+    caller: Caller,
+    kind: Kind,
+    request: GroupRequest<Kind>,
+    answer: (result: GroupResult<GroupReplies[Kind]>) => void,
+  ): Cancel {
+    const groupId = groupOf(request as unknown as AnyRequest);
+    // The group stores the name, and a coordinator of an earlier version fails at one that it does not know.
+    const { serverAssignor } = (request as { request?: { serverAssignor?: unknown } }).request ?? {};
+    if (serverAssignor === 'copartitioned' && !hasCapability(this.#context.metadata.image(), 'copartitioning')) {
+      answer({ ok: false, error: ErrorCode.UNSUPPORTED_ASSIGNOR });
+      return nothingToCancel;
+    }
+    const input = (to: RequestId): GroupInput => ({ ...request, kind, to }) as unknown as GroupInput;
+    return this.askWith(caller, { kind, groupId, input }, answer);
+  }
+
+  /** The same for a caller that creates the input itself: a copy of the request would be a large part of a small commit. */
+  askWith<Kind extends GroupRequestKind>(
+    caller: Caller,
+    { kind, groupId, input }: GroupQuestion<Kind>,
+    answer: (result: GroupResult<GroupReplies[Kind]>) => void,
+  ): Cancel {
+    const error = this.#reasonAgainst(caller, kind, groupId);
+    if (error !== ErrorCode.NONE) {
+      answer({ ok: false, error });
+      return nothingToCancel;
+    }
+    const { usedBytes, bytesMax } = this.#memory;
+    if (usedBytes >= bytesMax)
+      this.#problems.warn('memory', 'groups.memory.full', { usedBytes, bytesMax, hint: fullHint });
+    const partition = partitionOfGroup(groupId, this.#topic.partitions.length);
+    const receiver: ReplyReceiver<GroupReply> = {
+      // The coordinator answers each kind of request with its own kind of reply.
+      replied: (reply) => answer({ ok: true, reply: reply as GroupReplies[Kind] }),
+      failed: (code) => answer({ ok: false, error: code }),
+    };
+    // Some clients give up after a few errors at the start. Later requests must not hold back the responses behind them.
+    return kind === 'join'
+      ? this.#runtime.askLoaded(partition, input, receiver)
+      : this.#runtime.ask(partition, input, receiver);
+  }
+
+  /** Deletes a group without members. */
+  delete(caller: Caller, groupId: string, answer: (result: GroupResult<ErrorCode>) => void): Cancel {
+    return this.ask(caller, 'delete', { groupId }, (result) => {
+      if (result.ok && result.reply === ErrorCode.NONE)
+        this.#context.admission.audit.changed(caller, 'group.delete', { group: groupId });
+      answer(result);
+    });
+  }
+
+  /** The heartbeat of a member with server-side assignment, which must be allowed to see the topics that it subscribes to. */
+  heartbeat(
+    caller: Caller,
+    heartbeat: Omit<GroupRequest<'consumerHeartbeat'>, 'maySee'>,
+    answer: (result: GroupResult<GroupReplies['consumerHeartbeat']>) => void,
+  ): Cancel {
+    const { admission } = this.#context;
+    const { groupId, subscribedTopicNames } = heartbeat.request;
+    let refusal = admission.refusal(caller, 'read', { kind: 'group', name: groupId });
+    for (const name of subscribedTopicNames ?? [])
+      refusal ??= admission.refusal(caller, 'describe', { kind: 'topic', name });
+    const maySee = (name: string): boolean => admission.permits(caller, 'describe', { kind: 'topic', name });
+    if (refusal === undefined) return this.ask(caller, 'consumerHeartbeat', { ...heartbeat, maySee }, answer);
+    const nothing = { throttleTimeMs: 0, memberEpoch: 0, heartbeatIntervalMs: 0 };
+    answer({ ok: true, reply: { ...nothing, errorCode: refusal.code, errorMessage: refusal.message } });
+    return nothingToCancel;
+  }
+
+  /** A group with server-side assignment. As in Kafka, the caller must be allowed to see all topics of its assignments. */
+  describeConsumers(
+    caller: Caller,
+    groupId: string,
+    answer: (result: GroupResult<GroupReplies['describeConsumers']>) => void,
+  ): Cancel {
+    return this.ask(caller, 'describeConsumers', { groupId }, (result) => {
+      const isHidden = (result.ok ? (result.reply?.members ?? []) : [])
+        .flatMap(({ assignment, targetAssignment }) => [
+          ...assignment.topicPartitions,
+          ...targetAssignment.topicPartitions,
+        ])
+        .some(({ topicName: name }) => !this.#context.admission.authorize(caller, 'describe', { kind: 'topic', name }));
+      answer(isHidden ? { ok: false, error: ErrorCode.TOPIC_AUTHORIZATION_FAILED } : result);
+    });
+  }
+
+  /** Appends the marker of a transaction that has written offsets. Undefined unless the coordinator is loaded on this node. */
+  endTransaction(partition: number, batch: Uint8Array, end: TransactionEnd): AppendOutcome | undefined {
+    return this.#runtime.appendMarker(partition, batch, end);
+  }
+
+  /** The groups of this node that the caller may see. */
+  list(caller: Caller, answer: (result: GroupResult<readonly ListedGroup[]>) => void): void {
+    const { admission } = this.#context;
+    const seesAll = admission.permits(caller, 'describe', clusterResource);
+    const groups: ListedGroup[] = [];
+    const errors: ErrorCode[] = [];
+    // The coordinators answer this request immediately.
+    for (const index of this.#topic.partitions.keys()) {
+      this.#runtime.ask(index, (to) => ({ kind: 'list', to }), {
+        replied: (reply) => {
+          for (const group of reply as GroupReplies['list'])
+            if (seesAll || admission.permits(caller, 'describe', { kind: 'group', name: group.groupId }))
+              groups.push(group);
+        },
+        failed: (code) => {
+          if (code !== ErrorCode.NOT_COORDINATOR) errors.push(code);
+        },
+      });
+    }
+    const [error] = errors;
+    answer(error === undefined ? { ok: true, reply: groups } : { ok: false, error });
+  }
+
+  /** The times of a group's members with server-side assignment: from its configs, or from the settings of this node. */
+  timesOf(groupId: string): ConsumerTimes {
+    const { metadata, defaults, groupSettings } = this.#context;
+    const own = configOf(metadata.image(), { type: ConfigResourceType.group, name: groupId });
+    if (own.size === 0) return groupSettings;
+    const msOf = ({ declaration }: GroupConfig): number =>
+      Number(effectiveGroupConfig(own, defaults, declaration).value);
+    return {
+      consumerSessionTimeoutMs: msOf(groupConfigs.sessionTimeoutMs),
+      consumerHeartbeatMs: msOf(groupConfigs.heartbeatMs),
+    };
+  }
+
+  /** The operations that the caller may perform on a group, as Kafka's bit field. */
+  authorizedOperations(caller: Caller, groupId: string): number {
+    return authorizedOperations(this.#context.admission, caller, { kind: 'group', name: groupId });
+  }
+
+  /** The broker is stopping: members that wait for others look for another coordinator. Commits are still served. */
+  endWaits(): void {
+    this.#runtime.endWaits();
+  }
+
+  /** The partitions are closed, so no timer is needed any more. */
+  close(): void {
+    this.#context.deadlines.expireAll();
+  }
+
+  #reasonAgainst(caller: Caller, kind: GroupRequestKind, groupId: string): ErrorCode {
+    if (!this.#may(caller, operations[kind], groupId)) return ErrorCode.GROUP_AUTHORIZATION_FAILED;
+    if (groupId.length > groupIdCharsMax || (groupId === '' && !withoutId.has(kind))) return ErrorCode.INVALID_GROUP_ID;
+    return this.#topic.partitions.length === 0 ? ErrorCode.NOT_COORDINATOR : ErrorCode.NONE;
+  }
+
+  #may(caller: Caller, operation: Operation, name: string): boolean {
+    return this.#context.admission.authorize(caller, operation, { kind: 'group', name });
+  }
+}
+
+const fullHint =
+  'new consumer groups are refused; with 25% more, also new members, partitions and offsets; with 50% more, groups are loaded without their members; stop or delete unused groups, or start the node with a larger heap (NODE_OPTIONS=--max-old-space-size)';
+
+/** Requests of the classic protocol contain the message of the client. */
+type AnyRequest = { readonly groupId: string } | { readonly request: { readonly groupId: string } };
+
+/** The topics of the metadata, for the coordinators. */
+function topicsView(metadata: MetadataAccess): TopicsView {
+  return {
+    find: (name) => {
+      const { topicIds, topics } = metadata.image();
+      const topic = topics.get(topicIds.get(name) ?? noTopicId);
+      return topic && { id: topic.id, partitions: topic.partitions.length };
+    },
+    nameOf: (id) => metadata.image().topics.get(id)?.name,
+    names: () => metadata.image().topicIds.keys(),
+  };
+}
+
+function groupOf(request: AnyRequest): string {
+  return 'request' in request ? request.request.groupId : request.groupId;
+}
+
+function unknownNode(error: ErrorCode, message: string = describeError(error).sentence): GroupCoordinatorNode {
+  return { error, message, nodeId: -1, partition: -1 };
+}

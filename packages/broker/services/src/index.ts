@@ -1,0 +1,48 @@
+export { AclsService } from './admin/acls-service.ts';
+export { ClusterService, type NodeDescription } from './admin/cluster-service.ts';
+export {
+  type AlteredResource,
+  type ConfigDescription,
+  ConfigsService,
+  type KnownDescriptions,
+} from './admin/configs-service.ts';
+export { DiagnosisService } from './admin/diagnosis-service.ts';
+export { type ClusterHealth, QuorumService } from './admin/quorum-service.ts';
+export { QuotasService } from './admin/quotas-service.ts';
+export { type PartitionResults, ReplicasService } from './admin/replicas-service.ts';
+export { TopicsService } from './admin/topics-service.ts';
+export type { LogDirectoryDescription, PartitionDescription, TopicDescription } from './admin/topics-types.ts';
+export { UsersService } from './admin/users-service.ts';
+export type { BrokerServices } from './broker-services.ts';
+export type { CoordinationCommand } from './coordination/coordination-rights.ts';
+export { CoordinationService, type Found } from './coordination/coordination-service.ts';
+export { FetchService } from './fetch/fetch.ts';
+export {
+  boundsWithin,
+  type FetchAnswer,
+  type FetchedAbort,
+  type FetchPartition,
+  type FetchResult,
+} from './fetch/fetch-types.ts';
+export { GroupOffsetsService } from './groups/group-offsets-service.ts';
+export { groupSettingDeclarations, groupSettings, offsetsTopicSettings } from './groups/group-settings.ts';
+export { GroupsService, offsetsTopicName } from './groups/groups-service.ts';
+export {
+  type CommitItem,
+  type GroupResult,
+  type OffsetItem,
+  type OffsetResult,
+  resultOf,
+} from './groups/groups-types.ts';
+export { BrokerMetrics } from './measuring/broker-metrics.ts';
+export { type ApiMeter, RequestMetrics, RequestTiming } from './measuring/request-metrics.ts';
+export { OffsetsService } from './offsets/offsets-service.ts';
+export type { OffsetAnswer, OffsetQuestion, OffsetsPartition } from './offsets/offsets-types.ts';
+export { PeerCallServer } from './peers/peer-call-server.ts';
+export { PeerCalls } from './peers/peer-calls.ts';
+export { ProduceService } from './produce/produce-service.ts';
+export type { ProducePartition, ProduceResult } from './produce/produce-types.ts';
+export { ProducersService } from './transactions/producers-service.ts';
+export { transactionTopicName } from './transactions/transaction-coordinators.ts';
+export { transactionSettingDeclarations } from './transactions/transaction-settings.ts';
+export { Transactions } from './transactions/transactions.ts';

@@ -1,0 +1,116 @@
+/** The bounds of requests, coordinators and transactions, in both protocols. */
+
+/** Bytes of a coordinator's log that are replayed before other work gets its turn, unless a batch is larger. */
+export const coordinatorReadBytesMax: number = 64 * 1024;
+/** Coordinators that load their logs at the same time. The others wait. */
+export const coordinatorsLoadedAtOnceMax = 4;
+/** Milliseconds that a joining member waits until the coordinator has loaded its log. Above: COORDINATOR_LOAD_IN_PROGRESS, and it retries. */
+export const coordinatorLoadWaitMsMax = 5000;
+/** Milliseconds until a load reads again if the records at the end of the log are not written yet. */
+export const coordinatorReadPauseMs = 10;
+/**
+ * Milliseconds until a coordinator loads its log again after a failed append or load. Until then its clients get a
+ * retriable error.
+ */
+export const coordinatorReloadMs = 1000;
+/** Milliseconds in which the replicas must have the records of a group's request. Above: COORDINATOR_NOT_AVAILABLE, and clients look for another one. */
+export const coordinatorCommitMsMax = 5000;
+/** Bytes of one batch of a coordinator, unless a single record is larger. Then the next batch begins. */
+export const coordinatorBatchBytesMax: number = 1024 * 1024;
+
+/** Characters of a user's name that become part of a request id. Names that differ only behind them share their ids. */
+export const requestIdUserCharsMax = 128;
+
+/** Characters of a new password. A longer one is refused. */
+export const passwordCharsMax = 1024;
+
+/**
+ * The share of the heap of Node.js for consumer groups, their members, assignments and offsets. Above: new groups are refused with
+ * GROUP_MAX_SIZE_REACHED or INVALID_COMMIT_OFFSET_SIZE, and longer texts of offsets with OFFSET_METADATA_TOO_LARGE.
+ */
+export const groupHeapShare: number = 1 / 4;
+
+/** The smallest useful grant of response memory for a fetch, in bytes. If less is free, the fetch waits. */
+export const fetchGrantBytesMin: number = 64 * 1024;
+
+/**
+ * The share of the remaining response memory that one fetch gets if only the reserve is free. A larger batch waits for
+ * other memory.
+ */
+export const reservedGrantShare: number = 1 / 16;
+
+/** Damaged and repaired replicas that a node describes for `ottla doctor`, the damaged ones first. The others are counted. */
+export const damagedReplicasShownMax = 20;
+
+/** Topics that one metadata command deletes. A request with more topics needs several, and other work runs in between. */
+export const topicsDeletedPerCommandMax = 500;
+/**
+ * In a fetch session, a response of this size takes no further partition, unless the client waits for more. The Java consumer allows 50 MiB, which is
+ * more than the buffer pool keeps, and has nothing to do while they are read.
+ */
+export const fullResponseBytes: number = 16 * 1024 * 1024;
+/** Partitions that one fetch or lookup reads before other work gets its turn. */
+export const partitionsReadPerTurnMax = 500;
+
+/**
+ * The maximum time that a produce request waits for its acknowledgement, in milliseconds. Then REQUEST_TIMED_OUT. A
+ * shorter timeout of the client covers only the wait for other replicas.
+ */
+export const produceWaitMsMax = 300_000;
+/**
+ * The maximum time that DeleteRecords waits until the followers have deleted the records, in milliseconds. Then REQUEST_TIMED_OUT, and the
+ * followers still delete them.
+ */
+export const deletionWaitMsMax = 300_000;
+/** The time that DeleteRecords waits for the followers if the client names none, in milliseconds. */
+export const deletionWaitMs = 15_000;
+/** The maximum time that a fetch waits for records, in milliseconds. Then it returns the available ones. */
+export const fetchWaitMsMax = 300_000;
+/** Records of a rejected batch that a response lists. The other records are rejected too. */
+export const recordFaultsMax = 10;
+
+/** The maximum time that an administrative request waits for readiness, in milliseconds. Then REQUEST_TIMED_OUT. */
+export const adminWaitMsMax = 300_000;
+/**
+ * The maximum time until an automatically created topic accepts writes, in milliseconds. Then LEADER_NOT_AVAILABLE, and
+ * the client retries.
+ */
+export const autoCreateWaitMsMax = 10_000;
+/**
+ * Topics that one Metadata request may create. The others get UNKNOWN_TOPIC_OR_PARTITION, and the client can request
+ * them again.
+ */
+export const autoCreateTopicsPerRequestMax = 100;
+
+/** Producers that wait for a new block of ids. Beyond it: COORDINATOR_LOAD_IN_PROGRESS, which clients retry. */
+export const producerIdWaitersMax = 10_000;
+
+/** Different schemas in one validated batch. Above: INVALID_RECORD. */
+export const schemasPerBatchMax = 1_000;
+/** Bytes of an uncompressed batch whose schema ids the main thread reads. Above: a worker reads them. */
+export const inPlaceScanBytesMax: number = 128 * 1024;
+
+/**
+ * The share of the heap of Node.js for transactional ids and the partitions of their open transactions. Above: both are
+ * refused with POLICY_VIOLATION.
+ */
+export const transactionHeapShare: number = 1 / 16;
+/** Milliseconds that a broker waits for the result of a call to another broker. Then the call counts as failed. */
+export const peerCallMsMax = 3000;
+/** Calls in flight from one broker to another one. Further ones fail immediately, and are repeated. */
+export const peerCallsMax = 10_000;
+/** Bytes of a message with calls between brokers, or with their results. A larger one ends the stream. */
+export const peerCallMessageBytesMax: number = 16 * 1024 * 1024;
+/** Milliseconds before markers that were not written are sent again. The pause doubles with each attempt. */
+export const markerRetryMsMin = 10;
+/** Milliseconds of the longest pause between two attempts to write markers. They are repeated without end. */
+export const markerRetryMsMax = 500;
+/**
+ * Bytes of batches that wait on a node until the coordinator has confirmed their transaction. Further ones are refused
+ * with NOT_ENOUGH_REPLICAS, and the producer sends them again.
+ */
+export const unverifiedBytesMax: number = 64 * 1024 * 1024;
+/** The estimated bytes of a write that waits for the coordinator, without its batch. */
+export const unverifiedWriteBytes = 1024;
+/** Milliseconds between two checks for transactions that block readers. Only in a cluster that uses transactions. */
+export const blockedReadersCheckMs = 5000;

@@ -1,0 +1,186 @@
+import { type Admission, nodeCaller } from '@ottla/admission';
+import { ErrorCode, FileSystemError, type Offset, WorkerError } from '@ottla/base';
+import type { TimestampedOffset } from '@ottla/log';
+import { type Caller, clusterResource, type Operation } from '@ottla/login';
+import {
+  isInternalTopic,
+  type MetadataAccess,
+  type NodeDefaults,
+  resolveTopicConfig,
+  type TopicReference,
+} from '@ottla/metadata-core';
+import {
+  findPermitted,
+  type IsolationLevel,
+  type Partition,
+  type PartitionTable,
+  type Purgatory,
+} from '@ottla/partitions';
+import { deletionWaitMs, deletionWaitMsMax, partitionsReadPerTurnMax } from '../limits.ts';
+import { deletedEverywhere } from './delayed-deletion.ts';
+import type {
+  DeletedRecords,
+  DeleteRecordsPartition,
+  EpochAnswer,
+  EpochQuestion,
+  OffsetAnswer,
+  OffsetsPartition,
+} from './offsets-types.ts';
+
+/** The collaborators of the service. */
+export interface OffsetsContext {
+  readonly metadata: MetadataAccess;
+  readonly partitions: PartitionTable;
+  readonly admission: Admission;
+  readonly waiting: Purgatory;
+  /** Runs a task after other work had its turn. */
+  readonly soon: (task: () => void) => void;
+  readonly defaults: NodeDefaults;
+}
+
+/** Looks up offsets and deletes records. The results have the order of the request. */
+export class OffsetsService {
+  readonly #context: OffsetsContext;
+
+  constructor(context: OffsetsContext) {
+    this.#context = context;
+  }
+
+  /**
+   * Looks up offsets: earliest, latest, by timestamp, or that of the greatest timestamp. Only records that readers may
+   * see count.
+   */
+  async listOffsets(
+    caller: Caller,
+    isolation: IsolationLevel,
+    requested: readonly OffsetsPartition[],
+  ): Promise<OffsetAnswer[]> {
+    const answers: OffsetAnswer[] = [];
+    for (const item of requested) {
+      if (answers.length % partitionsReadPerTurnMax === partitionsReadPerTurnMax - 1)
+        await new Promise<void>((resolve) => this.#context.soon(resolve));
+      const found = this.#led(caller, 'describe', item);
+      answers.push(
+        'error' in found
+          ? { ...noOffset, error: found.error }
+          : await offsetOf(found.partition, isolation, item).catch(failedLookup),
+      );
+    }
+    return answers;
+  }
+
+  /** Returns the end offsets of leader epochs (KIP-320). With these a reader detects that the log was truncated. */
+  epochEnds(caller: Caller, requested: readonly EpochQuestion[]): EpochAnswer[] {
+    // As in Kafka, where followers send this request.
+    const asker = this.#context.admission.permits(caller, 'clusterAction', clusterResource) ? nodeCaller : caller;
+    return requested.map((item) => {
+      const found = this.#led(asker, 'describe', item);
+      if ('error' in found) return { error: found.error, leaderEpoch: -1, endOffset: -1 };
+      const end = found.partition.log.endOffsetForEpoch(item.leaderEpoch as Partition['leaderEpoch']);
+      return { error: ErrorCode.NONE, leaderEpoch: end.leaderEpoch, endOffset: end.endOffset };
+    });
+  }
+
+  /** Deletes the records before an offset, durably, on every replica that can lead the partition. */
+  async deleteRecords(
+    caller: Caller,
+    requested: readonly DeleteRecordsPartition[],
+    timeoutMs: number = deletionWaitMs,
+  ): Promise<DeletedRecords[]> {
+    const waitMs = Math.min(Math.max(timeoutMs, 0), deletionWaitMsMax);
+    return Promise.all(requested.map((item) => this.#deleteOne(caller, item, waitMs)));
+  }
+
+  async #deleteOne(caller: Caller, item: DeleteRecordsPartition, timeoutMs: number): Promise<DeletedRecords> {
+    const found = this.#led(caller, 'delete', { ...item, currentLeaderEpoch: -1 });
+    if ('error' in found) return { error: found.error, logStartOffset: -1 };
+    const { partition } = found;
+    const refusal = this.#reasonToKeep(partition.topicName);
+    if (refusal !== ErrorCode.NONE) return { error: refusal, logStartOffset: -1 };
+    const before = item.beforeOffset === -1 ? partition.highWatermark : (item.beforeOffset as Offset);
+    if (before < 0 || before > partition.highWatermark)
+      return { error: ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset: -1 };
+    try {
+      // If the leader has deleted these records before, this reminds the followers.
+      await partition.deleteRecordsBefore(before);
+    } catch {
+      // The log has reported and logged the reason. The client can only retry.
+      return { error: ErrorCode.KAFKA_STORAGE_ERROR, logStartOffset: -1 };
+    }
+    this.#context.admission.audit.changed(caller, 'records.delete', {
+      topic: partition.topicName,
+      partition: item.partition,
+      before,
+    });
+    return deletedEverywhere(this.#context.waiting, { partition, before, timeoutMs });
+  }
+
+  /** Records can be deleted only from topics that also delete by age, and never from Kafka's internal topics. */
+  #reasonToKeep(topic: string): ErrorCode {
+    const { metadata, defaults } = this.#context;
+    if (isInternalTopic(topic)) return ErrorCode.INVALID_TOPIC_EXCEPTION;
+    const { cleanupPolicy } = resolveTopicConfig(metadata.image(), topic, defaults);
+    return cleanupPolicy.includes('delete') ? ErrorCode.NONE : ErrorCode.POLICY_VIOLATION;
+  }
+
+  /** The partition, if this broker leads it and the caller is authorized; otherwise the error. */
+  #led(
+    caller: Caller,
+    operation: Operation,
+    item: Requested,
+  ): { readonly partition: Partition } | { readonly error: ErrorCode } {
+    const found = findPermitted(this.#context, caller, operation, item);
+    if (found.partition === undefined) return { error: found.error };
+    const error = found.partition.checkEpoch(item.currentLeaderEpoch);
+    return error === ErrorCode.NONE ? { partition: found.partition } : { error };
+  }
+}
+
+interface Requested {
+  readonly topic: TopicReference;
+  readonly partition: number;
+  readonly currentLeaderEpoch: number;
+}
+
+const noOffset: OffsetAnswer = Object.freeze({ error: ErrorCode.NONE, offset: -1, timestampMs: -1, leaderEpoch: -1 });
+
+async function offsetOf(
+  partition: Partition,
+  isolation: IsolationLevel,
+  item: OffsetsPartition,
+): Promise<OffsetAnswer> {
+  const { log } = partition;
+  const end = partition.readEnd(isolation);
+  if (item.at.kind !== 'earliest' && !partition.knowsCommitted)
+    return { ...noOffset, error: ErrorCode.OFFSET_NOT_AVAILABLE };
+  switch (item.at.kind) {
+    case 'earliest':
+      return { ...noOffset, offset: log.startOffset, leaderEpoch: log.epochOfOffset(log.startOffset) };
+    case 'latest':
+      return { ...noOffset, offset: end, leaderEpoch: partition.leaderEpoch };
+    case 'timestamp':
+      return recordAt(await log.offsetForTime(item.at.timestampMs, end));
+    case 'maxTimestamp':
+      return recordAt(await log.offsetOfMaxTimestamp(end));
+    case 'offset':
+      return recordAt(await log.recordFrom(item.at.offset as Offset, end));
+    case 'remote':
+      return noOffset;
+  }
+}
+
+/** One partition that cannot be read, or a worker pool without room, must not fail the lookups of the others. */
+function failedLookup(error: unknown): OffsetAnswer {
+  if (!(error instanceof FileSystemError || error instanceof WorkerError)) throw error;
+  return { ...noOffset, error: ErrorCode.KAFKA_STORAGE_ERROR };
+}
+
+function recordAt(found: TimestampedOffset | undefined): OffsetAnswer {
+  if (found === undefined) return noOffset;
+  return {
+    error: ErrorCode.NONE,
+    offset: found.offset,
+    timestampMs: found.timestampMs,
+    leaderEpoch: found.leaderEpoch,
+  };
+}

@@ -1,0 +1,117 @@
+import { ErrorCode as Code, describeError, type ErrorCode } from '@ottla/base';
+import type { Acks, AppendWaiter, Deadline, Partition } from '@ottla/partitions';
+import type { WaitId } from '@ottla/replication';
+import type { ProduceResult } from './produce-types.ts';
+
+/**
+ * A produce request between its appends and its acknowledgements. It counts the partitions that it waits for, and
+ * answers once: when none is left, or at the timeout. In both cases it removes itself from the partitions.
+ */
+export class DelayedProduce implements AppendWaiter, Deadline {
+  #atMs = Number.POSITIVE_INFINITY;
+  #awaitsFollowers = false;
+  place = -1;
+  readonly results: ProduceResult[];
+  readonly #open: ({ readonly partition: Partition; readonly wait: WaitId | undefined } | undefined)[] = [];
+  #openCount = 0;
+  #sealed = false;
+  readonly #answer: (delayed: DelayedProduce) => void;
+
+  constructor(results: ProduceResult[], answer: (delayed: DelayedProduce) => void) {
+    this.results = results;
+    this.#answer = answer;
+  }
+
+  get atMs(): number {
+    return this.#atMs;
+  }
+
+  /** Whether an append waits for other replicas, not only for the leader's disk. */
+  get awaitsFollowers(): boolean {
+    return this.#awaitsFollowers;
+  }
+
+  get isOpen(): boolean {
+    return this.#openCount > 0;
+  }
+
+  /** A slot begins to wait. Call this before the partition receives the waiter. */
+  beginWait(slot: number, partition: Partition, acks: Acks): void {
+    if (acks === 'all' && partition.state.isr.length > 1) this.#awaitsFollowers = true;
+    this.#open[slot] = { partition, wait: undefined };
+    this.#openCount += 1;
+  }
+
+  /** Whether this slot is still waiting. */
+  isWaiting(slot: number): boolean {
+    return this.#open[slot] !== undefined;
+  }
+
+  /** The slot has its final result. */
+  finish(slot: number, result: ProduceResult): void {
+    if (this.#open[slot] === undefined) return;
+    this.results[slot] = result;
+    this.#close(slot);
+  }
+
+  /** Stores the partition's id of the wait, if the slot is still waiting. */
+  setWait(slot: number, wait: WaitId | undefined): void {
+    const open = this.#open[slot];
+    if (open !== undefined) this.#open[slot] = { partition: open.partition, wait };
+  }
+
+  /** All slots have begun. From this moment on, the last result or the deadline triggers the answer. */
+  seal(atMs: number): void {
+    this.#atMs = atMs;
+    this.#sealed = true;
+  }
+
+  acknowledged(slot: number): void {
+    this.#close(slot);
+  }
+
+  rejected(slot: number, code: ErrorCode): void {
+    this.#fail(slot, code);
+    this.#close(slot);
+  }
+
+  expire(): void {
+    for (let slot = 0; slot < this.#open.length; slot += 1) {
+      if (this.#open[slot] !== undefined) this.#fail(slot, Code.REQUEST_TIMED_OUT);
+    }
+    this.abandon();
+    this.#answer(this);
+  }
+
+  /** Stops waiting without an answer. */
+  abandon(): void {
+    for (const open of this.#open) {
+      if (open?.wait !== undefined) open.partition.forget(open.wait);
+    }
+    this.#open.length = 0;
+    this.#openCount = 0;
+    this.#sealed = false;
+  }
+
+  #close(slot: number): void {
+    if (this.#open[slot] === undefined) return;
+    this.#open[slot] = undefined;
+    this.#openCount -= 1;
+    if (this.#sealed && this.#openCount === 0) {
+      this.#sealed = false;
+      this.#answer(this);
+    }
+  }
+
+  #fail(slot: number, code: ErrorCode): void {
+    this.results[slot] = {
+      error: code,
+      message: describeError(code).sentence,
+      baseOffset: -1,
+      logAppendTimeMs: -1,
+      logStartOffset: -1,
+      currentLeader: code === Code.NOT_LEADER_OR_FOLLOWER ? this.#open[slot]?.partition.currentLeader : undefined,
+      mayBeCommitted: true,
+    };
+  }
+}

@@ -1,0 +1,94 @@
+import type { Clock, Metrics } from '@ottla/base';
+import type { Deadlines, Partition, PartitionTable } from '@ottla/partitions';
+import type { OpenTransaction } from '@ottla/rpc';
+import { blockedReadersCheckMs } from '../limits.ts';
+
+interface BlockedReadersContext {
+  readonly partitions: PartitionTable;
+  readonly clock: Clock;
+  readonly deadlines: Deadlines;
+  readonly metrics: Metrics;
+}
+
+/** The first unstable offset of a partition, and when it was first seen, on the monotonic clock. */
+interface Block {
+  readonly offset: number;
+  readonly sinceMs: number;
+}
+
+/**
+ * Measures for how long open transactions keep `read_committed` readers at the same offset. Timestamps of records are
+ * chosen by clients, so the time is that of this broker's own observations. For a transaction that is open when the broker
+ * starts, it counts from the time that the log has stored.
+ */
+export class BlockedReaders {
+  readonly #context: BlockedReadersContext;
+  #blocks = new Map<Partition, Block>();
+  readonly #observed = new WeakSet<Partition>();
+  #phase: 'idle' | 'watching' | 'closed' = 'idle';
+
+  constructor(context: BlockedReadersContext) {
+    this.#context = context;
+    const help =
+      'The longest time for which an open transaction has kept read_committed consumers at the same offset of a partition that this node leads.';
+    context.metrics.reading({ name: 'ottla_transaction_blocking_seconds', help }, (report) => {
+      const nowMs = this.#observe();
+      let sinceMs = nowMs;
+      for (const [{ isLeader }, block] of this.#blocks) if (isLeader) sinceMs = Math.min(sinceMs, block.sinceMs);
+      report((nowMs - sinceMs) / 1000);
+    });
+  }
+
+  /** The cluster uses transactions. From now on the partitions are also observed between scrapes. */
+  watch(): void {
+    if (this.#phase !== 'idle') return;
+    this.#phase = 'watching';
+    const check = (): void => {
+      if (this.#phase === 'watching')
+        this.#context.deadlines.add({ atMs: this.#observe() + blockedReadersCheckMs, place: -1, expire: check });
+    };
+    check();
+  }
+
+  close(): void {
+    this.#phase = 'closed';
+  }
+
+  /** The oldest open transaction of each partition that this broker leads. */
+  list(): OpenTransaction[] {
+    const nowMs = this.#observe();
+    return [...this.#blocks].flatMap(([{ isLeader, log, topicName: topic, index: partition }, { offset, sinceMs }]) => {
+      // A transaction may have begun below the start of the log.
+      const producers = isLeader ? log.producers() : [];
+      const producer = producers.find(({ transactionStartOffset: start }) => start >= 0 && start <= offset);
+      if (producer === undefined) return [];
+      const { producerId, producerEpoch, transactionStartOffset: startOffset } = producer;
+      return [{ topic, partition, producerId, producerEpoch, startOffset, blockingMs: Math.round(nowMs - sinceMs) }];
+    });
+  }
+
+  /** Followers observe too, so the time continues after a change of the leader. Returns the present time. */
+  #observe(): number {
+    const nowMs = this.#context.clock.monotonicMs();
+    const blocks = new Map<Partition, Block>();
+    for (const partition of this.#context.partitions) {
+      const isFirstLook = !this.#observed.has(partition);
+      if (isFirstLook) this.#observed.add(partition);
+      const offset = partition.log.firstUnstableOffset;
+      if (offset === undefined) continue;
+      const known = this.#blocks.get(partition);
+      const isSame = known !== undefined && Math.max(known.offset, partition.log.startOffset) === offset;
+      blocks.set(partition, {
+        offset,
+        sinceMs: isSame ? known.sinceMs : nowMs - (isFirstLook ? this.#openMs(partition) : 0),
+      });
+    }
+    this.#blocks = blocks;
+    return nowMs;
+  }
+
+  #openMs({ log }: Partition): number {
+    const wallMs = this.#context.clock.wallMs();
+    return Math.max(0, wallMs - (log.firstOpenTransactionMs ?? wallMs));
+  }
+}
