@@ -11,7 +11,6 @@ import {
 import type { BrokerEndpoint } from '@ottla/metadata-core';
 import {
   countWithoutLeader,
-  Deadlines,
   MetadataPublisher,
   PartitionTable,
   Purgatory,
@@ -19,36 +18,14 @@ import {
   Registration,
   Replication,
 } from '@ottla/partitions';
-import { SchemasService } from '@ottla/registry';
-import {
-  AclsService,
-  BrokerMetrics,
-  type BrokerServices,
-  ClusterService,
-  ConfigsService,
-  CoordinationService,
-  DiagnosisService,
-  FetchService,
-  GroupOffsetsService,
-  GroupsService,
-  groupSettings,
-  OffsetsService,
-  offsetsTopicSettings,
-  ProducersService,
-  ProduceService,
-  QuorumService,
-  QuotasService,
-  ReplicasService,
-  TopicsService,
-  Transactions,
-  UsersService,
-} from '@ottla/services';
+import { BrokerMetrics, type BrokerServices, type HostedCoordinator } from '@ottla/services';
 import { admissionOf } from './admission-of.ts';
 import type { Broker, BrokerOptions } from './broker-options.ts';
 import { leaveMsMax, partitionsClosedPerTurnMax, shutDownMsMax, stopGraceMsDefault } from './limits.ts';
 import { GroupLagMetrics } from './measuring/group-lag.ts';
 import { declareReadings } from './measuring/readings.ts';
 import { nodeDefaults } from './node-defaults.ts';
+import { servicesOf } from './services-of.ts';
 import { type BrokerSettings, brokerSettings } from './settings.ts';
 
 /** Creates a broker. Nothing runs before `start`. */
@@ -72,7 +49,7 @@ class AssembledBroker implements Broker {
   readonly #listener: KafkaListener;
   readonly #groupLag: GroupLagMetrics;
   readonly #replication: Replication | undefined;
-  readonly #transactions: Transactions;
+  readonly #coordinators: readonly HostedCoordinator[];
   #unsubscribe: (() => void) | undefined;
   #isSettled = false;
   readonly #listenerConnections = new Map<string, () => number>();
@@ -97,15 +74,26 @@ class AssembledBroker implements Broker {
     this.#replication = this.#makeReplication(settings);
     this.#publisher = this.#makePublisher(settings);
     this.#registration = this.#makeRegistration(settings);
-    ({ services: this.services, transactions: this.#transactions } = this.#makeServices(settings));
+    const { services, coordinators, peers, server } = servicesOf(options, settings, {
+      partitions: this.#partitions,
+      admission: this.admission,
+      diskSpace: this.#diskSpace,
+      waiting: this.#waiting,
+      readiness: this.#readiness,
+      refusals: this.metrics.refusals,
+      repairs: this.#replication?.repairs,
+      isSilent: () => this.#registration.isSilent,
+    });
+    this.services = services;
+    this.#coordinators = coordinators;
     this.#listener = this.#makeListener(settings);
     this.#groupLag = new GroupLagMetrics(options.platform.metrics, {
       ...options.platform,
       nodeId: options.nodeId,
       metadata: options.metadata,
-      peers: this.#transactions.peers,
-      server: this.#transactions.server,
-      services: this.services,
+      peers,
+      server,
+      services,
     });
     this.watchConnections('kafka', () => this.#listener.connections.size);
     declareReadings(options.platform.metrics, {
@@ -149,7 +137,7 @@ class AssembledBroker implements Broker {
       this.#publisher.publish(delta, image);
       this.#registration.follow(delta);
       this.#replication?.follow(delta);
-      this.services.groups.follow(delta);
+      for (const coordinator of this.#coordinators) coordinator.follow?.(delta);
     });
     await this.#publisher.settled();
     this.#publisher.removeFormerReplicas();
@@ -185,8 +173,7 @@ class AssembledBroker implements Broker {
 
   async prepareStop(): Promise<void> {
     this.#waiting.endReads();
-    this.services.groups.endWaits();
-    this.#transactions.endWaits();
+    for (const coordinator of this.#coordinators) coordinator.endWaits();
     await this.#registration.shutDown(shutDownMsMax);
   }
 
@@ -201,8 +188,7 @@ class AssembledBroker implements Broker {
     await this.#publisher.settled();
     this.#replication?.close();
     await this.#closePartitions();
-    this.services.groups.close();
-    this.#transactions.close();
+    for (const coordinator of this.#coordinators) coordinator.close();
     this.admission.audit.close();
   }
 
@@ -258,8 +244,7 @@ class AssembledBroker implements Broker {
       rules: this.#options.replicationRules,
       quotasChanged: (quotas) => this.admission.quotas.update(quotas),
       topicChanged: (topicId) => {
-        this.services.groups.topicChanged(topicId);
-        this.#transactions.topicChanged(topicId);
+        for (const coordinator of this.#coordinators) coordinator.topicChanged(topicId);
         this.#readiness.check(topicId);
       },
     });
@@ -284,79 +269,6 @@ class AssembledBroker implements Broker {
       stoppedCleanly: logManager.isComplete,
       registered: () => logManager.noteLossReported(),
       silent: () => this.#waiting.expireReads(),
-    });
-  }
-
-  #makeServices(settings: BrokerSettings): { services: BrokerServices; transactions: Transactions } {
-    const { platform, ...options } = this.#options;
-    const context = {
-      ...options,
-      clock: platform.clock,
-      soon: (task: () => void) => platform.timers.soon(task),
-      compression: platform.compression,
-      crc32c: platform.crc32c,
-      workerPool: platform.workerPool,
-      partitions: this.#partitions,
-      admission: this.admission,
-      diskSpace: this.#diskSpace,
-      waiting: this.#waiting,
-      readiness: this.#readiness,
-      refusals: this.metrics.refusals,
-      defaults: nodeDefaults(options.settings, options.nodeId),
-      bytesMax: settings.fetchBytesMax,
-      readsFromNearest: settings.readsFromNearest,
-      isSilent: () => this.#registration.isSilent,
-    };
-    const groups = this.#makeGroups();
-    const cluster = new ClusterService({ ...context, randomness: platform.randomness.stream('controller') });
-    const groupOffsets = new GroupOffsetsService({ ...context, groups });
-    const producers = new ProducersService(context);
-    const transactions = new Transactions({
-      ...platform,
-      ...context,
-      rpc: options.rpc,
-      groups,
-      groupOffsets,
-      producers,
-    });
-    const services = Object.freeze({
-      groups,
-      groupOffsets,
-      produce: new ProduceService({ ...context, gate: transactions.gate }),
-      fetch: new FetchService(context),
-      offsets: new OffsetsService(context),
-      topics: new TopicsService(context),
-      replicas: new ReplicasService(context),
-      configs: new ConfigsService(context),
-      quotas: new QuotasService(context),
-      users: new UsersService(context),
-      acls: new AclsService(context),
-      coordination: new CoordinationService(context),
-      producers,
-      transactions: transactions.service,
-      transactionAdmin: transactions.adminService,
-      cluster,
-      schemas: new SchemasService(context),
-      quorum: new QuorumService(context),
-      diagnosis: new DiagnosisService({ ...context, cluster, repairs: this.#replication?.repairs }),
-    });
-    return { services, transactions };
-  }
-
-  #makeGroups(): GroupsService {
-    const { platform, settings, nodeId, metadata } = this.#options;
-    return new GroupsService({
-      defaults: nodeDefaults(settings, nodeId),
-      ...platform,
-      nodeId,
-      metadata,
-      partitions: this.#partitions,
-      admission: this.admission,
-      readiness: this.#readiness,
-      randomness: platform.randomness.stream('groups'),
-      deadlines: new Deadlines(platform),
-      groupSettings: groupSettings(settings),
-      offsetsTopic: offsetsTopicSettings(settings),
     });
   }
 

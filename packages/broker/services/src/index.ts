@@ -16,6 +16,7 @@ export { UsersService } from './admin/users-service.ts';
 export type { BrokerServices } from './broker-services.ts';
 export type { CoordinationCommand } from './coordination/coordination-rights.ts';
 export { CoordinationService, type Found } from './coordination/coordination-service.ts';
+export type { HostedCoordinator } from './coordinators/hosted-coordinator.ts';
 export { FetchService } from './fetch/fetch.ts';
 export {
   boundsWithin,

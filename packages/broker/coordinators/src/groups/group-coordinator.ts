@@ -5,26 +5,24 @@
 import { ErrorCode } from '@ottla/base';
 import { groupIdCharsMax, lateTimerMsMin, offsetsExaminedPerStepMax, unstoredGroupsMax } from '../limits.ts';
 import type { CoordinatorEffect, CoordinatorMachine, CoordinatorRecord, Moment, TransactionEnd } from '../machine.ts';
-import { describeGroup, groupDeletion, listGroup } from './administration.ts';
+import { ClassicGroup } from './classic/classic-group.ts';
 import { join } from './classic/joining.ts';
-import { expireMembers, heartbeat, leave, nextDeadlineMs, sync } from './classic/membership.ts';
 import { describeConsumers } from './consumer/administration.ts';
-import { heartbeatAsClassic, joinAsClassic, leaveAsClassic, syncAsClassic } from './consumer/classic-members.ts';
-import { checkEpoch } from './consumer/commits.ts';
-import { consumerGroupTombstones } from './consumer/consumer-records.ts';
+import { joinAsClassic } from './consumer/classic-members.ts';
 import { consumerHeartbeat } from './consumer/heartbeat.ts';
-import { expireConsumerMembers, nextConsumerDeadlineMs } from './consumer/membership.ts';
 import { noMemory } from './consumer/room.ts';
 import { invalidHeartbeat } from './consumer/validation.ts';
-import { extendSessions, type Group, hasMembers, isUnstored, newGroup } from './group.ts';
+import { extendSessions, type Group, groupDeletion, isUnstored, newGroup } from './group.ts';
 import { type GroupMemory, GroupTable } from './group-table.ts';
+import { kindOf } from './kinds.ts';
 import type { CommitOffsetsInput, ConsumerHeartbeatInput, GroupInput, GroupReply, JoinInput } from './messages.ts';
-import { expireOffsets } from './offsets/expiry.ts';
+import { expireOffsets } from './offset-expiry.ts';
+import { commitOffsets, deleteOffsets, fetchOffsets } from './offset-requests.ts';
 import { OffsetKeys } from './offsets/offset-keys.ts';
-import { commitOffsets, deleteOffsets, fetchOffsets } from './offsets/offset-requests.ts';
-import { OpenTransactions } from './offsets/open-transactions.ts';
+import { offsetRecord } from './offsets/offset-records.ts';
+import { OpenTransactions } from './open-transactions.ts';
 import { downgradeIfPossible, reasonAgainstProtocol, upgrade, useClassicProtocol } from './protocols.ts';
-import { groupTombstone, offsetRecord, readGroupRecord } from './records.ts';
+import { readGroupRecord } from './records.ts';
 import { replayRecord, resumeGroup } from './replay.ts';
 import type { GroupSettings } from './settings.ts';
 import type { TopicsView } from './topics-view.ts';
@@ -102,7 +100,11 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
   #handle(turn: Turn, input: GroupInput): void {
     switch (input.kind) {
       case 'list':
-        turn.reply('list', input.to, [...this.#groups.values()].map(listGroup));
+        turn.reply(
+          'list',
+          input.to,
+          [...this.#groups.values()].map(({ membership }) => kindOf(membership).list(membership)),
+        );
         break;
       case 'topicsDeleted':
         for (const group of this.#groups.values()) {
@@ -111,7 +113,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
         }
         break;
       case 'topicsChanged':
-        for (const { consumer } of this.#groups.values()) consumer?.topicsChanged();
+        for (const { membership } of this.#groups.values()) kindOf(membership).topicsChanged?.(membership);
         break;
       case 'join':
         this.#join(turn, input);
@@ -138,8 +140,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
     const lateMs = now.monotonicMs - group.timerMs;
     if (lateMs >= lateTimerMsMin) extendSessions(turn, group, lateMs);
     group.timerMs = Infinity;
-    expireMembers(turn, group.classic);
-    if (group.consumer !== undefined) expireConsumerMembers(turn, group.consumer);
+    kindOf(group.membership).expireMembers(turn, group.membership);
     downgradeIfPossible(turn, group);
     this.#groups.measure(group.id);
     this.#setTimer(turn, group);
@@ -178,14 +179,13 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
       return;
     }
     const known = this.#groups.get(groupId);
-    if (known?.consumer !== undefined && known.consumer.size > 0) {
-      joinAsClassic(turn, known.consumer, input);
+    if (known?.membership.type === 'consumer' && known.membership.size > 0) {
+      joinAsClassic(turn, known.membership, input);
       // The client may have replaced the last member of the consumer protocol.
       downgradeIfPossible(turn, known);
       this.#setTimer(turn, known);
       return;
     }
-    if (known !== undefined) useClassicProtocol(turn, known);
     if (known === undefined && memberId !== '') {
       turn.refuseJoin(input.to, ErrorCode.UNKNOWN_MEMBER_ID, memberId);
       return;
@@ -195,7 +195,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
       return;
     }
     const group = known ?? this.#create(turn, groupId);
-    join(turn, group.classic, input);
+    join(turn, useClassicProtocol(turn, group), input);
     this.#setTimer(turn, group);
   }
 
@@ -212,8 +212,8 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
     }
     const group = known ?? newGroup(groupId, turn.now.wallMs);
     const { length } = turn.effects;
-    if (group.consumer === undefined) upgrade(turn, group, input);
-    else consumerHeartbeat(turn, group.consumer, input);
+    if (group.membership.type === 'classic') group.membership = upgrade(turn, group.membership, input);
+    else consumerHeartbeat(turn, group.membership, input);
     if (isUnstored(group)) return;
     if (known === undefined) this.#groups.set(groupId, group);
     if (memberEpoch < 0) downgradeIfPossible(turn, group);
@@ -231,6 +231,9 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
   ) {
     const groupId = 'request' in input ? input.request.groupId : input.groupId;
     const group = this.#groups.get(groupId);
+    // An unknown group answers its clients like one without members.
+    const membership = group?.membership ?? new ClassicGroup(groupId, turn.now.wallMs);
+    const kind = kindOf(membership);
     switch (input.kind) {
       case 'fetchOffsets':
         fetchOffsets(turn, group, input);
@@ -239,31 +242,29 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
         deleteOffsets(turn, group, input);
         break;
       case 'describe':
-        turn.reply('describe', input.to, group === undefined ? undefined : describeGroup(group));
+        turn.reply('describe', input.to, group && kind.describe?.(membership));
         return;
       case 'checkMember':
-        turn.reply('checkMember', input.to, group?.consumer ? checkEpoch(group.consumer, input) : ErrorCode.NONE);
+        turn.reply('checkMember', input.to, kind.checkEpoch?.(membership, input) ?? ErrorCode.NONE);
         return;
       case 'describeConsumers':
-        turn.reply('describeConsumers', input.to, group?.consumer && describeConsumers(group.consumer, turn.topics));
+        turn.reply(
+          'describeConsumers',
+          input.to,
+          membership.type === 'consumer' ? describeConsumers(membership, turn.topics) : undefined,
+        );
         return;
       case 'delete':
         this.#delete(turn, group, input.to);
         return;
       case 'heartbeat':
-        // It only extends a session, so the timer of the group remains valid.
-        if (group === undefined) turn.reply('heartbeat', input.to, ErrorCode.UNKNOWN_MEMBER_ID);
-        else if (group.consumer === undefined) heartbeat(turn, group.classic, input);
-        else if (heartbeatAsClassic(turn, group.consumer, input)) break;
+        if (kind.heartbeat(turn, membership, input)) break;
         return;
       case 'sync':
-        if (group === undefined) turn.refuseSync(input.to, ErrorCode.UNKNOWN_MEMBER_ID);
-        else if (group.consumer === undefined) sync(turn, group.classic, input);
-        else syncAsClassic(turn, group.consumer, input);
+        kind.sync(turn, membership, input);
         break;
       case 'leave':
-        if (group?.consumer === undefined) leave(turn, (group ?? newGroup(groupId, turn.now.wallMs)).classic, input);
-        else leaveAsClassic(turn, group.consumer, input);
+        kind.leave(turn, membership, input);
         if (group !== undefined) downgradeIfPossible(turn, group);
     }
     if (group !== undefined) this.#setTimer(turn, group);
@@ -272,7 +273,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
   #delete(turn: Turn, group: Group | undefined, to: JoinInput['to']): void {
     if (group === undefined) {
       turn.reply('delete', to, ErrorCode.GROUP_ID_NOT_FOUND);
-    } else if (hasMembers(group)) {
+    } else if (group.membership.size > 0) {
       turn.reply('delete', to, ErrorCode.NON_EMPTY_GROUP);
     } else {
       turn.append(groupDeletion(group));
@@ -290,9 +291,10 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
       examined += 1 + group.offsets.size;
       const records = expireOffsets(turn, group);
       this.#groups.measure(group.id);
-      if (group.offsets.size === 0 && !hasMembers(group) && group.classic.pending.size === 0) {
-        if (group.consumer !== undefined) records.push(...consumerGroupTombstones(group.consumer));
-        if (group.classic.generation > 0) records.push(groupTombstone(group.id));
+      const { membership } = group;
+      const kind = kindOf(membership);
+      if (group.offsets.size === 0 && membership.size === 0 && kind.awaitsMembers?.(membership) !== true) {
+        if (kind.isStored(membership)) records.push(...kind.tombstones(membership));
         this.#groups.delete(group.id);
       }
       turn.append(records);
@@ -322,11 +324,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
 
   /** Sets the timer of the group if a deadline is earlier. A timer that is too early finds nothing and is set again. */
   #setTimer(turn: Turn, group: Group): void {
-    const { classic, consumer } = group;
-    const atMs = Math.min(
-      nextDeadlineMs(classic),
-      consumer === undefined ? Infinity : nextConsumerDeadlineMs(consumer),
-    );
+    const atMs = kindOf(group.membership).nextDeadlineMs(group.membership);
     if (atMs >= group.timerMs) return;
     group.timerMs = atMs;
     turn.effects.push({ kind: 'timer', key: timerOf(group.id), atMs });

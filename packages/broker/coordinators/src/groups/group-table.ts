@@ -74,6 +74,6 @@ export class GroupTable {
   }
 }
 
-function bytesOf({ id, classic, consumer, offsets }: Group): number {
-  return groupBytes + id.length + offsets.bytes + classic.bytes + (consumer?.bytes ?? 0);
+function bytesOf({ id, membership, offsets }: Group): number {
+  return groupBytes + id.length + offsets.bytes + membership.bytes;
 }

@@ -11,6 +11,7 @@ import { ProtocolError } from '@ottla/kafka-protocol';
 import { groupBytesMax } from '../limits.ts';
 import type { CoordinatorRecord } from '../machine.ts';
 import { ClassicGroup, GroupState } from './classic/classic-group.ts';
+import { groupRecord, groupTombstone } from './classic/classic-records.ts';
 import { type Member, noAssignment } from './classic/member.ts';
 import { rebalance } from './classic/rebalancing.ts';
 import {
@@ -42,19 +43,20 @@ import { noPartitions, type OwnedPartitions, union } from './consumer/partitions
 import type { Refusal } from './consumer/refusal.ts';
 import type { Group } from './group.ts';
 import type { ConsumerHeartbeatInput } from './messages.ts';
-import { groupRecord, groupTombstone } from './records.ts';
 import { Turn } from './turn.ts';
 
 /** Why a member of the consumer protocol cannot use this group. */
 export function reasonAgainstProtocol(turn: Turn, group: Group | undefined, isJoining: boolean): Refusal | undefined {
-  if (group?.consumer !== undefined) return undefined;
+  const membership = group?.membership;
+  if (membership?.type === 'consumer') return undefined;
   const message = isJoining
-    ? group !== undefined && group.classic.size > 0 && reasonAgainstUpgrade(turn, group)
+    ? membership !== undefined && membership.size > 0 && reasonAgainstUpgrade(turn, membership)
     : 'No group with this id uses server-side assignment.';
   return message ? { error: ErrorCode.GROUP_ID_NOT_FOUND, message } : undefined;
 }
 
-function reasonAgainstUpgrade({ settings }: Turn, { id, classic }: Group): string | undefined {
+function reasonAgainstUpgrade({ settings }: Turn, classic: ClassicGroup): string | undefined {
+  const { id } = classic;
   const others = `Group ${id} has members of the classic protocol`;
   const kafka = 'A Kafka client can join with group.protocol=classic.';
   if (settings.migrationPolicy === 'downgrade' || settings.migrationPolicy === 'disabled')
@@ -67,42 +69,46 @@ function reasonAgainstUpgrade({ settings }: Turn, { id, classic }: Group): strin
 }
 
 /**
- * Prepares a group without members for the classic protocol. The time at which it became empty is stored again, because its offsets
- * are retained from then on.
+ * Returns the classic members of a group. A group of another kind must have no members, and becomes a classic one. The time at which it
+ * became empty is stored again, because its offsets are retained from then on.
  */
-export function useClassicProtocol(turn: Turn, group: Group): void {
-  const { consumer } = group;
-  if (consumer === undefined) return;
-  group.classic = new ClassicGroup(group.id, consumer.emptySinceMs);
-  group.classic.protocolType = consumerProtocolType;
-  group.classic.generation = consumer.epoch;
-  group.consumer = undefined;
-  turn.append([...consumerGroupTombstones(consumer), groupRecord(group.classic)]);
+export function useClassicProtocol(turn: Turn, group: Group): ClassicGroup {
+  const { membership } = group;
+  if (membership.type === 'classic') return membership;
+  const classic = new ClassicGroup(group.id, membership.emptySinceMs);
+  classic.protocolType = consumerProtocolType;
+  classic.generation = membership.epoch;
+  group.membership = classic;
+  turn.append([...consumerGroupTombstones(membership), groupRecord(classic)]);
+  return classic;
 }
 
-/** A member of the consumer protocol joins a group of the classic protocol. If it is refused, nothing changes. */
-export function upgrade(turn: Turn, group: Group, input: ConsumerHeartbeatInput): void {
+/** A member of the consumer protocol joins a group of the classic protocol. Returns the members afterwards. If it is refused, nothing changes. */
+export function upgrade(
+  turn: Turn,
+  classic: ClassicGroup,
+  input: ConsumerHeartbeatInput,
+): ClassicGroup | ConsumerGroup {
   const trial = new Turn(turn.now, turn);
-  const consumer = group.classic.size > 0 ? upgraded(trial, group) : withoutMembers(trial, group);
+  const consumer = classic.size > 0 ? upgraded(trial, classic) : withoutMembers(trial, classic);
   if (typeof consumer === 'string') {
     turn.refuseConsumerHeartbeat(input.to, { error: ErrorCode.GROUP_ID_NOT_FOUND, message: consumer });
-    return;
+    return classic;
   }
   if (!consumerHeartbeat(trial, consumer, input)) {
     turn.effects.push(...trial.effects.filter(({ kind }) => kind === 'reply'));
-    return;
+    return classic;
   }
-  for (const { id, joinWait, syncWait } of group.classic.members) {
+  for (const { id, joinWait, syncWait } of classic.members) {
     if (joinWait !== undefined) turn.refuseJoin(joinWait, ErrorCode.REBALANCE_IN_PROGRESS, id);
     if (syncWait !== undefined) turn.refuseSync(syncWait, ErrorCode.REBALANCE_IN_PROGRESS);
   }
   turn.effects.push(...trial.effects);
-  group.classic = new ClassicGroup(group.id, turn.now.wallMs);
-  group.consumer = consumer;
+  return consumer;
 }
 
-function withoutMembers(turn: Turn, { id, classic }: Group): ConsumerGroup {
-  turn.append(classic.generation > 0 ? [groupTombstone(id)] : []);
+function withoutMembers(turn: Turn, { id, generation }: ClassicGroup): ConsumerGroup {
+  turn.append(generation > 0 ? [groupTombstone(id)] : []);
   return new ConsumerGroup(id, turn.now.wallMs);
 }
 
@@ -111,7 +117,8 @@ function withoutMembers(turn: Turn, { id, classic }: Group): ConsumerGroup {
  * INV-GROUP-4: the members keep all partitions that they may still read, and give them up
  * with their next JoinGroup.
  */
-function upgraded(turn: Turn, { id, classic }: Group): ConsumerGroup | string {
+function upgraded(turn: Turn, classic: ClassicGroup): ConsumerGroup | string {
+  const { id } = classic;
   const group = new ConsumerGroup(id, turn.now.wallMs);
   group.epoch = Math.max(classic.generation, 1);
   group.assignmentEpoch = group.epoch;
@@ -193,9 +200,9 @@ function withoutEpochs(owned: OwnedPartitions): ReadonlyMap<TopicId, ReadonlySet
  * need new owners.
  */
 export function downgradeIfPossible(turn: Turn, group: Group): void {
-  const { id, consumer } = group;
+  const { id, membership: consumer } = group;
   const { migrationPolicy, membersMax } = turn.settings;
-  if (consumer === undefined || consumer.size === 0 || consumer.size > membersMax) return;
+  if (consumer.type !== 'consumer' || consumer.size === 0 || consumer.size > membersMax) return;
   if (migrationPolicy === 'upgrade' || migrationPolicy === 'disabled') return;
   for (const { details } of consumer.members) if (details.classic === undefined) return;
   const classic = downgraded(turn, consumer);
@@ -204,8 +211,7 @@ export function downgradeIfPossible(turn: Turn, group: Group): void {
     memberTombstones(id, member.id),
   );
   turn.append([...tombstones, ...consumerGroupTombstones(consumer), groupRecord(classic)]);
-  group.classic = classic;
-  group.consumer = undefined;
+  group.membership = classic;
   rebalance(turn, classic);
 }
 

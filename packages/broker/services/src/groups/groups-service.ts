@@ -41,6 +41,7 @@ import { type Cancel, nothingToCancel, type PartitionTable, type Readiness } fro
 import type { ReplyReceiver } from '../coordinators/active-coordinator.ts';
 import type { CoordinatorContext } from '../coordinators/coordinator-partition.ts';
 import { CoordinatorRuntime } from '../coordinators/coordinator-runtime.ts';
+import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import { InternalTopic, type InternalTopicSettings } from '../coordinators/internal-topic.ts';
 import { LoadQueue } from '../coordinators/load-queue.ts';
 import { groupHeapShare } from '../limits.ts';
@@ -90,7 +91,7 @@ const operations: Readonly<Record<GroupRequestKind, Operation>> = {
 const withoutId: ReadonlySet<GroupRequestKind> = new Set(['commitOffsets', 'fetchOffsets', 'describe', 'delete']);
 
 /** Finds the coordinators of consumer groups, and passes requests to those of this node. */
-export class GroupsService {
+export class GroupsService implements HostedCoordinator {
   readonly #context: GroupsContext;
   readonly #runtime: CoordinatorRuntime<GroupInput, GroupReply>;
   readonly #topic: InternalTopic;

@@ -2,6 +2,7 @@ import type { Admission } from '@ottla/admission';
 import type { Metrics, RpcNetwork, TopicId } from '@ottla/base';
 import { Deadlines } from '@ottla/partitions';
 import { peerTransactionsService } from '@ottla/rpc';
+import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import type { GroupOffsetsService } from '../groups/group-offsets-service.ts';
 import type { GroupsService } from '../groups/groups-service.ts';
 import { PeerCallServer } from '../peers/peer-call-server.ts';
@@ -30,7 +31,7 @@ export interface TransactionsContext extends Omit<TransactionCoordinatorsContext
  * Connects the parts of transactions on one broker. Until the cluster has a transactional producer, they have no topic,
  * no timer and no connection.
  */
-export class Transactions {
+export class Transactions implements HostedCoordinator {
   readonly gate: WriteGate;
   readonly service: TransactionsService;
   readonly adminService: TransactionAdminService;

@@ -27,6 +27,7 @@ export type GroupState = (typeof GroupState)[keyof typeof GroupState];
 
 /** A group of the classic protocol. */
 export class ClassicGroup {
+  readonly type = 'classic';
   readonly id: string;
   state: GroupState = GroupState.empty;
   /** When the state began, on the wall clock. Expiry counts from here while the group is empty. */

@@ -11,9 +11,9 @@ import {
 } from '../../limits.ts';
 import type { RequestId } from '../../machine.ts';
 import type { JoinInput } from '../messages.ts';
-import { groupRecord } from '../records.ts';
 import type { Turn } from '../turn.ts';
 import { type ClassicGroup, GroupState } from './classic-group.ts';
+import { groupRecord } from './classic-records.ts';
 import {
   copiedProtocols,
   hasProtocols,

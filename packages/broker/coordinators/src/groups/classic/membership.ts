@@ -3,9 +3,9 @@ import { ErrorCode } from '@ottla/base';
 import type { LeaveGroupRequestMemberIdentity, SyncGroupRequest } from '@ottla/kafka-protocol';
 import { groupBytesMax, smallMemberBytesMax } from '../../limits.ts';
 import type { HeartbeatInput, LeaveInput, SyncInput } from '../messages.ts';
-import { groupRecord } from '../records.ts';
 import type { Turn } from '../turn.ts';
 import { type ClassicGroup, GroupState } from './classic-group.ts';
+import { groupRecord } from './classic-records.ts';
 import { type Member, noAssignment } from './member.ts';
 import { completeIfAllJoined, completeJoin, endSync, rebalance, removeMember } from './rebalancing.ts';
 

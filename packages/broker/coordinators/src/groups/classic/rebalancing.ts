@@ -2,9 +2,9 @@
 import { ErrorCode } from '@ottla/base';
 import type { JoinGroupResponseInput, JoinGroupResponseMemberInput } from '@ottla/kafka-protocol';
 import { firstJoinWaitMsMax } from '../../limits.ts';
-import { groupRecord } from '../records.ts';
 import type { Turn } from '../turn.ts';
 import { type ClassicGroup, GroupState } from './classic-group.ts';
+import { groupRecord } from './classic-records.ts';
 import { type Member, metadataOf } from './member.ts';
 
 /** The members have changed: begins a rebalance, or continues the current one. */

@@ -31,6 +31,7 @@ export interface Reading {
  * assignment is computed for an epoch, and each member moves to it with its own heartbeats.
  */
 export class ConsumerGroup {
+  readonly type = 'consumer';
   readonly id: string;
   /** As in Kafka, a group without members begins with epoch 1, and its first member gets epoch 2. */
   epoch = 1;

@@ -1,5 +1,5 @@
-import type { TransactionEnd } from '../../machine.ts';
-import type { GroupTable } from '../group-table.ts';
+import type { TransactionEnd } from '../machine.ts';
+import type { GroupTable } from './group-table.ts';
 
 /** The groups in which each open transaction has written offsets. A marker names only the producer. */
 export class OpenTransactions {

@@ -1,31 +1,27 @@
 /** OffsetCommit, TxnOffsetCommit, OffsetFetch and OffsetDelete. */
 import { ErrorCode, noTopicId } from '@ottla/base';
-import type { CoordinatorRecord } from '../../machine.ts';
-import { type ClassicGroup, GroupState } from '../classic/classic-group.ts';
-import { checkMember } from '../classic/membership.ts';
-import { reasonAgainstConsumerCommit } from '../consumer/commits.ts';
-import { type Group, isSubscribedTo } from '../group.ts';
+import type { CoordinatorRecord } from '../machine.ts';
+import type { Group } from './group.ts';
+import { kindOf } from './kinds.ts';
 import type {
   CommitOffsetsInput,
   DeleteOffsetsInput,
   FetchedOffset,
   FetchOffsetsInput,
   OffsetPartition,
-} from '../messages.ts';
-import { offsetRecord } from '../records.ts';
-import type { Turn } from '../turn.ts';
-import { belongsTo } from './committed-offsets.ts';
+} from './messages.ts';
+import { belongsTo } from './offsets/committed-offsets.ts';
+import { offsetRecord } from './offsets/offset-records.ts';
+import type { Turn } from './turn.ts';
 
 /** Stores offsets. The reply is sent when they are committed. If the memory is full, their texts must not become longer. */
 export function commitOffsets(turn: Turn, group: Group, input: CommitOffsetsInput, isFull: boolean): void {
-  const { classic, consumer } = group;
+  const { membership } = group;
   const { producer } = input;
   // Producers before KIP-447 do not name their consumer. Only their transactional id fences them.
   const isUnchecked =
     producer !== undefined && input.generation < 0 && input.memberId === '' && input.instanceId === null;
-  const error = consumer === undefined && !isUnchecked ? reasonAgainstCommit(classic, input) : ErrorCode.NONE;
-  const reasonAgainst =
-    consumer === undefined || isUnchecked ? () => error : reasonAgainstConsumerCommit(consumer, input);
+  const reasonAgainst = isUnchecked ? () => ErrorCode.NONE : kindOf(membership).admitCommit(turn, membership, input);
   const records: CoordinatorRecord[] = [];
   const codes = input.offsets.map(({ topic, topicId, partition, offset, leaderEpoch, metadata }) => {
     const reason = reasonAgainst(topicId, partition);
@@ -43,8 +39,6 @@ export function commitOffsets(turn: Turn, group: Group, input: CommitOffsetsInpu
     records.push(producer === undefined ? record : { ...record, producer });
     return ErrorCode.NONE;
   });
-  const member = classic.member(input.memberId);
-  if (error === ErrorCode.NONE && member !== undefined) member.expiresAtMs = turn.after(member.sessionTimeoutMs);
   turn.append(records);
   turn.replyCommitted('commitOffsets', input.to, codes);
 }
@@ -56,22 +50,6 @@ function needsMemory(
   { topic, partition }: Omit<OffsetPartition, 'topicId'>,
 ): boolean {
   return offsets.get(topic, partition) === undefined || (producer !== undefined && offsets.isPending(topic, partition));
-}
-
-/**
- * Clients that assign partitions to themselves commit without a generation. They may do so while the group has no
- * members.
- */
-function reasonAgainstCommit(group: ClassicGroup, input: CommitOffsetsInput): ErrorCode {
-  const { generation, memberId, instanceId } = input;
-  if (generation < 0 && group.state === GroupState.empty) return ErrorCode.NONE;
-  if (generation < 0 && memberId === '' && instanceId === null) return ErrorCode.UNKNOWN_MEMBER_ID;
-  const error = checkMember(group, memberId, instanceId);
-  if (error !== ErrorCode.NONE) return error;
-  if (generation !== group.generation) return ErrorCode.ILLEGAL_GENERATION;
-  return group.state === GroupState.completing && input.producer === undefined
-    ? ErrorCode.REBALANCE_IN_PROGRESS
-    : ErrorCode.NONE;
 }
 
 /** The committed offsets of some partitions, or of all. The reply is sent when they cannot be lost any more. */
@@ -115,7 +93,7 @@ export function deleteOffsets(turn: Turn, group: Group | undefined, input: Delet
   }
   const records: CoordinatorRecord[] = [];
   const codes = partitions.map(({ topic, partition }) => {
-    if (isSubscribedTo(group, topic)) return ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC;
+    if (group.membership.isSubscribedTo(topic)) return ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC;
     const isKnown =
       group.offsets.get(topic, partition, noTopicId) !== undefined || group.offsets.isPending(topic, partition);
     if (!isKnown) return ErrorCode.NONE;
@@ -127,10 +105,7 @@ export function deleteOffsets(turn: Turn, group: Group | undefined, input: Delet
   turn.replyCommitted('deleteOffsets', to, { error: ErrorCode.NONE, partitions: codes });
 }
 
-/** Members of other protocol types do not tell which topics they read. */
 function reasonAgainstDelete(group: Group | undefined): ErrorCode {
   if (group === undefined) return ErrorCode.GROUP_ID_NOT_FOUND;
-  return group.classic.size > 0 && group.classic.protocolType !== 'consumer'
-    ? ErrorCode.NON_EMPTY_GROUP
-    : ErrorCode.NONE;
+  return kindOf(group.membership).reasonAgainstOffsetDelete?.(group.membership) ?? ErrorCode.NONE;
 }

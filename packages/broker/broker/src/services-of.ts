@@ -1,0 +1,115 @@
+import type { Admission, DiskSpace } from '@ottla/admission';
+import { Deadlines, type PartitionTable, type Purgatory, type Readiness, type ReplicaRepairs } from '@ottla/partitions';
+import { SchemasService } from '@ottla/registry';
+import {
+  AclsService,
+  type BrokerMetrics,
+  type BrokerServices,
+  ClusterService,
+  ConfigsService,
+  CoordinationService,
+  DiagnosisService,
+  FetchService,
+  GroupOffsetsService,
+  GroupsService,
+  groupSettings,
+  type HostedCoordinator,
+  OffsetsService,
+  offsetsTopicSettings,
+  type PeerCallServer,
+  type PeerCalls,
+  ProducersService,
+  ProduceService,
+  QuorumService,
+  QuotasService,
+  ReplicasService,
+  TopicsService,
+  Transactions,
+  UsersService,
+} from '@ottla/services';
+import type { BrokerOptions } from './broker-options.ts';
+import { nodeDefaults } from './node-defaults.ts';
+import type { BrokerSettings } from './settings.ts';
+
+/** The parts of a broker that its services use. */
+interface ServiceParts {
+  readonly partitions: PartitionTable;
+  readonly admission: Admission;
+  readonly diskSpace: DiskSpace;
+  readonly waiting: Purgatory;
+  readonly readiness: Readiness;
+  readonly refusals: BrokerMetrics['refusals'];
+  /** Undefined if the broker follows no other. */
+  readonly repairs: ReplicaRepairs | undefined;
+  readonly isSilent: () => boolean;
+}
+
+interface AssembledServices {
+  readonly services: BrokerServices;
+  /** In the order in which they learn of events. A further kind of coordinator is one more entry. */
+  readonly coordinators: readonly HostedCoordinator[];
+  /** The calls to other brokers, and those from them. */
+  readonly peers: PeerCalls;
+  readonly server: PeerCallServer;
+}
+
+/** The services and coordinators of a broker with these settings. */
+export function servicesOf(
+  { platform, ...options }: BrokerOptions,
+  settings: BrokerSettings,
+  { repairs, ...parts }: ServiceParts,
+): AssembledServices {
+  const context = {
+    ...options,
+    ...parts,
+    clock: platform.clock,
+    soon: (task: () => void) => platform.timers.soon(task),
+    compression: platform.compression,
+    crc32c: platform.crc32c,
+    workerPool: platform.workerPool,
+    defaults: nodeDefaults(options.settings, options.nodeId),
+    bytesMax: settings.fetchBytesMax,
+    readsFromNearest: settings.readsFromNearest,
+  };
+  const groups = new GroupsService({
+    ...platform,
+    ...context,
+    randomness: platform.randomness.stream('groups'),
+    deadlines: new Deadlines(platform),
+    groupSettings: groupSettings(options.settings),
+    offsetsTopic: offsetsTopicSettings(options.settings),
+  });
+  const cluster = new ClusterService({ ...context, randomness: platform.randomness.stream('controller') });
+  const groupOffsets = new GroupOffsetsService({ ...context, groups });
+  const producers = new ProducersService(context);
+  const transactions = new Transactions({
+    ...platform,
+    ...context,
+    rpc: options.rpc,
+    groups,
+    groupOffsets,
+    producers,
+  });
+  const services = Object.freeze({
+    groups,
+    groupOffsets,
+    produce: new ProduceService({ ...context, gate: transactions.gate }),
+    fetch: new FetchService(context),
+    offsets: new OffsetsService(context),
+    topics: new TopicsService(context),
+    replicas: new ReplicasService(context),
+    configs: new ConfigsService(context),
+    quotas: new QuotasService(context),
+    users: new UsersService(context),
+    acls: new AclsService(context),
+    coordination: new CoordinationService(context),
+    producers,
+    transactions: transactions.service,
+    transactionAdmin: transactions.adminService,
+    cluster,
+    schemas: new SchemasService(context),
+    quorum: new QuorumService(context),
+    diagnosis: new DiagnosisService({ ...context, cluster, repairs }),
+  });
+  return { services, coordinators: [groups, transactions], peers: transactions.peers, server: transactions.server };
+}

@@ -1,0 +1,74 @@
+import type { ErrorCode, TopicId } from '@ottla/base';
+import type { DescribeGroupsResponseDescribedGroupInput, Reader } from '@ottla/kafka-protocol';
+import type { CoordinatorRecord } from '../machine.ts';
+import type { CommitOffsetsInput, HeartbeatInput, LeaveInput, ListedGroup, SyncInput } from './messages.ts';
+import type { CommittedOffset } from './offsets/committed-offset.ts';
+import type { Turn } from './turn.ts';
+
+/** The members of a group, whatever its kind. */
+export interface Members {
+  readonly type: ListedGroup['type'];
+  /** The id of the group. */
+  readonly id: string;
+  readonly size: number;
+  /** The estimated memory. */
+  readonly bytes: number;
+  /** Whether committed offsets of the topic must stay. */
+  isSubscribedTo(topic: string): boolean;
+}
+
+/** A record about the members of a group, after it was read. */
+export interface MembersRecord<State> {
+  readonly groupId: string;
+  /**
+   * Returns the members after the record; undefined if none of this kind exist then. `known` is undefined if the group has another kind
+   * so far. Without room, members are not loaded.
+   */
+  replay(known: State | undefined, hasRoom: boolean): State | undefined;
+}
+
+/**
+ * Everything that the coordinator does to a group without knowing its kind. The requests with which members join belong to one kind, and
+ * may change the kind of a group (`protocols.ts`).
+ */
+export interface GroupKind<State extends Members> {
+  /** Undefined, and `key` is not read, if this kind has no such type of record. */
+  readRecord(recordType: number, key: Reader, value: Uint8Array | undefined): MembersRecord<State> | undefined;
+  /** Whether the log has a record of the members. */
+  isStored(state: State): boolean;
+  /** The records that delete a group without members. */
+  tombstones(state: State): CoordinatorRecord[];
+  /** The log was replayed to its end: the sessions begin again. */
+  resume(turn: Turn, state: State): void;
+
+  /** When the next timeout passes; Infinity if there is none. */
+  nextDeadlineMs(state: State): number;
+  /** Applies the timeouts that have passed. */
+  expireMembers(turn: Turn, state: State): void;
+  /** Replaces each deadline, which belongs to a timeout of `timeoutMs`. */
+  extendDeadlines(turn: Turn, state: State, extended: (atMs: number, timeoutMs: number) => number): void;
+  /** Whether a client is about to become a member. The group does not expire then. */
+  awaitsMembers?(state: State): boolean;
+  /** Topics of the cluster were created, deleted or extended. */
+  topicsChanged?(state: State): void;
+
+  /** Heartbeat of the classic protocol. Returns whether a deadline may be earlier now. */
+  heartbeat(turn: Turn, state: State, input: HeartbeatInput): boolean;
+  /** SyncGroup of the classic protocol. */
+  sync(turn: Turn, state: State, input: SyncInput): void;
+  /** LeaveGroup of the classic protocol. */
+  leave(turn: Turn, state: State, input: LeaveInput): void;
+
+  /** Checks the sender of a commit, which may extend its session. Returns the reason against the commit of each partition. */
+  admitCommit(turn: Turn, state: State, input: CommitOffsetsInput): (topicId: TopicId, partition: number) => ErrorCode;
+  /** Whether a request comes from a member with its current epoch. Default: every request passes. */
+  checkEpoch?(state: State, sender: { readonly memberId: string; readonly epoch: number }): ErrorCode;
+  /** The reason against OffsetDelete, whatever its topics. Default: none. */
+  reasonAgainstOffsetDelete?(state: State): ErrorCode;
+  /** When the retention of an offset begins, on the wall clock. Undefined while no offset expires. */
+  retentionStart(state: State): ((offset: CommittedOffset) => number) | undefined;
+
+  list(state: State): ListedGroup;
+  /** For DescribeGroups. Without it, clients are told that the group is unknown, and ask with the request of its kind. */
+  describe?(state: State): DescribeGroupsResponseDescribedGroupInput;
+}

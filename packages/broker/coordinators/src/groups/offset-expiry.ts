@@ -1,0 +1,39 @@
+/** Which committed offsets have expired, as in Kafka (KIP-211). */
+import { noTopicId } from '@ottla/base';
+import type { CoordinatorRecord } from '../machine.ts';
+import type { Group } from './group.ts';
+import { kindOf } from './kinds.ts';
+import type { CommittedOffset } from './offsets/committed-offset.ts';
+import { offsetRecord } from './offsets/offset-records.ts';
+import type { Turn } from './turn.ts';
+
+/**
+ * Deletes the expired offsets of a group, and returns the records for that. Offsets of a deleted topic are deleted too, because no
+ * coordinator was loaded if they are still there.
+ */
+export function expireOffsets(turn: Turn, group: Group): CoordinatorRecord[] {
+  const records: CoordinatorRecord[] = [];
+  const { id, membership, offsets } = group;
+  const since = kindOf(membership).retentionStart(membership);
+  for (const topic of [...offsets.topics]) {
+    const mayExpire = since !== undefined && !membership.isSubscribedTo(topic);
+    for (const [partition, offset] of offsets.ofTopic(topic)) {
+      const isExpired = mayExpire && hasExpired(turn, offset, since(offset));
+      // The deletion would also remove the offset of the open transaction.
+      if (offsets.isPending(topic, partition)) continue;
+      if (!isExpired && !isOfDeletedTopic(turn, offset)) continue;
+      offsets.delete(topic, partition);
+      records.push(offsetRecord(id, topic, partition, undefined));
+    }
+  }
+  return records;
+}
+
+/** The metadata of this node contain all topics for which offsets were committed before it became the coordinator. */
+function isOfDeletedTopic({ topics }: Turn, { topicId }: CommittedOffset): boolean {
+  return topicId !== noTopicId && topics.nameOf(topicId) === undefined;
+}
+
+function hasExpired({ now, settings }: Turn, { expiresMs }: CommittedOffset, sinceMs: number): boolean {
+  return now.wallMs >= (expiresMs >= 0 ? expiresMs : sinceMs + settings.offsetsRetentionMs);
+}
