@@ -8,10 +8,10 @@ import type {
   UnregisterBroker,
   UnregisterBrokerReply,
 } from './brokers/commands.ts';
-import type { InitialiseCluster, InitialiseClusterReply } from './cluster/cluster.ts';
-import type { AlterConfigs, AlterConfigsReply, IncrementalAlterConfigs } from './configs/commands.ts';
+import type { AlterConfigs, AlterConfigsReply, IncrementalAlterConfigs } from './config-changes/commands.ts';
 import type { AlterCredentials, AlterCredentialsReply } from './credentials/commands.ts';
 import type { Campaign, CampaignReply, Resign, ResignReply } from './elections/commands.ts';
+import type { InitialiseCluster, InitialiseClusterReply } from './features/cluster.ts';
 import type { UpdateFeatures, UpdateFeaturesReply } from './features/feature.ts';
 import type { BeginGeneration, BeginGenerationReply } from './generation/commands.ts';
 import type { Transact, TransactReply } from './keys/commands.ts';

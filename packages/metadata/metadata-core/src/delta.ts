@@ -3,23 +3,23 @@
  * and the delta give the new image. A snapshot is a delta from the empty image.
  */
 import type { BrokerEpoch, BrokerId, PartitionIndex, ProducerId, TopicId } from '@ottla/base';
-import type { Acl } from './acls/acl.ts';
-import type { BrokerRegistration } from './brokers/broker.ts';
-import type { ClusterState } from './cluster/cluster.ts';
 import type { MapChange } from './collections/persistent-map.ts';
-import { type ConfigResource, configKey, type ResourceConfig, resourceOfKey } from './configs/config-resource.ts';
 import { applyCoordinationDelta, type CoordinationDelta, coordinationDelta } from './coordination/delta.ts';
 import type { RevisionChanges } from './coordination/follow.ts';
-import type { ScramCredential } from './credentials/credential.ts';
-import type { Generation } from './generation/generation.ts';
+import type { ClusterState } from './features/cluster.ts';
 import type { MetadataImage } from './image.ts';
-import type { PartitionState } from './partitions/partition.ts';
-import type { ClientQuota } from './quotas/quota-entity.ts';
-import type { RequestNames } from './requests/request-names.ts';
-import type { RegistryState } from './schemas/registry.ts';
-import type { DeletedTopics } from './topics/deleted-topics.ts';
-import type { TopicState } from './topics/topic.ts';
-import { foldTopicName } from './topics/topic-name.ts';
+import type { Acl } from './state/acl.ts';
+import type { BrokerRegistration } from './state/broker.ts';
+import { type ConfigResource, configKey, type ResourceConfig, resourceOfKey } from './state/config-resource.ts';
+import type { ScramCredential } from './state/credential.ts';
+import type { DeletedTopics } from './state/deleted-topics.ts';
+import type { Generation } from './state/generation.ts';
+import type { PartitionState } from './state/partition.ts';
+import type { ClientQuota } from './state/quota-entity.ts';
+import type { RegistryState } from './state/registry.ts';
+import type { RequestNames } from './state/request-names.ts';
+import type { TopicState } from './state/topic.ts';
+import { foldTopicName } from './state/topic-name.ts';
 
 export interface MetadataDelta {
   /** Undefined if the state of the cluster itself has not changed. */

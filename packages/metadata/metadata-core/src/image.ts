@@ -4,22 +4,22 @@
  * own image.
  */
 import type { BrokerEpoch, BrokerId, PartitionIndex, ProducerId, TopicId } from '@ottla/base';
-import type { Acl } from './acls/acl.ts';
-import type { BrokerRegistration } from './brokers/broker.ts';
-import { type ClusterState, noCluster } from './cluster/cluster.ts';
 import { OrderedMap } from './collections/ordered-map.ts';
 import { PersistentMap } from './collections/persistent-map.ts';
-import { type ConfigResource, configKey, type ResourceConfig } from './configs/config-resource.ts';
-import { type CoordinationState, noCoordination } from './coordination/coordination-state.ts';
-import type { ScramCredential } from './credentials/credential.ts';
-import { firstGeneration, type Generation } from './generation/generation.ts';
-import { weighAcl, weighConfig, weighCredential, weighQuota, weighTopic } from './heap/weights.ts';
-import type { PartitionState } from './partitions/partition.ts';
-import type { ClientQuota } from './quotas/quota-entity.ts';
-import { noRequests, type RequestNames } from './requests/request-names.ts';
-import { emptyRegistry, type RegistryState } from './schemas/registry.ts';
-import { type DeletedTopics, noDeletedTopics } from './topics/deleted-topics.ts';
-import type { TopicState } from './topics/topic.ts';
+import { type ClusterState, noCluster } from './features/cluster.ts';
+import type { Acl } from './state/acl.ts';
+import type { BrokerRegistration } from './state/broker.ts';
+import { type ConfigResource, configKey, type ResourceConfig } from './state/config-resource.ts';
+import { type CoordinationState, noCoordination } from './state/coordination-state.ts';
+import type { ScramCredential } from './state/credential.ts';
+import { type DeletedTopics, noDeletedTopics } from './state/deleted-topics.ts';
+import { firstGeneration, type Generation } from './state/generation.ts';
+import type { PartitionState } from './state/partition.ts';
+import type { ClientQuota } from './state/quota-entity.ts';
+import { emptyRegistry, type RegistryState } from './state/registry.ts';
+import { noRequests, type RequestNames } from './state/request-names.ts';
+import type { TopicState } from './state/topic.ts';
+import { weighAcl, weighConfig, weighCredential, weighQuota, weighTopic } from './state/weights.ts';
 
 export interface MetadataImage {
   readonly cluster: ClusterState;

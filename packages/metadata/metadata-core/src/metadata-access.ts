@@ -3,12 +3,12 @@
  */
 import type { MetadataOffset, ProtocolOutcome } from '@ottla/base';
 import type { MetadataCommand, ReplyTo } from './command.ts';
-import type { Revision } from './coordination/revision.ts';
 import type { Watch, WatchFilter } from './coordination/watch.ts';
 import type { MetadataDelta } from './delta.ts';
 import type { MetadataImage } from './image.ts';
 import type { QuorumAccess } from './quorum/quorum-access.ts';
-import type { KeepAliveResult, SessionId } from './sessions/session.ts';
+import type { Revision } from './state/revision.ts';
+import type { KeepAliveResult, SessionId } from './state/session.ts';
 
 export interface MetadataAccess {
   /** The Raft quorum that stores the metadata. */

@@ -5,11 +5,11 @@
 import { planCreateAcls, planDeleteAcls } from './acls/plan.ts';
 import { planRegisterBroker, planSetBrokerState, planUnregisterBroker } from './brokers/plan.ts';
 import { planInitialiseCluster } from './cluster/plan.ts';
+import { planUpdateFeatures } from './cluster/plan-features.ts';
 import type { MetadataCommand, RepliesByKind, ReplyTo } from './command.ts';
-import { planAlterConfigs, planIncrementalAlterConfigs } from './configs/plan.ts';
+import { planAlterConfigs, planIncrementalAlterConfigs } from './config-changes/plan.ts';
 import { planAlterCredentials } from './credentials/plan.ts';
 import { planCampaign, planResign } from './elections/plan.ts';
-import { planUpdateFeatures } from './features/plan.ts';
 import { planBeginGeneration } from './generation/plan.ts';
 import type { MetadataImage } from './image.ts';
 import { planTransact } from './keys/plan.ts';

@@ -3,17 +3,17 @@
  * (ids, epochs, placement), so that replay needs neither a clock nor random numbers.
  */
 import type { BrokerEpoch, BrokerId, PartitionIndex, ProducerId, TopicId } from '@ottla/base';
-import type { AclSet } from './acls/records.ts';
-import type { BrokerRegistration } from './brokers/broker.ts';
-import type { ConfigResource } from './configs/config-resource.ts';
-import type { CoordinationRecord } from './coordination/records.ts';
-import type { CredentialDeleted, CredentialSet } from './credentials/records.ts';
 import type { FeatureLevelSet } from './features/feature.ts';
-import type { GenerationBegun, GenerationReached } from './generation/records.ts';
-import type { PartitionState } from './partitions/partition.ts';
-import type { QuotaEntity } from './quotas/quota-entity.ts';
-import type { RequestDone } from './requests/records.ts';
-import type { RegistryRecord } from './schemas/records.ts';
+import type { AclSet } from './records/acls.ts';
+import type { CoordinationRecord } from './records/coordination.ts';
+import type { CredentialDeleted, CredentialSet } from './records/credentials.ts';
+import type { GenerationBegun, GenerationReached } from './records/generation.ts';
+import type { RegistryRecord } from './records/schemas.ts';
+import type { BrokerRegistration } from './state/broker.ts';
+import type { ConfigResource } from './state/config-resource.ts';
+import type { PartitionState } from './state/partition.ts';
+import type { QuotaEntity } from './state/quota-entity.ts';
+import type { RequestDone } from './state/request-names.ts';
 
 export type MetadataRecord =
   | ClusterInitialised

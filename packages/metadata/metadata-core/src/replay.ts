@@ -3,7 +3,9 @@
  * a record that does not fit the image is ignored. Plans never create such a record.
  */
 import { unreachable } from '@ottla/base';
-import { replayAclSet } from './acls/replay.ts';
+import type { MetadataImage } from './image.ts';
+import type { MetadataRecord, PartitionReassigning, PartitionSet } from './record.ts';
+import { replayAclSet } from './replay/acls.ts';
 import {
   replayEpochsReserved,
   replayRegistered,
@@ -11,21 +13,17 @@ import {
   replayResumed,
   replaySuspended,
   replayUnregistered,
-} from './brokers/replay.ts';
-import { replayCluster } from './cluster/plan.ts';
-import { replayConfigSet } from './configs/replay.ts';
-import { replayCoordination } from './coordination/replay.ts';
-import { replayCredentialDeleted, replayCredentialSet } from './credentials/replay.ts';
-import { replayFeatureLevel } from './features/plan.ts';
-import { replayGenerationBegun, replayGenerationReached } from './generation/replay.ts';
-import type { MetadataImage } from './image.ts';
-import { replayPartitionsSet } from './partitions/replay.ts';
-import { replayProducerIds } from './producer-ids/plan.ts';
-import { replayQuotaSet } from './quotas/replay.ts';
-import type { MetadataRecord, PartitionReassigning, PartitionSet } from './record.ts';
-import { replayRequestDone } from './requests/request-names.ts';
-import { replayRegistry } from './schemas/replay.ts';
-import { replayTopicCreated, replayTopicDeleted } from './topics/replay.ts';
+} from './replay/brokers.ts';
+import { replayCluster, replayFeatureLevel, replayProducerIds } from './replay/cluster.ts';
+import { replayConfigSet } from './replay/configs.ts';
+import { replayCoordination } from './replay/coordination.ts';
+import { replayCredentialDeleted, replayCredentialSet } from './replay/credentials.ts';
+import { replayGenerationBegun, replayGenerationReached } from './replay/generation.ts';
+import { replayPartitionsSet } from './replay/partitions.ts';
+import { replayQuotaSet } from './replay/quotas.ts';
+import { replayRegistry } from './replay/schemas.ts';
+import { replayTopicCreated, replayTopicDeleted } from './replay/topics.ts';
+import { replayRequestDone } from './state/request-names.ts';
 
 /** The image after this record. */
 export function replay(image: MetadataImage, record: MetadataRecord): MetadataImage {

@@ -3,16 +3,16 @@
  * the history.
  */
 import type { TopicId } from '@ottla/base';
-import { configKey, resourceOfKey } from './configs/config-resource.ts';
-import type { CoordinationState } from './coordination/coordination-state.ts';
-import { firstUser, ScramMechanism } from './credentials/credential.ts';
 import { encodeRecord } from './encoding/encode-records.ts';
 import type { MetadataImage } from './image.ts';
 import { partitionRecord } from './partitions/partition-records.ts';
 import type { MetadataRecord } from './record.ts';
-import { requestRecords } from './requests/request-names.ts';
-import { registryRecords } from './schemas/replay.ts';
-import { deletedIds } from './topics/deleted-topics.ts';
+import { registryRecords } from './replay/schemas.ts';
+import { configKey, resourceOfKey } from './state/config-resource.ts';
+import type { CoordinationState } from './state/coordination-state.ts';
+import { firstUser, ScramMechanism } from './state/credential.ts';
+import { deletedIds } from './state/deleted-topics.ts';
+import { requestRecords } from './state/request-names.ts';
 
 /**
  * The records that build this image from the empty one. They are generated lazily, so that a large image can be written

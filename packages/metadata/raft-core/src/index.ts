@@ -1,15 +1,15 @@
 export * from './ids.ts';
 export { membersMax } from './limits.ts';
 export * from './log/entry.ts';
+export * from './log/snapshot.ts';
 export * from './membership/membership.ts';
 export { voterGroups } from './membership/quorum.ts';
 export * from './messages/message.ts';
-export type { RaftLimits, RaftOptions } from './node/options.ts';
 export type { ProposeRefusal, ProposeResult, TransferResult } from './node/propose.ts';
 export { RaftNode } from './node/raft-node.ts';
-export * from './node/ready.ts';
 export type { FollowerStatus, RaftStatus } from './node/status.ts';
 export { RaftStateError, type StoredState } from './node/stored-state.ts';
 export type { ReadResult } from './reading/read.ts';
 export { type RaftRules, raftRules } from './rules/raft-rules.ts';
-export * from './snapshot/snapshot.ts';
+export type { RaftLimits, RaftOptions } from './state/options.ts';
+export * from './state/ready.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { heldMessagesMax } from '../src/limits.ts';
-import { Outbox } from '../src/node/outbox.ts';
+import { Outbox } from '../src/state/outbox.ts';
 import { indexOf, nodeId, termOf } from './cluster/lone-node.ts';
 
 const accepted = (match: number) =>

@@ -1,5 +1,5 @@
 import type { ProtocolOutcome } from '@ottla/base';
-import type { Acl } from './acl.ts';
+import type { Acl } from '../state/acl.ts';
 
 /** An ACL of a request. Its numbers may be unknown to this version. */
 export interface NamedAcl {

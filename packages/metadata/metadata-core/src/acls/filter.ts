@@ -1,6 +1,6 @@
 /** Finds the ACLs that match the filter of a describe or delete request. */
 import type { MetadataImage } from '../image.ts';
-import { type Acl, AclPattern, isKafkaResourceType, wildcard } from './acl.ts';
+import { type Acl, AclPattern, isKafkaResourceType, wildcard } from '../state/acl.ts';
 import type { AclFilter } from './commands.ts';
 
 /** A filter with a page: at most `limit` ACLs, from the one with the `aclKey` in `from` on. */

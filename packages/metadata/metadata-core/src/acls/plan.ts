@@ -1,15 +1,15 @@
 /** Plans the creation and deletion of ACLs. */
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
-import { HeapBudget } from '../heap/heap-budget.ts';
-import { weighAcl } from '../heap/weights.ts';
+import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import { aclFiltersPerCommandMax, aclsMax, aclTextCharsMax, itemsPerCommandMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
-import { type Acl, AclOperation, AclPattern, AclPermission, AclResourceType, aclKey } from './acl.ts';
+import type { AclSet } from '../records/acls.ts';
+import { type Acl, AclOperation, AclPattern, AclPermission, AclResourceType, aclKey } from '../state/acl.ts';
+import { weighAcl } from '../state/weights.ts';
 import type { CreateAcls, CreateAclsReply, DeleteAcls, DeleteAclsReply, NamedAcl } from './commands.ts';
 import { findAcls } from './filter.ts';
-import type { AclSet } from './records.ts';
 
 export function planCreateAcls(image: MetadataImage, command: CreateAcls, context: PlanContext): Plan<CreateAclsReply> {
   const records = new Map<string, AclSet>();

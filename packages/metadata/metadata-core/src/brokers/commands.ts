@@ -1,7 +1,7 @@
-import type { BrokerEpoch, BrokerId, PartitionIndex, ProtocolOutcome, TopicId } from '@ottla/base';
+import type { BrokerEpoch, BrokerId, ProtocolOutcome } from '@ottla/base';
 import type { FeatureRange } from '../features/feature.ts';
-import type { SessionId } from '../sessions/session.ts';
-import type { BrokerEndpoint } from './broker.ts';
+import type { BrokerEndpoint, MissingLogs } from '../state/broker.ts';
+import type { SessionId } from '../state/session.ts';
 
 /**
  * Registers a broker. The same incarnation on the same session gets the same epoch again, and may have new endpoints. A
@@ -34,12 +34,6 @@ export interface RegisterBroker {
   readonly flushPolicy?: 'group' | 'os';
   /** The supported feature levels. Default: up to the current level of the cluster. */
   readonly features?: readonly FeatureRange[];
-}
-
-/** Partitions of one topic whose logs are missing. */
-export interface MissingLogs {
-  readonly topicId: TopicId;
-  readonly partitions: readonly PartitionIndex[];
 }
 
 export interface RegisterBrokerReply {

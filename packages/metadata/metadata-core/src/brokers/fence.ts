@@ -5,7 +5,7 @@ import { electionRecords } from '../partitions/elect.ts';
 import type { PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
-import type { SessionId } from '../sessions/session.ts';
+import type { SessionId } from '../state/session.ts';
 
 /** The records that fence the brokers of these sessions. A registration keeps the id of its ended session. */
 export function fencingRecords(

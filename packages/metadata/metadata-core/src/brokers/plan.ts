@@ -1,6 +1,5 @@
 /** Plans registrations and state changes of brokers, with the leader elections that follow from them. */
 import { type BrokerEpoch, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
-import { ConfigResourceType } from '../configs/config-resource.ts';
 import { cordonedLogDirs } from '../configs/cordon-config.ts';
 import type { FeatureRange } from '../features/feature.ts';
 import { metadataFeature } from '../features/levels.ts';
@@ -10,8 +9,9 @@ import { electionRecords, type IncompleteBroker } from '../partitions/elect.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replay, replayAll } from '../replay.ts';
-import { sessionGone } from '../sessions/session-gone.ts';
-import { type BrokerRegistration, isActive } from './broker.ts';
+import { type BrokerRegistration, isActive } from '../state/broker.ts';
+import { ConfigResourceType } from '../state/config-resource.ts';
+import { sessionGone } from '../state/session.ts';
 import type {
   RegisterBroker,
   RegisterBrokerReply,

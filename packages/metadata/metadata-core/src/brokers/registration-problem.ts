@@ -7,7 +7,7 @@ import { supportedFeatures, supportsLevel } from '../features/feature.ts';
 import { levelProblem, metadataFeature } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { brokerTextCharsMax, endpointsPerBrokerMax, featuresPerBrokerMax } from '../limits.ts';
-import { sessionGone } from '../sessions/session-gone.ts';
+import { sessionGone } from '../state/session.ts';
 import type { RegisterBroker } from './commands.ts';
 
 /** The reason to refuse the registration, or undefined. */

@@ -1,10 +1,9 @@
-/** Plans and replays the initialisation of a cluster. */
+/** Plans the initialisation of a cluster. */
 import { ErrorCode, outcome, success } from '@ottla/base';
+import type { InitialiseCluster, InitialiseClusterReply } from '../features/cluster.ts';
 import { metadataLevel } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan } from '../plan-context.ts';
-import type { ClusterInitialised } from '../record.ts';
-import type { InitialiseCluster, InitialiseClusterReply } from './cluster.ts';
 
 export function planInitialiseCluster(image: MetadataImage, command: InitialiseCluster): Plan<InitialiseClusterReply> {
   const { clusterId } = command;
@@ -22,8 +21,4 @@ export function planInitialiseCluster(image: MetadataImage, command: InitialiseC
 
 function refuse(code: ErrorCode, sentence: string): Plan<InitialiseClusterReply> {
   return { records: [], reply: { outcome: outcome(code, sentence) } };
-}
-
-export function replayCluster(image: MetadataImage, record: ClusterInitialised): MetadataImage {
-  return { ...image, cluster: { clusterId: record.clusterId, metadataLevel: record.metadataLevel } };
 }

@@ -11,8 +11,8 @@ import {
   spellingAdvice,
 } from '@ottla/base';
 import { configValueCharsMax } from '../limits.ts';
+import { ConfigResourceType } from '../state/config-resource.ts';
 import { brokerConfigsByName } from './broker-configs.ts';
-import { ConfigResourceType } from './config-resource.ts';
 import { cordonProblem } from './cordon-config.ts';
 import { groupConfigsByName } from './group-configs.ts';
 import { inertProblem } from './inert-topic-configs.ts';

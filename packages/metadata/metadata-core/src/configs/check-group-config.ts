@@ -1,7 +1,7 @@
 /** Validates changes to the configs of a consumer group, beyond the checks of single values. */
 import { ErrorCode, type NumberSetting, outcome, type ProtocolOutcome } from '@ottla/base';
 import { groupNameCharsMax } from '../limits.ts';
-import type { ResourceConfig } from './config-resource.ts';
+import type { ResourceConfig } from '../state/config-resource.ts';
 import { effectiveGroupConfig, type NodeDefaults } from './effective-config.ts';
 import { type GroupConfig, groupConfigs } from './group-configs.ts';
 

@@ -11,8 +11,8 @@ import {
   type SettingValueOf,
 } from '@ottla/base';
 import { configOf, type MetadataImage } from '../image.ts';
+import { allBrokers, ConfigResourceType, type ResourceConfig } from '../state/config-resource.ts';
 import { brokerConfigsByName, type ConfigSynonym, topicConfigSynonyms } from './broker-configs.ts';
-import { allBrokers, ConfigResourceType, type ResourceConfig } from './config-resource.ts';
 import { topicConfigsByName } from './topic-configs.ts';
 
 /** The source of a config value, with Kafka's numbers. */

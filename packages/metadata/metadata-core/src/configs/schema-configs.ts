@@ -1,6 +1,6 @@
 /** The topic configs for the validation of records against the schema registry. */
 import type { EnumSetting, ProtocolOutcome } from '@ottla/base';
-import type { ClusterState } from '../cluster/cluster.ts';
+import type { ClusterState } from '../features/cluster.ts';
 import { levelProblem } from '../features/levels.ts';
 
 type Validation = EnumSetting<'off' | 'id' | 'full'>;

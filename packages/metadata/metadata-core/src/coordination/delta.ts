@@ -1,10 +1,16 @@
 /** The delta between two states of the coordination service, and its application. */
 import type { MapChange } from '../collections/persistent-map.ts';
-import type { Candidate } from '../elections/candidate.ts';
-import type { KeyState } from '../keys/key.ts';
-import type { SessionId, SessionState } from '../sessions/session.ts';
-import { type CoordinationState, withCandidate, withKey, withoutCandidate, withoutKey } from './coordination-state.ts';
-import type { Revision } from './revision.ts';
+import type { Candidate } from '../state/candidate.ts';
+import {
+  type CoordinationState,
+  withCandidate,
+  withKey,
+  withoutCandidate,
+  withoutKey,
+} from '../state/coordination-state.ts';
+import type { KeyState } from '../state/key.ts';
+import type { Revision } from '../state/revision.ts';
+import type { SessionId, SessionState } from '../state/session.ts';
 
 /** Changes, with the states before and after. The `key` of a change is the path of a key, or the `candidateKey`. */
 export interface CoordinationDelta {

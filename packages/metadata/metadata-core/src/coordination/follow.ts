@@ -2,16 +2,17 @@
  * Replays records and collects the changes of each revision. A delta between two images does not contain them if a key
  * was written twice. Watches of keys and elections get each revision once, complete and in order.
  */
-import type { Candidate } from '../elections/candidate.ts';
+
 import type { MetadataImage } from '../image.ts';
-import type { KeyState } from '../keys/key.ts';
 import type { MetadataRecord } from '../record.ts';
+import { type CoordinationRecord, revisionOf } from '../records/coordination.ts';
+import { replayCoordination } from '../replay/coordination.ts';
 import { replayAll } from '../replay.ts';
-import type { CoordinationState } from './coordination-state.ts';
+import type { Candidate } from '../state/candidate.ts';
+import type { CoordinationState } from '../state/coordination-state.ts';
+import type { KeyState } from '../state/key.ts';
+import type { Revision } from '../state/revision.ts';
 import { type CoordinationDelta, coordinationDelta } from './delta.ts';
-import { type CoordinationRecord, revisionOf } from './records.ts';
-import { replayCoordination } from './replay.ts';
-import type { Revision } from './revision.ts';
 
 /** All changes of one revision. Keys are in the order of their paths. */
 export interface RevisionChanges {

@@ -1,7 +1,7 @@
 /** The interface of watches. The watcher takes changes when it can process them. Changes are never pushed. */
-import type { ElectionId } from '../elections/candidate.ts';
+import type { ElectionId } from '../state/candidate.ts';
+import type { Revision } from '../state/revision.ts';
 import type { KeyEvent, LeaderEvent } from './follow.ts';
-import type { Revision } from './revision.ts';
 
 /** The keys and elections to watch. */
 export interface WatchFilter {

@@ -1,8 +1,7 @@
 /** Plans changes of SCRAM credentials. */
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
-import { HeapBudget } from '../heap/heap-budget.ts';
-import { weighCredential } from '../heap/weights.ts';
+import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import {
   credentialsMax,
@@ -14,9 +13,10 @@ import {
   scramSaltBytesMin,
 } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
+import type { CredentialDeleted, CredentialSet } from '../records/credentials.ts';
+import { credentialKey, ScramMechanism, scramKeyBytes } from '../state/credential.ts';
+import { weighCredential } from '../state/weights.ts';
 import type { AlterCredentials, AlterCredentialsReply, CredentialChange } from './commands.ts';
-import { credentialKey, ScramMechanism, scramKeyBytes } from './credential.ts';
-import type { CredentialDeleted, CredentialSet } from './records.ts';
 import { hasUser, needsFirstUser, unknownUser, userIdOf } from './users.ts';
 
 type Change = CredentialChange & { readonly mechanism: ScramMechanism };

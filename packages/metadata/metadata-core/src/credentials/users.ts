@@ -1,7 +1,7 @@
 /** Questions about users. A user exists while it has a credential. */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
-import { credentialKey, firstUser, ScramMechanism } from './credential.ts';
+import { credentialKey, firstUser, ScramMechanism } from '../state/credential.ts';
 
 export function hasUser(image: MetadataImage, user: string): boolean {
   return Object.values(ScramMechanism).some((mechanism) => image.credentials.has(credentialKey({ user, mechanism })));

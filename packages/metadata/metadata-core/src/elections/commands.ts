@@ -1,7 +1,7 @@
 import type { ProtocolOutcome } from '@ottla/base';
-import type { Revision } from '../coordination/revision.ts';
-import type { SessionId } from '../sessions/session.ts';
-import type { Candidate, ElectionId } from './candidate.ts';
+import type { Candidate, ElectionId } from '../state/candidate.ts';
+import type { Revision } from '../state/revision.ts';
+import type { SessionId } from '../state/session.ts';
 
 /**
  * Joins the queue of an election or lock. A session can be in a queue once. A repeated command returns its place, and

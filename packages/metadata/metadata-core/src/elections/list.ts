@@ -1,6 +1,6 @@
 /** Lists the elections, or locks, that have candidates, with the first candidates of each. */
 import type { MetadataImage } from '../image.ts';
-import { type Candidate, type ElectionId, electionPrefix } from './candidate.ts';
+import { type Candidate, type ElectionId, electionPrefix } from '../state/candidate.ts';
 import { candidatesOf } from './read.ts';
 
 /** Which elections to list. */

@@ -1,11 +1,8 @@
 /** Plans changes to the queues of elections and locks: join and resign. */
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
-import { holdingCount } from '../coordination/coordination-state.ts';
-import { nextRevision, type Revision, sortable } from '../coordination/revision.ts';
 import { sameBytes } from '../coordination/same-bytes.ts';
 import { levelProblem } from '../features/levels.ts';
-import { HeapBudget } from '../heap/heap-budget.ts';
-import { weighCandidate } from '../heap/weights.ts';
+import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import {
   candidatesMax,
@@ -15,8 +12,11 @@ import {
   holdingsPerSessionMax,
 } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
-import { sessionGone } from '../sessions/session-gone.ts';
-import { type Candidate, candidateKey, type ElectionId, electionPrefix } from './candidate.ts';
+import { type Candidate, candidateKey, type ElectionId, electionPrefix } from '../state/candidate.ts';
+import { holdingCount } from '../state/coordination-state.ts';
+import { nextRevision, type Revision, sortable } from '../state/revision.ts';
+import { sessionGone } from '../state/session.ts';
+import { weighCandidate } from '../state/weights.ts';
 import type { Campaign, CampaignReply, Resign, ResignReply } from './commands.ts';
 import { candidateOf, leaderOf } from './read.ts';
 

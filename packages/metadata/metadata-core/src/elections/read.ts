@@ -1,7 +1,7 @@
-import { candidacyOf, valuesWithPrefix } from '../coordination/coordination-state.ts';
 import type { MetadataImage } from '../image.ts';
-import type { SessionId } from '../sessions/session.ts';
-import { type Candidate, type ElectionId, electionPrefix } from './candidate.ts';
+import { type Candidate, type ElectionId, electionPrefix } from '../state/candidate.ts';
+import { candidacyOf, valuesWithPrefix } from '../state/coordination-state.ts';
+import type { SessionId } from '../state/session.ts';
 
 /** The leader of an election, or the holder of a lock. */
 export function leaderOf(image: MetadataImage, election: ElectionId): Candidate | undefined {

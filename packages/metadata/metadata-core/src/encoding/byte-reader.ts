@@ -2,8 +2,9 @@
  * Reads the primitives of the record format. Throws a `RecordFormatError` if a read passes the end or a value is out of
  * range.
  */
+
+import { decode, shortTextMax } from '../utf8.ts';
 import { RecordFormatError } from './record-format-error.ts';
-import { decode, shortTextMax } from './utf8.ts';
 
 export class ByteReader {
   readonly #bytes: Uint8Array;

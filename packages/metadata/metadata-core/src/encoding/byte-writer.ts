@@ -1,6 +1,6 @@
 /** Writes the primitives of the record format into a buffer that grows. */
 import { assert } from '@ottla/base';
-import { encodeInto, isAscii, shortTextMax } from './utf8.ts';
+import { encodeInto, isAscii, shortTextMax } from '../utf8.ts';
 
 export class ByteWriter {
   #bytes = new Uint8Array(256);

@@ -1,9 +1,9 @@
 /** The formats of the records of sessions, keys, elections and locks. The rules are in record-kinds.ts. */
-import type { CoordinationRecord } from '../coordination/records.ts';
-import type { Revision } from '../coordination/revision.ts';
-import type { Candidate, ElectionId } from '../elections/candidate.ts';
-import type { KeyState } from '../keys/key.ts';
-import type { SessionEnd, SessionId } from '../sessions/session.ts';
+import type { CoordinationRecord } from '../records/coordination.ts';
+import type { Candidate, ElectionId } from '../state/candidate.ts';
+import type { KeyState } from '../state/key.ts';
+import type { Revision } from '../state/revision.ts';
+import type { SessionEnd, SessionId } from '../state/session.ts';
 import type { FieldReader, FieldWriter } from './fields.ts';
 import type { RecordFormats } from './record-format.ts';
 import { RecordFormatError } from './record-format-error.ts';

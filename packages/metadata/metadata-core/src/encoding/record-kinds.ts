@@ -1,10 +1,10 @@
 /** The format of each record kind: its number and its fields. Numbers and tags are never reused. */
 import type { BrokerEpoch, BrokerId, LeaderEpoch, PartitionIndex, ProducerId, TopicId } from '@ottla/base';
-import type { BrokerEndpoint } from '../brokers/broker.ts';
-import { type ConfigResource, ConfigResourceType } from '../configs/config-resource.ts';
 import type { FeatureRange } from '../features/feature.ts';
-import type { PartitionState } from '../partitions/partition.ts';
-import type { QuotaEntity, QuotaPart } from '../quotas/quota-entity.ts';
+import type { BrokerEndpoint } from '../state/broker.ts';
+import { type ConfigResource, ConfigResourceType } from '../state/config-resource.ts';
+import type { PartitionState } from '../state/partition.ts';
+import type { QuotaEntity, QuotaPart } from '../state/quota-entity.ts';
 import { coordinationFormats, readSession } from './coordination-kinds.ts';
 import { type FieldReader, FieldWriter } from './fields.ts';
 import type { RecordFormats, RecordKind } from './record-format.ts';

@@ -1,5 +1,5 @@
 /** The formats of the records of the schema registry. The rules are in record-kinds.ts. */
-import type { RegistryRecord } from '../schemas/records.ts';
+import type { RegistryRecord } from '../records/schemas.ts';
 import { FieldWriter } from './fields.ts';
 import type { RecordFormats } from './record-format.ts';
 

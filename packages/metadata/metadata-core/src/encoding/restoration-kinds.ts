@@ -1,5 +1,5 @@
 /** The formats of the records of request ids and generations. The rules are in record-kinds.ts. */
-import type { Revision } from '../coordination/revision.ts';
+import type { Revision } from '../state/revision.ts';
 import type { RecordFormats } from './record-format.ts';
 
 export const restorationFormats: RecordFormats<'requestDone' | 'generationBegun' | 'generationReached'> = {

@@ -1,6 +1,6 @@
 /** The formats of the records of ACLs and credentials. The rules are in record-kinds.ts. */
-import { type Acl, AclOperation, AclPattern, AclPermission, AclResourceType } from '../acls/acl.ts';
-import { ScramMechanism } from '../credentials/credential.ts';
+import { type Acl, AclOperation, AclPattern, AclPermission, AclResourceType } from '../state/acl.ts';
+import { ScramMechanism } from '../state/credential.ts';
 import type { FieldReader } from './fields.ts';
 import type { RecordFormats } from './record-format.ts';
 import { RecordFormatError } from './record-format-error.ts';

@@ -2,10 +2,11 @@
  * Strings as UTF-8. An unpaired surrogate, which is invalid in UTF-8, is written as three bytes and read back
  * unchanged. So a node that replays a record from memory and a node that decodes it get the same string.
  */
+
+import { isAscii, isWellFormed, shortTextMax } from '../utf8.ts';
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { RecordFormatError } from './record-format-error.ts';
-import { isAscii, isWellFormed, shortTextMax } from './utf8.ts';
 
 /** Writes all of `text`. */
 export function writeText(writer: ByteWriter, text: string): void {

@@ -6,7 +6,7 @@
  * a released capability never changes.
  */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
-import type { ClusterState } from '../cluster/cluster.ts';
+import type { ClusterState } from './cluster.ts';
 
 /** The feature that controls which kinds of metadata records exist. `ClusterState` contains its level. */
 export const metadataFeature = 'metadata.version';

@@ -1,9 +1,9 @@
 import { ErrorCode, outcome, success } from '@ottla/base';
 import { fencingRecords } from '../brokers/fence.ts';
-import type { Revision } from '../coordination/revision.ts';
 import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
+import type { Revision } from '../state/revision.ts';
 import type { BeginGeneration, BeginGenerationReply } from './commands.ts';
 
 /**

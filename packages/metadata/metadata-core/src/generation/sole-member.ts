@@ -1,15 +1,15 @@
 /** The metadata with which one node continues a cluster whose other nodes are lost: after a recovery, or from a saved snapshot. */
 import type { BrokerId, PartitionIndex } from '@ottla/base';
 import { uncordoned } from '../brokers/plan.ts';
-import { ConfigResourceType } from '../configs/config-resource.ts';
 import { topicConfigDeclarations } from '../configs/topic-configs.ts';
 import { hasCapability, levelOf, metadataFeature } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
-import type { PartitionState } from '../partitions/partition.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
-import type { TopicState } from '../topics/topic.ts';
-import { isInternalTopic } from '../topics/topic-name.ts';
+import { ConfigResourceType } from '../state/config-resource.ts';
+import type { PartitionState } from '../state/partition.ts';
+import type { TopicState } from '../state/topic.ts';
+import { isInternalTopic } from '../state/topic-name.ts';
 import { firstRevisionAt } from './plan.ts';
 
 /** No broker is registered, each partition with a replica on this node has only that one, and a new generation has begun. */

@@ -1,8 +1,8 @@
 import type { ProtocolOutcome } from '@ottla/base';
-import type { Revision } from '../coordination/revision.ts';
-import type { ElectionId } from '../elections/candidate.ts';
-import type { SessionId } from '../sessions/session.ts';
-import type { KeyState } from './key.ts';
+import type { ElectionId } from '../state/candidate.ts';
+import type { KeyState } from '../state/key.ts';
+import type { Revision } from '../state/revision.ts';
+import type { SessionId } from '../state/session.ts';
 
 /**
  * A transaction: runs `operations` if all conditions are true, otherwise `otherwise`. All changes have the same

@@ -2,8 +2,8 @@
 import { sameBytes } from '../coordination/same-bytes.ts';
 import { leaderOf } from '../elections/read.ts';
 import type { MetadataImage } from '../image.ts';
+import type { KeyState } from '../state/key.ts';
 import type { KeyCondition } from './commands.ts';
-import type { KeyState } from './key.ts';
 
 export function conditionHolds(image: MetadataImage, condition: KeyCondition): boolean {
   switch (condition.kind) {

@@ -1,19 +1,19 @@
 /** Plans transactions over keys. */
 import { type ProtocolOutcome, success } from '@ottla/base';
-import type { CoordinationState } from '../coordination/coordination-state.ts';
-import { nextRevision, type Revision } from '../coordination/revision.ts';
 import { levelProblem } from '../features/levels.ts';
-import { HeapBudget } from '../heap/heap-budget.ts';
-import { weighKey } from '../heap/weights.ts';
+import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import { keyBytesMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
+import type { KeyDeleted, KeySet } from '../records/keys.ts';
+import { replayKeyDeleted, replayKeySet } from '../replay/keys.ts';
+import type { CoordinationState } from '../state/coordination-state.ts';
+import type { KeyState } from '../state/key.ts';
+import { nextRevision, type Revision } from '../state/revision.ts';
+import { weighKey } from '../state/weights.ts';
 import type { KeyOperation, KeyResult, Transact, TransactReply } from './commands.ts';
 import { conditionHolds } from './conditions.ts';
-import type { KeyState } from './key.ts';
 import { putProblem } from './put-problem.ts';
-import type { KeyDeleted, KeySet } from './records.ts';
-import { replayKeyDeleted, replayKeySet } from './replay.ts';
 import { replyProblem, resultBytes } from './reply-size.ts';
 import { requestProblem, writtenPath } from './request-problem.ts';
 

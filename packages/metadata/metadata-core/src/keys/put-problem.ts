@@ -1,10 +1,10 @@
 /** Whether a key can be written in this state: its session is open, and the limits of the tree are kept. */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
-import { type CoordinationState, holdingCount } from '../coordination/coordination-state.ts';
 import { childrenMax, holdingsPerSessionMax, keysMax } from '../limits.ts';
-import { sessionGone } from '../sessions/session-gone.ts';
-import { type KeyState, sizeOfKey } from './key.ts';
-import { parentOf } from './path.ts';
+import { type CoordinationState, holdingCount } from '../state/coordination-state.ts';
+import { type KeyState, sizeOfKey } from '../state/key.ts';
+import { parentOf } from '../state/path.ts';
+import { sessionGone } from '../state/session.ts';
 
 /** The reason to refuse the write, or undefined. */
 export function putProblem(state: CoordinationState, key: KeyState, bytesMax: number): ProtocolOutcome | undefined {

@@ -1,8 +1,9 @@
 /** Reads keys of an image. The caller must make sure that the image is recent enough. */
-import { valuesWithPrefix } from '../coordination/coordination-state.ts';
+
 import type { MetadataImage } from '../image.ts';
 import { keysPerListMax } from '../limits.ts';
-import type { KeyState } from './key.ts';
+import { valuesWithPrefix } from '../state/coordination-state.ts';
+import type { KeyState } from '../state/key.ts';
 
 /** Selects the keys to list. */
 export interface KeyQuery {

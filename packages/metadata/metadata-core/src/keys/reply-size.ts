@@ -2,8 +2,8 @@
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import { textBytes } from '../encoding/text.ts';
 import { transactionReplyBytesMax } from '../limits.ts';
+import type { KeyState } from '../state/key.ts';
 import type { KeyResult } from './commands.ts';
-import type { KeyState } from './key.ts';
 
 /** The size of a result in the reply, which contains the key after and before the transaction. */
 export function resultBytes({ path, key, previous }: KeyResult): number {

@@ -1,14 +1,14 @@
 /** Validates a transaction without the image: its paths, its sizes, and that each list writes a key only once. */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
-import { type Revision, sequenceSuffix } from '../coordination/revision.ts';
 import {
   conditionsPerTransactionMax,
   keyValueBytesMax,
   operationsPerTransactionMax,
   transactionBytesMax,
 } from '../limits.ts';
+import { pathProblem } from '../state/path.ts';
+import { type Revision, sequenceSuffix } from '../state/revision.ts';
 import type { KeyCondition, KeyOperation, Transact } from './commands.ts';
-import { pathProblem } from './path.ts';
 
 /**
  * The reason to refuse the transaction, or undefined. Checks both lists, including the one that will not be executed.

@@ -3,12 +3,12 @@
  * is impossible.
  */
 import { type BrokerId, ErrorCode, type LeaderEpoch, outcome, type ProtocolOutcome } from '@ottla/base';
-import { isActive, noBroker } from '../brokers/broker.ts';
 import { hasCapability, levelOf, metadataFeature } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { replicasPerPartitionMax } from '../limits.ts';
 import type { PlanContext } from '../plan-context.ts';
-import type { PartitionState } from './partition.ts';
+import { isActive, noBroker } from '../state/broker.ts';
+import type { PartitionState } from '../state/partition.ts';
 import { placeReplicas } from './place.ts';
 import { replicaBrokers } from './replica-brokers.ts';
 

@@ -1,5 +1,5 @@
 import type { BrokerId } from '@ottla/base';
-import type { BrokerRegistration } from '../brokers/broker.ts';
+import type { BrokerRegistration } from '../state/broker.ts';
 
 interface Load {
   readonly rack: string | undefined;

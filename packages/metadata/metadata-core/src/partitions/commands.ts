@@ -1,5 +1,5 @@
 import type { BrokerEpoch, BrokerId, LeaderEpoch, PartitionIndex, ProtocolOutcome, TopicId } from '@ottla/base';
-import type { PartitionState } from './partition.ts';
+import type { PartitionState } from '../state/partition.ts';
 
 /** Adds partitions to topics. */
 export interface CreatePartitions {

@@ -4,8 +4,6 @@
  * become the leader.
  */
 import type { BrokerId, PartitionIndex } from '@ottla/base';
-import { isActive, noBroker } from '../brokers/broker.ts';
-import type { MissingLogs } from '../brokers/commands.ts';
 import { topicConfigDeclarations } from '../configs/topic-configs.ts';
 import { hasCapability } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
@@ -13,10 +11,11 @@ import { electionsPerCommandMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
+import { isActive, type MissingLogs, noBroker } from '../state/broker.ts';
+import { isSoleInSync, type PartitionState, replicaCountOf } from '../state/partition.ts';
 import type { ContinueElections, ContinueElectionsReply } from './election-commands.ts';
 import { type ElectionContext, ElectionRules } from './election-rules.ts';
 import { nextState } from './next-state.ts';
-import { isSoleInSync, type PartitionState, replicaCountOf } from './partition.ts';
 import { changeRecords } from './partition-records.ts';
 
 const { minInsyncReplicas } = topicConfigDeclarations;

@@ -1,15 +1,15 @@
 /** The configs of topics that decide which replicas can lead. */
 import type { BrokerId } from '@ottla/base';
 import { parseSetting } from '@ottla/base';
-import { isActive } from '../brokers/broker.ts';
-import { allBrokers, ConfigResourceType } from '../configs/config-resource.ts';
 import { topicConfigValue } from '../configs/effective-config.ts';
 import { topicConfigDeclarations } from '../configs/topic-configs.ts';
 import { hasCapability } from '../features/levels.ts';
 import { configOf, type MetadataImage } from '../image.ts';
 import type { PlanContext } from '../plan-context.ts';
+import { isActive } from '../state/broker.ts';
+import { allBrokers, ConfigResourceType } from '../state/config-resource.ts';
+import type { PartitionState } from '../state/partition.ts';
 import type { PartitionRules } from './next-state.ts';
-import type { PartitionState } from './partition.ts';
 
 const { flushPolicy, minInsyncReplicas, uncleanLeaderElectionEnable } = topicConfigDeclarations;
 

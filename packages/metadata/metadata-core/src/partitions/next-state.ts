@@ -3,8 +3,8 @@
  * computed here: the end of a reassignment, the eligible leaders (KIP-966), the leader and the epochs.
  */
 import type { BrokerId, LeaderEpoch } from '@ottla/base';
-import { noBroker } from '../brokers/broker.ts';
-import { type PartitionState, type Reassignment, replicaCountOf } from './partition.ts';
+import { noBroker } from '../state/broker.ts';
+import { type PartitionState, type Reassignment, replicaCountOf } from '../state/partition.ts';
 
 /**
  * The leader that is elected if several can lead. `online`: the current one. `preferred`: the first replica. `unclean`:

@@ -1,7 +1,7 @@
 import type { PartitionIndex, TopicId } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
 import type { MetadataRecord } from '../record.ts';
-import type { PartitionState } from './partition.ts';
+import type { PartitionState } from '../state/partition.ts';
 
 /**
  * The record with the complete state of a partition. Older versions do not know reassignments, and refuse the record

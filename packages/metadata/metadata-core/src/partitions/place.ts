@@ -3,7 +3,7 @@
  * partition are on as many racks as possible. The result depends only on the arguments.
  */
 import type { BrokerId } from '@ottla/base';
-import type { BrokerRegistration } from '../brokers/broker.ts';
+import type { BrokerRegistration } from '../state/broker.ts';
 
 export interface PlacementOptions {
   /** The brokers that can get replicas, at least `replicationFactor`. */

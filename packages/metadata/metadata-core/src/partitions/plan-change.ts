@@ -4,13 +4,13 @@
  * ISR can complete a reassignment. A leader that leaves the ISR hands the leadership over to another member.
  */
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
-import { isActive } from '../brokers/broker.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
+import { isActive } from '../state/broker.ts';
+import type { PartitionState } from '../state/partition.ts';
 import type { ChangePartition, ChangePartitionReply } from './commands.ts';
 import { ElectionRules } from './election-rules.ts';
 import { nextState } from './next-state.ts';
-import type { PartitionState } from './partition.ts';
 import { partitionRecord } from './partition-records.ts';
 
 export function planChangePartition(

@@ -1,12 +1,13 @@
 /** Plans elections on request, and the periodic election of preferred leaders. */
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
-import { noBroker } from '../brokers/broker.ts';
 import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { brokerConfigValue } from '../configs/effective-config.ts';
 import { type MetadataImage, topicByName } from '../image.ts';
 import { electionsPerBalanceMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
+import { noBroker } from '../state/broker.ts';
+import type { PartitionState } from '../state/partition.ts';
 import type {
   BalanceLeaders,
   BalanceLeadersReply,
@@ -16,7 +17,6 @@ import type {
 } from './election-commands.ts';
 import { ElectionRules } from './election-rules.ts';
 import { nextState } from './next-state.ts';
-import type { PartitionState } from './partition.ts';
 import { changeRecords, partitionRecord } from './partition-records.ts';
 
 export function planElectLeaders(

@@ -8,9 +8,9 @@ import { type MetadataImage, topicByName } from '../image.ts';
 import { itemsPerCommandMax, replicasPerPartitionMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
+import type { PartitionState, Reassignment } from '../state/partition.ts';
 import { ElectionRules } from './election-rules.ts';
 import { nextState, type PartitionChangeWanted } from './next-state.ts';
-import type { PartitionState, Reassignment } from './partition.ts';
 import { partitionRecord } from './partition-records.ts';
 import type { ReassignedPartition, ReassignPartitions, ReassignPartitionsReply } from './reassignment-commands.ts';
 

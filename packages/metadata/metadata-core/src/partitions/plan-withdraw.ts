@@ -3,10 +3,10 @@ import { type BrokerId, ErrorCode, type LeaderEpoch, outcome, type ProtocolOutco
 import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
+import type { PartitionState } from '../state/partition.ts';
 import type { WithdrawReplica, WithdrawReplicaReply } from './commands.ts';
 import { ElectionRules } from './election-rules.ts';
 import { nextState } from './next-state.ts';
-import type { PartitionState } from './partition.ts';
 import { partitionRecord } from './partition-records.ts';
 
 export function planWithdrawReplica(

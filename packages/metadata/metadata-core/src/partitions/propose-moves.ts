@@ -3,11 +3,11 @@
  * replicas, or evenly distributed replicas. The result depends only on the arguments.
  */
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
-import { isActive } from '../brokers/broker.ts';
 import { type MetadataImage, topicByName } from '../image.ts';
+import { isActive } from '../state/broker.ts';
+import type { PartitionState } from '../state/partition.ts';
 import { BrokerLoads } from './broker-loads.ts';
 import type { PartitionName } from './election-commands.ts';
-import type { PartitionState } from './partition.ts';
 import { rebalance } from './rebalance.ts';
 import { replicaBrokers } from './replica-brokers.ts';
 

@@ -1,8 +1,8 @@
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
-import { HeapBudget, partitionsHeapBytes } from '../heap/heap-budget.ts';
+import { HeapBudget, partitionsHeapBytes } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import { partitionsPerClusterMax, partitionsPerCommandMax, partitionsPerTopicMax } from '../limits.ts';
-import type { PartitionState } from './partition.ts';
+import type { PartitionState } from '../state/partition.ts';
 
 /** The reason to refuse a topic with `count` partitions, or undefined. */
 export function topicSizeProblem(count: number): ProtocolOutcome | undefined {

@@ -1,8 +1,8 @@
 /** The command that moves replicas to other brokers, and the partitions that are being moved. */
 import type { BrokerId, ProtocolOutcome } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
+import type { PartitionState } from '../state/partition.ts';
 import type { PartitionName } from './election-commands.ts';
-import type { PartitionState } from './partition.ts';
 
 /**
  * Begins reassignments, or cancels them (KIP-455). Each partition is independent. A reassignment replaces an earlier one

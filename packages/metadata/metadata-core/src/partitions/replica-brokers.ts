@@ -1,8 +1,8 @@
 import { parseSetting } from '@ottla/base';
-import type { BrokerRegistration } from '../brokers/broker.ts';
-import { allBrokers, ConfigResourceType } from '../configs/config-resource.ts';
 import { cordonedLogDirs } from '../configs/cordon-config.ts';
 import { configOf, type MetadataImage } from '../image.ts';
+import type { BrokerRegistration } from '../state/broker.ts';
+import { allBrokers, ConfigResourceType } from '../state/config-resource.ts';
 
 /** The registered brokers that may get new replicas. Some may not be active now. */
 export function replicaBrokers(image: MetadataImage): readonly BrokerRegistration[] {

@@ -1,9 +1,8 @@
-/** Plans and replays the allocation of producer ids. */
+/** Plans the allocation of producer ids. */
 import { ErrorCode, outcome, type ProducerId, success } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
 import { producerIdBlockSize } from '../limits.ts';
 import type { Plan } from '../plan-context.ts';
-import type { ProducerIdsReserved } from '../record.ts';
 import type { AllocateProducerIds, AllocateProducerIdsReply } from './commands.ts';
 
 export function planAllocateProducerIds(
@@ -21,8 +20,4 @@ export function planAllocateProducerIds(
     records: [{ kind: 'producerIdsReserved', nextProducerId }],
     reply: { outcome: success, firstProducerId, count: producerIdBlockSize },
   };
-}
-
-export function replayProducerIds(image: MetadataImage, record: ProducerIdsReserved): MetadataImage {
-  return { ...image, nextProducerId: Math.max(image.nextProducerId, record.nextProducerId) as ProducerId };
 }

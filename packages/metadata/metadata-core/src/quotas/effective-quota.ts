@@ -1,6 +1,6 @@
 /** The quota that applies to a client, with Kafka's order of precedence. Each limit is resolved independently. */
 import type { MetadataImage } from '../image.ts';
-import { type QuotaEntity, type QuotaPart, quotaKey } from './quota-entity.ts';
+import { type QuotaEntity, type QuotaPart, quotaKey } from '../state/quota-entity.ts';
 
 /**
  * A limit, and the clients that share it. If a part is undefined, clients with any value of that part share the limit.

@@ -1,6 +1,6 @@
 /** Finds quotas by their entities, for DescribeClientQuotas. */
 import type { MetadataImage } from '../image.ts';
-import type { ClientQuota, QuotaEntity, QuotaPart } from './quota-entity.ts';
+import type { ClientQuota, QuotaEntity, QuotaPart } from '../state/quota-entity.ts';
 
 /** A condition on one part of an entity: a name, the default (null), or any name (undefined). */
 export interface QuotaCondition {

@@ -1,13 +1,13 @@
 /** Plans changes of client quotas. */
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
-import { HeapBudget } from '../heap/heap-budget.ts';
-import { weighQuota } from '../heap/weights.ts';
+import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax, quotaEntitiesMax, quotaNameCharsMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { QuotaSet } from '../record.ts';
+import { type QuotaEntity, type QuotaPart, quotaKey } from '../state/quota-entity.ts';
+import { weighQuota } from '../state/weights.ts';
 import type { AlterQuotas, AlterQuotasReply, NamedQuotaPart, QuotaChangeAsked } from './commands.ts';
-import { type QuotaEntity, type QuotaPart, quotaKey } from './quota-entity.ts';
 import { quotaValueProblem } from './quota-names.ts';
 
 type Named = { readonly entity: QuotaEntity } | { readonly problem: string };

@@ -1,4 +1,4 @@
-import type { SchemaContent, SubjectSettings } from './registry.ts';
+import type { SchemaContent, SubjectSettings } from '../state/registry.ts';
 
 /** The error codes of Confluent's API. The first three digits are the HTTP status. */
 export const RegistryCode = {

@@ -1,9 +1,7 @@
 /** Plans a new version of a subject. */
 import type { MetadataImage } from '../image.ts';
 import { schemaIdMax, schemaIdsPerGeneration, versionsPerSubjectMax } from '../limits.ts';
-import { type AddVersion, type ChangeRegistryReply, RegistryCode, type RegistryRefusal } from './commands.ts';
-import type { RegistryRecord } from './records.ts';
-import { modeProblem, registryRefusal } from './refusals.ts';
+import type { RegistryRecord } from '../records/schemas.ts';
 import {
   type RegistryState,
   referrersOf,
@@ -13,7 +11,9 @@ import {
   schemasWith,
   subjectOf,
   versionOf,
-} from './registry.ts';
+} from '../state/registry.ts';
+import { type AddVersion, type ChangeRegistryReply, RegistryCode, type RegistryRefusal } from './commands.ts';
+import { modeProblem, registryRefusal } from './refusals.ts';
 
 export function planAddVersion(
   image: MetadataImage,

@@ -1,8 +1,9 @@
 /** Plans deletions of versions. A version is first deleted softly, and only then permanently. */
+
+import type { RegistryRecord } from '../records/schemas.ts';
+import { type RegistryState, referrersOf, type Subject, usesOf } from '../state/registry.ts';
 import { latestVersion, type RegistryChanged, RegistryCode, type RegistryRefusal } from './commands.ts';
-import type { RegistryRecord } from './records.ts';
 import { readOnlyProblem, registryRefusal, subjectNotFound, versionNotFound } from './refusals.ts';
-import { type RegistryState, referrersOf, type Subject, usesOf } from './registry.ts';
 
 type Planned = { readonly records: readonly RegistryRecord[]; readonly reply: RegistryChanged } | RegistryRefusal;
 

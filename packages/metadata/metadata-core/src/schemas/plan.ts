@@ -1,10 +1,20 @@
 /** Plans the changes of the schema registry. The leader alone assigns ids and versions, so they are unique. */
 import { levelProblem } from '../features/levels.ts';
-import { HeapBudget } from '../heap/heap-budget.ts';
-import { weighSchemas } from '../heap/weights.ts';
+import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import { registryBytesMax, registryHeapShare } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
+import type { RegistryRecord } from '../records/schemas.ts';
+import { replayRegistry } from '../replay/schemas.ts';
+import {
+  type RegistryState,
+  type Subject,
+  type SubjectSettings,
+  settingsInEffect,
+  subjectOf,
+  wholeRegistry,
+} from '../state/registry.ts';
+import { weighSchemas } from '../state/weights.ts';
 import {
   type ChangeRegistry,
   type ChangeRegistryReply,
@@ -14,17 +24,7 @@ import {
 } from './commands.ts';
 import { planAddVersion } from './plan-add.ts';
 import { planDeleteSubject, planDeleteVersion } from './plan-delete.ts';
-import type { RegistryRecord } from './records.ts';
 import { readOnlyProblem, registryRefusal, subjectNameProblem } from './refusals.ts';
-import {
-  type RegistryState,
-  type Subject,
-  type SubjectSettings,
-  settingsInEffect,
-  subjectOf,
-  wholeRegistry,
-} from './registry.ts';
-import { replayRegistry } from './replay.ts';
 
 type Planned = { readonly records: readonly RegistryRecord[]; readonly reply: ChangeRegistryReply } | RegistryRefusal;
 

@@ -1,7 +1,7 @@
 /** The refusals that both the leader's plan and the node of a request give. */
 import { subjectCharsMax } from '../limits.ts';
+import { type RegistryState, settingsInEffect, wholeRegistry } from '../state/registry.ts';
 import { latestVersion, RegistryCode, type RegistryRefusal } from './commands.ts';
-import { type RegistryState, settingsInEffect, wholeRegistry } from './registry.ts';
 
 export function registryRefusal(code: RegistryCode, message: string): RegistryRefusal {
   return { kind: 'refused', code, message };

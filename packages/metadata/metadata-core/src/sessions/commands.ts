@@ -1,5 +1,5 @@
 import type { ProtocolOutcome } from '@ottla/base';
-import type { SessionEnd, SessionId } from './session.ts';
+import type { SessionEnd, SessionId } from '../state/session.ts';
 
 /** Opens a session. */
 export interface OpenSession {

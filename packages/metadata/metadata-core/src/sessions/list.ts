@@ -1,7 +1,8 @@
 /** Lists sessions and counts their keys and candidacies. */
-import { sortable } from '../coordination/revision.ts';
+
 import type { MetadataImage } from '../image.ts';
-import type { SessionId, SessionState } from './session.ts';
+import { sortable } from '../state/revision.ts';
+import type { SessionId, SessionState } from '../state/session.ts';
 
 /** The first sessions with ids above `after`, in the order of their ids. */
 export function sessionsBehind(

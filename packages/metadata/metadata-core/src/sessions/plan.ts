@@ -1,11 +1,8 @@
 /** Plans the start and the end of sessions. */
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { fencingRecords } from '../brokers/fence.ts';
-import { holdingCount } from '../coordination/coordination-state.ts';
-import { nextRevision, type Revision } from '../coordination/revision.ts';
 import { hasCapability, levelProblem } from '../features/levels.ts';
-import { HeapBudget } from '../heap/heap-budget.ts';
-import { weighSession } from '../heap/weights.ts';
+import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import {
   holdingsPerCommandMax,
@@ -16,10 +13,12 @@ import {
   sessionTimeoutMsMin,
 } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
+import type { SessionEnded } from '../records/sessions.ts';
+import { holdingCount } from '../state/coordination-state.ts';
+import { nextRevision, type Revision } from '../state/revision.ts';
+import { brokerOwnerStart, type SessionId, sessionGone } from '../state/session.ts';
+import { weighSession } from '../state/weights.ts';
 import type { EndSessions, EndSessionsReply, OpenSession, OpenSessionReply } from './commands.ts';
-import type { SessionEnded } from './records.ts';
-import { brokerOwnerStart, type SessionId } from './session.ts';
-import { sessionGone } from './session-gone.ts';
 
 export function planOpenSession(
   image: MetadataImage,

@@ -12,21 +12,21 @@ import {
 } from '@ottla/base';
 import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { configConflict, configValueProblem } from '../configs/check-config.ts';
-import { ConfigResourceType } from '../configs/config-resource.ts';
 import { brokerConfigValue } from '../configs/effective-config.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
-import { weighConfig, weighTopic } from '../heap/weights.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax } from '../limits.ts';
 import { type Assigned, assignByHand, assignByPlacement } from '../partitions/assign.ts';
-import type { PartitionState } from '../partitions/partition.ts';
 import { clusterSizeProblem, replicasOf, topicSizeProblem } from '../partitions/quantity.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
+import { ConfigResourceType } from '../state/config-resource.ts';
+import type { PartitionState } from '../state/partition.ts';
+import { foldTopicName, repeatedNames, topicNameProblem } from '../state/topic-name.ts';
+import { weighConfig, weighTopic } from '../state/weights.ts';
 import type { CreatedTopic, CreateTopics, CreateTopicsReply, NewTopic } from './commands.ts';
 import { withReplication } from './default-replication.ts';
-import { foldTopicName, repeatedNames, topicNameProblem } from './topic-name.ts';
 
 export function planCreateTopics(
   image: MetadataImage,

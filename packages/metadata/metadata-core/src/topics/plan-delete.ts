@@ -6,8 +6,8 @@ import { type MetadataImage, topicByName } from '../image.ts';
 import { itemsPerCommandMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
+import type { TopicState } from '../state/topic.ts';
 import type { DeletedTopic, DeleteTopics, DeleteTopicsReply, TopicReference } from './commands.ts';
-import type { TopicState } from './topic.ts';
 
 export function planDeleteTopics(
   image: MetadataImage,

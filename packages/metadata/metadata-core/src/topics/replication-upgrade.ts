@@ -1,11 +1,11 @@
 /** Gives an internal topic with one replica the replication that it would have if it was created now. */
-import type { IncrementalAlterConfigs } from '../configs/commands.ts';
-import { ConfigResourceType } from '../configs/config-resource.ts';
+import type { IncrementalAlterConfigs } from '../config-changes/commands.ts';
 import { topicConfigDeclarations } from '../configs/topic-configs.ts';
 import { configOf, type MetadataImage, topicByName } from '../image.ts';
 import { proposeMoves } from '../partitions/propose-moves.ts';
 import type { ReassignPartitions } from '../partitions/reassignment-commands.ts';
 import type { PlanContext } from '../plan-context.ts';
+import { ConfigResourceType } from '../state/config-resource.ts';
 import { withReplication } from './default-replication.ts';
 
 /**

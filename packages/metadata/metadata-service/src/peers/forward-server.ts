@@ -25,7 +25,7 @@ import {
   metadataPeersService,
 } from '@ottla/rpc';
 import { forwardFrameBytesMax, forwardsPerStreamMax } from '../limits.ts';
-import type { Result } from '../service/command-gate.ts';
+import type { Result } from '../result.ts';
 import { endsOf, type SizedEnd } from './wire/ends.ts';
 import { decodeLeaderCommand, type LeaderCommand } from './wire/leader-command.ts';
 

@@ -40,7 +40,7 @@ import {
 } from '../limits.ts';
 import type { Leadership } from '../log/replicated-log.ts';
 import type { Removal } from '../probes/removal-check.ts';
-import type { Result } from '../service/command-gate.ts';
+import type { Result } from '../result.ts';
 import { LeaderLink, PingLimit } from './leader-link.ts';
 import { type LeaderRequest, noLeaderResult, wasNotLeader } from './leader-request.ts';
 import { ReadBack } from './read-back.ts';

@@ -24,7 +24,7 @@ import {
   leaderPingsUnansweredMost,
   retiredLinkMsMax,
 } from '../limits.ts';
-import type { Result } from '../service/command-gate.ts';
+import type { Result } from '../result.ts';
 import { KeepAliveBatches } from './keep-alive-batches.ts';
 import { type LeaderRequest, unknownEnd } from './leader-request.ts';
 import { ReplyParts } from './reply-parts.ts';

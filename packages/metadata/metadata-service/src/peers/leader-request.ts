@@ -1,6 +1,6 @@
 /** A request that the metadata leader performs, locally or on another node. */
 import { ErrorCode, outcome } from '@ottla/base';
-import type { Result } from '../service/command-gate.ts';
+import type { Result } from '../result.ts';
 import type { LeaderCommand } from './wire/leader-command.ts';
 import type { WireValue } from './wire/wire-value.ts';
 

@@ -1,6 +1,6 @@
 /** Replies that wait until the local image contains their change, so that clients can read their own writes. */
 import type { MetadataOffset } from '@ottla/base';
-import type { Result } from '../service/command-gate.ts';
+import type { Result } from '../result.ts';
 import { type LeaderRequest, unknownEnd } from './leader-request.ts';
 
 type Committed = Extract<Result, { readonly kind: 'committed' }>;

@@ -2,7 +2,7 @@
 import { ErrorCode, type MetadataOffset, outcome } from '@ottla/base';
 import type { MetadataReply } from '@ottla/metadata-core';
 import type { ForwardedEnd, ForwardedOutcome, ForwardedReply } from '@ottla/rpc';
-import type { Result } from '../service/command-gate.ts';
+import type { Result } from '../result.ts';
 import { unknownEnd } from './leader-request.ts';
 import { decodeValue, UnreadableError } from './wire/wire-value.ts';
 

@@ -1,7 +1,6 @@
 /** Serves requests of nodes that are only brokers to join the quorum as learners. The metadata leader decides. */
 import { ErrorCode, outcome, type ProtocolOutcome, type RpcRegistration } from '@ottla/base';
 import { learnersService, serveUnary } from '@ottla/rpc';
-import type { JoiningNode } from '../quorum/learner-admission.ts';
 
 export interface LearnersServerOptions {
   readonly clusterId: string;
@@ -16,4 +15,13 @@ export function learnersServer({ clusterId: own, join }: LearnersServerOptions):
       clusterId === own ? await join({ id: nodeId, address, isNew }) : outcome(ErrorCode.INCONSISTENT_CLUSTER_ID);
     return { errorCode: code, message };
   });
+}
+
+/** A node that wants to join as a learner. */
+export interface JoiningNode {
+  readonly id: number;
+  /** The address of its peer port for the other nodes, `host:port`. */
+  readonly address: string;
+  /** Its data directory has no metadata yet. */
+  readonly isNew: boolean;
 }

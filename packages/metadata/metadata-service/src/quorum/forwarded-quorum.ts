@@ -3,8 +3,8 @@ import { ErrorCode, type ProtocolOutcome } from '@ottla/base';
 import type { LocalQuorum, MemberChange, QuorumAccess, QuorumDescription, SnapshotTaken } from '@ottla/metadata-core';
 import type { Forwarder } from '../peers/forwarder.ts';
 import type { QuorumCommand } from '../peers/wire/leader-command.ts';
-import type { Result } from '../service/command-gate.ts';
-import type { JoiningNode } from './learner-admission.ts';
+import type { JoiningNode } from '../probes/learners-server.ts';
+import type { Result } from '../result.ts';
 import type { OwnQuorum } from './own-quorum.ts';
 
 export class ForwardedQuorum implements QuorumAccess {

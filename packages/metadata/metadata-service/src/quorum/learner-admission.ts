@@ -10,15 +10,7 @@ import type { MetadataImage } from '@ottla/metadata-core';
 import { isVoter, membersOf, type NodeId } from '@ottla/raft-core';
 import { partitionsNamedMax } from '../limits.ts';
 import type { LogMember } from '../log/replicated-log.ts';
-
-/** A node that wants to join as a learner. */
-export interface JoiningNode {
-  readonly id: number;
-  /** The address of its peer port for the other nodes, `host:port`. */
-  readonly address: string;
-  /** Its data directory has no metadata yet. */
-  readonly isNew: boolean;
-}
+import type { JoiningNode } from '../probes/learners-server.ts';
 
 export interface LearnerAdmissionOptions {
   /** This node as a member, if it is the leader. */

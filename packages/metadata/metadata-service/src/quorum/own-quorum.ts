@@ -21,9 +21,10 @@ import type {
 import { membersOf, type NodeId } from '@ottla/raft-core';
 import { memberSilenceMsMax, newMemberAnswerMsMax, transferMsMax, transferPollMs } from '../limits.ts';
 import type { LogMember, ReplicatedLog } from '../log/replicated-log.ts';
+import type { JoiningNode } from '../probes/learners-server.ts';
 import { probePeer } from '../probes/probe-peer.ts';
 import { describeQuorum, localQuorum } from './describe-quorum.ts';
-import { admitLearner, type JoiningNode } from './learner-admission.ts';
+import { admitLearner } from './learner-admission.ts';
 import { MemberChanges } from './member-changes.ts';
 
 export interface OwnQuorumOptions {

@@ -36,10 +36,10 @@ import {
   rememberedReply,
   replayAll,
   requestDone,
-  type SubmitResult,
 } from '@ottla/metadata-core';
 import { bytesInFlightMax, commandsInFlightMax, requestIdCharsMax } from '../limits.ts';
 import type { ProposalResult, ReplicatedLog, Term } from '../log/replicated-log.ts';
+import type { Result } from '../result.ts';
 import type { CommittedState } from './committed-state.ts';
 import { ProposalBatcher } from './proposal-batcher.ts';
 import { RequestMemory } from './request-memory.ts';
@@ -56,9 +56,6 @@ export interface CommandGateOptions {
   /** Why all commands are refused; undefined while the service is running. */
   readonly closed: () => ProtocolOutcome | undefined;
 }
-
-/** The result of a command. */
-export type Result = SubmitResult<MetadataReply>;
 
 export class CommandGate {
   readonly #options: CommandGateOptions;

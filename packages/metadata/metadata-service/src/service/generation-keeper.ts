@@ -11,7 +11,7 @@ import type { BeginGeneration, BeginGenerationReply, MetadataImage } from '@ottl
 import { isVoter, membersOf } from '@ottla/raft-core';
 import { generationCheckMs } from '../limits.ts';
 import { queryMembers } from '../probes/query-members.ts';
-import type { Result } from './command-gate.ts';
+import type { Result } from '../result.ts';
 import type { MetadataPeers, MetadataServiceOptions } from './service-options.ts';
 
 interface GenerationKeeperOptions extends Pick<MetadataServiceOptions, 'log' | 'platform' | 'peers' | 'generation'> {

@@ -1,7 +1,7 @@
 /** The request for the remaining times of sessions: the answer of the leader, and its conversion by the node that asked. */
 import { ErrorCode, outcome } from '@ottla/base';
 import type { TimeLeftQuery, TimeLeftReply } from '../peers/wire/leader-command.ts';
-import type { Result } from '../service/command-gate.ts';
+import type { Result } from '../result.ts';
 import type { SessionKeeper } from './session-keeper.ts';
 
 /** Refuses with NOT_CONTROLLER if this node is not the leader; then the current leader is asked. */

@@ -18,7 +18,7 @@ import { forwardServer } from '../../src/peers/forward-server.ts';
 import { LeaderLink, PingLimit } from '../../src/peers/leader-link.ts';
 import type { LeaderRequest } from '../../src/peers/leader-request.ts';
 import { encodeLeaderCommand } from '../../src/peers/wire/leader-command.ts';
-import type { Result } from '../../src/service/command-gate.ts';
+import type { Result } from '../../src/result.ts';
 
 const place = { host: 'leader', port: 1 };
 const listening = { messageBytesMax: 10_000_000, streamsPerConnectionMax: 8, connectionsMax: 8 };

@@ -12,7 +12,7 @@ import { ReplyParts } from '../../src/peers/reply-parts.ts';
 import { endsOf } from '../../src/peers/wire/ends.ts';
 import { decodeLeaderCommand, encodeLeaderCommand, type LeaderCommand } from '../../src/peers/wire/leader-command.ts';
 import { decodeValue, encodeValue, UnreadableError, type WireValue } from '../../src/peers/wire/wire-value.ts';
-import type { Result } from '../../src/service/command-gate.ts';
+import type { Result } from '../../src/result.ts';
 import { commandOf, kindsOfCommands, replyOf } from './arbitraries.ts';
 
 /**

@@ -5,7 +5,7 @@ import type { NodeId } from '@ottla/raft-core';
 import { type ForwardHello, type ForwardResponse, metadataPeersService } from '@ottla/rpc';
 import { createSeededRandomness, withSeeds } from '@ottla/testing';
 import { expect, test } from 'vitest';
-import type { Result } from '../../src/service/command-gate.ts';
+import type { Result } from '../../src/result.ts';
 import { ServiceCluster, type ServiceClusterOptions } from './service-cluster.ts';
 
 const three = [1, 2, 3];

@@ -9,8 +9,8 @@ import {
 } from '@ottla/metadata-core';
 import type { NodeId, RaftStatus } from '@ottla/raft-core';
 import { expect, test } from 'vitest';
+import type { JoiningNode } from '../../src/probes/learners-server.ts';
 import { ForwardedQuorum } from '../../src/quorum/forwarded-quorum.ts';
-import type { JoiningNode } from '../../src/quorum/learner-admission.ts';
 import { create, register, ServiceCluster, type ServiceClusterOptions } from './service-cluster.ts';
 
 const three = [1, 2, 3];

@@ -4,15 +4,15 @@ import { campaignSpacingTicks, suspicionTicks } from '../limits.ts';
 import { isVoter } from '../membership/membership.ts';
 import { verdictOf } from '../membership/quorum.ts';
 import type { PreVote, PreVoteReply, Vote, VoteReply } from '../messages/message.ts';
-import { send, sendIn } from '../messages/send.ts';
-import type { RaftState } from '../node/raft-state.ts';
+import type { RaftState } from '../state/raft-state.ts';
+import { send, sendIn } from '../state/send.ts';
 import {
   becomeCandidate,
   becomeFollower,
   becomeLeader,
   becomePreCandidate,
   resetElectionTimer,
-} from '../node/roles.ts';
+} from '../transitions/roles.ts';
 
 /**
  * Whether this node may campaign. Learners, removed nodes and nodes with `abstains` may not. A voter of the last

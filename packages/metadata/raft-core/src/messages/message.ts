@@ -4,7 +4,7 @@
  */
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import type { Entry, Place } from '../log/entry.ts';
-import type { Snapshot } from '../snapshot/snapshot.ts';
+import type { Snapshot } from '../log/snapshot.ts';
 
 interface Envelope {
   readonly from: NodeId;

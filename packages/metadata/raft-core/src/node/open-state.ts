@@ -2,14 +2,14 @@
 import { higher, noIndex, type Term } from '../ids.ts';
 import { Durability } from '../log/durability.ts';
 import { RaftLog } from '../log/raft-log.ts';
+import type { Snapshot } from '../log/snapshot.ts';
 import { MembershipHistory } from '../membership/membership-history.ts';
-import { ForwardedReads } from '../reading/waiting-reads.ts';
 import type { RaftRules } from '../rules/raft-rules.ts';
-import type { Snapshot } from '../snapshot/snapshot.ts';
-import { type RaftOptions, settingsOf } from './options.ts';
-import { Outbox } from './outbox.ts';
-import type { PendingEffects, RaftState } from './raft-state.ts';
-import { resetElectionTimer } from './roles.ts';
+import { type RaftOptions, settingsOf } from '../state/options.ts';
+import { Outbox } from '../state/outbox.ts';
+import type { PendingEffects, RaftState } from '../state/raft-state.ts';
+import { ForwardedReads } from '../state/waiting-reads.ts';
+import { resetElectionTimer } from '../transitions/roles.ts';
 import { checkStoredState, type StoredState, splitAtBase } from './stored-state.ts';
 
 export function openState(options: RaftOptions, stored: StoredState, rules: RaftRules): RaftState {

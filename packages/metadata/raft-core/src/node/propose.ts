@@ -1,8 +1,8 @@
 /** Proposals to the leader: commands, membership changes and leadership transfers, with the reasons for a refusal. */
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import { isJoint, isValidTarget, type MembershipTarget, membershipOf, membersOf } from '../membership/membership.ts';
-import { appendAsLeader } from '../replication/change-log.ts';
-import { hasCommittedInOwnTerm, type RaftState } from './raft-state.ts';
+import { hasCommittedInOwnTerm, type RaftState } from '../state/raft-state.ts';
+import { appendAsLeader } from '../transitions/change-log.ts';
 
 /**
  * `accepted`: the leader has appended the entry. It is committed if `Ready.committed` contains an entry with this index

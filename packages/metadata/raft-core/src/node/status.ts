@@ -1,9 +1,9 @@
 /** The public state of a node. */
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import type { Membership } from '../membership/membership.ts';
-import type { Progress } from '../replication/progress.ts';
-import type { RaftState } from './raft-state.ts';
-import type { Role } from './ready.ts';
+import type { Progress } from '../state/progress.ts';
+import type { RaftState } from '../state/raft-state.ts';
+import type { Role } from '../state/ready.ts';
 
 export interface RaftStatus {
   readonly id: NodeId;

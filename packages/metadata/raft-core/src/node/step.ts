@@ -10,14 +10,14 @@ import {
   startElection,
 } from '../election/election.ts';
 import type { Append, CommitNotice, Heartbeat, Message, SnapshotChunk, TimeoutNow } from '../messages/message.ts';
-import { send } from '../messages/send.ts';
 import { confirmReads, onReadReply, onReadRequest } from '../reading/read.ts';
 import { onAppend, onCommitNotice, onHeartbeat } from '../replication/follow.ts';
 import { onAppendAccepted, onAppendRejected, onHeartbeatReply } from '../replication/lead.ts';
+import { onSnapshotReply } from '../replication/send-chunks.ts';
 import { onSnapshotChunk } from '../snapshot/receive-chunks.ts';
-import { onSnapshotReply } from '../snapshot/send-chunks.ts';
-import type { LeaderState, RaftState } from './raft-state.ts';
-import { becomeFollower, resetElectionTimer } from './roles.ts';
+import type { LeaderState, RaftState } from '../state/raft-state.ts';
+import { send } from '../state/send.ts';
+import { becomeFollower, resetElectionTimer } from '../transitions/roles.ts';
 
 type OfLeader = Append | Heartbeat | CommitNotice | SnapshotChunk;
 type ToLeader = Extract<Message, { kind: 'appendAccepted' | 'appendRejected' | 'heartbeatReply' | 'snapshotReply' }>;

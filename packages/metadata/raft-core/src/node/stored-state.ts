@@ -2,8 +2,8 @@
 import { OttlaError } from '@ottla/base';
 import { plus } from '../ids.ts';
 import type { Entry, Place } from '../log/entry.ts';
-import type { Snapshot } from '../snapshot/snapshot.ts';
-import type { HardState } from './ready.ts';
+import type { Snapshot } from '../log/snapshot.ts';
+import type { HardState } from '../state/ready.ts';
 
 export interface StoredState {
   readonly hardState: HardState;

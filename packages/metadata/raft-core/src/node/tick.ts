@@ -1,12 +1,12 @@
 /** Handles a tick: timeouts and heartbeats are counted in ticks. Only the shell knows how long a tick is. */
 import { campaign } from '../election/election.ts';
 import { reachedByQuorum } from '../membership/quorum.ts';
-import { refuseForwardedReads } from '../reading/refuse-reads.ts';
 import { sendHeartbeats, suspectLosses } from '../replication/send-appends.ts';
-import { suspectStall } from '../snapshot/send-chunks.ts';
-import type { LeaderState, RaftState } from './raft-state.ts';
-import { becomeFollower } from './roles.ts';
-import { isHeldUpByDisk, stepDown } from './step-down.ts';
+import { suspectStall } from '../replication/send-chunks.ts';
+import type { LeaderState, RaftState } from '../state/raft-state.ts';
+import { refuseForwardedReads } from '../transitions/refuse-reads.ts';
+import { becomeFollower } from '../transitions/roles.ts';
+import { isHeldUpByDisk, stepDown } from '../transitions/step-down.ts';
 
 export function onTick(raft: RaftState): void {
   raft.now += 1;

@@ -1,11 +1,11 @@
 /** The end of a turn: collects the outputs of all inputs since the last turn. */
 import { type LogIndex, lower, plus } from '../ids.ts';
 import { bytesOf, type Entry } from '../log/entry.ts';
-import { send } from '../messages/send.ts';
 import { serveReads } from '../reading/read.ts';
 import { sendAppends } from '../replication/send-appends.ts';
-import type { LeaderState, RaftState } from './raft-state.ts';
-import type { HardState, Ready, Write } from './ready.ts';
+import type { LeaderState, RaftState } from '../state/raft-state.ts';
+import type { HardState, Ready, Write } from '../state/ready.ts';
+import { send } from '../state/send.ts';
 
 type StateMachineOutputs = Pick<Ready, 'chunks' | 'verify' | 'restore' | 'committed' | 'reads'>;
 

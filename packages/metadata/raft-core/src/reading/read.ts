@@ -4,11 +4,11 @@
  */
 import { reachedByQuorum } from '../membership/quorum.ts';
 import type { ReadReply, ReadRequest } from '../messages/message.ts';
-import { send } from '../messages/send.ts';
-import { hasCommittedInOwnTerm, type LeaderState, type RaftState } from '../node/raft-state.ts';
 import { sendHeartbeats } from '../replication/send-appends.ts';
-import { refuseForwardedReads, refuseRead } from './refuse-reads.ts';
-import type { ConfirmedRead } from './waiting-reads.ts';
+import { hasCommittedInOwnTerm, type LeaderState, type RaftState } from '../state/raft-state.ts';
+import { send } from '../state/send.ts';
+import type { ConfirmedRead } from '../state/waiting-reads.ts';
+import { refuseForwardedReads, refuseRead } from '../transitions/refuse-reads.ts';
 
 /** `accepted`: a later `Ready` contains the outcome of `read`. */
 export type ReadResult =

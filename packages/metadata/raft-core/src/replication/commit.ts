@@ -5,9 +5,9 @@
 import { type LogIndex, lower, noIndex } from '../ids.ts';
 import { isJoint, isVoter, withoutOutgoing } from '../membership/membership.ts';
 import { reachedByQuorum } from '../membership/quorum.ts';
-import { hasCommittedInOwnTerm, type LeaderState, type RaftState } from '../node/raft-state.ts';
-import { stepDown } from '../node/step-down.ts';
-import { appendAsLeader, recipientsOf } from './change-log.ts';
+import { hasCommittedInOwnTerm, type LeaderState, type RaftState } from '../state/raft-state.ts';
+import { appendAsLeader, recipientsOf } from '../transitions/change-log.ts';
+import { stepDown } from '../transitions/step-down.ts';
 import { sendTo } from './send-appends.ts';
 
 /** As follower: advances the commit index to the leader's, at most to the end of the log. */

@@ -2,9 +2,9 @@
 import { higher, type LogIndex, lower, plus } from '../ids.ts';
 import type { Entry } from '../log/entry.ts';
 import type { Append, CommitNotice, Heartbeat } from '../messages/message.ts';
-import { send } from '../messages/send.ts';
-import type { RaftState } from '../node/raft-state.ts';
-import { appendEntry, truncateFrom } from './change-log.ts';
+import type { RaftState } from '../state/raft-state.ts';
+import { send } from '../state/send.ts';
+import { appendEntry, truncateFrom } from '../transitions/change-log.ts';
 import { commitTo } from './commit.ts';
 
 /** Raft Figure 2, AppendEntries, for a message of the current term. Only this function compares the two logs. */

@@ -1,9 +1,9 @@
 /** The leader's part of log replication: it handles the responses of followers. */
 import { higher, lower, noIndex, plus } from '../ids.ts';
 import type { AppendAccepted, AppendRejected, HeartbeatReply } from '../messages/message.ts';
-import type { LeaderState, RaftState } from '../node/raft-state.ts';
+import { type Progress, probeFrom, replicateFrom } from '../state/progress.ts';
+import type { LeaderState, RaftState } from '../state/raft-state.ts';
 import { advanceCommit } from './commit.ts';
-import { type Progress, probeFrom, replicateFrom } from './progress.ts';
 
 export function onAppendAccepted(raft: RaftState, leader: LeaderState, reply: AppendAccepted): void {
   const progress = leader.progress.get(reply.from);

@@ -1,10 +1,10 @@
 /** Sends log entries to the followers, once per turn, up to the limit of entries in flight. */
 import { higher, lower, plus } from '../ids.ts';
 import { bytesOf, type Entry, type Place } from '../log/entry.ts';
-import { send } from '../messages/send.ts';
-import type { LeaderState, RaftState } from '../node/raft-state.ts';
-import { sendChunks } from '../snapshot/send-chunks.ts';
-import { type Progress, probeFrom, transferSnapshot } from './progress.ts';
+import { type Progress, probeFrom, transferSnapshot } from '../state/progress.ts';
+import type { LeaderState, RaftState } from '../state/raft-state.ts';
+import { send } from '../state/send.ts';
+import { sendChunks } from './send-chunks.ts';
 
 export function sendAppends(raft: RaftState, leader: LeaderState): void {
   for (const progress of leader.progress.values()) sendTo(raft, progress);

@@ -1,12 +1,12 @@
 /** Receives a snapshot: stores its chunks, requests a check of the whole, and then installs it atomically. */
 import type { LogIndex } from '../ids.ts';
+import type { Snapshot } from '../log/snapshot.ts';
 import type { SnapshotChunk } from '../messages/message.ts';
-import { send } from '../messages/send.ts';
-import type { RaftState } from '../node/raft-state.ts';
-import { replaceLog } from '../replication/change-log.ts';
 import { commitTo } from '../replication/commit.ts';
-import { IncomingSnapshot } from './incoming-snapshot.ts';
-import type { Snapshot } from './snapshot.ts';
+import { IncomingSnapshot } from '../state/incoming-snapshot.ts';
+import type { RaftState } from '../state/raft-state.ts';
+import { send } from '../state/send.ts';
+import { replaceLog } from '../transitions/change-log.ts';
 
 /** Handles a chunk of the current leader (Raft §7, Figure 13). */
 export function onSnapshotChunk(raft: RaftState, chunk: SnapshotChunk): void {

@@ -1,9 +1,9 @@
 /** Snapshots of this node's own state, and the part of the log that is kept after them. */
 import { assert } from '@ottla/base';
 import { higher, type LogIndex, lower, plus } from '../ids.ts';
-import type { RaftState } from '../node/raft-state.ts';
+import type { Snapshot } from '../log/snapshot.ts';
 import { isResponsive } from '../replication/send-appends.ts';
-import type { Snapshot } from './snapshot.ts';
+import type { RaftState } from '../state/raft-state.ts';
 
 /**
  * Index, term and membership for a snapshot of the state after entry `index`. The caller adds `bytes`. Undefined if

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { FlightWindow } from '../../src/replication/flight-window.ts';
+import { FlightWindow } from '../../src/state/flight-window.ts';
 import { indexOf, LoneNode } from '../cluster/lone-node.ts';
 
 it('the window limits the messages and bytes in flight until they are confirmed', () => {

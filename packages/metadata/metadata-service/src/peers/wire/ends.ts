@@ -1,7 +1,7 @@
 /** Encodes the result of a forwarded command. A large reply is cut into pieces, so that no message is too large. */
 import type { ForwardedEnd } from '@ottla/rpc';
 import { forwardFrameBytesMax } from '../../limits.ts';
-import type { Result } from '../../service/command-gate.ts';
+import type { Result } from '../../result.ts';
 import { encodeValue } from './wire-value.ts';
 
 /** `bytes` is the approximate encoded size. */

@@ -4,7 +4,7 @@
  */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { MemberChange, MetadataCommand, SessionId } from '@ottla/metadata-core';
-import type { JoiningNode } from '../../quorum/learner-admission.ts';
+import type { JoiningNode } from '../../probes/learners-server.ts';
 import { type Check, fields, flag, integer, list, one, text } from './check.ts';
 import { commandChecks } from './command-checks.ts';
 import { decodeValue, encodeValue, UnreadableError, type WireValue } from './wire-value.ts';

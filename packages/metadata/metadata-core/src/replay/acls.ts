@@ -1,0 +1,9 @@
+import type { MetadataImage } from '../image.ts';
+import type { AclSet } from '../records/acls.ts';
+import { aclKey } from '../state/acl.ts';
+
+export function replayAclSet(image: MetadataImage, { acl, present }: AclSet): MetadataImage {
+  const key = aclKey(acl);
+  if (!present) return { ...image, acls: image.acls.delete(key) };
+  return image.acls.has(key) ? image : { ...image, acls: image.acls.set(key, acl) };
+}

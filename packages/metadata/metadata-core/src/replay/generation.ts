@@ -1,0 +1,42 @@
+import type { LeaderEpoch, ProducerId } from '@ottla/base';
+import type { MetadataImage } from '../image.ts';
+import { leaderEpochsPerGeneration } from '../limits.ts';
+import type { GenerationBegun, GenerationReached } from '../records/generation.ts';
+import { atRevision, type CoordinationState, noCoordination, withKey } from '../state/coordination-state.ts';
+
+/**
+ * Keeps only keys without a session. Partition logs may be newer than the restored metadata. They refuse a leader epoch
+ * below their own, and treat the first batch of a known producer id as a duplicate. So leader epochs and producer ids
+ * also continue above all earlier ones.
+ */
+export function replayGenerationBegun(image: MetadataImage, record: GenerationBegun): MetadataImage {
+  const { generation, revision } = record;
+  if (generation <= image.generation.number) return image;
+  let coordination: CoordinationState = atRevision(noCoordination, image.coordination.revision);
+  for (const key of image.coordination.keys.values())
+    if (key.session === undefined) coordination = withKey(coordination, key);
+  return {
+    ...withLaterEpochs(image),
+    // The revision is computed from the time. A cluster never allocates more producer ids than revisions.
+    nextProducerId: Math.max(image.nextProducerId, revision) as ProducerId,
+    coordination: atRevision(coordination, revision),
+    generation: { number: generation, due: Math.max(generation, image.generation.due) },
+  };
+}
+
+function withLaterEpochs(image: MetadataImage): MetadataImage {
+  let { topics } = image;
+  for (const topic of image.topics.values()) {
+    const partitions = topic.partitions.map((state) => ({
+      ...state,
+      leaderEpoch: (state.leaderEpoch + leaderEpochsPerGeneration) as LeaderEpoch,
+      partitionEpoch: state.partitionEpoch + 1,
+    }));
+    topics = topics.set(topic.id, { ...topic, partitions });
+  }
+  return { ...image, topics };
+}
+
+export function replayGenerationReached(image: MetadataImage, record: GenerationReached): MetadataImage {
+  return { ...image, generation: { number: record.generation, due: record.due } };
+}

@@ -1,0 +1,34 @@
+import type { MetadataImage } from '../image.ts';
+import type { TopicCreated, TopicDeleted } from '../record.ts';
+import { ConfigResourceType, configKey } from '../state/config-resource.ts';
+import { withDeleted } from '../state/deleted-topics.ts';
+import { foldTopicName } from '../state/topic-name.ts';
+
+/** Adds a topic. Ignored if its id or name exists. Plans never create such a record. */
+export function replayTopicCreated(image: MetadataImage, record: TopicCreated): MetadataImage {
+  const { topicId, name } = record;
+  if (image.topics.has(topicId) || image.topicIds.has(name)) return image;
+  return {
+    ...image,
+    topics: image.topics.set(topicId, { id: topicId, name, partitions: [] }),
+    topicIds: image.topicIds.set(name, topicId),
+    topicNamesFolded: image.topicNamesFolded.set(foldTopicName(name), name),
+  };
+}
+
+/** Deletes a topic with its partitions and configs, and remembers its id. In a snapshot, the topic does not exist. */
+export function replayTopicDeleted(image: MetadataImage, record: TopicDeleted): MetadataImage {
+  const topic = image.topics.get(record.topicId);
+  const deletedTopics = withDeleted(image.deletedTopics, record.topicId);
+  if (topic === undefined) return deletedTopics === image.deletedTopics ? image : { ...image, deletedTopics };
+  return {
+    ...image,
+    deletedTopics,
+    topics: image.topics.delete(topic.id),
+    topicIds: image.topicIds.delete(topic.name),
+    topicNamesFolded: image.topicNamesFolded.delete(foldTopicName(topic.name)),
+    partitionCount: image.partitionCount - topic.partitions.length,
+    replicaCount: topic.partitions.reduce((count, { replicas }) => count - replicas.length, image.replicaCount),
+    configs: image.configs.delete(configKey({ type: ConfigResourceType.topic, name: topic.name })),
+  };
+}

@@ -1,0 +1,49 @@
+import type { BrokerEpoch, BrokerId, PartitionIndex, TopicId } from '@ottla/base';
+import type { FeatureRange } from '../features/feature.ts';
+import type { SessionId } from './session.ts';
+
+/** The address of one listener of a broker, for clients and other brokers. */
+export interface BrokerEndpoint {
+  /** The listener: `kafka`, `grpc`, `peer`, and further ones with names, as `kafka:EXTERNAL`. */
+  readonly name: string;
+  readonly host: string;
+  readonly port: number;
+  readonly securityProtocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
+}
+
+/**
+ * A broker's registration. Each start of the broker process (an incarnation) gets a higher epoch than all earlier ones.
+ */
+export interface BrokerRegistration {
+  readonly id: BrokerId;
+  readonly epoch: BrokerEpoch;
+  /** 32 hexadecimal digits that the process chose at random when it started. */
+  readonly incarnationId: string;
+  readonly endpoints: readonly BrokerEndpoint[];
+  readonly rack: string | undefined;
+  /** A fenced broker leads no partitions and gets no new replicas. */
+  readonly fenced: boolean;
+  /** The broker is in controlled shutdown: it keeps its replicas, but gets no new ones and no leadership. */
+  readonly shuttingDown: boolean;
+  /**
+   * The session of the registration. When it ends, the broker is fenced until it registers again. Undefined for a
+   * broker without a liveness check, as in a cluster of one node.
+   */
+  readonly sessionId: SessionId | undefined;
+  /** The feature levels that the broker supports. Empty if its version does not report them. */
+  readonly features: readonly FeatureRange[];
+}
+
+/** The leader id of a partition without a leader. */
+export const noBroker: BrokerId = -1 as BrokerId;
+
+/** Whether a broker may get replicas and lead partitions. */
+export function isActive(broker: BrokerRegistration | undefined): broker is BrokerRegistration {
+  return broker !== undefined && !broker.fenced && !broker.shuttingDown;
+}
+
+/** Partitions of one topic whose logs are missing. */
+export interface MissingLogs {
+  readonly topicId: TopicId;
+  readonly partitions: readonly PartitionIndex[];
+}
