@@ -7,7 +7,7 @@ const has = (folder, ending) => existsSync(folder) && readdirSync(folder, { recu
 const workspaceOf = (path) => {
   const home = `packages/${path}`;
   // The programs of worker threads and of the HTTP routes are started by their paths.
-  const entry = has(`${home}/src/workers`, 'worker-main.ts') ? ['src/workers/*-main.ts'] : [];
+  const entry = has(`${home}/src`, 'worker-main.ts') ? ['src/*-main.ts'] : [];
   const project = ['src/**/*.ts'];
   if (has(`${home}/src`, 'main.tsx')) {
     entry.push('src/main.tsx', 'src/early.ts');

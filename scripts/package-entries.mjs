@@ -4,9 +4,9 @@
 export const entryPoints = {
   main: { module: 'programs/cli/dist/main.js' },
   // The program of a node's worker threads, which must be next to the program of the node.
-  'worker-main': { module: 'programs/node/dist/workers/worker-main.js' },
+  'worker-main': { module: 'programs/node/dist/worker-main.js' },
   // The same for the process of its HTTP routes.
-  'http-main': { module: 'programs/node/dist/workers/http-main.js' },
+  'http-main': { module: 'programs/node/dist/http-main.js' },
   index: { module: 'programs/node/dist/index.js', name: 'ottla' },
   producer: { module: 'sdk/producer/dist/index.js', name: 'ottla/producer' },
   consumer: { module: 'sdk/consumer/dist/index.js', name: 'ottla/consumer' },

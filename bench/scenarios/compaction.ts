@@ -13,7 +13,7 @@ import type { Scenario } from './scenario.ts';
 
 const MiB = 1024 * 1024;
 const sizes = { recordBytes: 1024, recordsPerBatch: 100, segmentBytes: 128 * MiB };
-const workerEntry = new URL('../../packages/programs/node/dist/workers/worker-main.js', import.meta.url);
+const workerEntry = new URL('../../packages/programs/node/dist/worker-main.js', import.meta.url);
 const settings = {
   ...defaultLogSettings,
   compacted: true,

@@ -5,8 +5,8 @@ export type { ClusterClock } from './embedded/cluster-clock.ts';
 export type { ClusterClientPlatform } from './embedded/machine.ts';
 export type { FailingApi } from './embedded/planned-errors.ts';
 export * from './node/assemble.ts';
-export * from './node/node-error.ts';
 export type { NodePorts } from './node/ports-file.ts';
+export * from './node-error.ts';
 export * from './run-node.ts';
 export {
   initSecurity,

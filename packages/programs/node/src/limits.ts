@@ -91,3 +91,8 @@ export const schemaThreadsMax = 2;
 export const keptCodecsMax = 1_000;
 /** Characters of these schemas. Above: the same. */
 export const keptCodecCharsMax: number = 2 * 1024 * 1024;
+
+/** Milliseconds after which a job leaves further keys and values of the REST API to the next one. */
+export const decodingMsMax = 1_000;
+/** Characters of the input of a job for the registry that are written in one turn of the event loop. */
+export const jobTextCharsPerTurnMax: number = 256 * 1024;

@@ -6,10 +6,10 @@
 import { isatty } from 'node:tty';
 import { hostAndPort, isError, messageOf, printable, usesTls } from '@ottla/base';
 import { createPinoLogger } from '@ottla/platform-node';
-import { httpApiOffBecause } from './http/http-api.ts';
-import { NodeError } from './node/node-error.ts';
+import { securityWarnings } from './node/cluster-warnings.ts';
+import { httpApiOffBecause } from './node/http-api.ts';
+import { NodeError } from './node-error.ts';
 import type { ClientListener } from './settings/client-listeners.ts';
-import { securityWarnings } from './settings/cluster-warnings.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
 import { type Node, type PlatformChoice, startNodeWith } from './start-node.ts';
 

@@ -13,8 +13,8 @@ import type { MachinePlace, Machines, MachinesOptions } from './embedded/machine
 import { PlannedErrors } from './embedded/planned-errors.ts';
 import { createRealMachines } from './embedded/real-machines.ts';
 import { type NodeIdentity, randomId } from './node/identity.ts';
-import { NodeError } from './node/node-error.ts';
 import type { NodePorts } from './node/ports-file.ts';
+import { NodeError } from './node-error.ts';
 import { withTestSecurity } from './security/test-security.ts';
 import { nodeSettings } from './settings/node-settings.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';

@@ -27,25 +27,25 @@ import {
   type PrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
-import { HttpApi, httpApiOffBecause } from './http/http-api.ts';
 import { type HttpListener, type HttpListenerSource, openHttpListener } from './http/http-listener.ts';
 import { HttpSecurity } from './http/http-security.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
+import { securityWarnings, singleNodeWarnings } from './node/cluster-warnings.ts';
 import { takeDataDirectory } from './node/data-directory.ts';
-import { NodeError } from './node/node-error.ts';
+import { HttpApi, httpApiOffBecause } from './node/http-api.ts';
 import { outOfSyncText } from './node/not-ready-text.ts';
 import { type NodePorts, writePortsFile } from './node/ports-file.ts';
 import { StartWatch } from './node/start-watch.ts';
+import { NodeError } from './node-error.ts';
 import { createSchemaThreads } from './schemas/schema-workers.ts';
 import { type NodeTls, openNodeTls } from './security/node-tls.ts';
 import { type TestSecurity, withTestSecurity } from './security/test-security.ts';
 import { interBrokerListener } from './settings/client-listeners.ts';
-import { securityWarnings, singleNodeWarnings } from './settings/cluster-warnings.ts';
 import { grantedMemory, withinGrantedMemory } from './settings/memory.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
 import { nodeSettings } from './settings/node-settings.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
-import { workerEntry } from './workers/worker-entry.ts';
+import { workerEntry } from './worker-entry.ts';
 
 /** The options of `startNode`. Either `dataDir` or `memory` is required. */
 export interface StartNodeOptions {

@@ -1,7 +1,7 @@
 /** The common options of all clients, and their validation. */
 import type { Logger, TlsClient } from '@ottla/base';
+import { parseAddress, type ServerAddress } from './address.ts';
 import { objectArgument, objectOption, shown, textArgument } from './arguments.ts';
-import { parseAddress, type ServerAddress } from './connection/address.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import { type Credentials, credentialsOf, type SaslOptions } from './login/sasl-options.ts';
 import type { ClientPlatform } from './platform.ts';

@@ -12,7 +12,6 @@ import { unreachableOf } from './fetching/unreachable.ts';
 import type { ConsumerGroup, GroupMetadata } from './groups/consumer-group.ts';
 import type { CommittedOffset } from './groups/coordinator-calls.ts';
 import { type RebalanceListener, subscriptionOf } from './groups/subscription.ts';
-import { transactionalReader } from './groups/transactional.ts';
 import { offsetsTimeoutMsDefault } from './limits.ts';
 import { findPosition, partitionsOf } from './look-ups.ts';
 import type { ConsumerOptions } from './options.ts';
@@ -28,6 +27,7 @@ import type {
 } from './record.ts';
 import { iterateRecords, pollRecords, runHandlers } from './running/read-calls.ts';
 import { type RunOptions, resolveRunOptions } from './running/run-options.ts';
+import { transactionalReader } from './transactional.ts';
 
 /**
  * ```ts

@@ -2,7 +2,7 @@
 import type { CodecId, Offset, ProducerId } from '@ottla/base';
 import { defaultClientPlatform } from '@ottla/client-core';
 import { encodeControlRecord, RecordBatchBuilder } from '@ottla/record-batch';
-import type { ReaderPorts } from '../src/reading/partition-reader.ts';
+import type { ReaderPorts } from '../src/fetching/partition-reader.ts';
 
 const { compression, crc32c } = defaultClientPlatform();
 const encoder = new TextEncoder();

@@ -49,7 +49,7 @@ import {
   type SessionInfo,
   type SessionListOptions,
 } from './listing/listing.ts';
-import { Session } from './sessions/session.ts';
+import { Session } from './session.ts';
 import { SessionLife } from './sessions/session-life.ts';
 import { type FollowOptions, follow, type WatchUpdate } from './watching/follow.ts';
 import { Stop } from './watching/stop.ts';

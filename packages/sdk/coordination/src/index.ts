@@ -31,6 +31,6 @@ export type {
   SessionInfo,
   SessionListOptions,
 } from './listing/listing.ts';
-export { type CampaignOptions, type LockOptions, Session } from './sessions/session.ts';
+export { type CampaignOptions, type LockOptions, Session } from './session.ts';
 export { SessionLostError } from './sessions/session-lost-error.ts';
 export type { Leader, WatchEvent, WatchOptions } from './watching/watch.ts';

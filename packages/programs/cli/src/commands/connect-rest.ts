@@ -5,7 +5,7 @@ import { json } from 'node:stream/consumers';
 import { messageOf } from '@ottla/base';
 import type { ConnectorInfo, ConnectorStatus } from '@ottla/connect-worker';
 import { type Command, Option } from 'commander';
-import { explainNamedFile } from '../input/input-file.ts';
+import { explainNamedFile } from '../files/input-file.ts';
 import { printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, print, say } from './client-options.ts';

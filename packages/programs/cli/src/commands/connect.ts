@@ -3,9 +3,9 @@
 import { readFile } from 'node:fs/promises';
 import type { ConnectOptions } from '@ottla/connect-worker';
 import { type Command, Option } from 'commander';
+import { explainNamedFile } from '../files/input-file.ts';
 import { boundHeapGrowth } from '../heap-growth.ts';
 import { pathOption } from '../input/home-path.ts';
-import { explainNamedFile } from '../input/input-file.ts';
 import { duration, wholeNumber } from '../input/typed-values.ts';
 import { notice, printJson, printLines, progressOutput } from '../output/print.ts';
 import { startProgress } from '../output/progress.ts';

@@ -5,12 +5,12 @@
 
 import type { Coordination, Key } from '@ottla/coordination';
 import type { Command } from 'commander';
+import { replaceFile } from '../files/replace-file.ts';
 import { homePath } from '../input/home-path.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { valueFrom } from '../input/value-input.ts';
 import { jsonField } from '../output/format.ts';
 import { jsonText, printLines } from '../output/print.ts';
-import { replaceFile } from '../output/replace-file.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { table } from '../output/table.ts';
 import { isPlainText, shortValue } from '../output/value.ts';

@@ -1,7 +1,7 @@
 /** Schemas as text for people and compilers: indented JSON, and `ottla schema types`. */
 import { typeScriptOf } from '@ottla/schema-formats';
+import { replaceFile } from '../files/replace-file.ts';
 import { printLines } from '../output/print.ts';
-import { replaceFile } from '../output/replace-file.ts';
 import { counted, say } from './client-options.ts';
 import { type RegistryFlags, registryOf } from './registry-flags.ts';
 import { subjectAndVersion } from './schema-input.ts';

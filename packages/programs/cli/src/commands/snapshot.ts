@@ -3,11 +3,11 @@
 import type { Admin } from '@ottla/admin';
 import { restoreSnapshot, type SnapshotWriter, snapshotWriter } from '@ottla/node';
 import type { Command } from 'commander';
+import { replaceFile } from '../files/replace-file.ts';
 import { pathOption } from '../input/home-path.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { progressOutput } from '../output/print.ts';
 import { startProgress } from '../output/progress.ts';
-import { replaceFile } from '../output/replace-file.ts';
 import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
 
 /** Adds the commands. */

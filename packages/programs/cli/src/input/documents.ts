@@ -2,6 +2,8 @@
  * Splits a stream of bytes into documents at a delimiter. The bytes of a document are stored unchanged. If the
  * delimiter consists of newlines, each of them may also be \r\n.
  */
+
+import { unescapeText } from '../output/format.ts';
 import { UsageError } from '../usage-error.ts';
 
 /** Bytes of one document. Above: an error, because a missing delimiter would fill the memory. */
@@ -123,15 +125,6 @@ export function delimiterBytes(text: string): Uint8Array {
   if (bytes.length === 0)
     throw new UsageError('--delimiter is empty; give at least one character, as in --delimiter "\\n"');
   return bytes;
-}
-
-/** Replaces the escape sequences `\n`, `\r`, `\t`, `\0`, `\\` and `\xHH`. */
-export function unescapeText(text: string): string {
-  const named: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '0': '\0', '\\': '\\' };
-  return text.replace(/\\(?:x([0-9a-fA-F]{2})|(.))/g, (whole, hex: string | undefined, letter: string | undefined) => {
-    if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16));
-    return letter === undefined ? whole : (named[letter] ?? whole);
-  });
 }
 
 /** Newlines at the end of the file are not part of a document. */

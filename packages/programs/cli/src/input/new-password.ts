@@ -3,10 +3,10 @@ import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { type Readable, Writable } from 'node:stream';
 import { passwordOfFile } from '@ottla/base';
+import { inputError } from '../files/input-file.ts';
 import { passwordFileBytesMax } from '../limits.ts';
 import { progressOutput } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { inputError } from './input-file.ts';
 
 /** From the file; without one, from standard input. A terminal asks twice and shows nothing. */
 export async function readNewPassword(user: string, file: string | undefined): Promise<string> {

@@ -4,8 +4,8 @@ import { createReadStream } from 'node:fs';
 import { extname } from 'node:path';
 import { wideEncodingOf } from '@ottla/base';
 import { type SchemaType, schemaLengthMax } from '@ottla/schema-formats';
+import { inputError } from '../files/input-file.ts';
 import { UsageError } from '../usage-error.ts';
-import { inputError } from './input-file.ts';
 
 const bytesMax = 4 * schemaLengthMax;
 

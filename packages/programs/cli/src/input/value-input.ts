@@ -1,10 +1,10 @@
 /** The value of a key, byte for byte: from the command line, a file, or standard input. */
 
 import { createReadStream } from 'node:fs';
+import { inputError } from '../files/input-file.ts';
 import { keyValueBytesMax } from '../limits.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { inputError } from './input-file.ts';
 
 /** The source of a value. Without both fields it is standard input. */
 export interface ValueSource {

@@ -1,6 +1,5 @@
 /** Writes records as text by a format such as `%t [%p] at %o: %k %s\n`, with the letters of kcat. */
 import { printableJson } from '@ottla/base';
-import { unescapeText } from '../input/documents.ts';
 import { UsageError } from '../usage-error.ts';
 
 /** A record as `consume` receives it. */
@@ -79,4 +78,13 @@ function textOf(bytes: Uint8Array): string {
 
 function bytesOf(piece: string | Uint8Array): Uint8Array {
   return typeof piece === 'string' ? Buffer.from(piece, 'utf8') : piece;
+}
+
+/** Replaces the escape sequences `\n`, `\r`, `\t`, `\0`, `\\` and `\xHH`. */
+export function unescapeText(text: string): string {
+  const named: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '0': '\0', '\\': '\\' };
+  return text.replace(/\\(?:x([0-9a-fA-F]{2})|(.))/g, (whole, hex: string | undefined, letter: string | undefined) => {
+    if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16));
+    return letter === undefined ? whole : (named[letter] ?? whole);
+  });
 }

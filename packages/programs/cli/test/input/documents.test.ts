@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { delimiterBytes, documentsOf, unescapeText } from '../../src/input/documents.ts';
+import { delimiterBytes, documentsOf } from '../../src/input/documents.ts';
+import { unescapeText } from '../../src/output/format.ts';
 
 async function* chunksOf(text: string, size: number): AsyncGenerator<Uint8Array> {
   const bytes = Buffer.from(text, 'utf8');

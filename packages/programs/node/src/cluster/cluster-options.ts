@@ -1,7 +1,7 @@
 /** The size of a cluster inside one process. */
 import type { Logger, SettingValue } from '@ottla/base';
 import { clusterBrokersMax, clusterNodesMax } from '../limits.ts';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 
 /** The options of `startCluster`. Without a `dataDir` the data is in memory and is lost when the cluster stops. */
 export interface StartClusterOptions {

@@ -7,7 +7,7 @@
 import { createServer, type Server } from 'node:net';
 import type { Randomness } from '@ottla/base';
 import { clusterPortsEnd, clusterPortsFirst, clusterPortsPerBlock, clusterStartTriesMax } from '../limits.ts';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 
 interface ReservedPorts {
   readonly ports: readonly number[];

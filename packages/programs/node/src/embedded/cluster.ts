@@ -1,6 +1,6 @@
 /** A running cluster in the caller's process, with the faults that a test can cause. */
 import type { ErrorName } from '@ottla/base';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 import type { TestSecurity } from '../security/test-security.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { Node } from '../start-node.ts';

@@ -1,6 +1,6 @@
 /** The process of one node inside the caller's process. It can end at any moment. */
 import { Life } from '@ottla/platform-virtual';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 import type { Node } from '../start-node.ts';
 
 export class NodeProcess {

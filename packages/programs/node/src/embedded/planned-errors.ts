@@ -4,7 +4,7 @@
  */
 import { describeError, ErrorCode, type ErrorName, noTopicId, outcome } from '@ottla/base';
 import { type BrokerServices, type FetchResult, nothingToCancel, type ProduceResult } from '@ottla/broker';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 
 /** Requests to the coordinator of a group, by the names that the services use. */
 const groupApis = {

@@ -21,8 +21,8 @@ import {
 import { createMemoryRpc, unaryCall } from '@ottla/rpc';
 import { virtualSettleMsMax, virtualWireMs } from '../limits.ts';
 import { type AssembledNode, assembleNode } from '../node/assemble.ts';
-import { NodeError } from '../node/node-error.ts';
 import { StartWatch } from '../node/start-watch.ts';
+import { NodeError } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { Node } from '../start-node.ts';
 import type { ClusterClock } from './cluster-clock.ts';

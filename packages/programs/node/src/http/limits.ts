@@ -43,7 +43,3 @@ export const listingStepBytesMax: number = 64 * 1024;
 export const registryChecksAtOnceMax = 4;
 /** Other requests to the Schema Registry that wait for the metadata leader at the same time. Above: they wait. */
 export const registryReadsAtOnceMax = 64;
-/** Milliseconds after which a job leaves further keys and values of the REST API to the next one. */
-export const decodingMsMax = 1_000;
-/** Characters of the input of a job for the registry that are written in one turn of the event loop. */
-export const jobTextCharsPerTurnMax: number = 256 * 1024;

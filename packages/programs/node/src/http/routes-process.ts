@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { messageOf, ottlaVersion, type Platform, type Timers } from '@ottla/base';
-import { httpEntry } from '../workers/worker-entry.ts';
+import { httpEntry } from '../worker-entry.ts';
 import {
   httpHeapBytesMax,
   httpHeapBytesMin,

@@ -8,7 +8,7 @@ import type { TokenSettings } from '@ottla/broker';
 import { materialOf, readPem, type TlsMaterial } from '@ottla/platform-node';
 import type * as Jose from 'jose';
 import { tokenKeysAgeMsMax, tokenKeysBytesMax, tokenKeysPauseMs, tokenKeysTimeoutMs } from '../limits.ts';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 
 export type KeysPlatform = Pick<Platform, 'clock' | 'timers' | 'logger'>;
 

@@ -18,16 +18,17 @@ import type { MetadataService } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
 import { BehalfServer } from '../http/calls-on-behalf.ts';
 import { stopGraceMs } from '../limits.ts';
-import { createFirstUser } from '../login/first-user.ts';
 import { loginOptions } from '../login/login-options.ts';
+import { NodeError } from '../node-error.ts';
 import type { SchemaThreads } from '../schemas/schema-workers.ts';
 import { measureCertificate, type NodeTls } from '../security/node-tls.ts';
 import { peerHost } from '../settings/client-listeners.ts';
-import { logClusterWarnings } from '../settings/cluster-warnings.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { openPorts } from '../settings/security.ts';
 import { advertisable, openClientListeners } from './client-listeners.ts';
+import { logClusterWarnings } from './cluster-warnings.ts';
 import { takeDataDirectory } from './data-directory.ts';
+import { createFirstUser } from './first-user.ts';
 import { type NodeIdentity, takeIdentity } from './identity.ts';
 import { openLogs, whyReadsAreCopied } from './logs.ts';
 import {
@@ -39,7 +40,6 @@ import {
   removedReason,
   startMetadata,
 } from './metadata.ts';
-import { NodeError } from './node-error.ts';
 import { StartWatch } from './start-watch.ts';
 import { syncTimes } from './sync-times.ts';
 import { Undo } from './undo.ts';

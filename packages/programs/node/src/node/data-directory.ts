@@ -3,7 +3,7 @@
  * the directory and the repair.
  */
 import { type DirectoryLock, type FileSystem, FileSystemError } from '@ottla/base';
-import { NodeError } from './node-error.ts';
+import { NodeError } from '../node-error.ts';
 
 /** Creates and locks `directory`. Throws a `NodeError` (`dataDirectory`, `dataDirectoryInUse`). */
 export async function takeDataDirectory(files: FileSystem, directory: string): Promise<DirectoryLock> {

@@ -5,7 +5,7 @@
 import { assert, type FileSystem, FileSystemError, type Randomness } from '@ottla/base';
 import type { Place } from '@ottla/raft-core';
 import { writeFileAtomically } from '@ottla/raft-node';
-import { NodeError } from './node-error.ts';
+import { NodeError } from '../node-error.ts';
 
 /** The content of `node.json`. */
 export interface NodeIdentity {

@@ -3,7 +3,7 @@ import type { BrokerId, Platform, ResolvedSettings } from '@ottla/base';
 import { brokerSettings, logSettingsOf } from '@ottla/broker';
 import { JournalError, type LogManager, openLogManager } from '@ottla/log';
 import { hasCapability, type MetadataAccess } from '@ottla/metadata-core';
-import { NodeError } from './node-error.ts';
+import { NodeError } from '../node-error.ts';
 
 interface LogsOptions {
   readonly directory: string;

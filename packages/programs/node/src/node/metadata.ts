@@ -21,9 +21,9 @@ import {
   type KnownDirectories,
 } from '@ottla/raft-node';
 import { caughtUpAgainMs } from '../limits.ts';
+import { NodeError } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { amendIdentity, markInitialised, type NodeIdentity } from './identity.ts';
-import { NodeError } from './node-error.ts';
 import {
   joiningText,
   memberText,

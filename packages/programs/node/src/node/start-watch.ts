@@ -1,7 +1,7 @@
 /** The reason for which a start waits, for operators, and whether the start was cancelled. */
 import type { Logger, Timer, Timers } from '@ottla/base';
 import { waitingLogMsFirst, waitingLogMsMax } from '../limits.ts';
-import { NodeError } from './node-error.ts';
+import { NodeError } from '../node-error.ts';
 
 export interface StartWatchOptions {
   readonly timers: Timers;

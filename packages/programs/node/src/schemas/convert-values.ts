@@ -1,8 +1,7 @@
 /** Converts keys and values between the wire format and JSON, in a thread for schemas. */
 import type { DecodedValue, SchemaJobs } from '@ottla/broker';
 import { CodecError, frameBytes, SchemaError } from '@ottla/schema-formats';
-import { decodingMsMax } from '../http/limits.ts';
-import { decodedCharsMax } from '../limits.ts';
+import { decodedCharsMax, decodingMsMax } from '../limits.ts';
 import { codecsOf } from './validate-batch.ts';
 
 /** The results for the first values, at least one. */

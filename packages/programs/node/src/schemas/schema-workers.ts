@@ -7,7 +7,7 @@ import { RegistryError, type SchemaJobs, type SchemaWorkers } from '@ottla/broke
 import { RegistryCode } from '@ottla/metadata-core';
 import { createNodeWorkerPool } from '@ottla/platform-node';
 import { schemaJobHeapBytesMax, schemaJobMsMax, schemaThreadsMax } from '../limits.ts';
-import { workerEntry } from '../workers/worker-entry.ts';
+import { workerEntry } from '../worker-entry.ts';
 import { jsonInTurns } from './json-in-turns.ts';
 import { type SchemaTaskInput, type SchemaTaskOutput, schemaTaskName } from './schema-task.ts';
 

@@ -19,10 +19,10 @@ import {
   TlsFiles,
   type TlsServerOptions,
 } from '@ottla/platform-node';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
+import { parseMappingRules } from '../settings/mapping-rules.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { nodeIdMark, tlsSettings } from '../settings/tls-settings.ts';
-import { parseMappingRules } from './mapping-rules.ts';
 import { boundToCertificate, boundToCertificates, NodeNames } from './peer-identity.ts';
 
 export interface NodeTls {

@@ -10,7 +10,7 @@ import { dirname, join } from 'node:path';
 import { domainToASCII } from 'node:url';
 import { explainFileError, hostAndPort } from '@ottla/base';
 import { authorityDays, certificateDaysDefault, clockSkewMs } from '../limits.ts';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 import { nodeSettings } from '../settings/node-settings.ts';
 import { nodeIdMark, tlsSettings } from '../settings/tls-settings.ts';
 import type { KeyedCertificate, Validity } from './certificates.ts';

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { SettingSource } from '@ottla/base';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 import { isWildcard } from '../settings/client-listeners.ts';
 import { fileSource } from '../settings/sources.ts';
 import { initSecurity, issueCertificates } from './security-directory.ts';

@@ -5,8 +5,8 @@
  */
 import type { EnumSetting, ListSetting, NumberSetting, ResolvedSettings, StringSetting } from '@ottla/base';
 import type { BrokerSettings } from '@ottla/broker';
-import { type HttpSettingDeclarations, httpSettings } from '../http/http-settings.ts';
 import type { ClientListeners } from './client-listeners.ts';
+import { type HttpSettingDeclarations, httpSettings } from './http-settings.ts';
 import type { InitialVoters } from './initial-voters.ts';
 import { type ListenerSettingDeclarations, listenerSettings } from './listener-settings.ts';
 import type { PortSecurity } from './security.ts';

@@ -12,7 +12,7 @@ import {
 } from '@ottla/base';
 import { brokerSettingDeclarations, brokerSettings, loginSettingProblems } from '@ottla/broker';
 import { brokerConfigsOfNodes } from '@ottla/metadata-core';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 import {
   type ClientListeners,
   clientListeners,

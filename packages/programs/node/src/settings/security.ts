@@ -8,8 +8,8 @@ import {
   usesSasl,
   usesTls,
 } from '@ottla/base';
-import { parseMappingRules } from '../security/mapping-rules.ts';
 import { type ClientListeners, interBrokerListener, protocolNamed, protocolsText } from './client-listeners.ts';
+import { parseMappingRules } from './mapping-rules.ts';
 import { tlsSettings } from './tls-settings.ts';
 
 /** The security of the ports that are no client listeners. */

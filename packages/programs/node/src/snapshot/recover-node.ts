@@ -14,7 +14,7 @@ import {
 } from '@ottla/platform-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { amendIdentity, type NodeIdentity, takeIdentity } from '../node/identity.ts';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 
 export interface RecoverNodeOptions {
   readonly dataDir: string;

@@ -10,7 +10,7 @@ import {
 } from '@ottla/platform-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { markInitialised, takeIdentity } from '../node/identity.ts';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
 
 export interface RestoreSnapshotOptions {

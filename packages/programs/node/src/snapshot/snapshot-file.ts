@@ -12,7 +12,7 @@
  */
 import { messageOf } from '@ottla/base';
 import { nodeCrc32c } from '@ottla/platform-node';
-import { NodeError } from '../node/node-error.ts';
+import { NodeError } from '../node-error.ts';
 
 export interface SnapshotDescription {
   readonly clusterId: string;

@@ -1,7 +1,7 @@
 /** The text that a node prints when it is ready. */
 import { expect, test } from 'vitest';
 import { banner, type Node, resolveNodeSettings } from '../../src/index.ts';
-import { singleNodeWarnings } from '../../src/settings/cluster-warnings.ts';
+import { singleNodeWarnings } from '../../src/node/cluster-warnings.ts';
 
 function settingsOf(texts: Record<string, string>) {
   return resolveNodeSettings([{ name: 'test', texts: new Map(Object.entries(texts)) }]);

@@ -2,7 +2,7 @@
 import { Admin } from '@ottla/admin';
 import { expect, test } from 'vitest';
 import { type NodeSettings, resolveNodeSettings, startCluster } from '../../src/index.ts';
-import { parseMappingRules } from '../../src/security/mapping-rules.ts';
+import { parseMappingRules } from '../../src/settings/mapping-rules.ts';
 import { openPorts } from '../../src/settings/security.ts';
 
 function settingsOf(texts: Record<string, string>): NodeSettings {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { NodeError } from '../../src/node/node-error.ts';
+import { NodeError } from '../../src/node-error.ts';
 import { environmentNameOf, flagOf, nodeSettings } from '../../src/settings/node-settings.ts';
 import { allSettings, resolveNodeSettings } from '../../src/settings/resolve.ts';
 import { environmentSource, fileSource } from '../../src/settings/sources.ts';

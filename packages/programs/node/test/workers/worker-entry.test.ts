@@ -8,7 +8,7 @@ import {
   RecordBatchBuilder,
 } from '@ottla/record-batch';
 import { expect, it } from 'vitest';
-import { workerEntry } from '../../src/workers/worker-entry.ts';
+import { workerEntry } from '../../src/worker-entry.ts';
 
 it('the worker threads of a node decompress a batch, and refuse one that becomes too large', async () => {
   const builder = new RecordBatchBuilder({ codec: CodecId.gzip });

@@ -1,7 +1,7 @@
 /** Planted bugs in the file system. */
 import type { FileSystem } from '@ottla/base';
 import { groupId } from '../workload/group-calls.ts';
-import type { Plant } from './plant.ts';
+import type { Plant } from '../world/plant.ts';
 import { changedFiles } from './wrap-files.ts';
 
 const isLog = (path: string): boolean => path.endsWith('.log');

@@ -16,7 +16,7 @@ import {
 } from '@ottla/kafka-protocol';
 import { nodeCrc32c } from '@ottla/platform-node';
 import { batchProducerId, forEachBatch, noProducer, setBatchProducer } from '@ottla/record-batch';
-import type { Plant } from './plant.ts';
+import type { Plant } from '../world/plant.ts';
 
 /** The broker does not detect a repeated batch. */
 export const noDuplicateSuppression: Plant = {

@@ -1,6 +1,6 @@
 /** Planted bugs in the buffer pool. */
 import { BufferPool, BufferRef } from '@ottla/base';
-import type { Plant } from './plant.ts';
+import type { Plant } from '../world/plant.ts';
 
 /** The buffer of a request is reused while the log still reads it. */
 export const reusedBuffers: Plant = {

@@ -1,5 +1,6 @@
 /** All planted bugs. */
 
+import type { Plant } from '../world/plant.ts';
 import {
   cutTail,
   misplacedWrite,
@@ -12,7 +13,6 @@ import {
 } from './file-plants.ts';
 import { noDuplicateSuppression, noMemberCheck } from './listener-plants.ts';
 import { reusedBuffers } from './memory-plants.ts';
-import type { Plant } from './plant.ts';
 import { unsyncedMetadata } from './store-plants.ts';
 
 /** In the order in which documents list them. */

@@ -1,5 +1,5 @@
 /** Planted bugs in the metadata store. */
-import type { Plant } from './plant.ts';
+import type { Plant } from '../world/plant.ts';
 
 /** Metadata is reported as committed before it is synced. */
 export const unsyncedMetadata: Plant = {

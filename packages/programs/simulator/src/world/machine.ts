@@ -32,8 +32,8 @@ import {
   type VirtualNetwork,
   type VirtualTime,
 } from '@ottla/testing';
-import type { Plant } from '../plants/plant.ts';
 import type { Timeline } from '../trace/timeline.ts';
+import type { Plant } from './plant.ts';
 import { type NodeError, worldLogger } from './world-log.ts';
 
 /** The host name of a machine that is alone, and the fixed ports of all. */

@@ -1,7 +1,7 @@
 /** The channels to the servers that were used so far, by address. */
 import type { RpcChannel, RpcMethod, RpcNetwork } from '@ottla/base';
+import { addressText, type ServerAddress } from '../address.ts';
 import { messageBytesMax } from '../limits.ts';
-import { addressText, type ServerAddress } from './address.ts';
 import type { OpensStream } from './request-stream.ts';
 import { verifiedChannel } from './verified-channel.ts';
 

@@ -1,6 +1,7 @@
 /** The connections of a client to the cluster: channels to the nodes, and calls to any node or to a specific one. */
 import { RpcError, type RpcMethod } from '@ottla/base';
 import { asRpcError } from '@ottla/rpc';
+import { addressText, type ServerAddress } from '../address.ts';
 import { ClosedError } from '../errors/errors.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
 import { attemptsPerCallMax, firstAnswerMsMax, notLeaderMsMax } from '../limits.ts';
@@ -11,7 +12,6 @@ import type { ClientPlatform } from '../platform.ts';
 import { backoff } from '../retry/retry-plan.ts';
 import { withTls } from '../tls-options.ts';
 import { wait } from '../wait.ts';
-import { addressText, type ServerAddress } from './address.ts';
 import { Channels } from './channels.ts';
 import { WrongNodeError } from './verified-channel.ts';
 

@@ -1,7 +1,7 @@
 /** Reads the responses of a streaming call one after another. The stream is paused while the caller reads none. */
 import { RpcError, type RpcMethod, type RpcStream } from '@ottla/base';
+import type { ServerAddress } from '../address.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
-import type { ServerAddress } from './address.ts';
 import type { Connection } from './connection.ts';
 
 /** A call with several responses. */

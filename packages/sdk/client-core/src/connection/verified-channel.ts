@@ -1,7 +1,7 @@
 /** A channel whose calls name the node that they are for. Any other node refuses them. Older nodes ignore the name. */
 import { ErrorCode, type RpcChannel, RpcError } from '@ottla/base';
 import { nodeIdKey, unaryCall } from '@ottla/rpc';
-import { addressText, type ServerAddress } from './address.ts';
+import { addressText, type ServerAddress } from '../address.ts';
 
 /** The address leads to another node. The call has not begun there. */
 export class WrongNodeError extends RpcError {

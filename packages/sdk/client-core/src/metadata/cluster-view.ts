@@ -1,6 +1,6 @@
 /** A client's immutable snapshot of the cluster: nodes, topics and leaders. */
 import type { GetMetadataResponse, TopicMetadata } from '@ottla/rpc';
-import type { ServerAddress } from '../connection/address.ts';
+import type { ServerAddress } from '../address.ts';
 import type { OttlaClientError } from '../errors/client-error.ts';
 import { RequestFailedError, TimedOutError } from '../errors/errors.ts';
 import { errorOfItem } from '../errors/from-server.ts';

@@ -6,8 +6,8 @@
  */
 import { backoff, type OttlaClientError } from '@ottla/client-core';
 import type { ConsumerSettings } from '../options.ts';
-import { PartitionReader, type ReaderPorts } from '../reading/partition-reader.ts';
 import type { ReadPosition, TopicPartition } from '../record.ts';
+import { PartitionReader, type ReaderPorts } from './partition-reader.ts';
 
 /** Where a partition without a position should begin. */
 export type StartAt = 'earliest' | 'latest' | 'policy';

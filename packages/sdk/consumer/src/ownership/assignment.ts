@@ -1,7 +1,7 @@
 /** The ownerships of a consumer, without I/O. A partition has at most one that has not ended. */
 import { InvalidStateError } from '@ottla/client-core';
+import type { ReaderPorts } from '../fetching/partition-reader.ts';
 import { PartitionState } from '../fetching/partition-state.ts';
-import type { ReaderPorts } from '../reading/partition-reader.ts';
 import { type PartitionPosition, partitionKey, type TopicPartition } from '../record.ts';
 import { type GroupTerms, Ownership } from './ownership.ts';
 

@@ -4,7 +4,7 @@
  */
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { PartitionReader } from '../../src/reading/partition-reader.ts';
+import { PartitionReader } from '../../src/fetching/partition-reader.ts';
 import { batch, concat, ports } from '../batches.ts';
 
 type Edit = (bytes: Buffer) => void;

@@ -4,7 +4,7 @@
 import { CodecId } from '@ottla/base';
 import { CorruptBatchError } from '@ottla/client-core';
 import { expect, test } from 'vitest';
-import { PartitionReader } from '../../src/reading/partition-reader.ts';
+import { PartitionReader } from '../../src/fetching/partition-reader.ts';
 import { batch, ports } from '../batches.ts';
 
 const value = 'x'.repeat(400_000);

@@ -4,7 +4,7 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { PartitionReader } from '../../src/reading/partition-reader.ts';
+import { PartitionReader } from '../../src/fetching/partition-reader.ts';
 import { batch, concat, marker, ports } from '../batches.ts';
 
 const place = { topic: 't', partition: 0 };

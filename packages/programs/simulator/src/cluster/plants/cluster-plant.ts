@@ -1,6 +1,6 @@
 /** A planted bug in the replication of partitions, and functions that make one. */
 import { type LeaderInput, type LeaderState, type ReplicationRules, replicationRules } from '@ottla/replication';
-import type { Plant } from '../../plants/plant.ts';
+import type { Plant } from '../../world/plant.ts';
 import type { ClusterSwarm } from '../swarm.ts';
 
 export interface ClusterPlant extends Plant {

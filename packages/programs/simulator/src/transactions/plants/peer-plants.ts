@@ -1,7 +1,7 @@
 /** Planted bugs that change the calls between coordinators and the leaders of partitions on other brokers. */
 import type { RpcChannel, RpcMethod, RpcNetwork } from '@ottla/base';
 import { type PeerCall, peerCallsService, peerTransactionsService } from '@ottla/rpc';
-import type { Plant } from '../../plants/plant.ts';
+import type { Plant } from '../../world/plant.ts';
 import { copiesTopic, ledgerTopic } from '../topics.ts';
 
 /** The part of a message between brokers that the bugs change. */

@@ -1,7 +1,7 @@
 /** All planted bugs of transactions. */
 import type { ClusterPlant } from '../../cluster/plants/cluster-plant.ts';
 import type { ClusterSwarm } from '../../cluster/swarm.ts';
-import type { Plant } from '../../plants/plant.ts';
+import type { Plant } from '../../world/plant.ts';
 import { abortedOffsetsCount, partitionNotAdded, wrongMarker } from './peer-plants.ts';
 import {
   isolationIgnored,

@@ -3,7 +3,7 @@ import * as kafka from '@ottla/kafka-protocol';
 import { nodeCrc32c } from '@ottla/platform-node';
 import { batchBaseSequence, batchProducerEpoch, batchProducerId, setBatchProducer } from '@ottla/record-batch';
 import { mapRecords, produce, rewriting } from '../../plants/listener-plants.ts';
-import type { Plant } from '../../plants/plant.ts';
+import type { Plant } from '../../world/plant.ts';
 
 const { ApiKey } = kafka;
 const fetchApi = { key: ApiKey.Fetch, decode: kafka.decodeFetchRequest, encode: kafka.encodeFetchRequest };

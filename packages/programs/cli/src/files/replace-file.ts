@@ -1,7 +1,7 @@
 /** Writes a file that the user named. An older file is replaced only by a complete one. */
 import { open, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { explainNamedFile } from '../input/input-file.ts';
+import { explainNamedFile } from './input-file.ts';
 
 /** Appends to the file. */
 export type Append = (chunk: Uint8Array) => Promise<void>;

@@ -2,15 +2,16 @@
  * Sends questions to the leaders of partitions in parallel. A leader that does not respond delays only its own
  * questions. Each group of questions is retried independently, while that can help.
  */
+
+import type { ServerAddress } from '../address.ts';
+import type { Connection } from '../connection/connection.ts';
 import type { OttlaClientError } from '../errors/client-error.ts';
 import { ClosedError, TimedOutError } from '../errors/errors.ts';
 import { asClientError } from '../errors/from-server.ts';
-import { leaderlessError, leaderOf } from '../metadata/cluster-view.ts';
-import type { MetadataView } from '../metadata/metadata-view.ts';
 import { backoff } from '../retry/retry-plan.ts';
 import { wait } from '../wait.ts';
-import type { ServerAddress } from './address.ts';
-import type { Connection } from './connection.ts';
+import { leaderlessError, leaderOf } from './cluster-view.ts';
+import type { MetadataView } from './metadata-view.ts';
 
 /** A question about one partition. */
 export interface AboutPartition {

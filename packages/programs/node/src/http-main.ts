@@ -1,8 +1,8 @@
 /** The program of the process of a node's HTTP routes. */
 import { writeFile } from 'node:fs/promises';
 import { ottlaVersion } from '@ottla/base';
-import type { Batch } from '../http/link.ts';
-import { serveRoutes } from '../http/serve-routes.ts';
+import type { Batch } from './http/link.ts';
+import { serveRoutes } from './http/serve-routes.ts';
 
 if (process.argv[2] !== ottlaVersion) {
   process.stderr.write(`version ${ottlaVersion} was installed while this node ran; restart the node\n`);

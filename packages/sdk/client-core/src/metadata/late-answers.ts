@@ -4,10 +4,10 @@
  * partitions of the request any more. A node that is only slow is not left.
  */
 import { RpcError, type Timer } from '@ottla/base';
+import type { Connection } from '../connection/connection.ts';
 import { answerLateMs } from '../limits.ts';
-import { leaderOf } from '../metadata/cluster-view.ts';
-import type { MetadataView } from '../metadata/metadata-view.ts';
-import type { Connection } from './connection.ts';
+import { leaderOf } from './cluster-view.ts';
+import type { MetadataView } from './metadata-view.ts';
 
 /** A request on a stream to one node. */
 export interface LeaderRequest {

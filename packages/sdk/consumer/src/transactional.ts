@@ -1,7 +1,7 @@
 /** The side of a consumer that a transactional producer uses. */
 import { InvalidStateError, integerArgument, type TransactionalReader } from '@ottla/client-core';
-import type { ConsumerParts } from '../consumer-parts.ts';
-import type { ConsumerGroup } from './consumer-group.ts';
+import type { ConsumerParts } from './consumer-parts.ts';
+import type { ConsumerGroup } from './groups/consumer-group.ts';
 
 type Parts = Pick<ConsumerParts<unknown, unknown>, 'assignment' | 'settings' | 'changed'>;
 

@@ -1,5 +1,5 @@
 /** The address of a server: `host:port`, with IPv6 addresses in brackets. */
-import { InvalidOptionError } from '../errors/errors.ts';
+import { InvalidOptionError } from './errors/errors.ts';
 
 export interface ServerAddress {
   readonly host: string;

@@ -1,9 +1,9 @@
 /** Warnings about settings that are valid but may be a mistake. */
 import type { Logger } from '@ottla/base';
 import { peerPlaceOf } from '@ottla/raft-node';
-import type { NodeIdentity } from '../node/identity.ts';
-import type { NodeSettings } from './node-settings.ts';
-import { openPorts } from './security.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
+import { openPorts } from '../settings/security.ts';
+import type { NodeIdentity } from './identity.ts';
 
 export function logClusterWarnings(
   logger: Logger,

@@ -8,17 +8,17 @@ import { type BrokerId, type ConnectionSecurity, ottlaVersion, type Platform, se
 import { nodeDefaults } from '@ottla/broker';
 import type { NodeFacts } from '@ottla/http';
 import { resolveTopicConfig } from '@ottla/metadata-core';
-import type { AssembledNode } from '../node/assemble.ts';
+import { CallRelay } from '../http/call-relay.ts';
+import { CallsOnBehalf } from '../http/calls-on-behalf.ts';
+import { Exchange } from '../http/exchange.ts';
+import { httpCloseMsMax, httpLastAnswersMsMax, httpRequestsMax } from '../http/limits.ts';
+import type { CallFunctions, Login, NodeFunctions } from '../http/link-functions.ts';
+import { OpenListing, registryFunctions } from '../http/registry-functions.ts';
+import { type RoutesProcess, startRoutes } from '../http/routes-process.ts';
+import { httpSettings } from '../settings/http-settings.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { isLoopback, requiresLogin } from '../settings/security.ts';
-import { CallRelay } from './call-relay.ts';
-import { CallsOnBehalf } from './calls-on-behalf.ts';
-import { Exchange } from './exchange.ts';
-import { httpSettings } from './http-settings.ts';
-import { httpCloseMsMax, httpLastAnswersMsMax, httpRequestsMax } from './limits.ts';
-import type { CallFunctions, Login, NodeFunctions } from './link-functions.ts';
-import { OpenListing, registryFunctions } from './registry-functions.ts';
-import { type RoutesProcess, startRoutes } from './routes-process.ts';
+import type { AssembledNode } from './assemble.ts';
 
 /** Why the node does not serve the routes, or undefined if it does. */
 export function httpApiOffBecause(settings: NodeSettings): string | undefined {

@@ -8,9 +8,9 @@ import {
   openRecordsTask,
   prepareBatchTask,
 } from '@ottla/record-batch';
-import { schemaTaskName } from '../schemas/schema-task.ts';
+import { schemaTaskName } from './schemas/schema-task.ts';
 
 serveTasks(
   [compactBatchesTask, findRecordTask, listKeysTask, listSchemaIdsTask, openRecordsTask, prepareBatchTask],
-  [{ name: schemaTaskName, load: async () => (await import('../schemas/schema-jobs.ts')).loadSchemaJobs() }],
+  [{ name: schemaTaskName, load: async () => (await import('./schemas/schema-jobs.ts')).loadSchemaJobs() }],
 );

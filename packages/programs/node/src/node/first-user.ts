@@ -4,9 +4,9 @@ import { resolve } from 'node:path';
 import { ErrorCode, errorByCode, fileSystemError, type Platform, passwordOfFile, succeeded } from '@ottla/base';
 import { type Broker, loginSettings } from '@ottla/broker';
 import { firstUserRetryMs } from '../limits.ts';
-import { NodeError } from '../node/node-error.ts';
-import type { StartWatch } from '../node/start-watch.ts';
+import { NodeError } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
+import type { StartWatch } from './start-watch.ts';
 
 /** Throws a `NodeError` if the user is needed and cannot be created. */
 export async function createFirstUser(
