@@ -7,7 +7,6 @@ import { writeDocuments } from './report/documents.ts';
 import type { BenchRun } from './report/result.ts';
 import { currentCommit, sourceDigest } from './report/sources.ts';
 import { resultText } from './report/text.ts';
-import { aclsScenario } from './scenarios/acls.ts';
 import { commitsScenario } from './scenarios/commits.ts';
 import { compactionScenario } from './scenarios/compaction.ts';
 import { connectScenario } from './scenarios/connect.ts';
@@ -26,14 +25,15 @@ import { schemasScenario } from './scenarios/schemas.ts';
 import { sdkScenario } from './scenarios/sdk.ts';
 import { serializersScenario } from './scenarios/serializers.ts';
 import { sessionsScenario } from './scenarios/sessions.ts';
-import { sizingScenario } from './scenarios/sizing.ts';
 import { soakScenario } from './scenarios/soak.ts';
 import { startScenario } from './scenarios/start.ts';
 import { streamKeysScenario, streamsScenario } from './scenarios/streams.ts';
 import { timestampsScenario } from './scenarios/timestamps.ts';
+import { aclsScenario } from './versus/acls.ts';
 import { commitScenario } from './versus/commit-scenario.ts';
 import { etcdScenario } from './versus/etcd/etcd-scenario.ts';
 import { besideOneNode, besideThreeNodes } from './versus/kafka-scenario.ts';
+import { sizingScenario } from './versus/sizing.ts';
 
 const scenarios: readonly Scenario[] = [
   limitsScenario,

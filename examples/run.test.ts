@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { compiled } from '../test-e2e/lib/compiled.ts';
+import { compiled } from '../packages/foundation/testing/test/support/compiled.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const runMsMax = 60_000;

@@ -1,8 +1,8 @@
 /** Committed offsets: what many small commits cost the coordinator, and how soon they are there again after a restart. */
 import { Admin } from '@ottla/admin';
 import { type RunningNode, startNodeProcess } from '../../test-e2e/lib/node-process.ts';
+import { cpuSecondsOf } from '../../test-e2e/lib/process-stat.ts';
 import { makeFolder, removeFolder } from '../lib/cleanup.ts';
-import { cpuSecondsOf } from '../lib/process-stat.ts';
 import { type Program, withProgram } from '../lib/programs.ts';
 import { spreadOf } from '../lib/statistics.ts';
 import type { CommitOutcome, CommitWork } from '../loads/commit-offsets.ts';

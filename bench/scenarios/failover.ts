@@ -1,8 +1,8 @@
 /** Three nodes with many replicated partitions: how long those of a killed node are without a leader. */
 import { Admin } from '@ottla/admin';
 import { RealCluster } from '../../test-e2e/cluster/real-cluster.ts';
+import { residentBytesOf } from '../../test-e2e/lib/process-stat.ts';
 import { waitUntil } from '../../test-e2e/lib/processes.ts';
-import { residentBytesOf } from '../lib/process-stat.ts';
 import { spreadOf } from '../lib/statistics.ts';
 import { type Measure, nothing } from '../report/result.ts';
 import { cpuShare } from './memory.ts';

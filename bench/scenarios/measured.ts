@@ -1,5 +1,5 @@
 /** One load, measured at both ends: the counts of the load generator, and the cost for the server process. */
-import { cpuSecondsOf, forgetPeak, peakBytesOf } from '../lib/process-stat.ts';
+import { cpuSecondsOf, forgetPeak, peakBytesOf } from '../../test-e2e/lib/process-stat.ts';
 import type { Program } from '../lib/programs.ts';
 import type { LoadOutcome } from '../loads/load.ts';
 

@@ -1,7 +1,8 @@
 /** Resident memory and CPU of a node: idle, under load, and after it. */
+
+import { cpuSecondsOf, forgetPeak, peakBytesOf, residentBytesOf } from '../../test-e2e/lib/process-stat.ts';
 import { type BenchNode, withNode } from '../lib/nodes.ts';
 import { sleep } from '../lib/pace.ts';
-import { cpuSecondsOf, forgetPeak, peakBytesOf, residentBytesOf } from '../lib/process-stat.ts';
 import { withProgram } from '../lib/programs.ts';
 import { spreadOf } from '../lib/statistics.ts';
 import type { FetchLoad, LoadOutcome, ProduceLoad } from '../loads/load.ts';

@@ -1,6 +1,7 @@
 /** Many sessions and watches on one leader: the cost of their keep-alives, and whether all of them survive. */
+
+import { residentBytesOf } from '../../test-e2e/lib/process-stat.ts';
 import { type BenchNode, withNode } from '../lib/nodes.ts';
-import { residentBytesOf } from '../lib/process-stat.ts';
 import { withProgram } from '../lib/programs.ts';
 import { spreadOf } from '../lib/statistics.ts';
 import type { ManySessions, SessionsNow } from '../loads/many-sessions.ts';

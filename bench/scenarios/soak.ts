@@ -4,10 +4,10 @@
  * minute.
  */
 
+import { cpuSecondsOf, residentBytesOf } from '../../test-e2e/lib/process-stat.ts';
 import { readMetrics } from '../lib/metrics.ts';
 import { type BenchNode, withNode } from '../lib/nodes.ts';
 import { sleep } from '../lib/pace.ts';
-import { cpuSecondsOf, residentBytesOf } from '../lib/process-stat.ts';
 import { type Program, withProgram } from '../lib/programs.ts';
 import { slopeOf, spreadOf } from '../lib/statistics.ts';
 import type { FollowLoad } from '../loads/follow-kafka.ts';

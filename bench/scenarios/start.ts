@@ -3,7 +3,7 @@
  * a new topic. The same for `startCluster` with three nodes in a process that runs already.
  */
 
-import { freePort } from '../../test-e2e/lib/free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { startNodeProcess } from '../../test-e2e/lib/node-process.ts';
 import { makeFolder, removeFolder } from '../lib/cleanup.ts';
 import { untilFirstRecord } from '../lib/first-record.ts';

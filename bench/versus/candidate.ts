@@ -1,8 +1,9 @@
 /** A compared server and its topics. Both servers use Kafka's protocol, so both are handled in the same way. */
+
+import { cpuSecondsOf } from '../../test-e2e/lib/process-stat.ts';
 import { waitUntil } from '../../test-e2e/lib/processes.ts';
 import { createTopic, withAdmin } from '../../test-e2e/lib/topics.ts';
 import { sleep } from '../lib/pace.ts';
-import { cpuSecondsOf } from '../lib/process-stat.ts';
 import type { Input } from './inputs.ts';
 import { type KcatServer, kcatConsume, kcatProduce } from './kcat.ts';
 

@@ -1,8 +1,8 @@
 /** The start of an empty node and its idle memory, beside those of another commit. */
 import { startNodeProcess } from '../../test-e2e/lib/node-process.ts';
+import { residentBytesOf } from '../../test-e2e/lib/process-stat.ts';
 import { makeFolder, removeFolder } from '../lib/cleanup.ts';
 import { inTurn, sleep } from '../lib/pace.ts';
-import { residentBytesOf } from '../lib/process-stat.ts';
 import { ratiosOf, spreadOf } from '../lib/statistics.ts';
 import { nothing, type ScenarioResult } from '../report/result.ts';
 import { spreadText } from '../report/text.ts';

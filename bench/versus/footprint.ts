@@ -1,7 +1,8 @@
 /** The memory of both servers, and the time until each accepts its first record with an empty directory. */
+
+import { peakBytesOf, residentBytesOf } from '../../test-e2e/lib/process-stat.ts';
 import { makeFolder, removeFolder } from '../lib/cleanup.ts';
 import { inTurn } from '../lib/pace.ts';
-import { peakBytesOf, residentBytesOf } from '../lib/process-stat.ts';
 import { ratiosOf, spreadOf } from '../lib/statistics.ts';
 import { nothing, type ScenarioResult } from '../report/result.ts';
 import { short, spreadText } from '../report/text.ts';

@@ -1,8 +1,9 @@
 /** Each usual load with both servers, in turn. Beside its rate stand the costs of server and client and the rate of the disk. */
+
+import { cpuSecondsOf, endedChildrenCpuSeconds } from '../../test-e2e/lib/process-stat.ts';
 import { withAdmin } from '../../test-e2e/lib/topics.ts';
 import { makeFolder, removeFolder } from '../lib/cleanup.ts';
 import { inTurn, type Pairs } from '../lib/pace.ts';
-import { cpuSecondsOf, endedChildrenCpuSeconds } from '../lib/process-stat.ts';
 import { median, ratiosOf, spreadOf } from '../lib/statistics.ts';
 import { syncedRate } from '../limits/synced-disk.ts';
 import { nothing, type ScenarioResult } from '../report/result.ts';

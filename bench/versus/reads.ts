@@ -1,7 +1,8 @@
 /** Four readers that cost almost nothing, so that the broker is the limit. Each reads the whole topic. Records have 1 KiB. */
+
+import { cpuSecondsOf } from '../../test-e2e/lib/process-stat.ts';
 import { inTurn, type Pairs } from '../lib/pace.ts';
 import { prepareBatch } from '../lib/prepared-batches.ts';
-import { cpuSecondsOf } from '../lib/process-stat.ts';
 import { type Program, startProgram } from '../lib/programs.ts';
 import { median, ratiosOf, spreadOf } from '../lib/statistics.ts';
 import type { LoadOutcome, ProduceLoad } from '../loads/load.ts';

@@ -4,7 +4,7 @@
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort } from '../../test-e2e/lib/free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { type KafkaMember, newClusterId, startKafkaProcess } from '../../test-e2e/lib/kafka-process.ts';
 import { startNodeProcess } from '../../test-e2e/lib/node-process.ts';
 import { waitUntil } from '../../test-e2e/lib/processes.ts';

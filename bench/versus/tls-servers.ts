@@ -1,7 +1,7 @@
 /** A node of Apache Kafka and one of Ottla with the same certificate. kcat uses TLS; topics are managed on a second, plain listener. */
 import { join } from 'node:path';
 import { initSecurity } from '@ottla/node';
-import { freePort } from '../../test-e2e/lib/free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { newClusterId } from '../../test-e2e/lib/kafka-process.ts';
 import { makeFolder, removeFolder } from '../lib/cleanup.ts';
 import { withNode } from '../lib/nodes.ts';

@@ -6,7 +6,7 @@ import { Consumer } from 'ottla/consumer';
 import { Producer } from 'ottla/producer';
 import { Streams, serdes, TestDriver } from 'ottla/streams';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { compiled } from '../../test-e2e/lib/compiled.ts';
+import { compiled } from '../../packages/foundation/testing/test/support/compiled.ts';
 import { program } from '../../test-e2e/lib/node-process.ts';
 import * as ledger from './ledger.ts';
 import { customers, orders, revenue, topology } from './orders.ts';

@@ -3,7 +3,7 @@
  * input fails.
  */
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
-import { tooSlow } from '../../test-e2e/lib/verdict.ts';
+import { tooSlow } from '../../packages/foundation/testing/test/support/measured-times.ts';
 import {
   hangFactor,
   heapGrowthBytesMax,

@@ -12,7 +12,7 @@ import {
   type StartedNetwork,
   Wait,
 } from 'testcontainers';
-import { freePort } from '../lib/free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { isReady } from '../lib/node-process.ts';
 import { root, runToEnd, waitUntil } from '../lib/processes.ts';
 import {

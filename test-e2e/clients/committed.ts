@@ -1,7 +1,7 @@
 /** Compares the committed offsets of the groups in the matrix with the ends of their topics. */
 import { Admin } from '@ottla/admin';
 import { groupOf } from './group-reader.ts';
-import type { MatrixRow } from './matrix.ts';
+import type { MatrixRow } from './matrix-row.ts';
 
 /** Returns the problems. Each of these clients reads as a group, and all of its members have left. */
 export async function notCommitted(

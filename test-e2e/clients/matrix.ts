@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import { type PackageRecord, writeDataset } from '../lib/dataset.ts';
-import type { TopicDigest } from '../lib/digest.ts';
 import { runToEnd } from '../lib/processes.ts';
 import type { Codec, DriverLine } from './driver.ts';
 import { expectedDigest } from './expected.ts';
+import type { MatrixRow } from './matrix-row.ts';
 import type { Participant } from './participants.ts';
 import { shapeRecords, writeShapes } from './shapes.ts';
 
@@ -27,16 +27,6 @@ export interface MatrixOptions {
   readonly partitions: number;
   /** The number of client processes that run at the same time. */
   readonly workers: number;
-}
-
-/** One topic of the matrix with its results. */
-export interface MatrixRow {
-  readonly writer: string;
-  readonly codec: Codec;
-  readonly topic: string;
-  readonly expected: TopicDigest;
-  readonly written: DriverLine;
-  readonly read: DriverLine[];
 }
 
 const clientTimeoutMs = 900_000;

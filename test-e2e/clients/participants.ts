@@ -1,6 +1,6 @@
 /** The clients in the matrix: their programs, their codecs and their partitioners. */
 
-import { compiled } from '../lib/compiled.ts';
+import { compiled } from '../../packages/foundation/testing/test/support/compiled.ts';
 import type { PackageRecord } from '../lib/dataset.ts';
 import type { HeaderPair } from '../lib/digest.ts';
 import { crc32Partition, murmur2Partition } from '../lib/partitioners.ts';

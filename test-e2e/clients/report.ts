@@ -1,8 +1,8 @@
 /** The matrix as a table for the terminal, and as JSON under `.cache/`. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { root } from '../lib/processes.ts';
-import type { MatrixRow } from './matrix.ts';
 import { rowProblems } from './matrix.ts';
+import type { MatrixRow } from './matrix-row.ts';
 
 /** Prints the table and every problem, and writes the JSON file. Returns the number of problems. */
 export function reportMatrix(name: string, rows: readonly MatrixRow[]): number {

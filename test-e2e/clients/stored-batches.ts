@@ -3,7 +3,7 @@ import { CodecId } from '@ottla/base';
 import { ApiKey } from '@ottla/kafka-protocol';
 import { batchCodec, batchEndOffset, batchRecordCount, forEachBatch } from '@ottla/record-batch';
 import { fetchRequest, RawClient } from '../hostile/raw-client.ts';
-import type { MatrixRow } from './matrix.ts';
+import type { MatrixRow } from './matrix-row.ts';
 
 interface Fetched {
   readonly responses: readonly { readonly partitions: readonly { readonly records: Uint8Array | null }[] }[];

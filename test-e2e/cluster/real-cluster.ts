@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
-import { freePort } from '../lib/free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { program, type RunningNode, startNodeProcess } from '../lib/node-process.ts';
 import { type Finished, runToEnd, waitUntil } from '../lib/processes.ts';
 import { Cut } from './cut.ts';

@@ -10,7 +10,7 @@ import { defineSink } from '@ottla/connect';
 import { startWorker } from '@ottla/connect-worker';
 import { type Cluster, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
-import { freePort } from '../lib/free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { audience, type Issuer, startIssuer } from '../logins/issuer.ts';
 import type { Visitor } from './browser.ts';
 

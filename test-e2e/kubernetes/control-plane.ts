@@ -7,7 +7,7 @@ import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort } from '../lib/free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { endWithUs, gatherOutput } from '../lib/node-process.ts';
 import { type Finished, runToEnd, waitUntil } from '../lib/processes.ts';
 import { KubernetesApi } from './api.ts';

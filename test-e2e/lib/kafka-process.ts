@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort } from './free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { endWithUs, gatherOutput } from './node-process.ts';
 
 /** The options of a server. */

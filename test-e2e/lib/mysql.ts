@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { delimiter, join } from 'node:path';
 import mysql from 'mysql2/promise';
-import { freePort } from './free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { endWithUs, gatherOutput } from './node-process.ts';
 import { hasProgram, root, runToEnd, waitUntil } from './processes.ts';
 import { type Found, orFail } from './requirements.ts';

@@ -11,7 +11,7 @@ import {
   paginateListObjectsV2,
   S3Client,
 } from '@aws-sdk/client-s3';
-import { freePort } from './free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { endWithUs, gatherOutput } from './node-process.ts';
 import { hasProgram, root, runToEnd, sleep, waitUntil } from './processes.ts';
 import { type Found, orFail } from './requirements.ts';

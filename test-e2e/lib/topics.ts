@@ -1,6 +1,6 @@
 /** Creates and reads topics for the suites, through the Kafka listener with KafkaJS. */
 import kafkajs from 'kafkajs';
-import { connectKafkaJsCluster, type KafkaJsMessage } from '../clients/kafkajs-internals.ts';
+import { connectKafkaJsCluster, type KafkaJsMessage } from './kafkajs-internals.ts';
 
 const fetchBytesMax = 8 * 1024 * 1024;
 

@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MongoClient } from 'mongodb';
-import { freePort } from '../lib/free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { endWithUs, gatherOutput } from '../lib/node-process.ts';
 import { hasProgram, root, runToEnd, waitUntil } from '../lib/processes.ts';
 import { type Found, orFail } from '../lib/requirements.ts';

@@ -1,6 +1,6 @@
 /** The procedures for a cluster whose nodes all work. */
 import { Coordination } from '@ottla/coordination';
-import { freePort } from '../lib/free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { mustBeHealthy, mustEqual } from './healthy.ts';
 import { mustContain, type Procedure, placeOf, type Stage, untilStatus } from './stage.ts';
 

@@ -4,9 +4,9 @@
  */
 import { appendFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { copyNumbers, partitionCount } from '../engines/numbers.ts';
 import { onStage, type Stage } from '../engines/stage.ts';
-import { freePort } from '../lib/free-port.ts';
 import { findKafkaConnect } from '../lib/kafka-distribution.ts';
 
 const topic = 'lines';

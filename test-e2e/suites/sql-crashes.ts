@@ -4,9 +4,9 @@
  * rows while the brokers are frozen, and the workers' memory must stay bounded (C5).
  */
 import { Admin } from '@ottla/admin';
-import { peakBytesOf } from '../../bench/lib/process-stat.ts';
 import { RealCluster } from '../cluster/real-cluster.ts';
 import { type ConnectWorker, shortSessionFlags, startConnectWorker } from '../lib/connect-worker.ts';
+import { peakBytesOf } from '../lib/process-stat.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
 import { chosenSystems, type Server, type System, withServer } from '../sql/servers.ts';
 

@@ -10,9 +10,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { Admin } from '@ottla/admin';
 import { Consumer, serdes } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
+import { compiled } from '../../packages/foundation/testing/test/support/compiled.ts';
 import { RealCluster } from '../cluster/real-cluster.ts';
 import { allSayInSync } from '../cluster/under-replicated.ts';
-import { compiled } from '../lib/compiled.ts';
 import { endWithUs, gatherOutput } from '../lib/node-process.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
 

@@ -1,8 +1,9 @@
 /** The copiers of all clients, and one of them as a service that is started again when it ends or is stuck. */
+
+import { compiled } from '../../packages/foundation/testing/test/support/compiled.ts';
 import { GroupMember } from '../groups/group-member.ts';
 import { type Joining, scriptMember } from '../groups/member-programs.ts';
 import { isChosen } from '../lib/chosen.ts';
-import { compiled } from '../lib/compiled.ts';
 import { compileJava, lightJava } from '../lib/java.ts';
 import { findKafka } from '../lib/kafka-distribution.ts';
 import { root, waitUntil } from '../lib/processes.ts';

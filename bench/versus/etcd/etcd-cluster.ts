@@ -3,7 +3,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { freePort } from '../../../test-e2e/lib/free-port.ts';
+import { freePort } from '../../../packages/programs/node/test/support/free-port.ts';
 import { hasProgram, runToEnd, waitUntil } from '../../../test-e2e/lib/processes.ts';
 import type { Found } from '../../../test-e2e/lib/requirements.ts';
 import { endWithUs, makeFolder, removeFolder } from '../../lib/cleanup.ts';

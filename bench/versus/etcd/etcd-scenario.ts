@@ -1,8 +1,8 @@
 /** The metadata quorum compared with etcd: three members each on this machine, small values, with syncs, in turn. */
 
+import { cpuSecondsOf } from '../../../test-e2e/lib/process-stat.ts';
 import { atPercentile } from '../../lib/latencies.ts';
 import { isChosen } from '../../lib/options.ts';
-import { cpuSecondsOf } from '../../lib/process-stat.ts';
 import { type Program, withProgram } from '../../lib/programs.ts';
 import { ratiosOf, spreadOf } from '../../lib/statistics.ts';
 import { type Measure, nothing, type ScenarioResult, type Table } from '../../report/result.ts';

@@ -3,7 +3,7 @@ import { Admin } from '@ottla/admin';
 import { type Cluster, startCluster, startNode } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { expect, test } from 'vitest';
-import { freePort } from '../../../../test-e2e/lib/free-port.ts';
+import { freePort } from '../../node/test/support/free-port.ts';
 import { leaveThrottle } from './interrupted-move.ts';
 import { ottla } from './typed.ts';
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { expect, onTestFinished, test } from 'vitest';
-import { compiled } from '../../../../../test-e2e/lib/compiled.ts';
+import { compiled } from '../../../../foundation/testing/test/support/compiled.ts';
 
 const rounds = 12;
 /** The settings frame of the server, and its acknowledgement of ours. */

@@ -1,7 +1,7 @@
 /** A server receives more than the default 64 KiB of HTTP/2 per round trip, on a connection with a delay. */
 import { type MessageCodec, type RpcMethod, serve } from '@ottla/base';
 import { expect, onTestFinished, test } from 'vitest';
-import { ifSlower } from '../../../../../test-e2e/lib/verdict.ts';
+import { ifSlower } from '../../../../foundation/testing/test/support/measured-times.ts';
 import { createGrpcNetwork } from '../../src/index.ts';
 import { clock, timers } from '../real-ports.ts';
 import { delayingProxy } from './delaying-proxy.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { compiled } from '../../../../../test-e2e/lib/compiled.ts';
+import { compiled } from '../../../testing/test/support/compiled.ts';
 import { createNodeFileSystem } from '../../src/index.ts';
 
 const program = compiled(new URL('lock-holder.ts', import.meta.url));

@@ -4,8 +4,8 @@ import { pathToFileURL } from 'node:url';
 import { createSameThreadPool, type WorkerPool, type WorkerTask } from '@ottla/base';
 import { workerPoolContract } from '@ottla/testing';
 import { afterEach, describe, expect, it } from 'vitest';
-import { compiled } from '../../../../../test-e2e/lib/compiled.ts';
 import { incrementBytes } from '../../../testing/src/contracts/worker-tasks.ts';
+import { compiled } from '../../../testing/test/support/compiled.ts';
 import { createNodeCompression, createNodeWorkerPool, nodeCrc32c, nodeTimers } from '../../src/index.ts';
 
 const entry = pathToFileURL(compiled(new URL('./contract-worker.ts', import.meta.url)));

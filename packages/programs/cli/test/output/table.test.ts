@@ -1,6 +1,6 @@
 /** Tables for people. */
 import { expect, test } from 'vitest';
-import { ifSlower } from '../../../../../test-e2e/lib/verdict.ts';
+import { ifSlower } from '../../../../foundation/testing/test/support/measured-times.ts';
 import { table } from '../../src/output/table.ts';
 
 test('columns are as wide as their widest cell, also with characters of width 0 and 2', () => {

@@ -1,7 +1,7 @@
 /** Groups of the SDK while the node and their topics change, and with names that are taken. */
 import { Consumer, type ConsumerOptions, serdes } from '@ottla/consumer';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ifSlower } from '../../../../../test-e2e/lib/verdict.ts';
+import { ifSlower } from '../../../../foundation/testing/test/support/measured-times.ts';
 import { GroupsRig, partitions, Received, topic } from './groups-rig.ts';
 
 type Member = Consumer<string | null, string | null>;

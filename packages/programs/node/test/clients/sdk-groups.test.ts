@@ -1,7 +1,7 @@
 /** Consumer groups of the SDK over gRPC. */
 import { Consumer, type ConsumerOptions, serdes } from '@ottla/consumer';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ifSlower } from '../../../../../test-e2e/lib/verdict.ts';
+import { ifSlower } from '../../../../foundation/testing/test/support/measured-times.ts';
 import { GroupsRig, partitions, Received, topic } from './groups-rig.ts';
 import { PausablePlatform } from './pausable-platform.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { silentLogger } from '@ottla/base';
 import { createNodeRandomness } from '@ottla/platform-node';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ifSlower } from '../../../../../test-e2e/lib/verdict.ts';
+import { ifSlower } from '../../../../foundation/testing/test/support/measured-times.ts';
 import { freePorts } from '../../src/cluster/free-ports.ts';
 import { type Node, resolveNodeSettings, startNode, startNodeWith } from '../../src/index.ts';
 

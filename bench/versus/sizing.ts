@@ -1,14 +1,15 @@
 /** What a byte, a record and a batch cost a cluster with three replicas, and what follows from that for a large load. */
+
+import { cpuSecondsOf, eventLoopSecondsOf } from '../../test-e2e/lib/process-stat.ts';
 import { findKcat } from '../../test-e2e/lib/requirements.ts';
 import { makeFolder, removeFolder } from '../lib/cleanup.ts';
-import { cpuSecondsOf, eventLoopSecondsOf } from '../lib/process-stat.ts';
 import { median } from '../lib/statistics.ts';
 import { nothing, type Table } from '../report/result.ts';
 import { short } from '../report/text.ts';
-import { type Candidate, consumeAll, dropTopic, makeTopic, produceAll, sumOf } from '../versus/candidate.ts';
-import { type Input, onInputs } from '../versus/inputs.ts';
-import { ottlaCluster, whileRunning } from '../versus/three-nodes.ts';
-import type { BenchContext, Scenario } from './scenario.ts';
+import type { BenchContext, Scenario } from '../scenarios/scenario.ts';
+import { type Candidate, consumeAll, dropTopic, makeTopic, produceAll, sumOf } from './candidate.ts';
+import { type Input, onInputs } from './inputs.ts';
+import { ottlaCluster, whileRunning } from './three-nodes.ts';
 
 /** Seconds of CPU of all three nodes. */
 interface Costs {

@@ -2,11 +2,12 @@
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
-import { root } from './processes.ts';
+
+const root = fileURLToPath(new URL('../../../../../', import.meta.url));
 
 /** Bundles the file with its relative imports; packages are loaded from their `dist/`. Returns the path of the result. */
 export function compiled(source: URL): string {
-  // As deep as this file, so that `root` is the same in the result.
+  // As deep as test-e2e/lib, whose files find the root of the repository from their own path.
   const outdir = `${root}.cache/compiled`;
   buildSync({
     entryPoints: [fileURLToPath(source)],

@@ -1,7 +1,7 @@
 /** A free port, for a server whose port must be known before its start. */
 import { createNodeRandomness } from '@ottla/platform-node';
-import { freePorts } from '../../packages/programs/node/src/cluster/free-ports.ts';
-import { clusterPortsPerBlock } from '../../packages/programs/node/src/limits.ts';
+import { freePorts } from '../../src/cluster/free-ports.ts';
+import { clusterPortsPerBlock } from '../../src/limits.ts';
 
 /** Kubernetes uses the ports from here on. */
 const firstNodePort = 30_000;

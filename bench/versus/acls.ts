@@ -6,17 +6,9 @@ import { withNode } from '../lib/nodes.ts';
 import { inTurn } from '../lib/pace.ts';
 import { ratiosOf } from '../lib/statistics.ts';
 import { type Measure, nothing } from '../report/result.ts';
-import {
-  type Candidate,
-  consumeAll,
-  dropTopic,
-  type KcatRun,
-  makeTopic,
-  oneNode,
-  produceAll,
-} from '../versus/candidate.ts';
-import { type Input, writeInput } from '../versus/inputs.ts';
-import type { BenchContext, Scenario } from './scenario.ts';
+import type { BenchContext, Scenario } from '../scenarios/scenario.ts';
+import { type Candidate, consumeAll, dropTopic, type KcatRun, makeTopic, oneNode, produceAll } from './candidate.ts';
+import { type Input, writeInput } from './inputs.ts';
 
 const aclCount = 10_000;
 const topic = 'measured-topic-with-a-long-name';

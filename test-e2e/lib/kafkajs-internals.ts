@@ -5,7 +5,7 @@
  */
 import { createRequire } from 'node:module';
 import kafkajs from 'kafkajs';
-import { registerKafkaJsCodecs } from '../lib/kafkajs-codecs.ts';
+import { registerKafkaJsCodecs } from './kafkajs-codecs.ts';
 
 /** A record that KafkaJS has decoded. A repeated header has an array of values. */
 export interface KafkaJsMessage {
