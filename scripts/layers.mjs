@@ -112,6 +112,7 @@ export const layers = [
     pure: false,
     imports: ['base', 'platform-node', 'client-core', 'producer', 'consumer', 'admin'],
   },
+  { path: 'sdk/http-guards', pure: false, imports: ['base', 'client-core'] },
   {
     path: 'programs/http',
     pure: false,
@@ -127,6 +128,7 @@ export const layers = [
       'login',
       'admission',
       'registry',
+      'http-guards',
     ],
   },
   { path: 'sdk/connect', pure: false, imports: ['base'] },
@@ -148,7 +150,7 @@ export const layers = [
       'converters',
       'sql-connectors',
       'connectors',
-      'http',
+      'http-guards',
     ],
   },
   { path: 'programs/console', pure: false, imports: [] },
@@ -169,6 +171,7 @@ export const layers = [
       'log',
       'broker',
       'http',
+      'http-guards',
     ],
   },
   {

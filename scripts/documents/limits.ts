@@ -31,8 +31,9 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'foundation/platform-node': 'tlsHandshakeMsMax tlsHandshakesMax',
   },
   HTTP: {
+    'sdk/http-guards': 'httpBodyBytesMax httpBodiesBytesMax httpTurnMsMax',
     'programs/http':
-      'httpBodyBytesMax httpBodiesBytesMax httpParsedBytesMax httpPagesAtOnceMax httpTurnMsMax httpRecordsMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpReadersPerCallerMax httpPartitionsMax httpBatchBytesMax browseRecordsMax browseDecodedCharsMax configsPerRequestMax filterConditionsMax coordinationListMax lagGroupsMax loginSessionMsMax loginSessionsMax loginSessionsPerUserMax',
+      'httpParsedBytesMax httpPagesAtOnceMax httpRecordsMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpReadersPerCallerMax httpPartitionsMax httpBatchBytesMax browseRecordsMax browseDecodedCharsMax configsPerRequestMax filterConditionsMax coordinationListMax lagGroupsMax loginSessionMsMax loginSessionsMax loginSessionsPerUserMax',
     'programs/node':
       'httpRequestsMax httpHeapShare httpHeapBytesMin httpHeapBytesMax httpUnsentShare httpSilenceMsMax registryChecksAtOnceMax',
   },

@@ -1,18 +1,26 @@
 /** The routes of a node, behind the checks that every request passes: host, origin, login, content type, size. */
 import { isError, messageOf } from '@ottla/base';
+import {
+  Bodies,
+  Budget,
+  checkContentType,
+  checkHost,
+  checkOrigin,
+  guardHeaders,
+  HttpError,
+  hasBody,
+  parsedBytesOf,
+} from '@ottla/http-guards';
 import { type Context, Hono } from 'hono';
 import { getPathNoStrict } from 'hono/utils/url';
 import { ClientPool } from './caller-clients.ts';
 import { connectRoutes } from './connect-routes.ts';
 import { consolePage, isForConsole } from './console-page.ts';
 import type { HttpEnv } from './context.ts';
-import { Bodies, hasBody, parsedBytesOf } from './guards/bodies.ts';
-import { Budget } from './guards/budget.ts';
 import { LoginSessions } from './guards/login-sessions.ts';
-import { checkContentType, checkHost, checkOrigin, guardHeaders } from './guards/origin.ts';
-import { HttpError, refusalOf } from './http-error.ts';
 import { httpPagesAtOnceMax, httpParsedBytesMax } from './limits.ts';
 import type { Incoming, NodeAccess } from './node-access.ts';
+import { routeRefusalOf } from './refusal.ts';
 import { registryRoutes } from './registry/routes.ts';
 import { restPrefix, restRoutes } from './rest/routes.ts';
 
@@ -59,7 +67,7 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
   app.route('/', registryRoutes());
   app.notFound((c) => refuse(c, new HttpError(404, noSuchPath)));
   app.onError((error, c) => {
-    const refusal = refusalOf(error);
+    const refusal = routeRefusalOf(error);
     if (refusal !== undefined) return refuse(c, refusal);
     node.platform.logger.error('http.request.failed', { detail: isError(error) ? error.stack : messageOf(error) });
     return refuse(c, new HttpError(500, 'the request failed on the node, which has logged why'));

@@ -4,13 +4,12 @@ import { type Clock, silentLogger, type Timer } from '@ottla/base';
 import type { ClientOptions } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';
+import { HttpError, httpBodyBytesMax } from '@ottla/http-guards';
 import type { Caller } from '@ottla/login';
 import { Producer } from '@ottla/producer';
-import { HttpError } from './http-error.ts';
 import {
   callerIdleMs,
   httpBatchBytesMax,
-  httpBodyBytesMax,
   httpReadersMax,
   httpReadersPerCallerMax,
   httpRecordsMsMax,

@@ -1,8 +1,8 @@
 /** Forwards the REST API of Kafka Connect to a worker, with the caller's own login, so that a page reaches it at the node's origin. */
 import { messageOf } from '@ottla/base';
+import { HttpError } from '@ottla/http-guards';
 import { type Context, Hono } from 'hono';
 import type { HttpEnv } from './context.ts';
-import { HttpError } from './http-error.ts';
 import { connectAnswerMsMax, connectProbeMsMax, connectWorkerKeptMs } from './limits.ts';
 
 /** The worker that was found last. Each search is a failed login in the audit log, so the result is kept. */

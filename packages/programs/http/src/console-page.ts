@@ -1,7 +1,8 @@
 /** Serves the files of the web console. They contain no data of the cluster, so they need no login. */
+
+import { HttpError } from '@ottla/http-guards';
 import type { Context } from 'hono';
 import type { HttpEnv } from './context.ts';
-import { HttpError } from './http-error.ts';
 import type { NodeAccess } from './node-access.ts';
 
 const types = new Map([

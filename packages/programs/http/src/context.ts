@@ -1,7 +1,8 @@
 /** What the routes know about a request. */
+
+import type { Budget } from '@ottla/http-guards';
 import type { Caller } from '@ottla/login';
 import type { CallerClients } from './caller-clients.ts';
-import type { Budget } from './guards/budget.ts';
 import type { LoginSessions } from './guards/login-sessions.ts';
 import type { Incoming, NodeAccess } from './node-access.ts';
 

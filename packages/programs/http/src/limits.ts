@@ -1,13 +1,7 @@
 /** The limits of this package, each with its effect. */
 
-/** Bytes of the body of an HTTP request. Above: the answer is 413. */
-export const httpBodyBytesMax: number = 4 * 1024 * 1024;
-/** Bytes of the bodies of all HTTP requests that have no answer yet. Above: the answer is 503. */
-export const httpBodiesBytesMax: number = 64 * 1024 * 1024;
 /** Estimated heap for the parsed bodies of all HTTP requests. Above: large bodies wait for their turn. */
 export const httpParsedBytesMax: number = 96 * 1024 * 1024;
-/** A body that needs less heap than this never waits. */
-export const httpSmallParsedBytesMax: number = 32 * 1024;
 /** Pages of records that are put together at the same time; a browsed one counts twice. Above: they wait for their turn. */
 export const httpPagesAtOnceMax = 8;
 /** Requests of one listing or description that are at work on a node. Above: they wait for their turn. */
@@ -16,8 +10,6 @@ export const sameReadsAtOnceMax = 2;
 export const sameChangesAtOnceMax = 32;
 /** Milliseconds after which such a request does not count any more, so that one that waits for a dead node holds up no others. */
 export const slowRequestMs = 250;
-/** Milliseconds that an HTTP request waits for its turn. Then the answer is 503, and the request has no effect. */
-export const httpTurnMsMax = 60_000;
 /** Bytes of keys and values after which a job for decoding takes no more. */
 export const decodingJobBytesMax: number = 4 * 1024 * 1024;
 /** Characters of decoded JSON after which a browsed page ends. Its cursor leads to the rest. */

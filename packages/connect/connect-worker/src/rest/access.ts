@@ -7,7 +7,7 @@ import { silentLogger, ThrottledLog } from '@ottla/base';
 import { type ClientOptions, OttlaClientError, type SaslOptions } from '@ottla/client-core';
 import { createPluginContext } from '@ottla/connect';
 import { Coordination } from '@ottla/coordination';
-import { HttpError } from '@ottla/http';
+import { HttpError } from '@ottla/http-guards';
 import { restCallerMs, restCallersMax } from '../limits.ts';
 import { LoginTurns } from './login-turns.ts';
 

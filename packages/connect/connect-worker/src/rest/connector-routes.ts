@@ -1,5 +1,5 @@
 /** The routes below `/connectors`, with the statuses and bodies of Kafka Connect. */
-import { HttpError } from '@ottla/http';
+import { HttpError } from '@ottla/http-guards';
 import { type Context, Hono } from 'hono';
 import type { TargetState } from '../cluster/store.ts';
 import type { ConnectorInfo, ConnectorStatus, Connectors } from './connectors.ts';

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { ottlaVersion } from '@ottla/base';
 import { type ConfigProblem, createPluginContext, type RawConfig, type SourcePosition } from '@ottla/connect';
-import { HttpError } from '@ottla/http';
+import { HttpError } from '@ottla/http-guards';
 import type { Claim, Entry, Store, StoredConnector, TargetState } from '../cluster/store.ts';
 import { masked, unmasked } from '../config/masking.ts';
 import { type Pipeline, pipelineOf, planPipeline } from '../config/pipeline.ts';

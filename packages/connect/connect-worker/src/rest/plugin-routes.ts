@@ -1,7 +1,7 @@
 /** The routes below `/connector-plugins`: the plug-ins, their declared settings, and validation. */
 import { ottlaVersion } from '@ottla/base';
 import type { Plugin, Setting, SettingType } from '@ottla/connect';
-import { HttpError } from '@ottla/http';
+import { HttpError } from '@ottla/http-guards';
 import { Hono } from 'hono';
 import { common, isCommonKey } from '../config/common-settings.ts';
 import { masked } from '../config/masking.ts';

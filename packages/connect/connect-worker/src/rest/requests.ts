@@ -1,7 +1,7 @@
 /** Reads the bodies of requests. No message quotes a value, because it may be a secret. */
 import type { HttpBindings } from '@hono/node-server';
 import type { RawConfig, SourcePosition } from '@ottla/connect';
-import { HttpError } from '@ottla/http';
+import { HttpError } from '@ottla/http-guards';
 import type { Context } from 'hono';
 import { isMapping } from '../config/config-file.ts';
 import { connectorConfigBytesMax } from '../limits.ts';

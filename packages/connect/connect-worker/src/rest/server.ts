@@ -15,7 +15,7 @@ import {
   HttpError,
   hasBody,
   refusalOf,
-} from '@ottla/http';
+} from '@ottla/http-guards';
 import { type Context, Hono } from 'hono';
 import { getPath } from 'hono/utils/url';
 import type { Store } from '../cluster/store.ts';

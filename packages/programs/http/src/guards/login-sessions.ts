@@ -3,8 +3,8 @@
  * a deleted user and an expired token end it. The node keeps that login encrypted, and only the cookie has the key.
  */
 import { randomHex } from '@ottla/base';
+import { HttpError } from '@ottla/http-guards';
 import type { Caller } from '@ottla/login';
-import { HttpError } from '../http-error.ts';
 import { loginSessionMsMax, loginSessionsMax, loginSessionsPerUserMax } from '../limits.ts';
 import type { Incoming, NodeAccess } from '../node-access.ts';
 

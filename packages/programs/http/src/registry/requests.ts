@@ -1,11 +1,11 @@
 /** Reads the paths, parameters and bodies of Confluent's API. Throws a `RegistryError` or an `HttpError`. */
 
+import { HttpError } from '@ottla/http-guards';
 import { latestVersion, RegistryCode, type SchemaReference, schemaIdMax } from '@ottla/metadata-core';
 import { type DeletedFilter, RegistryError, type SchemaRequest } from '@ottla/registry';
 import { referencesMax, schemaLengthMax, schemaTypes } from '@ottla/schema-formats';
 import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';
-import { HttpError } from '../http-error.ts';
 import type { Page } from '../node-access.ts';
 import { referenceNameCharsMax, schemaMetadataCharsMax } from './limits.ts';
 

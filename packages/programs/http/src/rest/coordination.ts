@@ -1,6 +1,6 @@
 /** Keys, locks, elections, and the sessions that own them. */
 import type { CandidateInfo, Key } from '@ottla/coordination';
-import { HttpError } from '../http-error.ts';
+import { HttpError } from '@ottla/http-guards';
 import { coordinationListMax } from '../limits.ts';
 import { flag, integer, list, members, type Operation, text } from './operation.ts';
 import { bytesJson, type Encoding, encoding } from './record-shape.ts';

@@ -1,9 +1,10 @@
 /** Keys and values with a schema of the registry, as JSON. */
+
+import { HttpError } from '@ottla/http-guards';
 import type { DecodedValue, FramedValue } from '@ottla/registry';
 import { CodecError, readFrame, schemaHeaderNames } from '@ottla/schema-formats';
 import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';
-import { HttpError } from '../http-error.ts';
 import { decodingJobBytesMax } from '../limits.ts';
 import { partsOf } from './json-text.ts';
 import { choice, members, type Operation, type Shape, text } from './operation.ts';

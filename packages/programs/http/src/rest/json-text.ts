@@ -1,5 +1,5 @@
 /** JSON as the client has written it. Parsing and printing it again would round large numbers. */
-import { HttpError } from '../http-error.ts';
+import { HttpError } from '@ottla/http-guards';
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell saves files. */
 export function jsonText(body: Uint8Array): string {

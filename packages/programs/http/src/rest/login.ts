@@ -1,5 +1,5 @@
 /** The caller's login, and the sessions of browsers. */
-import { HttpError } from '../http-error.ts';
+import { HttpError } from '@ottla/http-guards';
 import { flag, integer, members, type Operation, text } from './operation.ts';
 
 const describeLogin: Operation = {

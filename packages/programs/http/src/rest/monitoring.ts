@@ -1,7 +1,7 @@
 /** Sums over topics and groups, and the findings of `doctor`. */
 import type { GroupDescription, PartitionDescription, TopicDescription } from '@ottla/admin';
-import { refusalOf } from '../http-error.ts';
 import { lagGroupsMax } from '../limits.ts';
+import { routeRefusalOf } from '../refusal.ts';
 import { choice, flag, integer, list, members, type Operation, text } from './operation.ts';
 
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, number) => sum + Math.max(0, number), 0);
@@ -77,7 +77,7 @@ const describeLags: Operation<{ readonly group?: readonly string[] }> = {
     const settled = await Promise.allSettled(ids.slice(0, lagGroupsMax).map((id) => admin.describeGroups([id])));
     const groups = settled.flatMap((one) => {
       if (one.status === 'fulfilled') return one.value.map(lagOf);
-      const refusal = refusalOf(one.reason);
+      const refusal = routeRefusalOf(one.reason);
       if (refusal === undefined || refusal.status === 403) throw one.reason;
       if (refusal.status !== 404) incompleteBecause ??= refusal.message;
       return [];

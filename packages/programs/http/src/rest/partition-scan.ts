@@ -1,7 +1,7 @@
 /** Reads the partitions of a topic in steps, in either direction. A log can only be read forward, so a step backward reads a window. */
 import type { Clock } from '@ottla/base';
 import type { Consumer, TopicPartition } from '@ottla/consumer';
-import { HttpError } from '../http-error.ts';
+import { HttpError } from '@ottla/http-guards';
 import { pollMs } from './read-records.ts';
 import { bytesOf, type StoredRecord, withOwnBytes } from './record-shape.ts';
 

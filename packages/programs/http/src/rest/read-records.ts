@@ -1,8 +1,9 @@
 /** Reads records: those that exist as one answer, or live as server-sent events. */
 import { messageOf } from '@ottla/base';
 import type { Consumer, TopicPartition } from '@ottla/consumer';
-import { HttpError, refusalOf } from '../http-error.ts';
+import { HttpError } from '@ottla/http-guards';
 import { eventsQuietMs, httpReadBytesMax, httpRecordsMax, httpRecordsMsMax } from '../limits.ts';
+import { routeRefusalOf } from '../refusal.ts';
 import { jsonBytes } from './json-text.ts';
 import { type Call, choice, flag, integer, list, members, type Operation, text } from './operation.ts';
 import { bytesOf, type Encoding, recordJson, shownRecord } from './record-shape.ts';
@@ -151,7 +152,7 @@ async function* eventsOf(
       reader.assign(await placesOf(reader, param('topic'), input));
     }
   } catch (error) {
-    const failure = { error: messageOf(error), code: refusalOf(error)?.code ?? 'INTERNAL_ERROR' };
+    const failure = { error: messageOf(error), code: routeRefusalOf(error)?.code ?? 'INTERNAL_ERROR' };
     yield Buffer.from(`event: failure\ndata: ${JSON.stringify(failure)}\n\n`);
   }
 }

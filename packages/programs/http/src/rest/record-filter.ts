@@ -2,8 +2,9 @@
  * The filter of a search: conditions that must all hold, such as `berlin value.total >= 100, header.source = web`. It has no loops and no
  * patterns, so each condition reads a record once.
  */
+
+import { HttpError } from '@ottla/http-guards';
 import { parseExact } from '@ottla/schema-formats';
-import { HttpError } from '../http-error.ts';
 import { filterConditionsMax } from '../limits.ts';
 import type { DecodedRecord } from './decoding.ts';
 import { bufferOf } from './record-shape.ts';

@@ -1,10 +1,9 @@
 /** The routes of the REST API. */
 import type { Timers } from '@ottla/base';
+import { Budget, HttpError } from '@ottla/http-guards';
 import type { Ajv, ErrorObject } from 'ajv';
 import { type Context, Hono } from 'hono';
 import type { HttpEnv } from '../context.ts';
-import { Budget } from '../guards/budget.ts';
-import { HttpError } from '../http-error.ts';
 import { sameChangesAtOnceMax, sameReadsAtOnceMax, slowRequestMs } from '../limits.ts';
 import { accessOperations } from './access.ts';
 import { browseRecords } from './browse-records.ts';

@@ -1,7 +1,7 @@
 /** Where a request begins to read. */
 import { parseTime } from '@ottla/base';
 import type { Consumer, TopicPartition } from '@ottla/consumer';
-import { HttpError } from '../http-error.ts';
+import { HttpError } from '@ottla/http-guards';
 import { httpPartitionsMax, httpRecordsMsMax } from '../limits.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { list, partitionNumber, type Shape, text } from './operation.ts';

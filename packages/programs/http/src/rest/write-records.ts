@@ -1,7 +1,9 @@
 /** Writes records. */
+
+import { HttpError } from '@ottla/http-guards';
 import type { Producer, ProducerRecord } from '@ottla/producer';
-import { HttpError, refusalOf } from '../http-error.ts';
 import { httpRecordsMax } from '../limits.ts';
+import { routeRefusalOf } from '../refusal.ts';
 import { partsOf } from './json-text.ts';
 import { integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
 import { type Encoding, encoding, headerList, textOrNull } from './record-shape.ts';
@@ -79,7 +81,7 @@ async function writeAll(producer: Producer, records: readonly ProducerRecord<Buf
 }
 
 function failureOf(error: unknown): HttpError {
-  const refusal = refusalOf(error);
+  const refusal = routeRefusalOf(error);
   if (refusal === undefined) throw error;
   return refusal;
 }

@@ -1,14 +1,7 @@
 /** The routes of `@ottla/http` behind a link to their node. This is the work of the process of the routes. */
 import { type Logger, silentLogger } from '@ottla/base';
-import {
-  Budget,
-  createHttpRoutes,
-  HttpError,
-  type HttpRoutes,
-  type NodeAccess,
-  type NodeFacts,
-  type RegistryAccess,
-} from '@ottla/http';
+import { createHttpRoutes, type HttpRoutes, type NodeAccess, type NodeFacts, type RegistryAccess } from '@ottla/http';
+import { Budget, HttpError } from '@ottla/http-guards';
 import { createNodeCompression, createNodeRandomness, nodeClock, nodeCrc32c, nodeTimers } from '@ottla/platform-node';
 import { createSchemaThreads, type SchemaThreads } from '../schemas/schema-workers.ts';
 import { typedConfig } from '../settings/typed-configs.ts';

@@ -1,10 +1,14 @@
 /** Reads the bodies of requests, within the limits for one and for all. */
-import { HttpError } from '../http-error.ts';
-import { httpBodiesBytesMax, httpBodyBytesMax, httpSmallParsedBytesMax } from '../limits.ts';
-import type { Incoming as OfNode } from '../node-access.ts';
+
+import type { IncomingHttpHeaders } from 'node:http';
+import { HttpError } from './http-error.ts';
+import { httpBodiesBytesMax, httpBodyBytesMax, httpSmallParsedBytesMax } from './limits.ts';
 
 /** A request of `node:http` has this too. */
-type Incoming = Pick<OfNode, 'headers' | 'iterator'>;
+interface Incoming {
+  readonly headers: IncomingHttpHeaders;
+  iterator(options: { readonly destroyOnReturn: false }): AsyncIterable<Uint8Array>;
+}
 
 /** The rest of a refused body is not read, so its connection cannot carry another request. */
 const closing = { headers: { connection: 'close' } };

@@ -1,7 +1,7 @@
 /** Lets requests take turns, so that those in work need a bounded amount of something, such as heap. */
 import type { Timers } from '@ottla/base';
-import { HttpError } from '../http-error.ts';
-import { httpTurnMsMax } from '../limits.ts';
+import { HttpError } from './http-error.ts';
+import { httpTurnMsMax } from './limits.ts';
 
 interface Waiting {
   readonly amount: number;

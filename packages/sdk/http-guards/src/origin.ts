@@ -1,7 +1,6 @@
 /** Keeps web pages of other origins out. A browser sends their requests with its user's access to the network and logins. */
 
-import { HttpError } from '../http-error.ts';
-import type { NodeAccess } from '../node-access.ts';
+import { HttpError } from './http-error.ts';
 
 type HeaderOf = (name: string) => string | undefined;
 
@@ -11,7 +10,7 @@ type HeaderOf = (name: string) => string | undefined;
  */
 export function checkHost(
   header: HeaderOf,
-  node: Pick<NodeAccess, 'requiresLogin' | 'hostNames' | 'isOnLoopback'>,
+  node: { readonly requiresLogin: boolean; readonly hostNames: readonly string[]; readonly isOnLoopback: boolean },
 ): void {
   if (node.requiresLogin || node.hostNames.includes('*')) return;
   const name = (header('host') ?? '').toLowerCase().replace(/\.?(:\d+)?$/, '');

@@ -1,7 +1,6 @@
 /** Refusals, and the status of each error of the SDKs. */
 
 import { OttlaClientError } from '@ottla/client-core';
-import { RegistryError } from '@ottla/registry';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 
 export interface HttpErrorDetails {
@@ -63,13 +62,9 @@ const statusOfCode = new Map<string, ContentfulStatusCode>([
   ['timedOut', 504],
 ]);
 
-/** The refusal for something that was thrown; undefined if it is a fault of the node. */
+/** The refusal for something that was thrown; undefined if it is a fault of the server. */
 export function refusalOf(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
-  if (error instanceof RegistryError)
-    return new HttpError(Math.floor(error.code / 100) as ContentfulStatusCode, error.message, {
-      errorCode: error.code,
-    });
   if (!(error instanceof OttlaClientError)) return undefined;
   const { kafkaError = '', code, retriable, outcome } = error as OttlaClientError;
   const status =

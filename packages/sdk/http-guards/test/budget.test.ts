@@ -1,6 +1,6 @@
 import type { Timers } from '@ottla/base';
 import { expect, it } from 'vitest';
-import { Budget } from '../src/guards/budget.ts';
+import { Budget } from '../src/budget.ts';
 import { httpTurnMsMax } from '../src/limits.ts';
 
 /** A budget of 10 whose works end when the test says so, with timers that run when the test says so. */
