@@ -7,12 +7,12 @@
  */
 import { messageOf } from '@ottla/base';
 import { metadataLevel } from '@ottla/metadata-core';
-import { DamagedReplica } from '../cluster/damaged-replica.ts';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { ReplicatedLoad } from '../cluster/replicated-load.ts';
 import { findVersion, releases } from '../lib/earlier-version.ts';
 import { runToEnd } from '../lib/processes.ts';
 import { skip } from '../lib/requirements.ts';
+import { DamagedReplica } from '../runbook/damaged-replica.ts';
 import { mustBeHealthy, mustEqual, read, untilNone, withAdmin } from '../runbook/healthy.ts';
 
 interface Release {

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Producer } from '@ottla/producer';
-import { mustEqual, read, untilNone, withAdmin } from '../runbook/healthy.ts';
-import type { Member, RealCluster } from './real-cluster.ts';
+import type { Member, RealCluster } from '../cluster/real-cluster.ts';
+import { mustEqual, read, untilNone, withAdmin } from './healthy.ts';
 
 const topic = 'damaged';
 const values = ['first value', 'second value', 'third value'];
