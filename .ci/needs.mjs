@@ -6,8 +6,6 @@ import { join } from 'node:path';
 import { root } from '../scripts/run.mjs';
 import { shell } from './shell.mjs';
 
-/** The version of Kafka whose message definitions the protocol follows. */
-const definitionsVersion = '4.3.0';
 const image = 'ottla-ci';
 
 const has = (program) => spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
@@ -26,7 +24,7 @@ function program(name, packageName) {
 
 /**
  * `debian` has packages of the system, which are installed before the first part. `install` is a line of bash, which runs before the
- * first part with this need. Such parts get the variables `env` and the folder `path`.
+ * first part with this need. Such parts get the folder `path`.
  */
 const needs = {
   tools: { debian: ['curl', 'xz-utils'] },
@@ -46,32 +44,11 @@ const needs = {
   // The Go clients need a newer Go than Debian's.
   go: program('go', 'go-nocgo'),
   kubectl: program('kubectl', 'kubernetes-client=1.34'),
-  definitions: definitions(),
   'newest-node': {
     install: `npm install --prefix .cache/newest-node --no-save --no-audit --no-fund node-linux-${process.arch}@26`,
   },
   image: { debian: has('dockerd') ? [] : ['docker.io', 'iptables'], prepare: buildImage },
 };
-
-/** Kafka's jars have the definitions with which a test compares the schemas of requests and of the coordinators' records. */
-function definitions() {
-  const folder = join(root, '.cache', 'kafka-definitions', definitionsVersion);
-  const unpack = (
-    name,
-    to,
-  ) => `mvn -q -B dependency:copy -Dartifact=org.apache.kafka:${name}:${definitionsVersion} -DoutputDirectory=.
-    jar xf ${name}-${definitionsVersion}.jar common/message; mv common/message/*.json ${to}`;
-  const steps = [
-    unpack('kafka-clients', '.'),
-    unpack('kafka-group-coordinator', 'coordinator-records'),
-    unpack('kafka-transaction-coordinator', 'coordinator-records'),
-  ];
-  return {
-    debian: java,
-    install: `mkdir -p '${folder}/coordinator-records'; cd '${folder}'; if [ ! -e complete ]; then ${steps.join('; ')}; touch complete; fi`,
-    env: { OTTLA_KAFKA_SCHEMAS: folder },
-  };
-}
 
 /** The command that installs the missing packages of the system. Only root on Debian can; elsewhere a part names what it misses. */
 export function systemInstallation(names) {
@@ -88,9 +65,9 @@ const prepared = new Map();
 export async function provide(names, log) {
   const env = { PATH: process.env.PATH };
   for (const name of names) {
-    const { install, prepare, path, env: variables } = needOf(name);
+    const { install, prepare, path } = needOf(name);
     if (!prepared.has(name)) prepared.set(name, prepare?.(log) ?? (install && must(install, log)));
-    Object.assign(env, variables, await prepared.get(name));
+    Object.assign(env, await prepared.get(name));
     if (path !== undefined) env.PATH += `:${path}`;
   }
   return env;

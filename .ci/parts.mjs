@@ -38,7 +38,7 @@ function simulation(scenario, seeds) {
 
 /** The short tier must end within 30 minutes on two cores, from a fresh clone. */
 export const shortParts = [
-  part('test', 'npm test', { needs: 'kubectl definitions', uses: alone }),
+  part('test', 'npm test', { needs: 'kubectl', uses: alone }),
   part('static', 'nice npm run -s verify -- --keep-going static', { uses: computing }),
   part('seeds', 'nice npm run -s verify -- --keep-going seeds', { uses: computing }),
   part('cluster-seeds', 'nice npm run -s simulate -- --scenario cluster --seeds 1-2', { uses: computing }),
@@ -61,6 +61,7 @@ export const shortParts = [
   }),
   sample('small-upgrade', 'upgrade', { size: 'RELEASES=last', needs: 'releases' }),
   sample('small-kafka', 'beside-kafka', { size: 'KAFKA_REQUESTS=200', needs: 'kafka' }),
+  suites('definitions', 'kafka-definitions', { needs: 'kafka' }),
   suites('logins', 'logins', { needs: 'kcat python kafka' }),
   suites('schemas', 'schemas python-grpc', { needs: 'python go' }),
   sample('small-streams', 'stream-operators', { size: 'STREAM_INPUTS=50', needs: 'kafka-streams' }),

@@ -34,6 +34,7 @@ import { runHostile } from './suites/hostile.ts';
 import { runHostileBytes } from './suites/hostile-bytes.ts';
 import { runInstall } from './suites/install.ts';
 import { runKafkaConnect } from './suites/kafka-connect.ts';
+import { runKafkaDefinitions } from './suites/kafka-definitions.ts';
 import { runKafkaStreams } from './suites/kafka-streams.ts';
 import { runKill } from './suites/kill-node.ts';
 import { runKubernetes } from './suites/kubernetes.ts';
@@ -107,6 +108,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
       requests: Number(process.env['OTTLA_E2E_ACL_REQUESTS'] ?? 600),
       hasAcls: true,
     }),
+  'kafka-definitions': runKafkaDefinitions,
   'acl-tool': () => onNode(runAclTool, aclToolFlags),
   'avro-verdicts': runAvroVerdicts,
   converters: runConverters,

@@ -1,6 +1,6 @@
 /** A member leaves a large group of the classic protocol, on both servers with the same client. */
 import { ApiKey, decodeProduceResponse, encodeProduceRequest } from '@ottla/kafka-protocol';
-import { findMeasuredKafka, measuredKafkaVersion } from '../../test-e2e/lib/kafka-distribution.ts';
+import { findKafka, kafkaVersion } from '../../test-e2e/lib/kafka-distribution.ts';
 import { createTopic } from '../../test-e2e/lib/topics.ts';
 import { KafkaConnection } from '../lib/kafka-connection.ts';
 import { sleep } from '../lib/pace.ts';
@@ -26,10 +26,10 @@ const fillTimeoutMs = 240_000;
 export const kafkaGroupsScenario: Scenario = {
   name: 'kafka-groups',
   part: 'groups',
-  about: `a member leaves a large group, beside Apache Kafka ${measuredKafkaVersion}`,
-  peer: `Apache Kafka ${measuredKafkaVersion}`,
+  about: `a member leaves a large group, beside Apache Kafka ${kafkaVersion}`,
+  peer: `Apache Kafka ${kafkaVersion}`,
   run: async (context) => {
-    const kafka = await findMeasuredKafka(context.progress);
+    const kafka = await findKafka(context.progress);
     if ('missing' in kafka) return { ...nothing, skipped: [kafka.missing] };
     const size = context.options.quick ? groupSizes.quick : groupSizes.usual;
     return withServers(kafka.found, context, (match) => measureGroups(match, size));

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { compileJava } from '../../test-e2e/lib/java.ts';
-import { findMeasuredKafka } from '../../test-e2e/lib/kafka-distribution.ts';
+import { findKafka } from '../../test-e2e/lib/kafka-distribution.ts';
 import { gatherOutput } from '../../test-e2e/lib/node-process.ts';
 import type { Found } from '../../test-e2e/lib/requirements.ts';
 import { endWithUs } from '../lib/cleanup.ts';
@@ -16,7 +16,7 @@ export interface JavaClient {
 
 /** The class path of a program in this folder. */
 export async function findJavaClient(name: string): Promise<Found<string>> {
-  const kafka = await findMeasuredKafka(console.log);
+  const kafka = await findKafka(console.log);
   return 'missing' in kafka ? kafka : compileJava(`bench/versus/${name}.java`, kafka.found);
 }
 

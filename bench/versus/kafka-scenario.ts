@@ -2,7 +2,7 @@
  * Ottla compared with Apache Kafka, on one node and on three: both are started and warmed up, and the same independent
  * clients use them in turn. Each part is a scenario of its own, so that its figures are stored with their own commit.
  */
-import { findMeasuredKafka, measuredKafkaVersion } from '../../test-e2e/lib/kafka-distribution.ts';
+import { findKafka, kafkaVersion } from '../../test-e2e/lib/kafka-distribution.ts';
 import { type Found, findKcat } from '../../test-e2e/lib/requirements.ts';
 import { sleep } from '../lib/pace.ts';
 import { merged, nothing, type ScenarioResult } from '../report/result.ts';
@@ -118,10 +118,10 @@ function besideKafka(
   return {
     name,
     part,
-    about: `${part} beside Apache Kafka ${measuredKafkaVersion}`,
-    peer: `Apache Kafka ${measuredKafkaVersion}`,
+    about: `${part} beside Apache Kafka ${kafkaVersion}`,
+    peer: `Apache Kafka ${kafkaVersion}`,
     run: async (context) => {
-      const kafka = await findMeasuredKafka(context.progress);
+      const kafka = await findKafka(context.progress);
       if ('missing' in kafka) return { ...nothing, skipped: [kafka.missing] };
       const client = (await findClient?.()) ?? { found: '' };
       if ('missing' in client) return { ...nothing, skipped: [client.missing] };

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { hasProgram, root, runToEnd } from './processes.ts';
 import type { Found } from './requirements.ts';
 
-/** The version whose answers and tools the suites compare. */
-const kafkaVersion = '4.3.0';
-/** The version whose speed the benchmarks compare. */
-export const measuredKafkaVersion = '4.4.0';
+/** The version that the suites and the benchmarks compare. */
+export const kafkaVersion = '4.4.0';
+/** The version of MirrorMaker and of the file connectors. They are only clients, so it need not be the newest. */
+const connectorsVersion = '4.3.0';
 const kafkaFolder = join(root, '.cache', 'apache-kafka', kafkaVersion);
 const flinkVersion = '2.2.0';
 const flinkConnectorVersion = '5.0.0-2.2';
@@ -27,15 +27,17 @@ interface Download {
 
 /** The class path of Kafka, or the reason why it is not available. */
 export function findKafka(progress: (line: string) => void): Promise<Found<string>> {
-  const artifacts = ['kafka_2.13', 'kafka-tools', 'connect-mirror'].map(ofKafka);
-  return findJars({ name: 'Apache Kafka', folder: kafkaFolder, marker: 'complete-with-mirror', artifacts }, progress);
+  const artifacts = ['kafka_2.13', 'kafka-tools'].map(ofKafka);
+  return findJars({ name: 'Apache Kafka', folder: kafkaFolder, marker: 'complete', artifacts }, progress);
 }
 
-/** The class path of the Kafka of the benchmarks, or the reason why it is not available. */
-export function findMeasuredKafka(progress: (line: string) => void): Promise<Found<string>> {
-  const artifacts = ['kafka_2.13', 'kafka-tools'].map((name) => `org.apache.kafka:${name}:${measuredKafkaVersion}`);
-  const folder = join(root, '.cache', 'apache-kafka', measuredKafkaVersion);
-  return findJars({ name: 'Apache Kafka', folder, marker: 'complete', artifacts }, progress);
+/** The class path of MirrorMaker 2, or the reason why it is not available. */
+export function findMirrorMaker(progress: (line: string) => void): Promise<Found<string>> {
+  const artifacts = ['connect-mirror', 'connect-runtime'].map(
+    (name) => `org.apache.kafka:${name}:${connectorsVersion}`,
+  );
+  const folder = join(root, '.cache', 'apache-kafka', connectorsVersion, 'mirror');
+  return findJars({ name: 'MirrorMaker', folder, marker: 'complete', artifacts }, progress);
 }
 
 /** The class path of Kafka Streams with its test programs, or the reason why it is not available. */
@@ -52,7 +54,7 @@ export function findKafkaStreams(progress: (line: string) => void): Promise<Foun
 
 /** The class path of Kafka Connect with its file connectors and a logger, or the reason why it is not available. */
 export function findKafkaConnect(progress: (line: string) => void): Promise<Found<string>> {
-  const artifacts = [...['connect-runtime', 'connect-file'].map(ofKafka), logger];
+  const artifacts = [ofKafka('connect-runtime'), `org.apache.kafka:connect-file:${connectorsVersion}`, logger];
   const folder = join(kafkaFolder, 'connect');
   return findJars({ name: 'Kafka Connect', folder, marker: 'complete', artifacts }, progress);
 }

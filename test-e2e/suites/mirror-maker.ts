@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
-import { findKafka } from '../lib/kafka-distribution.ts';
+import { findKafka, findMirrorMaker } from '../lib/kafka-distribution.ts';
 import { startKafkaProcess } from '../lib/kafka-process.ts';
 import { endWithUs, gatherOutput } from '../lib/node-process.ts';
 import { sleep } from '../lib/processes.ts';
@@ -49,10 +49,9 @@ sync.topic.configs.interval.seconds = 5
 /** Returns the problems. `target` is the Kafka address of an Ottla node. */
 export async function runMirrorMaker({ kafka: target }: { readonly kafka: string }): Promise<string[]> {
   const kafka = orFail(await findKafka(console.log));
-  if ('missing' in kafka) {
-    console.log(`SKIPPED mirror-maker: ${kafka.missing}`);
-    return [];
-  }
+  const mirror = orFail(await findMirrorMaker(console.log));
+  for (const one of [kafka, mirror]) if ('missing' in one) console.log(`SKIPPED mirror-maker: ${one.missing}`);
+  if ('missing' in kafka || 'missing' in mirror) return [];
   const folder = mkdtempSync(join(tmpdir(), 'ottla-mirror-'));
   const source = await startKafkaProcess({ classPath: kafka.found, folder, heapMegabytes: 512 });
   const from = `127.0.0.1:${source.port}`;
@@ -62,7 +61,7 @@ export async function runMirrorMaker({ kafka: target }: { readonly kafka: string
     const file = join(folder, 'mirror.properties');
     writeFileSync(file, settings(from, target));
     const begun = performance.now();
-    maker = spawn('java', ['-Xmx512m', '-cp', kafka.found, 'org.apache.kafka.connect.mirror.MirrorMaker', file]);
+    maker = spawn('java', ['-Xmx512m', '-cp', mirror.found, 'org.apache.kafka.connect.mirror.MirrorMaker', file]);
     endWithUs(maker);
     const printed = gatherOutput(maker);
     const problems = await untilMoved(from, target);

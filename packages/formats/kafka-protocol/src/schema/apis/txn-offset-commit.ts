@@ -15,7 +15,7 @@ export const txnOffsetCommit: ApiSchema = {
     memberId string 3+ = ''
     groupInstanceId string? 3+ = null
     topics []TxnOffsetCommitRequestTopic 0+
-      name string 0+
+      name string 0+ ignorable
       partitions []TxnOffsetCommitRequestPartition 0+
         partitionIndex int32 0+
         committedOffset int64 0+ clamp
@@ -25,7 +25,7 @@ export const txnOffsetCommit: ApiSchema = {
   response: `
     throttleTimeMs int32 0+
     topics []TxnOffsetCommitResponseTopic 0+
-      name string 0+
+      name string 0+ ignorable
       partitions []TxnOffsetCommitResponsePartition 0+
         partitionIndex int32 0+
         errorCode int16 0+
