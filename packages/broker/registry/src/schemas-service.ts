@@ -4,7 +4,7 @@
  */
 
 import type { Admission } from '@ottla/admission';
-import { WorkerError } from '@ottla/base';
+import { WorkerError, SerialQueues } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import {
   type AddVersion,
@@ -36,8 +36,8 @@ export interface SchemasContext {
 /** All methods reject with a `RegistryError`. */
 export class SchemasService {
   readonly #context: SchemasContext;
-  /** The last registration of each subject. Concurrent ones would make each other stale. */
-  readonly #queues = new Map<string, Promise<unknown>>();
+  /** The registrations of each subject. Concurrent ones would make each other stale. */
+  readonly #queues = new SerialQueues<string>();
   #waiting = 0;
 
   constructor(context: SchemasContext) {
@@ -122,15 +122,11 @@ export class SchemasService {
     this.#localView(caller).require('write', subject);
     if (this.#waiting >= registrationsWaitingMax)
       throw new RegistryError(RegistryCode.busy, 'Too many schemas wait for their registration; try again later.');
-    const attempts = (): Promise<RegisteredSchema> => this.#register(caller, request);
-    const result = (this.#queues.get(subject) ?? Promise.resolve()).then(attempts, attempts);
-    this.#queues.set(subject, result);
     this.#waiting += 1;
     try {
-      return await result;
+      return await this.#queues.run(subject, () => this.#register(caller, request));
     } finally {
       this.#waiting -= 1;
-      if (this.#queues.get(subject) === result) this.#queues.delete(subject);
     }
   }
 

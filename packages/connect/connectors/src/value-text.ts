@@ -1,5 +1,5 @@
 /** Values of records as text, and JSON text as values. No digit of a 64-bit integer is lost in either direction. */
-import { setField } from '@ottla/connect';
+import { parseExactJson } from '@ottla/base';
 
 /** Bytes become Base64. Decimals, `NaN` and infinities become strings. A map with other keys than text becomes pairs. */
 export function jsonOf(value: unknown): string {
@@ -22,19 +22,5 @@ export function bytesOf(value: unknown): Buffer {
 
 /** Like `JSON.parse`, but an integer beyond 2^53 becomes a `bigint`. */
 export function parseJson(text: string): unknown {
-  const rounded: unknown = JSON.parse(text);
-  if (!/\d{16}/.test(text)) return rounded;
-  const quoted = text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) =>
-    /^-?\d{16,400}$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token,
-  );
-  return withIntegers(rounded, JSON.parse(quoted));
-}
-
-/** Both values have the same shape, except that `quoted` has the large integers as strings. */
-function withIntegers(rounded: unknown, quoted: unknown): unknown {
-  if (typeof rounded === 'number' && typeof quoted === 'string') return BigInt(quoted);
-  if (typeof rounded !== 'object' || rounded === null) return rounded;
-  const fields = rounded as Record<string, unknown>;
-  for (const [name, item] of Object.entries(quoted as object)) setField(fields, name, withIntegers(fields[name], item));
-  return fields;
+  return parseExactJson(text, (digits) => (/^-?\d{1,400}$/.test(digits) ? BigInt(digits) : Number(digits)));
 }

@@ -1,4 +1,5 @@
 export * from './assert.ts';
+export * from './decimal.ts';
 export * from './errors/compression-error.ts';
 export * from './errors/error-code.ts';
 export * from './errors/error-table.ts';
@@ -10,6 +11,7 @@ export * from './errors/ottla-error.ts';
 export * from './errors/protocol-outcome.ts';
 export * from './errors/rpc-error.ts';
 export * from './errors/worker-error.ts';
+export * from './exact-json.ts';
 export * from './host-and-port.ts';
 export * from './ids.ts';
 export { workerTasksWaitingMax } from './limits.ts';
@@ -38,6 +40,7 @@ export * from './ports/tls.ts';
 export * from './ports/worker-pool.ts';
 export * from './printable.ts';
 export * from './random-id.ts';
+export * from './serial-queue.ts';
 export * from './settings/declaration.ts';
 export * from './settings/nearest-name.ts';
 export {
@@ -48,6 +51,7 @@ export {
 } from './settings/parse.ts';
 export * from './settings/parse-typed.ts';
 export * from './settings/password-file.ts';
+export * from './settings/properties.ts';
 export * from './settings/resolve.ts';
 export * from './settings/text-encoding.ts';
 export * from './throttled-log.ts';

@@ -1,6 +1,6 @@
 /** The SDKs that work for the callers of the routes. Each is opened by the first request that needs it. */
 import { Admin } from '@ottla/admin';
-import { type Clock, silentLogger, type Timer } from '@ottla/base';
+import { type Clock, silentLogger, type Timer, SerialQueues } from '@ottla/base';
 import type { ClientOptions } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';
@@ -25,8 +25,8 @@ export class CallerClients {
   /** The user, or the address of an anonymous caller. */
   readonly #owner: string;
   readonly #clock: Clock;
-  /** The last request of each topic in `alone`. */
-  readonly #turns = new Map<string, Promise<unknown>>();
+  /** The requests of each topic in `alone`. */
+  readonly #turns = new SerialQueues<string>();
   #admin: Admin | undefined;
   #coordination: Coordination | undefined;
   #producer: Producer | undefined;
@@ -64,13 +64,7 @@ export class CallerClients {
       if (this.#clock.monotonicMs() <= deadlineMs) return write(producer);
       throw new HttpError(503, `nothing was stored, because earlier requests for ${topic} took too long; try again`);
     };
-    const result = (this.#turns.get(topic) ?? Promise.resolve()).then(turn, turn);
-    this.#turns.set(topic, result);
-    try {
-      return await result;
-    } finally {
-      if (this.#turns.get(topic) === result) this.#turns.delete(topic);
-    }
+    return this.#turns.run(topic, turn);
   }
 
   #newProducer(): Producer {

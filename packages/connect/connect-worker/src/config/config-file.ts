@@ -1,14 +1,14 @@
 /** Reads connectors from YAML, from Kafka Connect's `.properties`, and from the JSON of its REST API. */
 import { basename, extname } from 'node:path';
+import { parseProperties } from '@ottla/base';
 import { ConnectConfigError, type RawConfig } from '@ottla/connect';
-import { parseProperties } from './properties.ts';
 import { readTextFile } from './text-file.ts';
 
 /** A YAML file may have several documents. The default name of a single connector is that of its file. */
 export async function readConnectorFile(path: string): Promise<RawConfig[]> {
   const text = readTextFile(path);
   const isProperties = extname(path) === '.properties' || /^\s*connector\.class\s*=/m.test(text);
-  const documents = isProperties ? [parseProperties(text)] : await documentsOf(text, path);
+  const documents = isProperties ? [Object.fromEntries(parseProperties(text, 'java'))] : await documentsOf(text, path);
   if (documents.length === 0) throw new ConnectConfigError(`${path} is empty. It needs at least connector.class.`);
   return documents.map((document) => {
     if (!isMapping(document))

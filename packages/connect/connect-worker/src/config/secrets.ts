@@ -1,8 +1,7 @@
 /** Replaces references to secrets by their values, and removes secrets from messages. */
-import { isError, type LogFields, type Logger, messageOf, passwordOfFile } from '@ottla/base';
+import { isError, type LogFields, type Logger, messageOf, parseProperties, passwordOfFile } from '@ottla/base';
 import { type ConfigProblem, createPluginContext, type RawConfig } from '@ottla/connect';
 import { scrubbedCharsMin } from '../limits.ts';
-import { parseProperties } from './properties.ts';
 import { readSmallFile, textOfFile } from './text-file.ts';
 
 export interface SecretScope {
@@ -93,7 +92,7 @@ function fileValue(provider: string, argument: string, { secretDirectories }: Se
   const bytes = readSmallFile(allowed(isWhole && key !== undefined ? `${path}/${key}` : path, secretDirectories));
   const value = isWhole
     ? (passwordOfFile(bytes) ?? textOfFile(bytes, path))
-    : parseProperties(textOfFile(bytes, path))[key];
+    : parseProperties(textOfFile(bytes, path), 'java').get(key);
   if (typeof value === 'string') return value;
   throw new Error('the file does not have that key.');
 }

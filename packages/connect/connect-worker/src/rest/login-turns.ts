@@ -4,9 +4,10 @@
  */
 import { HttpError } from '@ottla/http-guards';
 import { restLoginsPerUserMax, restLoginUsersPerAddressMax } from '../limits.ts';
+import { SerialQueue } from '@ottla/base';
 
 interface Queue {
-  last: Promise<unknown>;
+  readonly checks: SerialQueue;
   count: number;
 }
 
@@ -27,13 +28,11 @@ export class LoginTurns {
 
   async inTurn<Result>(address: string, user: string, check: () => Promise<Result>): Promise<Result> {
     const users = this.#queues.get(address) ?? new Map<string, Queue>();
-    const queue = users.get(user) ?? { last: Promise.resolve(), count: 0 };
-    const result = queue.last.then(check, check);
-    queue.last = result;
+    const queue = users.get(user) ?? { checks: new SerialQueue(), count: 0 };
     queue.count += 1;
     this.#queues.set(address, users.set(user, queue));
     try {
-      return await result;
+      return await queue.checks.run(check);
     } finally {
       queue.count -= 1;
       if (queue.count === 0) users.delete(user);

@@ -1,5 +1,5 @@
 /** Parquet for values with a schema. Each value is checked when it arrives, so that one bad record spoils no object. */
-import { printable } from '@ottla/base';
+import { fromTwosComplement, printable } from '@ottla/base';
 import {
   ConnectConfigError,
   DataError,
@@ -178,8 +178,7 @@ function decimalOf({ parameters = {} }: PrimitiveSchema): Type {
     annotation: { type: 'FIXED_LEN_BYTE_ARRAY', type_length: 16, converted_type: 'DECIMAL', scale, precision },
     convert: (value) => {
       if (typeof value !== 'string') return undefined;
-      const bytes = Buffer.from(decimalToBytes(value, scale));
-      const unscaled = BigInt.asIntN(bytes.length * 8, BigInt(`0x${bytes.toString('hex')}`));
+      const unscaled = fromTwosComplement(Buffer.from(decimalToBytes(value, scale)).toString('hex'));
       return unscaled < limit && unscaled > -limit ? unscaled : undefined;
     },
   };

@@ -1,5 +1,5 @@
 /** JSON, plain or in the envelope `{"schema":…,"payload":…}`. */
-import { messageOf } from '@ottla/base';
+import { hasLongNumber, messageOf, unmarkedJson } from '@ottla/base';
 import {
   type Converter,
   type ConverterPlugin,
@@ -9,7 +9,7 @@ import {
   type SchemaAndValue,
 } from '@ottla/connect';
 import { bufferOf, bySchema, isStruct, remember } from '../data.ts';
-import { hasLongNumber, parseData, parseMarked, textOf, unmarked } from './parse.ts';
+import { parseData, parseMarked, textOf } from './parse.ts';
 import { type Read, readerOf } from './read.ts';
 import { schemaOfJson, schemaText } from './schema.ts';
 import { type JsonOptions, writeData, writerOf } from './write.ts';
@@ -120,11 +120,11 @@ function decoderOf(
     const json = parseMarked(text);
     if (isStruct(json) && 'schema' in json && 'payload' in json && Object.keys(json).length === 2) {
       const { schema, payload } = json;
-      if (schema === null) return { value: unmarked(payload) };
+      if (schema === null) return { value: unmarkedJson(payload) };
       if (hasEnvelope === true || (isStruct(schema) && 'type' in schema))
         return applied(envelopes.readingOf(JSON.stringify(schema)), payload);
     }
-    if (hasEnvelope === undefined) return { value: hasLongNumber(text) ? unmarked(json) : json };
+    if (hasEnvelope === undefined) return { value: hasLongNumber(text) ? unmarkedJson(json) : json };
     throw new DataError(
       'the JSON is no envelope with exactly the fields schema and payload; for plain JSON, set schemas.enable to false',
     );

@@ -1,4 +1,6 @@
 /** Turns the result of `parseMarked` into the values of a schema. A value of another type is refused, where Kafka makes it 0 or null. */
+
+import { markedDigits, unmarkedJson } from '@ottla/base';
 import {
   DataError,
   decimalFromBytes,
@@ -10,7 +12,6 @@ import {
 } from '@ottla/connect';
 import { checkedInteger, inField, isStruct, mismatch, scaleOf } from '../data.ts';
 import { plainDecimal } from '../numbers.ts';
-import { digitsOf, unmarked } from './parse.ts';
 import { fallbackOf, type JsonOptions } from './write.ts';
 
 export type Read = (json: unknown) => unknown;
@@ -29,7 +30,7 @@ function presentReaderOf(schema: Schema, options: JsonOptions): Read {
   switch (type) {
     case 'string':
     case 'boolean':
-      return (json) => (typeof json === type ? json : mismatch(unmarked(json), `a ${type}`));
+      return (json) => (typeof json === type ? json : mismatch(unmarkedJson(json), `a ${type}`));
     case 'float32':
       return (json) => Math.fround(readFloat(json));
     case 'float64':
@@ -38,7 +39,7 @@ function presentReaderOf(schema: Schema, options: JsonOptions): Read {
       const scale = scaleOf(schema);
       if (scale === undefined) return readBytes;
       return (json) => {
-        const digits = typeof json === 'number' ? String(json) : digitsOf(json);
+        const digits = typeof json === 'number' ? String(json) : markedDigits(json);
         return digits === undefined ? decimalFromBytes(readBytes(json), scale) : plainDecimal(digits, scale);
       };
     }
@@ -51,7 +52,7 @@ function presentReaderOf(schema: Schema, options: JsonOptions): Read {
     case 'struct':
       return structReaderOf(schema.fields, options);
     default:
-      return (json) => checkedInteger(unmarked(json), type);
+      return (json) => checkedInteger(unmarkedJson(json), type);
   }
 }
 
@@ -60,7 +61,7 @@ function readFloat(json: unknown): number {
   return Number(
     json === 'NaN' || json === 'Infinity' || json === '-Infinity'
       ? json
-      : (digitsOf(json) ?? mismatch(json, 'a number')),
+      : (markedDigits(json) ?? mismatch(json, 'a number')),
   );
 }
 

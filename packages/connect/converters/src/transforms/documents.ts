@@ -1,7 +1,9 @@
 /** Gives a document in MongoDB's Extended JSON a schema, with Debezium's types. All fields are optional. */
+
+import { markedDigits } from '@ottla/base';
 import { DataError, logicalNames, type Schema, type Struct, type StructSchema } from '@ottla/connect';
 import { inField, isStruct, mismatch, narrowed } from '../data.ts';
-import { digitsOf, parseMarking } from '../json/parse.ts';
+import { parseMarking } from '../json/parse.ts';
 
 export type Document = Record<string, unknown>;
 
@@ -62,7 +64,7 @@ function typed(json: unknown, name: string | undefined, hasArrays: boolean): Typ
     return [{ type: 'array', items: schema, optional: true }, items.map(([, item]) => item)];
   }
   if (!isStruct(json)) return [unknown, null];
-  return typedNumber(digitsOf(json)) ?? typedWrapper(json) ?? typedStruct(Object.entries(json), name, hasArrays);
+  return typedNumber(markedDigits(json)) ?? typedWrapper(json) ?? typedStruct(Object.entries(json), name, hasArrays);
 }
 
 function typedNumber(digits: string | undefined): Typed | undefined {

@@ -1,7 +1,8 @@
 /** JSON whose integers beyond 2^53 are bigints. */
-import { messageOf } from '@ottla/base';
+import { type LargeInteger, messageOf, parseExactJson } from '@ottla/base';
 import { isList, isObject, type Json, JsonNumber, parseJson } from '../json-text.ts';
-import { fail, inside, isDate, isFields, mismatch } from './codec.ts';
+import { nestingDepthMax } from '../limits.ts';
+import { CodecError, fail, inside, isDate, isFields, mismatch } from './codec.ts';
 import { digitsMax, plainDepthMax } from './limits.ts';
 
 /** Strict JSON with the digits of its numbers. */
@@ -21,23 +22,28 @@ export function exactNumberOf(value: bigint): number | undefined {
 }
 
 /** `large` converts the digits of an integer beyond 2^53. */
-export function parseExact(text: string, large: (digits: string) => unknown = BigInt): unknown {
-  if (/\d{16}/.test(text)) return plainOf(jsonTree(text), large);
+export function parseExact(text: string, large: LargeInteger = BigInt): unknown {
   try {
-    return JSON.parse(text);
+    if (!/\d{16}/.test(text)) return JSON.parse(text);
+    return parseExactJson(text, (digits) => large(bounded(digits)), nestingDepthMax);
   } catch (thrown) {
+    if (thrown instanceof CodecError) throw thrown;
     return fail(`it is not valid JSON: ${messageOf(thrown)}`);
   }
 }
 
 /** `large` converts the digits of an integer that a number cannot hold. */
-export function plainOf(json: Json, large: (digits: string) => unknown): unknown {
+export function plainOf(json: Json, large: LargeInteger): unknown {
   if (isList(json)) return json.map((item) => plainOf(item, large));
   if (isObject(json)) return Object.fromEntries([...json].map(([name, member]) => [name, plainOf(member, large)]));
   if (!(json instanceof JsonNumber)) return json;
   const number = Number(json.text);
   if (Number.isSafeInteger(number) || !/^-?\d+$/.test(json.text)) return number;
-  return json.text.length <= digitsMax ? large(json.text) : fail(`an integer has more than ${digitsMax} digits`);
+  return large(bounded(json.text));
+}
+
+function bounded(digits: string): string {
+  return digits.length <= digitsMax ? digits : fail(`an integer has more than ${digitsMax} digits`);
 }
 
 /** Whether parsing the text of this value certainly gives an equal value. */

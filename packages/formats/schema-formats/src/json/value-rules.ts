@@ -1,4 +1,6 @@
 /** The compatibility rules for bounds, strings, numbers and enums. */
+
+import { isMultipleOf, parseDecimal } from '@ottla/base';
 import { type Json, JsonNumber, printJson } from '../json-text.ts';
 import { excerpt } from '../schema-error.ts';
 import { type Findings, ruleOf } from './findings.ts';
@@ -32,17 +34,9 @@ export function compareNumbers(found: Findings, reader: NumberNode, writer: Numb
   found.stricter(`MULTIPLE_OF_${change}`, 'multipleOf', read, written);
 }
 
-/** In decimal digits, because 0.3 % 0.1 is not 0. */
 function divides(divisor: number, multiple: number): boolean {
-  const [[a, aExponent], [b, bExponent]] = [decimalOf(divisor), decimalOf(multiple)];
-  const least = Math.min(aExponent, bExponent);
-  return (b * 10n ** BigInt(bExponent - least)) % (a * 10n ** BigInt(aExponent - least)) === 0n;
-}
-
-function decimalOf(number: number): [digits: bigint, exponent: number] {
-  const [mantissa = '', exponent] = number.toExponential().split('e');
-  const digits = mantissa.replace('.', '');
-  return [BigInt(digits), Number(exponent) - digits.length + 1];
+  const [factor, value] = [divisor, multiple].map((number) => parseDecimal(String(number), 'scientific'));
+  return factor !== undefined && value !== undefined && isMultipleOf(value, factor);
 }
 
 export function compareValues(

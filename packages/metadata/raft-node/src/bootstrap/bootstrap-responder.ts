@@ -3,7 +3,7 @@
  * here before the response confirms it, and each initial voter has at most one. INV-FOUND-2: a node that has lost these
  * ids confirms no other one (FAULT-27).
  */
-import { type Logger, messageOf, RpcError, type RpcRegistration } from '@ottla/base';
+import { type Logger, messageOf, RpcError, type RpcRegistration, SerialQueue } from '@ottla/base';
 import type { NodeId } from '@ottla/raft-core';
 import { foundingService, type MeetRequest, type MeetResponse, MeetVerdict, serveUnary } from '@ottla/rpc';
 import { bootstrapRequestsWaitingMax, directoryIdCharsMax, initialVotersMax, peerAddressCharsMax } from '../limits.ts';
@@ -26,7 +26,7 @@ export class BootstrapResponder {
   /** The initial voters in the local log. `nobody`: the log is not bootstrapped. `unknown`: it is not open yet. */
   #bootstrappedWith: readonly NodeId[] | 'nobody' | 'unknown' = 'unknown';
   /** Requests are handled one after another, so that each sees the directory ids stored before. */
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #requests = new SerialQueue();
   #waiting = 0;
 
   constructor(options: BootstrapResponderOptions) {
@@ -48,10 +48,8 @@ export class BootstrapResponder {
       throw new RpcError('unavailable', `node ${this.#options.id} cannot respond yet; try again shortly`);
     this.#options.contacted(request.from as NodeId);
     this.#waiting += 1;
-    const answer = this.#turn.then(() => this.#evaluate(request));
-    this.#turn = answer.catch(() => undefined);
     try {
-      return await answer;
+      return await this.#requests.run(() => this.#evaluate(request));
     } finally {
       this.#waiting -= 1;
     }

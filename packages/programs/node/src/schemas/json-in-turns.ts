@@ -1,17 +1,14 @@
 /** Writes the input of a job as JSON. The schemas of one check can have many megabytes, so the event loop gets a turn between them. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jobTextCharsPerTurnMax } from '../limits.ts';
+import { SerialQueue } from '@ottla/base';
 
 /** One input is written at a time, because the work of several would add up in each turn. */
-let last: Promise<unknown> = Promise.resolve();
+const inputs = new SerialQueue();
 
 export function jsonInTurns(input: unknown): Promise<Uint8Array> {
-  const json = last.then(() => write(input));
-  last = json.then(ignore, ignore);
-  return json;
+  return inputs.run(() => write(input));
 }
-
-const ignore = (): void => undefined;
 
 async function write(input: unknown): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];

@@ -4,9 +4,15 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { dirname, resolve } from 'node:path';
-import { foreignEncodingOf, messageOf, type SettingDeclaration, type SettingSource } from '@ottla/base';
+import {
+  foreignEncodingOf,
+  messageOf,
+  parseProperties,
+  propertyLines,
+  type SettingDeclaration,
+  type SettingSource,
+} from '@ottla/base';
 import { environmentNameOf } from './node-settings.ts';
-import { isProperties, parseProperties } from './properties.ts';
 import { allSettings } from './resolve.ts';
 
 /** Bytes of a settings file. Above: refused. */
@@ -54,7 +60,7 @@ export async function fileSource(path: string, content: string | Uint8Array): Pr
   const encoding = typeof content === 'string' ? undefined : foreignEncodingOf(content, isUtf8);
   const text = withNewlines(typeof content === 'string' ? content : Buffer.from(content).toString('utf8'));
   const name = `settings file ${path}`;
-  const texts = isProperties(path, text) ? parseProperties(text) : undefined;
+  const texts = isProperties(path, text) ? parseProperties(text, 'paths') : undefined;
   // Java reads properties as Latin-1, so their comments may be written in it.
   const isAscii = texts !== undefined && /^[ -~]*$/.test([...texts].join());
   if (encoding !== undefined && !isAscii)
@@ -139,4 +145,9 @@ function flatten(prefix: string, value: Readonly<Record<string, unknown>>, texts
       texts.set(name, String(inner));
     }
   }
+}
+
+/** Whether a file has Java's format: by its name, or because its first setting is written as `name=value`. */
+function isProperties(path: string, text: string): boolean {
+  return /\.properties$/i.test(path) || /^[\w.-]+\s*=/.test(propertyLines(text, 'paths')[0] ?? '');
 }

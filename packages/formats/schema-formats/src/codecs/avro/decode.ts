@@ -1,4 +1,6 @@
 /** Makes the function that reads the bytes of a writer's type as values of a reader's type, by Avro's rules of schema resolution. */
+
+import { formatDecimal, fromTwosComplement, rescaled } from '@ottla/base';
 import {
   type AvroEnum,
   type AvroNamed,
@@ -10,7 +12,6 @@ import {
 } from '../../avro/types.ts';
 import { ByteReader, type Read } from '../bytes.ts';
 import { CodecError, type Fields, fail, inside, setOwn } from '../codec.ts';
-import { decimalText, rescaled } from '../decimal.ts';
 import { digitsMax } from '../limits.ts';
 import { defaultBytes } from './defaults.ts';
 import { dateMsMax, dayMs, isWrappedUnion, logicalOf, unionText } from './values.ts';
@@ -129,11 +130,10 @@ function bytesRead(writer: AvroType, reader: AvroType): Read {
   return (bytes) => {
     const length = lengthOf(bytes);
     if (length > digitsMax) fail(`a decimal has more than ${digitsMax} bytes`);
-    const hex = bytes.bytes.toString('hex', bytes.take(length), bytes.at);
-    const unscaled = BigInt.asIntN(8 * length, BigInt(`0x0${hex}`));
+    const unscaled = fromTwosComplement(bytes.bytes.toString('hex', bytes.take(length), bytes.at));
     // The amount has the writer's scale. It keeps its digits if the reader's scale has too few.
     const converted = rescaled({ unscaled, scale: from.scale }, to.scale);
-    return converted === undefined ? decimalText(unscaled, from.scale) : decimalText(converted, to.scale);
+    return converted === undefined ? formatDecimal(unscaled, from.scale) : formatDecimal(converted, to.scale);
   };
 }
 

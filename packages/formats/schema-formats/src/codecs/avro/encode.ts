@@ -1,4 +1,6 @@
 /** Makes the function that writes the values of an Avro type. */
+
+import { rescaled, toTwosComplement } from '@ottla/base';
 import { type AvroField, type AvroRecord, type AvroType, type AvroUnion, branchName } from '../../avro/types.ts';
 import type { ByteWriter, Write } from '../bytes.ts';
 import {
@@ -15,7 +17,7 @@ import {
   refuseOthers,
   shortened,
 } from '../codec.ts';
-import { decimalOf, rescaled } from '../decimal.ts';
+import { decimalOf } from '../decimal.ts';
 import { defaultBytes } from './defaults.ts';
 import { dayMs, isWrappedUnion, kindOfType, type Logical, logicalOf, unionText, type ValueKind } from './values.ts';
 
@@ -103,14 +105,12 @@ function writeDecimal(
   const unscaled =
     rescaled(decimalOf(value), scale) ??
     fail(`${described(value)} has more than ${scale} digits after the point; round it`);
-  const magnitude = unscaled < 0n ? -unscaled - 1n : unscaled;
-  const needed = magnitude === 0n ? 1 : (magnitude.toString(2).length >> 3) + 1;
-  if (String(unscaled).replace('-', '').length > precision || needed > (size ?? needed))
+  const hex = toTwosComplement(unscaled, size);
+  const length = hex.length / 2;
+  if (String(unscaled).replace('-', '').length > precision || length > (size ?? length))
     fail(`${described(value)} is too large for a decimal with precision ${precision} and scale ${scale}`);
-  const length = size ?? needed;
   if (size === undefined) writer.zigzag(length);
-  const hex = BigInt.asUintN(8 * length, unscaled).toString(16);
-  writer.reserve(length).write(hex.padStart(2 * length, '0'), writer.at, 'hex');
+  writer.reserve(length).write(hex, writer.at, 'hex');
   writer.at += length;
 }
 

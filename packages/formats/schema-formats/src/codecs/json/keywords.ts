@@ -1,6 +1,8 @@
 /** The keywords that apply to one type of value. `format` is an annotation and is not checked. */
+
+import { isMultipleOf } from '@ottla/base';
 import { described, type Fields, isFields, shortened } from '../codec.ts';
-import { decimalOf, rescaled } from '../decimal.ts';
+import { decimalOf } from '../decimal.ts';
 import { allOf, at, type Check, type Compiler, canonical, isNumeric, problem, sizeChecks, type Work } from './check.ts';
 
 type Numeric = number | bigint;
@@ -23,12 +25,9 @@ export function numberChecks(schema: Fields): Check<Numeric>[] {
   return checks;
 }
 
-/** By decimal digits, because 19.99 / 0.01 is no integer in floating point. */
 function isMultiple(value: Numeric, factor: Numeric): boolean {
   if (value === Infinity || value === -Infinity) return false;
-  const { unscaled, scale } = decimalOf(factor);
-  const units = rescaled(decimalOf(value), scale);
-  return units !== undefined && unscaled !== 0n && units % unscaled === 0n;
+  return isMultipleOf(decimalOf(value), decimalOf(factor));
 }
 
 export function stringChecks(schema: Fields, { patternOf }: Compiler): Check<string>[] {
