@@ -20,9 +20,10 @@ function part(name, command, { needs = '', uses = { suites: 1 } } = {}) {
   return { name, command, needs: words(needs), uses: words(needs).includes('image') ? { ...uses, engine: 1 } : uses };
 }
 
-/** Runs a small sample of suites. Each word of `size` is a variable of test-e2e/README.md without `OTTLA_E2E_`. */
-function sample(name, names, { size = '', ...options } = {}) {
-  return part(name, [...words(size).map((variable) => `OTTLA_E2E_${variable}`), e2e, names].join(' '), options);
+/** Runs suites in their full size. `cases` is a filter, which test-e2e/README.md explains. */
+function sample(name, names, { size = 'full', cases, ...options } = {}) {
+  const filter = cases === undefined ? [] : [`OTTLA_E2E_CASES=${cases}`];
+  return part(name, [`OTTLA_E2E_SIZE=${size}`, ...filter, e2e, names].join(' '), options);
 }
 
 /** Like `sample`, with all cases of the suites. */
@@ -30,6 +31,8 @@ function suites(name, names, options) {
   for (const suite of words(names)) whole.add(suite);
   return sample(name, names, options);
 }
+
+const small = (name, names, options) => sample(name, names, { ...options, size: 'small' });
 
 function simulation(scenario, seeds) {
   const simulate = `nice npm run -s simulate -- --scenario ${scenario}`;
@@ -44,33 +47,24 @@ export const shortParts = [
   part('cluster-seeds', 'nice npm run -s simulate -- --scenario cluster --seeds 1-2', { uses: computing }),
   // The stored clusters have fixed ports, which a connection of another suite could take.
   suites('released', 'released', { needs: 'tools', uses: { suites: 2 } }),
-  sample('small-chaos', 'chaos', {
-    size: 'CHAOS_CLUSTER=containers CHAOS_SCENARIOS=kill,disconnect CHAOS_SECONDS=10',
-    needs: 'image',
-  }),
+  small('small-chaos', 'chaos', { cases: 'containers', needs: 'image' }),
   suites('install', 'install'),
   suites('released-connectors', 'released-connectors', { needs: 'releases databases mongodb seaweedfs' }),
-  sample('small-clients', 'clients', {
-    size: 'RECORDS=500 CLIENTS=kcat,confluent-kafka,sarama',
-    needs: 'kcat python go',
-  }),
-  sample('small-groups', 'groups', { size: 'CLIENTS=protocols', needs: 'kcat python kafka' }),
-  sample('small-transactions', 'transactions', {
-    size: 'TRANSACTION_RECORDS=1000 TRANSACTION_FAULTS=1',
-    needs: 'kcat python kafka',
-  }),
-  sample('small-upgrade', 'upgrade', { size: 'RELEASES=last', needs: 'releases' }),
-  sample('small-kafka', 'beside-kafka', { size: 'KAFKA_REQUESTS=200', needs: 'kafka' }),
+  small('small-clients', 'clients', { needs: 'kcat python go' }),
+  small('small-groups', 'groups', { needs: 'kcat python kafka' }),
+  small('small-transactions', 'transactions', { needs: 'kcat python kafka' }),
+  small('small-upgrade', 'upgrade', { needs: 'releases' }),
+  small('small-kafka', 'beside-kafka', { needs: 'kafka' }),
   suites('definitions', 'kafka-definitions', { needs: 'kafka' }),
   suites('logins', 'logins', { needs: 'kcat python kafka' }),
   suites('schemas', 'schemas python-grpc', { needs: 'python go' }),
-  sample('small-streams', 'stream-operators', { size: 'STREAM_INPUTS=50', needs: 'kafka-streams' }),
-  sample('small-console', 'console', { size: 'CONSOLE_PART=demo', needs: 'browser' }),
+  small('small-streams', 'stream-operators', { needs: 'kafka-streams' }),
+  small('small-console', 'console', { needs: 'browser' }),
 ];
 
 const chaos = (name, scenarios) =>
   suites(name, 'chaos', {
-    size: `CHAOS_CLUSTER=containers CHAOS_SCENARIOS=${scenarios} CHAOS_SECONDS=30`,
+    cases: `containers,${scenarios}`,
     needs: 'faults image',
   });
 
@@ -92,44 +86,44 @@ export const furtherParts = [
   part('bench', 'npm run -s bench -- --quick', { needs: 'kcat python kafka browser', uses: computing }),
   part('bench-commit', 'npm run -s bench -- --quick --vs-commit HEAD', { needs: 'kcat', uses: computing }),
   chaos('chaos-nodes', 'none,kill,pause,majority,restart-storm'),
-  suites('clients', 'clients', { size: 'RECORDS=5000', needs: 'kcat python go' }),
+  suites('clients', 'clients', { needs: 'kcat python go' }),
   suites('groups', 'groups group-tool mirror-maker', { needs: 'kcat python kafka' }),
-  suites('beside-kafka', 'beside-kafka', { size: 'KAFKA_REQUESTS=3000', needs: 'kafka' }),
+  suites('beside-kafka', 'beside-kafka', { needs: 'kafka' }),
   suites('acls', 'beside-kafka-acls acl-tool', { needs: 'kafka' }),
   chaos('chaos-machines', 'disconnect,one-way,slow-disk,full-disk,clock-skew'),
   suites('upgrade', 'upgrade', { needs: 'releases' }),
   sample('chaos-upgrade', 'chaos', {
-    size: 'CHAOS_CLUSTER=processes CHAOS_SCENARIOS=upgrade CHAOS_SECONDS=30',
+    cases: 'processes,upgrade',
     needs: 'releases',
     // All runs of this suite write the same files.
     uses: { suites: 1, engine: 1 },
   }),
   suites('runbook', 'runbook'),
   suites('faults', 'faults'),
-  suites('cluster', 'cluster frozen histories', { size: 'CLUSTER_ROUNDS=3 FROZEN_SECONDS=12' }),
+  suites('cluster', 'cluster frozen histories'),
   suites('replication', 'replication', { needs: 'faults python' }),
   suites('roles', 'roles moves', { needs: 'faults python' }),
   suites('kubernetes', 'kubernetes', { needs: 'kubectl image' }),
-  suites('stops', 'stops', { size: 'STOPS=10' }),
+  suites('stops', 'stops'),
   suites('secure', 'secure secure-compose tls-scan', { needs: 'testssl' }),
   suites('transactions', 'transactions', { needs: 'kcat python kafka' }),
-  suites('streams', 'stream-operators stream-crashes', { size: 'STREAM_INPUTS=300', needs: 'kafka-streams' }),
+  suites('streams', 'stream-operators stream-crashes', { needs: 'kafka-streams' }),
   suites('connect', 'connect connect-files'),
   suites('connect-s3', 'connect-s3', { needs: 'python seaweedfs' }),
   suites('mongodb', 'mongodb', { needs: 'mongodb' }),
   suites('sql-connectors', 'sql-connectors postgres-offsets', { needs: 'databases' }),
   suites('sql-crashes', 'sql-crashes', { needs: 'databases' }),
-  sample('mysql', 'sql-connectors', { size: 'DATABASES=mysql' }),
+  sample('mysql', 'sql-connectors', { cases: 'mysql' }),
   suites('beside-debezium', 'beside-debezium', { needs: 'databases java' }),
-  suites('formats', 'avro-verdicts converters', { size: 'AVRO_PAIRS=500', needs: 'java' }),
+  suites('formats', 'avro-verdicts converters', { needs: 'java' }),
   suites('connect-rest', 'connect-rest', { needs: 'kafka-connect' }),
   suites('kafka-connect', 'kafka-connect', { needs: 'kafka-connect' }),
   suites('kafka-streams', 'kafka-streams', { needs: 'kafka-streams' }),
   suites('flink', 'flink', { needs: 'java' }),
-  suites('console', 'console foreign-pages', { size: 'CONSOLE_PART=open,logins,demo', needs: 'browser' }),
-  suites('kill', 'kill start', { size: 'KILL_ROUNDS=10', needs: 'python' }),
-  suites('hostile', 'hostile hostile-bytes', { size: 'HOSTILE_FRAMES=20000' }),
-  suites('limits', 'limits big-log', { size: 'BIG_GB=1', needs: 'kcat' }),
+  suites('console', 'console foreign-pages', { needs: 'browser' }),
+  suites('kill', 'kill start', { needs: 'python' }),
+  suites('hostile', 'hostile hostile-bytes'),
+  suites('limits', 'limits big-log', { needs: 'kcat' }),
   // It makes the machine busy, and no broker may be fenced.
   suites('stalls', 'stalls', { needs: 'python', uses: alone }),
 ];

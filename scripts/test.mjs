@@ -17,6 +17,7 @@ const clients = {
   name: 'interop with real Node clients',
   command: tool('tsx'),
   args: ['--conditions=@ottla/source', 'test-e2e/run.ts', 'node-clients'],
+  env: { OTTLA_E2E_SIZE: 'small' },
 };
 
 const steps = [{ sideBySide: [[packageTests], [clients]] }];

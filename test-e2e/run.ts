@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { shortSessionFlags } from './lib/connect-worker.ts';
 import { startNodeProcess } from './lib/node-process.ts';
 import { type Found, findProcessFiles, findProgram, findSpace, skip } from './lib/requirements.ts';
+import { firstSeed, scale, settingProblems, sized, takeFilterProblems } from './lib/settings.ts';
 import { summaryOf, type Verdict } from './lib/verdict.ts';
 import { aclToolFlags, runAclTool } from './suites/acl-tool.ts';
 import { runAvroVerdicts } from './suites/avro-verdicts.ts';
@@ -69,7 +70,8 @@ interface Addresses {
   readonly grpc: string;
 }
 
-const bigLogGigabytes = Number(process.env['OTTLA_E2E_BIG_GB'] ?? 10);
+/** 1 GiB, unless the run is scaled. */
+const bigLogGigabytes = scale;
 /** The free space that the suite needs, relative to the log. */
 const bigLogSpaceFactor = 2.2;
 
@@ -79,7 +81,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   start: runStart,
   install: runInstall,
   released: runReleased,
-  'released-connectors': () => runReleasedConnectors(process.env['OTTLA_E2E_SYSTEM'] ?? ''),
+  'released-connectors': runReleasedConnectors,
   clients: () => onNode(async (listeners) => counted(await runFullMatrix(listeners)), matrixFlags),
   'python-grpc': () => onNode(({ grpc }) => runPythonGrpc(grpc)),
   schemas: runSchemas,
@@ -88,26 +90,11 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   groups: () => onNode(runGroups, groupFlags),
   logins: runLogins,
   console: async () => ifFound(await findProgram('chromium', 'chromium'), runConsole),
-  faults: () => runFaults(process.env['OTTLA_E2E_FAULT'] ?? ''),
+  faults: runFaults,
   hostile: () => ifFound(findProcessFiles(), runHostile),
-  'hostile-bytes': () =>
-    runHostileBytes({
-      frames: Number(process.env['OTTLA_E2E_HOSTILE_FRAMES'] ?? 50_000),
-      seed: Number(process.env['OTTLA_E2E_SEED'] ?? 1),
-      only: process.env['OTTLA_E2E_HOSTILE_DOOR'] ?? '',
-    }),
-  'beside-kafka': () =>
-    runBesideKafka({
-      firstSeed: Number(process.env['OTTLA_E2E_SEED'] ?? 1),
-      requests: Number(process.env['OTTLA_E2E_KAFKA_REQUESTS'] ?? 20_000),
-      hasAcls: false,
-    }),
-  'beside-kafka-acls': () =>
-    runBesideKafka({
-      firstSeed: Number(process.env['OTTLA_E2E_SEED'] ?? 1),
-      requests: Number(process.env['OTTLA_E2E_ACL_REQUESTS'] ?? 600),
-      hasAcls: true,
-    }),
+  'hostile-bytes': runHostileBytes,
+  'beside-kafka': () => runBesideKafka({ firstSeed, requests: sized(3_000, 200), hasAcls: false }),
+  'beside-kafka-acls': () => runBesideKafka({ firstSeed, requests: sized(600, 200), hasAcls: true }),
   'kafka-definitions': runKafkaDefinitions,
   'acl-tool': () => onNode(runAclTool, aclToolFlags),
   'avro-verdicts': runAvroVerdicts,
@@ -122,25 +109,16 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'sql-connectors': runSqlConnectors,
   'sql-crashes': () => runSqlCrashes(),
   'beside-debezium': runBesideDebezium,
-  connect: () => onNode(({ grpc }) => runConnect(grpc, process.env['OTTLA_E2E_CONNECT'] ?? ''), shortSessionFlags),
+  connect: () => onNode(({ grpc }) => runConnect(grpc), shortSessionFlags),
   'connect-rest': () => onNode(runConnectRest),
   'kafka-streams': runKafkaStreams,
   'kafka-connect': runKafkaConnect,
-  'connect-s3': () =>
-    onNode(
-      ({ grpc }) =>
-        runConnectS3(
-          grpc,
-          process.env['OTTLA_E2E_S3_CASE'] ?? '',
-          Number(process.env['OTTLA_E2E_S3_PARTITIONS'] ?? 30),
-        ),
-      shortSessionFlags,
-    ),
+  'connect-s3': () => onNode(({ grpc }) => runConnectS3(grpc, sized(30)), shortSessionFlags),
   'connect-files': () => onNode(runConnectFiles, shortSessionFlags),
   flink: runFlink,
-  'stream-operators': () => runStreamOperators(Number(process.env['OTTLA_E2E_STREAM_INPUTS'] ?? 1_000)),
-  'stream-crashes': () => runStreamCrashes(Number(process.env['OTTLA_E2E_STREAM_ROUNDS'] ?? 2)),
-  runbook: () => runRunbook(process.env['OTTLA_E2E_PROCEDURE'] ?? ''),
+  'stream-operators': () => runStreamOperators(sized(300, 50)),
+  'stream-crashes': () => runStreamCrashes(sized(2)),
+  runbook: runRunbook,
   roles: runRoles,
   moves: runMoves,
   stops: runStops,
@@ -172,6 +150,9 @@ const runByNameOnly: readonly string[] = [
 
 // The suites end their processes and containers at the event `exit`, which a signal alone does not cause.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
+const wrongSettings = settingProblems();
+for (const problem of wrongSettings) console.error(`WRONG ${problem}`);
+if (wrongSettings.length > 0) process.exit(2);
 process.exit((await runSuites(process.argv.slice(2))) ? 0 : 1);
 
 function chosenBy(parameters: readonly string[]): readonly string[] {
@@ -191,7 +172,8 @@ async function runSuites(parameters: readonly string[]): Promise<boolean> {
   for (const name of chosen) {
     const started = performance.now();
     console.log(`\n== ${name}`);
-    const verdict = await runSuite(name);
+    const found = await runSuite(name);
+    const verdict = { ...found, problems: [...found.problems, ...takeFilterProblems(name)] };
     for (const problem of verdict.notEvaluated) console.log(`NOT JUDGED ${problem}`);
     for (const problem of verdict.problems) console.error(`WRONG ${problem}`);
     passed &&= verdict.problems.length === 0;

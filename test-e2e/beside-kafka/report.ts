@@ -66,7 +66,7 @@ function textOf({ title, example, versions, count }: Kind, suite: string): strin
     `  request ${step} of seed ${seed}, version ${version}: ${shortJson(request)}`,
     `  Kafka: ${shortOutcome(kafka)}`,
     `  Ottla: ${shortOutcome(ottla)}`,
-    `  again: OTTLA_E2E_SEED=${seed} OTTLA_E2E_${suite.endsWith('acls') ? 'ACL' : 'KAFKA'}_REQUESTS=1 npm run e2e -- ${suite}`,
+    `  again: OTTLA_E2E_SEED=${seed} OTTLA_E2E_SIZE=small npm run e2e -- ${suite}`,
   ].join('\n');
 }
 

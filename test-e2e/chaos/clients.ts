@@ -12,7 +12,7 @@ import type { Place } from './cluster.ts';
 import { Group, type Topic } from './group.ts';
 
 /** Records per second of all producers together. */
-const rate = Number(process.env['OTTLA_E2E_CHAOS_RATE'] ?? 300);
+const rate = 300;
 const servedMsMax = 180_000;
 
 /** The records of a scenario. */

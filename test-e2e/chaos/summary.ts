@@ -1,21 +1,13 @@
 /** The results of the scenarios: one line for each, a JSON file that grows with each, and the totals. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { root } from '../lib/processes.ts';
 import type { Result } from './run-scenario.ts';
 
-/** With this variable, the file is continued if it exists. */
-const continued = process.env['OTTLA_E2E_CHAOS_SUMMARY'];
-const file = continued ?? `${root}.cache/e2e/chaos.json`;
+const file = `${root}.cache/e2e/chaos.json`;
 
 export class Summary {
   readonly #results: Result[] = [];
-
-  constructor() {
-    if (continued === undefined || !existsSync(continued)) return;
-    const { results } = JSON.parse(readFileSync(continued, 'utf8')) as { readonly results: readonly Result[] };
-    this.#results.push(...results);
-  }
 
   add(result: Result): void {
     this.#results.push(result);

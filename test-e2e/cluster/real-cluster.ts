@@ -31,7 +31,7 @@ export interface Surroundings {
   readonly dataOf?: ((id: number) => string) | undefined;
   /** Nodes connect to each other directly, so that nothing accepts connections for a dead one. They cannot be cut off. */
   readonly withoutProxies?: boolean;
-  /** Default: `OTTLA_E2E_LOG_LEVEL`, or `warn`. */
+  /** Default: `OTTLA_LOG_LEVEL`, or `warn`. */
   readonly logLevel?: string;
 }
 
@@ -107,7 +107,7 @@ export class RealCluster {
       ...place,
       ...(roles === bothRoles ? [] : ['--roles', roles]),
       '--log-level',
-      this.#surroundings.logLevel ?? process.env['OTTLA_E2E_LOG_LEVEL'] ?? 'warn',
+      this.#surroundings.logLevel ?? process.env['OTTLA_LOG_LEVEL'] ?? 'warn',
     ];
   }
 

@@ -1,4 +1,4 @@
-/* Delays each sync of a process while the file OTTLA_E2E_SLOW_DISK exists, as a slow disk does. It contains the milliseconds. For LD_PRELOAD. */
+/* Delays each sync of a process while the file SLOW_DISK_FILE exists, as a slow disk does. It contains the milliseconds. For LD_PRELOAD. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 static void wait_for_disk(void) {
-  const char *path = getenv("OTTLA_E2E_SLOW_DISK");
+  const char *path = getenv("SLOW_DISK_FILE");
   FILE *file = path == NULL ? NULL : fopen(path, "r");
   int milliseconds = 0;
   if (file == NULL) return;

@@ -26,7 +26,7 @@ export class SlowDisks {
   /** The environment in which a node must be started. */
   readonly envOf = (id: number): Readonly<Record<string, string>> => ({
     LD_PRELOAD: this.#library,
-    OTTLA_E2E_SLOW_DISK: this.#switchOf(id),
+    SLOW_DISK_FILE: this.#switchOf(id),
   });
 
   /** From now on, each sync of this node takes so much longer. */

@@ -4,12 +4,15 @@ import { join } from 'node:path';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import type { AxeResults } from 'axe-core';
 import type { Browser, Locator, Page } from 'playwright-core';
-import { runToEnd, sleep } from '../lib/processes.ts';
+import { root, runToEnd, sleep } from '../lib/processes.ts';
+import { chosenVariants } from '../lib/settings.ts';
 
 /** Only a page that hangs takes that long, also on a busy machine. */
-const waitMs = Number(process.env['OTTLA_E2E_CONSOLE_WAIT_MS'] ?? 120_000);
-/** A folder for pictures of each page. */
-const pictures = process.env['OTTLA_E2E_SCREENSHOTS'];
+const waitMs = 120_000;
+const pictures = join(root, '.cache', 'e2e', 'pictures');
+
+/** With `pictures` in the filter, each inspected page is saved as one. */
+export const savesPictures = (): boolean => chosenVariants(['pictures'], []).length > 0;
 
 /** A toast vanishes after some seconds, which a test on a busy machine could miss. */
 const keepToasts = `window.toasts = [];
@@ -151,7 +154,7 @@ export class Visitor {
   }
 
   async picture(name: string): Promise<void> {
-    if (pictures === undefined) return;
+    if (!savesPictures()) return;
     mkdirSync(pictures, { recursive: true });
     await this.page.screenshot({ path: join(pictures, `${name.replace(/\W+/g, '-')}.png`) });
   }

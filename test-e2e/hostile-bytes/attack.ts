@@ -59,7 +59,7 @@ function attackers(): Promise<void>[] {
     ['http', 3, () => attackHttp(plan)],
   ];
   return all
-    .filter(([listener]) => only === '' || only === listener)
+    .filter(([listener]) => only === '' || only.split(',').includes(listener))
     .flatMap(([, count, attack]) => Array.from({ length: count }, attack));
 }
 

@@ -1,12 +1,12 @@
 /**
  * Loaded into a node before its own code (`--import`): measures the delay of its event loop, and writes the result when
- * the process ends. `OTTLA_E2E_LOOP_FILE` names the file. It changes nothing else.
+ * the process ends. `LOOP_FIGURES_FILE` names the file. It changes nothing else.
  */
 import { writeFileSync } from 'node:fs';
 import { createHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
 
 const sampleMs = 5;
-const file = process.env.OTTLA_E2E_LOOP_FILE;
+const file = process.env.LOOP_FIGURES_FILE;
 const delay = monitorEventLoopDelay({ resolution: 1 });
 /** The part of a delay in which this process was computing. During the rest it waited for a processor. */
 const own = createHistogram();

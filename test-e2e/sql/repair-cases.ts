@@ -1,4 +1,4 @@
-/** `verify` and `snapshot` with a node, running connectors and the command. `OTTLA_E2E_SQL_ROWS` sets the size of the table. */
+/** `verify` and `snapshot` with a node, running connectors and the command. */
 import { deepStrictEqual, match, ok, strictEqual } from 'node:assert';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,10 +10,11 @@ import type { MySql } from '../lib/mysql.ts';
 import { program } from '../lib/node-process.ts';
 import type { Postgres } from '../lib/postgres.ts';
 import { runToEnd, waitUntil } from '../lib/processes.ts';
+import { sized } from '../lib/settings.ts';
 import { type Config, Server } from './servers.ts';
 import { type Cases, Trial } from './trial.ts';
 
-const rows = Number(process.env['OTTLA_E2E_SQL_ROWS'] ?? 2_000);
+const rows = sized(2_000);
 
 function sourceOf({ server, from }: Trial, more: Config = {}): Config {
   return {

@@ -1,6 +1,7 @@
 /** PostgreSQL, MariaDB and MySQL behind one interface. A "schema" is a database in the last two. */
 import { findMariaDb, findMySql, MySql } from '../lib/mysql.ts';
 import { findPostgres, Postgres } from '../lib/postgres.ts';
+import { chosenVariants } from '../lib/settings.ts';
 
 export type System = 'postgres' | 'mariadb' | 'mysql';
 export type Config = Readonly<Record<string, string>>;
@@ -100,7 +101,7 @@ export async function withServer<Result>(
   }
 }
 
-/** `OTTLA_E2E_DATABASES=postgres,mariadb,mysql` chooses the systems. */
-export function chosenSystems(): System[] {
-  return (process.env['OTTLA_E2E_DATABASES'] ?? 'postgres,mariadb').split(',') as System[];
+/** MySQL runs only if the filter names it. */
+export function chosenSystems(): readonly System[] {
+  return chosenVariants(['postgres', 'mariadb', 'mysql'], ['postgres', 'mariadb']);
 }

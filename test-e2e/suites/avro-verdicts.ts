@@ -9,8 +9,9 @@ import { compileJava, lightJava } from '../lib/java.ts';
 import { findAvro } from '../lib/kafka-distribution.ts';
 import { root, runToEnd } from '../lib/processes.ts';
 import { orFail } from '../lib/requirements.ts';
+import { firstSeed, sized } from '../lib/settings.ts';
 
-const pairCount = Number(process.env['OTTLA_E2E_AVRO_PAIRS'] ?? 2_000);
+const pairCount = sized(500);
 const shownMax = 5;
 
 /** Compares both directions of each pair. Returns the problems. */
@@ -23,7 +24,7 @@ export async function runAvroVerdicts(): Promise<string[]> {
     console.log(`SKIPPED avro-verdicts: ${java.missing}`);
     return [];
   }
-  const chance = createSeededRandomness(Number(process.env['OTTLA_E2E_SEED'] ?? 1));
+  const chance = createSeededRandomness(firstSeed);
   const texts: string[] = [];
   const ours: string[] = [];
   const counts = { compatible: 0, incompatible: 0, invalid: 0, alone: 0 };

@@ -1,5 +1,5 @@
 /**
- * A large log: 10 GB in 100 segments (less with `OTTLA_E2E_BIG_GB`). It is written, read by time, truncated with
+ * A large log in 100 segments: 1 GiB, or more in a scaled run. It is written, read by time, truncated with
  * DeleteRecords and by retention, and opened again after kill -9. The memory is measured.
  */
 import { mkdtempSync, rmSync, statSync } from 'node:fs';

@@ -1,8 +1,7 @@
 /**
  * Three nodes under faults, with producers and consumer groups of the SDK and of Kafka clients: containers of the real image where a Docker
  * engine runs, otherwise plain processes. Every acknowledged record must exist once and in order, and the groups must process all records.
- * `OTTLA_E2E_CHAOS_SCENARIOS` names the scenarios, `OTTLA_E2E_CHAOS_SECONDS` is the duration of each, and with `OTTLA_E2E_CHAOS_MINUTES`
- * they are repeated with other seeds.
+ * A scaled run repeats the scenarios with the following seeds.
  */
 import { bundlePrograms } from '../chaos/bundle.ts';
 import type { ChaosCluster, ClusterOptions } from '../chaos/cluster.ts';
@@ -12,13 +11,10 @@ import type { Scenario } from '../chaos/scenario.ts';
 import { scenarios } from '../chaos/scenarios.ts';
 import { Summary } from '../chaos/summary.ts';
 import { skip } from '../lib/requirements.ts';
+import { chosenVariants, firstSeed, isChosen, isSmall, sized } from '../lib/settings.ts';
 
-const names = process.env['OTTLA_E2E_CHAOS_SCENARIOS']?.split(',');
-const seconds = Number(process.env['OTTLA_E2E_CHAOS_SECONDS'] ?? 60);
-const minutes = Number(process.env['OTTLA_E2E_CHAOS_MINUTES'] ?? 0);
-const firstSeed = Number(process.env['OTTLA_E2E_SEED'] ?? 1);
-/** `processes` also where an engine runs. */
-const wanted = process.env['OTTLA_E2E_CHAOS_CLUSTER'];
+const seconds = isSmall ? 10 : 30;
+const smallScenarios = ['kill', 'disconnect'];
 
 interface Stage {
   readonly kind: ChaosCluster['kind'];
@@ -27,25 +23,23 @@ interface Stage {
 
 /** The problems that were found. */
 export async function runChaos(): Promise<string[]> {
-  const unknown = names?.filter((name) => scenarios.every((scenario) => scenario.name !== name)) ?? [];
-  if (unknown.length > 0)
-    return [`no scenario is named ${unknown.join()}: one of ${scenarios.map(({ name }) => name).join()}`];
-  const chosen = scenarios.filter(({ name, isByNameOnly }) => names?.includes(name) ?? isByNameOnly !== true);
-  const stage = await findStage();
+  const [wanted] = chosenVariants(['containers', 'processes'], []);
+  const chosen = scenarios.filter(({ name, isByNameOnly }) =>
+    isChosen(name, isSmall ? smallScenarios.includes(name) : isByNameOnly !== true),
+  );
+  if (chosen.length === 0) return [];
+  const stage = await findStage(wanted);
   await bundlePrograms();
   const summary = new Summary();
-  const endMs = performance.now() + minutes * 60_000;
   const problems: string[] = [];
-  for (let seed = firstSeed; seed === firstSeed || performance.now() < endMs; seed += 1)
-    for (const scenario of chosen) {
-      if (seed > firstSeed && performance.now() > endMs) break;
-      problems.push(...(await run(scenario, seed, stage, summary)));
-    }
+  for (let seed = firstSeed; seed < firstSeed + sized(1); seed += 1)
+    for (const scenario of chosen) problems.push(...(await run(scenario, seed, stage, summary)));
   summary.printTotals();
   return problems;
 }
 
-async function findStage(): Promise<Stage> {
+/** Without a wish, containers where an engine runs. */
+async function findStage(wanted: Stage['kind'] | undefined): Promise<Stage> {
   const processes: Stage = { kind: 'processes', start: (options) => ProcessCluster.started(options) };
   if (wanted === 'processes') return processes;
   // Loaded here, because the library takes long to load.

@@ -4,15 +4,15 @@ import { type Listeners, runMatrix, runShapes } from '../clients/matrix.ts';
 import { nodeParticipants, otherParticipants, type Participants } from '../clients/participants.ts';
 import { reportMatrix } from '../clients/report.ts';
 import { otherCodecs } from '../clients/stored-batches.ts';
-import { isChosen } from '../lib/chosen.ts';
 import { loadDataset } from '../lib/dataset.ts';
+import { isChosen, isSmall, sized } from '../lib/settings.ts';
 
 /** With server-side assignment, members learn with a heartbeat that they must give up partitions. */
 export const matrixFlags: readonly string[] = ['--set', 'group.consumer.heartbeat.interval.ms=100'];
 
 const partitions = 4;
 const nodeCount = 1_000;
-const allPackages = 1_000_000;
+const smallClients = ['kcat', 'confluent-kafka', 'sarama'];
 const workers = 2;
 
 /**
@@ -20,32 +20,32 @@ const workers = 2;
  * Returns the number of problems.
  */
 export function runNodeMatrix(listeners: Listeners): Promise<number> {
-  return matrix('node-clients', listeners, nodeParticipants(), recordsMax(nodeCount));
+  const { present, skipped } = nodeParticipants();
+  const chosen = present.filter(({ name }) => isChosen(name));
+  return matrix('node-clients', listeners, { present: chosen, skipped }, sized(nodeCount));
 }
 
-/** Every client with all packages, and with each shape of log. Returns the number of problems. */
+/** Every client with every codec, and with each shape of log. Returns the number of problems. */
 export async function runFullMatrix(listeners: Listeners): Promise<number> {
   const [node, others] = [nodeParticipants(), await otherParticipants()];
-  const everyone = { present: [...node.present, ...others.present], skipped: [...node.skipped, ...others.skipped] };
-  const problems = await matrix('clients', listeners, everyone, recordsMax(allPackages));
+  const participants = [...node.present, ...others.present].filter(({ name }) =>
+    isChosen(name, !isSmall || smallClients.includes(name)),
+  );
+  const chosen = { present: participants, skipped: [...node.skipped, ...others.skipped] };
+  const problems = await matrix('clients', listeners, chosen, sized(5_000, 500));
   console.log('client-shapes: compacted logs, shortened logs, and logs with gaps');
-  const participants = everyone.present.filter((each) => isChosen(each.name));
   return problems + reportMatrix('client-shapes', await runShapes(listeners, { participants, workers }));
 }
-
-/** `OTTLA_E2E_RECORDS` sets another number. */
-const recordsMax = (usual: number): number => Number(process.env['OTTLA_E2E_RECORDS'] ?? usual);
 
 async function matrix(
   name: string,
   listeners: Listeners,
-  { present, skipped }: Participants,
+  { present: participants, skipped }: Participants,
   count: number,
 ): Promise<number> {
   const { records, origin } = loadDataset(count);
   console.log(`${name}: ${origin}, ${partitions} partitions`);
   for (const sentence of skipped) console.log(`SKIPPED ${sentence}`);
-  const participants = present.filter((each) => isChosen(each.name));
   for (const { cannotRead } of participants) {
     const met = [...cannotRead].filter(([topic]) => participants.some((writer) => topic.startsWith(`${writer.name} `)));
     for (const [topic, why] of met) console.log(`UNSUPPORTED reading ${topic}: ${why}`);

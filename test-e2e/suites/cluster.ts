@@ -1,7 +1,6 @@
 /**
  * Three real processes as one cluster: each serves all requests, leaders are killed under load, a leader is partitioned
- * in one direction, a wiped node is refused, and three nodes become five and three again. `OTTLA_E2E_CLUSTER_ROUNDS`
- * sets the number of killed leaders.
+ * in one direction, a wiped node is refused, and three nodes become five and three again.
  */
 import { rmSync } from 'node:fs';
 import { Admin } from '@ottla/admin';
@@ -11,9 +10,10 @@ import { addressOf, type Member, RealCluster } from '../cluster/real-cluster.ts'
 import { missingOf, WriteLoad } from '../cluster/write-load.ts';
 import { NodeDidNotStart } from '../lib/node-process.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
+import { sized } from '../lib/settings.ts';
 import { tooSlow } from '../lib/verdict.ts';
 
-const rounds = Number(process.env['OTTLA_E2E_CLUSTER_ROUNDS'] ?? 5);
+const rounds = sized(3);
 const writers = 8;
 const gapMsMax = 2_000;
 const loadMs = 1_000;

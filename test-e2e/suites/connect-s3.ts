@@ -3,9 +3,10 @@ import { checkKills } from '../connect-s3/kills.ts';
 import { objectCases } from '../connect-s3/objects.ts';
 import { checkParquet, findPyarrow } from '../connect-s3/parquet.ts';
 import { findSeaweedFs, SeaweedFs } from '../lib/seaweedfs.ts';
+import { isChosen } from '../lib/settings.ts';
 
-/** `only` selects the cases whose names contain it. */
-export async function runConnectS3(grpc: string, only: string, partitions: number): Promise<string[]> {
+/** Returns the problems. */
+export async function runConnectS3(grpc: string, partitions: number): Promise<string[]> {
   const [weed, python] = await Promise.all([findSeaweedFs(), findPyarrow()]);
   for (const one of [weed, python]) if ('missing' in one) console.log(`SKIPPED ${one.missing}`);
   if ('missing' in weed) return [];
@@ -18,7 +19,7 @@ export async function runConnectS3(grpc: string, only: string, partitions: numbe
       name: `C10: ${partitions} partitions and killed workers`,
       run: () => checkKills(store, grpc, partitions),
     });
-    for (const { name, run } of cases.filter((one) => one.name.includes(only))) {
+    for (const { name, run } of cases.filter((one) => isChosen(one.name))) {
       const started = performance.now();
       await run().catch((error: unknown) => problems.push(`${name}: ${String(error).slice(0, 3000)}`));
       console.log(`${name}: ${((performance.now() - started) / 1000).toFixed(1)} s`);

@@ -9,6 +9,7 @@ import { backPressure, logins, outageAndSecrets } from '../connect/in-process.ts
 import { nodeLoadsNoConnect } from '../connect/not-loaded.ts';
 import { storedSecrets } from '../connect/stored-secrets.ts';
 import { workersTakeOver } from '../connect/takeover.ts';
+import { isChosen } from '../lib/settings.ts';
 
 const scenarios = {
   finiteSource,
@@ -25,11 +26,11 @@ const scenarios = {
   nodeLoadsNoConnect,
 };
 
-/** `only` names some scenarios, with commas. Returns the problems. */
-export async function runConnect(grpc: string, only: string): Promise<string[]> {
+/** Returns the problems. */
+export async function runConnect(grpc: string): Promise<string[]> {
   const problems: string[] = [];
   for (const [name, scenario] of Object.entries(scenarios)) {
-    if (only !== '' && !only.split(',').includes(name)) continue;
+    if (!isChosen(name)) continue;
     const folder = realpathSync(mkdtempSync(join(tmpdir(), 'ottla-connect-')));
     const startMs = performance.now();
     const earlier = problems.length;

@@ -1,25 +1,22 @@
 /**
  * The web console in Chromium: each task without logins behind a path prefix, and with logins while a node is dead. Then each page of
- * `ottla demo`. By default, logins get only their own tasks, and the demo is left out: `OTTLA_E2E_CONSOLE_PART=open,logins,demo` runs
- * everything, and `OTTLA_E2E_CONSOLE_TASK` is a pattern for the names of tasks. FAULT-160: markup stays text, and scripts cannot read a session.
+ * `ottla demo`. FAULT-160: markup stays text, and scripts cannot read a session.
  */
 import assert from 'node:assert/strict';
 import type { Browser } from 'playwright-core';
 import { adminTasks } from '../console/admin-tasks.ts';
-import { launchBrowser, until, Visitor } from '../console/browser.ts';
+import { launchBrowser, savesPictures, until, Visitor } from '../console/browser.ts';
 import { startDemo } from '../console/demo.ts';
 import { browseLargeRecords, followBursts, furnish, recordTasks } from '../console/record-tasks.ts';
 import { password, type Scene, startStage, type Tasks } from '../console/stage.ts';
 import { program } from '../lib/node-process.ts';
-
-const chosenParts = process.env['OTTLA_E2E_CONSOLE_PART'];
-const unlessByDefault = (tasks: Tasks): Tasks => (chosenParts === undefined ? {} : tasks);
+import { chosenVariants, isChosen, isSmall } from '../lib/settings.ts';
 
 const withoutLogins: Tasks = {
   'U13: the live view accounts for each record': (scene) => followBursts(scene, async () => undefined),
   ...recordTasks,
   ...adminTasks,
-  ...unlessByDefault({ 'a page of large records in many partitions': browseLargeRecords }),
+  'a page of large records in many partitions': browseLargeRecords,
   'U2: a long list has one page of rows; the keyboard reaches them': async ({ visitor, admin }) => {
     await admin.createTopics(Array.from({ length: 60 }, (_, n) => ({ name: `many-${100 + n}`, replicationFactor: 1 })));
     const { keyboard } = visitor.page;
@@ -75,7 +72,8 @@ const withLogins: Tasks = {
     await visitor.page.locator('.finding p').first().waitFor();
     await visitor.inspect('dead node');
   },
-  ...unlessByDefault({ ...recordTasks, ...adminTasks }),
+  ...recordTasks,
+  ...adminTasks,
   'a user has only their own rights, and their session ends with their password': async (scene) => {
     const { visitor, admin } = scene;
     await admin.users.create('bob', password);
@@ -112,6 +110,9 @@ const withLogins: Tasks = {
 
 /** Runs the suite. Returns the problems. */
 export async function runConsole(): Promise<string[]> {
+  const all = ['open', 'logins', 'demo'] as const;
+  const chosen = chosenVariants(all, isSmall ? ['demo'] : all);
+  if (savesPictures()) console.log('  the pictures go to .cache/e2e/pictures');
   const browser = await launchBrowser();
   const parts = {
     open: () => runTasks(browser, false),
@@ -120,9 +121,7 @@ export async function runConsole(): Promise<string[]> {
   };
   const problems: string[] = [];
   try {
-    for (const [name, run] of Object.entries(parts))
-      if ((chosenParts ?? 'open,logins').includes(name))
-        problems.push(...(await run()).map((one) => `${name}: ${one}`));
+    for (const name of chosen) problems.push(...(await parts[name]()).map((one) => `${name}: ${one}`));
     return problems;
   } finally {
     await browser.close();
@@ -140,7 +139,7 @@ async function runTasks(browser: Browser, hasLogins: boolean): Promise<string[]>
       inspect: async (name: string) => (hasLogins ? undefined : visitor.inspect(name)),
     };
     for (const [name, task] of Object.entries(hasLogins ? withLogins : withoutLogins)) {
-      if (!RegExp(process.env['OTTLA_E2E_CONSOLE_TASK'] ?? '').test(name)) continue;
+      if (!isChosen(name)) continue;
       const startedMs = performance.now();
       const hasFailed = await task(scene).then(
         () => false,
@@ -184,6 +183,7 @@ const tour = {
 };
 
 async function tourDemo(browser: Browser): Promise<string[]> {
+  if (!isChosen('each page of the demo')) return [];
   const demo = await startDemo(program);
   const visitor = await Visitor.at(browser, demo.url);
   try {

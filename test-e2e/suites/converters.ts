@@ -15,11 +15,12 @@ import { findConnectPlugins } from '../lib/kafka-distribution.ts';
 import { startNodeProcess } from '../lib/node-process.ts';
 import { root, runToEnd } from '../lib/processes.ts';
 import { orFail } from '../lib/requirements.ts';
+import { sized } from '../lib/settings.ts';
 import { oddDocuments } from '../mongodb/documents.ts';
 
 type Result = Readonly<Record<string, unknown>>;
 
-const recordCount = Number(process.env['OTTLA_E2E_CONVERTER_RECORDS'] ?? 400);
+const recordCount = sized(400);
 const shownMax = 12;
 
 /** Returns the problems. */

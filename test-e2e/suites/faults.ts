@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { diskFaults } from '../faults/disk.ts';
 import { processFaults } from '../faults/process.ts';
 import { refusals } from '../faults/refusals.ts';
+import { isChosen } from '../lib/settings.ts';
 
-/** Runs them. Returns the problems. `only` selects scenarios whose names contain it. */
-export async function runFaults(only = ''): Promise<string[]> {
+/** Runs them. Returns the problems. */
+export async function runFaults(): Promise<string[]> {
   const problems: string[] = [];
-  for (const scenario of [...refusals, ...diskFaults, ...processFaults].filter(({ name }) => name.includes(only))) {
+  for (const scenario of [...refusals, ...diskFaults, ...processFaults].filter(({ name }) => isChosen(name))) {
     console.log(`  ${scenario.name}`);
     const folder = mkdtempSync(join(tmpdir(), 'ottla-fault-'));
     const startedMs = performance.now();

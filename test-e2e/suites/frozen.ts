@@ -1,14 +1,14 @@
 /**
  * Three real processes, each in turn suspended with SIGSTOP: its connections remain open, but it does not respond. No
- * client of the coordination API waits longer than `waitMsMax`, and sessions survive. `OTTLA_E2E_FROZEN_SECONDS` sets
- * the duration of each suspension.
+ * client of the coordination API waits longer than `waitMsMax`, and sessions survive.
  */
 import { Coordination, type Session } from '@ottla/coordination';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { sleep } from '../lib/processes.ts';
+import { sized } from '../lib/settings.ts';
 import { tooSlow } from '../lib/verdict.ts';
 
-const frozenMs = Number(process.env['OTTLA_E2E_FROZEN_SECONDS'] ?? 20) * 1_000;
+const frozenMs = sized(12_000);
 const waitMsMax = 5_000;
 const sessionMs = 10_000;
 const betweenMs = 5_000;

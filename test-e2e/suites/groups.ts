@@ -2,9 +2,9 @@
 
 import { type GroupAddresses, type GroupPlan, GroupRun, sessionMs } from '../groups/group-run.ts';
 import { memberPrograms } from '../groups/member-programs.ts';
-import { isChosen } from '../lib/chosen.ts';
 import { slowness } from '../lib/machine-speed.ts';
 import { skip } from '../lib/requirements.ts';
+import { isChosen, isSmall } from '../lib/settings.ts';
 
 /** With server-side assignment, the node determines the session timeout. */
 export const groupFlags: readonly string[] = [
@@ -37,7 +37,7 @@ export async function runGroups(addresses: GroupAddresses): Promise<string[]> {
   const factor = await slowness();
   const problems: string[][] = [];
   for (const plans of rounds) {
-    const chosen = plans.filter(({ name }) => isChosen(name));
+    const chosen = plans.filter(({ name }) => isChosen(name, !isSmall || name === 'protocols'));
     problems.push(...(await Promise.all(chosen.map((plan) => new GroupRun(plan, addresses, factor).run()))));
   }
   return problems.flat();

@@ -1,7 +1,6 @@
 /**
  * Histories of keys on three real processes, one of which is killed, suspended or partitioned: each history must be
- * linearizable, by search and by its revisions. `OTTLA_E2E_HISTORIES` sets their number. Failed histories are stored as
- * files.
+ * linearizable, by search and by its revisions. Failed histories are stored as files.
  */
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,9 +21,9 @@ import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { KeyClient } from '../cluster/key-client.ts';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { sleep } from '../lib/processes.ts';
+import { firstSeed as seed, sized } from '../lib/settings.ts';
 
-const histories = Number(process.env['OTTLA_E2E_HISTORIES'] ?? 3);
-const seed = Number(process.env['OTTLA_E2E_SEED'] ?? 1);
+const histories = sized(3);
 const answersMin = 1_000;
 const clients = 8;
 const keys = 5;

@@ -11,6 +11,7 @@ import { startProbes } from '../hostile-bytes/probe.ts';
 import { slowness } from '../lib/machine-speed.ts';
 import { type RunningNode, startNodeProcess } from '../lib/node-process.ts';
 import { root, sleep, typescript } from '../lib/processes.ts';
+import { firstSeed, isChosen, sized } from '../lib/settings.ts';
 import { tooSlow } from '../lib/verdict.ts';
 
 /** The values from which the result is judged. */
@@ -21,10 +22,10 @@ const lookEveryMs = 500;
 const framesAskedMax = 20;
 
 /** The duration and the seed. */
-export interface HostileOptions {
+interface HostileOptions {
   readonly frames: number;
   readonly seed: number;
-  /** Only this listener, to examine a problem. */
+  /** Only these listeners, separated by commas, to examine a problem. Empty: all. */
   readonly only: string;
 }
 
@@ -42,7 +43,15 @@ interface LoopFile {
 }
 
 /** Runs the suite. */
-export async function runHostileBytes(options: HostileOptions): Promise<string[]> {
+export async function runHostileBytes(): Promise<string[]> {
+  const listeners = ['kafka', 'grpc', 'peer', 'http'];
+  const chosen = listeners.filter((name) => isChosen(name));
+  if (chosen.length === 0) return [];
+  const options = {
+    frames: sized(20_000),
+    seed: firstSeed,
+    only: chosen.length < listeners.length ? chosen.join() : '',
+  };
   const folder = mkdtempSync(join(tmpdir(), 'ottla-hostile-'));
   const loopFile = join(folder, 'loop.json');
   const loopDelayMsMax = loopDelayP999MsMax * (await slowness());
@@ -50,7 +59,7 @@ export async function runHostileBytes(options: HostileOptions): Promise<string[]
     const node = await startNodeProcess({
       dataDir: join(folder, 'data'),
       nodeFlags: ['--import', `${root}test-e2e/hostile-bytes/watch-loop.mjs`],
-      env: { OTTLA_E2E_LOOP_FILE: loopFile },
+      env: { LOOP_FIGURES_FILE: loopFile },
     });
     const problems = await attackNode(node, options);
     const code = await node.stop();

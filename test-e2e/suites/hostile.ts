@@ -8,10 +8,11 @@ import { shutdown } from '../hostile/shutdown.ts';
 import { neverRead, slowWriters } from '../hostile/slow.ts';
 import { onStage, type Stage } from '../hostile/stage.ts';
 import { slowness } from '../lib/machine-speed.ts';
+import { sized } from '../lib/settings.ts';
 import { tooSlow } from '../lib/verdict.ts';
 
-const idleConnections = Number(process.env['OTTLA_E2E_HOSTILE_IDLE'] ?? 10_000);
-const churnSeconds = Number(process.env['OTTLA_E2E_HOSTILE_SECONDS'] ?? 5);
+const idleConnections = 10_000;
+const churnSeconds = sized(5);
 /**
  * The limit for the time that the node computes without a break, at p99.9. The total delay also depends on other
  * processes on the machine.

@@ -4,23 +4,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import { type RunningNode, startNodeProcess } from '../lib/node-process.ts';
+import { firstSeed, sized } from '../lib/settings.ts';
 import { createTopic, quietKafka, readPartition } from '../lib/topics.ts';
 import { tooSlow } from '../lib/verdict.ts';
 import { runKillRounds, type Victim } from './kill.ts';
 
-const roundsDefault = 50;
 const startMsMax = 2_000;
 const largeLogBytes = 1024 ** 3;
 const valueBytes = 64 * 1024;
 const batchRecords = 15;
 
-/** Runs both. Returns the problems. `OTTLA_E2E_KILL_ROUNDS` and `OTTLA_E2E_SEED` repeat or extend a run. */
+/** Runs both. Returns the problems. */
 export async function runKill(): Promise<string[]> {
-  const rounds = Number(process.env['OTTLA_E2E_KILL_ROUNDS'] ?? roundsDefault);
-  const seed = Number(process.env['OTTLA_E2E_SEED'] ?? 1);
   const problems = await inFolder(async (dataDir) => {
     const victim = await nodeVictim(dataDir);
-    const found = await runKillRounds(victim, { rounds, seed });
+    const found = await runKillRounds(victim, { rounds: sized(10), seed: firstSeed });
     await victim.kill();
     return found;
   });

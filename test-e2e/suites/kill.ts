@@ -4,9 +4,9 @@
  * end, every acknowledged record must exist once, in the order of its partition.
  */
 
-import { isChosen } from '../lib/chosen.ts';
 import { seededRandom } from '../lib/dataset.ts';
 import { sleep } from '../lib/processes.ts';
+import { isChosen } from '../lib/settings.ts';
 import { createTopic, readPartition } from '../lib/topics.ts';
 import { Ledger } from '../load/ledger.ts';
 import { type LoadProgram, loadPrograms, startWriter } from '../load/writers.ts';

@@ -17,6 +17,7 @@ import { runSecureOverlay } from '../kubernetes/secure.ts';
 import { serviceMonitorDefinition } from '../kubernetes/service-monitor.ts';
 import { runSmall } from '../kubernetes/small.ts';
 import { type Found, orFail } from '../lib/requirements.ts';
+import { chosenVariants } from '../lib/settings.ts';
 
 /** Returns the problems. */
 export async function runKubernetes(): Promise<string[]> {
@@ -75,9 +76,9 @@ async function runningProblems(plane: ControlPlane, folder: string): Promise<rea
   }
 }
 
-/** With `OTTLA_E2E_PODS=processes` the suite looks for no Docker engine. */
+/** With `processes` in the filter, the suite looks for no Docker engine. */
 async function imageOfPods(): Promise<Found<string>> {
-  if (process.env['OTTLA_E2E_PODS'] === 'processes') return { missing: 'OTTLA_E2E_PODS says so' };
+  if (chosenVariants(['processes'], []).length > 0) return { missing: 'OTTLA_E2E_CASES says so' };
   // Loads the client of the engine, which other suites do not need.
   const { findImage } = await import('../chaos/images.ts');
   return orFail(await findImage());

@@ -4,6 +4,7 @@
  */
 import { type NodeBounds, onStage, type Stage } from '../hostile/stage.ts';
 import { sleep } from '../lib/processes.ts';
+import { isChosen } from '../lib/settings.ts';
 import { tooSlow } from '../lib/verdict.ts';
 import { fullLog } from '../limits/full-log.ts';
 import { killedWithPartitions } from '../limits/killed-with-partitions.ts';
@@ -35,11 +36,10 @@ const figuresMs = 1100;
 
 /** Runs the loads on one node, one after the other, and the last one on a node whose log is on a full volume. */
 export async function runLimits(): Promise<string[]> {
-  const chosen = process.env['OTTLA_E2E_LOAD'] ?? '';
   const run = (wanted: readonly Load[], nodeBounds: NodeBounds): Promise<string[]> =>
     onStage(
       async (stage, problems) => {
-        for (const load of wanted) if (new RegExp(chosen).test(load.name)) await beside(stage, load, problems);
+        for (const load of wanted) if (isChosen(load.name)) await beside(stage, load, problems);
       },
       [],
       nodeBounds,
@@ -49,7 +49,7 @@ export async function runLimits(): Promise<string[]> {
     ...(await run([manyPartitions], smallHeap)),
     ...(await run([fullLog], { ...bounds, logFile: '/dev/full' })),
   ];
-  if (new RegExp(chosen).test('killed')) problems.push(...(await killedWithPartitions(bounds)));
+  if (isChosen('killed')) problems.push(...(await killedWithPartitions(bounds)));
   return problems;
 }
 

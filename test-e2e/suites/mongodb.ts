@@ -1,9 +1,11 @@
 /** The connectors for MongoDB on a real replica set. */
+
+import { isChosen, sized } from '../lib/settings.ts';
 import { mongodbCases } from '../mongodb/cases.ts';
 import { copyUnderCrashes } from '../mongodb/crashes.ts';
 import { findMongodb, Mongodb } from '../mongodb/server.ts';
 
-const documents = Number(process.env['OTTLA_E2E_MONGODB_DOCUMENTS'] ?? 3_000);
+const documents = sized(3_000);
 
 /** Returns the problems. */
 export async function runMongodb(): Promise<string[]> {
@@ -20,6 +22,7 @@ export async function runMongodb(): Promise<string[]> {
       run: () => copyUnderCrashes(server, documents),
     };
     for (const { name, run } of [...mongodbCases(server), copy]) {
+      if (!isChosen(name)) continue;
       const startMs = performance.now();
       await run().catch((error: unknown) =>
         problems.push(`${name}: ${String((error as Error).stack).slice(0, 2_000)}`),

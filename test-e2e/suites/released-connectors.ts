@@ -12,13 +12,14 @@ import { findVersion, releases } from '../lib/earlier-version.ts';
 import { type RunningNode, startNodeProcess } from '../lib/node-process.ts';
 import { waitUntil } from '../lib/processes.ts';
 import { skip } from '../lib/requirements.ts';
+import { isChosen } from '../lib/settings.ts';
 import { type Flow, type Stage, systems } from '../released/connector-flows.ts';
 import { mustEqual } from '../runbook/healthy.ts';
 
 const arrivalMsMax = 120_000;
 
-/** `only` is a regular expression for the names of systems. Returns the problems. */
-export async function runReleasedConnectors(only: string): Promise<string[]> {
+/** Returns the problems. */
+export async function runReleasedConnectors(): Promise<string[]> {
   const problems: string[] = [];
   for (const { commit } of releases.filter(({ hasConnect }) => hasConnect)) {
     const release = await findVersion(commit);
@@ -26,7 +27,7 @@ export async function runReleasedConnectors(only: string): Promise<string[]> {
       skip(release.missing);
       continue;
     }
-    for (const [name, withFlows] of Object.entries(systems).filter(([system]) => new RegExp(only).test(system)))
+    for (const [name, withFlows] of Object.entries(systems).filter(([system]) => isChosen(system)))
       await continueFrom(release.found, withFlows).then(
         () => console.log(`  ${name}, from ${commit}: continued`),
         (error: unknown) => problems.push(`${name}, from ${commit}: ${messageOf(error)}`),

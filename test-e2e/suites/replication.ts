@@ -2,7 +2,6 @@
  * Partitions with three replicas on real processes. Producers of several clients and a consumer group work all the time, while nodes are
  * killed, suspended for longer than their session, partitioned in one direction, and have slow disks; at the end all are killed at once. Every
  * acknowledged record must exist once, in the order of its partition, and the group must have processed it.
- * `OTTLA_E2E_REPLICATION_ROUNDS` sets the number of faults.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,16 +13,15 @@ import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { SlowDisks } from '../cluster/slow-disk.ts';
 import { TimedLedger } from '../cluster/timed-ledger.ts';
 import { allSayInSync } from '../cluster/under-replicated.ts';
-import { isChosen } from '../lib/chosen.ts';
 import { seededRandom } from '../lib/dataset.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
 import { orFail } from '../lib/requirements.ts';
+import { isChosen, firstSeed as seed, sized } from '../lib/settings.ts';
 import { readPartition } from '../lib/topics.ts';
 import { tooSlow } from '../lib/verdict.ts';
 import { loadPrograms, nodePrograms, type RunningWriter, startWriter } from '../load/writers.ts';
 
-const rounds = Number(process.env['OTTLA_E2E_REPLICATION_ROUNDS'] ?? 10);
-const seed = Number(process.env['OTTLA_E2E_SEED'] ?? 1);
+const rounds = sized(10);
 const topic = { name: 'replicated', partitions: 6 };
 /**
  * Separate brokers replicate without the proxies, which run in this process. Clients at full speed would leave it too little time to forward

@@ -3,17 +3,18 @@
  * a topic, a new topic, a working group and a clean `ottla doctor`. The suite `upgrade` has the upgrade.
  */
 import { messageOf } from '@ottla/base';
+import { isChosen } from '../lib/settings.ts';
 import { mustBeHealthy } from '../runbook/healthy.ts';
 import { lostMajority } from '../runbook/lost-majority.ts';
 import { lostNodes } from '../runbook/lost-nodes.ts';
 import { maintenance } from '../runbook/maintenance.ts';
 import { type Procedure, Stage } from '../runbook/stage.ts';
 
-/** The problems that were found. `only`: runs the procedures whose names match this expression. */
-export async function runRunbook(only: string): Promise<string[]> {
+/** The problems that were found. */
+export async function runRunbook(): Promise<string[]> {
   const problems: string[] = [];
   for (const group of [maintenance, lostNodes, lostMajority]) {
-    const chosen = group.filter(([name]) => new RegExp(only).test(name));
+    const chosen = group.filter(([name]) => isChosen(name));
     if (chosen.length > 0) problems.push(...(await runInTurn(chosen)));
   }
   return problems;

@@ -1,4 +1,6 @@
-/** The SQL connectors with real databases and without a cluster. `OTTLA_E2E_CASE` chooses cases by a regular expression. */
+/** The SQL connectors with real databases and without a cluster. */
+
+import { isChosen } from '../lib/settings.ts';
 import { commonCases } from '../sql/common-cases.ts';
 import { contractCases } from '../sql/contract-cases.ts';
 import { faultCases, mysqlFaultCases, postgresFaultCases } from '../sql/fault-cases.ts';
@@ -30,7 +32,7 @@ async function runCases(server: Server): Promise<string[]> {
   }));
   const problems: string[] = [];
   for (const { name, run } of [...contractCases(server), ...own, generatedCase(server)]) {
-    if (!new RegExp(process.env['OTTLA_E2E_CASE'] ?? '').test(name)) continue;
+    if (!isChosen(name)) continue;
     const startMs = performance.now();
     const problem = await run().then(
       () => '',

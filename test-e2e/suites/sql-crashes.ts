@@ -1,6 +1,6 @@
 /**
  * Database → topic → database under continuous writes, while workers, a broker and the databases are killed. The tables
- * must end equal. `OTTLA_E2E_SQL_ROWS` is the number of rows at the start. A large run ends with one transaction that changes all
+ * must end equal. A run that is scaled to more than 50,000 rows ends with one transaction that changes all
  * rows while the brokers are frozen, and the workers' memory must stay bounded (C5).
  */
 import { Admin } from '@ottla/admin';
@@ -8,9 +8,10 @@ import { RealCluster } from '../cluster/real-cluster.ts';
 import { type ConnectWorker, shortSessionFlags, startConnectWorker } from '../lib/connect-worker.ts';
 import { peakBytesOf } from '../lib/process-stat.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
+import { sized } from '../lib/settings.ts';
 import { chosenSystems, type Server, type System, withServer } from '../sql/servers.ts';
 
-const rows = Number(process.env['OTTLA_E2E_SQL_ROWS'] ?? 2_000);
+const rows = sized(2_000);
 const isLarge = rows > 50_000;
 const workerMiBMax = 512;
 const frozenMs = 8_000;

@@ -1,7 +1,7 @@
 /**
  * How long producers with `acks=all` wait after a fault of the node that leads the metadata and a partition, with default settings. The SDK
- * and a Kafka client send a record every 50 ms. `OTTLA_E2E_STALLS` sets the number of kills; there is one suspension and one interruption for
- * every five of them. Then the machine is busy for `OTTLA_E2E_BUSY_SECONDS`, and no broker may be fenced.
+ * and a Kafka client send a record every 50 ms. There is one suspension and one interruption for every five kills. Then the
+ * machine is made busy, and no broker may be fenced.
  */
 import { Admin } from '@ottla/admin';
 import { busyMachine } from '../cluster/busy-machine.ts';
@@ -11,11 +11,12 @@ import { histogramLines, percentileOf, Waits } from '../cluster/waits.ts';
 import { slowness } from '../lib/machine-speed.ts';
 import { root, sleep, typescript, waitUntil } from '../lib/processes.ts';
 import { findPython } from '../lib/requirements.ts';
+import { sized } from '../lib/settings.ts';
 import { tooSlow } from '../lib/verdict.ts';
 import { type LoadProgram, startWriter } from '../load/writers.ts';
 
-const kills = Number(process.env['OTTLA_E2E_STALLS'] ?? 5);
-const busySeconds = Number(process.env['OTTLA_E2E_BUSY_SECONDS'] ?? 15);
+const kills = sized(5);
+const busySeconds = 15;
 const topic = { name: 'stalls', partitions: 3 };
 const settleMsMax = 120_000;
 /** Records before and after each fault. */
@@ -60,7 +61,7 @@ export async function runStalls(): Promise<string[]> {
       if (p99 > limit * slow) problems.push(...tooSlow(text));
     }
   }
-  if (busySeconds > 0) problems.push(...(await busyMachine(busySeconds)));
+  problems.push(...(await busyMachine(busySeconds)));
   return problems;
 }
 

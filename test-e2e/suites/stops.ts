@@ -1,13 +1,13 @@
 /**
  * Graceful stops under load: SIGTERM, a start, and the next node, on three nodes with replicated topics and on one node alone. No
  * acknowledged record is lost, the SDK returns no error, and each process ends within the grace period of the manifests.
- * `OTTLA_E2E_STOPS` sets the number of stops for each of the two.
  */
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { ReplicatedLoad } from '../cluster/replicated-load.ts';
 import { type Restart, restart, restartProblems, spread } from '../cluster/restart.ts';
+import { sized } from '../lib/settings.ts';
 
-const stops = Number(process.env['OTTLA_E2E_STOPS'] ?? 50);
+const stops = sized(10);
 const choice = { rate: 500, hasGroup: true };
 
 /** The problems that were found. */

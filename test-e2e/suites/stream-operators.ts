@@ -14,6 +14,7 @@ import { compileJava, lightJava } from '../lib/java.ts';
 import { findKafkaStreams } from '../lib/kafka-distribution.ts';
 import { root, runToEnd } from '../lib/processes.ts';
 import { orFail } from '../lib/requirements.ts';
+import { firstSeed, isChosen } from '../lib/settings.ts';
 import { operatorCases } from '../streams/operator-cases.ts';
 import { checkPartitioners } from '../streams/partitioners.ts';
 
@@ -36,8 +37,9 @@ export async function runStreamOperators(inputs: number): Promise<string[]> {
     console.log(`SKIPPED ${classPath.missing}`);
     return [];
   }
-  const firstSeed = Number(process.env['OTTLA_E2E_SEED'] ?? 1);
-  const runs = [...operatorCases.keys()].flatMap((name) =>
+  const names = [...operatorCases.keys()].filter((name) => isChosen(name));
+  if (names.length === 0) return [];
+  const runs = names.flatMap((name) =>
     Array.from({ length: Math.ceil(inputs / inputsPerRun) }, (_, index) => ({
       name,
       records: generate(name, firstSeed + index),
@@ -66,7 +68,7 @@ export async function runStreamOperators(inputs: number): Promise<string[]> {
       `${name}, after ${before}:\n    Kafka: ${theirs[at]?.join('; ') ?? ''}\n    Ottla: ${ours[at]?.join('; ') ?? ''}`,
     );
   }
-  console.log(`  ${operatorCases.size} cases with ${inputs} records each, ${results} results`);
+  console.log(`  ${names.length} cases with ${inputs} records each, ${results} results`);
   return [...problems.values(), ...(await checkPartitioners())];
 }
 

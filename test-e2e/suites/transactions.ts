@@ -9,15 +9,15 @@ import { Producer } from '@ottla/producer';
 import { RealCluster } from '../cluster/real-cluster.ts';
 import { loadDataset, type PackageRecord, seededRandom } from '../lib/dataset.ts';
 import { sleep } from '../lib/processes.ts';
+import { firstSeed, isSmall, sized } from '../lib/settings.ts';
 import { compareCopy } from '../transactions/compare-copy.ts';
 import { Copier, type CopierProgram, copierPrograms } from '../transactions/copier.ts';
 import { type Arena, copyFaults, nextCommit } from '../transactions/copy-faults.ts';
 import { commitToRecreatedTopic } from '../transactions/recreated-topic.ts';
 
-const recordCount = Number(process.env['OTTLA_E2E_TRANSACTION_RECORDS'] ?? 50_000);
-const rounds = Number(process.env['OTTLA_E2E_TRANSACTION_ROUNDS'] ?? 1);
-const firstSeed = Number(process.env['OTTLA_E2E_SEED'] ?? 1);
-const faults = copyFaults.slice(0, Number(process.env['OTTLA_E2E_TRANSACTION_FAULTS'] ?? copyFaults.length));
+const recordCount = isSmall ? 1_000 : 50_000;
+const rounds = sized(1);
+const faults = isSmall ? copyFaults.slice(0, 1) : copyFaults;
 const topic = 'packages';
 const output = `${topic}-copy`;
 const partitions = 3;
@@ -30,7 +30,7 @@ const chunkCount = faults.length * (chunks.beforeFault + chunks.duringFault);
 /** The problems of all rounds. */
 export async function runTransactions(): Promise<string[]> {
   const { records, origin } = loadDataset(recordCount);
-  if (records.length < chunkCount) return [`OTTLA_E2E_TRANSACTION_RECORDS must be at least ${chunkCount}`];
+  if (records.length < chunkCount) return [`the input has ${records.length} records, and ${chunkCount} are needed`];
   const programs = await copierPrograms();
   const surroundings = { withoutProxies: true, envOf: () => fewCoordinators };
   const problems = await commitToRecreatedTopic(surroundings);

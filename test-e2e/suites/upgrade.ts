@@ -12,6 +12,7 @@ import { ReplicatedLoad } from '../cluster/replicated-load.ts';
 import { findVersion, releases } from '../lib/earlier-version.ts';
 import { runToEnd } from '../lib/processes.ts';
 import { skip } from '../lib/requirements.ts';
+import { isChosen, isSmall } from '../lib/settings.ts';
 import { DamagedReplica } from '../runbook/damaged-replica.ts';
 import { mustBeHealthy, mustEqual, read, untilNone, withAdmin } from '../runbook/healthy.ts';
 
@@ -22,17 +23,18 @@ interface Release {
   readonly isLast: boolean;
 }
 
-/** Returns the problems. With `OTTLA_E2E_RELEASES=last` it starts only from the last release. */
+/** Returns the problems. A small run starts only from the last release. */
 export async function runUpgrade(): Promise<string[]> {
   const problems: string[] = [];
-  for (const { commit, ...traits } of releases.slice(process.env['OTTLA_E2E_RELEASES'] === 'last' ? -1 : 0)) {
+  for (const { commit, ...traits } of releases) {
+    const isLast = commit === releases.at(-1)?.commit;
+    if (!isChosen(commit, !isSmall || isLast)) continue;
     const release = await findVersion(commit);
     if ('missing' in release) {
       skip(release.missing);
       continue;
     }
     console.log(`  from ${commit}`);
-    const isLast = commit === releases.at(-1)?.commit;
     const found = await upgradeFrom({ program: release.found, isLast, ...traits }).catch((error: unknown) => [
       messageOf(error),
     ]);

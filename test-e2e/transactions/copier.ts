@@ -3,11 +3,11 @@
 import { compiled } from '../../packages/foundation/testing/test/support/compiled.ts';
 import { GroupMember } from '../groups/group-member.ts';
 import { type Joining, scriptMember } from '../groups/member-programs.ts';
-import { isChosen } from '../lib/chosen.ts';
 import { compileJava, lightJava } from '../lib/java.ts';
 import { findKafka } from '../lib/kafka-distribution.ts';
 import { root, waitUntil } from '../lib/processes.ts';
 import { type Found, findPython, orFail } from '../lib/requirements.ts';
+import { isChosen } from '../lib/settings.ts';
 
 export interface CopierProgram {
   /** Also its group. */
