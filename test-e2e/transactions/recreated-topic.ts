@@ -1,8 +1,8 @@
 /** librdkafka keeps the sequence numbers of a topic that was deleted and created again, so its next batch there does not begin at 0. */
 import { RealCluster, type Surroundings } from '../cluster/real-cluster.ts';
-import { isChosen } from '../lib/settings.ts';
 import { root, runToEnd } from '../lib/processes.ts';
 import { findPython, orFail, skip } from '../lib/requirements.ts';
+import { isChosen } from '../lib/settings.ts';
 
 const expected = 'new 1\nnew 2\nnew 3\nend\n';
 

@@ -6,8 +6,10 @@ import {
   assert,
   type FileSystem,
   FileSystemError,
+  forEachParallel,
   messageOf,
   type PartitionIndex,
+  SerialQueues,
   type Timer,
   type TopicId,
 } from '@ottla/base';
@@ -55,7 +57,6 @@ import type { PartitionLog } from './partition-log.ts';
 import { takeCleanStop, writeCleanStop } from './recovery/clean-stop.ts';
 import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
 import { isDamageError } from './recovery/recovery-damage.ts';
-import { forEachParallel, SerialQueue } from './scheduling/serial-queue.ts';
 import { TurnEnd } from './scheduling/turn-end.ts';
 import { Turns } from './scheduling/turns.ts';
 import type { LogSettings } from './settings.ts';
@@ -80,7 +81,7 @@ class DiskLogManager implements LogManager {
   readonly #compactor: Compactor;
   readonly #journal: Journal | undefined;
   /** Opening and deleting the same partition happen one after another. */
-  readonly #queues = new Map<string, SerialQueue>();
+  readonly #queues = new SerialQueues<string>();
   #timer: Timer | undefined;
   #upkeep: Promise<void> | undefined;
   #isComplete = false;
@@ -367,16 +368,9 @@ class DiskLogManager implements LogManager {
     return waitingForFiles(this.#shared, work, () => !this.#isClosed);
   }
 
-  /** Runs work on one partition in order. An empty queue is removed. */
-  async #inOrder<Result>(topicId: TopicId, partition: PartitionIndex, work: () => Promise<Result>): Promise<Result> {
-    const key = keyOf({ topicId, partition });
-    const queue = this.#queues.get(key) ?? new SerialQueue();
-    this.#queues.set(key, queue);
-    try {
-      return await queue.run(work);
-    } finally {
-      if (queue.isIdle && this.#queues.get(key) === queue) this.#queues.delete(key);
-    }
+  /** Runs work on one partition in order. */
+  #inOrder<Result>(topicId: TopicId, partition: PartitionIndex, work: () => Promise<Result>): Promise<Result> {
+    return this.#queues.run(keyOf({ topicId, partition }), work);
   }
 }
 

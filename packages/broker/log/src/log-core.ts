@@ -2,7 +2,7 @@
  * The state of one log, which its parts share. Appends, reads, writes, checkpoints and retention each have a file of their
  * own and work on this state. The classes in `state/` own most of it; this class has the changes that span several of them.
  */
-import { ErrorCode, type PartitionIndex, type TopicId } from '@ottla/base';
+import { ErrorCode, type PartitionIndex, SerialQueue, type TopicId } from '@ottla/base';
 import type { IndexCache } from './caches/index-cache.ts';
 import { ReadAhead, type ReadAheadBudget } from './caches/read-ahead.ts';
 import type { ReadBuffers } from './caches/read-buffers.ts';
@@ -18,7 +18,6 @@ import type { RefusedAppend } from './outcomes/append-outcome.ts';
 import type { ReadOutcome, ReadRequest } from './outcomes/read-outcome.ts';
 import type { LogListener, LogState } from './partition-log.ts';
 import { ProducerStates } from './producers/producer-states.ts';
-import { SerialQueue } from './scheduling/serial-queue.ts';
 import type { TurnEnd } from './scheduling/turn-end.ts';
 import { EpochCache } from './segments/epoch-cache.ts';
 import type { Segment } from './segments/segment.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Admission } from '@ottla/admission';
-import { WorkerError, SerialQueues } from '@ottla/base';
+import { SerialQueues, WorkerError } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import {
   type AddVersion,

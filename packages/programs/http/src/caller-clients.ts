@@ -1,6 +1,6 @@
 /** The SDKs that work for the callers of the routes. Each is opened by the first request that needs it. */
 import { Admin } from '@ottla/admin';
-import { type Clock, silentLogger, type Timer, SerialQueues } from '@ottla/base';
+import { type Clock, SerialQueues, silentLogger, type Timer } from '@ottla/base';
 import type { ClientOptions } from '@ottla/client-core';
 import { Consumer } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';

@@ -5,11 +5,19 @@
  *
  * `journal-core.ts` decides. This class performs its effects, and moves waiting bytes from memory to their segments.
  */
-import { assert, type Clock, type Logger, messageOf, releaseAll, type Timers, unreachable } from '@ottla/base';
+import {
+  assert,
+  type Clock,
+  forEachParallel,
+  type Logger,
+  messageOf,
+  releaseAll,
+  type Timers,
+  unreachable,
+} from '@ottla/base';
 import { HELD_WRITE_BYTES, JOURNAL_PARALLEL_MAX } from '../limits.ts';
 import type { JournalOptions } from '../log-manager.ts';
 import type { LogMetrics } from '../log-metrics.ts';
-import { forEachParallel } from '../scheduling/serial-queue.ts';
 import { type JournalEntry, RecordEncoder } from './format.ts';
 import type { Group } from './held-bytes.ts';
 import { JournalCore } from './journal-core.ts';

@@ -2,12 +2,11 @@
  * After a crash: writes the entries of the journal to their segments, syncs these, and removes the journal. This comes
  * before the recovery of the logs, which finds their files as if each group had been synced there. It may be repeated.
  */
-import { type Crc32c, type FileHandle, type FileSystem, type Logger, messageOf } from '@ottla/base';
+import { type Crc32c, type FileHandle, type FileSystem, forEachParallel, type Logger, messageOf } from '@ottla/base';
 import { isOutOfFiles } from '../files/file-shortage.ts';
 import { isSegmentPath, temporarySuffix } from '../files/paths.ts';
 import { removeIfPresent } from '../files/side-file.ts';
 import { OPEN_PARALLEL_MAX } from '../limits.ts';
-import { forEachParallel } from '../scheduling/serial-queue.ts';
 import { decodeHeader, decodeRecords, headerBytes, type JournalEntry, type JournalHeader } from './format.ts';
 import { journalPaths } from './journal-file.ts';
 

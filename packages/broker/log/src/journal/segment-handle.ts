@@ -2,8 +2,7 @@
  * A segment file that is open for writing. It keeps the promises of a `FileHandle`, and also has `hold`: a write whose
  * sync is that of the journal. The bytes reach the file later, many groups at a time.
  */
-import { type FileHandle, FileSystemError, messageOf } from '@ottla/base';
-import { SerialQueue } from '../scheduling/serial-queue.ts';
+import { type FileHandle, FileSystemError, messageOf, SerialQueue } from '@ottla/base';
 import { type Group, HeldBytes } from './held-bytes.ts';
 import { SegmentDurability } from './segment-durability.ts';
 

@@ -6,12 +6,11 @@
  * INV-PLOG-2: with policy `group`, the written but unsynced bytes are in one segment, and are at most two groups: the
  * one that is being synced and the next one. So a crash leaves no more than that.
  */
-import { releaseAll } from '@ottla/base';
+import { releaseAll, SerialQueue } from '@ottla/base';
 import type { FileUser } from '../files/write-files.ts';
 import { SegmentHandle } from '../journal/segment-handle.ts';
 import { CHECKPOINT_BYTES, GROUP_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
-import { SerialQueue } from '../scheduling/serial-queue.ts';
 import type { Segment } from '../segments/segment.ts';
 import { openForWriting } from './open-segment.ts';
 import { type Group, type PendingBytes, WriteQueue } from './write-queue.ts';

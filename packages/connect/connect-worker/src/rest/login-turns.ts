@@ -2,9 +2,10 @@
  * The cluster sees only the worker's address, and bounds the logins of an address. So the worker shares them among its callers: the
  * logins of one user from one address are checked one at a time, and an address has a bounded number of users in flight.
  */
+
+import { SerialQueue } from '@ottla/base';
 import { HttpError } from '@ottla/http-guards';
 import { restLoginsPerUserMax, restLoginUsersPerAddressMax } from '../limits.ts';
-import { SerialQueue } from '@ottla/base';
 
 interface Queue {
   readonly checks: SerialQueue;

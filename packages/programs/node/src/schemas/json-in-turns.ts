@@ -1,7 +1,7 @@
 /** Writes the input of a job as JSON. The schemas of one check can have many megabytes, so the event loop gets a turn between them. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { jobTextCharsPerTurnMax } from '../limits.ts';
 import { SerialQueue } from '@ottla/base';
+import { jobTextCharsPerTurnMax } from '../limits.ts';
 
 /** One input is written at a time, because the work of several would add up in each turn. */
 const inputs = new SerialQueue();

@@ -1,1 +1,0 @@
-export { forEachParallel, SerialQueue } from '@ottla/base';
