@@ -57,8 +57,9 @@ export async function checkPartitioners(): Promise<string[]> {
     return [];
   }
   await using node = await startNode({ memory: true, settings: { 'group.initial.rebalance.delay.ms': 0 } });
-  await using admin = new Admin({ bootstrapServers: node.grpcBootstrap });
-  await admin.createTopics(['by-kafkajs', 'by-kcat', 'by-murmur2'].map((name) => ({ name, partitions: 6 })));
+  const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  const topics = ['by-kafkajs', 'by-kcat', 'by-murmur2'].map((name) => ({ name, partitions: 6 }));
+  await admin.createTopics(topics).finally(() => admin.close());
   await write(kcat.found, node.kafkaBootstrap);
   const problems = await Promise.all(
     cases.map(async ({ name, loses = false, build }) => {
