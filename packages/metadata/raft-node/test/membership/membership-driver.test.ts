@@ -65,7 +65,7 @@ test('FAULT-27: a node with a wiped disk is replaced by one with a new id', asyn
   const [lost = 0, other = 0] = [1, 2, 3].filter((id) => id !== leader);
   await cluster.crash(lost);
   cluster.member(lost).stores = new VirtualKeyValueStores();
-  await expect(cluster.start(lost)).rejects.toThrow(/is empty, although this node has run before.*under a new id/s);
+  await expect(cluster.start(lost)).rejects.toThrow(/is empty, although this node has run before.*members readmit/s);
   await cluster.start(4);
   const outcome = await cluster.time.settle(drive(leader, [leader, other, 4]));
   await cluster.until(() => cluster.words(4) === 'a');

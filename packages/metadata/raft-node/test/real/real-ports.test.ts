@@ -100,7 +100,7 @@ test('FAULT-26: a directory with a damaged LevelDB is refused, with the way to r
   const found = await opening(true);
 
   expect(found).toMatchObject({ kind: 'refused', reason: 'damaged' });
-  expect(found.kind === 'refused' ? found.message : '').toMatch(/cannot be opened.*learner under a new id/s);
+  expect(found.kind === 'refused' ? found.message : '').toMatch(/cannot be opened.*members readmit/s);
   expect((await readdir(root)).filter((name) => !before.includes(name) && !name.startsWith('LOG'))).toEqual([]);
 });
 
@@ -117,7 +117,7 @@ test('FAULT-26: a node that has lost acknowledged entries because of a flipped b
 
   expect(found).toMatchObject({ kind: 'refused', reason: 'damaged' });
   expect(found.kind === 'refused' ? found.message : '').toMatch(
-    /\.log is damaged at byte \d+: .*restore this directory/s,
+    /\.log is damaged at byte \d+: .*restore the data directory/s,
   );
   expect(await readFile(log)).toEqual(content);
 });

@@ -48,7 +48,7 @@ test('an empty directory is initialised once, and the bootstrap marker is not wr
 test('FAULT-27: an empty directory is refused if the node has run before', async () => {
   const message = await refusalOf(new VirtualKeyValueStores(), { expectExisting: true });
 
-  expect(message).toMatch(/^missing: .*it is empty.*Nothing was changed.*node 1 .*learner under a new id/s);
+  expect(message).toMatch(/^missing: .*it is empty.*Nothing was changed.*Node 1 .*members readmit 1/s);
 });
 
 test('FAULT-33: the directory of another cluster or node is refused', async () => {
@@ -76,7 +76,7 @@ test('FAULT-19, FAULT-26: a flipped bit in any byte of any value is reported as 
       const message = await refusalOf(stores, { expectExisting: true });
 
       expect(message, `byte ${at} of key ${String(key)}`).toMatch(
-        /^damaged: .*has a wrong checksum.*Nothing was changed.*does not vote.*learner under a new id/s,
+        /^damaged: .*has a wrong checksum.*Nothing was changed.*does not vote.*members readmit/s,
       );
       expect(stores.batches).toBe(before);
     }
