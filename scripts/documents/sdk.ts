@@ -107,13 +107,17 @@ function declarationOf(home: string, name: string): Declaration {
   return found;
 }
 
-function rowsOf({ members }: Declaration): string[][] {
+/** Throws for a member without a doc comment, because its row would have no meaning. */
+function rowsOf({ name, members }: Declaration): string[][] {
   return [...members].flatMap((member, index) => {
     if (member.name === undefined || !ts.isIdentifier(member.name)) return [];
     const comment = ts.getJSDocCommentsAndTags(member).at(-1)?.getText() ?? '';
     // Overloads have the row of the first one.
     if (members[index - 1]?.name?.getText() === member.name.text && comment === '') return [];
-    return [[`\`${member.name.text}${signatureOf(member)}\``, sentencesOf(comment)]];
+    const meaning = sentencesOf(comment);
+    if (meaning === '')
+      throw new Error(`${name?.text}.${member.name.text} has no doc comment; write one for the SDK reference`);
+    return [[`\`${member.name.text}${signatureOf(member)}\``, meaning]];
   });
 }
 

@@ -67,9 +67,13 @@ export interface StartNodeOptions {
 
 /** A running node. */
 export interface Node {
+  /** The ports on which the node listens: `kafka`, `grpc`, `peer` and `http`. */
   readonly ports: NodePorts;
+  /** The address on which the node listens. */
   readonly host: string;
+  /** The id of the node within its cluster. */
   readonly nodeId: number;
+  /** The id of the cluster to which the node belongs. */
   readonly clusterId: string;
   /** `host:port` for Kafka clients; empty if the node is no broker. */
   readonly kafkaBootstrap: string;

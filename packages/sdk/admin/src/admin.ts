@@ -293,6 +293,7 @@ export class Admin {
     return this.#replicas.list();
   }
 
+  /** The id of the cluster, its nodes with their gRPC addresses, the id of the metadata leader, and the version of the asked node. */
   async describeCluster(): Promise<ClusterDescription> {
     const answer = await this.#connection.callAny(clusterService.describeCluster, {}, 'describe the cluster');
     const nodes = answer.nodes.map(({ id, host, port, rack }) => ({

@@ -2,6 +2,7 @@
 
 /** A topic to create. */
 export interface NewTopic {
+  /** The name of the topic, of ASCII letters, digits, `.`, `_` and `-`. */
   readonly name: string;
   /** Default: `num.partitions`. */
   readonly partitions?: number;

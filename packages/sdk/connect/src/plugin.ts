@@ -18,6 +18,7 @@ export interface PluginBase<Declared extends Settings> extends Configurable<Decl
   readonly name: string;
   /** One or two sentences for the reference and the console. */
   readonly doc: string;
+  /** The version that the REST API of a worker shows. Default: Ottla's. */
   readonly version?: string;
   /** Java classes that this plug-in replaces. Their names without the package work too. */
   readonly classNames?: readonly string[];
@@ -30,8 +31,11 @@ export interface PluginContext {
   readonly connector: string;
   /** Aborts when the task must stop. Calls that wait must then return or throw. */
   readonly signal: AbortSignal;
+  /** Writes events to the worker's log. */
   readonly logger: Logger;
+  /** The wall time and a monotonic time, both in milliseconds. */
   readonly clock: Clock;
+  /** Runs a function after a delay, or in a later turn of the event loop. */
   readonly timers: Timers;
   /**
    * Names something that the connector cannot carry, once in the log, and in the task's status until the result is called or the
@@ -65,6 +69,7 @@ export interface ConnectorBase<Declared extends Settings> extends PluginBase<Dec
 }
 
 export interface SourceConnector<Declared extends Settings = Settings> extends ConnectorBase<Declared> {
+  /** Tells the kinds of plug-ins apart. `defineSource` sets it. */
   readonly kind: 'source';
   /** Whether its tasks serve `SourceContext.snapshotRequests`. */
   readonly takesSnapshots?: boolean;
@@ -123,6 +128,7 @@ export interface SourceTask {
 
 /** Records and positions of a batch are committed together or not at all. Aim at 1,000 records and at most a few MiB. */
 export interface SourceBatch {
+  /** The records to write, in order. The list may be empty. */
   readonly records: readonly ConnectRecord[];
   /** The positions behind these records. A batch without records may have them too. */
   readonly positions?: readonly SourcePosition[] | undefined;
@@ -135,6 +141,7 @@ export interface SourceBatch {
 }
 
 export interface SinkConnector<Declared extends Settings = Settings> extends ConnectorBase<Declared> {
+  /** Tells the kinds of plug-ins apart. `defineSink` sets it. */
   readonly kind: 'sink';
   /** If it throws, it must have released what it opened. */
   start(config: ConfigOf<Declared>, context: SinkContext): Awaitable<SinkTask>;
@@ -229,6 +236,10 @@ export interface SchemaAndValue {
 export interface Converter {
   /** `value` is null for a missing key and for a tombstone. A string result is sent as UTF-8. */
   encode(topic: string, schema: Schema | undefined, value: unknown): Awaitable<Uint8Array | string | null>;
+  /**
+   * Turns the bytes of a key or value into data, with its schema if it has one. `bytes` is null for a missing key and for a
+   * tombstone.
+   */
   decode(
     topic: string,
     bytes: Uint8Array | null,

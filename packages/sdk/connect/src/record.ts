@@ -9,17 +9,21 @@ export interface Header {
 }
 
 export interface ConnectRecord {
+  /** The topic to which a source writes the record, or from which a sink has read it. A transform may change it. */
   readonly topic: string;
   /** In a source, undefined lets the key choose the partition. */
   readonly partition?: number | undefined;
   /** Null or undefined: no key. */
   readonly key?: unknown;
+  /** The type of the key. Undefined: it has no schema. */
   readonly keySchema?: Schema | undefined;
   /** Null: a tombstone. */
   readonly value: unknown;
+  /** The type of the value. Undefined: it has no schema. */
   readonly valueSchema?: Schema | undefined;
   /** Milliseconds since 1970. */
   readonly timestamp?: number | undefined;
+  /** Names with values, in order. A name may repeat. */
   readonly headers?: readonly Header[] | undefined;
 }
 

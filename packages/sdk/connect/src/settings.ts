@@ -20,17 +20,21 @@ export type SettingType =
   | 'map';
 
 export interface Setting {
+  /** How the text of the value is parsed, for example `int`, `duration`, `list`, `path` or `password`. */
   readonly type: SettingType;
   /** One or two sentences about its effect. */
   readonly doc: string;
   /** Without a default and without `required`, the value may be undefined. A `list` or `map` is then empty. */
   readonly default?: string | number | boolean | readonly string[];
+  /** Whether a config without this key is refused. Default: false. */
   readonly required?: boolean;
   /** Other keys with the same meaning. */
   readonly aliases?: readonly string[];
   /** The words of an `enum` or a `list`. Case is ignored. */
   readonly allowed?: readonly string[];
+  /** The smallest allowed value of a number, a duration in milliseconds or a size in bytes. */
   readonly min?: number;
+  /** The largest allowed value, in the same unit as `min`. */
   readonly max?: number;
   /** Treats another type like a `password`, for example a `map` of HTTP headers. A password in a URL is always masked. */
   readonly secret?: boolean;
@@ -78,6 +82,7 @@ export interface ConfigProblem {
 
 /** The keys that a plug-in knows. Any other key is refused by name. Keys of `ignored` and `unsupported` may end in `*`. */
 export interface Configurable<Declared extends Settings = Settings> {
+  /** The settings by their keys. The types of the parsed config follow from them. */
   readonly settings: Declared;
   /** Keys of the Java original that cannot change a result here, such as the sizes of its queues. */
   readonly ignored?: readonly string[];

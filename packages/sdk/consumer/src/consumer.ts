@@ -210,6 +210,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     this.#change(places, ({ state }) => (state.paused = true));
   }
 
+  /** Continues paused partitions at their positions. */
   resume(places: readonly TopicPartition[]): void {
     this.#change(places, ({ state }) => (state.paused = false));
   }
@@ -278,9 +279,10 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /**
-   * Disconnects. A waiting `poll` fails with a `ClosedError`. A member of a group first waits for the running handlers of `run` (so do
-   * not await this in a handler), commits, and leaves. Returned records that are not finished go to the next member, unless you commit.
-   * With `orderBy: 'key'`, waiting records below one that has started are processed too, so that no record is repeated.
+   * Disconnects. A waiting `poll` fails with a `ClosedError`. A member of a group first waits for the running handlers of `run`
+   * (so do not await this in a handler), commits, and leaves. Returned records that are not finished go to the next member,
+   * unless you commit. With `orderBy: 'key'`, a record may still wait although a later one of its partition has started. It is
+   * processed too, so that the commit can pass both and neither is repeated.
    */
   close(): Promise<void> {
     if (this.#closing !== undefined) return this.#closing;

@@ -32,10 +32,12 @@ export class Session {
     this.#parts = parts;
   }
 
+  /** The number of the session, which the cluster never gives to another one. `ottla session close` takes it. */
   get id(): number {
     return this.#parts.life.id;
   }
 
+  /** How long the session lives without a keep-alive. */
   get timeoutMs(): number {
     return this.#parts.life.timeoutMs;
   }

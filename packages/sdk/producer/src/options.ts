@@ -57,7 +57,7 @@ export interface ProducerOptions<Key, Value> extends ClientOptions {
   readonly maxRequestSize?: number;
   /** Whether the broker detects duplicate batches and keeps their order. Default: true. */
   readonly enableIdempotence?: boolean;
-  /** Default: `none`. */
+  /** How batches are compressed: `none`, `gzip`, `snappy`, `lz4` or `zstd`. Default: `none`. */
   readonly compressionType?: CompressionType;
   /**
    * Whether missing topics are created, if the cluster allows that. The logger gets the event `producer.topic.created` for each,

@@ -8,6 +8,7 @@ export type HeadersInput =
 
 /** A record to send. */
 export interface ProducerRecord<Key, Value> {
+  /** The name of the topic. */
   readonly topic: string;
   /** Undefined or null: no key. */
   readonly key?: Key | null;
@@ -15,6 +16,7 @@ export interface ProducerRecord<Key, Value> {
   readonly value: Value | null;
   /** Undefined: the partitioner chooses it. */
   readonly partition?: number;
+  /** An object, or a list of `[name, value]` pairs if a name repeats. Strings are encoded as UTF-8. Default: none. */
   readonly headers?: HeadersInput;
   /** Milliseconds since 1970. Undefined: the current time. */
   readonly timestamp?: number;

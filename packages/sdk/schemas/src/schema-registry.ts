@@ -88,10 +88,12 @@ export class SchemaRegistry {
     return this.#calls.call('GET', `/subjects${query(options)}`);
   }
 
+  /** The numbers of the versions of a subject. `deleted` includes those that were deleted, but not permanently. */
   async versions(subject: string, options: { readonly deleted?: boolean | undefined } = {}): Promise<number[]> {
     return this.#calls.call('GET', `/subjects/${segment(subject)}/versions${query(options)}`);
   }
 
+  /** One version of a subject, with its schema and id. Default: the latest. */
   async version(
     subject: string,
     version: number | 'latest' = 'latest',
@@ -124,6 +126,7 @@ export class SchemaRegistry {
     };
   }
 
+  /** Changes the given configs of a subject, such as `compatibility`. With an undefined subject: those of the registry. */
   async setConfig(subject: string | undefined, config: RegistryConfig): Promise<void> {
     await this.#calls.call('PUT', `/config${below(subject)}`, config);
   }

@@ -35,6 +35,7 @@ export interface SerdeOptions {
 
 /** For a schema that the program contains. */
 export interface OwnSchemaOptions extends SerdeOptions {
+  /** The registered schemas that this one uses: for each the name in this schema, the subject and the version. Default: none. */
   readonly references?: readonly SchemaReference[] | undefined;
   /** False: the subject must already have the schema. Default: true. */
   readonly autoRegister?: boolean | undefined;

@@ -39,14 +39,18 @@ export type OutputOf<Part> =
 export interface TopicDefinition<Key, Value> {
   /** Default: `serdes.string`. */
   readonly key?: Key;
+  /** The format of the values: a serializer such as `avro(…)` or `serdes.json`, or a Standard Schema such as one of Zod. */
   readonly value: Value;
   /** For serializers without a registry of their own. With it, a Standard Schema is registered as JSON Schema. */
   readonly registry?: SchemaRegistry | string | undefined;
 }
 
 export interface Topic<Key extends PartDefinition, Value extends PartDefinition> {
+  /** The name of the topic. */
   readonly name: string;
+  /** Encodes and decodes the keys, for a client that this object has not made. */
   readonly key: Serializer<InputOf<Key>> & Deserializer<OutputOf<Key>>;
+  /** Encodes and decodes the values, for a client that this object has not made. */
   readonly value: Serializer<InputOf<Value>> & Deserializer<OutputOf<Value>>;
   /** A producer whose records need no `topic`. */
   producer(

@@ -10,6 +10,7 @@ import type { FailingApi, PlannedErrors } from './planned-errors.ts';
 
 /** A running cluster. */
 export interface Cluster {
+  /** The id of the cluster, which all its nodes share. */
   readonly clusterId: string;
   /** Node `index + 1` of the cluster. A stopped node remains in the list until it is restarted. */
   readonly nodes: readonly Node[];
@@ -22,6 +23,10 @@ export interface Cluster {
   readonly grpcBootstrap: string;
   /** The option `platform` of the SDK's clients. Required with a virtual clock. */
   readonly clientPlatform: ClusterClientPlatform;
+  /**
+   * The time of the cluster. `advance(ms)` lets time pass, and `settle(promise)` does so until the promise settles. A virtual
+   * clock moves only in these calls.
+   */
   readonly clock: ClusterClock;
   /** Set with the option `security`. */
   readonly security?: TestSecurity;

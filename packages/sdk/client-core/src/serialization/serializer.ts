@@ -24,6 +24,7 @@ export interface DeserializerContext {
  * Converts a value to bytes; null stays null. An error that it throws rejects the send with a `SerializationError`.
  */
 export interface Serializer<Value> {
+  /** Returns the bytes of a key or value, or null for none. If it throws, the send rejects with a `SerializationError`. */
   serialize(value: Value, topic: string): Uint8Array | null;
   /** The producer calls this instead of `serialize`, if it exists. */
   serializeWith?(value: Value, topic: string, context: SerializerContext): Uint8Array | null;
@@ -39,6 +40,10 @@ export interface Serializer<Value> {
  * `DeserializationError`.
  */
 export interface Deserializer<Value> {
+  /**
+   * Returns the key or value for these bytes, which are null if the record has none. If it throws, the poll rejects with a
+   * `DeserializationError`.
+   */
   deserialize(bytes: Uint8Array | null, topic: string): Value;
   /** The consumer calls this instead of `deserialize`, if it exists. */
   deserializeWith?(bytes: Uint8Array | null, topic: string, context: DeserializerContext): Value;

@@ -18,7 +18,9 @@ export interface RecordBatch<Key, Value> extends TopicPartition {
 
 /** How `run` processes records. Either `eachRecord` or `eachBatch` is necessary. */
 export interface RunOptions<Key, Value> {
+  /** Processes one record, which is finished when the function is done. Give either this or `eachBatch`. */
   readonly eachRecord?: (record: ConsumerRecord<Key, Value>) => void | Promise<void>;
+  /** Processes several records of one partition, which are all finished when the function is done. */
   readonly eachBatch?: (batch: RecordBatch<Key, Value>) => void | Promise<void>;
   /** The maximum number of handlers at the same time. Default: 1. */
   readonly concurrency?: number;
