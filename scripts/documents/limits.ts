@@ -42,7 +42,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'broker/login':
       'credentialCharsMax pendingLoginsPerHostMax freeLoginFailuresMax loginDelayMsMax auditEventsPerSecondMax auditRepeatMs',
     'broker/services': 'passwordCharsMax',
-    'metadata/metadata-core': 'credentialsMax',
+    'metadata/metadata-core': 'credentialsMax scramSaltBytesMin scramSaltBytesMax',
     'programs/node': 'tokenKeysAgeMsMax',
   },
   ACLs: { 'metadata/metadata-core': 'aclsMax aclTextCharsMax aclFiltersPerCommandMax' },

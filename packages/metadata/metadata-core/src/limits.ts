@@ -133,9 +133,9 @@ export const scramIterationsMin = 4_096;
  * UNACCEPTABLE_CREDENTIAL.
  */
 export const scramIterationsMax = 16_384;
-/** Fewest bytes of a salt. Below: UNACCEPTABLE_CREDENTIAL. */
+/** Fewest bytes of the salt of a SCRAM credential. Below: UNACCEPTABLE_CREDENTIAL. */
 export const scramSaltBytesMin = 8;
-/** Most bytes of a salt. Above: UNACCEPTABLE_CREDENTIAL. */
+/** Most bytes of the salt of a SCRAM credential. Above: UNACCEPTABLE_CREDENTIAL. */
 export const scramSaltBytesMax = 64;
 /** Characters of the name of a subject. Above: error 42208 of the registry. */
 export const subjectCharsMax = 1_024;
