@@ -1,4 +1,4 @@
-/** The checks of `tidy.mjs` for documents: their length, links and paths, and the lists of faults, invariants and limits. */
+/** The checks of `tidy.mjs` for documents: their length, links and paths, and the lists of faults, marks, invariants and limits. */
 import { posix } from 'node:path';
 
 const readmeWordsMax = 800;
@@ -7,9 +7,9 @@ const readmeWordsMax = 800;
 export function documentProblems(files, read) {
   const paths = new Set(files.flatMap(withFolders));
   const pages = files.filter((path) => path.endsWith('.md'));
-  const code = files.filter((path) => /\.(ts|mjs|cjs|proto|py|sh|ya?ml)$/.test(path));
+  const code = files.filter((path) => /\.(tsx?|mjs|cjs|proto|py|sh|ya?ml)$/.test(path));
   const repository = { paths, pages, code, read };
-  return [lengths, links, namedPaths, faults, invariants, limits].flatMap((check) => [...check(repository)]);
+  return [lengths, links, namedPaths, faults, marks, invariants, limits].flatMap((check) => [...check(repository)]);
 }
 
 function withFolders(path) {
@@ -73,9 +73,18 @@ function* namedPaths({ paths, pages, read }) {
 
 /** Each fault number is explained once, and a test names it. */
 function* faults({ pages, code, read }) {
-  const tests = code.filter((path) => /\.test\.ts$|\/contracts\/|^(test-e2e|fuzz)\//.test(path));
   const list = { page: 'docs/internals/faults.md', id: /FAULT-\d+/g, read };
-  yield* listed(list, { users: [...code, ...pages], keepers: tests, keeper: 'test' });
+  yield* listed(list, { users: [...code, ...pages], keepers: code.filter(isTest), keeper: 'test' });
+}
+
+/** Each mark of a case of the registry, Connect, Streams or the console is explained once, and a test names it. */
+function* marks({ code, read }) {
+  const list = { page: 'docs/internals/faults.md', id: /\b[RCSU][1-9]\d?\b/g, read };
+  yield* listed(list, { users: code, keepers: code.filter(isTest), keeper: 'test' });
+}
+
+function isTest(path) {
+  return /\.test\.ts$|\/contracts\/|^(test-e2e|fuzz)\//.test(path);
 }
 
 /** Each invariant is explained once, and the source names it. Those that only the simulator checks are explained there. */
