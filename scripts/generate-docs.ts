@@ -162,7 +162,10 @@ function metricRow({ name, type, labels, help }: MetricDeclaration): string[] {
 
 /** The page with the current text of each file that the opening fence of a sample names. */
 function withSamples(text: string): string {
-  return text.replace(/^(```ts (\S+)\n).*?^```$/gms, (_, fence: string, path: string) => `${fence}${read(path)}\`\`\``);
+  return text.replace(
+    /^(```\w+ (\S+)\n).*?^```$/gms,
+    (_, fence: string, path: string) => `${fence}${read(path)}\`\`\``,
+  );
 }
 
 function defaultOf(setting: SettingDeclaration): string {
