@@ -58,7 +58,7 @@ async function installMissing(folder: string): Promise<void> {
   const manifests = [...manifestsOf(join(folder, 'packages')).values()];
   const own = new Set(manifests.map(({ name }) => name));
   const missing = manifests
-    .flatMap(({ dependencies = {} }) => Object.entries(dependencies))
+    .flatMap(({ dependencies, peerDependencies }) => Object.entries({ ...dependencies, ...peerDependencies }))
     .filter(([name]) => !own.has(name) && !existsSync(join(root, 'node_modules', name)))
     .map(([name, range]) => `${name}@${range}`);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
@@ -113,6 +113,8 @@ function sourcesOf(packages: string): ReadonlyMap<string, string> {
 interface Manifest {
   readonly name: string;
   readonly dependencies?: Readonly<Record<string, string>>;
+  /** The drivers of connectors. */
+  readonly peerDependencies?: Readonly<Record<string, string>>;
 }
 
 /** The manifest of each package, by its folder. */
