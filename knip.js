@@ -37,6 +37,8 @@ export default {
     '@biomejs/biome',
     '@bufbuild/buf',
     'dependency-cruiser',
+    'oxlint',
+    'oxlint-tsgolint',
   ],
   workspaces: {
     '.': {

@@ -161,8 +161,14 @@ class Model {
     const ends = task.kind === 'settle' ? task.segments.map((segment) => ({ segment, end: segment.end })) : [];
     this.running.push(() => {
       this.#hasTask = false;
-      if (this.#fails()) return this.step({ kind: 'taskEnded', failure });
-      if (task.kind === 'checkSpace') return this.step({ kind: 'spaceChecked', freeBytes: this.#fails() ? 0 : 1e9 });
+      if (this.#fails()) {
+        this.step({ kind: 'taskEnded', failure });
+        return;
+      }
+      if (task.kind === 'checkSpace') {
+        this.step({ kind: 'spaceChecked', freeBytes: this.#fails() ? 0 : 1e9 });
+        return;
+      }
       for (const { segment, end } of ends) segment.syncedEnd = end;
       if (task.kind === 'clearFile' || task.kind === 'removeFile') {
         this.files[task.file] = task.kind === 'clearFile' ? [] : undefined;

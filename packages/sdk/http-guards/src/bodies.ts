@@ -1,12 +1,14 @@
 /** Reads the bodies of requests, within the limits for one and for all. */
 
-import type { IncomingHttpHeaders } from 'node:http';
 import { HttpError } from './http-error.ts';
+
+type BodyHeader = 'content-length' | 'content-encoding' | 'transfer-encoding';
+
 import { httpBodiesBytesMax, httpBodyBytesMax, httpSmallParsedBytesMax } from './limits.ts';
 
 /** A request of `node:http` has this too. */
 interface Incoming {
-  readonly headers: IncomingHttpHeaders;
+  readonly headers: { readonly [Name in BodyHeader]?: string | undefined };
   iterator(options: { readonly destroyOnReturn: false }): AsyncIterable<Uint8Array>;
 }
 

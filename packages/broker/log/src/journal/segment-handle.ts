@@ -106,7 +106,7 @@ export class SegmentHandle implements FileHandle {
       if (this.needsJournal) await this.#syncFile();
     });
     // Bytes that were held during the sync need the file once more.
-    if (this.isClosed && !this.needsJournal) await this.#file.close();
+    if (this.isClosed && !this.#durability.needsJournal) await this.#file.close();
   }
 
   /** The closed file was deleted, so its bytes are not needed any more. */
