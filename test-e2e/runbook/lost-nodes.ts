@@ -1,15 +1,17 @@
 /** The procedures for one node that is lost, or whose disk is wiped, damaged or full. */
-import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Member } from '../cluster/real-cluster.ts';
 import { NodeDidNotStart } from '../lib/node-process.ts';
 import { mustEqual, read, untilNone, withAdmin, write } from './healthy.ts';
-import { mustContain, type Procedure, type Stage } from './stage.ts';
+import { mustContain, type Procedure, type Stage, untilStatus } from './stage.ts';
 
 export const lostNodes: readonly Procedure[] = [
   ['a wiped disk: the metadata leader is readmitted', async (stage) => readmit(stage, await stage.cluster.leader())],
   ['a damaged metadata store: the node is replaced', replaceDamaged],
   ['a wiped disk: a voter that was added later is readmitted', (stage) => readmit(stage, stage.member(-1))],
+  ['one node is restored from a copy', restoreNode],
+  ['a lost node without a spare machine', shrink],
   ['a partition without a leader', restorePartition],
   ['a full disk', fillDisk],
 ];
@@ -49,6 +51,46 @@ async function replaceDamaged(stage: Stage): Promise<void> {
   mustContain(await refusalOf(stage, damaged), 'The metadata log at');
   await stage.addVoters(1, '--remove', String(damaged.id));
   await stage.unregister(damaged);
+}
+
+/** The node gets the topic and the records that are newer than its copy, and then leads with them. */
+async function restoreNode(stage: Stage): Promise<void> {
+  const { cluster } = stage;
+  const member = stage.member(1);
+  const directory = cluster.directoryOf(member);
+  const startInSync = async (): Promise<void> => {
+    await cluster.start(member);
+    await untilStatus(member, '/readyz/replicas', '"status":"ready"');
+  };
+  await cluster.stop(member);
+  cpSync(directory, `${directory}.copy`, { recursive: true });
+  await startInSync();
+  await cluster.mustCli('topic', 'create', 'later', '--partitions', '3');
+  await write(cluster, 'later', ['a', 'b', 'c']);
+  await stage.wipe(member);
+  renameSync(`${directory}.copy`, directory);
+  await startInSync();
+  await cluster.mustCli('topic', 'elect-leaders', '--all');
+  mustEqual('the records that are newer than the copy', await read(cluster, 'later'), ['a', 'b', 'c']);
+  await cluster.mustCli('topic', 'delete', 'later');
+}
+
+/** The cluster goes on with two nodes, and later gets a third one. */
+async function shrink(stage: Stage): Promise<void> {
+  const { cluster } = stage;
+  const lost = stage.member(1);
+  const setReplicas = async (count: string): Promise<void> => {
+    for (const topic of ['orders', '__consumer_offsets'])
+      await cluster.mustCli('topic', 'alter', topic, '--replication-factor', count);
+  };
+  await cluster.kill(lost);
+  await untilNone(async () => ((await cluster.cli('cluster', 'status')).stdout.includes('FENCED') ? [] : ['no fence']));
+  await setReplicas('2');
+  await cluster.mustCli('cluster', 'members', 'remove', String(lost.id));
+  await stage.unregister(lost);
+  await stage.mustHaveOrders();
+  await stage.addVoters(1);
+  await setReplicas('3');
 }
 
 /** The node with the only replica is replaced. Its disk is intact, so the log is copied to the new replica. */
