@@ -113,3 +113,28 @@ it('a log whose partition file is lost after a power loss during a compaction ha
     await recover(rig, disk);
   }
 });
+
+it('a log that fails while a compaction replaces its last closed segment keeps its records', async () => {
+  const rig = new Rig(undefined, { ...compactedSettings, segmentMs: 100_000, maxCompactionLagMs: 50 });
+  const { manager, log } = await rig.withManager();
+  await storeAll(rig, log, [keyedBatch({ records: [['a', '1']] }), keyedBatch({ records: [['a', '2']] })]);
+  await rig.time.advance(60);
+  // This run only closes the segment, so the active one is empty.
+  await compact(rig, manager, log);
+  await rig.run(manager.upkeep());
+  const rename = rig.disk.rename.bind(rig.disk);
+  rig.disk.rename = async (from, to) => {
+    if (to.endsWith('/partition.json') && log.state === 'open') {
+      rig.disk.faults.add({ operation: 'write', effect: { kind: 'error', code: 'io' } });
+      rig.append(log, keyedBatch({ records: [['b', 'lost']] }));
+      await expect(log.sync()).rejects.toThrow();
+    }
+    await rename(from, to);
+  };
+
+  await rig.run(manager.compact());
+
+  expect(log.state).toBe('failed');
+  const next = rig.after(rig.disk.killProcess());
+  expect(await committedRecords(next, await next.log())).toMatchObject([{ offset: 1, key: 'a', value: '2' }]);
+});

@@ -57,7 +57,6 @@ it('a new start takes the local start and the high watermark with it, and a trun
 
 it.each<[string, (list: SegmentList) => void]>([
   ['a new segment inside the active one', (list) => list.roll(29)],
-  ['a compaction of the active segment', (list) => list.replace(list.from(10), compacted(10, 30))],
   ['a compaction that changes the end', (list) => list.replace(list.below(20), compacted(0, 19))],
   ['a compaction of a deleted segment', (list) => list.replace(list.removeBelow(10), compacted(0, 10))],
   ['a write of bytes that were not appended', (list) => list.active.noteWritten(1, 31)],

@@ -92,12 +92,14 @@ export class SegmentList {
     return gone;
   }
 
-  /** Puts the result of a compaction in the place of its segments. */
+  /**
+   * Puts the result of a compaction in the place of its segments. The last of them may be the active one: a log that fails
+   * while the partition file is written drops its segments without durable records.
+   */
   replace(replaced: readonly Segment[], cleaned: Segment): void {
     const first = this.#segments.findIndex((segment) => segment === replaced[0]);
     const areSuccessive = first >= 0 && replaced.every((segment, index) => segment === this.#segments[first + index]);
     assert(areSuccessive, 'compaction replaces successive segments of the log');
-    assert(first + replaced.length < this.#segments.length, 'compaction does not replace the active segment');
     assert(cleaned.baseOffset === replaced[0]?.baseOffset, 'a compacted segment begins where its first source began');
     assert(cleaned.endOffset === replaced.at(-1)?.endOffset, 'a compacted segment ends where its last source ended');
     this.#segments = this.#segments.toSpliced(first, replaced.length, cleaned);

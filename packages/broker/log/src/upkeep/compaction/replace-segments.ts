@@ -51,7 +51,11 @@ export function replaceSegments(run: CompactionRun, replaced: readonly Segment[]
  */
 export function removeUnused(core: LogCore, segment: Segment): Promise<void> {
   return core.tasks.run(async () => {
-    if (core.segments.has(segment)) return;
+    // Once the checkpoint names it, the next start removes the segments that it replaces.
+    const isInCheckpoint = core.checkpoint.rows
+      .map(segmentOfRow)
+      .some(({ baseOffset, generation }) => baseOffset === segment.baseOffset && generation === segment.generation);
+    if (core.segments.has(segment) || isInCheckpoint) return;
     const read = await readSideFile(partitionFilePlace(core), partitionFormat);
     const [named] =
       read.kind !== 'content' ? [] : read.content.segments.filter(([base]) => base === segment.baseOffset);
