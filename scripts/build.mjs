@@ -6,10 +6,10 @@ import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, statSync }
 import { isBuiltin } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { entryPoints } from '../packages/programs/cli/entry-points.mjs';
 import { buildConsole } from './build-console.mjs';
 import { packageFolders } from './layers.mjs';
 import { writeCommonJs } from './package-commonjs.mjs';
-import { entryPoints } from './package-entries.mjs';
 import { writePackageTypes } from './package-types.mjs';
 import { compiler, compilerScript, root, run } from './run.mjs';
 
@@ -87,10 +87,10 @@ function isStale() {
   return [...buildRecords(), ...ownFiles()].some((path) => statSync(path).mtimeMs > mtimeMs);
 }
 
-/** The build script itself: after a change of it, everything is built again. */
+/** The build script and its entry points: after a change of them, everything is built again. */
 function ownFiles() {
   const names = readdirSync(join(root, 'scripts'), { recursive: true }).filter((name) => /^(build|package)/.test(name));
-  return names.map((name) => join(root, 'scripts', name));
+  return [...names.map((name) => join(root, 'scripts', name)), join(root, 'packages/programs/cli/entry-points.mjs')];
 }
 
 /** The file that the compiler writes after it has compiled a package. The console is no part of the program. */

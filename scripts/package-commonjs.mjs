@@ -4,7 +4,7 @@
  */
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { entryPoints } from './package-entries.mjs';
+import { entryPoints } from '../packages/programs/cli/entry-points.mjs';
 
 /** @param {import('esbuild').Metafile} metafile describes the files in `distribution` */
 export async function writeCommonJs(distribution, { outputs }) {

@@ -5,8 +5,8 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
+import { entryPoints } from '../packages/programs/cli/entry-points.mjs';
 import { pathOf } from './layers.mjs';
-import { entryPoints } from './package-entries.mjs';
 import { root } from './run.mjs';
 
 const specifierPattern = /(from |import\(|import )(['"])([^'"]+)\2/g;

@@ -72,7 +72,7 @@ async function installMissing(folder: string): Promise<void> {
  * module and npm package at the start. Older versions lack some entry points.
  */
 async function bundle(folder: string): Promise<void> {
-  const script = new URL('../../scripts/package-entries.mjs', import.meta.url);
+  const script = new URL('../../packages/programs/cli/entry-points.mjs', import.meta.url);
   const { entryPoints } = (await import(script.href)) as { entryPoints: Record<string, { module: string }> };
   const entries = Object.entries(entryPoints).map(([out, { module }]) => ({
     in: join(folder, 'packages', module.replace(/\/dist\/(.+)\.js$/, '/src/$1.ts')),
