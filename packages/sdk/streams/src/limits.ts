@@ -96,5 +96,29 @@ export const shownKeyCharsMax = 100;
 /** The depth to which a value is taken for JSON. A deeper or cyclic one is stored in the format of `structuredClone`, and refused as a key. */
 export const jsonDepthMax = 500;
 
-/** The memory that encoded texts share. A text that could take more than an eighth of it gets its own. */
+/** The memory that encoded keys and values share. */
 export const slabBytes = 65_536;
+
+/** A key or value that could be larger gets memory of its own. */
+export const slabPieceBytesMax = 4_096;
+
+/** The nesting of a value that is written as JSON by our own code. A deeper one is left to `JSON.stringify`. */
+export const writtenDepthMax = 16;
+
+/** The length of a text that is written as JSON in a loop. A longer one is faster with native code. */
+export const loopedTextCharsMax = 128;
+
+/** The size of a flat object that is read from JSON by our own code. A larger one is left to `JSON.parse`. */
+export const flatBytesMax = 512;
+
+/** The fields of such an object. With more, V8 would keep it in a slower form. */
+export const flatFieldsMax = 16;
+
+/** The records that are left to `JSON.parse` at most, after one with other fields than expected. */
+export const flatPauseRecords = 100;
+
+/** The index of each side of a join has one id for so many bytes of the store's cache. With more, its oldest segments are dropped. */
+export const indexedIdBytes = 320;
+
+/** The cache that a store assumes before its first commit. */
+export const firstCacheBytes: number = 4 * 2 ** 20;

@@ -316,3 +316,25 @@ test('a restart does not lose a record that waits for mapAsync', async () => {
 
   expect(textsOf(driver)).toEqual(['a=x']);
 });
+
+test('coalescing keeps the last change of each key and window, and none of a failed record', () => {
+  const topology = new Topology();
+  const letters = topology.stream('in').flatMap((_key, word) => [...word!].map((letter) => [letter, letter] as const));
+  const counts = letters
+    .repartition({ name: 'letters' })
+    .groupByKey()
+    .windowedBy({ sizeMs: 10, advanceMs: 5 })
+    .count('counts');
+  counts
+    .toStream({ coalesce: true })
+    .selectKey(({ key, start }) => `${key}@${start}`)
+    .to('out');
+  counts.toStream().peek(({ key, start }, count) => {
+    if (key === 'x' || (start === 5 && count === 3)) throw new Error('refused');
+  });
+  const driver = new TestDriver(topology, { onError: 'skip' });
+
+  driver.write('in', { value: 'axaba', timestamp: 7 });
+
+  expect(textsOf(driver)).toEqual(['a@0=2', 'a@5=2', 'b@0=1', 'b@5=1']);
+});

@@ -6,9 +6,12 @@ import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { anyValue } from '../src/encoding/codec.ts';
 import { entriesEnd } from '../src/encoding/ids.ts';
+import { indexedIdBytes } from '../src/limits.ts';
 import { openDiskStorage } from '../src/main.ts';
 import { memoryStorage } from '../src/state/storage.ts';
 import { Store } from '../src/state/store.ts';
+import { Timeline } from '../src/state/timeline.ts';
+import { seeded } from './simulation.ts';
 
 function newDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'ottla-store-'));
@@ -90,4 +93,30 @@ test('each value comes back from its packed form', () => {
       expect(anyValue.unpack(anyValue.pack(one))).toEqual(one);
     }),
   );
+});
+
+test('a timeline with an index finds the same entries as one without, over restarts and with a small cache', () => {
+  const shelf = memoryStorage('one').shelf('a');
+  const journal = { undo: undefined, recordBytesMax: 1_000, horizonMs: 0, changed: 0, unsentBytes: 0 };
+  const below = seeded(1);
+  let found = 0;
+
+  for (let run = 0; run < 6; run += 1) {
+    const store = new Store(shelf, anyValue, journal);
+    const [indexed, plain] = [Timeline.indexed(store, 20, 'l'), new Timeline(store, 20, 'l')];
+    store.trim(indexedIdBytes * (run % 2 === 0 ? 1_000 : 15));
+    for (let step = 0; step < 300; step += 1) {
+      const [key, timeMs] = [`k${below(3)}`, 300 * run + step + below(50)];
+      const id = indexed.idOf(key, timeMs) + store.nextSuffix();
+      indexed.put(id, key, step, timeMs);
+      if (below(10) === 0) store.delete(id);
+      const range = [`k${below(3)}`, timeMs - below(80), timeMs + below(30)] as const;
+      const ids = indexed.between(...range).map((entry) => entry.id);
+      expect(ids).toEqual(plain.between(...range).map((entry) => entry.id));
+      found += ids.length;
+    }
+    shelf.write(store.takeChanges(), undefined);
+  }
+
+  expect(found).toBeGreaterThan(5_000);
 });

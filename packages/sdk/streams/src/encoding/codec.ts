@@ -4,7 +4,7 @@ import { isBytes, type Serde, serdes, shown } from '@ottla/client-core';
 import {
   binaryOf,
   binaryOfText,
-  bufferOf,
+  bufferOfBinary,
   bytesOf,
   bytesOfText,
   isAscii,
@@ -12,6 +12,9 @@ import {
   textOfBinary,
   textOfBytes,
 } from './ids.ts';
+import { JsonReader } from './json-reader.ts';
+import { jsonBinaryOf, jsonBytesOf } from './json-writer.ts';
+import { native } from './slab.ts';
 import { checkCloneable, checkWritable, isJson } from './values.ts';
 
 export interface Header {
@@ -56,22 +59,24 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
     ...{ format, serde, encode, decode },
     writesHeaders: serde.serializeWith !== undefined,
     pack: (value) => binaryOf(encode(value) ?? new Uint8Array()),
-    unpack: (packed) => decode(bytesOf(packed)),
+    unpack: (packed) => decode(bufferOfBinary(packed)),
     ...(serde.loadToSerialize && { loadToEncode: () => serde.loadToSerialize?.(topic, part) }),
     ...(serde.loadToDeserialize && {
       loadToDecode: (bytes, headers) => serde.loadToDeserialize?.(bytes, topic, { part, headers }),
     }),
   };
   // These serdes use `TextEncoder` and `TextDecoder`, which are several times slower. They still report invalid bytes.
-  if (format === 'json')
+  if (format === 'json') {
+    const reader = new JsonReader((bytes) => {
+      const text = textOfBytes(bytes);
+      return text === undefined ? decode(bytes) : (JSON.parse(text) as unknown);
+    });
     return {
       ...general,
-      encode: (value) => bytesOfText(jsonOf(value)),
-      decode: (bytes): unknown => {
-        const text = bytes === null ? undefined : textOfBytes(bytes);
-        return text === undefined ? decode(bytes) : JSON.parse(text);
-      },
+      encode: (value) => jsonBytesOf(value, 'visible') ?? bytesOfText(jsonOf(value)),
+      decode: (bytes) => (bytes === null ? decode(bytes) : reader.read(bytes)),
     };
+  }
   if (format !== 'string') return general;
   return {
     ...general,
@@ -89,13 +94,16 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
 /** Internal values: JSON if that loses nothing, else the format of `structuredClone`, which begins with the byte 0xff. */
 export const anyValue: Codec = {
   ...packing('any', packValue, unpackValue),
-  encode: (value) => (isJson(value) ? bytesOfText(JSON.stringify(value)) : cloneBytes(value)),
-  decode: (bytes): unknown => {
-    if (bytes === null) return null;
-    const isLongJson = bytes.length > shortChars && bytes[0] !== 0xff;
-    return isLongJson ? (JSON.parse(bufferOf(bytes).toString()) as unknown) : unpackValue(binaryOf(bytes));
-  },
+  encode: (value) =>
+    jsonBytesOf(value, 'exact') ?? (isJson(value) ? bytesOfText(JSON.stringify(value)) : cloneBytes(value)),
+  decode: (bytes) => (bytes === null ? null : decodeValue(bytes)),
 };
+
+/** Like `anyValue`, for the reader of one topic, whose values are probably alike. */
+export function anyValueOfTopic(): Codec {
+  const reader = new JsonReader(decodeValue);
+  return { ...anyValue, decode: (bytes) => (bytes === null ? null : reader.read(bytes)) };
+}
 
 /** Output without a serde: text and bytes as they are, all else as JSON. */
 export const plainOutput: Codec = {
@@ -104,6 +112,8 @@ export const plainOutput: Codec = {
     if (typeof value === 'string') return bytesOfText(value);
     if (isBytes(value)) return value;
     if (typeof value === 'bigint') return bytesOfText(String(value));
+    const bytes = jsonBytesOf(value, 'visible');
+    if (bytes !== undefined) return bytes;
     checkWritable(value);
     return bytesOfText(jsonOf(value));
   },
@@ -125,7 +135,14 @@ function packing(format: string, pack: Codec['pack'], unpack: Codec['unpack']): 
 
 function packValue(value: unknown): string {
   if (Number.isFinite(value) && !Object.is(value, -0)) return String(value);
-  return isJson(value) ? binaryOfText(JSON.stringify(value)) : cloneBytes(value).toString('latin1');
+  return (
+    jsonBinaryOf(value) ?? (isJson(value) ? binaryOfText(JSON.stringify(value)) : cloneBytes(value).toString('latin1'))
+  );
+}
+
+function decodeValue(bytes: Uint8Array): unknown {
+  const isLongJson = bytes.length > shortChars && bytes[0] !== 0xff;
+  return isLongJson ? JSON.parse(native.utf8Slice.call(bytes, 0, bytes.length)) : unpackValue(binaryOf(bytes));
 }
 
 /** `JSON.parse` is slow to start, so numbers and plain text avoid it. */
@@ -133,7 +150,7 @@ function unpackValue(packed: string): unknown {
   const first = packed.charCodeAt(0);
   if (first >= 0x30 && first <= 0x39) return Number(packed);
   if (first === 0x22 && !packed.includes('\\')) return textOfBinary(packed.slice(1, -1));
-  return first === 0xff ? deserialize(bytesOf(packed)) : JSON.parse(textOfBinary(packed));
+  return first === 0xff ? deserialize(bufferOfBinary(packed)) : JSON.parse(textOfBinary(packed));
 }
 
 function jsonOf(value: unknown): string {

@@ -2,7 +2,8 @@
  * Stores keep keys and values as binary strings, with one character for each byte. Such a string is the key of a `Map`, sorts like its
  * bytes, and needs less memory than a `Uint8Array`. ASCII text is its own binary string.
  */
-import { eventTimeMsMax, slabBytes, windowKeyBytesMax } from '../limits.ts';
+import { eventTimeMsMax, slabPieceBytesMax, windowKeyBytesMax } from '../limits.ts';
+import { native, slab } from './slab.ts';
 
 /** The length of `timeId`. */
 export const timeChars = 6;
@@ -14,31 +15,33 @@ const beyondAscii = /[\u0080-\uffff]/;
 
 /** Up to these lengths, a loop is faster than a call of native code. */
 export const shortChars = 12;
-const copiedChars = 48;
+const copiedChars = 24;
 
 export function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 export function binaryOf(bytes: Uint8Array): string {
-  if (bytes.length > shortChars) return bufferOf(bytes).toString('latin1');
+  if (bytes.length > shortChars) return native.latin1Slice.call(bytes, 0, bytes.length);
   let binary = '';
   for (let index = 0; index < bytes.length; index += 1) binary += String.fromCharCode(bytes[index] as number);
   return binary;
 }
 
-export function bytesOf(binary: string): Buffer {
-  if (binary.length > copiedChars) return Buffer.from(binary, 'latin1');
-  const bytes = Buffer.allocUnsafe(binary.length);
-  writeBinary(binary, bytes, 0);
-  return bytes;
+/** For code that may expect a `Buffer`, such as a serde. */
+export function bufferOfBinary(binary: string): Buffer {
+  return Buffer.from(binary, 'latin1');
 }
 
-/** The native methods behind `toString` and `write`, which spend more time on their arguments than on a short text. */
-const native = Buffer.prototype as {
-  utf8Slice(this: Uint8Array, start: number, end: number): string;
-  utf8Write(this: Uint8Array, text: string, start: number, length: number): number;
-};
+export function bytesOf(binary: string): Uint8Array {
+  const { length } = binary;
+  if (length > slabPieceBytesMax) return bufferOfBinary(binary);
+  const start = slab.reserve(length);
+  const { bytes } = slab;
+  if (length > copiedChars) native.latin1Write.call(bytes, binary, start, length);
+  else for (let index = 0; index < length; index += 1) bytes[start + index] = binary.charCodeAt(index);
+  return slab.take(start + length);
+}
 
 /** Undefined if the bytes may be no valid UTF-8. */
 export function textOfBytes(bytes: Uint8Array): string | undefined {
@@ -46,39 +49,20 @@ export function textOfBytes(bytes: Uint8Array): string | undefined {
   return text.includes('\ufffd') ? undefined : text;
 }
 
-/** Texts are encoded one behind the other into a slab, and a full one is left to the garbage collector. */
-let slabMemory = new ArrayBuffer(0);
-let slab = new Uint8Array(slabMemory);
-let slabEnd = 0;
-
-/** Returns the index behind the written bytes. */
-export function writeBinary(binary: string, target: Uint8Array, start: number): number {
-  const end = start + binary.length;
-  if (end > target.length) throw new RangeError('the bytes do not fit into their buffer');
-  for (let index = 0; index < binary.length; index += 1) target[start + index] = binary.charCodeAt(index);
-  return end;
-}
-
 export function binaryOfText(text: string): string {
   return isAscii(text) ? text : Buffer.from(text).toString('latin1');
 }
 
 export function textOfBinary(binary: string): string {
-  return isAscii(binary) ? binary : bytesOf(binary).toString();
+  return isAscii(binary) ? binary : bufferOfBinary(binary).toString();
 }
 
 export function bytesOfText(text: string): Uint8Array {
+  if (text.length <= shortChars && isAscii(text)) return bytesOf(text);
   const bytesMax = 3 * text.length;
-  if (bytesMax > slabBytes / 8) return Buffer.from(text);
-  if (slabEnd + bytesMax >= slab.length) {
-    slabMemory = new ArrayBuffer(slabBytes);
-    slab = new Uint8Array(slabMemory);
-    slabEnd = 0;
-  }
-  const start = slabEnd;
-  if (text.length <= shortChars && isAscii(text)) slabEnd = writeBinary(text, slab, start);
-  else slabEnd += native.utf8Write.call(slab, text, start, bytesMax);
-  return new Uint8Array(slabMemory, start, slabEnd - start);
+  if (bytesMax > slabPieceBytesMax) return Buffer.from(text);
+  const start = slab.reserve(bytesMax);
+  return slab.take(start + native.utf8Write.call(slab.bytes, text, start, bytesMax));
 }
 
 export function isAscii(text: string): boolean {

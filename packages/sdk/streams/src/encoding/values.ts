@@ -38,7 +38,7 @@ export function checkCloneable(value: unknown, path = 'value', seen: Set<object>
 
 /** Throws if JSON would turn a part of an output into null or an empty object. Dates become text, and undefined fields are left out. */
 export function checkWritable(value: unknown): void {
-  const problem = isFlat(value) ? undefined : unwritable(value, 0);
+  const problem = unwritable(value, 0);
   if (problem !== undefined)
     throw refusal(`value${problem.path}`, problem.what, 'convert it, or give the topic a serde');
 }
@@ -67,16 +67,6 @@ const storeAdvice = 'convert it, or give the store a serde';
 const cloned: ReadonlySet<string> = new Set(
   'Date Map Set RegExp Error ArrayBuffer Boolean Number String BigInt'.split(' '),
 );
-
-/** Whether it is a plain object with only text and finite numbers, as most outputs are. */
-function isFlat(value: unknown): boolean {
-  if (typeof value !== 'object' || value?.constructor !== Object) return false;
-  for (const name in value) {
-    const member = (value as Record<string, unknown>)[name];
-    if (typeof member !== 'string' && !Number.isFinite(member)) return false;
-  }
-  return true;
-}
 
 /** It builds a path only for a problem. */
 function unwritable(value: unknown, depth: number): { readonly path: string; readonly what: string } | undefined {

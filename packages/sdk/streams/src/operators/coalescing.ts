@@ -1,5 +1,4 @@
 /** Passes on only the last change of each key in a commit, as the cache of Kafka Streams does. */
-import { timeId } from '../encoding/ids.ts';
 import type { Node } from '../graph/graph.ts';
 import { copyOf } from '../state/store.ts';
 import type { Changes } from './tables.ts';
@@ -13,27 +12,50 @@ interface Held {
 
 export function coalescing(table: Changes): Node['create'] {
   const { lends } = table;
-  const isWindowed = table.origins[0]?.windows !== undefined;
-  const windowIdOf = ({ key, start, end }: WindowKey): string => timeId(start) + timeId(end) + table.key.pack(key);
+  const kind = table.origins[0]?.windows?.kind;
   return (task, forward) => {
-    const held = new Map<string, Held>();
+    // By window, and then by packed key. One id of both would have to be built and hashed for each change.
+    const windows = new Map<number | string, Map<string, Held>>();
+    const rows = new Map<string, Held>();
+    let all: Held[] = [];
+    const rowsOf = ({ start, end }: WindowKey): Map<string, Held> => {
+      const id = kind === 'session' ? `${start} ${end}` : start;
+      let own = windows.get(id);
+      if (own === undefined) windows.set(id, (own = new Map<string, Held>()));
+      return own;
+    };
     const flush = (): void => {
       // Windows behind this operator need the order of time.
-      const all = [...held.values()].sort((one, other) => one.timestamp - other.timestamp);
-      held.clear();
-      for (const { key, value, timestamp } of all)
+      const due = all.sort((one, other) => one.timestamp - other.timestamp);
+      all = [];
+      windows.clear();
+      rows.clear();
+      for (const { key, value, timestamp } of due)
         task.emitDue(forward, key, lends === undefined ? value : copyOf(lends, value), timestamp);
     };
     task.onTime({ flush });
     return (key, value, timestamp) => {
-      const id = isWindowed ? windowIdOf(key as WindowKey) : table.key.pack(key);
-      const known = held.get(id);
-      task.undo?.push(() => (known === undefined ? held.delete(id) : held.set(id, known)));
-      if (known === undefined || task.undo !== undefined) held.set(id, { key, value, timestamp });
-      else {
-        known.value = value;
-        known.timestamp = timestamp;
+      const own = kind === undefined ? rows : rowsOf(key as WindowKey);
+      const id = table.key.pack(kind === undefined ? key : (key as WindowKey).key);
+      const known = own.get(id);
+      if (known === undefined) {
+        const held = { key, value, timestamp };
+        own.set(id, held);
+        all.push(held);
+        task.undo?.push(() => {
+          own.delete(id);
+          all.pop();
+        });
+        return;
       }
+      task.undo?.push(restorerOf(known));
+      known.value = value;
+      known.timestamp = timestamp;
     };
   };
+}
+
+function restorerOf(held: Held): () => void {
+  const { value, timestamp } = held;
+  return () => Object.assign(held, { value, timestamp });
 }

@@ -1,5 +1,5 @@
 /** Operators without state, and the topics between stages. */
-import { anyValue, type Codec } from '../encoding/codec.ts';
+import { anyValue, anyValueOfTopic, type Codec } from '../encoding/codec.ts';
 import {
   checkedName,
   type Flow,
@@ -39,7 +39,7 @@ export function sink(flow: Flow, topic: TopicRef, key: Codec, value: Codec): voi
 }
 
 /** The source of an internal topic. */
-export function internalSource(graph: Graph, topic: TopicRef, key: Codec, value: Codec = anyValue): Node {
+export function internalSource(graph: Graph, topic: TopicRef, key: Codec, value: Codec = anyValueOfTopic()): Node {
   checkedName('a repartition topic', topic.name);
   graph.encoders.add(key).add(value);
   return graph.addSource({ topic, key, value, timestamp: undefined });

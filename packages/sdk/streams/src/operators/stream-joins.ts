@@ -50,6 +50,8 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
     { tag: 'r', other: 'l', backMs: window.afterMs, aheadMs: window.beforeMs, isOuter: kind === 'outer' },
   ] as const;
   const spanMs = window.beforeMs + window.afterMs;
+  // The two operators of a task share these objects.
+  const sidesIn = new WeakMap<Store, Record<'l' | 'r', JoinSide>>();
   const nodes = sides.map(({ tag, other, backMs, aheadMs, isOuter }, index) => {
     const input = keyedBy(index === 0 ? left : right, key, `${name}-${index === 0 ? 'left' : 'right'}`);
     const lateRecords = new LateRecords();
@@ -57,7 +59,12 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
     const partnerIsOuter = sides[1 - index]?.isOuter === true;
     const { node } = through(input, `${name}: ${shape}`, (task, forward) => {
       const store = task.store(spec);
-      const [own, others] = [new JoinSide(store, tag, spanMs, graceMs), new JoinSide(store, other, spanMs, graceMs)];
+      const both = sidesIn.get(store) ?? {
+        l: new JoinSide(store, 'l', spanMs, graceMs),
+        r: new JoinSide(store, 'r', spanMs, graceMs),
+      };
+      sidesIn.set(store, both);
+      const [own, others] = [both[tag], both[other]];
       const late = lateRecords.receiverIn(task, spec);
       const emitMiss = missEmitter({ task, store, forward }, key, join);
       const catchUp = (): void => {
@@ -84,7 +91,7 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
         // A late record still meets the partners that are stored, so the stream of late records gets a copy.
         if (timestamp + aheadMs + graceMs < store.timeMs) late(key.unpack(packedKey), store.copy(value), timestamp);
         const id = own.timeline.idOf(packedKey, timestamp) + store.nextSuffix();
-        if (timestamp >= own.oldestMs) store.put(id, value, timestamp);
+        if (timestamp >= own.oldestMs) own.timeline.put(id, packedKey, value, timestamp);
         const partners = others.between(packedKey, timestamp - backMs, timestamp + aheadMs);
         for (const partner of partners) {
           if (partnerIsOuter) store.cancel(partner.timestamp + backMs + graceMs + 1, partner.id);
@@ -121,7 +128,7 @@ class JoinSide {
   #expiredMs = -Infinity;
 
   constructor(store: Store, tag: string, spanMs: number, graceMs: number) {
-    this.timeline = new Timeline(store, Math.max(2 * spanMs, segmentMsMin), tag);
+    this.timeline = Timeline.indexed(store, Math.max(2 * spanMs, segmentMsMin), tag);
     this.#store = store;
     this.#timeId = tag.toUpperCase();
     this.#keptMs = spanMs + graceMs;

@@ -34,8 +34,16 @@ export function repeat(
 /** Returns a function that stops them. */
 export function startChores(parts: InstanceParts, member: Member, state: LocalState, progress: Progress): () => void {
   const { times } = member.layout;
+  let spreadMs = -Infinity;
+  const spreadIfDue = async (): Promise<void> => {
+    const nowMs = parts.platform.clock.monotonicMs();
+    // The times change only with commits.
+    if (member.isBehind && nowMs - spreadMs < parts.settings.backlogCommitIntervalMs) return;
+    spreadMs = nowMs;
+    await spreadTime(parts, member, progress);
+  };
   const stops = [
-    ...(times.tracked.size === 0 ? [] : [repeat(parts, timeCheckMs, () => spreadTime(parts, member, progress))]),
+    ...(times.tracked.size === 0 ? [] : [repeat(parts, timeCheckMs, spreadIfDue)]),
     repeat(parts, pollMsMax, () => closeIdle(parts, member, progress)),
     repeat(parts, standbyCheckMs, async () => {
       if (!state.needsArranging) return;

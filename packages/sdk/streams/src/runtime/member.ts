@@ -32,6 +32,8 @@ export class Member {
   assigned: readonly AssignedTask[] = [];
   /** Whether the group was seen to be stable with this member. Before that, an empty `assigned` says nothing. */
   isConfirmed = false;
+  /** Whether its last round had a backlog to work on. It then commits less often. */
+  isBehind = false;
   /** Resolves when the shelves have the last commit that has begun. */
   committing: Promise<unknown> = Promise.resolve();
   readonly #parts: InstanceParts;
@@ -253,8 +255,8 @@ export class Member {
     const nowMs = clock.monotonicMs();
     if (this.#hasWork()) this.#commitAtMs ??= nowMs + settings.commitIntervalMs;
     // A commit writes each changed key once, so fewer commits are less work.
-    const isBehind = processed > 0 && this.assigned.reduce((sum, { lag }) => sum + lag, 0) > pollRecordsMax;
-    const delayMs = isBehind ? Math.max(0, settings.backlogCommitIntervalMs - settings.commitIntervalMs) : 0;
+    this.isBehind = processed > 0 && this.assigned.reduce((sum, { lag }) => sum + lag, 0) > pollRecordsMax;
+    const delayMs = this.isBehind ? Math.max(0, settings.backlogCommitIntervalMs - settings.commitIntervalMs) : 0;
     if (nowMs >= (this.#commitAtMs ?? Infinity) + delayMs || isFull(tasks)) await this.#commit();
     else if (hasCalls && processed === 0) await this.#calls.ended(platform.timers, markerPollMs);
     if (processed > 0 || hasCalls) return 0;

@@ -2,7 +2,8 @@
  * Shelves in one lmdb database. A key is the number of its shelf and the id; number 0 has the checkpoints. lmdb refuses long keys, so a long
  * id is cut and gets a hash, and its value begins with the whole id.
  */
-import { bufferOf, bytesOf, timeAt, timeChars, timeId, writeBinary } from '../encoding/ids.ts';
+import { bytesOf, timeAt, timeChars, timeId } from '../encoding/ids.ts';
+import { native } from '../encoding/slab.ts';
 import { diskKeyBytesMax, pageEntriesMax } from '../limits.ts';
 import type { Change, Checkpoint, Row, Shelf, Storage } from './storage.ts';
 
@@ -11,7 +12,7 @@ interface Database {
   /** The buffer is valid until the next call. */
   getBinaryFast(key: string): Buffer | undefined;
   getRange(options: { start: string; end: string }): Iterable<{ readonly key: string; readonly value: Buffer }>;
-  putSync(key: string, value: Buffer): unknown;
+  putSync(key: string, value: Uint8Array): unknown;
   removeSync(key: string): unknown;
   transactionSync(work: () => void): unknown;
   close(): Promise<void>;
@@ -35,8 +36,13 @@ export const keyEncoder: {
   readonly writeKey: (key: unknown, target: Uint8Array, start: number) => number;
   readonly readKey: (source: Uint8Array, start: number, end: number) => string;
 } = {
-  writeKey: (key, target, start) => writeBinary(key as string, target, start),
-  readKey: (source, start, end) => (Buffer.isBuffer(source) ? source : bufferOf(source)).toString('latin1', start, end),
+  writeKey: (key, target, start) => {
+    const { length } = key as string;
+    // lmdb takes a new buffer after this error.
+    if (start + length > target.length) throw new RangeError('the key does not fit into its buffer');
+    return start + native.latin1Write.call(target, key as string, start, length);
+  },
+  readKey: (source, start, end) => native.latin1Slice.call(source, start, end),
 };
 
 export class DiskStorage implements Storage {
@@ -125,7 +131,9 @@ class DiskShelf implements Shelf {
 
   get(id: string): string | undefined {
     const value = this.#database.getBinaryFast(this.#keyOf(id));
-    return value?.toString('latin1', id.length < diskKeyBytesMax ? 0 : timeChars + id.length, value.length);
+    return (
+      value && native.latin1Slice.call(value, id.length < diskKeyBytesMax ? 0 : timeChars + id.length, value.length)
+    );
   }
 
   range(from: string, to: string, limit: number): Row[] {
@@ -139,7 +147,7 @@ class DiskShelf implements Shelf {
       const beginning = key.slice(numberChars, numberChars + diskKeyBytesMax);
       if (beginning >= to || (rows.length >= limit && beginning !== previous)) break;
       previous = beginning;
-      const stored = value.toString('latin1', 0, value.length);
+      const stored = native.latin1Slice.call(value, 0, value.length);
       if (beginning.length < diskKeyBytesMax) {
         rows.push([beginning, stored]);
         continue;

@@ -62,7 +62,8 @@ export class SortedIds {
   }
 }
 
-function firstFrom(sorted: readonly string[], id: string): number {
+/** The index of the first id that is not before this one. */
+export function firstFrom(sorted: readonly string[], id: string): number {
   let low = 0;
   for (let high = sorted.length; low < high; ) {
     const middle = (low + high) >> 1;

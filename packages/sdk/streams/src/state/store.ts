@@ -6,7 +6,7 @@ import { messageOf } from '@ottla/base';
 import type { Codec } from '../encoding/codec.ts';
 import { entriesEnd, timeAt, timeChars, timeId } from '../encoding/ids.ts';
 import { StreamsError } from '../errors.ts';
-import { cachedEntryBytes, pageEntriesMax } from '../limits.ts';
+import { cachedEntryBytes, firstCacheBytes, pageEntriesMax } from '../limits.ts';
 import { SortedIds } from './sorted-ids.ts';
 import type { Change, Shelf } from './storage.ts';
 
@@ -79,6 +79,8 @@ export class Store {
   limit: { readonly timeMs: number } | undefined;
   /** Names an entry in a message. */
   nameOf: (id: string) => string = () => 'an entry of a store';
+  /** Its share of the option `cacheBytes`, which it learns at a commit. */
+  cacheBytes: number = firstCacheBytes;
   readonly #shelf: Shelf;
   readonly #codec: Codec;
   readonly #journal: Journal;
@@ -253,6 +255,7 @@ export class Store {
 
   /** Drops the oldest cached entries. Call it only after a commit. */
   trim(cacheBytes: number): void {
+    this.cacheBytes = cacheBytes;
     // An object takes about twice the memory of its packed form.
     const entriesMax = cacheBytes / (cachedEntryBytes + 3 * this.#entryBytes);
     if (this.#slots.size > 2 * entriesMax) this.#slots.clear();
