@@ -16,7 +16,7 @@ export const uncommittedEntriesMax = 100_000;
 export const unsentBytesMax: number = 16 * 2 ** 20;
 
 /** The records of one poll. With more, their objects outlive the young generation of the heap, which costs more than further polls. */
-export const roundRecordsMax = 500;
+export const roundRecordsMax = 1_000;
 
 /** A partition with as many waiting records is paused. */
 export const pollRecordsMax = 2_000;
