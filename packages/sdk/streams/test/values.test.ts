@@ -55,6 +55,7 @@ test.each([
   [{ 'a b': new URL('http://localhost') }, 'value["a b"] is an instance of URL'],
   [{ a: { [Symbol('s')]: 1 } }, 'value.a is an object with a symbol as key'],
   [[Object.assign(new Error('x'), { code: 1 })], 'value[0].code is a property of an instance of Error'],
+  [{ keys: new Map([[1, 2]]).keys() }, 'value.keys is an instance of Map Iterator'],
   [new Map([['a', Symbol('s')]]), '[...value][0][1] is a symbol'],
 ])('a value that would lose content is refused by its path: %#', (value, message) => {
   expect(() => anyValue.pack(value)).toThrow(message);
@@ -63,6 +64,7 @@ test.each([
 test.each([
   [{ tags: new Set([1]) }, 'value.tags is an instance of Set'],
   [{ list: [1, Number.NaN] }, 'value.list[1] is NaN'],
+  [{ ids: [1].values() }, 'value.ids is an instance of Array Iterator'],
   [{ id: 1n }, 'value.id is a bigint'],
 ])('an output that JSON would empty is refused by its path: %#', (value, message) => {
   expect(() => plainOutput.encode(value)).toThrow(message);

@@ -230,3 +230,20 @@ test('a row that a record far ahead of the clock has written expires again after
 
   expect([...driver.view(last).range()]).toEqual([['b', 'z']]);
 });
+
+test('coalescing keeps windows apart that differ only in their end', () => {
+  const topology = new Topology();
+  const grouped = topology.stream('in').groupByKey();
+  grouped
+    .windowedBy({ sizeMs: 10 })
+    .count('short')
+    .outerJoin(grouped.windowedBy({ sizeMs: 20 }).count('long'), () => 'seen')
+    .toStream({ coalesce: true })
+    .selectKey(({ end }) => String(end))
+    .to('out');
+  const driver = new TestDriver(topology);
+
+  driver.write('in', { key: 'a', value: 'x', timestamp: 1 });
+
+  expect(textsOf(driver).sort()).toEqual(['10=seen', '20=seen']);
+});

@@ -48,7 +48,9 @@ class JsonWriter {
       return failed;
     if (this.#isExact && Object.getOwnPropertySymbols(value).length > 0) return failed;
     if (Array.isArray(value)) return this.#array(value, at, depth);
-    return value.constructor === Object ? this.#object(value as Record<string, unknown>, at, depth) : failed;
+    // An iterator has the constructor `Object` too.
+    const isPlain = value.constructor === Object && !(Symbol.toStringTag in value);
+    return isPlain ? this.#object(value as Record<string, unknown>, at, depth) : failed;
   }
 
   #object(object: Record<string, unknown>, start: number, depth: number): number {

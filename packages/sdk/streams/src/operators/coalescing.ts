@@ -13,13 +13,15 @@ interface Held {
 export function coalescing(table: Changes): Node['create'] {
   const { lends } = table;
   const kind = table.origins[0]?.windows?.kind;
+  // The tables of a join may have different windows.
+  const hasOneSize = kind !== 'session' && table.origins.length === 1;
   return (task, forward) => {
     // By window, and then by packed key. One id of both would have to be built and hashed for each change.
     const windows = new Map<number | string, Map<string, Held>>();
     const rows = new Map<string, Held>();
     let all: Held[] = [];
     const rowsOf = ({ start, end }: WindowKey): Map<string, Held> => {
-      const id = kind === 'session' ? `${start} ${end}` : start;
+      const id = hasOneSize ? start : `${start} ${end}`;
       let own = windows.get(id);
       if (own === undefined) windows.set(id, (own = new Map<string, Held>()));
       return own;
