@@ -12,18 +12,21 @@ const pair = (): string => 'pair';
 const byValue = { name: 'pairs', foreignKey: (value: string) => value };
 const moved = (topology: Topology, topic: string) => topology.stream(topic).repartition({ name: 'moved' });
 
-/** Each topic has each key once, with the key as its value. Each case puts its results into the store `pairs`. */
-const cases: readonly { name: string; loses?: true; build: (topology: Topology) => unknown }[] = [
+/**
+ * Each topic has each key once, with the key as its value. Each case puts its results into the store `pairs`. `misplaced`: the records that
+ * Streams must notice, and whether they lose their pairs.
+ */
+const cases: readonly { name: string; misplaced?: 'lost' | 'joined'; build: (topology: Topology) => unknown }[] = [
   {
-    ...{ name: 'stream-by-kcat', loses: true },
+    ...{ name: 'stream-by-kcat', misplaced: 'lost' },
     build: (topology) => topology.stream('by-kcat').join(topology.table('by-kafkajs'), pair).toTable('pairs'),
   },
   {
-    ...{ name: 'foreign-rows-by-kcat', loses: true },
+    ...{ name: 'foreign-rows-by-kcat', misplaced: 'lost' },
     build: (topology) => topology.table('by-kafkajs').join(topology.table('by-kcat'), pair, byValue),
   },
   {
-    name: 'foreign-keys-by-kcat',
+    ...{ name: 'foreign-keys-by-kcat', misplaced: 'joined' },
     build: (topology) => topology.table('by-kcat').join(topology.table('by-kafkajs'), pair, byValue),
   },
   {
@@ -62,7 +65,7 @@ export async function checkPartitioners(): Promise<string[]> {
   await admin.createTopics(topics).finally(() => admin.close());
   await write(kcat.found, node.kafkaBootstrap);
   const problems = await Promise.all(
-    cases.map(async ({ name, loses = false, build }) => {
+    cases.map(async ({ name, misplaced: fate, build }) => {
       const topology = new Topology();
       build(topology);
       await using streams = new Streams(topology, {
@@ -73,13 +76,12 @@ export async function checkPartitioners(): Promise<string[]> {
       await streams.start();
       await streams.waitFor();
       const { misplaced } = streams.metrics();
+      const expected = keys.length - (fate === 'lost' ? misplaced : 0);
       const pairs = (): number => [...streams.view('pairs').range()].length;
-      await waitUntil(`${name} has its pairs`, pairsMsMax, () => pairs() + misplaced >= keys.length).catch(
-        () => undefined,
-      );
+      await waitUntil(`${name} has its pairs`, pairsMsMax, () => pairs() >= expected).catch(() => undefined);
       const found = `${name}: ${pairs()} of ${keys.length} pairs, ${misplaced} misplaced`;
       console.log(`  ${found}`);
-      return pairs() + misplaced === keys.length && misplaced > 0 === loses ? [] : [found];
+      return pairs() === expected && misplaced > 0 === (fate !== undefined) ? [] : [found];
     }),
   );
   return problems.flat();

@@ -9,6 +9,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { silentLogger } from '@ottla/base';
 import { TestDriver, Topology } from '@ottla/streams';
 import { compileJava, lightJava } from '../lib/java.ts';
 import { findKafkaStreams } from '../lib/kafka-distribution.ts';
@@ -120,7 +121,7 @@ function runOurs(name: string, records: readonly Input[]): string[][] {
   const topology = new Topology();
   const results = operatorCases.get(name)!(topology);
   results.mapValues((value) => (typeof value === 'number' ? String(value) : value)).to('out');
-  const driver = new TestDriver(topology);
+  const driver = new TestDriver(topology, { logger: silentLogger });
   return records.map(({ topic, ...record }) => {
     driver.restart();
     driver.write(topic, record);

@@ -164,7 +164,7 @@ const retentionCheckIntervalMs: NumberSetting = {
   kind: 'duration',
   name: 'log.retention.check.interval.ms',
   documentation:
-    'Records with old timestamps stay for this time after the last append to their segment, or for `retention.ms` if that is shorter.',
+    'The least time from the last append to a segment until it is deleted for its age, so that records with old timestamps can be read. A shorter `retention.ms` replaces it.',
   default: 300_000,
   min: 1,
   applies: 'restart',

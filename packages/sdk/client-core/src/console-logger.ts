@@ -9,7 +9,7 @@ import { warningsRememberedMax } from './limits.ts';
 const printIntervalsMs = [10_000, 60_000];
 
 /** Events that differ in one of these fields are different mistakes. The advice names the call. */
-const subjects = ['group', 'topic', 'topics', 'pattern', 'option', 'advice'];
+const subjects = ['group', 'topic', 'topics', 'pattern', 'option', 'advice', 'in'];
 
 export interface ConsoleLoggerOptions {
   readonly nowMs: () => number;

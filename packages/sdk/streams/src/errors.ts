@@ -17,3 +17,8 @@ export class StreamsError extends OttlaError<StreamsErrorCode> {}
 export function invalidTopology(message: string): StreamsError {
   return new StreamsError('invalidTopology', message);
 }
+
+/** For a message that advises a reset. */
+export function resetCommand(applicationId: string): string {
+  return `"ottla streams reset ${applicationId} --execute"`;
+}

@@ -22,7 +22,11 @@ const counters: Readonly<Record<keyof StreamsCounts, readonly [name: string, hel
   late: ['records_late', 'Records that came after their windows had closed.'],
   dropped: ['records_dropped', 'Records without the key or value that an operator needs.'],
   ahead: ['records_ahead', 'Input records whose time is too far ahead of the clock to advance event time.'],
-  misplaced: ['records_misplaced', 'Records of joined topics that are not in the partition of their key.'],
+  misplaced: [
+    'records_misplaced',
+    'Input records of an operator with state that are not in the partition of their key.',
+  ],
+  lossy: ['records_lossy', 'Keys and values of which a JSON serde has lost a part.'],
   missed: ['records_missed', 'Offsets of input topics that were deleted before they were read.'],
   failed: ['records_failed', 'Records whose decoding, function or encoding has thrown.'],
   written: ['records_written', 'Records written to output, repartition and dead-letter topics.'],

@@ -1,5 +1,6 @@
 /** Runs a topology without a cluster. */
-import { InvalidStateError, partitionOfKey } from '@ottla/client-core';
+import type { Logger } from '@ottla/base';
+import { InvalidStateError, partitionOfKey, platformOf } from '@ottla/client-core';
 import { topicOf } from './dsl/checks.ts';
 import type { InputTopic, OutputTopic } from './dsl/options.ts';
 import { graphOf, type Topology } from './dsl/topology.ts';
@@ -35,6 +36,8 @@ export interface TestDriverOptions {
   readonly maxAheadMs?: number;
   /** As in `StreamsOptions`. Default: `process`. */
   readonly onAhead?: 'process' | 'fail';
+  /** Gets the warnings, such as that of the first late record. Default: they go to standard error. */
+  readonly logger?: Logger;
 }
 
 /** A record that the topology has written. */
@@ -57,6 +60,7 @@ export class TestDriver {
   readonly counts: Readonly<Counts>;
   readonly #setup: TaskSetup;
   readonly #partitions: number;
+  readonly #logger: Logger;
   readonly #times: TimePlan;
   readonly #board: TimeBoard;
   /** The committed times of each input partition. */
@@ -72,11 +76,12 @@ export class TestDriver {
     const storage = memoryStorage('test');
     const counts = newCounts();
     this.counts = counts;
+    this.#logger = options.logger ?? platformOf({}).logger;
     this.#setup = {
       plan: new Plan(graphOf(topology), 'test'),
       onError: checkedPolicy(options.onError),
       recordBytesMax: 2 ** 20,
-      ...{ counts, notices: new Notices(counts), rules: new Map(), ...timeOptionsOf(options) },
+      ...{ counts, notices: new Notices(counts, this.#logger, 'test'), rules: new Map(), ...timeOptionsOf(options) },
       wallMs: () => this.#wallMs,
       shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
       skipped: () => undefined,
@@ -122,6 +127,14 @@ export class TestDriver {
   /** The records that the topology has written to a topic since the last call. */
   read<Key = string | null, Value = string | null>(topic: string | InputTopic<Key, Value>): TestRecord<Key, Value>[] {
     const codecs = topicOf(topic);
+    const { plan, onError } = this.#setup;
+    const outputs = new Set(plan.graph.nodes.flatMap(({ sink }) => (sink?.isInternal === false ? [sink.name] : [])));
+    if (typeof onError === 'object') outputs.add(onError.deadLetterTopic);
+    if (!outputs.has(codecs.name))
+      this.#logger.warn('streams.output.unknown', {
+        topic: codecs.name,
+        reason: `the topology does not write ${codecs.name}; it writes ${[...outputs].join(', ') || 'no topic'}`,
+      });
     return (this.#unread.get(codecs.name)?.splice(0) ?? []).map(({ key, value, timestamp, partition, headers }) => ({
       key: codecs.key.decode(key, headers) as Key,
       value: codecs.value.decode(value, headers) as Value,

@@ -52,7 +52,9 @@ test('an incompatible change is refused with the reason (S12), and a reset start
     .windowedBy({ sizeMs: 5 })
     .count('counts');
 
-  await expect(started(windows, 'change')).rejects.toThrow(/counts was "count .* is now "count in fixed windows/);
+  await expect(started(windows, 'change')).rejects.toThrow(
+    /store counts was "count" and is now "count in fixed windows.*"ottla streams reset change --execute"/,
+  );
   await expect(started(counting('change', false, 'renamed'), 'change')).rejects.toThrow(/counts, .* is missing/);
   await settle(admin.createPartitions('change', 2));
   await expect(started(counting('change'), 'change')).rejects.toThrow(/has 1 partitions, and the inputs now need 2/);

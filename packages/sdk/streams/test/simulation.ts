@@ -62,7 +62,7 @@ export class Simulation {
         plan,
         counts,
         partitionIdleMs,
-        notices: new Notices(counts, { info: log, warn: log }),
+        notices: new Notices(counts, { info: log, warn: log }, 'app'),
         rules: new Map(),
         recordBytesMax: 2 ** 20,
       },

@@ -1,6 +1,6 @@
 /** Backlogs, foreign producers, strict topics and deploys, on one node with a virtual clock. */
 import { expect, test } from 'vitest';
-import { type StreamsOptions, Topology } from '../src/index.ts';
+import { resetApplication, type StreamsOptions, Topology } from '../src/index.ts';
 import { writeManifest } from '../src/runtime/manifest.ts';
 import { Generated, linesOf } from './generated.ts';
 import { seeded } from './simulation.ts';
@@ -136,6 +136,52 @@ test('keys of another partitioner are noticed, and the remedy joins them', async
   expect([(await readAll('mended-out')).length, mended.metrics().misplaced]).toEqual([12, 0]);
 });
 
+test('a count of keys from two partitioners is noticed, and is right after the remedy', async () => {
+  await create(3, 'mixed');
+  const records = ['a', 'b', 'c', 'd', 'e', 'f'].map((key) => ({ topic: 'mixed', key, value: 'x' }));
+  await settle(producer.sendMany([...records, ...records.map((record) => ({ ...record, partition: 0 }))]));
+  const [plain, mended] = [new Topology(), new Topology()];
+  plain.stream('mixed').groupByKey().count('counts');
+  mended.stream('mixed').repartition({ name: 'moved' }).groupByKey().count('counts');
+  const lines: string[] = [];
+
+  for (const topology of [plain, mended]) await settle((await started(topology, 'mixed', logged(lines))).close());
+  await settle(resetApplication('mixed', client));
+
+  expect(lines).toEqual([
+    expect.stringMatching(/^streams.record.misplaced .* of mixed-0 .*repartition.*reset the application/),
+    expect.stringMatching(/^streams.records.misplaced/),
+    expect.stringMatching(/store counts now gets its records from mixed-moved-repartition.*reset mixed --execute/),
+  ]);
+  expect(Object.values(countsOf(await started(mended, 'mixed')))).toEqual([2, 2, 2, 2, 2, 2]);
+});
+
+test('a stored event time far ahead of the clock is named, and a reset mends it', async () => {
+  await create(2, 'future');
+  const topology = new Topology();
+  const counts = topology
+    .stream('future', { timestamp: Number })
+    .groupBy(() => 'all')
+    .windowedBy({ sizeMs: 10 })
+    .count('counts');
+  await send('future', '9e12');
+  await settle((await started(topology, 'future', { maxAheadMs: Infinity, partitionIdleMs: 100 })).close());
+  const lines: string[] = [];
+  const waiting = await started(topology, 'future', { ...logged(lines), partitionIdleMs: 100 });
+  await pause(2_000);
+
+  await send('future', '5');
+  await settle(waiting.waitFor());
+  await settle(waiting.close());
+  await settle(resetApplication('future', client));
+
+  expect(lines).toEqual([
+    expect.stringMatching(/^streams.time.ahead .*store counts .* 2255.*ottla streams reset future --execute/),
+    expect.stringMatching(/^streams.record.late .*ottla streams reset future --execute/),
+  ]);
+  expect((await started(topology, 'future')).view(counts).windows('all', { toMs: 9 })).toHaveLength(1);
+});
+
 test('a result that its topic refuses is a failed record, also if the topic has changed since the start', async () => {
   await create(1, 'strict', 'strict-out');
   const topology = new Topology();
@@ -221,9 +267,11 @@ test('map becomes mapValues, and a release with another store is rolled back and
   await settle(producer.send({ topic: 'deploy-counts-repartition', key: 'k', value: '"x"' }));
 
   expect(counts).toEqual([1, 2, 3, 4, 5, 6]);
-  expect(lines.map((line) => /no store last|last is back/.exec(line)?.[0])).toEqual([
+  expect(lines.map((line) => /no store last|last is back|counts now gets .*? from \S+/.exec(line)?.[0])).toEqual([
+    'counts now gets its records from deploy',
     'no store last',
     'last is back',
+    'counts now gets its records from deploy-counts-repartition',
     'no store last',
   ]);
   await expect(started(release(2), 'deploy')).rejects.toThrow(

@@ -92,7 +92,7 @@ export interface Windowed<Key> {
 }
 
 export interface StreamJoinOptions<Late> extends LatenessOptions<Late> {
-  /** Names the state and its internal topics. */
+  /** Names the state and its internal topics. The join also takes the `LatenessOptions`: `graceMs`, `idleTimeoutMs` and `late`. */
   readonly name: string;
   /** Records join if their times differ by at most this. */
   readonly withinMs?: number;
@@ -104,7 +104,7 @@ export interface StreamJoinOptions<Late> extends LatenessOptions<Late> {
 
 /** With `graceMs`, a record waits that long for delayed rows, and then meets the row that was valid at its own time. */
 export interface TableJoinOptions<Late> extends LatenessOptions<Late> {
-  /** Names the internal topics. Default: the name of the table with `-join`. */
+  /** Names the internal topics. Default: the name of the table with `-join`. The join also takes the `LatenessOptions`: `graceMs`, `idleTimeoutMs` and `late`. */
   readonly name?: string;
 }
 

@@ -15,7 +15,10 @@ import {
 import { JsonReader } from './json-reader.ts';
 import { jsonBinaryOf, jsonBytesOf } from './json-writer.ts';
 import { native } from './slab.ts';
-import { checkCloneable, checkWritable, isJson } from './values.ts';
+import { checkCloneable, checkWritable, isJson, lossInJson } from './values.ts';
+
+/** Gets the path and kind of a part that `serdes.json` has written as null or an empty object, or has left out. */
+export type LossListener = (loss: string) => void;
 
 export interface Header {
   readonly key: string;
@@ -30,10 +33,10 @@ export interface Codec {
   readonly serde: Serde<unknown> | undefined;
   /** Whether `encode` may change the headers. */
   readonly writesHeaders: boolean;
-  encode(value: unknown, headers?: Header[]): Uint8Array | null;
+  encode(value: unknown, headers?: Header[], onLoss?: LossListener): Uint8Array | null;
   decode(bytes: Uint8Array | null, headers?: readonly Header[]): unknown;
   /** The bytes of `encode` as a binary string. */
-  pack(value: unknown): string;
+  pack(value: unknown, onLoss?: LossListener): string;
   unpack(packed: string): unknown;
   /** Each returns a promise if the serde must fetch a schema first. */
   readonly loadToEncode?: () => Promise<void> | undefined;
@@ -71,9 +74,16 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
       const text = textOfBytes(bytes);
       return text === undefined ? decode(bytes) : (JSON.parse(text) as unknown);
     });
+    const reporting = <Encoded>(encoded: Encoded, value: unknown, onLoss: LossListener | undefined): Encoded => {
+      const loss = onLoss && lossInJson(value, part);
+      if (loss !== undefined) onLoss?.(loss);
+      return encoded;
+    };
     return {
       ...general,
-      encode: (value) => jsonBytesOf(value, 'visible') ?? bytesOfText(jsonOf(value)),
+      encode: (value, _headers, onLoss) =>
+        jsonBytesOf(value, 'visible') ?? reporting(bytesOfText(jsonOf(value)), value, onLoss),
+      pack: (value, onLoss) => jsonBinaryOf(value) ?? reporting(general.pack(value), value, onLoss),
       decode: (bytes) => (bytes === null ? decode(bytes) : reader.read(bytes)),
     };
   }

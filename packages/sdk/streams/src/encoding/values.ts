@@ -39,8 +39,18 @@ export function checkCloneable(value: unknown, path = 'value', seen: Set<object>
 /** Throws if JSON would turn a part of an output into null or an empty object. Dates become text, and undefined fields are left out. */
 export function checkWritable(value: unknown): void {
   const problem = unwritable(value, 0);
-  if (problem !== undefined)
-    throw refusal(`value${problem.path}`, problem.what, 'convert it, or give the topic a serde');
+  if (problem !== undefined) throw refusal(`value${problem.path}`, problem.what, topicAdvice);
+}
+
+/** The first part that the JSON of a key or value lacks, as in `value.tags is an instance of Set`. */
+export function lossInJson(data: unknown, part: 'key' | 'value'): string | undefined {
+  try {
+    const problem = unwritable(data, 0);
+    return problem && `${part}${problem.path} is ${problem.what}`;
+  } catch {
+    // The data is too deep for this search, but the caller has its JSON.
+    return undefined;
+  }
 }
 
 export function refusal(path: string, what: string, advice: string): TypeError {
@@ -63,7 +73,8 @@ export function hasSymbolKey(value: object): boolean {
   );
 }
 
-const storeAdvice = 'convert it, or give the store a serde';
+const storeAdvice = 'convert it, or give the store a serde of your own that keeps it';
+const topicAdvice = 'convert it, or give the topic a serde of your own that keeps it';
 const cloned: ReadonlySet<string> = new Set(
   'Date Map Set RegExp Error ArrayBuffer Boolean Number String BigInt'.split(' '),
 );

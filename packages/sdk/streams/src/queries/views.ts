@@ -13,7 +13,7 @@ import type { Row, Shelf } from '../state/storage.ts';
 export interface View<Key, Value> {
   /** Throws a `StreamsError` with the code `notHere` unless this instance runs the partition of the key. */
   get(key: Key): Value | undefined;
-  /** The rows of the partitions that this instance runs, in the order of the bytes of their keys. */
+  /** The rows of the partitions that this instance runs. Number keys are in the order of their values, and others in that of their bytes. */
   range(range?: KeyRange<Key>): Iterable<[Key, Value]>;
 }
 

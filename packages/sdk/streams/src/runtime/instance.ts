@@ -57,7 +57,13 @@ export class Instance {
     const { maxAheadMs, onAhead, partitionIdleMs } = settings;
     const rules = new Map<string, TopicRules>();
     const setup: TaskSetup = {
-      ...{ maxAheadMs, onAhead, partitionIdleMs, rules, notices: new Notices(counts, platform.logger) },
+      ...{
+        maxAheadMs,
+        onAhead,
+        partitionIdleMs,
+        rules,
+        notices: new Notices(counts, platform.logger, plan.applicationId),
+      },
       wallMs: () => platform.clock.wallMs(),
       ...{ plan, counts, onError: settings.onError, recordBytesMax: settings.maxRequestSize - recordReserveBytes },
       shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),

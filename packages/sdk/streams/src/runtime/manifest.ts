@@ -2,12 +2,16 @@
 import type { ClientOptions } from '@ottla/client-core';
 import { Consumer, serdes } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
-import { StreamsError } from '../errors.ts';
-import type { Plan } from '../graph/plan.ts';
+import { resetCommand, StreamsError } from '../errors.ts';
+import type { StreamsSettings } from '../options.ts';
+import type { TimePlan } from '../time/time-plan.ts';
 
-/** By the name of the internal topic. A topic that the topology has stopped using has the shape `retired`, and its last one as `was`. */
+/**
+ * By the name of the internal topic. A topic that the topology has stopped using has the shape `retired`, and its last one as `was`.
+ * `inputs` names the topics whose records reach a store directly; version 0.3.0 does not write it.
+ */
 export type Manifest = Readonly<
-  Record<string, { readonly name: string; readonly shape: string; readonly was?: string }>
+  Record<string, { readonly name: string; readonly shape: string; readonly was?: string; readonly inputs?: string }>
 >;
 
 /** A new topology beside the stored one. */
@@ -16,8 +20,10 @@ export interface ManifestChange {
   readonly keyVersion: 1 | 2;
   /** The repartition topics that it stops reading, and that the option `retired` does not name. */
   readonly unread: readonly string[];
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
+
+type Warning = Readonly<Record<'in' | 'reason', string>>;
 
 const retiredShape = 'retired';
 /** It is no topic. Version 0.3.0 takes it for a missing store, and so refuses keys that it would misread. */
@@ -27,14 +33,16 @@ export function manifestTopicOf(applicationId: string): string {
   return `${applicationId}-topology`;
 }
 
-export function manifestOf(plan: Plan): Manifest {
+export function manifestOf(times: TimePlan): Manifest {
+  const { plan } = times;
   const stores = plan.stages.flatMap((stage) => stage.stores);
   const internal = plan.graph.sources.filter(({ topic }) => topic.isInternal);
   const keysOf = ({ format }: { readonly format: string }): string => (format === 'string' ? 'any' : format);
   return Object.fromEntries([
     ...stores.map((spec) => {
       const shape = `${spec.shape} (keys: ${keysOf(spec.key)}, values: ${spec.value.format})`;
-      return [plan.changelogOf(spec), { name: spec.name, shape }] as const;
+      const inputs = times.sourcesOf(times.nodesOf(spec)).map(({ topic }) => plan.topicOf(topic));
+      return [plan.changelogOf(spec), { name: spec.name, shape, inputs: inputs.sort().join(' and ') }] as const;
     }),
     ...internal.map(({ topic, key }) => {
       return [plan.topicOf(topic), { name: topic.name, shape: `repartition topic (keys: ${keysOf(key)})` }] as const;
@@ -43,7 +51,11 @@ export function manifestOf(plan: Plan): Manifest {
 }
 
 /** Throws if the new topology would misread state, or seems to lose it by a new name. */
-export function nextManifest(stored: Manifest, wanted: Manifest, retired: readonly string[]): ManifestChange {
+export function nextManifest(
+  stored: Manifest,
+  wanted: Manifest,
+  { retired, applicationId }: Pick<StreamsSettings, 'retired' | 'applicationId'>,
+): ManifestChange {
   const isNew = Object.keys(stored).length === 0;
   const keyVersion = isNew || 'key format' in stored ? 2 : 1;
   const next: Record<string, Manifest[string]> = {
@@ -51,41 +63,51 @@ export function nextManifest(stored: Manifest, wanted: Manifest, retired: readon
     ...wanted,
     ...(isNew && Object.keys(wanted).length > 0 && keysEntry),
   };
-  const [problems, warnings, unread]: [string[], string[], string[]] = [[], [], []];
+  const [problems, warnings, unread]: [string[], Warning[], string[]] = [[], [], []];
   const isStore = (topic: string): boolean => topic.endsWith('-changelog');
   const added = Object.entries(wanted).flatMap(([topic, { name }]) =>
     isStore(topic) && !(topic in stored) && !name.endsWith('-wall-timers') ? [name] : [],
   );
-  for (const [topic, { name, shape, was }] of Object.entries(stored)) {
-    const now = wanted[topic]?.shape;
+  for (const [topic, { name, shape, was, inputs }] of Object.entries(stored)) {
+    const { shape: now, inputs: inputsNow } = wanted[topic] ?? {};
+    const warn = (reason: string): void => void warnings.push({ in: name, reason });
+    if (now === shape && inputs !== undefined && inputs !== inputsNow)
+      warn(
+        `store ${name} now gets its records from ${inputsNow ?? ''} instead of ${inputs}, and keeps its contents. If its keys or their partitions have changed, give it a new name, or run ${resetCommand(applicationId)} to compute everything again`,
+      );
     if (now === shape || topic in keysEntry || (now === undefined && shape === retiredShape)) continue;
     if (now === undefined) {
       next[topic] = { name, shape: retiredShape, was: shape };
       if (retired.includes(name) || (!isStore(topic) && retired.includes(`${name}-repartition`))) continue;
       if (!isStore(topic)) unread.push(topic);
       else if (added.length === 0)
-        warnings.push(`the topology has no store ${name} any more; its contents stay in topic ${topic}`);
+        warn(`the topology has no store ${name} any more; its contents stay in topic ${topic}`);
       else
         problems.push(
-          `store ${name}, "${shape}", is missing, and ${added.join(', ')} would start empty: keep the name to keep the state, or add ${name} to the option retired if that is intended`,
+          `store ${name}, ${shownShape(shape)}, is missing, and ${added.join(', ')} would start empty: keep the name to keep the state, or add ${name} to the option retired if that is intended`,
         );
     } else if (now === was) {
       if (isStore(topic))
-        warnings.push(
+        warn(
           `store ${name} is back and continues with its contents, which lack the records that were processed without it`,
         );
     } else if (shape === retiredShape && was === undefined)
       problems.push(`${name} was retired by version 0.3.0, which has not kept its kind: give it a new name`);
     else
       problems.push(
-        `${name} was "${was ?? shape}" and is now "${now}": give it a new name, and add ${name} to the option retired`,
+        `${isStore(topic) ? 'store ' : ''}${name} was ${shownShape(was ?? shape)} and is now ${shownShape(now)}: give it a new name, and add ${name} to the option retired`,
       );
   }
   if (problems.length === 0) return { manifest: next, keyVersion, unread, warnings };
   throw new StreamsError(
     'incompatibleTopology',
-    `the topology does not fit the state of the application, which is unchanged. ${[...new Set(problems)].join('. ')}. To compute everything again instead, run "ottla streams reset"`,
+    `the topology does not fit the state of the application, which is unchanged. ${[...new Set(problems)].join('. ')}. To compute everything again instead, run ${resetCommand(applicationId)}`,
   );
+}
+
+/** Leaves out the formats of a store without serdes. */
+function shownShape(shape: string): string {
+  return `"${shape.replace(' (keys: any, values: any)', '').replaceAll(': any', ': no serde')}"`;
 }
 
 /** The topic must exist. */

@@ -299,7 +299,7 @@ function reportMissed(
   const reason = `${counted(count, 'record')} of ${topic}-${partition}, from offset ${offset} on, had been deleted before the application read them`;
   if (settings.onMissedInput === 'stop')
     throw new StreamsError('inputMissed', `${reason}; to go on without them, start it once with onMissedInput: 'warn'`);
-  setup.notices.missed(reason, count);
+  setup.notices.missed(`${topic}-${partition}`, reason, count);
 }
 
 function lossError(): RequestFailedError {

@@ -1,5 +1,5 @@
 /** Offsets of a stopped group expire, and changelogs do not. All input would then be added to the state a second time. */
-import { StreamsError } from '../errors.ts';
+import { resetCommand, StreamsError } from '../errors.ts';
 import { countCommitted } from './committed-records.ts';
 import type { InstanceParts } from './parts.ts';
 import type { Progress } from './progress.ts';
@@ -16,6 +16,6 @@ export async function checkOffsets(parts: InstanceParts, layout: Layout, progres
   const { applicationId } = plan;
   throw new StreamsError(
     'incompatibleTopology',
-    `application ${applicationId} has state, but the offsets of its group have expired or were deleted, so its input would count twice; set them with "ottla group reset-offsets", or run "ottla streams reset ${applicationId}"`,
+    `application ${applicationId} has state, but the offsets of its group have expired or were deleted, so its input would count twice; set them with "ottla group reset-offsets", or run ${resetCommand(applicationId)}`,
   );
 }

@@ -2,7 +2,7 @@
 import type { Admin, NewTopic, TopicListing } from '@ottla/admin';
 import { OttlaClientError, RequestFailedError } from '@ottla/client-core';
 import type { TopicPartition } from '@ottla/consumer';
-import { StreamsError } from '../errors.ts';
+import { resetCommand, StreamsError } from '../errors.ts';
 import type { Plan } from '../graph/plan.ts';
 import { deletionsKeptMs } from '../limits.ts';
 import type { StreamsSettings } from '../options.ts';
@@ -46,14 +46,14 @@ export async function prepareTopics(parts: InstanceParts, isFirst: boolean): Pro
   const times = new TimePlan(plan, taskCounts);
   if (plan.stages.length === 0) return { taskCounts, topics, times };
   const stored = topics.has(manifestTopicOf(applicationId)) ? await readManifest(client, applicationId) : {};
-  const manifest = isFirst ? await adopt(parts, stored, topics) : stored;
+  const manifest = isFirst ? await adopt(parts, stored, { topics, times }) : stored;
   const wanted = internalTopics(plan, taskCounts, settings);
   // Another instance may have created topics and stored its manifest since the first list.
   topics = await listTopics(admin);
   const missing = wanted.filter(({ name }) => !topics.has(name));
   const deleted = missing.find(({ name }) => name in stored || !isFirst);
   if (deleted !== undefined)
-    throw incompatible(`the internal topic ${deleted.name} was deleted; run "ottla streams reset ${applicationId}"`);
+    throw incompatible(`the internal topic ${deleted.name} was deleted; run ${resetCommand(applicationId)}`);
   const unlessExisting = (error: unknown): void => {
     if (!(error instanceof OttlaClientError) || error.kafkaError !== 'TOPIC_ALREADY_EXISTS') throw error;
   };
@@ -67,9 +67,13 @@ export async function prepareTopics(parts: InstanceParts, isFirst: boolean): Pro
 }
 
 /** The manifest to store, if the topology may replace the stored one. */
-async function adopt(parts: InstanceParts, stored: Manifest, topics: Layout['topics']): Promise<Manifest> {
+async function adopt(
+  parts: InstanceParts,
+  stored: Manifest,
+  { topics, times }: Omit<Layout, 'taskCounts'>,
+): Promise<Manifest> {
   const { admin, plan, settings, platform } = parts;
-  const { manifest, keyVersion, unread, warnings } = nextManifest(stored, manifestOf(plan), settings.retired);
+  const { manifest, keyVersion, unread, warnings } = nextManifest(stored, manifestOf(times), settings);
   for (const topic of unread.filter((name) => topics.has(name))) {
     const groups = await admin.describeGroups([plan.applicationId], { lag: false }).catch((error: unknown) => {
       if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return [];
@@ -89,7 +93,7 @@ async function adopt(parts: InstanceParts, stored: Manifest, topics: Layout['top
     throw incompatible(
       'this Topology also runs in an application with another format of keys; build one for each application',
     );
-  for (const reason of warnings) platform.logger.warn('streams.topology.changed', { reason });
+  for (const warning of warnings) platform.logger.warn('streams.topology.changed', warning);
   return manifest;
 }
 
@@ -125,7 +129,7 @@ async function checkTopics(admin: Admin, wanted: readonly NewTopic[], applicatio
     const topic = wanted[names.indexOf(name)];
     if (partitions.length !== topic?.partitions)
       throw incompatible(
-        `the internal topic ${name} has ${partitions.length} partitions, and the inputs now need ${topic?.partitions ?? 0}, so keys would not find their state; run "ottla streams reset ${applicationId}"`,
+        `the internal topic ${name} has ${partitions.length} partitions, and the inputs now need ${topic?.partitions ?? 0}, so keys would not find their state; run ${resetCommand(applicationId)}`,
       );
     const policy = topic.configs?.['cleanup.policy'] ?? '';
     if ((configs.get('cleanup.policy') ?? 'delete') !== policy)

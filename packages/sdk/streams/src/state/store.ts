@@ -3,7 +3,7 @@
  * entry, followed by the packed value. Beside its entries, a store has the event time of its operator and a queue of due items.
  */
 import { messageOf } from '@ottla/base';
-import type { Codec } from '../encoding/codec.ts';
+import type { Codec, LossListener } from '../encoding/codec.ts';
 import { entriesEnd, timeAt, timeChars, timeId } from '../encoding/ids.ts';
 import { StreamsError } from '../errors.ts';
 import { cachedEntryBytes, firstCacheBytes, pageEntriesMax } from '../limits.ts';
@@ -79,6 +79,7 @@ export class Store {
   limit: { readonly timeMs: number } | undefined;
   /** Names an entry in a message. */
   nameOf: (id: string) => string = () => 'an entry of a store';
+  onLoss: LossListener | undefined;
   /** Its share of the option `cacheBytes`, which it learns at a commit. */
   cacheBytes: number = firstCacheBytes;
   readonly #shelf: Shelf;
@@ -304,7 +305,7 @@ export class Store {
 
   #pack(id: string, value: unknown): string {
     try {
-      return this.#codec.pack(value);
+      return this.#codec.pack(value, this.onLoss);
     } catch (cause) {
       throw new TypeError(`${this.nameOf(id)} cannot be stored: ${messageOf(cause)}`, { cause });
     }

@@ -14,8 +14,8 @@ interface Setup {
 export class InputChecks {
   readonly #setup: Setup;
   readonly #partition: number;
-  /** The inputs whose keys must meet those of another input, with their numbers of partitions. */
-  readonly #joined = new Map<Source, number>();
+  /** The input topics whose keys choose the rows of a store, with their numbers of partitions. */
+  readonly #keyed = new Map<Source, number>();
   /** The inputs that wait while they are far ahead. A repartition topic beside other inputs could block those, so its writers wait instead. */
   readonly #aligned: ReadonlySet<Source>;
 
@@ -29,9 +29,8 @@ export class InputChecks {
     this.#partition = partition;
     const keyed = times
       .sourcesOf(stage.nodes.filter(({ stores, reads }) => stores.length + reads.length > 0))
-      .filter(({ topic }) => topic.isAddressed !== true);
-    for (const source of keyed.length > 1 ? keyed : [])
-      if (!source.topic.isInternal) this.#joined.set(source, partitionsOf(source.topic.name));
+      .filter(({ topic }) => !topic.isInternal && partitionsOf(topic.name) > 1);
+    for (const source of keyed) this.#keyed.set(source, partitionsOf(source.topic.name));
     const mayWait = (source: Source): boolean => !source.topic.isInternal || stage.sources.length === 1;
     this.#aligned = new Set(stage.sources.filter((source) => times.tracked.has(source) && mayWait(source)));
   }
@@ -57,7 +56,7 @@ export class InputChecks {
           `its time ${new Date(timestamp).toISOString()} is more than maxAheadMs ahead of the clock`,
         );
     }
-    const count = this.#joined.size === 0 ? undefined : this.#joined.get(source);
+    const count = this.#keyed.size === 0 ? undefined : this.#keyed.get(source);
     const expected = count === undefined || key === null ? partition : partitionOfKey(key, count);
     if (expected !== partition) notices.misplaced({ topic, partition, offset }, expected);
   }

@@ -3,6 +3,7 @@ import type { Logger } from '@ottla/base';
 import type { PartitionPosition } from '@ottla/consumer';
 import { entriesEnd, packedKeyOf, sizedKeyAt, timeChars } from '../encoding/ids.ts';
 import { shownKey } from '../encoding/keys.ts';
+import { resetCommand } from '../errors.ts';
 import type { StoreSpec } from '../graph/graph.ts';
 import { noticeIntervalMs } from '../limits.ts';
 import type { InputClock } from '../time/clocks.ts';
@@ -14,8 +15,10 @@ export interface NoticeCounts {
   dropped: number;
   /** Input records whose time is more than `maxAheadMs` ahead of the clock. */
   ahead: number;
-  /** Records of joined topics that are not in the partition of their key. */
+  /** Input records of an operator with state that are not in the partition of their key. */
   misplaced: number;
+  /** Keys and values of which `jsonTopic` or `serdes.json` has lost a part, such as a `Set` or `NaN`. */
+  lossy: number;
   /** Offsets of input topics that were deleted before they were read. */
   missed: number;
 }
@@ -28,21 +31,28 @@ interface Tally {
 
 export class Notices {
   readonly #counts: NoticeCounts;
-  readonly #logger: Pick<Logger, 'warn' | 'info'> | undefined;
+  readonly #logger: Pick<Logger, 'warn' | 'info'>;
+  readonly #aheadRemedy: string;
   /** The records since the last line. Subjects are operators and topics, so there are few. */
   readonly #tallies = new Map<string, Tally>();
   readonly #waiting = new Set<string>();
 
-  constructor(counts: NoticeCounts, logger?: Pick<Logger, 'warn' | 'info'>) {
+  constructor(counts: NoticeCounts, logger: Pick<Logger, 'warn' | 'info'>, applicationId: string) {
     this.#counts = counts;
     this.#logger = logger;
+    this.#aheadRemedy = `event time is stored and never goes back, and a record has moved it far ahead of the clock; stop all instances and run ${resetCommand(applicationId)}, or raise maxAheadMs if such times are intended`;
   }
 
-  late(store: string, { timestamp, timeMs }: { timestamp: number; timeMs: number }, origin: () => string): void {
+  late(
+    store: string,
+    { timestamp, timeMs, isAhead }: { timestamp: number; timeMs: number; isAhead: boolean },
+    origin: () => string,
+  ): void {
     this.#note('late', store, () => ({
       reason: `${origin()} has the time ${dateOf(timestamp)}, and its windows in ${store} had closed at the event time ${dateOf(timeMs)}`,
-      remedy:
-        'raise graceMs if records are out of order, or partitionIdleMs and idleTimeoutMs if their producers pause; the option late keeps such records',
+      remedy: isAhead
+        ? this.#aheadRemedy
+        : 'raise graceMs if records are out of order, or partitionIdleMs and idleTimeoutMs if their producers pause; the option late keeps such records',
     }));
   }
 
@@ -60,22 +70,39 @@ export class Notices {
     this.#note('ahead', topic, () => ({
       reason: `the record at offset ${offset} of ${topic}-${partition} has the time ${dateOf(timestamp)}, far ahead of the clock, so it does not advance event time`,
       remedy:
-        "correct its producer or the option timestamp; onAhead: 'fail' gives such records to onError, and maxAheadMs: Infinity accepts their times",
+        "correct its producer or the option timestamp; onAhead: 'fail' gives such records to onError. Raise maxAheadMs only if such times are intended, because event time never goes back",
+    }));
+  }
+
+  /** The stored time of a store is beyond the limit, because an earlier run had a higher limit or none. */
+  storeAhead(store: string, timeMs: number): void {
+    this.#logger.warn('streams.time.ahead', {
+      in: store,
+      reason: `store ${store} has reached the event time ${dateOf(timeMs)}, so records of today are late or expire at once`,
+      remedy: this.#aheadRemedy,
+    });
+  }
+
+  /** A store may pack a value at the commit, so it has no `origin`. */
+  lossy(target: string, loss: string, origin = (): string => 'a record'): void {
+    this.#note('lossy', target, () => ({
+      reason: `${origin()} has lost a part of its result in ${target}: ${loss}, which JSON cannot hold`,
+      remedy: 'convert that part to text, finite numbers, arrays or plain objects',
     }));
   }
 
   misplaced({ topic, partition, offset }: PartitionPosition, expected: number): void {
     this.#note('misplaced', topic, () => ({
-      reason: `the key at offset ${offset} of ${topic}-${partition} belongs in partition ${expected}, so it misses its partners unless their producer has the same partitioner`,
-      remedy: `read the topic with stream('${topic}').repartition({ name }), and toTable for a table, whose join with a stream then needs graceMs; or write it with the partitioner of Kafka's Java client (librdkafka and kcat: partitioner=murmur2_random)`,
+      reason: `the key at offset ${offset} of ${topic}-${partition} belongs in partition ${expected}, so it misses the state and the partners of its key, unless all producers of the inputs have the same partitioner`,
+      remedy: `read the topic with stream('${topic}').repartition({ name }), and toTable for a table, whose join with a stream then needs graceMs; or write it with the partitioner of Kafka's Java client (librdkafka and kcat: partitioner=murmur2_random). Earlier results stay as they are; after a repartition, reset the application to compute them again`,
     }));
   }
 
   /** Each gap is logged. */
-  missed(reason: string, count: number): void {
+  missed(partition: string, reason: string, count: number): void {
     this.#counts.missed += count;
     const remedy = "raise the retention of the topic; onMissedInput: 'stop' stops the application instead";
-    this.#logger?.warn('streams.records.missed', { count, reason, remedy });
+    this.#logger.warn('streams.records.missed', { count, in: partition, reason, remedy });
   }
 
   /** Once for each topic, cause and summary. */
@@ -84,7 +111,7 @@ export class Notices {
     if (this.#waiting.has(id)) return;
     this.#waiting.add(id);
     const slowest = slowestMs < 0 ? 'that has committed no time yet' : `at the event time ${dateOf(slowestMs)}`;
-    this.#logger?.info('streams.input.waiting', {
+    this.#logger.info('streams.input.waiting', {
       reason:
         congestedTopic === undefined
           ? `${topic}-${partition} is far ahead, and waits for a partition ${slowest}`
@@ -97,7 +124,7 @@ export class Notices {
     this.#waiting.clear();
     for (const tally of this.#tallies.values()) {
       const { kind, subject, count } = tally;
-      if (count > 0) this.#logger?.warn(`streams.records.${kind}`, { in: subject, count, withinMs: noticeIntervalMs });
+      if (count > 0) this.#logger.warn(`streams.records.${kind}`, { in: subject, count, withinMs: noticeIntervalMs });
       tally.count = 0;
     }
   }
@@ -110,7 +137,7 @@ export class Notices {
       return;
     }
     this.#tallies.set(kind + subject, { kind, subject, count: 0 });
-    this.#logger?.warn(`streams.record.${kind}`, explain());
+    this.#logger.warn(`streams.record.${kind}`, { in: subject, ...explain() });
   }
 }
 

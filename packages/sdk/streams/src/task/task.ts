@@ -35,7 +35,7 @@ export interface Counts extends NoticeCounts {
 }
 
 export function newCounts(): Counts {
-  return { processed: 0, late: 0, dropped: 0, failed: 0, ahead: 0, misplaced: 0, missed: 0 };
+  return { processed: 0, late: 0, dropped: 0, failed: 0, ahead: 0, misplaced: 0, lossy: 0, missed: 0 };
 }
 
 export interface TaskSetup {
@@ -213,12 +213,20 @@ export class Task implements TaskContext, Journal {
   }
 
   late(spec: StoreSpec, timestamp: number): void {
-    this.#setup.notices.late(spec.name, { timestamp, timeMs: this.store(spec).timeMs }, this.#origin);
+    const { timeMs, recordTimeMs } = this.store(spec);
+    // An idle timeout can move the time of a store beyond the horizon too, but not that of a record.
+    const isAhead = recordTimeMs > this.horizonMs || this.inputs.some(({ clock }) => clock.reachedMs > this.horizonMs);
+    this.#setup.notices.late(spec.name, { timestamp, timeMs, isAhead }, this.#origin);
   }
 
   store(spec: StoreSpec): Store {
-    const store = this.stores.get(spec) ?? new Store(this.#setup.shelfOf(spec, this.partition), spec.value, this);
+    const known = this.stores.get(spec);
+    if (known !== undefined) return known;
+    const { notices, shelfOf } = this.#setup;
+    const store = new Store(shelfOf(spec, this.partition), spec.value, this);
     store.nameOf = (id) => entryName(spec, id);
+    store.onLoss = (loss) => notices.lossy(`store ${spec.name}`, loss);
+    if (store.recordTimeMs > this.horizonMs) notices.storeAhead(spec.name, store.recordTimeMs);
     this.stores.set(spec, store);
     return store;
   }
@@ -241,10 +249,11 @@ export class Task implements TaskContext, Journal {
   writerTo(ref: TopicRef, keys: Codec, values: Codec): ReturnType<TaskContext['writerTo']> {
     const topic = this.#setup.plan.topicOf(ref);
     const writesHeaders = keys.writesHeaders || values.writesHeaders;
+    const onLoss = (loss: string): void => this.#setup.notices.lossy(`topic ${topic}`, loss, this.#origin);
     return (key, value, timestamp, partition) => {
       const own = writesHeaders ? [...this.headers] : undefined;
-      const keyBytes = key === null ? null : keys.encode(key, own);
-      const valueBytes = value === null ? null : values.encode(value, own);
+      const keyBytes = key === null ? null : keys.encode(key, own, onLoss);
+      const valueBytes = value === null ? null : values.encode(value, own, onLoss);
       const headers = own ?? this.headers;
       let bytes = (keyBytes?.length ?? 0) + (valueBytes?.length ?? 0);
       for (const header of headers) bytes += header.key.length * 3 + (header.value?.length ?? 0);
@@ -349,7 +358,8 @@ export class Task implements TaskContext, Journal {
     const record = this.#record;
     const { onError, skipped } = this.#setup;
     if (onError === 'stop' && thrown instanceof StreamsError && thrown.code === 'recordFailed') throw thrown;
-    const advice = onError === 'stop' ? '; correct the program, or set onError to go on behind such records' : '';
+    const advice =
+      onError === 'stop' ? '; correct the record or the program, or set onError to go on behind such records' : '';
     const error = new StreamsError('recordFailed', `${this.#origin()} has failed: ${messageOf(thrown)}${advice}`, {
       cause: thrown,
     });

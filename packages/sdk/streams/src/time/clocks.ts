@@ -113,6 +113,10 @@ export class InputClock implements Clock {
 export function eventTime(time: unknown): number {
   const timeMs = time instanceof Date ? time.getTime() : time;
   if (typeof timeMs === 'number' && timeMs >= 0 && timeMs <= eventTimeMsMax) return Math.floor(timeMs);
+  if (typeof timeMs === 'number' && timeMs > eventTimeMsMax)
+    throw new RangeError(
+      `the event time ${timeMs} is too large; it must be in milliseconds since 1970, not in microseconds`,
+    );
   const given = typeof timeMs === 'number' ? timeMs : shown(timeMs);
   throw new RangeError(`the event time is ${given}; it must be a Date or a number of milliseconds since 1970`);
 }
