@@ -6,14 +6,41 @@ export const writevChunksMax = 1024;
 /** Bytes of one write or read call, below the kernel's limit of 2 GiB. More bytes need several calls. */
 export const callBytesMax: number = 2 ** 30;
 
+/** Bytes of a write that shares its hand-over to the thread pool with others. A larger one is handed over alone. */
+export const gatheredWriteBytesMax: number = 256 * 1024;
+
+/** Writes of one turn from which they are handed over together. Fewer ones are handed over one by one. */
+export const gatheredWritesMin = 4;
+
+/** Writes that could have been gathered before the first list is created, because lists delay the end of the process. */
+export const writeListsAfterWrites = 1024;
+
+/** Lists of writes that run at the same time. Further writes wait, so syncs and reads find a free thread. */
+export const writeListsMax = 2;
+
+/** Writes of one list. The next list takes the others. */
+export const writeListWritesMax = 128;
+
+/** Buffers of all writes of one list. The next list takes the others. */
+export const writeListChunksMax = 1024;
+
+/** Bytes from which a list takes no further write, so that the first writes do not wait long for the last ones. */
+export const writeListBytesMax: number = 1024 * 1024;
+
 /** The longest timer of Node, in milliseconds. A longer delay uses several timers. */
 export const timerStretchMsMax: number = 2 ** 31 - 1;
 
 /** Connections that wait for `accept` on a port. The kernel may lower this. Beyond it, clients connect slowly. */
 export const acceptBacklog = 4096;
 
-/** Bytes of the buffer into which all accepted connections are read. More data needs further reads. */
-export const readBufferBytes: number = 64 * 1024;
+/**
+ * Bytes of the buffer into which all accepted connections are read. More data needs further reads. It is a little above the 64 KiB
+ * that the Kafka listener collects of a frame before it takes memory for it, so that one read is enough for that.
+ */
+export const readBufferBytes: number = 68 * 1024;
+
+/** Bytes of one read into the memory of a connection's handler. More data needs further reads. */
+export const directReadBytesMax: number = 256 * 1024;
 
 /**
  * Queued bytes of a connection from which `write` returns false. Further writes are still accepted; the caller must
@@ -21,8 +48,8 @@ export const readBufferBytes: number = 64 * 1024;
  */
 export const connectionHighMarkBytes: number = 1024 * 1024;
 
-/** Bytes that one connection sends from files before other work gets its turn. */
-export const rangeBytesPerTurnMax: number = 4 * 1024 * 1024;
+/** Bytes that one connection sends from files before other work gets its turn. More would often fill the socket, which costs a copy. */
+export const rangeBytesPerTurnMax: number = 1024 * 1024;
 
 /** Bytes of a range that are copied when the socket is full. The end of that write shows that the socket has room again. */
 export const fullSocketPieceBytes = 4096;

@@ -12,6 +12,8 @@ export type FrameWant = 'bytes' | 'memory' | 'refused';
 const nothing = new Uint8Array(0);
 /** The first buffer for a frame that arrives in pieces, in bytes. */
 const earlyBytesFirst = 512;
+/** A smaller rest of a frame is read together with the frames behind it, in one call. */
+const lentBytesMin = 32 * 1024;
 
 /**
  * Splits a byte stream into frames: four bytes of size, then the frame itself. The socket reuses its chunks, so each
@@ -38,6 +40,8 @@ export class FrameReader {
   #bodyRef: BufferRef | undefined;
   #frameRef: BufferRef | undefined;
   #filled = 0;
+  /** The socket may write into the body at any time, so the pool must not get it back. */
+  #isLent = false;
   /** Reads a frame above the size limit. */
   #outline: ProduceOutline | undefined;
   #oversizedBytes = 0;
@@ -105,6 +109,15 @@ export class FrameReader {
   push(chunk: Uint8Array): void {
     this.#chunk = chunk;
     this.#position = 0;
+    this.#isLent = false;
+  }
+
+  /** The missing part of the current frame, if it is large. A chunk that was read into it is not copied. */
+  lendRest(): Uint8Array | undefined {
+    if (this.#body === undefined || this.#chunk !== undefined || this.#size - this.#filled < lentBytesMin)
+      return undefined;
+    this.#isLent = true;
+    return this.#body.subarray(this.#filled);
   }
 
   /** Copies the unread rest of the chunk, because the socket reuses the chunk after this turn. */
@@ -121,7 +134,7 @@ export class FrameReader {
 
   /** Drops the current frame and everything behind it. */
   drop(): void {
-    this.#bodyRef?.release();
+    if (!this.#isLent) this.#bodyRef?.release();
     this.#chunk = undefined;
     this.#early = nothing;
     this.#want = 'bytes';
@@ -205,7 +218,9 @@ export class FrameReader {
     const body = (this.#body ??= this.#openBody());
     const taken = Math.min(left, this.#size - this.#filled);
     if (chunk !== undefined && taken > 0) {
-      body.set(chunk.subarray(this.#position, this.#position + taken), this.#filled);
+      const isInPlace =
+        chunk.buffer === body.buffer && chunk.byteOffset + this.#position === body.byteOffset + this.#filled;
+      if (!isInPlace) body.set(chunk.subarray(this.#position, this.#position + taken), this.#filled);
       this.#position += taken;
       this.#filled += taken;
     }

@@ -103,6 +103,10 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
     this.#reader.keepRest();
   }
 
+  nextMemory(): Uint8Array | undefined {
+    return this.#holds === 0 && this.#ahead.isEmpty ? this.#reader.lendRest() : undefined;
+  }
+
   drained(): void {
     this.#watch.noteActivity(this.#parts.clock.monotonicMs());
     this.#answers.drained();

@@ -59,3 +59,38 @@ test('the frames do not depend on the chunks of the stream, and each needs its m
     },
   );
 });
+
+/** A reader with the first 70,000 bytes of a frame of 200,000. */
+function readerInFrame(pool: BufferPool): FrameReader {
+  const reader = new FrameReader(1 << 20, pool);
+  reader.push(stream([200_000]).subarray(0, 70_004));
+  reader.next();
+  reader.grant();
+  reader.next();
+  return reader;
+}
+
+test('a frame may be read in part into its own memory, and in part elsewhere', () => {
+  const reader = readerInFrame(new BufferPool({ poison: true }));
+
+  const lent = reader.lendRest();
+  reader.push(lent!.subarray(0, 50_000).fill(2));
+  reader.next();
+  reader.lendRest();
+  reader.push(Buffer.alloc(80_000, 3));
+  const frame = reader.next();
+
+  const expected = Buffer.concat([Buffer.alloc(70_000, 1), Buffer.alloc(50_000, 2), Buffer.alloc(80_000, 3)]);
+  expect([lent?.length, expected.equals(frame!), reader.lendRest()]).toEqual([130_000, true, undefined]);
+});
+
+test('the memory of a dropped frame returns to the pool only if the socket cannot write into it', () => {
+  const [ofLent, ofOther] = [new BufferPool(), new BufferPool()];
+  const lending = readerInFrame(ofLent);
+  lending.lendRest();
+
+  lending.drop();
+  readerInFrame(ofOther).drop();
+
+  expect([ofLent.keptBytes, ofOther.keptBytes > 0]).toEqual([0, true]);
+});

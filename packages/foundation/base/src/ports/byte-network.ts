@@ -42,6 +42,11 @@ export interface ConnectionHandler {
    * connection is paused.
    */
   data(chunk: Uint8Array): void;
+  /**
+   * May be called after `data`. The next chunk may then be read into the start of the returned memory, which saves the handler a
+   * copy. The memory must have no other use until that chunk has arrived. If none arrives, it must never be used again.
+   */
+  nextMemory?(): Uint8Array | undefined;
   /** Called after `write` returned false, when the buffer is below the high-water mark again. */
   drained(): void;
   /** The other side sends no more data. */

@@ -5,10 +5,11 @@
  * reads. If Node's internals differ from what this code expects, the socket stays unchanged.
  */
 import net from 'node:net';
-import { readBufferBytes } from '../limits.ts';
+import type { ConnectionHandler } from '@ottla/base';
+import { directReadBytesMax, readBufferBytes } from '../limits.ts';
 
 /** Receives the bytes of each read. The next read of any connection overwrites them. */
-export type ReadSink = (bytes: Uint8Array) => void;
+export type ReadSink = Pick<ConnectionHandler, 'data' | 'nextMemory'>;
 
 /** A socket that passes its bytes to a sink. */
 export interface AdoptedSocket {
@@ -32,16 +33,16 @@ export function adoptSocket(accepted: net.Socket): AdoptedSocket | undefined {
   const inside = accepted as unknown as Inside;
   const handle = inside._handle;
   if (handle === null || typeof handle.useUserBuffer !== 'function') return undefined;
-  let sink: ReadSink = () => undefined;
+  let sink: ReadSink = { data: () => undefined };
   const options = {
     handle,
     allowHalfOpen: true,
     readable: true,
     writable: true,
     onread: {
-      buffer: shared,
+      buffer: (): Uint8Array => sink.nextMemory?.()?.subarray(0, directReadBytesMax) ?? shared,
       callback: (count: number, bytes: Uint8Array): boolean => {
-        sink(bytes.subarray(0, count));
+        sink.data(bytes.subarray(0, count));
         return true;
       },
     },
@@ -74,10 +75,10 @@ export function readSecuredInPlace(socket: net.Socket): AdoptedSocket['start'] |
     inside[callback] = (count: number): boolean => {
       // After a pause, TLS still passes on the records that it has received. They wait in the stream, in their order.
       if (socket.isPaused() || socket.readableLength > 0) return socket.push(shared.slice(0, count));
-      sink(shared.subarray(0, count));
+      sink.data(shared.subarray(0, count));
       return true;
     };
     (handle as { useUserBuffer(bytes: Uint8Array): void }).useUserBuffer(shared);
-    socket.on('data', (chunk: Buffer) => sink(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength)));
+    socket.on('data', (chunk: Buffer) => sink.data(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength)));
   };
 }

@@ -43,9 +43,7 @@ export class SocketConnection implements ByteConnection {
   start(handler: ConnectionHandler): void {
     this.handler = handler;
     if (this.readInto !== undefined) {
-      this.readInto((bytes) => {
-        handler.data(bytes);
-      });
+      this.readInto(handler);
     } else {
       this.socket.on('data', (chunk: Buffer) => {
         // The array is no `Buffer`, because `Buffer.slice` shares memory and `Uint8Array.slice` copies.

@@ -25,11 +25,17 @@ export interface LinuxCalls {
 }
 
 type Call = (...parameters: (number | Uint8Array | Uint32Array)[]) => number;
+type CallInPool = (...parameters: [...number[], (error: Error | null, result: number) => void]) => void;
 
-interface Koffi {
-  load(name: string): { func(declaration: string): Call };
+/** The parts of the package that are used. */
+export interface Koffi {
+  load(name: string): { func(declaration: string): Call & { readonly async: CallInPool } };
   errno(): number;
+  address(memory: ArrayBufferLike): bigint;
 }
+
+/** Throws if the package is missing. */
+export const loadKoffi = (): Koffi => createRequire(import.meta.url)('koffi') as Koffi;
 
 const processors = ['x64', 'arm64'];
 const protectNone = 0;
@@ -55,7 +61,7 @@ export const linuxCalls: () => LinuxCalls | string = lazily(() => {
   if (process.platform !== 'linux' || !processors.includes(process.arch))
     return `sendfile is used only on Linux with ${processors.join(' or ')}`;
   try {
-    return bind(createRequire(import.meta.url)('koffi') as Koffi);
+    return bind(loadKoffi());
   } catch (error) {
     const [reason] = messageOf(error).split('\n');
     return `the optional package koffi cannot be loaded (${reason ?? ''}); install Ottla with its optional dependencies`;

@@ -3,10 +3,19 @@
  * immediately, so a late write would go to another file.
  */
 import { type FileHandle, FileSystemError, fileSystemError } from '@ottla/base';
+import type { GatheredWrites } from './gathered-writes.ts';
 import { linuxCalls } from './linux-calls.ts';
 import { NodeFilePages } from './node-file-pages.ts';
 import type { SystemCalls } from './system-calls.ts';
-import { readFully, writeFully } from './transfer.ts';
+import { readFully, without, writeFully } from './transfer.ts';
+
+/** How a file is written. */
+export interface WriteWay {
+  /** Whether the system has synced each write when it returns. */
+  readonly syncsWrites: boolean;
+  /** Undefined if each write is handed over alone. */
+  readonly gathered: GatheredWrites | undefined;
+}
 
 /**
  * States: open → closing (no new calls, running ones end) → closed. After a failed sync, every later write and sync
@@ -16,16 +25,15 @@ export class NodeFileHandle implements FileHandle {
   readonly path: string;
   private readonly calls: SystemCalls;
   private readonly descriptor: number;
-  /** Whether the system has synced each write when it returns. */
-  private readonly syncsWrites: boolean;
+  private readonly way: WriteWay;
   private underWay = 0;
   private openPages: NodeFilePages | undefined;
   private closing: Promise<void> | undefined;
   private idle: (() => void) | undefined;
   private untrusted: FileSystemError | undefined;
 
-  constructor(calls: SystemCalls, path: string, descriptor: number, syncsWrites = false) {
-    this.syncsWrites = syncsWrites;
+  constructor(calls: SystemCalls, path: string, descriptor: number, way: WriteWay) {
+    this.way = way;
     this.calls = calls;
     this.path = path;
     this.descriptor = descriptor;
@@ -44,7 +52,9 @@ export class NodeFileHandle implements FileHandle {
 
   write(chunks: readonly Uint8Array[], position: number): Promise<void> {
     if (this.untrusted !== undefined) return Promise.reject(this.untrusted);
-    const writing = this.run('write to', () => writeFully(this.calls, this.descriptor, chunks, position));
+    const writing =
+      this.writeGathered(chunks, position) ??
+      this.run('write to', () => writeFully(this.calls, this.descriptor, chunks, position));
     return this.openPages?.changing(writing) ?? writing;
   }
 
@@ -54,7 +64,7 @@ export class NodeFileHandle implements FileHandle {
    */
   async sync(): Promise<void> {
     if (this.untrusted !== undefined) throw this.untrusted;
-    if (this.syncsWrites && this.closing === undefined) return;
+    if (this.way.syncsWrites && this.closing === undefined) return;
     try {
       await this.run('sync', () => this.calls.syncData(this.descriptor));
     } catch (thrown) {
@@ -77,6 +87,36 @@ export class NodeFileHandle implements FileHandle {
     this.openPages?.close();
     this.closing ??= this.closeWhenIdle();
     return this.closing;
+  }
+
+  /** Undefined if the write must be handed over alone. */
+  private writeGathered(chunks: readonly Uint8Array[], position: number): Promise<void> | undefined {
+    const { descriptor } = this;
+    const { gathered } = this.way;
+    let bytes = 0;
+    for (const chunk of chunks) bytes += chunk.length;
+    if (gathered?.takes(chunks.length, bytes) !== true || this.closing !== undefined) return undefined;
+    this.underWay += 1;
+    return new Promise((resolve, reject) => {
+      const done = (): void => {
+        this.ended();
+        resolve();
+      };
+      const failed = (thrown: unknown): void => {
+        this.ended();
+        reject(fileSystemError('write to', this.path, thrown));
+      };
+      const ended = (count: number): void => {
+        if (count === bytes) done();
+        else writeFully(this.calls, descriptor, without(chunks, count), position + count).then(done, failed);
+      };
+      gathered.add({ descriptor, chunks, position, bytes, ended });
+    });
+  }
+
+  private ended(): void {
+    this.underWay -= 1;
+    if (this.underWay === 0) this.idle?.();
   }
 
   private async closeWhenIdle(): Promise<void> {
@@ -102,8 +142,7 @@ export class NodeFileHandle implements FileHandle {
     } catch (thrown) {
       throw fileSystemError(action, this.path, thrown);
     } finally {
-      this.underWay -= 1;
-      if (this.underWay === 0) this.idle?.();
+      this.ended();
     }
   }
 }

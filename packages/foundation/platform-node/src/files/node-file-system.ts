@@ -15,6 +15,7 @@ import {
   systemCodeOf,
 } from '@ottla/base';
 import { lockDirectory } from './directory-lock.ts';
+import { GatheredWrites } from './gathered-writes.ts';
 import { NodeFileHandle } from './node-file-handle.ts';
 import { whyNoPages } from './node-file-pages.ts';
 import { openFilesLimit } from './open-files-limit.ts';
@@ -27,20 +28,26 @@ const flagsOf: Readonly<Record<FileMode, number>> = {
   synced: constants.O_RDWR | constants.O_CREAT,
 };
 
+/** All nodes of a process share it, because its lists last until the process ends. */
+const gatheredWrites = new GatheredWrites();
+
 /** Creates the file port. With `calls` and `system`, a test can simulate a failing or another system. */
 export function createNodeFileSystem(
   calls: SystemCalls = nodeSystemCalls,
   system: string = process.platform,
+  gathered: GatheredWrites | undefined = calls === nodeSystemCalls ? gatheredWrites : undefined,
 ): FileSystem {
-  return new NodeFileSystem(calls, system);
+  return new NodeFileSystem(calls, system, gathered);
 }
 
 class NodeFileSystem implements FileSystem {
   readonly handlesMax?: number;
   private readonly calls: SystemCalls;
   private readonly system: string;
+  private readonly gathered: GatheredWrites | undefined;
 
-  constructor(calls: SystemCalls, system: string) {
+  constructor(calls: SystemCalls, system: string, gathered: GatheredWrites | undefined) {
+    this.gathered = gathered;
     this.calls = calls;
     this.system = system;
     const handlesMax = openFilesLimit();
@@ -56,7 +63,9 @@ class NodeFileSystem implements FileSystem {
     const syncsWrites = mode === 'synced' && this.system === 'linux';
     const flags = flagsOf[mode] | (syncsWrites ? constants.O_DSYNC : 0);
     const descriptor = await this.calls.open(path, flags).catch(explainFileError('open', path));
-    return new NodeFileHandle(this.calls, path, descriptor, syncsWrites);
+    // A write that waits for the disk would hold up the others of its list.
+    const gathered = mode === 'synced' ? undefined : this.gathered;
+    return new NodeFileHandle(this.calls, path, descriptor, { syncsWrites, gathered });
   }
 
   async readFile(path: string): Promise<Uint8Array> {

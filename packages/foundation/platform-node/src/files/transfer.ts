@@ -55,7 +55,7 @@ function firstBatch(chunks: readonly Uint8Array[]): readonly Uint8Array[] {
 }
 
 /** The rest of the chunks after the first `count` bytes. */
-function without(chunks: readonly Uint8Array[], count: number): readonly Uint8Array[] {
+export function without(chunks: readonly Uint8Array[], count: number): readonly Uint8Array[] {
   let left = count;
   for (const [index, chunk] of chunks.entries()) {
     if (left < chunk.length) return [chunk.subarray(left), ...chunks.slice(index + 1)];
