@@ -18,11 +18,17 @@ export const GROUP_BYTES_MAX: number = 16 * 1024 * 1024;
  */
 export const WRITE_AHEAD_BYTES: number = 1024 * 1024;
 
+/** Appended bytes of all logs from which their writes begin before the end of the turn, so that the disk works beside the event loop. */
+export const TURN_BYTES_MAX: number = 1024 * 1024;
+
+/** The same for each log that has appends in this turn. The lower limit applies. */
+export const TURN_LOG_BYTES_MAX: number = 192 * 1024;
+
 /** Chunks of one write, so that one `writev` call can take them. A group ends there. */
 export const GROUP_CHUNKS_MAX = 1000;
 
 /** Bytes of a group that goes through the journal. A larger one is written once, and has a sync of its own. */
-export const JOURNAL_GROUP_BYTES_MAX: number = 256 * 1024;
+export const JOURNAL_GROUP_BYTES_MAX: number = 128 * 1024;
 
 /** The files of the journal are created when there has been one small group for this many of their bytes. */
 export const JOURNAL_BYTES_PER_GROUP: number = 64 * 1024;
@@ -47,6 +53,9 @@ export const HELD_CHUNK_OVERHEAD_BYTES = 512;
  * group.
  */
 export const CHECKPOINT_BYTES: number = 32 * 1024 * 1024;
+
+/** The same with policy `os`, where each checkpoint is also a sync that the policy does not ask for. */
+export const CHECKPOINT_OS_BYTES: number = 1024 * 1024 * 1024;
 
 /** Milliseconds after which maintenance makes a checkpoint even if fewer bytes were appended. */
 export const CHECKPOINT_INTERVAL_MS = 30_000;

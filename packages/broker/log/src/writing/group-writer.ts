@@ -9,10 +9,10 @@
 import { releaseAll, SerialQueue } from '@ottla/base';
 import type { FileUser } from '../files/write-files.ts';
 import { SegmentHandle } from '../journal/segment-handle.ts';
-import { CHECKPOINT_BYTES, GROUP_BYTES_MAX } from '../limits.ts';
+import { CHECKPOINT_BYTES, CHECKPOINT_OS_BYTES, GROUP_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import type { Segment } from '../segments/segment.ts';
-import { openForWriting } from './open-segment.ts';
+import { openForWriting, readyFile } from './open-segment.ts';
 import { type Group, type PendingBytes, WriteQueue } from './write-queue.ts';
 
 /** What the log does after events of the writer. */
@@ -61,9 +61,11 @@ export class GroupWriter implements FileUser {
     this.#queue.push(pending);
     this.#core.addPendingBytes(pending.bytes.length);
     if (this.#notifyChange !== undefined && this.#mayWriteNext) this.#changed();
-    if (this.#isScheduled || this.#running !== undefined) return;
+    if (this.#running !== undefined) return;
+    const { turnEnd } = this.#core.shared;
+    if (!this.#isScheduled) turnEnd.add(this);
     this.#isScheduled = true;
-    this.#core.shared.turnEnd.add(this);
+    turnEnd.noteBytes(pending.bytes.length);
   }
 
   turnEnded(): void {
@@ -208,15 +210,15 @@ export class GroupWriter implements FileUser {
   /** Gives a group to the journal, if everything before it is synced and its file is ready. See `SegmentHandle.hold`. */
   #hold(group: Group): Promise<boolean> | undefined {
     const core = this.#core;
-    const { file, nameIsDurable, hasGaps, writtenBytes } = group.segment;
     if (core.flushPolicy !== 'group' || core.settings.flushPolicy !== 'group') return undefined;
     if (this.#syncing !== undefined || core.offsets.syncedEnd < core.offsets.writtenEnd) return undefined;
-    if (!(file instanceof SegmentHandle) || !nameIsDurable || (hasGaps && !core.gapsAreNoted)) return undefined;
+    const file = readyFile(core, group.segment);
+    if (!(file instanceof SegmentHandle)) return undefined;
     file.onLost ??= (error) => {
       // A truncation meets the error itself.
       if (core.state !== 'closed' && !core.rewinding) this.#hooks.syncFailed(error);
     };
-    this.journaling = file.hold(group, writtenBytes);
+    this.journaling = file.hold(group, group.segment.writtenBytes);
     return this.journaling;
   }
 
@@ -247,7 +249,9 @@ export class GroupWriter implements FileUser {
     const { segment } = group;
     const drops = this.#drops;
     try {
-      const file = await openForWriting(this.#core, segment, this);
+      let file = readyFile(this.#core, segment);
+      if (file === undefined) file = await openForWriting(this.#core, segment, this);
+      else this.#core.shared.writeFiles.used(this);
       const startMs = this.#nowMs();
       await file.write(group.chunks, segment.writtenBytes);
       releaseAll(group.bufferRefs);
@@ -291,7 +295,8 @@ export class GroupWriter implements FileUser {
     this.#core.addPendingBytes(-bytes);
     this.#core.advanceDurable();
     this.#bytesSinceCheckpoint += bytes;
-    if (this.#bytesSinceCheckpoint >= CHECKPOINT_BYTES) this.wantCheckpoint();
+    const bytesMax = this.#core.flushPolicy === 'os' ? CHECKPOINT_OS_BYTES : CHECKPOINT_BYTES;
+    if (this.#bytesSinceCheckpoint >= bytesMax) this.wantCheckpoint();
   }
 
   #noteUnsynced(segment: Segment): void {

@@ -6,6 +6,11 @@ import type { FileUser } from '../files/write-files.ts';
 import type { LogCore } from '../log-core.ts';
 import type { Segment } from '../segments/segment.ts';
 
+/** The file of the segment if it can be written without any preparation. */
+export function readyFile(core: LogCore, segment: Segment): FileHandle | undefined {
+  return segment.nameIsDurable && (!segment.hasGaps || core.gapsAreNoted) ? segment.file : undefined;
+}
+
 /** The file of the segment. If no file descriptor is free, the queued bytes wait; nothing is lost. */
 export async function openForWriting(core: LogCore, segment: Segment, user: FileUser): Promise<FileHandle> {
   const { place, shared } = core;

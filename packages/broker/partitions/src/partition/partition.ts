@@ -187,7 +187,8 @@ export class Partition implements LogListener {
   append(batches: Uint8Array, nowMs: number, known: KnownOfBatch = {}): AppendOutcome {
     const bytes = batches.length;
     const { leaderEpoch } = this.#state;
-    const outcome = this.log.append(batches, { leaderEpoch, origin: 'client', nowMs, ...known });
+    const { origin = 'client', bufferRef, recordTimes, keepsSequence } = known;
+    const outcome = this.log.append(batches, { leaderEpoch, origin, nowMs, bufferRef, recordTimes, keepsSequence });
     if (outcome.kind === 'appended') {
       this.#readers.appended(bytes);
       this.traffic.bytesIn.add(bytes);

@@ -22,11 +22,14 @@ export interface RecordTimes {
  * The timestamps of the batch at `at`, which must be valid. Throws a `RecordBatchError` if its records cannot be read.
  */
 export function readRecordTimes(bytes: Uint8Array, at: number, reading: RecordReading): RecordTimes {
-  const what = { baseTimestampMs: batchBaseTimestamp(bytes, at), recordCount: batchRecordCount(bytes, at) };
-  if (batchCodec(bytes, at) === CodecId.none)
-    return timesOfRecords(bytes, { at: at + batchHeaderBytes, endsAt: at + batchSizeBytes(bytes, at), ...what });
+  const baseTimestampMs = batchBaseTimestamp(bytes, at);
+  const recordCount = batchRecordCount(bytes, at);
+  if (batchCodec(bytes, at) === CodecId.none) {
+    const endsAt = at + batchSizeBytes(bytes, at);
+    return timesOfRecords(bytes, { at: at + batchHeaderBytes, endsAt, baseTimestampMs, recordCount });
+  }
   const records = openRecords(bytes, at, reading);
-  return timesOfRecords(records, { at: 0, endsAt: records.length, ...what });
+  return timesOfRecords(records, { at: 0, endsAt: records.length, baseTimestampMs, recordCount });
 }
 
 /** The position of decompressed records, and the relevant fields of their batch. */
@@ -41,8 +44,9 @@ export interface OpenedRecords {
  * The same for decompressed records. Nearly every length and delta is a small integer. Longer ones are read again by
  * the general function.
  */
-export function timesOfRecords(bytes: Uint8Array, { at: from, endsAt, ...batch }: OpenedRecords): RecordTimes {
-  let at = from;
+export function timesOfRecords(bytes: Uint8Array, batch: OpenedRecords): RecordTimes {
+  const { endsAt } = batch;
+  let { at } = batch;
   let earliestDelta = Number.POSITIVE_INFINITY;
   let latestDelta = Number.NEGATIVE_INFINITY;
   const absent = -1 - batch.baseTimestampMs;

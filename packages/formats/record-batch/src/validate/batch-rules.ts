@@ -31,15 +31,15 @@ export const reservedAttributes = 0xff80;
 /** The rules for batches of producers. */
 export function clientBatchRules(crc32c: Crc32c, overrides: Partial<BatchRules> = {}): BatchRules {
   const { control, deleteHorizon, logAppendTime } = AttributeBit;
+  // This runs for each batch, and a spread would cost more than the checks.
   return {
-    crc32c,
-    batchBytesMax: BATCH_BYTES_MAX,
-    offsetsAssigned: false,
-    sparse: false,
-    forbiddenAttributes: reservedAttributes | control | deleteHorizon | logAppendTime,
-    zstd: true,
-    timestampsInOrder: false,
-    ...overrides,
+    crc32c: overrides.crc32c ?? crc32c,
+    batchBytesMax: overrides.batchBytesMax ?? BATCH_BYTES_MAX,
+    offsetsAssigned: overrides.offsetsAssigned ?? false,
+    sparse: overrides.sparse ?? false,
+    forbiddenAttributes: overrides.forbiddenAttributes ?? reservedAttributes | control | deleteHorizon | logAppendTime,
+    zstd: overrides.zstd ?? true,
+    timestampsInOrder: overrides.timestampsInOrder ?? false,
   };
 }
 
