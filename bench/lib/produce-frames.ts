@@ -14,15 +14,15 @@ import { benchClientId } from './kafka-connection.ts';
 const version = 8;
 const timeoutMs = 30_000;
 
-/** A Produce request of one batch for one partition. */
-export function produceFrame(topic: string, partition: number, acks: number, batch: Uint8Array): Buffer {
+/** A Produce request of one batch for each of the partitions. */
+export function produceFrame(topic: string, partitions: readonly number[], acks: number, batch: Uint8Array): Buffer {
   const writer = startRequest({
     requestApiKey: ApiKey.Produce,
     requestApiVersion: version,
     correlationId: 7,
     clientId: benchClientId,
   });
-  const partitionData = [{ index: partition, records: batch }];
+  const partitionData = partitions.map((index) => ({ index, records: batch }));
   encodeProduceRequest(writer, { acks, timeoutMs, topicData: [{ name: topic, partitionData }] }, version);
   return Buffer.concat(writer.finishFrame());
 }
@@ -35,8 +35,9 @@ export function produceAnswerFrame(topic: string): Buffer {
   return Buffer.concat(writer.finishFrame());
 }
 
-/** The error code in the response to a `produceFrame`. `frame` has no size field. */
+/** The first error code in the response to a `produceFrame`. `frame` has no size field. */
 export function produceErrorIn(frame: Uint8Array): number {
   const answer = decodeProduceResponse(openResponse(frame, ApiKey.Produce, version).body, version);
-  return answer.responses[0]?.partitionResponses[0]?.errorCode ?? -1;
+  const partitions = answer.responses[0]?.partitionResponses ?? [];
+  return (partitions.find(({ errorCode }) => errorCode !== 0) ?? partitions[0])?.errorCode ?? -1;
 }

@@ -19,7 +19,7 @@ async function run(load: LatencyLoad): Promise<LatencyOutcome> {
   const producer = await KafkaConnection.open(load.kafkaPort);
   const consumer = await KafkaConnection.open(load.kafkaPort);
   const one = prepareBatch(1, load.recordBytes);
-  const frame = produceFrame(load.topic, 0, load.acks, one.bytes);
+  const frame = produceFrame(load.topic, [0], load.acks, one.bytes);
   readAnswers(producer, loop);
   readRecords(consumer, load.topic, loop);
   const outcome = await loop.run(() => producer.socket.write(frame));

@@ -15,7 +15,7 @@ serve(run);
 async function run(load: ProduceLoad): Promise<LoadOutcome> {
   const batch = prepareBatch(load.batchBytes, load.recordBytes);
   const frames = Array.from({ length: load.partitions }, (_, partition) =>
-    produceFrame(load.topic, partition, load.acks, batch.bytes),
+    produceFrame(load.topic, [partition], load.acks, batch.bytes),
   );
   const connection = await KafkaConnection.open(load.port);
   const { requests, seconds } = await new Sending(connection, frames, load, batch.bytes.length).toEnd();

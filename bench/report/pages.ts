@@ -22,12 +22,15 @@ export interface Section {
 const mainSections: Readonly<Record<string, string>> = {
   kafka: 'One node: throughput and memory',
   'kafka-reads': 'One node: readers that cost almost nothing',
+  'kafka-writes': 'One node: writers that cost almost nothing',
+  'kafka-durability': 'One node: ordinary producers, with and without syncs',
   'kafka-loads': 'One node: clients with their default settings',
   'kafka-tls': 'One node: throughput with TLS',
   'kafka-latency': 'One node: latency',
   'kafka-transactions': 'One node: transactions',
   'kafka-start': 'One node: start',
   'kafka-cluster': 'Three nodes: throughput',
+  'kafka-cluster-writes': 'Three nodes: writers that cost almost nothing',
   'kafka-cluster-loads': 'Three nodes: clients with their default settings',
   'kafka-cluster-latency': 'Three nodes: latency',
   'kafka-cluster-stall': 'Three nodes: the leader of a partition is killed',
@@ -46,8 +49,8 @@ export function mainPage(sections: readonly Section[]): string {
   return page([
     '# Performance',
     `${generated} [tables.md](tables.md) has the absolute figures and all other scenarios, and [bench/README.md](../../bench/README.md) the method.`,
-    'Ottla and Apache Kafka run in turn on one machine, both warm, with the same clients (kcat, librdkafka, Java, and readers of our own). Ottla syncs every ' +
-      'acknowledged record unless a row says `flush.policy=os`; Kafka keeps its default and does not sync. A figure is the median of ' +
+    'Ottla and Apache Kafka run in turn on one machine, both warm, with the same clients (kcat, librdkafka, Java, and readers and writers of our own). Ottla syncs every ' +
+      'acknowledged record, and Kafka keeps its default and does not sync, unless a row says otherwise: "both synced" is Kafka with `flush.messages=1`, and "neither synced" is Ottla with `flush.policy=os`. A figure is the median of ' +
       'the pairs, with the minimum and the maximum. Latency is compared only at rates that both sustain. A target is an aim of the project, not a test. A machine is named with its number of cores.',
     ...shown.flatMap(({ heading, section }) => [
       `## ${heading}`,

@@ -9,7 +9,7 @@ import { type KcatServer, kcatConsume, kcatProduce } from './kcat.ts';
 
 /** A started server, or a cluster of several nodes. */
 export interface Candidate extends KcatServer {
-  readonly name: 'Ottla' | 'Kafka';
+  readonly name: 'Ottla' | 'Kafka' | 'the bare server';
   /** The port of its first node. */
   readonly port: number;
   readonly pids: readonly number[];
@@ -33,6 +33,12 @@ export interface KcatRun {
 const deleteDelayMs = 1_000;
 const settleMs = 1_500;
 const createdMsMax = 60_000;
+
+/** The topic configs with which a server syncs, or does not sync, before it acknowledges. */
+export function syncConfigs({ name }: Candidate, isSynced: boolean): Readonly<Record<string, string>> {
+  if (name === 'Kafka') return isSynced ? { 'flush.messages': '1' } : {};
+  return isSynced ? {} : { 'flush.policy': 'os' };
+}
 
 /** A topic whose files are deleted soon after it. */
 export async function makeTopic(

@@ -7,6 +7,7 @@ import { type Found, findKcat } from '../../test-e2e/lib/requirements.ts';
 import { sleep } from '../lib/pace.ts';
 import { merged, nothing, type ScenarioResult } from '../report/result.ts';
 import type { BenchContext, Scenario } from '../scenarios/scenario.ts';
+import { measureDurability } from './durability.ts';
 import { measureStart, reportMemory, residentNow, residentPeak } from './footprint.ts';
 import { kafkaGroupsScenario } from './groups.ts';
 import { onInputs } from './inputs.ts';
@@ -22,6 +23,7 @@ import { withTlsServers } from './tls-servers.ts';
 import { measureTransactions } from './transactions.ts';
 import { withServers } from './two-servers.ts';
 import { loadsOfOneNode, loadsOfThreeNodes } from './usual-loads.ts';
+import { measureWrites } from './writes.ts';
 
 const idleMs = { usual: 10_000, quick: 500 };
 const stallRounds = { usual: 3, quick: 1 };
@@ -55,6 +57,12 @@ export const besideOneNode: readonly Scenario[] = [
   besideKafka({ name: 'kafka-reads', part: 'reads' }, (context, kafka) =>
     withServers(kafka, context, (match) => measureReads(match, context)),
   ),
+  besideKafka({ name: 'kafka-writes', part: 'writes' }, (context, kafka) =>
+    withServers(kafka, context, (match) => measureWrites(match, context)),
+  ),
+  besideKafka({ name: 'kafka-durability', part: 'durability', findClient: findTools }, (context, kafka, classPath) =>
+    withServers(kafka, context, (match) => measureDurability(match, context, classPath)),
+  ),
   besideKafka({ name: 'kafka-loads', part: 'loads', findClient: findTools }, (context, kafka, classPath) =>
     withServers(kafka, context, (match) => measureLoads(match, context, { classPath, loads: loadsOfOneNode })),
   ),
@@ -83,6 +91,9 @@ export const besideThreeNodes: readonly Scenario[] = [
     withClusters(kafka, context, (match) =>
       onInputs(context, (inputs) => measureThroughput(match, inputs, replicated)),
     ),
+  ),
+  besideKafka({ name: 'kafka-cluster-writes', part: 'writes' }, (context, kafka) =>
+    withClusters(kafka, context, (match) => measureWrites(match, context)),
   ),
   besideKafka({ name: 'kafka-cluster-loads', part: 'loads', findClient: findTools }, (context, kafka, classPath) =>
     withClusters(kafka, context, (match) => measureLoads(match, context, { classPath, loads: loadsOfThreeNodes })),

@@ -141,7 +141,7 @@ function table(title: string, runs: Pairs<OpenLoopLatencies>, pick: (run: OpenLo
   };
 }
 
-function curveOverRate(id: string, raised: Readonly<Record<Candidate['name'], readonly Step[]>>): Figure {
+function curveOverRate(id: string, raised: Readonly<Record<'Kafka' | 'Ottla', readonly Step[]>>): Figure {
   return {
     kind: 'curve',
     id: `${id}-latency-over-rate`,

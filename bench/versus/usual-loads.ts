@@ -31,8 +31,8 @@ const javaBytes = 5 * 16 * 1024;
 const kcatBytes = 5_000_000;
 const named = (partitions: number): string => (partitions === 1 ? '1 partition' : `${partitions} partitions`);
 
-const producer = (partitions: number, wanted?: string): Load => ({
-  ...{ label: `Java producer, ${named(partitions)}`, partitions, wanted, bytesPerSync: javaBytes },
+const producer = (partitions: number): Load => ({
+  ...{ label: `Java producer, ${named(partitions)}`, partitions, bytesPerSync: javaBytes },
   run: (parties) => runTools(parties, [produce(parties)]),
 });
 
@@ -42,7 +42,7 @@ const keyed = (label: string, producers: number): Load => ({
 });
 
 const consumer = (partitions: number): Load => ({
-  ...{ label: `Java consumer, ${named(partitions)}`, partitions, readsBacklog: true },
+  ...{ label: `Java consumer, ${named(partitions)}`, partitions, wanted: '>= 1.0', readsBacklog: true },
   run: (parties) => runTools(parties, [consume(parties, 'backlog')]),
 });
 
@@ -52,9 +52,7 @@ const kcat = (partitions: number): Load => ({
 });
 
 export const loadsOfOneNode: readonly Load[] = [
-  producer(1, '>= 1.0'),
   producer(16),
-  producer(100, '>= 1.2'),
   {
     ...producer(16),
     label: 'Java producer, lz4, 16 partitions',
@@ -73,8 +71,10 @@ export const loadsOfOneNode: readonly Load[] = [
       return (performance.now() - started) / 1_000;
     },
   },
-  ...[1, 16, 100].map(kcat),
+  ...[16, 100].map(kcat),
 ];
+
+export const loadsOfDurability: readonly Load[] = [kcat(1), producer(1), producer(100)];
 
 export const loadsOfThreeNodes: readonly Load[] = [...[1, 16, 100].map(kcat), producer(100)];
 
