@@ -2,6 +2,7 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
 import { type Node, startNode } from 'ottla';
+import { Admin } from 'ottla/admin';
 import { Consumer } from 'ottla/consumer';
 import { Producer } from 'ottla/producer';
 import { Streams, serdes, TestDriver } from 'ottla/streams';
@@ -61,6 +62,34 @@ test('orders are summed by the country of their customer and by minute', () => {
     ['NZ', { minute: '2026-01-01T10:01:00.000Z', cents: 15 }],
   ]);
   expect(driver.read('late-sales')).toHaveLength(1);
+});
+
+test('no order of a backlog of an hour is late', async () => {
+  const bootstrapServers = node.grpcBootstrap;
+  await using admin = new Admin({ bootstrapServers });
+  await admin.createTopics([orders, customers, revenue].map(({ name }) => ({ name, partitions: 3 })));
+  await using producer = new Producer({ bootstrapServers, valueSerializer: serdes.json });
+  const names = ['ann', 'bob', 'cy', 'di', 'ed'];
+  await producer.sendMany(names.map((key) => ({ topic: customers.name, key, value: { country: key }, timestamp: 0 })));
+  await producer.sendMany(
+    Array.from({ length: 3_600 }, (_, second) => ({
+      ...{ topic: orders.name, partition: second % 3 },
+      value: { customer: names[second % 5], cents: 1, placedAt: new Date(Date.UTC(2024, 0, 1, 0, 0, second)) },
+    })),
+  );
+  await using streams = new Streams(topology, { applicationId: 'orders', bootstrapServers });
+  await using consumer = new Consumer({
+    ...{ bootstrapServers, groupId: 'revenue', autoOffsetReset: 'earliest', isolationLevel: 'read_committed' },
+    valueDeserializer: revenue.value,
+  });
+
+  await streams.start();
+  const sums: unknown[] = [];
+  consumer.subscribe([revenue.name]);
+  // The last minute stays open.
+  for await (const { value } of consumer) if (sums.push(value?.cents) === 59 * names.length) break;
+
+  expect([new Set(sums), streams.metrics().late]).toEqual([new Set([12]), 0]);
 });
 
 test('the balances contain each write, and are rebuilt from the log after a reset', async () => {

@@ -77,5 +77,6 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value>):
   const failed = (error: OttlaClientError): void => source.fail(error);
   const shared = { connection, assignment, offsets, conditions, settings, changed };
   const group = settings.group === undefined ? undefined : new ConsumerGroup({ ...shared, failed }, settings.group);
-  return { ...shared, metadata, delivery: new Delivery(), fetcher, source, group, lookedUp };
+  // V8 gives each object that begins with a spread a hidden class of its own, which discards the compiled code of `poll`.
+  return { metadata, ...shared, delivery: new Delivery(), fetcher, source, group, lookedUp };
 }

@@ -130,8 +130,8 @@ export function resolveConsumerOptions(options: ConsumerOptions<unknown, unknown
   wordArgument('isolationLevel', isolation, ['read_uncommitted', 'read_committed']);
   const most = fetchBytesMax;
   return {
-    ...client,
     autoOffsetReset: wordArgument('autoOffsetReset', reset, ['earliest', 'latest', 'none']),
+    ...client,
     fetchMinBytes: integerOption('fetchMinBytes', options.fetchMinBytes ?? 1, 0),
     fetchMaxWaitMs: integerOption('fetchMaxWaitMs', options.fetchMaxWaitMs ?? 500, 0),
     fetchMaxBytes: integerOption('fetchMaxBytes', options.fetchMaxBytes ?? 33_554_432, 1, most),

@@ -102,8 +102,8 @@ export function resolveProducerOptions(options: ProducerOptions<never, never>): 
   const codec = CodecId[wordArgument('compressionType', options.compressionType ?? 'none', codecs)];
   const transactionalId = options.transactionalId ?? undefined;
   const settings: ProducerSettings = {
-    ...client,
     acks,
+    ...client,
     codec,
     batchSize: integerOption('batchSize', options.batchSize ?? 1_048_576, 1),
     lingerMs: integerOption('lingerMs', options.lingerMs ?? 0, 0),

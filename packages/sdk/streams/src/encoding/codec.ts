@@ -59,8 +59,8 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
       ? serde.deserialize(bytes, topic)
       : serde.deserializeWith(bytes, topic, { part, headers })) ?? null;
   const general: Codec = {
-    ...{ format, serde, encode, decode },
     writesHeaders: serde.serializeWith !== undefined,
+    ...{ format, serde, encode, decode },
     pack: (value) => binaryOf(encode(value) ?? new Uint8Array()),
     unpack: (packed) => decode(bufferOfBinary(packed)),
     ...(serde.loadToSerialize && { loadToEncode: () => serde.loadToSerialize?.(topic, part) }),

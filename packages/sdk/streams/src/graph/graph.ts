@@ -159,7 +159,7 @@ export class Graph {
     if (isInternal && this.sources.some(({ topic }) => topic.isInternal && topic.name === name))
       throw invalidTopology(`two operators need the internal topic ${name}; give one of them another name`);
     const node = this.add('source', []);
-    this.sources.push({ ...source, node });
+    this.sources.push({ node, ...source });
     return node;
   }
 

@@ -47,7 +47,7 @@ export function internalSource(graph: Graph, topic: TopicRef, key: Codec, value:
 
 /** Sends the records through an internal topic to the partitions of their keys. */
 export function repartition(flow: Flow, wanted: Omit<TopicRef, 'isInternal'>, key: Codec = flow.key): Flow {
-  const topic = { ...wanted, isInternal: true };
+  const topic = { isInternal: true, ...wanted };
   sink(flow, topic, key, anyValue);
   return { ...flow, node: internalSource(flow.graph, topic, key), key, isPartitioned: true };
 }

@@ -103,7 +103,7 @@ export const sessionWindows: WindowKind = {
             Math.max(timestamp - gapMs, openFrom),
             Math.max(restoredMs, timestamp + gapMs + longestMs),
           )
-          .map((entry) => ({ ...windowOf(entry.id, 'session', gapMs), id: entry.id, entry }))
+          .map((entry) => ({ id: entry.id, entry, ...windowOf(entry.id, 'session', gapMs) }))
           .filter(({ start }) => start <= timestamp + gapMs);
         const start = Math.min(timestamp, joined[0]?.start ?? Infinity);
         const end = Math.max(timestamp, joined.at(-1)?.end ?? -1);

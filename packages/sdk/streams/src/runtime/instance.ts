@@ -57,21 +57,16 @@ export class Instance {
     const { maxAheadMs, onAhead, partitionIdleMs } = settings;
     const rules = new Map<string, TopicRules>();
     const setup: TaskSetup = {
-      ...{
-        maxAheadMs,
-        onAhead,
-        partitionIdleMs,
-        rules,
-        notices: new Notices(counts, platform.logger, plan.applicationId),
-      },
+      notices: new Notices(counts, platform.logger, plan.applicationId),
+      ...{ maxAheadMs, onAhead, partitionIdleMs, rules },
       wallMs: () => platform.clock.wallMs(),
       ...{ plan, counts, onError: settings.onError, recordBytesMax: settings.maxRequestSize - recordReserveBytes },
       shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
       skipped: ({ message }) => platform.logger.warn('streams.record.skipped', { reason: message }),
     };
     this.parts = {
-      ...input,
       storage,
+      ...input,
       setup,
       rules,
       admin: new Admin(settings.client),

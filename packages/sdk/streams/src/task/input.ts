@@ -88,8 +88,11 @@ export class Input {
 
   take(): InputRecord {
     this.#isDecoded = false;
+    const record = this.#records[this.#next] as InputRecord;
     this.#next += 1;
     this.clock.took();
-    return this.#records[this.#next - 1] as InputRecord;
+    // Processed records would otherwise survive until the next poll of this partition, and be copied by the garbage collector.
+    if (this.size === 0) [this.#records, this.#next] = [[], 0];
+    return record;
   }
 }

@@ -62,6 +62,9 @@ export interface WaitingCall extends AsyncCall {
 
 export type CallOutcome = { readonly result: unknown } | { readonly thrown: unknown };
 
+/** Gets its optional fields by assignment. After a leading spread, V8 would give each record a hidden class of its own. */
+type Draft = { -readonly [Name in keyof OutputRecord]: OutputRecord[Name] };
+
 const noHeaders: readonly Header[] = [];
 
 export class Task implements TaskContext, Journal {
@@ -260,8 +263,9 @@ export class Task implements TaskContext, Journal {
       if (bytes > this.recordBytesMax)
         throw new RangeError(`a record for ${topic} has ${bytes} bytes; keep it smaller, or raise maxRequestSize`);
       this.unsentBytes += bytes;
-      let record: OutputRecord = { topic, key: keyBytes, value: valueBytes, timestamp };
-      if (partition !== undefined) record = { ...record, partition };
+      const record: Draft = { topic, key: keyBytes, value: valueBytes, timestamp };
+      if (partition !== undefined) record.partition = partition;
+      if (headers.length > 0) record.headers = pairsOf(headers);
       if (ref.isInternal) {
         const results = this.time.resultsIn(ref);
         if (results !== undefined && timestamp > results.writtenMs && timestamp <= this.horizonMs)
@@ -270,7 +274,7 @@ export class Task implements TaskContext, Journal {
         const rules = this.#setup.rules.get(topic);
         if (rules !== undefined) checkRules(rules, record, bytes, this.wallMs);
       }
-      this.outputs.push(headers.length === 0 ? record : { ...record, headers: pairsOf(headers) });
+      this.outputs.push(record);
     };
   }
 
@@ -314,7 +318,7 @@ export class Task implements TaskContext, Journal {
 
   defer(call: AsyncCall): void {
     this.callsMax = Math.max(this.callsMax, call.concurrency * waitingCallsFactorMax);
-    this.calls.push({ ...call, record: this.#record });
+    this.calls.push({ record: this.#record, ...call });
   }
 
   #readClock(): number {
