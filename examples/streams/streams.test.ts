@@ -66,7 +66,8 @@ test('orders are summed by the country of their customer and by minute', () => {
 
 test('no order of a backlog of an hour is late', async () => {
   const bootstrapServers = node.grpcBootstrap;
-  await using admin = new Admin({ bootstrapServers });
+  const admin = new Admin({ bootstrapServers });
+  onTestFinished(() => admin.close());
   await admin.createTopics([orders, customers, revenue].map(({ name }) => ({ name, partitions: 3 })));
   await using producer = new Producer({ bootstrapServers, valueSerializer: serdes.json });
   const names = ['ann', 'bob', 'cy', 'di', 'ed'];

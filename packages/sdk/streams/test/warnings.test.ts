@@ -1,7 +1,7 @@
 /** The warnings of the test driver, which are those of an instance. */
 import { silentLogger } from '@ottla/base';
 import { expect, test } from 'vitest';
-import { jsonTopic, serdes, TestDriver, type TestDriverOptions, Topology } from '../src/index.ts';
+import { jsonTopic, type Serde, serdes, TestDriver, type TestDriverOptions, Topology } from '../src/index.ts';
 import { textsOf } from './texts.ts';
 
 function watched(topology: Topology, options: TestDriverOptions = {}): [TestDriver, string[]] {
@@ -32,7 +32,7 @@ test('a store and a key with the JSON serde name what they lose', () => {
   const topology = new Topology();
   topology
     .stream('in')
-    .groupBy((): unknown => [Infinity], { key: serdes.json })
+    .groupBy(() => [Infinity], { key: serdes.json as Serde<number[]> })
     .aggregate<unknown>(
       () => 0,
       () => ({ seen: new Map([[1, 2]]) }),
