@@ -14,6 +14,7 @@ import { type Load, loadsOfDurability, type Parties } from './usual-loads.ts';
 
 const servers = ['kafka', 'ottla', 'kafkaSynced', 'ottlaSynced', 'bare'] as const;
 type Server = (typeof servers)[number];
+type Candidates = Readonly<Record<'kafka' | 'ottla' | 'bare', Candidate>>;
 type Round = Readonly<Record<Server, Run>>;
 
 /** Runs of Kafka before each load, until Java has compiled its code. */
@@ -31,9 +32,10 @@ export async function measureDurability(
     withJavaClient(classPath, 'PerformanceTools', async (java) => {
       for (const load of loadsOfDurability.filter(({ label }) => match.isChosen(label))) {
         match.progress(load.label);
-        if (!options.quick) await warm(load, match, { java, input });
+        const candidates = { ...match, bare };
+        if (!options.quick) await warm(load, candidates, { java, input });
         const rounds: Round[] = [];
-        while (rounds.length < match.pairs) rounds.push(await runRound(load, { ...match, bare }, { java, input }));
+        while (rounds.length < match.pairs) rounds.push(await runRound(load, candidates, { java, input }));
         rows.set(load.label, rounds);
       }
     }),
@@ -41,14 +43,14 @@ export async function measureDurability(
   return report(rows, input.records);
 }
 
-async function warm(load: Load, { kafka, ottla }: Match, clients: Omit<Parties, 'to'>): Promise<void> {
+async function warm(load: Load, { kafka, ottla, bare }: Candidates, clients: Omit<Parties, 'to'>): Promise<void> {
   for (let run = 0; run < warmRuns; run += 1) await runOnce(load, { ...clients, to: kafka });
-  await runOnce(load, { ...clients, to: ottla });
+  for (const to of [ottla, bare]) await runOnce(load, { ...clients, to });
 }
 
 async function runRound(
   load: Load,
-  { kafka, ottla, bare }: Match & { readonly bare: Candidate },
+  { kafka, ottla, bare }: Candidates,
   clients: Omit<Parties, 'to'>,
 ): Promise<Round> {
   const run = (to: Candidate, isSynced: boolean): Promise<Run> =>
