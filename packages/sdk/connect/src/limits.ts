@@ -8,5 +8,5 @@ export const sinkBatchRecordsDefault = 2_000;
 
 /** The time that a harness waits for a condition. It then throws. */
 export const harnessWaitMsMax = 60_000;
-/** A task keeps this many warnings. Further ones are only logged. */
+/** A task keeps this many warnings. Further ones are only logged, and a last one says so. */
 export const warningsMax = 1_000;

@@ -58,13 +58,16 @@ export function warn(context: PluginContext, message: string): () => void {
 
 function warningsIn(logger: Logger, warned: ContextOptions['warned']): Warn {
   const warnings = new Set<string>();
+  /** Recent ones beyond the limit, so that the log does not get one for each row. */
+  const surplus = new Set<string>();
   return (message) => {
-    if (!warnings.has(message)) {
+    if (!warnings.has(message) && !surplus.has(message)) {
       logger.warn('connect.task.warning', { reason: message });
-      if (warnings.size < warningsMax) {
-        warnings.add(message);
-        warned?.([...warnings]);
-      }
+      if (surplus.size >= warningsMax) surplus.clear();
+      const isFull = warnings.size >= warningsMax;
+      if (isFull) surplus.add(message);
+      const shown = isFull ? 'There are more warnings, which only the log has.' : message;
+      if (!warnings.has(shown)) warned?.([...warnings.add(shown)]);
     }
     return () => {
       if (warnings.delete(message)) warned?.([...warnings]);

@@ -61,11 +61,18 @@ export interface Finding {
   readonly message: string;
 }
 
+export interface CheckContext extends PluginContext {
+  /** Set if the check precedes a start, and the user has not asked for it. It must then write nothing, not even a test object. */
+  readonly isStart?: boolean;
+  /** The committed positions of a source. */
+  storedPositions?(): Promise<readonly SourcePosition[]>;
+}
+
 export interface ConnectorBase<Declared extends Settings> extends PluginBase<Declared> {
   /** The number of tasks, from 1 to `tasksMax`. Default: 1 for a source, `tasksMax` for a sink. */
   taskCount?(config: ConfigOf<Declared>, tasksMax: number): number;
-  /** Tests the connection and the settings of the other system, and changes nothing. A thrown error is a finding. */
-  check?(config: ConfigOf<Declared>, context: PluginContext): Promise<readonly Finding[]>;
+  /** Tests the connection and the settings of the other system, and leaves it as it was. A thrown error is a finding. */
+  check?(config: ConfigOf<Declared>, context: CheckContext): Promise<readonly Finding[]>;
 }
 
 export interface SourceConnector<Declared extends Settings = Settings> extends ConnectorBase<Declared> {
@@ -96,8 +103,8 @@ export interface SourceContext extends TaskContext {
    */
   reject(record: ConnectRecord, error: unknown): void;
   /**
-   * The committed records of the topic that a record like this one goes to, with keys that fit its `keySchema`. Throws a `DataError`
-   * if the topic has records, and transforms or converters hide their keys.
+   * The committed records of the topic that a record like this one goes to, with keys that fit its `keySchema`. A record of another
+   * writer has the value null. Throws a `DataError` if the topic has records, and transforms or converters hide their keys.
    */
   published?(sample: ConnectRecord): AsyncIterable<readonly Pick<ConnectRecord, 'key' | 'value'>[]>;
   /**

@@ -13,6 +13,7 @@ import {
   type SourceFixture,
   sinkContract,
   sourceContract,
+  warn,
 } from '../src/index.ts';
 
 const plugin = {
@@ -139,4 +140,31 @@ test('the contract accepts correct connectors, and finds forgotten positions and
   expect(await failuresOf([...source(false), ...sink(false)])).toEqual([]);
   expect(await failuresOf(source(true))).toHaveLength(3);
   expect(await failuresOf(sink(true))).toEqual(['list allows no commit of records that a crash loses']);
+});
+
+test('a context that a program has made without warn gets each warning once, in its log', () => {
+  const logged: unknown[] = [];
+  const { warn: _, ...own } = createPluginContext();
+  const context = {
+    ...own,
+    logger: { ...own.logger, warn: (_event: string, fields?: object) => void logged.push(fields) },
+  };
+
+  warn(context, 'lost');
+  warn(context, 'lost');
+
+  expect(logged).toEqual([{ reason: 'lost' }]);
+});
+
+test('the last warning of a full list says that the log has more', () => {
+  let shown: readonly string[] = [];
+  const context = createPluginContext({
+    warned: (warnings) => {
+      shown = warnings;
+    },
+  });
+
+  for (let row = 0; row < 1_005; row++) warn(context, `row ${row}`);
+
+  expect(shown.slice(999)).toEqual(['row 999', 'There are more warnings, which only the log has.']);
 });
