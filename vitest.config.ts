@@ -8,7 +8,7 @@ import type { Reporter } from 'vitest/node';
  */
 const isBuilt = process.env['OTTLA_TEST_BUILT'] === '1';
 
-const conditions = [...(isBuilt ? [] : ['@ottla/source']), 'node', 'import', 'module', 'default'];
+const conditions = [...(isBuilt ? [] : ['@ottla/source']), 'node', 'import', 'default'];
 
 /** A test that imports a source file gets the module that other packages get. */
 const compiledSources: Plugin = {

@@ -134,7 +134,7 @@ export const layers = [
   { path: 'sdk/connect', pure: false, imports: ['base'] },
   { path: 'connect/converters', pure: false, imports: ['base', 'schema-formats', 'schemas', 'connect'] },
   { path: 'connect/sql-connectors', pure: false, imports: ['base', 'connect'] },
-  { path: 'connect/connectors', pure: false, imports: ['base', 'connect'] },
+  { path: 'connect/connectors', pure: false, imports: ['base', 'connect', 'converters'] },
   {
     path: 'connect/connect-worker',
     pure: false,

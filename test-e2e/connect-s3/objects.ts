@@ -61,8 +61,8 @@ export function objectCases(store: SeaweedFs): ContractCase[] {
       );
 
       deepStrictEqual(
-        findings?.map(({ level, message }) => `${level} ${message.slice(-22)}`),
-        ['ok be listed and written.'],
+        findings?.map(({ level, message }) => `${level} ${message.slice(-11)}`),
+        ['ok  be listed.', 'ok be written.'],
       );
       deepStrictEqual(await store.keys('checked/'), []);
     },

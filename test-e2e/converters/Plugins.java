@@ -12,7 +12,7 @@ import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.sink.SinkRecord;
-import org.apache.kafka.connect.storage.StringConverter;
+import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.apache.kafka.connect.transforms.predicates.Predicate;
 import org.bson.Document;
@@ -53,8 +53,10 @@ public class Plugins {
     ObjectNode result = json.createObjectNode();
     if (one.has("className")) {
       Object plugin = Class.forName(one.get("className").asText()).getConstructor().newInstance();
-      if (plugin instanceof StringConverter strings)
-        return result.put("value", textOf(strings.fromConnectData("", value.schema(), value.value())));
+      if (plugin instanceof Converter other) {
+        other.configure(configOf(one.get("config")), false);
+        return result.put("value", textOf(other.fromConnectData("", value.schema(), value.value())));
+      }
       ((org.apache.kafka.common.Configurable) plugin).configure(configOf(one.get("config")));
       if (plugin instanceof Predicate) return result.put("passes", ((Predicate<SinkRecord>) plugin).test(record));
       record = ((Transformation<SinkRecord>) plugin).apply(record);

@@ -9,14 +9,19 @@ import {
   type Schema,
 } from '@ottla/connect';
 import { converterPlugins } from '@ottla/converters';
-import { avro, jsonSchema, protobuf, type SchemaSerde } from '@ottla/schemas';
+import { avro, fromRegistry, jsonSchema, protobuf, type SchemaSerde } from '@ottla/schemas';
 import { generatedRecords } from './generated.ts';
 
-export async function converterOf(name: string, config: RawConfig = {}, url?: string): Promise<Converter> {
+export async function converterOf(
+  name: string,
+  config: RawConfig = {},
+  url?: string,
+  isKey = false,
+): Promise<Converter> {
   const plugin = converterPlugins.find((one) => one.name === name) as ConverterPlugin;
   return plugin.create(configOf(plugin, config), {
     ...createPluginContext(),
-    isKey: false,
+    isKey,
     registry: url === undefined ? undefined : { url },
   });
 }
@@ -54,6 +59,9 @@ export async function registryTrips(url: string, count: number): Promise<string[
     }
     await evolves(name, url);
   }
+  await keepsNamesApart(url);
+  await writesNonFinite(url);
+  await wrapsCloudEvents(url);
   await readsOthers(url);
   return problems;
 }
@@ -82,6 +90,81 @@ async function evolves(name: string, url: string): Promise<void> {
     /schema registry/,
   );
   await rejects(async () => converter.decode('', Uint8Array.of(0, 127, 0, 0, 0, 0), []), { code: 'CONNECT_DATA' });
+}
+
+const rowOf = (name: string, type: 'int32' | 'float32', ...names: string[]): Schema => ({
+  type: 'struct',
+  name,
+  fields: names.map((one) => ({ name: one, schema: { type, optional: true } })),
+});
+
+/** Avro and Protobuf write both `a-b` and `a_b` as `a_b`. */
+async function keepsNamesApart(url: string): Promise<void> {
+  const converter = await converterOf('avro', {}, url);
+  await converter.encode('names', rowOf('Row', 'int32', 'a-b', 'a_b'), { 'a-b': 1, a_b: 2 });
+  const bytes = (await converter.encode('names', rowOf('Row', 'int32', 'a_b'), { a_b: 3 })) as Uint8Array;
+  const reader = fromRegistry({ registry: url });
+  await reader.loadToDeserialize(bytes, 'names');
+  deepStrictEqual(
+    { ...(reader.deserialize(bytes, 'names') as object) },
+    { a_b: null, a_b2: 3 },
+    'a dropped field keeps its name',
+  );
+  for (const name of ['avro', 'protobuf']) {
+    const byRecord = await converterOf(name, { 'subject.name.strategy': 'RecordNameStrategy' }, url);
+    await byRecord.encode('one', rowOf(`${name}.a-b`, 'int32', 'x'), { x: 1 });
+    await rejects(async () => byRecord.encode('other', rowOf(`${name}.a_b`, 'int32', 'y'), { y: 1 }), {
+      code: 'CONNECT_CONFIG',
+      message: /a-b and .*a_b have the same subject/,
+    });
+  }
+}
+
+async function writesNonFinite(url: string): Promise<void> {
+  const [schema, value] = [rowOf('Row', 'float32', 'a', 'b', 'c'), { a: Number.NaN, b: -Infinity, c: 0.5 }];
+  await rejects(
+    async () => (await converterOf('json-schema', {}, url)).encode('floats', schema, value),
+    /nonfinite\.format to string/,
+  );
+  const converter = await converterOf('json-schema', { 'nonfinite.format': 'string' }, url);
+  const read = await converter.decode('', (await converter.encode('floats', schema, value)) as Uint8Array, []);
+  deepStrictEqual([read.value, outline(read.schema!)], [value, outline(schema)]);
+}
+
+async function wrapsCloudEvents(url: string): Promise<void> {
+  const fields = (schemas: Record<string, Schema>): Schema => ({
+    type: 'struct',
+    fields: Object.entries(schemas).map(([name, schema]) => ({ name, schema })),
+  });
+  const [text, long, row] = [
+    { type: 'string' },
+    { type: 'int64' },
+    { ...rowOf('Row', 'int32', 'id'), optional: true },
+  ] as const;
+  const source = fields({ connector: text, name: text, db: text, ts_ms: long, file: text, pos: long });
+  const value = {
+    before: null,
+    after: { id: 1 },
+    op: 'c',
+    source: { connector: 'mysql', name: 'n', db: 'd', ts_ms: 5, file: 'f', pos: 4 },
+  };
+  for (const [event, data] of [
+    ['json', 'json'],
+    ['json', 'avro'],
+    ['avro', 'avro'],
+  ] as const) {
+    const converter = await converterOf('cloudevents', { 'serializer.type': event, 'data.serializer.type': data }, url);
+    const bytes = await converter.encode(
+      `cloud-${event}`,
+      fields({ before: row, after: row, op: text, source }),
+      value,
+    );
+    const read = (await converter.decode('', Buffer.from(bytes!), [])).value as Record<string, unknown>;
+    deepStrictEqual(
+      [read['id'], read['iodebeziumpos'], read['datacontenttype'], read['data']],
+      ['name:n;file:f;pos:4', '4', `application/${data}`, { before: null, after: { id: 1 } }],
+    );
+  }
 }
 
 /** Schemas that people write, with what Connect lacks. */

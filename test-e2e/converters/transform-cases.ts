@@ -9,6 +9,8 @@ export interface Case {
   readonly value: string | null;
   /** Java orders the fields of maps by their hashes, so the results are compared as data. */
   readonly isUnordered?: boolean;
+  /** Only the payloads are compared. */
+  readonly ignoresSchemas?: boolean;
 }
 
 type Config = Record<string, string>;
@@ -206,9 +208,58 @@ const documentCases = [...modes, { 'flatten.struct': 'true' }, { 'array.encoding
   ),
 );
 
+const origin = { connector: 'mongodb', name: 'shop', db: 'db', ts_ms: 5, ord: 2, collection: 'orders', wallTime: null };
+const fullSource = field(
+  'source',
+  struct(
+    'Source',
+    ...['connector', 'name', 'db', 'collection'].map((name) => field(name, 'string')),
+    ...[field('ts_ms', 'int64'), field('ord', 'int32'), field('wallTime', 'int64')],
+  ),
+);
+const eventOf = (after: object | string, event: object): string => {
+  const rows = [field('before', after), field('after', after), field('updateDescription', description)];
+  const transaction = field('transaction', struct('event.block', field('id', 'string')));
+  const schema = struct('shop.public.orders.Envelope', ...rows, fullSource, transaction, ...rest.slice(1));
+  return enveloped(schema, { source: origin, ts_ms: 6, op: 'c', ...event });
+};
+
+const message = { id: 'e1', aggregatetype: 'orders', aggregateid: '7', type: 'Paid', payload: '{"n": 1}' };
+const outboxRow = struct('shop.public.orders.Value', ...Object.keys(message).map((name) => field(name, 'string')));
+const routerCases = (
+  [
+    ['outbox.EventRouter', {}],
+    [
+      'outbox.EventRouter',
+      { 'table.fields.additional.placement': 'type:header:kind', 'route.topic.replacement': '$1.events' },
+    ],
+    ['ByLogicalTableRouter', { 'topic.regex': '(.*)\\.public\\..*', 'topic.replacement': '$1.all' }],
+    ['ByLogicalTableRouter', { 'topic.regex': 'other', 'topic.replacement': 'all' }],
+  ] as const
+).flatMap(([name, config]) =>
+  [{ after: message }, { op: 'u', after: message }, { op: 'd', before: message }].map(
+    (event): Case => ({
+      ...{ converter: typed, className: `io.debezium.transforms.${name}`, config },
+      ...{ key: JSON.stringify(key), value: eventOf(outboxRow, event), ignoresSchemas: true },
+    }),
+  ),
+);
+const outboxDocument = `{"_id": ${id},"aggregatetype": "orders","aggregateid": "7","payload": {"n": 1,"s": "x"}}`;
+const debeziumCases: Case[] = [
+  {
+    ...{ converter: typed, className: 'io.debezium.connector.mongodb.transforms.outbox.MongoEventRouter' },
+    ...{ config: { 'collection.expand.json.payload': 'true' }, key: JSON.stringify(key), ignoresSchemas: true },
+    value: eventOf('string', { after: outboxDocument }),
+  },
+  ...[{}, { 'json.schemas.enable': 'false' }, { 'extension.attributes.enable': 'false' }].map((config) => ({
+    ...{ converter: typed, className: 'io.debezium.converters.CloudEventsConverter', config: config as Config },
+    value: eventOf('string', { after: document }),
+  })),
+];
+
 const stringCase = { converter: typed, className: 'org.apache.kafka.connect.storage.StringConverter', config: {} };
 
 export const transformCases: readonly Case[] = [
-  ...[...kafkaCases, ...rowCases, ...documentCases],
+  ...[...kafkaCases, ...rowCases, ...documentCases, ...routerCases, ...debeziumCases],
   { ...stringCase, value: enveloped(row, { ...full, raw: null, day: null, time: null, at: null }) },
 ];

@@ -139,6 +139,38 @@ const stories: Record<string, readonly [RawConfig, (copy: Copy) => Promise<void>
       );
     },
   ],
+  'two collections with one topic are refused, unless the connector has run before': [
+    {},
+    async ({ server, name, sourceConfig }) => {
+      const config = { ...sourceConfig, 'collection.include.list': `from.${name}.x` };
+      const insert = (sign: string): Promise<unknown> =>
+        server.client.db('from').collection(`${name}${sign}x`).insertOne({});
+      const running = new SourceHarness(source, config);
+      await insert(' ');
+      await running.start();
+      await running.readUntil(1).finally(() => running.stop());
+      await insert('+');
+      await running.start();
+      await running.readUntil(2).finally(() => running.stop());
+
+      match(running.warnings.join(), /have the same topic/);
+      await rejects(new SourceHarness(source, config).start(), /have the same topic/);
+    },
+  ],
+  'a topic may have a collection of its own, and a repeated record gets the same UUID': [
+    {},
+    async ({ to, name, sinkConfig }) => {
+      const config = { ...sinkConfig, collection: 'other', 'topic.override.a.b.collection': name };
+      for (let round = 0; round < 2; round++) {
+        const harness = new SinkHarness(sink, { ...config, 'document.id.strategy': 'UuidStrategy' });
+        harness.append([{ topic: 'a.b', value: { n: 1 } }]);
+        await harness.start();
+        await harness.deliver().finally(() => harness.stop());
+      }
+
+      match((await to.find().toArray()).map(({ _id }) => _id).join(), /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/);
+    },
+  ],
   'a collection that is renamed or written into the captured one is copied, and named': [
     {},
     async (copy) => {

@@ -63,8 +63,8 @@ async function besideJava(): Promise<string[]> {
     ...documents.map((bytes) => ({ key: text.id(bytes, 'relaxed'), value: text.document(bytes) })),
   ];
   for (const [index, result] of ours.entries()) {
-    const { className = 'converter', config, isUnordered = false } = cases[index] ?? {};
-    if (!isDeepStrictEqual(comparable(result, isUnordered), comparable(theirs[index]!, isUnordered)))
+    const { className = 'converter', config, ...rules } = cases[index] ?? {};
+    if (!isDeepStrictEqual(comparable(result, rules), comparable(theirs[index]!, rules)))
       problems.push(`${className} ${JSON.stringify(config)}\n${difference(result, theirs[index]!)}`);
   }
   const refused = theirs.filter((result) => 'error' in result).length;
@@ -112,7 +112,7 @@ async function run({ converter: settings, className, config = {}, key, value }: 
   const plugin = converterPlugins.find(({ classNames }) => classNames?.includes(className ?? ''));
   const parsed = plugin && configOf(plugin, { ...plugin.presets?.[className ?? ''], ...config });
   if (plugin?.kind === 'converter')
-    return { value: await (await converterOf(plugin.name)).encode('', given.valueSchema, given.value) };
+    return { value: await (await converterOf(plugin.name, config)).encode('', given.valueSchema, given.value) };
   if (plugin?.kind === 'predicate') return { passes: (await plugin.create(parsed!, createPluginContext()))(given) };
   const record = plugin?.kind === 'transform' ? (await plugin.create(parsed!, createPluginContext()))(given) : given;
   if (record === null) return {};
@@ -124,10 +124,13 @@ async function run({ converter: settings, className, config = {}, key, value }: 
   };
 }
 
-function comparable(result: Result, isUnordered: boolean): unknown {
+function comparable(result: Result, { isUnordered = false, ignoresSchemas = false }: Partial<Case>): unknown {
   if ('error' in result) return 'error';
-  const parsed = (text: unknown): unknown => (typeof text === 'string' ? JSON.parse(text) : text);
-  return isUnordered ? { ...result, key: parsed(result['key']), value: parsed(result['value']) } : result;
+  const parsed = (text: unknown): unknown =>
+    typeof text !== 'string' ? text : ignoresSchemas ? JSON.parse(text).payload : JSON.parse(text);
+  return isUnordered || ignoresSchemas
+    ? { ...result, key: parsed(result['key']), value: parsed(result['value']) }
+    : result;
 }
 
 /** The results around their first difference. */

@@ -29,3 +29,5 @@ export const retryAfterMsMax = 3_600_000;
 
 /** The longest pause of the HTTP sink between attempts without `Retry-After`. The pause stops doubling here. */
 export const httpSinkBackoffMsMax = 30_000;
+/** A block of an Avro file ends with the value that reaches this size. */
+export const avroBlockBytesMax: number = 64 * 1024;

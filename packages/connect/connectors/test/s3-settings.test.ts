@@ -22,7 +22,7 @@ test("the usual keys of Confluent's connector are accepted", () => {
 });
 
 test.each<[RawConfig, string]>([
-  [{ format: 'io.confluent.connect.s3.format.avro.AvroFormat' }, 'format.class'],
+  [{ format: 'io.confluent.connect.s3.format.bytearray.ByteArrayFormat' }, 'format.class'],
   [{ 's3.bucket.name': 's3://lake/a' }, 's3.bucket.name'],
   [{ 'store.url': 'http://127.0.0.1:1' }, 'aws.access.key.id'],
   [{ 'store.url': 'https://s3-mine-1.us-east-1.elb.amazonaws.com' }, 'aws.access.key.id'],

@@ -1,13 +1,15 @@
 /** Tests a deployment for a source or a sink, and changes nothing. */
+
 import { counted, printable } from '@ottla/base';
-import type { Finding, PluginContext } from '@ottla/connect';
+import type { CheckContext, Finding, PluginContext } from '@ottla/connect';
 import type { MongoClient, Timestamp } from 'mongodb';
 import { Capture, nameOf } from './capture.ts';
 import { type Connection, connect, connectSource, explained, operationTimeOf } from './client.ts';
+import { Topics } from './events.ts';
 import { oplogHoursMin } from './limits.ts';
 import type { SinkConfig, SourceConfig } from './settings.ts';
 
-export async function checkSource(config: SourceConfig, context: PluginContext): Promise<Finding[]> {
+export async function checkSource(config: SourceConfig, context: CheckContext): Promise<Finding[]> {
   const capture = new Capture(config);
   return checking(await connectSource(config, context), async (connection) => {
     const { client } = connection;
@@ -23,6 +25,11 @@ export async function checkSource(config: SourceConfig, context: PluginContext):
         : { level: 'ok', message: `The user can watch the changes of ${counted(collections.length, 'collection')}.` },
     ];
     for (const message of await capture.warnings(client)) findings.push({ level: 'warning', message });
+    const clashes: string[] = [];
+    const topics = new Topics(config, (message) => clashes.push(message));
+    for (const ns of collections) topics.claim(ns);
+    const hasRun = clashes.length > 0 && ((await context.storedPositions?.()) ?? []).length > 0;
+    for (const message of clashes) findings.push({ level: hasRun ? 'warning' : 'error', message });
     const needsImages =
       config['capture.mode'].includes('pre_image') || config['capture.mode.full.update.type'] === 'post_image';
     for (const one of collections.filter(({ hasImages }) => needsImages && !hasImages))

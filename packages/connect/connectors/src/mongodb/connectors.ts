@@ -61,22 +61,22 @@ export const mongodbSink: SinkConnector = defineSink({
     'bulk.write.ordered',
     'document.id.strategy.overwrite.existing',
   ],
-  fixed: { 'writemodel.strategy': ['com.mongodb.kafka.connect.sink.writemodel.strategy.ReplaceOneDefaultStrategy'] },
-  unsupported: {
-    'topic.override.*': 'Use one connector for each topic, or the transform regex-router.',
-    'post.processor.chain': 'Use transforms.',
+  fixed: {
+    'writemodel.strategy': ['com.mongodb.kafka.connect.sink.writemodel.strategy.ReplaceOneDefaultStrategy'],
+    'post.processor.chain': ['com.mongodb.kafka.connect.sink.processor.DocumentIdAdder'],
   },
-  validate: (config) =>
-    /^(auto|(.*\.)?(ProvidedInKey|ProvidedInValue|FullKey|KafkaMetaData|BsonOid)Strategy)$/.test(
-      config['document.id.strategy'],
-    )
-      ? []
-      : [
-          {
-            setting: 'document.id.strategy',
-            message: `document.id.strategy is unknown. ${sinkSettings['document.id.strategy'].doc}`,
-          },
-        ],
+  validate: ({ 'document.id.strategy': strategy, 'topic.override': overrides }) => {
+    const problems = Object.keys(overrides)
+      .filter((key) => !key.endsWith('.collection'))
+      .map((key) => ({
+        setting: `topic.override.${key}`,
+        message: `topic.override.${key} is not supported. Only the collection can differ; use one connector for each topic.`,
+      }));
+    if (/^(auto|(.*\.)?(ProvidedInKey|ProvidedInValue|FullKey|KafkaMetaData|BsonOid|Uuid)Strategy)$/.test(strategy))
+      return problems;
+    const message = `document.id.strategy is unknown. ${sinkSettings['document.id.strategy'].doc}`;
+    return [...problems, { setting: 'document.id.strategy', message }];
+  },
   check: async (config, context) => (await import('./check.ts')).checkSink(config, context),
   start: async (config, context) => (await import('./sink.ts')).startSink(config, context),
 });

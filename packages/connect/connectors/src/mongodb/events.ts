@@ -108,12 +108,38 @@ interface Target {
   readonly valueSchema: Schema;
 }
 
+/** The topics of collections. Characters that a topic cannot have become `_`, so two collections may get the same one. */
+export class Topics {
+  readonly #prefix: string;
+  readonly #clashed: (message: string) => unknown;
+  readonly #owners = new Map<string, string>();
+
+  constructor(config: SourceConfig, clashed: (message: string) => unknown) {
+    this.#prefix = config['topic.prefix'];
+    this.#clashed = clashed;
+  }
+
+  claim({ db, coll }: Namespace): string {
+    const name = `${db}.${coll}`;
+    const topic = `${this.#prefix}.${name}`.replace(/[^\w.-]/g, '_');
+    const owner = this.#owners.get(topic) ?? name;
+    if (this.#owners.size < cachedCollectionsMax) this.#owners.set(topic, owner);
+    if (owner !== name)
+      this.#clashed(
+        `${owner} and ${name} have the same topic, ${topic}. Read one with another connector and topic.prefix.`,
+      );
+    return topic;
+  }
+}
+
 export class Events {
   readonly #config: SourceConfig;
   readonly #text: BsonText;
+  readonly #topics: Topics;
   readonly #targets = new Map<string, Target>();
 
-  constructor(config: SourceConfig, text: BsonText) {
+  constructor(config: SourceConfig, text: BsonText, topics: Topics) {
+    this.#topics = topics;
     this.#config = config;
     this.#text = text;
   }
@@ -174,7 +200,7 @@ export class Events {
   #targetOf({ db, coll }: Namespace): Target {
     const known = this.#targets.get(`${db}.${coll}`);
     if (known !== undefined) return known;
-    const topic = `${this.#config['topic.prefix']}.${db}.${coll}`.replace(/[^\w.-]/g, '_');
+    const topic = this.#topics.claim({ db, coll });
     const target: Target = {
       topic,
       keySchema: { type: 'struct', name: `${topic}.Key`, fields: fieldsOf({ id: string }) },

@@ -95,10 +95,11 @@ export const sinkSettings = {
   },
   database: { type: 'string', required: true, doc: 'The database to write to.' },
   collection: { type: 'string', doc: 'The collection to write to. Default: the name of the topic.' },
+  'topic.override': { type: 'map', doc: '`topic.override.TOPIC.collection` is the collection for that topic.' },
   'document.id.strategy': {
     type: 'string',
     default: 'auto',
-    doc: '`auto` takes `_id` from the value, else from the key, else from topic, partition and offset. Others: ProvidedInValueStrategy, ProvidedInKeyStrategy, FullKeyStrategy, and KafkaMetaDataStrategy, for which BsonOidStrategy stands too.',
+    doc: '`auto` takes `_id` from the value, else from the key, else from topic, partition and offset. Others: ProvidedInValueStrategy, ProvidedInKeyStrategy, FullKeyStrategy, and KafkaMetaDataStrategy, for which BsonOidStrategy stands too. UuidStrategy makes a UUID from topic, partition and offset, so that a repeated record changes nothing.',
   },
   'delete.on.null.values': {
     type: 'boolean',

@@ -30,7 +30,7 @@ export async function startSink(config: SinkConfig, context: SinkContext): Promi
     put: async (records) => {
       const byCollection = new Map<string, Write[]>();
       for (const record of records) {
-        const name = config.collection || record.topic;
+        const name = config['topic.override'][`${record.topic}.collection`] || config.collection || record.topic;
         const list = byCollection.get(name) ?? [];
         byCollection.set(name, list);
         try {

@@ -20,7 +20,7 @@ import { BsonText } from './bson-text.ts';
 import { bsonOfText } from './bson-values.ts';
 import { Capture, nameOf, structuralChanges } from './capture.ts';
 import { type Connection, codeOf, connectSource, explained, operationTimeOf } from './client.ts';
-import { type Change, Events, type Namespace } from './events.ts';
+import { type Change, Events, type Namespace, Topics } from './events.ts';
 import { batchBytesMax, snapshotStreamPauseMs } from './limits.ts';
 import { type SourceConfig, sourceSettings } from './settings.ts';
 
@@ -55,9 +55,17 @@ export async function startSource(config: SourceConfig, context: SourceContext):
     const [major = 0, minor = 0, patch = 0] = versionArray as number[];
     const splits = major > 6 || (major === 6 && minor === 0 && patch >= 9);
     const offset = stored === undefined ? offsetAt(time) : offsetOf(stored);
-    const source = new MongoSource({ config, context, connection, capture, partition, splits }, offset, time);
+    // A connector that has published already goes on, with a warning.
+    let isNew = stored === undefined;
+    const topics = new Topics(config, (message) => {
+      if (isNew) throw new ConnectConfigError(message);
+      warn(context, message);
+    });
+    const source = new MongoSource({ config, context, connection, capture, partition, splits, topics }, offset, time);
     // A user who only follows changes may lack the right to list collections.
     for (const warning of await capture.warnings(connection.client).catch(() => [])) warn(context, warning);
+    for (const ns of await capture.collections(connection.client).catch(() => [])) topics.claim(ns);
+    isNew = false;
     await source.planSnapshot(stored === undefined);
     return source;
   } catch (thrown) {
@@ -88,6 +96,7 @@ interface Parts {
   readonly partition: JsonObject;
   /** Whether the server can send an event above 16 MB in parts. */
   readonly splits: boolean;
+  readonly topics: Topics;
 }
 
 class MongoSource implements SourceTask {
@@ -109,7 +118,7 @@ class MongoSource implements SourceTask {
     this.#parts = parts;
     this.#offset = offset;
     this.#text = new BsonText(parts.connection.driver);
-    this.#events = new Events(parts.config, this.#text);
+    this.#events = new Events(parts.config, this.#text, parts.topics);
     this.#session = parts.connection.client.startSession({ causalConsistency: true });
     this.#session.advanceOperationTime(time);
   }

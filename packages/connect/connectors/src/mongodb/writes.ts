@@ -1,6 +1,8 @@
 /** Turns a record into a write of one document. A key never becomes a query. */
+
 import { type ConnectRecord, DataError, type Schema, type SinkRecord, type Struct } from '@ottla/connect';
 import type { AnyBulkWriteOperation, Document } from 'mongodb';
+import { uuidOf } from '../main.ts';
 import { bsonOfData, bsonOfText, type Fields } from './bson-values.ts';
 import type { Driver } from './client.ts';
 import { cachedCollectionsMax } from './limits.ts';
@@ -102,6 +104,7 @@ export class Writes {
     if (this.#strategy === 'auto') return document.get('_id') ?? this.#keyId(record) ?? coordinatesOf(record);
     if (this.#strategy === 'ProvidedInValue') return document.get('_id') ?? missing('the value has no field _id');
     if (this.#strategy === 'KafkaMetaData' || this.#strategy === 'BsonOid') return coordinatesOf(record);
+    if (this.#strategy === 'Uuid') return uuidOf(coordinatesOf(record));
     return this.#keyId(record) ?? missing('the record has no key');
   }
 

@@ -100,6 +100,11 @@ export class Bucket {
     }
   }
 
+  /** Whether an error of these methods says that the keys lack a right. */
+  isDenial(error: unknown): boolean {
+    return isError(error) && statusOf(error.cause) === 403;
+  }
+
   /** Also ends the requests in flight. */
   close(): void {
     this.#client.destroy();

@@ -1,10 +1,13 @@
 /** The declaration of the S3 sink. */
+
+import { messageOf } from '@ottla/base';
 import { defineSink, type Finding, loadDriver, type PluginContext, type SinkConnector } from '@ottla/connect';
+import type { Bucket } from './bucket.ts';
 import { type Config, problemsOf, settings } from './settings.ts';
 
 export const s3Sink: SinkConnector = defineSink({
   name: 's3-sink',
-  doc: 'Writes the values of records to S3 or a compatible store, as JSON lines or Parquet, each record once. It needs the package `@aws-sdk/client-s3`, and the rights to put, get and list objects.',
+  doc: 'Writes the values of records to S3 or a compatible store, as JSON lines, Avro or Parquet, each record once. It needs the package `@aws-sdk/client-s3`, and the rights to put, get and list objects.',
   classNames: ['io.confluent.connect.s3.S3SinkConnector'],
   settings,
   ignored: [
@@ -39,18 +42,11 @@ export const s3Sink: SinkConnector = defineSink({
   validate: problemsOf,
   check: async (config, context) => {
     const bucket = await openBucket(config, context);
-    // Readers of tables in S3 skip names that begin with an underscore.
-    const key = `${config['topics.dir']}/_ottla-check-${context.connector.replace(/\W/g, '-')}`;
-    const write = (): Promise<boolean> => bucket.create(key, Buffer.from('\n'), 'text/plain', {});
     try {
       await bucket.list(`${config['topics.dir']}/`);
-      const overwrites = (await write()) && (await write());
-      const rest = (await bucket.delete(key)) ? '' : ` The test object ${key} stays, because it cannot be deleted.`;
-      const findings: Finding[] = [
-        { level: 'ok', message: `The bucket ${config['s3.bucket.name']} can be listed and written.${rest}` },
-      ];
-      const message = 'The store ignores conditional writes. After a failure, records may be lost or stored twice.';
-      return overwrites ? [...findings, { level: 'warning', message }] : findings;
+      const listed: Finding = { level: 'ok', message: `The bucket ${config['s3.bucket.name']} can be listed.` };
+      // A new object may trigger other programs, so only the user's own check writes one.
+      return context.isStart === true ? [listed] : [listed, ...(await tryWriting(bucket, config, context))];
     } finally {
       bucket.close();
     }
@@ -63,6 +59,24 @@ export const s3Sink: SinkConnector = defineSink({
 });
 
 async function openBucket(config: Config, context: PluginContext) {
-  const { Bucket } = await loadDriver('@aws-sdk/client-s3', () => import('./bucket.ts'));
-  return new Bucket(config, context.signal);
+  const loaded = await loadDriver('@aws-sdk/client-s3', () => import('./bucket.ts'));
+  return new loaded.Bucket(config, context.signal);
+}
+
+async function tryWriting(bucket: Bucket, config: Config, { connector }: PluginContext): Promise<Finding[]> {
+  // Readers of tables in S3 skip names that begin with an underscore.
+  const key = `${config['topics.dir']}/_ottla-check-${connector.replace(/\W/g, '-')}`;
+  const write = (): Promise<boolean> => bucket.create(key, Buffer.from('\n'), 'text/plain', {});
+  let overwrites: boolean;
+  try {
+    overwrites = (await write()) && (await write());
+  } catch (error) {
+    if (!bucket.isDenial(error)) throw error;
+    const message = `${messageOf(error)} If they may write only into the directories of the topics, the sink works all the same.`;
+    return [{ level: 'warning', message }];
+  }
+  const rest = (await bucket.delete(key)) ? '' : ` The test object ${key} stays, because it cannot be deleted.`;
+  const written: Finding = { level: 'ok', message: `The bucket can be written.${rest}` };
+  const message = 'The store ignores conditional writes. After a failure, records may be lost or stored twice.';
+  return overwrites ? [written, { level: 'warning', message }] : [written];
 }

@@ -1,6 +1,6 @@
 /** Chooses the format of objects, and writes JSON lines. */
 import { promisify } from 'node:util';
-import { gzip, gzipSync } from 'node:zlib';
+import { deflateRaw, gzip, gzipSync } from 'node:zlib';
 import { jsonOf } from '../value-text.ts';
 import type { Format } from './format.ts';
 import { type Config, shortName } from './settings.ts';
@@ -8,6 +8,10 @@ import { type Config, shortName } from './settings.ts';
 export async function formatOf(config: Config): Promise<Format> {
   if (shortName(config['format.class']) === 'parquet')
     return (await import('./parquet.ts')).parquetFormat(config['parquet.codec'], gzipSync);
+  if (shortName(config['format.class']) === 'avro')
+    return (await import('./avro.ts')).avroFormat(
+      config['avro.codec'] === 'deflate' ? promisify(deflateRaw) : undefined,
+    );
   const isCompressed = config['s3.compression.type'] === 'gzip';
   return {
     extension: isCompressed ? '.json.gz' : '.json',

@@ -34,6 +34,8 @@ export class S3SinkTask implements SinkTask {
       const writer = this.#writerOf(record.origin);
       // The worker repeats a `put` whose upload failed.
       if (record.origin.offset < writer.nextOffset) continue;
+      const preparing = record.valueSchema && this.#store.format.prepare?.(record.valueSchema);
+      if (preparing !== undefined) await preparing;
       const error = this.#add(writer, record);
       if (error !== undefined) await this.#context.reject(record, error);
       writer.nextOffset = record.origin.offset + 1;

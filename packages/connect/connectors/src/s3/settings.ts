@@ -27,9 +27,10 @@ export const settings = {
     type: 'string',
     default: 'json',
     aliases: ['format'],
-    doc: "`json`, `parquet`, or Confluent's `JsonFormat` or `ParquetFormat`. Parquet needs values with a schema; another schema begins another object.",
+    doc: "`json`, `avro`, `parquet`, or Confluent's classes for them. Avro and Parquet need values with a schema; another schema begins another object.",
   },
   's3.compression.type': { type: 'enum', allowed: ['none', 'gzip'], default: 'none', doc: 'The compression of JSON.' },
+  'avro.codec': { type: 'enum', allowed: ['null', 'deflate'], default: 'null', doc: 'The compression of Avro.' },
   'parquet.codec': {
     type: 'enum',
     allowed: ['snappy', 'gzip', 'none', 'uncompressed'],
@@ -94,8 +95,8 @@ export function problemsOf(config: Config): ConfigProblem[] {
   const refuse = (setting: keyof Config, rest: string) => problems.push({ setting, message: `${setting} ${rest}` });
   if (/[/:\s]/.test(config['s3.bucket.name']))
     refuse('s3.bucket.name', 'must be only the name, without s3:// or a path. Put a prefix into topics.dir.');
-  if (!['json', 'parquet'].includes(shortName(config['format.class'])))
-    refuse('format.class', 'must be json or parquet.');
+  if (!['json', 'avro', 'parquet'].includes(shortName(config['format.class'])))
+    refuse('format.class', 'must be json, avro or parquet.');
   const partitioner = shortName(config['partitioner.class']);
   if (!['default', 'daily', 'hourly', 'timebased'].includes(partitioner))
     refuse('partitioner.class', 'must be default, daily, hourly or TimeBased.');

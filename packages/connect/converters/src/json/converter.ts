@@ -13,6 +13,7 @@ import { parseData, parseMarked, textOf } from './parse.ts';
 import { type Read, readerOf } from './read.ts';
 import { schemaOfJson, schemaText } from './schema.ts';
 import { type JsonOptions, writeData, writerOf } from './write.ts';
+import { bytesWriterOf } from './write-bytes.ts';
 
 const className = 'org.apache.kafka.connect.json.JsonConverter';
 const opening = Buffer.from('{"schema":{');
@@ -70,22 +71,18 @@ const lenient: JsonOptions = { isNumeric: false, replacesNull: false };
 
 /** Null stays a tombstone, also if it has a schema (C9). */
 function encoderOf(options: JsonOptions, hasEnvelope: boolean | undefined): Converter['encode'] {
-  const prepare = bySchema((schema: Schema) => ({
-    write: writerOf(schema, options),
-    prefix: hasEnvelope === false ? undefined : Buffer.from(`{"schema":${schemaText(schema, options)},"payload":`),
-  }));
+  const writerFor = bySchema((schema: Schema): ((value: unknown) => Uint8Array | string) => {
+    const [prefix, suffix] =
+      hasEnvelope === false ? ['', ''] : [`{"schema":${schemaText(schema, options)},"payload":`, '}'];
+    if (schema.type === 'struct') return bytesWriterOf(schema, options, prefix, suffix);
+    const write = writerOf(schema, options);
+    return (value) => prefix + write(value) + suffix;
+  });
   return (_topic, schema, value) => {
     if (value === null || value === undefined) return null;
     if (schema === undefined)
       return hasEnvelope === true ? `{"schema":null,"payload":${writeData(value)}}` : writeData(value);
-    const { write, prefix } = prepare(schema);
-    const payload = write(value);
-    if (prefix === undefined) return payload;
-    const bytes = Buffer.allocUnsafe(prefix.length + Buffer.byteLength(payload) + 1);
-    bytes.set(prefix);
-    bytes.write(payload, prefix.length);
-    bytes[bytes.length - 1] = closingBrace;
-    return bytes;
+    return writerFor(schema)(value);
   };
 }
 

@@ -59,6 +59,7 @@ function presentWriterOf(schema: Schema, options: JsonOptions): Write {
 }
 
 const scratch = Buffer.alloc(6);
+const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
 /** Base64 without a bigint, for an amount with exactly its scale that fits into six bytes. */
 function shortDecimal(text: string, scale: number): string | undefined {
@@ -69,7 +70,17 @@ function shortDecimal(text: string, scale: number): string | undefined {
   const unscaled = Number(digits);
   let length = 1;
   for (let bound = 128; unscaled >= bound || unscaled < -bound; bound *= 256) length += 1;
-  return `"${scratch.toString('base64', 0, scratch.writeIntBE(unscaled, 0, length))}"`;
+  scratch.writeUIntBE(0, 0, 6);
+  scratch.writeIntBE(unscaled, 0, length);
+  // For so few bytes, a loop is faster than a call of the encoder.
+  let encoded = '';
+  for (let at = 0; at < length; at += 3) {
+    const bits = scratch.readUIntBE(at, 3);
+    const letter = (place: number): number =>
+      at + place > length ? 0x3d : alphabet.charCodeAt((bits >> (18 - 6 * place)) & 63);
+    encoded += String.fromCharCode(letter(0), letter(1), letter(2), letter(3));
+  }
+  return `"${encoded}"`;
 }
 
 function mapWriterOf({ keys, values }: MapSchema, options: JsonOptions): Write {

@@ -1,4 +1,5 @@
 /** Writes one format with a registry, and reads all three. Only the first record of a schema waits for the registry. */
+
 import { messageOf } from '@ottla/base';
 import {
   ConnectConfigError,
@@ -16,10 +17,11 @@ import { bufferOf, bySchema, remember } from '../data.ts';
 import { parseData, parseMarked, textOf } from '../json/parse.ts';
 import { writeData } from '../json/write.ts';
 import { fromAvro, toAvro } from './avro.ts';
-import { keepsPlaces, successorOf } from './evolution.ts';
+import { keepsNames, keepsPlaces, successorOf } from './evolution.ts';
 import { fromJsonSchema, type JsonSchemaOptions, toJsonSchema } from './json-schema.ts';
-import { type Convert, type Incoming, identifierOf, type Outgoing, same, Unmappable } from './mapping.ts';
+import { type Convert, fullNameOf, type Incoming, type Outgoing, same, Unmappable } from './mapping.ts';
 import { fromProtobuf, toProtobuf } from './protobuf.ts';
+import { RecordSubjects } from './record-subjects.ts';
 
 export interface RegistrySettings {
   readonly url: string | undefined;
@@ -49,7 +51,13 @@ export function registryConverter(format: Format, settings: RegistrySettings, co
   const writingOf = bySchema((schema: Schema) => writing(format, schema, settings, registry));
   /** For each schema, by topic. */
   const chosen = bySchema((_: Schema) => new Map<string, Writing>());
+  const subjects = new RecordSubjects(registry, context);
   const choose = async (topic: string, schema: Schema): Promise<Writing> => {
+    // Subjects of topics differ as the topics do, and JSON Schema keeps a name as it is.
+    if (settings.subjectStrategy === 'record' && settings.autoRegister && format.type !== 'JSON')
+      await subjects.claim(schema, () =>
+        writing(format, schema, { ...settings, autoRegister: false }, registry).serde.loadToSerialize(topic, part),
+      );
     // A key with other fields is another key, and the subject of a record's name may be shared by different tables.
     const evolves =
       schema.type === 'struct' && schema !== noSchema && !context.isKey && settings.subjectStrategy === 'topic';
@@ -59,10 +67,11 @@ export function registryConverter(format: Format, settings: RegistrySettings, co
       await one.serde.loadToSerialize(topic, part);
       return remember(chosen(schema), topic, one);
     };
-    // The registry takes shifted numbers if the types happen to fit, and generated classes would then read the wrong fields.
-    const numbered = mayChange && format.type === 'PROTOBUF' ? await latest() : undefined;
+    // The registry takes shifted numbers or names if the types happen to fit, and generated classes would then read the wrong fields.
+    const numbered = mayChange && format.type !== 'JSON' ? await latest() : undefined;
+    const keepsFields = format.type === 'PROTOBUF' ? keepsPlaces : keepsNames;
     try {
-      if (numbered === undefined || keepsPlaces(schema, numbered)) return await load(writingOf(schema));
+      if (numbered === undefined || keepsFields(schema, numbered)) return await load(writingOf(schema));
     } catch (error) {
       const registered = mayChange && isIncompatible(error) ? await latest() : undefined;
       if (registered === undefined) throw error;
@@ -99,6 +108,8 @@ export async function checkRegistry(settings: RegistrySettings, context: Convert
   await registryOf(settings, context)
     .subjects()
     .catch((cause: unknown) => {
+      // A user may have rights on its own subjects, and none to list them.
+      if (cause instanceof schemas.RegistryError && String(cause.errorCode).startsWith('403')) return;
       throw new Error(
         `The schema registry cannot be used: ${messageOf(cause)}. Check schema.registry.url, or --registry-url.`,
       );
@@ -118,7 +129,7 @@ async function latestOf(
   });
   const parsed = found && (await registry.parse(found));
   if (parsed?.type !== type) return undefined;
-  const fullName = (name ?? 'ConnectDefault1').split('.').map(identifierOf).join('.');
+  const fullName = fullNameOf(name ?? 'ConnectDefault1');
   const incoming = ifMappable(() => {
     if (parsed.type === 'JSON') return fromJsonSchema(parseMarked(parsed.text));
     return parsed.type === 'AVRO' ? fromAvro(parsed) : fromProtobuf(parsed, fullName);
@@ -206,7 +217,11 @@ function asData<Result>(work: () => Result): Result {
   try {
     return work();
   } catch (cause) {
-    throw cause instanceof schemas.CodecError ? new DataError(cause.message, { cause }) : cause;
+    if (!(cause instanceof schemas.CodecError)) throw cause;
+    const isNonFinite = /found the string "(NaN|-?Infinity)"/.test(cause.message);
+    throw new DataError(cause.message + (isNonFinite ? ". Set the converter's nonfinite.format to string." : ''), {
+      cause,
+    });
   }
 }
 
@@ -215,6 +230,7 @@ const codesOfRecords: readonly unknown[] = [40403, 409, 40901, 42201];
 
 /** An outage or a wrong login must not send good records to the dead-letter topic. */
 function refused(cause: unknown): never {
+  if (cause instanceof ConnectConfigError) throw cause;
   const message = `schema registry: ${messageOf(cause)}`;
   if (cause instanceof schemas.ConnectionFailedError || (cause instanceof schemas.OttlaClientError && cause.retriable))
     throw new RetriableError(message, { cause });

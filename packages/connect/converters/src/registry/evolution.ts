@@ -1,5 +1,7 @@
 /** Makes the schema of a changed table a compatible successor of the registered one. */
+
 import type { Field, Schema } from '@ottla/connect';
+import { identifierOf, unusedName } from './mapping.ts';
 
 /**
  * Fields keep their places, which are their numbers in Protobuf, and new ones follow them. A new field is optional, because old
@@ -25,4 +27,20 @@ export function keepsPlaces(schema: Schema, registered: Schema): boolean {
     const field = schema.fields[index];
     return field?.name === old.name && keepsPlaces(field.schema, old.schema);
   });
+}
+
+/** Whether each name in Avro stands for the same field in both. Beside `a-b`, the field `a_b` is `a_b2`, and must stay that. */
+export function keepsNames(schema: Schema, registered: Schema): boolean {
+  if (schema.type !== 'struct' || registered.type !== 'struct') return true;
+  const [now, before] = [byIdentifier(schema.fields), byIdentifier(registered.fields)];
+  return [...before].every(([identifier, old]) => {
+    const field = now.get(identifier);
+    if (field === undefined) return !schema.fields.some(({ name }) => name === old.name);
+    return field.name === old.name && keepsNames(field.schema, old.schema);
+  });
+}
+
+function byIdentifier(fields: readonly Field[]): Map<string, Field> {
+  const taken = new Set<string>();
+  return new Map(fields.map((field) => [unusedName(identifierOf(field.name), taken), field]));
 }

@@ -19,6 +19,8 @@ export interface JsonSchemaOptions {
   readonly isNumeric: boolean;
   /** Objects allow further properties. */
   readonly isOpen: boolean;
+  /** Floating-point numbers may also be the strings `NaN`, `Infinity` and `-Infinity`. */
+  readonly hasNonFinite: boolean;
 }
 
 const jsonTypes: Readonly<Record<PrimitiveType, string>> = {
@@ -67,6 +69,8 @@ function shapeOf(schema: Schema, options: JsonSchemaOptions): object {
       additionalProperties: options.isOpen && undefined,
     };
   }
+  if (options.hasNonFinite && jsonTypes[type] === 'number')
+    return { type: ['number', 'string'], pattern: '^(NaN|-?Infinity)$', 'connect.type': type };
   const isNumber = options.isNumeric && schema.name === logicalNames.decimal;
   return { type: isNumber ? 'number' : jsonTypes[type], 'connect.type': jsonTypes[type] === type ? undefined : type };
 }
@@ -86,8 +90,9 @@ function schemaOf(node: unknown, outer: readonly unknown[]): Schema {
     if (outer.includes(target)) throw new Unmappable();
     return schemaOf(target, [...outer, target]);
   }
+  const isUnion = Array.isArray(type) && !(type.includes('string') && String(node['connect.type']).startsWith('float'));
   const choices: unknown =
-    oneOf ?? anyOf ?? (Array.isArray(type) ? type.map((one: unknown) => ({ ...node, type: one })) : undefined);
+    oneOf ?? anyOf ?? (isUnion ? type.map((one: unknown) => ({ ...node, type: one })) : undefined);
   if (Array.isArray(choices)) {
     const present = choices.filter((one) => !isStruct(one) || one['type'] !== 'null');
     if (present.length !== 1) throw new Unmappable();

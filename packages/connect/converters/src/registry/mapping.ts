@@ -77,6 +77,8 @@ export const entrySchemaOf = (keys: Schema, values: Schema, name: string): Schem
 /** A name that Avro and Protobuf allow. */
 export const identifierOf = (name: string): string => name.replace(/\W/g, '_').replace(/^(?=\d|$)/, '_');
 
+export const fullNameOf = (name: string): string => name.split('.').map(identifierOf).join('.');
+
 /** Adds a number if `taken` has the name, and adds the result to it. `fold` makes names equal that must not meet. */
 export function unusedName(name: string, taken: Set<string>, fold: (name: string) => string = String): string {
   let result = name;

@@ -105,6 +105,12 @@ export const registryConverters: readonly ConverterPlugin[] = [
         default: 'base64',
         doc: 'How decimals are written.',
       },
+      'nonfinite.format': {
+        type: 'enum',
+        allowed: ['refuse', 'string'],
+        default: 'refuse',
+        doc: 'JSON has no `NaN` and no infinite numbers. With `string`, they are written as text, and the schema allows that for each floating-point field.',
+      },
       'object.additional.properties': {
         type: 'boolean',
         default: false,
@@ -112,10 +118,16 @@ export const registryConverters: readonly ConverterPlugin[] = [
       },
     },
     validate: (config) => validate(config),
+    check: async (config, context) => {
+      const message = 'Writing a NaN or an infinite number will fail, unless nonfinite.format is string.';
+      const foretells = !context.isKey && config['nonfinite.format'] === 'refuse';
+      return [...(await common.check(config, context)), ...(foretells ? [{ level: 'ok', message } as const] : [])];
+    },
     fixed: { ...common.fixed, 'replace.null.with.default': ['false'] },
     create: async (config, context) => {
       const options = {
         isNumeric: config['decimal.format'] === 'numeric',
+        hasNonFinite: config['nonfinite.format'] === 'string',
         isOpen: config['object.additional.properties'],
       };
       return (await import('./converter.ts')).registryConverter(

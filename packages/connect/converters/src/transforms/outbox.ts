@@ -1,4 +1,6 @@
 /** Debezium's `EventRouter`: turns the rows that an application inserts into an outbox table into messages. */
+
+import { unmarkedJson } from '@ottla/base';
 import {
   type ConfigProblem,
   type ConnectRecord,
@@ -12,8 +14,10 @@ import {
   type TransformPlugin,
   warn,
 } from '@ottla/connect';
-import { bySchema, isStruct } from '../data.ts';
+import { bySchema, isStruct, schemaPool } from '../data.ts';
 import { parseData } from '../json/parse.ts';
+import { writeData } from '../json/write.ts';
+import { parseDocument, typedDocument } from './documents.ts';
 import { fieldOf, pairsOf } from './part.ts';
 import { replacing } from './routing.ts';
 
@@ -23,33 +27,46 @@ const places = ['header', 'envelope', 'partition'];
 
 export const outbox: TransformPlugin = defineTransform({
   name: 'outbox',
-  classNames: ['io.debezium.transforms.outbox.EventRouter'],
-  doc: 'Turns each row that is inserted into an outbox table into a message. Deletes are dropped, and other records pass.',
+  classNames: [
+    'io.debezium.transforms.outbox.EventRouter',
+    'io.debezium.connector.mongodb.transforms.outbox.MongoEventRouter',
+  ],
+  doc: 'Turns each row that is inserted into an outbox table, or each document of an outbox collection, into a message. Deletes are dropped, and other records pass.',
   settings: {
-    'table.field.event.id': column('id', 'The column for the header `id`.'),
+    'table.field.event.id': {
+      type: 'string',
+      aliases: ['collection.field.event.id'],
+      doc: 'The column for the header `id`. Default: `id`, or `_id` of a document.',
+    },
     'table.field.event.key': {
       ...column('aggregateid', 'The column for the key.'),
-      aliases: ['table.field.event.payload.id'],
+      aliases: ['table.field.event.payload.id', 'collection.field.event.key'],
     },
-    'table.field.event.payload': column('payload', 'The column for the value.'),
+    'table.field.event.payload': {
+      ...column('payload', 'The column for the value.'),
+      aliases: ['collection.field.event.payload'],
+    },
     'table.field.event.timestamp': {
       type: 'string',
+      aliases: ['collection.field.event.timestamp'],
       doc: 'The column for the timestamp. Default: the time of the event.',
     },
     'table.fields.additional.placement': {
       type: 'list',
+      aliases: ['collection.fields.additional.placement'],
       doc: 'Further columns, as `COLUMN:PLACE` or `COLUMN:PLACE:NAME`. The place is `header`, `partition`, or `envelope` for a field beside `payload`.',
     },
     'table.expand.json.payload': {
       type: 'boolean',
       default: false,
-      doc: 'Parses the payload as JSON. The value then has no schema.',
+      aliases: ['collection.expand.json.payload'],
+      doc: 'Parses a payload of text as JSON. The value then has no schema. Without it, a payload that is a document becomes JSON text.',
     },
     'table.op.invalid.behavior': {
       type: 'enum',
       allowed: ['warn', 'error', 'fatal'],
       default: 'warn',
-      aliases: ['debezium.op.invalid.behavior'],
+      aliases: ['debezium.op.invalid.behavior', 'collection.op.invalid.behavior'],
       doc: 'An update of a row is dropped with a warning. With `fatal`, it is a bad record.',
     },
     'route.by.field': column('aggregatetype', 'The column that chooses the topic.'),
@@ -110,21 +127,33 @@ export const outbox: TransformPlugin = defineTransform({
         value: { payload: payload.value, ...Object.fromEntries(entries) },
       };
     };
+    const pooled = schemaPool();
+    const rowOfDocument = (text: string): SchemaAndValue => {
+      const document = parseDocument(text);
+      const payload = document[payloadName];
+      if (isStruct(payload) && !config['table.expand.json.payload'])
+        document[payloadName] = writeData(unmarkedJson(payload));
+      const { schema, value } = typedDocument(document, undefined, true);
+      return { schema: pooled(schema), value };
+    };
     return (record): ConnectRecord | null => {
       const event = record.value ?? null;
       if (event === null) return null;
       if (!isStruct(event) || typeof event['op'] !== 'string' || !('source' in event)) return record;
-      const row = event['after'];
       if (event['op'] === 'u') {
         const message = `A row of ${record.topic} was updated. An outbox takes only inserts, so the update is not published.`;
         if (config['table.op.invalid.behavior'] === 'fatal') throw new DataError(message);
         warn(context, message);
       }
+      const after = event['after'];
+      const isDocument = typeof after === 'string';
+      const { schema: rowSchema, value: row } = isDocument
+        ? rowOfDocument(after)
+        : { schema: record.valueSchema && fieldOf(record.valueSchema, 'after').schema, value: after };
       if (event['op'] === 'u' || !isStruct(row)) return null;
-      const rowSchema = record.valueSchema && fieldOf(record.valueSchema, 'after').schema;
       const cell = (name: string): SchemaAndValue => cellOf(row, rowSchema, name);
       const headers: Header[] = [
-        { from: config['table.field.event.id'], name: 'id' },
+        { from: config['table.field.event.id'] ?? (isDocument ? '_id' : 'id'), name: 'id' },
         ...placed.filter(({ place }) => place === 'header'),
       ].map(({ from, name }) => ({ name, ...cell(from) }));
       const [key, value, route] = [

@@ -17,6 +17,7 @@ import {
 import { isStruct, mismatch } from '../data.ts';
 
 export const kafkaPackage = 'org.apache.kafka.connect.transforms';
+export const commonPackage = 'com.github.jcustenborder.kafka.connect.transform.common';
 
 /** Here a default never replaces a null. */
 export const keepsNulls: Readonly<Record<string, readonly string[]>> = { 'replace.null.with.default': ['false'] };

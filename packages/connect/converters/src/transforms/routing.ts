@@ -12,7 +12,7 @@ import {
 import type { RE2JS } from 're2js';
 import { bySchema, isStruct, remember } from '../data.ts';
 import { formatterOf, patternProblems } from './date-format.ts';
-import { fieldsOf, kafkaPackage, withFields } from './part.ts';
+import { commonPackage, fieldsOf, kafkaPackage, withFields } from './part.ts';
 
 export const regexRouter: TransformPlugin = defineTransform({
   name: 'regex-router',
@@ -103,6 +103,35 @@ export const timestampRouter: TransformPlugin = defineTransform({
   },
 });
 
+const cases = ['LOWER_HYPHEN', 'LOWER_UNDERSCORE', 'LOWER_CAMEL', 'UPPER_CAMEL', 'UPPER_UNDERSCORE'] as const;
+
+export const changeTopicCase: TransformPlugin = defineTransform({
+  name: 'change-topic-case',
+  classNames: [`${commonPackage}.ChangeTopicCase`],
+  doc: 'Joins the words of the topic in another way, for example `order-items` as `OrderItems`.',
+  settings: {
+    from: { type: 'enum', allowed: cases, required: true, doc: 'How the words are joined now.' },
+    to: { type: 'enum', allowed: cases, required: true, doc: 'How they are joined afterwards.' },
+  },
+  create: ({ from, to }) => {
+    const separatorOf = (form: string): string => (form.endsWith('CAMEL') ? '' : form.endsWith('HYPHEN') ? '-' : '_');
+    const wordOf = (word: string, index: number): string => {
+      if (to === 'UPPER_UNDERSCORE') return word.toUpperCase();
+      const isCapital = to === 'UPPER_CAMEL' || (to === 'LOWER_CAMEL' && index > 0);
+      return isCapital ? word.charAt(0).toUpperCase() + word.slice(1).toLowerCase() : word.toLowerCase();
+    };
+    const topicOf = byTopic((topic) =>
+      from === to
+        ? topic
+        : topic
+            .split(separatorOf(from) || /(?=[A-Z])/)
+            .map(wordOf)
+            .join(separatorOf(to)),
+    );
+    return (record) => ({ ...record, topic: topicOf(record.topic) });
+  },
+});
+
 export const filter: TransformPlugin = defineTransform({
   name: 'filter',
   classNames: [`${kafkaPackage}.Filter`],
@@ -167,7 +196,7 @@ export async function replacing(
 }
 
 /** RE2 takes linear time, so a pattern cannot stop the other tasks of a worker. */
-async function compiled(setting: string, source: string): Promise<RE2JS> {
+export async function compiled(setting: string, source: string): Promise<RE2JS> {
   const { RE2JS: engine } = await import('re2js');
   try {
     return engine.compile(source);

@@ -1,0 +1,45 @@
+/** Confluent's `Filter`, which looks at the fields of a record. */
+import { DataError, defineTransform, type TransformPlugin } from '@ottla/connect';
+import { conditionOf } from './condition.ts';
+
+const className = 'io.confluent.connect.transforms.Filter';
+
+export const filterBy: TransformPlugin = defineTransform({
+  name: 'filter-by',
+  classNames: [`${className}$Key`, `${className}$Value`],
+  presets: { [`${className}$Key`]: { part: 'key' } },
+  doc: 'Keeps or drops records by a condition on their fields. Tombstones pass.',
+  settings: {
+    'filter.condition': {
+      type: 'string',
+      required: true,
+      doc: "A filter of JSONPath without wildcards, indexes and functions, such as `$[?(@.total < 42 && @.state in ['paid', 'sent'])]`. `=~ /REGEX/` matches a whole text.",
+    },
+    'filter.type': {
+      type: 'enum',
+      allowed: ['include', 'exclude'],
+      required: true,
+      doc: 'Whether the matching records are kept or dropped.',
+    },
+    'missing.or.null.behavior': {
+      type: 'enum',
+      allowed: ['fail', 'include', 'exclude'],
+      default: 'fail',
+      doc: 'What happens to a record if the result depends on a field that is missing or null.',
+    },
+    part: { type: 'enum', allowed: ['key', 'value'], default: 'value', doc: 'The part of the record to look at.' },
+  },
+  create: async (config) => {
+    const condition = await conditionOf(config['filter.condition']);
+    const { 'filter.type': type, 'missing.or.null.behavior': fallback, part } = config;
+    return (record) => {
+      if (part === 'value' && (record.value ?? null) === null) return record;
+      const matches = condition(record[part] ?? null);
+      if (matches === undefined && fallback === 'fail')
+        throw new DataError(
+          'a field of filter.condition is missing or null; set missing.or.null.behavior to include or exclude',
+        );
+      return (matches === undefined ? fallback === 'include' : matches === (type === 'include')) ? record : null;
+    };
+  },
+});
