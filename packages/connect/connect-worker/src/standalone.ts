@@ -61,7 +61,7 @@ export async function checkConnector(config: RawConfig, options: ConnectOptions)
 async function prepare(runtime: Runtime, pipelines: readonly Pipeline[], options: RunOptions): Promise<void> {
   await runtime.admin.describeCluster();
   for (const pipeline of pipelines) {
-    const findings = await checkPipeline(runtime, pipeline);
+    const findings = await checkPipeline(runtime, pipeline, { isStart: true, isReset: options.resetOffsets === true });
     // A change source logs its findings itself at each start.
     const isLogged = pipeline.plugin.kind === 'source' && pipeline.plugin.takesSnapshots === true;
     for (const { level, message } of findings)

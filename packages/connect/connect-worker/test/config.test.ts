@@ -1,12 +1,12 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defineSink, type RawConfig } from '@ottla/connect';
+import { defineSink, defineTransform, type RawConfig } from '@ottla/connect';
 import { afterAll, expect, test } from 'vitest';
 import { assignTasks } from '../src/cluster/assignment.ts';
 import { readConnectorFile } from '../src/config/config-file.ts';
 import { masked, unmasked } from '../src/config/masking.ts';
-import { pipelineOf, planPipeline } from '../src/config/pipeline.ts';
+import { pipelineOf, planPipeline, topicSettingsOf } from '../src/config/pipeline.ts';
 import { PluginTable } from '../src/config/plugins.ts';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'ottla-connect-')));
@@ -172,4 +172,33 @@ test('the keys of Debezium 1 are taken, and a real key that is missing is not ca
     'snapshot.delay.ms is not supported. It is a setting of Debezium that Ottla lacks.',
   );
   expect(problems({ 'value.converter': 'io.debezium.converters.CloudEventsConverter' })).not.toMatch(/spelling|mean/);
+});
+
+test("a program's own plug-in takes the place of a built-in one with its name or class", () => {
+  const className = 'io.debezium.transforms.ByLogicalTableRouter';
+  const own = ['outbox', 'shards'].map((name) =>
+    defineTransform({ name, doc: 'Drops records.', classNames: [className], settings: {}, create: () => () => null }),
+  );
+  const table = new PluginTable(own);
+
+  expect(['outbox', className].map((name) => table.find(name, ['transform'])?.plugin)).toEqual([own[0], own[0]]);
+  expect(() => new PluginTable([...own, ...own])).toThrow('Two plug-ins are named outbox');
+});
+
+test('the first group that matches gives a new topic its settings', () => {
+  const group = (name: string, config: object): object =>
+    Object.fromEntries(Object.entries(config).map(([key, value]) => [`topic.creation.${name}.${key}`, value]));
+  const config = {
+    ...{ ...base, 'topic.creation.groups': 'logs,all' },
+    ...group('default', { partitions: '5', 'cleanup.policy': 'compact' }),
+    ...group('logs', { include: 'a\\.log.*, b', exclude: '.*old', 'retention.ms': '9' }),
+    ...group('all', { include: 'a.*', partitions: '2' }),
+  };
+
+  expect(['a.logs', 'a.logs.old', 'bb'].map((topic) => topicSettingsOf(pipelineOf(config, scope), topic))).toEqual([
+    { partitions: '5', 'retention.ms': '9' },
+    { partitions: '2' },
+    { partitions: '5', 'cleanup.policy': 'compact' },
+  ]);
+  expect(() => pipelineOf({ ...config, 'topic.creation.groups': 'logs' }, scope)).toThrow('add its group');
 });

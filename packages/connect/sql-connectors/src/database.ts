@@ -1,9 +1,12 @@
 /** What the core needs of a database. `postgres/` and `mysql/` each implement it. */
 import type { Schema } from '@ottla/connect';
-import type { Inbox } from './source/inbox.ts';
+import type { Inbox } from './inbox.ts';
 
 /** A value as the driver has it. PostgreSQL has only text. */
 export type Raw = string | number | Uint8Array | null;
+
+/** Turns the value of a field, which is not null, into that of a column. */
+export type Encode = (value: unknown) => Exclude<Raw, null>;
 
 export interface Address {
   readonly system: 'postgres' | 'mysql';
@@ -50,6 +53,8 @@ export interface Column {
   readonly isGenerated: boolean;
   /** In the catalog, for a date or a timestamp: the milliseconds between two of its values, at least 1. */
   readonly tickMs?: number;
+  /** For text with a limit, the most characters. */
+  readonly length?: number | undefined;
 }
 
 export interface TableName {

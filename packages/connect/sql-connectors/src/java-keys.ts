@@ -11,7 +11,7 @@ export const debeziumKeys: Readonly<Record<string, string>> = lacking(
   event.processing.failure.handling.mode event.deserialization.failure.handling.mode event.converting.failure.handling.mode
   inconsistent.schema.handling.mode flush.lsn.source gtid.source.* gtid.new.channel.position heartbeat.topics.prefix
   hstore.handling.mode include.query include.schema.comments include.unknown.datatypes incremental.snapshot.*
-  message.prefix.* money.fraction.digits notification.* openlineage.* read.only replica.identity.autoset.values
+  message.prefix.* money.fraction.digits notification.* offset.flush.* openlineage.* read.only replica.identity.autoset.values
   sanitize.field.names schema.refresh.mode skip.messages.without.change slot.stream.params snapshot.delay.ms
   snapshot.include.collection.list snapshot.isolation.mode snapshot.lock.timeout.ms snapshot.locking.mode* snapshot.mode.*
   snapshot.query.mode* snapshot.select.statement.overrides* snapshot.tables.order.by.row.count source.struct.version

@@ -50,3 +50,7 @@ export const chunkPauseMs = 20;
 export const heartbeatsPerCheck = 12;
 /** A chunk of PostgreSQL waits until this many of the last published transactions are visible. */
 export const recentTransactionsMax = 1_000;
+/** A source remembers the names of this many dropped columns of a table, to notice that one comes back. */
+export const droppedColumnsMax = 100;
+/** One query asks MySQL for the text of values with at most this size together. A larger value gets a query of its own. */
+export const convertedBytesMax: number = 256 * 1024;

@@ -1,4 +1,5 @@
-/** Opens a connection of either driver, with TLS. Only this file reads files and uses zlib. */
+/** Opens a connection of either driver, with TLS. Only this file reads files and uses zlib and hashes. */
+import { createHash, getHashes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { inflateRawSync, inflateSync } from 'node:zlib';
 import { messageOf } from '@ottla/base';
@@ -58,4 +59,12 @@ async function tlsOptionsOf({ tls, caFile, certificateFile, keyFile }: Address):
 
 export function inflate(bytes: Uint8Array, isRaw: boolean): Buffer {
   return isRaw ? inflateRawSync(bytes) : inflateSync(bytes);
+}
+
+export function hasDigest(algorithm: string): boolean {
+  return getHashes().includes(algorithm);
+}
+
+export function hexDigestOf(algorithm: string, bytes: Uint8Array): string {
+  return createHash(algorithm).update(bytes).digest('hex');
 }

@@ -60,7 +60,6 @@ const debezium = {
     ...debeziumKeys,
     'signal.*':
       'A table that is added to table.include.list is copied without a signal, and ottla connect snapshot copies one again.',
-    'column.mask.hash.*': 'Use column.mask.with.N.chars, or leave the column out.',
     'heartbeat.action.query': 'The position also moves while the captured tables are quiet.',
   },
 };

@@ -46,7 +46,7 @@ export const urlSettings = {
     type: 'string',
     default: 'UTC',
     aliases: ['use.time.zone', 'database.time_zone'],
-    doc: 'The zone of timestamp columns that have none, such as `Europe/Berlin`. Records have UTC.',
+    doc: 'The zone of timestamp columns that have none, such as `Europe/Berlin`. Records have UTC. When summer time ends, a column cannot tell the two passes of the repeated hour apart, and both count as the same one.',
   },
 } as const;
 
@@ -81,7 +81,7 @@ export const changeSettings = {
     type: 'string',
     required: true,
     aliases: ['database.server.name'],
-    doc: 'The events of a table go to the topic `PREFIX.SCHEMA.TABLE`. No other connector may have the same prefix and tables.',
+    doc: 'The events of a table go to the topic `PREFIX.SCHEMA.TABLE`.',
   },
   'topic.name.adjustment.mode': {
     type: 'enum',
@@ -123,6 +123,10 @@ export const changeSettings = {
     type: 'map',
     doc: '`column.mask.with.N.chars` has regular expressions for columns of text whose values become N asterisks.',
   },
+  'column.mask.hash': {
+    type: 'map',
+    doc: "`column.mask.hash.v2.SHA-256.with.salt.SALT` has regular expressions for columns of text whose values become their hash, cut to the column's length. Without `v2.`, it is Debezium's first form. The salt is visible wherever the config is.",
+  },
   'column.truncate.to': {
     type: 'map',
     doc: '`column.truncate.to.N.chars` has regular expressions for columns of text that are cut to N characters.',
@@ -146,7 +150,13 @@ export const changeSettings = {
       'recovery',
       'schema_only_recovery',
     ],
-    doc: '`initial` and `exported` copy each table once, also one that is included later. `initial_only` then ends. `when_needed` copies again if a start finds its place in the log gone, and `always` at each start. The others read only changes.',
+    doc: '`initial` and `exported` copy each table once, also one that is included later. `initial_only` then ends. `when_needed` copies again if a start finds that the slot or the file with its position is gone, and `always` at each start. The others read only changes.',
+  },
+  'snapshot.vanished.keys': {
+    type: 'enum',
+    default: 'warn',
+    allowed: ['warn', 'delete'],
+    doc: 'What a snapshot at a start does if the topic already has keys that the table lacks. `delete` publishes a delete event for each. Choose it only if nobody else writes the topic.',
   },
   'include.schema.changes': {
     type: 'boolean',
@@ -190,7 +200,7 @@ export const pollingSettings = {
     type: 'enum',
     default: 'none',
     allowed: ['none', 'precision_only', 'best_fit', 'best_fit_eager_double'],
-    doc: "PostgreSQL's `numeric` of up to 18 digits becomes an integer if it has no fraction. Otherwise `best_fit` makes it a `float64`, and the last value does so for any length.",
+    doc: "PostgreSQL's `numeric` of up to 18 digits becomes an integer if it has no fraction. Otherwise `best_fit` makes it a `float64`, and the last value does so for any length. As with Confluent's connector, MySQL's `DECIMAL` does not change.",
   },
   'table.exclude.list': {
     type: 'list',
@@ -314,5 +324,5 @@ export type ServerConfig = ConfigOf<typeof serverSettings & typeof tlsFileSettin
 export type UrlConfig = ConfigOf<typeof urlSettings & typeof tlsFileSettings>;
 export type TypeConfig = ConfigOf<typeof typeSettings>;
 export type ChangeConfig = ConfigOf<typeof changeSettings>;
-export type PollingConfig = ConfigOf<typeof pollingSettings & Pick<typeof urlSettings, 'db.timezone'>>;
+export type PollingConfig = TypeConfig & ConfigOf<typeof pollingSettings & Pick<typeof urlSettings, 'db.timezone'>>;
 export type SinkConfig = ConfigOf<typeof sinkSettings & Pick<typeof urlSettings, 'db.timezone'>>;

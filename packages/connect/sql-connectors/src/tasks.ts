@@ -1,6 +1,8 @@
 /** Joins each core with its database. The plug-ins load this file, and with it the drivers, on first use. */
+
 import { murmur2 } from '@ottla/base';
 import {
+  type CheckContext,
   type Finding,
   type OffsetScope,
   type PluginContext,
@@ -30,6 +32,7 @@ import { ChangeSource, type SourceParts } from './source/change-source.ts';
 import { Filter } from './source/filter.ts';
 import { checkNames } from './source/names-check.ts';
 import { checkPolling, PollingSource } from './source/polling-source.ts';
+import { eased, type Refusal } from './source/refusals.ts';
 
 type LogConfig = ServerConfig & TypeConfig & ChangeConfig & { readonly 'database.port': number };
 type MySqlConfig = LogConfig & { readonly 'database.server.id': number | undefined };
@@ -53,8 +56,8 @@ export async function startPostgres(
   return ChangeSource.start(config, { ...(await postgresParts(config, context, isScoped)), context });
 }
 
-export async function checkPostgres(config: PostgresConfig, context: PluginContext): Promise<Finding[]> {
-  const findings = await checkLog(await postgresParts(config, context));
+export async function checkPostgres(config: PostgresConfig, context: CheckContext): Promise<Finding[]> {
+  const findings = await checkLog(await postgresParts(config, context), context);
   // The server may have no free WAL sender.
   if (config['snapshot.mode'] !== 'initial_only' && findings.every(({ level }) => level !== 'error'))
     await (await openPostgres(config, context, true)).close();
@@ -65,23 +68,17 @@ export async function startMySql(config: MySqlConfig, context: SourceContext): P
   return ChangeSource.start(config, { ...(await mysqlParts(config, context)), context });
 }
 
-export async function checkMySql(config: MySqlConfig, context: PluginContext): Promise<Finding[]> {
-  return checkLog(await mysqlParts(config, context));
+export async function checkMySql(config: MySqlConfig, context: CheckContext): Promise<Finding[]> {
+  return checkLog(await mysqlParts(config, context), context);
 }
 
-export async function startPolling(
-  config: UrlConfig & TypeConfig & PollingConfig,
-  context: SourceContext,
-): Promise<SourceTask> {
+export async function startPolling(config: UrlConfig & PollingConfig, context: SourceContext): Promise<SourceTask> {
   return new PollingSource(config, await openUrl(config, config, context), context);
 }
 
-export async function checkPolled(
-  config: UrlConfig & TypeConfig & PollingConfig,
-  context: PluginContext,
-): Promise<Finding[]> {
+export async function checkPolled(config: UrlConfig & PollingConfig, context: CheckContext): Promise<Finding[]> {
   const database = await openUrl(config, config, context);
-  return checked(database, () => checkPolling(config, database));
+  return checked(database, context, () => checkPolling(config, database));
 }
 
 export async function startSink(config: UrlConfig & SinkConfig, context: SinkContext): Promise<SinkTask> {
@@ -97,7 +94,7 @@ export async function startSink(config: UrlConfig & SinkConfig, context: SinkCon
 
 export async function checkTarget(config: UrlConfig & SinkConfig, context: PluginContext): Promise<Finding[]> {
   const writer = await openWriter(config, context);
-  return checked(writer.database, () => checkSink(config, writer));
+  return checked(writer.database, context, () => checkSink(config, writer));
 }
 
 export async function compareTarget(config: UrlConfig & SinkConfig, context: PluginContext): Promise<SinkComparison> {
@@ -118,11 +115,13 @@ export async function alterSinkOffsets(
   }
 }
 
-async function checked(database: Database, check: () => Promise<Finding[]>): Promise<Finding[]> {
+async function checked(database: Database, context: CheckContext, check: () => Promise<Refusal[]>): Promise<Finding[]> {
   try {
+    const findings = await check();
+    const positions = findings.some(({ tables }) => tables !== undefined) ? await context.storedPositions?.() : [];
     return [
       { level: 'ok', message: `Connected to ${database.product} as ${database.address.user}.` },
-      ...(await check()),
+      ...eased(findings, positions ?? []),
     ];
   } finally {
     await database.close();
@@ -149,8 +148,8 @@ async function mysqlParts(config: MySqlConfig, context: PluginContext): Promise<
   return { filter, log, encoderOf: writer.encoderOf.bind(writer) };
 }
 
-function checkLog({ log, filter }: LogParts): Promise<Finding[]> {
-  return checked(log.database, async () => [
+function checkLog({ log, filter }: LogParts, context: CheckContext): Promise<Finding[]> {
+  return checked(log.database, context, async () => [
     ...((await log.check()) ?? []),
     ...(await checkNames(log.database, filter)),
   ]);
@@ -174,6 +173,7 @@ function namesOf(config: PostgresConfig, { connector }: PluginContext): Names {
     publication: config['publication.name'] ?? own,
     autocreate,
     failover: config['slot.failover'],
+    recopies: config['snapshot.mode'] === 'when_needed',
   };
 }
 

@@ -1,5 +1,5 @@
 /** Workers on a node in memory: the REST API, warnings, takeover and fencing. */
-import { type ConnectOptions, runConnectors, startWorker, type Worker } from '@ottla/connect-worker';
+import { type ConnectOptions, checkConnector, runConnectors, startWorker, type Worker } from '@ottla/connect-worker';
 import { Consumer } from '@ottla/consumer';
 import { type Cluster, startCluster } from '@ottla/node';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -135,4 +135,19 @@ test('a second run of a source fences the first, which can commit nothing more',
     stopping.abort();
     await second;
   }
+}, 60_000);
+
+test('check names a registry that cannot be used, and the advised address mends it', async () => {
+  const findingsWith = (more: object): Promise<unknown> =>
+    checkConnector({ name: 'a', ...configOf('checked'), 'value.converter': 'avro', ...more }, optionsOf('check'));
+  const url = `http://127.0.0.1:${cluster.nodes[0]?.ports.http}`;
+
+  expect(await findingsWith({ 'value.converter.schema.registry.url': `${url}/wrong` })).toContainEqual({
+    level: 'error',
+    message: expect.stringMatching(/cannot be used.*Check schema\.registry\.url/),
+  });
+  expect(await findingsWith({ 'value.converter.schema.registry.url': url })).toContainEqual({
+    level: 'ok',
+    message: 'The schema registry responds.',
+  });
 }, 60_000);

@@ -74,6 +74,10 @@ const settings = {
     type: 'map',
     doc: 'For the topics that a source creates: `partitions`, `replication.factor`, and topic configs such as `cleanup.policy`.',
   },
+  'topic.creation.groups': {
+    type: 'list',
+    doc: 'Names of groups of topics with other settings. Each has the regular expressions `topic.creation.NAME.include` and optionally `exclude`, and keys like those of `default`. The first group that matches counts. It takes only `partitions` and `replication.factor` from `default`.',
+  },
   topics: { type: 'list', doc: 'The topics that a sink reads.' },
   'topics.regex': { type: 'string', doc: 'Instead of `topics`: a pattern for their whole names.' },
   'consumer.override.group.id': {
@@ -122,7 +126,7 @@ export const common: Configurable<typeof settings> = {
   ],
   fixed: { 'transaction.boundary': ['poll', 'interval'], 'topic.creation.enable': ['true'] },
   unsupported: {
-    'topic.creation.*': 'Use topic.creation.default.*, or create the topics first.',
+    'topic.creation.*': 'Use topic.creation.default.*, or add its group to topic.creation.groups.',
     'offsets.storage.topic': 'Each source has its own topic of positions.',
     'offset.storage': 'It belongs to the embedded engine of Debezium. Each source has its own topic of positions.',
     'offset.storage.file.filename': 'It belongs to a standalone worker. Each source has its own topic of positions.',

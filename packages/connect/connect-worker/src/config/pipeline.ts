@@ -41,8 +41,17 @@ export interface Pipeline extends Part<'source' | 'sink'> {
   readonly value: Part<'converter'>;
   readonly header: Part<'converter'> | undefined;
   readonly steps: readonly Step[];
+  readonly topicGroups: readonly TopicGroup[];
   readonly scrubber: Scrubber;
 }
+
+/** Topics that a source creates with other settings than the default ones. */
+interface TopicGroup {
+  has(topic: string): boolean;
+  readonly settings: RawConfig;
+}
+
+const topicCounts = ['partitions', 'replication.factor'];
 
 /** Throws a `ConnectConfigError` with all problems. */
 export function pipelineOf(raw: RawConfig, scope: ConfigScope): Pipeline {
@@ -102,6 +111,9 @@ class PipelineParser {
       : this.#converter('header');
     const predicates = new Map(this.#names('predicates').map((name) => [name, this.#listed('predicate', name, [])]));
     const steps = this.#names('transforms').flatMap((name) => this.#step(name, predicates) ?? []);
+    const topicGroups = this.#names('topic.creation.groups').flatMap((name) =>
+      name === 'default' ? [] : this.#topicGroup(name),
+    );
     const rest = this.#entries(
       (one) => isCommonKey(one, kind) && !this.#prefixes.some((prefix) => one.startsWith(prefix)),
     );
@@ -112,13 +124,28 @@ class PipelineParser {
     const tasksMax = config['tasks.max'];
     const wanted = connector.plugin.taskCount?.(connector.config, tasksMax) ?? (kind === 'sink' ? tasksMax : 1);
     const taskCount = Math.max(1, Math.min(wanted, tasksMax));
-    return { ...connector, name: config.name, common: config, taskCount, key, value, header, steps };
+    return { ...connector, name: config.name, common: config, taskCount, key, value, header, steps, topicGroups };
   }
 
   #converter(part: string, fallback?: string): Part<'converter'> | undefined {
     const prefix = `${part}.converter.`;
     this.#prefixes.push(prefix);
     return this.#part(`${part}.converter`, ['converter'], { raw: withoutPrefix(this.#raw, prefix), prefix, fallback });
+  }
+
+  #topicGroup(name: string): TopicGroup {
+    const prefix = `topic.creation.${name}.`;
+    this.#prefixes.push(prefix);
+    const { include = '', exclude = '', ...settings } = withoutPrefix(this.#raw, prefix);
+    const [included, excluded] = Object.entries({ include, exclude }).map(([key, list]) => {
+      const pattern = patternOf(`^(?:${list.trim().replace(/\s*,\s*/g, '|')})$`);
+      if (pattern === undefined) this.#problem(prefix + key, 'is no list of regular expressions.');
+      return pattern;
+    });
+    if (include === '') this.#problem(`${prefix}include`, 'is required.');
+    for (const key of topicCounts)
+      if (!isCount(settings[key])) this.#problem(prefix + key, 'must be a positive number, or -1.');
+    return { has: (topic) => included?.test(topic) === true && excluded?.test(topic) !== true, settings };
   }
 
   #step(name: string, predicates: ReadonlyMap<string, Part<'predicate'> | undefined>): Step | undefined {
@@ -185,7 +212,6 @@ function explainUnlisted(problem: ConfigProblem): ConfigProblem {
 function commonProblems(config: CommonConfig, kind: 'source' | 'sink'): ConfigProblem[] {
   const { name, topics, 'topics.regex': regex = '', 'errors.deadletterqueue.topic.name': letters = '' } = config;
   const pattern = patternOf(regex);
-  const isWhole = (key: string): boolean => /^(-1|[1-9]\d{0,5})$/.test(config['topic.creation.default'][key] ?? '1');
   const rules: [isBroken: boolean, setting: string, predicate: string][] = [
     [
       name.length > connectorNameCharsMax || /[\p{Cc}\p{Cs}]|^\s|\s$|^\.\.?$/u.test(name),
@@ -207,8 +233,8 @@ function commonProblems(config: CommonConfig, kind: 'source' | 'sink'): ConfigPr
       'errors.tolerance',
       'must be "all" for a dead-letter topic.',
     ],
-    ...['partitions', 'replication.factor'].map((key): [boolean, string, string] => [
-      !isWhole(key),
+    ...topicCounts.map((key): [boolean, string, string] => [
+      !isCount(config['topic.creation.default'][key]),
       `topic.creation.default.${key}`,
       'must be a positive number, or -1.',
     ]),
@@ -216,6 +242,20 @@ function commonProblems(config: CommonConfig, kind: 'source' | 'sink'): ConfigPr
   return rules
     .filter(([isBroken]) => isBroken)
     .map(([, setting, text]) => ({ setting, message: `${setting} ${text}` }));
+}
+
+function isCount(text = '1'): boolean {
+  return /^(-1|[1-9]\d{0,5})$/.test(text);
+}
+
+/** The settings with which a source creates this topic. */
+export function topicSettingsOf({ common: config, topicGroups }: Pipeline, topic: string): RawConfig {
+  const [usual, group] = [config['topic.creation.default'], topicGroups.find((one) => one.has(topic))];
+  if (group === undefined) return usual;
+  return {
+    ...Object.fromEntries(Object.entries(usual).filter(([key]) => topicCounts.includes(key))),
+    ...group.settings,
+  };
 }
 
 export function isTopicName(name: string): boolean {

@@ -16,12 +16,18 @@ export const pluginKinds: readonly Plugin['kind'][] = ['source', 'sink', 'conver
 
 export class PluginTable {
   readonly all: readonly Plugin[];
+  readonly #added: readonly Plugin[];
 
+  /** An added plug-in takes the place of a built-in one with its name or class, so that a new built-in one breaks no program. */
   constructor(added: readonly Plugin[]) {
-    this.all = [...connectorPlugins, ...sqlPlugins, ...converterPlugins, ...added];
-    for (const { name, kind } of added)
-      if (this.all.filter((other) => other.name === name && other.kind === kind).length > 1)
-        throw new ConnectConfigError(`Two plug-ins are named ${name}. Rename one, or load it once.`);
+    const namesakes = ({ name, kind }: Plugin): Plugin[] =>
+      added.filter((one) => one.name === name && one.kind === kind);
+    const builtIn = [...connectorPlugins, ...sqlPlugins, ...converterPlugins];
+    this.all = [...builtIn.filter((one) => namesakes(one).length === 0), ...added];
+    this.#added = added;
+    for (const plugin of added)
+      if (namesakes(plugin).length > 1)
+        throw new ConnectConfigError(`Two plug-ins are named ${plugin.name}. Rename one, or load it once.`);
   }
 
   find<Kind extends Plugin['kind']>(name: string, kinds: readonly Kind[]): Found<Kind> | undefined {
@@ -29,7 +35,7 @@ export class PluginTable {
     const wanted = name.trim();
     const named = candidates.find((plugin) => plugin.name === wanted);
     if (named !== undefined) return { plugin: named, preset: {} };
-    for (const plugin of candidates) {
+    for (const plugin of [...candidates.filter((one) => this.#added.includes(one)), ...candidates]) {
       const className = plugin.classNames?.find((one) => spellingsOf(one).includes(wanted));
       if (className !== undefined) return { plugin, preset: plugin.presets?.[className] ?? {} };
     }

@@ -14,14 +14,19 @@ import { Positions } from './positions.ts';
 import { traceOf, unlessAborted } from './task-run.ts';
 import { consumerGroupOf, offsetScopeOf } from './topics.ts';
 
-/** Tests the other system. It changes nothing. */
-export async function checkPipeline(runtime: Runtime, pipeline: Pipeline): Promise<Finding[]> {
+/** Tests the other system. With `isReset`, the connector is about to lose its positions. */
+export async function checkPipeline(
+  runtime: Runtime,
+  pipeline: Pipeline,
+  { isStart = false, isReset = false }: { readonly isStart?: boolean; readonly isReset?: boolean } = {},
+): Promise<Finding[]> {
   const { plugin, config, scrubber } = pipeline;
+  const storedPositions = async (): Promise<SourcePosition[]> => (isReset ? [] : readOffsets(runtime, pipeline));
   try {
     const findings = await withContext(
       runtime,
       pipeline,
-      async (context) => (await plugin.check?.(config, context)) ?? [],
+      async (context) => (await plugin.check?.(config, { ...context, isStart, storedPositions })) ?? [],
     );
     return findings.map(({ level, message }) => ({ level, message: scrubber.text(message) }));
   } catch (error) {

@@ -39,11 +39,14 @@ export async function requestSnapshot(
   const context = createPluginContext({ signal: options.signal });
   try {
     const positions = new Positions(runtime, connector);
-    if (!(await positions.read(options.signal)).some(({ partition }) => 'server' in partition))
+    const stored = await positions.read(options.signal);
+    if (!stored.some(({ partition }) => 'server' in partition))
       throw new ConnectConfigError(
         `No postgres-source or mysql-source named ${connector} has run in the group ${runtime.group}.`,
       );
-    const id = String(context.clock.wallMs());
+    // The clock of an earlier request may have been ahead.
+    const earlier = stored.find(({ partition }) => partition['request'] === table)?.offset?.['id'];
+    const id = String(Math.max(context.clock.wallMs(), Number(earlier ?? 0) + 1));
     const producer = new Producer<Bytes, Bytes>({ ...runtime.client, allowAutoTopicCreation: false });
     await producer
       .sendMany([positions.recordOf({ partition: { request: table }, offset: { id } })])
@@ -114,14 +117,19 @@ export async function* publishedLike(
     (topic !== sample.topic && !sourceOf(changed?.value)) || !isDeepStrictEqual(changed?.key, sample.key);
   try {
     if ((await offsetsOf(runtime, topic, 'latest')).every(({ offset }) => offset === 0)) return;
+    const writesEvents = changed !== null && sourceOf((await stages.asReadBack(changed)).value.value) !== undefined;
     for await (const stored of new TopicReader(runtime, run.context.signal).read(topic)) {
       const records = [];
       for (const one of stored) {
         const { key, value } = await stages.convertBack(one);
-        // A transform may route several tables to one topic.
+        // The topic may also have the records of other tables, by a transform, or of other programs.
         const [source, own] = [sourceOf(value.value), sourceOf(sample.value)];
-        if (source && ['name', 'db', 'schema', 'table'].some((part) => source[part] !== own?.[part])) continue;
-        if (isHidden && value.value === null) continue;
+        const isForeign = source
+          ? ['name', 'db', 'schema', 'table'].some((part) => source[part] !== own?.[part])
+          : value.value !== null && writesEvents;
+        // The last writer of a key owns it.
+        if (isForeign && hasFieldsOf(key.value, sample)) records.push({ key: key.value, value: null });
+        if (isForeign || (isHidden && value.value === null)) continue;
         if (isHidden) throw new DataError('the transforms hide which row a record belongs to.');
         if (key.value !== null && !hasFieldsOf(key.value, sample))
           throw new DataError('the topic has keys of another form.');

@@ -13,7 +13,7 @@ import {
   sourcePartitionKey,
 } from '@ottla/connect';
 import type { Producer, Transaction } from '@ottla/producer';
-import { isTopicName } from '../config/pipeline.ts';
+import { isTopicName, topicSettingsOf } from '../config/pipeline.ts';
 import {
   deadLetterBytesMax,
   idlePauseMs,
@@ -185,9 +185,9 @@ class SourceFlow {
 
   async #addTopic(topic: string): Promise<void> {
     const { runtime, pipeline, events } = this.#parts.run.spec;
-    const { 'topic.creation.default': settings, 'producer.override.max.request.size': bytesMax } = pipeline.common;
+    const bytesMax = pipeline.common['producer.override.max.request.size'];
     const size = bytesMax > 1_048_576 ? { 'max.message.bytes': String(bytesMax + 1_024) } : {};
-    await ensureTopic(runtime.admin, topic, { ...size, ...settings });
+    await ensureTopic(runtime.admin, topic, { ...size, ...topicSettingsOf(pipeline, topic) });
     this.#topics.add(topic);
     events.usesTopic(pipeline.scrubber.text(topic));
   }

@@ -38,6 +38,8 @@ interface State {
 }
 
 export class Comparison {
+  /** Whether a column that no version has is a difference, as when compaction has left only events without a large value. */
+  needsAllColumns = false;
   readonly #spill = new Spill();
   /** By name: the time and the offset of the last `TRUNCATE`. */
   readonly #truncations = new Map<string, readonly [number, number]>();
@@ -103,7 +105,10 @@ export class Comparison {
           const state = states.get(id) ?? { row: null, version: null, isPartial: false, place: [], isMatched: false };
           states.set(id, state);
           if (side === 'table') state.row = values;
-          else advance(state, values, isPartial, place);
+          else {
+            advance(state, values, isPartial, place);
+            if (this.needsAllColumns) state.isPartial = false;
+          }
         }
     return states;
   }

@@ -21,7 +21,7 @@ import { rowOfEvent } from './event-rows.ts';
 
 export interface VerifyOptions extends ConnectOptions {
   readonly signal: AbortSignal;
-  /** How long a source may take to publish a change. Default: 10 000. */
+  /** How long a source may take to publish a change, or a sink to write one. Default: 10 000. */
   readonly waitMs?: number | undefined;
   /** Rows and records that were read. */
   progressed?(count: number): void;
@@ -32,6 +32,8 @@ export interface Verdict {
   readonly records: number;
   /** The number of keys that differ. */
   readonly count: number;
+  /** The rows, records and topics that could not be compared. Unless it is 0, `count` does not show that all is equal. */
+  readonly uncompared: number;
   /** At most `listedDifferencesMax` of them. */
   readonly differences: readonly Difference[];
   /** What was not compared, and what may explain differences. */
@@ -43,6 +45,7 @@ export async function verifyConnector(config: RawConfig, options: VerifyOptions)
   const comparison = new Comparison();
   try {
     const pipeline = pipelineOf(config, runtime);
+    comparison.needsAllColumns = pipeline.plugin.kind === 'source';
     const nothing = (): void => undefined;
     const events = { running: nothing, moved: nothing, skipped: nothing, usesTopic: nothing, warned: nothing };
     const run = new TaskRun({ runtime, pipeline, task: 0, stopping: options.signal, events });
@@ -74,7 +77,7 @@ class Verification {
   readonly #starts = new Map<string, number>();
   /** With the number of rows or records that each concerns. */
   readonly #notes = new Map<string, number>();
-  readonly #counts = { rows: 0, records: 0, newer: 0 };
+  readonly #counts = { rows: 0, records: 0, uncompared: 0 };
 
   constructor(run: TaskRun, stages: Stages, comparison: Comparison, options: VerifyOptions) {
     this.#run = run;
@@ -90,6 +93,8 @@ class Verification {
       throw new ConnectConfigError(`${plugin.name} cannot read its data for a comparison.`);
     if (spec.pipeline.steps.some((step) => step.plugin.name === 'outbox'))
       throw new ConnectConfigError('The topics of an outbox have events, and no copy of its rows.');
+    if (spec.pipeline.value.plugin.name === 'cloudevents')
+      throw new ConnectConfigError('CloudEvents cannot be compared with rows.');
     // Only the rows will tell which topics they go to.
     for (const { name } of await spec.runtime.admin.listTopics())
       this.#start(await offsetsOf(spec.runtime, name, 'latest'));
@@ -134,11 +139,9 @@ class Verification {
     const pattern = new RegExp(`^(?:${regex})$`);
     for (const { name } of await runtime.admin.listTopics())
       if (topics.includes(name) || pattern.test(name)) this.#topics.add(name);
-    for (const { partition, offset } of await readOffsets(runtime, pipeline))
-      this.#starts.set(
-        `${partition['kafka_topic'] as string}/${Number(partition['kafka_partition'])}`,
-        Number(offset?.['kafka_offset']),
-      );
+    for (const topic of topics) if (!this.#topics.has(topic)) this.#note(`The topic ${topic} does not exist.`);
+    if (topics.length + this.#topics.size === 0) this.#note('No topic matches topics.regex.');
+    const behind = await this.#untilWritten();
     const target = await plugin.compare(pipeline.config, this.#run.context);
     this.#run.defer(() => target.close());
     const rowOf = async (stored: StoredRecord): Promise<ComparedRow | undefined> => {
@@ -147,7 +150,6 @@ class Verification {
     };
     // The records name the tables. The second reading finds what the sink has written during the scan.
     await this.#readTopics(rowOf);
-    const behind = this.#counts.newer;
     for await (const rows of target.scan()) {
       for (const row of rows) this.#comparison.addRow(row);
       this.#counts.rows += rows.length;
@@ -155,8 +157,25 @@ class Verification {
     }
     await this.#readTopics(rowOf);
     if (behind > 0)
-      this.#notes.set('Records that the sink had not committed at the start may or may not be in the tables.', behind);
+      this.#notes.set('The sink is stopped, has failed or is slow, and has not written the last records.', behind);
     return this.#verdict();
+  }
+
+  /** Waits while the sink comes closer to the present ends of its topics. Returns how far it has stayed behind them. */
+  async #untilWritten(): Promise<number> {
+    const { context, spec } = this.#run;
+    const waitMs = this.#options.waitMs ?? verifyWaitMsDefault;
+    for (const topic of this.#topics) this.#start(await offsetsOf(spec.runtime, topic, 'latest'));
+    for (let [least, endMs] = [Infinity, Infinity]; ; await context.sleep(Math.min(500, waitMs))) {
+      const lags = new Map(this.#starts);
+      for (const { partition, offset } of await readOffsets(spec.runtime, spec.pipeline)) {
+        const place = `${partition['kafka_topic'] as string}/${Number(partition['kafka_partition'])}`;
+        lags.set(place, Math.max(0, (lags.get(place) ?? 0) - Number(offset?.['kafka_offset'])));
+      }
+      const behind = [...lags.values()].reduce((sum, lag) => sum + lag, 0);
+      if (behind < least) [least, endMs] = [behind, context.clock.monotonicMs() + waitMs];
+      if (behind === 0 || context.signal.aborted || context.clock.monotonicMs() >= endMs) return behind;
+    }
   }
 
   async #addRow(given: ConnectRecord): Promise<void> {
@@ -179,7 +198,6 @@ class Verification {
         for (const stored of records) {
           const { partition, offset, timestamp } = stored;
           const isOld = offset < (this.#starts.get(`${topic}/${partition}`) ?? 0);
-          if (!isOld) this.#counts.newer++;
           try {
             const row = await rowOf(stored);
             if (row !== undefined) this.#comparison.addVersion(row, { partition, offset, timestamp, isOld });
@@ -201,7 +219,14 @@ class Verification {
         notes.push(
           `${topic} has deleted its first records, so rows that have not changed since are only in the table.`,
         );
-    return { rows: this.#counts.rows, records: this.#counts.records, count, differences: listed, notes };
+    return {
+      rows: this.#counts.rows,
+      records: this.#counts.records,
+      count,
+      uncompared: this.#counts.uncompared,
+      differences: listed,
+      notes,
+    };
   }
 
   #start(offsets: readonly PartitionOffset[]): void {
@@ -212,5 +237,6 @@ class Verification {
     const note =
       this.#notes.has(text) || this.#notes.size < verifyNotesMax ? text : 'More rows or records are not compared.';
     this.#notes.set(note, (this.#notes.get(note) ?? 0) + 1);
+    this.#counts.uncompared++;
   }
 }

@@ -1,11 +1,13 @@
 /** The committed entries of a binary log from a position on, on a connection of their own. */
+
 import { ConnectConfigError, type PluginContext } from '@ottla/connect';
 import { codeOf, type TableName } from '../database.ts';
-import { Inbox } from '../source/inbox.ts';
+import { Inbox } from '../inbox.ts';
+import { startOver } from '../source/change-log.ts';
 import { Commits, type Committed, type Undone } from './commits.ts';
 import { MySql } from './database.ts';
 import type { Gtids } from './gtids.ts';
-import { LogEvents, startOver } from './log-events.ts';
+import { LogEvents } from './log-events.ts';
 
 export interface BinlogStart {
   /** A place in this server's log, or the transactions that were read from another server. */
@@ -19,6 +21,8 @@ export interface BinlogStart {
 
 export interface Binlog {
   readonly inbox: Inbox<Committed>;
+  /** Where the last received event ends in its file. */
+  receivedEnd(): number;
   close(): Promise<void>;
 }
 
@@ -41,7 +45,7 @@ export async function openBinlog(database: MySql, start: BinlogStart, context: P
           inbox.push(one, one.kind === 'rows' ? 1 : 0, 100 + (one.kind === 'rows' ? one.images.length : 0));
     };
     connection.stream(requestOf(start, isMariaDb), receive, (error) => inbox.fail(explained(error, start)));
-    return { inbox, close: () => connection.close() };
+    return { inbox, receivedEnd: () => events.end, close: () => connection.close() };
   } catch (error) {
     await connection.close();
     throw error;

@@ -45,7 +45,9 @@ export class Commits {
   }
 
   #end(boundary: BinlogEntry): Committed[] {
-    const undone = this.#undone;
+    // A crash of the server can leave the rows of a transaction in the log without its end.
+    const isEnded = boundary.kind === 'boundary' && boundary.isEnd === true;
+    const undone: Undone = isEnded ? this.#undone : [[0, this.#count]];
     this.#isOver = this.#bytes > heldTransactionBytesMax;
     if (this.#isOver) return [{ kind: 'again', undone }];
     const entries = this.#held.map((entry, index) => unlessUndone(entry, index, undone));

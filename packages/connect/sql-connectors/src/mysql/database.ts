@@ -14,9 +14,9 @@ import {
   type TypeModes,
   tickOf,
 } from '../database.ts';
+import { Inbox } from '../inbox.ts';
 import { connectMsMax, keepAliveMs, preparedStatementsMax } from '../limits.ts';
 import { connect } from '../main.ts';
-import { Inbox } from '../source/inbox.ts';
 import { baseOf, columnType, sqlTypeOfField } from './types.ts';
 
 export const systemDatabases: readonly string[] = ['mysql', 'sys', 'information_schema', 'performance_schema'];
@@ -30,7 +30,7 @@ const sessionSettings = `set time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES
   autocommit = 1, ${patientSession}, ${patientWait}`;
 const columnsQuery = `select column_name, column_type, is_nullable, coalesce(generation_expression, '')
   from information_schema.columns where table_schema = ? and table_name = ? order by ordinal_position`;
-const tableKinds: readonly Raw[] = ['BASE TABLE', 'SYSTEM VERSIONED'];
+export const tableKinds: readonly Raw[] = ['BASE TABLE', 'SYSTEM VERSIONED'];
 const kindQuery = 'select table_type from information_schema.tables where table_schema = ? and table_name = ?';
 
 /** The parts of the driver that its types leave out. */
@@ -192,6 +192,7 @@ export class MySql implements Database {
         name: String(column),
         sqlType,
         type: columnType(sqlType, this.modes),
+        length: Number(/^(?:var)?char\((\d+)/.exec(sqlType)?.[1]) || undefined,
         ...flags,
         ...tickOf(sqlType, Number(/\d/.exec(sqlType) ?? 0)),
       };
@@ -223,7 +224,7 @@ export class MySql implements Database {
 
   /** An enum sorts by its number and compares by its text. */
   isOrdered({ sqlType }: Column): boolean {
-    return /^(\w*int|decimal|\w*char|\w*binary|date|datetime|timestamp|year)$/.test(baseOf(sqlType));
+    return /^(\w*int|decimal|\w*char|\w*binary|date|datetime|timestamp|time|year|uuid|inet\d)$/.test(baseOf(sqlType));
   }
 
   /** The server uses no index for a comparison of whole rows. */

@@ -13,12 +13,15 @@ export class Gtids {
     for (const part of text.split(',')) this.add(part.trim());
   }
 
+  /** Sets with tags, as in `UUID:fix:1-3`, are not supported. */
+  static hasTags(text: string): boolean {
+    return /:[a-z_]/i.test(text);
+  }
+
   add(text: string): void {
     const [origin = '', ...ranges] = text.split(':');
     if (ranges.length === 0 && text !== '') this.#domains.set(text.slice(0, text.indexOf('-')), text);
     for (const range of ranges) {
-      // The numbers behind a tag are those of another series.
-      if (!/^\d/.test(range)) return;
       const [first = 0n, last = first] = range.split('-').map(BigInt);
       const all: Interval[] = [...(this.#origins.get(origin) ?? []), [first, last]];
       this.#origins.set(origin, merged(all.sort(([one], [other]) => (one < other ? -1 : 1))));

@@ -1,7 +1,9 @@
 /** Turns the events of a binary log into entries. Rows stay bytes, and those of other tables are only counted. */
+
 import { ConnectConfigError } from '@ottla/connect';
 import { fullName, type TableName } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
+import { startOver } from '../source/change-log.ts';
 import { Cursor } from './cursor.ts';
 import { type Read, readImages, skipperOf, uncompressed } from './row-images.ts';
 import { type LoggedTable, readTableMap } from './table-map.ts';
@@ -16,8 +18,8 @@ export interface RowsEntry {
 
 export type BinlogEntry =
   | { readonly kind: 'file'; readonly file: string; readonly position: number }
-  /** Between two transactions. `gtid` is that of the next one. */
-  | { readonly kind: 'boundary'; readonly position: number; readonly gtid?: string | undefined }
+  /** Between two transactions. `gtid` is that of the next one, or empty if that has none or a tag. `isEnd`: the last one has ended here. */
+  | { readonly kind: 'boundary'; readonly position: number; readonly gtid?: string; readonly isEnd?: true }
   | { readonly kind: 'statement'; readonly text: string; readonly schema: string; readonly timeMs: number }
   | { readonly kind: 'skipped'; readonly rows: number }
   /** The server says that changes are missing here. */
@@ -31,8 +33,6 @@ export interface EventOptions {
   readonly isCaptured: (table: TableName) => boolean;
 }
 
-export const startOver = "Delete the connector's offsets to copy the tables again.";
-
 const headerBytes = 19;
 /** The first of three codes for written, updated and deleted rows. MariaDB has the compressed ones. */
 const rowEvents = [
@@ -42,6 +42,7 @@ const rowEvents = [
   { first: 169, hasExtra: true, isCompressed: true },
 ];
 const partialUpdate = 39;
+const ignorableFlag = 0x80;
 const skippers = new WeakMap<LoggedTable, readonly Read[]>();
 
 export class LogEvents {
@@ -51,6 +52,8 @@ export class LogEvents {
   /** By the bytes of their events, so that a table is the same object while it keeps its columns. */
   readonly #known = new Map<string, LoggedTable>();
   #checksumBytes: number;
+  /** Where the last event ends in its file. */
+  end = 0;
 
   constructor(options: EventOptions) {
     this.#options = options;
@@ -60,6 +63,8 @@ export class LogEvents {
   /** The memory of `event` may be reused after the call. */
   entriesOf(event: Buffer): BinlogEntry[] {
     const [type, timeMs, end] = [event.readUInt8(4), event.readUInt32LE(0) * 1_000, event.readUInt32LE(13)];
+    // Events that the server makes up have no end.
+    this.end = type === 4 ? 0 : Math.max(this.end, end);
     if (type === 15) this.#checksumBytes = event.at(-5) === 1 ? 4 : 0;
     const body = new Cursor(event.subarray(headerBytes, event.length - this.#checksumBytes));
     switch (type) {
@@ -68,12 +73,12 @@ export class LogEvents {
       case 165: {
         const statement = statementOf(type, body, timeMs);
         const isLast = /^(COMMIT|ROLLBACK)$/.test(statement.text);
-        return isLast ? [statement, { kind: 'boundary', position: end }] : [statement];
+        return isLast ? [statement, { kind: 'boundary', position: end, isEnd: true }] : [statement];
       }
       case 4:
         return [{ kind: 'file', position: Number(body.long()), file: body.rest().toString() }];
       case 16:
-        return [{ kind: 'boundary', position: end }];
+        return [{ kind: 'boundary', position: end, isEnd: true }];
       case 19:
         this.#addTable(body);
         return [];
@@ -95,6 +100,10 @@ export class LogEvents {
           `A transaction was logged while binlog_transaction_compression was ON. Set it to OFF. ${startOver}`,
         );
       default:
+        if (type > 42 && (type < 160 || type > 171) && (event.readUInt16LE(17) & ignorableFlag) === 0)
+          throw new ConnectConfigError(
+            `The binary log has an event of the unknown type ${type}, which may change rows. Upgrade Ottla.`,
+          );
         return this.#rowsOf(type, body, timeMs);
     }
   }
@@ -174,13 +183,13 @@ function statementOf(type: number, body: Cursor, timeMs: number): BinlogEntry & 
   };
 }
 
-/** Undefined for a transaction without an id, or with a tag. */
-function gtidOf(type: number, body: Cursor, serverId: number): string | undefined {
+/** Empty for a transaction without an id, or with a tag. */
+function gtidOf(type: number, body: Cursor, serverId: number): string {
   if (type === 162) {
     const sequence = body.long();
     return `${body.number(4)}-${serverId}-${sequence}`;
   }
-  if (type !== 33) return undefined;
+  if (type !== 33) return '';
   const uuid = body.take(17).toString('hex', 1);
   return `${uuid.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')}:${body.long()}`;
 }

@@ -1,7 +1,7 @@
 /** Decodes the rows of captured tables. The log has the columns as they were at the change; the catalog adds what it lacks. */
 import { ConnectConfigError } from '@ottla/connect';
 import { type Column, fullName, type Raw, type Table } from '../database.ts';
-import { convertedTextsMax } from '../limits.ts';
+import { convertedBytesMax, convertedTextsMax } from '../limits.ts';
 import type { Change } from '../source/change-log.ts';
 import type { MySql } from './database.ts';
 import type { RowsEntry } from './log-events.ts';
@@ -83,6 +83,7 @@ export class LogTables {
         type,
         isOptional: declared?.isOptional ?? !names.includes(name),
         isGenerated: false,
+        length: declared?.length,
       });
       readers.push(isAddress ? (cursor) => textOfBytes(sqlType, read(cursor) as Buffer) : read);
       if (written === 'text' && charset.decode === undefined) converted.push([index, charset.name]);
@@ -128,15 +129,37 @@ export class LogTables {
   async #convert(values: readonly Buffer[], charset: string): Promise<string[]> {
     if (charset.startsWith('utf8')) return values.map(String);
     const texts: string[] = [];
-    for (let start = 0; start < values.length; start += convertedTextsMax) {
-      const list = values
-        .slice(start, start + convertedTextsMax)
-        .map((bytes) => `convert(x'${bytes.toString('hex')}' using ${this.#database.quote(charset)}) t`);
-      const [row = []] = await this.#database.query(`select ${list.join()}`);
+    const using = `using ${this.#database.quote(charset)})`;
+    for (const group of groupsOf(values)) {
+      // In hexadecimal, a large value could exceed max_allowed_packet.
+      const isLarge = (group[0]?.length ?? 0) > convertedBytesMax;
+      const list = group.map(
+        (bytes) => `convert(${isLarge ? 'cast(? as binary)' : `x'${bytes.toString('hex')}'`} ${using} t`,
+      );
+      const [row = []] = await this.#database.query(`select ${list.join()}`, isLarge ? group : undefined);
+      if (isLarge && row[0] === null)
+        throw new ConnectConfigError(
+          `The server cannot convert a large text from ${charset}. Raise max_allowed_packet.`,
+        );
       texts.push(...row.map((text) => String(text ?? '?')));
     }
     return texts;
   }
+}
+
+function groupsOf(values: readonly Buffer[]): Buffer[][] {
+  const groups: Buffer[][] = [];
+  let bytes = Infinity;
+  for (const value of values) {
+    const last = groups.at(-1) ?? [];
+    bytes += value.length;
+    if (bytes <= convertedBytesMax && last.length < convertedTextsMax) last.push(value);
+    else {
+      groups.push([value]);
+      bytes = value.length;
+    }
+  }
+  return groups;
 }
 
 /** The log does not have the length of a time with a fraction in the format of MariaDB 5.3. */

@@ -1,24 +1,20 @@
 /** The changes of MySQL or MariaDB, from the binary log. A position has the file and the start of its transaction. */
-import {
-  ConnectConfigError,
-  type Field,
-  type Finding,
-  type JsonObject,
-  type PluginContext,
-  type Struct,
-} from '@ottla/connect';
-import { codeOf, quoteTable, type Raw, type TableName } from '../database.ts';
+
+import { type Field, type Finding, type JsonObject, type PluginContext, type Struct, warn } from '@ottla/connect';
+import { bytesOf, codeOf, quoteTable, type Raw, type TableName } from '../database.ts';
 import { batchBytesMax, lockWaitSecondsMax } from '../limits.ts';
-import { type Change, type ChangeLog, type Gap, type LogPosition, LostHistory } from '../source/change-log.ts';
+import { type Change, type ChangeLog, type Gap, type LogPosition, type Review } from '../source/change-log.ts';
 import { commonSource, field } from '../source/events.ts';
 import type { Filter } from '../source/filter.ts';
 import { type Binlog, openBinlog } from './binlog.ts';
 import type { Committed, Undone } from './commits.ts';
+import { requirePlace, requireTransactions } from './continuation.ts';
 import { MySql, systemDatabases } from './database.ts';
 import { Gtids } from './gtids.ts';
-import { type BinlogEntry, type RowsEntry, startOver } from './log-events.ts';
+import { type BinlogEntry, type RowsEntry } from './log-events.ts';
 import { LogTables } from './log-tables.ts';
 import { checkServer, logStatusOf } from './server-check.ts';
+import { Shapes } from './shapes.ts';
 import { meaningOf } from './statements.ts';
 
 interface LogOptions {
@@ -33,6 +29,7 @@ interface LogOptions {
 
 /** `at` has the number of the file above these bits, and above the next ones how often the server has changed. */
 const [fileShift, moveShift] = [40n, 80n];
+const noServer = -1;
 
 export class MySqlLog implements ChangeLog {
   readonly database: MySql;
@@ -44,9 +41,11 @@ export class MySqlLog implements ChangeLog {
   ];
   readonly gaps: Gap[] = [];
   position: LogPosition = { at: 0n, changes: 0 };
+  formerAt: bigint | undefined;
   readonly #options: LogOptions;
   readonly #context: PluginContext;
   readonly #tables: LogTables;
+  readonly #shapes: Shapes;
   /** The names in lower case that tables have got since the last `joinedTables`. */
   readonly #newNames = new Set<string>();
   #binlog: Binlog | undefined;
@@ -57,6 +56,7 @@ export class MySqlLog implements ChangeLog {
   #stem = '';
   /** The server's own id. Files and positions mean nothing on another server. */
   #origin = 0;
+  #uuid = '';
   #moves = 0n;
   /** The transactions before `position.at`, if the server has ids for them. */
   #gtids: Gtids | undefined;
@@ -72,6 +72,7 @@ export class MySqlLog implements ChangeLog {
     this.#options = options;
     this.#context = context;
     this.#tables = new LogTables(database);
+    this.#shapes = new Shapes(database);
   }
 
   async check(): Promise<Finding[] | undefined> {
@@ -83,7 +84,10 @@ export class MySqlLog implements ChangeLog {
   async prepare(offset: JsonObject | undefined): Promise<TableName[]> {
     const { database } = this;
     if (this.#options.follows) {
-      this.#origin = Number((await database.query('select @@server_id'))[0]?.[0]);
+      const [[id, uuid] = []] = await database.query(
+        `select @@server_id, ${database.isMariaDb ? "''" : '@@server_uuid'}`,
+      );
+      [this.#origin, this.#uuid] = [Number(id), String(uuid)];
       if (offset === undefined) {
         const { at, executed } = await this.#end();
         await this.#startAt({ at, changes: 0 }, executed);
@@ -108,7 +112,11 @@ export class MySqlLog implements ChangeLog {
       await database.query('set transaction isolation level repeatable read');
       await database.query('start transaction with consistent snapshot, read only');
       if (!this.#options.follows) return 0n;
-      if (locker !== undefined) return (await this.#end()).at;
+      if (locker !== undefined) {
+        const { at, executed } = await this.#end();
+        if (this.#isNew) await this.#startAt({ at, changes: 0 }, executed);
+        return at;
+      }
       const status = new Map(
         (await database.query("show status like 'binlog_snapshot_%'")).map(([name, value]) => [
           String(name).toLowerCase(),
@@ -125,14 +133,36 @@ export class MySqlLog implements ChangeLog {
   }
 
   /** A transaction holds its locks until others can see it. The read waits for no lock, so it cannot cause a deadlock. */
-  async readCurrent(query: string, values: readonly Raw[]): Promise<Raw[][] | undefined> {
+  async readCurrent(query: string, values: readonly Raw[], bytesMax: number = Infinity): Promise<Raw[][] | undefined> {
     const { database } = this;
     await database.query('set transaction isolation level read committed');
     const locking = `${query} ${database.isMariaDb ? 'lock in share mode' : 'for share'} nowait`;
-    return database.query(locking, values).catch((error: unknown) => {
-      if (![1205, 3572].includes((error as { errno?: number }).errno ?? 0)) throw error;
-      return undefined;
-    });
+    return database
+      .scan({ text: locking, values }, Infinity)
+      .collect(bytesOf, bytesMax)
+      .catch((error: unknown) => {
+        if (![1205, 3572].includes((error as { errno?: number }).errno ?? 0)) throw error;
+        return undefined;
+      });
+  }
+
+  async end(): Promise<bigint> {
+    return (await this.#end()).at;
+  }
+
+  /** The last events of a log, such as a statement that defines a table, may have no boundary behind them. */
+  hasReached(end: bigint): boolean {
+    const isDrained = this.#waiting.length === 0 && this.#binlog?.inbox.isEmpty === true;
+    const receivedAt = ((this.#transaction.at >> fileShift) << fileShift) + BigInt(this.#binlog?.receivedEnd() ?? 0);
+    return this.position.at >= end || (isDrained && receivedAt >= end);
+  }
+
+  get isReviewDue(): boolean {
+    return this.#shapes.isDue;
+  }
+
+  review(tables: readonly TableName[], shapeOf: (table: TableName) => JsonObject | undefined): Promise<Review[]> {
+    return this.#shapes.review(this.#options.follows ? tables : [], shapeOf);
   }
 
   async joinedTables(): Promise<TableName[]> {
@@ -166,6 +196,7 @@ export class MySqlLog implements ChangeLog {
           this.#reach(this.#atOf(entry.file, entry.position), undefined);
           break;
         case 'boundary':
+          if (entry.gtid === '') this.#forgetGtids();
           this.#reach(((this.#transaction.at >> fileShift) << fileShift) + BigInt(entry.position), entry.gtid);
           break;
         case 'statement':
@@ -201,28 +232,16 @@ export class MySqlLog implements ChangeLog {
   async #continueAt(offset: JsonObject): Promise<void> {
     const { file, pos, changes = 0, server_id: origin = this.#origin, moves = 0, gtids, gtid } = offset;
     const executed = typeof gtids === 'string' ? gtids : undefined;
-    if (origin !== this.#origin && executed === undefined)
-      throw new LostHistory(
-        `The offsets are those of a server with another server_id than ${this.#origin}, and have no GTIDs. ${startOver}`,
-      );
-    if (origin === this.#origin) {
-      const [, size] = (await this.database.query('show binary logs')).find(([name]) => name === file) ?? [];
-      if (size === undefined)
-        throw new LostHistory(
-          `The server has removed the binary log ${JSON.stringify(file)}, so changes are missing. ${startOver}`,
-        );
-      if (Number(size) < Number(pos))
-        throw new LostHistory(`The binary log ends before the stored position, as after a restore. ${startOver}`);
-    } else if (!/^(1|ON)$/.test(String((await this.database.query('select @@log_slave_updates'))[0]?.[0])))
-      throw new ConnectConfigError(
-        `The offsets are those of another server, whose changes this one has not logged: log_slave_updates is OFF. ${startOver}`,
-      );
+    await (origin === this.#origin ? requirePlace : requireTransactions)(this.database, offset);
     this.#isNew = false;
     this.#moves = BigInt(Number(moves) + (origin === this.#origin ? 0 : 1));
     this.#partialGtid = typeof gtid === 'string' ? gtid : null;
     if (origin === this.#origin)
       return this.#startAt({ at: this.#atOf(file as string, Number(pos)), changes: Number(changes) }, executed);
-    [this.#moved, this.#gtids] = [offset, new Gtids(executed ?? '')];
+    // Places on this server may be stored before a transaction of it is, so the next start must count as a further move.
+    this.#moved = { ...offset, moves: Number(this.#moves), server_id: noServer };
+    this.#gtids = new Gtids(executed ?? '');
+    this.formerAt = origin === noServer ? 0n : this.#atOf(file as string, Number(pos)) - (1n << moveShift);
     this.position = { at: this.#moves << moveShift, changes: 0 };
   }
 
@@ -230,7 +249,7 @@ export class MySqlLog implements ChangeLog {
     const { file, pos } = this.#placeOf(position.at);
     const isAsked = executed === undefined && this.database.isMariaDb;
     const text = isAsked ? (await this.database.query('select binlog_gtid_pos(?, ?)', [file, pos]))[0]?.[0] : executed;
-    this.#gtids = typeof text === 'string' ? new Gtids(text) : undefined;
+    this.#gtids = typeof text === 'string' && !Gtids.hasTags(text) ? new Gtids(text) : undefined;
     this.position = position;
   }
 
@@ -251,13 +270,25 @@ export class MySqlLog implements ChangeLog {
 
   async #addStatement({ text, schema, timeMs }: BinlogEntry & { kind: 'statement' }, changes: Change[]): Promise<void> {
     if (/^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT)\b/.test(text)) return;
-    const { truncated, renamed = [], changed = [], reason = '', isUnlogged = false } = meaningOf(text, schema);
+    const {
+      truncated,
+      renamed = [],
+      changed = [],
+      reason = '',
+      isUnlogged = false,
+      altered,
+      dropped = [],
+    } = meaningOf(text, schema);
     const { at, gtid } = this.#transaction;
     this.#hasNewCatalog = true;
     // A statement that defines tables counts as a change, so that a restart does not act on it again.
     if (truncated !== undefined || (changed.length > 0 && !isUnlogged)) {
       if (++this.#transaction.changes <= (at === this.position.at ? this.position.changes : 0)) return;
       [this.position, this.#partialGtid] = [{ at, changes: this.#transaction.changes }, gtid];
+    }
+    if (altered !== undefined && this.#isCaptured(altered)) {
+      const again = await this.#shapes.altered(altered, dropped);
+      if (again !== undefined) this.gaps.push({ tables: [altered], at, reason: again });
     }
     for (const { name } of renamed) this.#newNames.add(name.toLowerCase());
     if (changed.length > 0) this.gaps.push({ tables: changed, at, reason });
@@ -267,15 +298,27 @@ export class MySqlLog implements ChangeLog {
     changes.push({ op: 't', table, before: undefined, after: undefined, at, source });
   }
 
+  /** Another server would send this transaction again, without the later ones. */
+  #forgetGtids(): void {
+    if (this.#gtids !== undefined)
+      warn(
+        this.#context,
+        'A transaction has a tagged GTID or none. The source cannot continue on another server without a new snapshot.',
+      );
+    this.#gtids = undefined;
+  }
+
   #reach(at: bigint, gtid: string | undefined): void {
     const ended = this.#transaction;
-    this.#transaction = { at, changes: 0, gtid: gtid ?? null };
+    this.#transaction = { at, changes: 0, gtid: gtid || null };
     if (this.#moved !== undefined) {
       if (gtid === undefined) return;
       this.position = { at, changes: gtid === this.#partialGtid ? Number(this.#moved['changes']) : 0 };
       this.#moved = undefined;
     } else if (at > this.position.at) {
-      if (ended.gtid !== null) this.#gtids?.add(ended.gtid);
+      // MySQL numbers its own transactions in the order of its log. The first set may have lacked some that were logged and not yet committed.
+      if (ended.gtid !== null)
+        this.#gtids?.add(ended.gtid.startsWith(`${this.#uuid}:`) ? ended.gtid.replace(':', ':1-') : ended.gtid);
       this.position = { at, changes: 0 };
     }
   }
@@ -289,7 +332,14 @@ export class MySqlLog implements ChangeLog {
     const common = this.#sourceOf(table, at, entry.timeMs, false);
     for (const [row, values] of rows.entries())
       if (++transaction.changes > done && values !== undefined)
-        changes.push({ ...values, table, at, source: row === 0 ? common : { ...common, row } });
+        changes.push({
+          op: values.op,
+          table,
+          before: values.before,
+          after: values.after,
+          at,
+          source: withRow(common, row),
+        });
     if (transaction.changes > done) [this.position, this.#partialGtid] = [{ at, changes: transaction.changes }, gtid];
   }
 
@@ -311,4 +361,29 @@ export class MySqlLog implements ChangeLog {
       pos: Number(BigInt.asUintN(Number(fileShift), at)),
     };
   }
+}
+
+/** It is made for each change, and spreading `source` is much slower. */
+function withRow(source: Struct, row: number): Struct {
+  const { version, connector, name, ts_ms, snapshot, db, sequence, ts_us, ts_ns, table, server_id, gtid, file, pos } =
+    source;
+  return {
+    version,
+    connector,
+    name,
+    ts_ms,
+    snapshot,
+    db,
+    sequence,
+    ts_us,
+    ts_ns,
+    table,
+    server_id,
+    gtid,
+    file,
+    pos,
+    row,
+    thread: null,
+    query: null,
+  };
 }

@@ -1,8 +1,10 @@
 /** The settings and privileges that reading the binary log needs, and what the log lacks of the captured tables. */
+
 import type { Finding } from '@ottla/connect';
 import { codeOf, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
 import type { Filter } from '../source/filter.ts';
 import type { MySql } from './database.ts';
+import { unknownInCatalog } from './known-catalog.ts';
 
 /** A server that lacks one of the last two does not have that feature. */
 const needed = {
@@ -17,11 +19,7 @@ const needed = {
 /** Changes nothing. Unless the source `follows` the log, only the columns count. */
 export async function checkServer(database: MySql, filter: Filter, follows: boolean): Promise<Finding[]> {
   const tables = (await database.tables(false)).filter((table) => filter.hasTable(table));
-  const warnings: string[] = [];
-  for (const table of tables)
-    for (const { name, type, sqlType } of (await database.describe(table))?.columns ?? [])
-      if (type === undefined && filter.hasColumn(table, name))
-        warnings.push(`${fullName(table)}.${name} is left out, because it is a ${sqlType}.`);
+  const warnings = await unknownInCatalog(database, filter, follows);
   const findings = follows ? await checkSettings(database) : [];
   if (follows && findings.every(({ level }) => level !== 'error'))
     warnings.push(...(await unlogged(database, tables)), ...(await cascades(database, tables)));

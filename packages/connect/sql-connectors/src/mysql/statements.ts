@@ -11,6 +11,9 @@ export interface Meaning {
   /** Tables whose rows have changed without row events, and the end of a sentence about each. An empty name: all of the schema. */
   readonly changed?: readonly TableName[];
   readonly reason?: string;
+  /** The table whose columns or indexes may have changed, and in lower case the columns that were dropped. */
+  readonly altered?: TableName;
+  readonly dropped?: readonly string[];
   /** Whether it is a write that was logged as its text. */
   readonly isUnlogged?: boolean;
 }
@@ -28,7 +31,11 @@ const alterations: readonly (readonly [RegExp, string])[] = [
     'has got a column with a value for its existing rows',
   ],
   [/^(change|rename column)\b/, 'has a renamed or changed column'],
-  // The usual migration, a longer text, leaves the values as they are.
+  [
+    /^(convert to|modify .*) (character set|charset) (?!utf8mb4\b)/,
+    'has text that was converted to another character set',
+  ],
+  // The usual migration, a longer text, leaves the values as they are. `Shapes` notices if it was no text before.
   [/^modify (?!(column )?(if exists )?\S+ (varchar|\w*text)\b)/, 'has a column whose values may have been converted'],
 ];
 
@@ -63,6 +70,7 @@ export function meaningOf(text: string, schema: string): Meaning {
       reason: 'may have been changed by a statement without row events',
       isUnlogged: true,
     };
+  if (/^(create unique|drop) index /.test(lower.join(' '))) return { altered: nameAt(lower.indexOf('on') + 1) };
   if (!/^alter .*table/.test(head)) return {};
   const clauses = clausesOf(lower, start + (words[start + 1] === '.' ? 3 : 1));
   const renaming = clauses.find(({ text: clause }) => /^rename (?!(column|index|key)\b)/.test(clause));
@@ -72,7 +80,17 @@ export function meaningOf(text: string, schema: string): Meaning {
   }
   const found = alterations.find(([pattern]) => clauses.some((clause) => pattern.test(clause.text)));
   const reason = head.includes('ignore') ? 'may have lost rows with equal keys' : found?.[1];
-  return reason === undefined ? {} : { changed: behind(/^table$/).concat(nameAt(start)), reason };
+  const dropped = clauses.flatMap((clause) => {
+    const [before] =
+      /^drop (?!(index|key|primary|foreign|partition|check|constraint|system|period) )(column )?(if exists )?/.exec(
+        clause.text,
+      ) ?? [];
+    return before === undefined ? [] : unquoted(words[clause.start + before.split(' ').length - 1] ?? '').toLowerCase();
+  });
+  const alteration = { altered: nameAt(start), dropped };
+  return reason === undefined
+    ? alteration
+    : { ...alteration, changed: behind(/^table$/).concat(nameAt(start)), reason };
 }
 
 /** Splits at the commas outside of parentheses. */

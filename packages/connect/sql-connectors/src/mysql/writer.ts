@@ -1,8 +1,8 @@
 /** Writes rows to MySQL or MariaDB with prepared statements of many rows. */
 import type { Schema } from '@ottla/connect';
-import { bytesOf, type Column, type Raw } from '../database.ts';
+import { bytesOf, type Column, type Encode, type Raw } from '../database.ts';
 import { statementBytesMax, statementParametersMax, statementRowsMax } from '../limits.ts';
-import { type Encode, encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
+import { encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
 import type { Action, Target, Writer } from '../sink/writer.ts';
 import { formatTimestamp, parseTimestamp } from '../values/times.ts';
 import { exactParameter, type MySql, patientWait } from './database.ts';

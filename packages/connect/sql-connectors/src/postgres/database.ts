@@ -15,9 +15,9 @@ import {
   type TypeModes,
   tickOf,
 } from '../database.ts';
+import { Inbox } from '../inbox.ts';
 import { connectMsMax, keepAliveMs } from '../limits.ts';
 import { connect } from '../main.ts';
-import { Inbox } from '../source/inbox.ts';
 import { named, textType } from '../values/column-types.ts';
 import { arrayType, builtInType, sessionSettings } from './types.ts';
 
@@ -130,8 +130,8 @@ export class Postgres implements Database {
     if (id === undefined) return undefined;
     const columns: Column[] = [];
     for (const [column, oid, modifier, required, generated, dimensions] of await this.query(columnsQuery, [id])) {
-      const { type, sqlType } = await this.typeOf(Number(oid), Number(modifier));
-      const flags = { isOptional: required === 'f', isGenerated: generated === 't' };
+      const { type, sqlType, length } = await this.typeOf(Number(oid), Number(modifier));
+      const flags = { isOptional: required === 'f', isGenerated: generated === 't', length };
       columns.push({
         name: String(column),
         type: Number(dimensions) > 1 ? textType() : type,
@@ -165,7 +165,7 @@ export class Postgres implements Database {
   }
 
   /** A domain counts as its base type. A type that was dropped meanwhile counts as text. */
-  async typeOf(oid: number, modifier: number): Promise<{ type: ColumnType; sqlType: string }> {
+  async typeOf(oid: number, modifier: number): Promise<{ type: ColumnType; sqlType: string; length?: number }> {
     const row = this.#types.get(oid) ?? (await this.query(typeQuery, [oid]))[0] ?? [];
     this.#types.set(oid, row);
     const [name, kind, base, baseModifier, written = 'text', item = null, labels] = row;
@@ -173,7 +173,12 @@ export class Postgres implements Database {
     const sqlType = String(written);
     if (kind === 'e') return { type: textType(named('string', 'data.Enum', { allowed: String(labels) })), sqlType };
     if (item !== null) return { type: arrayType((await this.typeOf(Number(item), modifier)).type), sqlType };
-    return { type: builtInType(kind === 'b' ? String(name) : 'text', modifier, this.modes), sqlType };
+    const type = builtInType(kind === 'b' ? String(name) : 'text', modifier, this.modes);
+    return {
+      type,
+      sqlType,
+      ...((name === 'varchar' || name === 'bpchar') && modifier >= 0 && { length: modifier - 4 }),
+    };
   }
 
   isOrdered(): boolean {

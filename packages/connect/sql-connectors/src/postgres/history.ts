@@ -2,10 +2,8 @@
  * Notices that a server was restored from an earlier copy, or is a replica that had not got everything. Its log then has other
  * transactions at the same places. The slot is as old as the server, so it sends the part before the position again.
  */
-import { LostHistory } from '../source/change-log.ts';
+import { LostHistory, startOver } from '../source/change-log.ts';
 import { formatLsn, type Message, parseLsn } from './pgoutput.ts';
-
-export const startOver = "Delete the connector's offsets to copy the tables again.";
 
 export const diverged = (): Error =>
   new LostHistory(

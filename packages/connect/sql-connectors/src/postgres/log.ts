@@ -1,6 +1,16 @@
 /** PostgreSQL's changes, from a logical replication slot. A position has the LSN of its transaction's commit record. */
+
 import { type Field, type Finding, type JsonObject, type PluginContext, type Struct, warn } from '@ottla/connect';
-import { type Column, fullName, nameKeyOf, quoteTable, type Raw, type Table, type TableName } from '../database.ts';
+import {
+  bytesOf,
+  type Column,
+  fullName,
+  nameKeyOf,
+  quoteTable,
+  type Raw,
+  type Table,
+  type TableName,
+} from '../database.ts';
 import { recentTransactionsMax, slotWaitMsMax } from '../limits.ts';
 import {
   type Change,
@@ -9,11 +19,13 @@ import {
   LostHistory,
   type Review,
   type Scope,
+  startOver,
 } from '../source/change-log.ts';
-import { commonSource, field } from '../source/events.ts';
+import { commonSource } from '../source/events.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Postgres } from './database.ts';
-import { diverged, History, markOf, startOver } from './history.ts';
+import { sourceFields, sourceOf } from './event-source.ts';
+import { diverged, History, markOf } from './history.ts';
 import { formatLsn, parseLsn, type Relation, type RowMessage } from './pgoutput.ts';
 import {
   checkServer,
@@ -54,10 +66,7 @@ type Logged = Pick<Change, 'op'> &
 export class PostgresLog implements ChangeLog {
   readonly database: Postgres;
   readonly connector = 'postgresql';
-  readonly sourceFields: readonly Field[] = [
-    ...[field('schema', 'string', false), field('table', 'string', false)],
-    ...[field('txId', 'int64'), field('lsn', 'int64'), field('xmin', 'int64')],
-  ];
+  readonly sourceFields: readonly Field[] = sourceFields;
   position: LogPosition = { at: 0n, changes: 0 };
   readonly #options: LogOptions;
   readonly #context: PluginContext;
@@ -76,7 +85,9 @@ export class PostgresLog implements ChangeLog {
   /** The connection that created the slot. Its snapshot is valid until its next command. */
   #exported: { readonly connection: Postgres; readonly snapshot: string; readonly lsn: bigint } | undefined;
   #replication: Replication | undefined;
-  #transaction: { readonly at: bigint; readonly source: Struct; readonly mark: string; changes: number } | undefined;
+  #transaction:
+    | { readonly at: bigint; readonly common: Struct; readonly xid: number; readonly mark: string; changes: number }
+    | undefined;
 
   constructor(database: Postgres, options: LogOptions, context: PluginContext) {
     this.database = database;
@@ -95,7 +106,11 @@ export class PostgresLog implements ChangeLog {
     await database.query('set idle_in_transaction_session_timeout = 0');
     if (this.#options.isScoped) await this.#readScopes();
     if (!follows) return (await database.tables(false)).filter((table) => filter.hasTable(table));
-    const slot = await this.#freeSlot();
+    let slot = await this.#freeSlot();
+    if (slot?.isLost === true && this.#options.recopies) {
+      await database.query('select pg_drop_replication_slot($1)', [name]);
+      slot = undefined;
+    }
     if (offset !== undefined) await this.#continueAt(offset, slot);
     // The slot cannot decode changes that are older than the publication.
     const tables = await publish(database, this.#options, filter);
@@ -152,12 +167,36 @@ export class PostgresLog implements ChangeLog {
     return tables.filter(({ id = 0 }) => this.#olderIds?.has(id) ?? true);
   }
 
-  async review(shapeOf: (table: TableName) => JsonObject | undefined): Promise<Review[]> {
-    const { publication, filter, follows } = this.#options;
+  async review(
+    watched: readonly TableName[],
+    shapeOf: (table: TableName) => JsonObject | undefined,
+  ): Promise<Review[]> {
+    const { publication: name, filter, follows } = this.#options;
     if (!follows) return [];
     await this.#readScopes();
-    const tables = (await publishedTables(this.database, publication))?.filter((table) => filter.hasTable(table));
-    return reviewShapes(this.database, tables ?? [], this.#scopes, shapeOf);
+    const tables = ((await publishedTables(this.database, name)) ?? []).filter((table) => filter.hasTable(table));
+    const present = new Set(tables.map(nameKeyOf));
+    const gone = watched.filter((table) => !present.has(nameKeyOf(table)) && shapeOf(table) !== undefined);
+    return [
+      ...gone.map((table) => ({
+        table,
+        shape: undefined,
+        reason: 'was dropped or renamed, or has left the publication',
+      })),
+      ...(await reviewShapes(this.database, { name, tables, scopes: this.#scopes }, shapeOf)),
+    ];
+  }
+
+  /** The place of the next insert may lie behind the header of a page, which no keep-alive reaches on an idle server. */
+  async end(): Promise<bigint> {
+    const query =
+      'select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end';
+    return parseLsn(String((await this.database.query(query))[0]?.[0]));
+  }
+
+  hasReached(end: bigint): boolean {
+    if (this.position.at < end && this.#replication?.inbox.isEmpty === true) this.#replication.ping();
+    return this.position.at >= end;
   }
 
   scopeOf(table: TableName): Scope | undefined {
@@ -165,16 +204,16 @@ export class PostgresLog implements ChangeLog {
   }
 
   /** A transaction is in the log before others can see it. It holds the lock on its id until they can. */
-  async readCurrent(query: string, values: readonly Raw[]): Promise<Raw[][] | undefined> {
+  async readCurrent(text: string, values: readonly Raw[], bytesMax: number = Infinity): Promise<Raw[][] | undefined> {
     const running = "select from pg_locks where mode = 'ExclusiveLock' and granted and transactionid::text = any($1)";
     if (this.#recent.length > 0 && (await this.database.query(running, [this.#recent])).length > 0) return undefined;
     this.#recent = [];
-    return this.database.query(query, values);
+    return this.database.scan({ text, values }, Infinity).collect(bytesOf, bytesMax);
   }
 
-  snapshotSource({ schema, name }: TableName): Struct {
+  snapshotSource(table: TableName): Struct {
     const common = this.#commonSource(BigInt(this.#context.clock.wallMs()) * 1_000n, true);
-    return { ...common, schema, table: name, txId: null, lsn: this.position.at, xmin: null };
+    return sourceOf(common, table, null, this.position.at);
   }
 
   async read(waits: boolean): Promise<Change[]> {
@@ -191,8 +230,7 @@ export class PostgresLog implements ChangeLog {
           break;
         case 'begin': {
           const common = this.#commonSource(message.timeMicros, false);
-          const source = { ...common, schema: '', table: '', txId: message.xid, lsn: 0n, xmin: null };
-          this.#transaction = { at: message.commitLsn, source, changes: 0, mark: markOf(message) };
+          this.#transaction = { at: message.commitLsn, common, xid: message.xid, changes: 0, mark: markOf(message) };
           if (this.#recent.push(message.xid) > 2 * recentTransactionsMax) this.#recent.splice(0, recentTransactionsMax);
           break;
         }
@@ -265,7 +303,7 @@ export class PostgresLog implements ChangeLog {
       old && after?.includes(undefined)
         ? after.map((value, index) => (value === undefined ? (old[index] ?? undefined) : value))
         : after;
-    const source = { ...transaction.source, schema: table.schema, table: table.name, lsn };
+    const source = sourceOf(transaction.common, table, transaction.xid, lsn);
     changes.push({ op, table, before: old, after: now, at, source });
   }
 
@@ -282,11 +320,11 @@ export class PostgresLog implements ChangeLog {
     const current = await this.database.describe(relation);
     const columns: Column[] = [];
     for (const { name, type: oid, modifier, isIdentity } of relation.columns) {
-      const { type, sqlType } = await this.database.typeOf(oid, modifier);
+      const { type, sqlType, length } = await this.database.typeOf(oid, modifier);
       const known = current?.columns.find((column) => column.name === name);
       const isText = known?.sqlType === sqlType && known.type?.schema.type === 'string' && type.schema.type === 'array';
       const isOptional = known?.isOptional ?? (!isIdentity || relation.identity === 'f');
-      columns.push({ name, type: isText ? known.type : type, sqlType, isOptional, isGenerated: false });
+      columns.push({ name, type: isText ? known.type : type, sqlType, length, isOptional, isGenerated: false });
     }
     const identity = relation.columns.filter(({ isIdentity }) => isIdentity).map(({ name }) => name);
     const declared = current?.key ?? [];

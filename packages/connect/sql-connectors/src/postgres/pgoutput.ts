@@ -38,6 +38,7 @@ export type Message =
 const epochMicros = 946_684_800_000_000n;
 /** The code, the start and the end of the WAL, and the time of sending. */
 const headerBytes = 25;
+const shortFrameBytesMax = 1_024;
 
 /** Decodes one CopyData frame. Returns nothing for origins and types. Throws a `RangeError` if the frame is too short. */
 export function decodeFrame(frame: Buffer): Message | undefined {
@@ -108,6 +109,7 @@ function readRow(reader: Reader, op: RowMessage['op'], lsn: bigint): RowMessage 
 class Reader {
   readonly #frame: Buffer;
   #at = headerBytes;
+  #latin1: string | undefined;
 
   constructor(frame: Buffer) {
     this.#frame = frame;
@@ -136,13 +138,23 @@ class Reader {
   }
 
   tuple(): Tuple {
-    const values: Tuple = [];
-    for (let left = this.short(); left > 0; left--) {
+    const values = new Array<Tuple[number]>(this.short());
+    for (let index = 0; index < values.length; index++) {
       const kind = this.letter();
-      if (kind === 't') values.push(this.#frame.toString('utf8', this.#take(this.id()), this.#at));
-      else values.push(kind === 'n' ? null : undefined);
+      values[index] = kind === 't' ? this.#text(this.#take(this.id())) : kind === 'n' ? null : undefined;
     }
     return values;
+  }
+
+  /** Most rows are short and ASCII. One call of the decoder for all their values is much faster than one for each. */
+  #text(start: number): string {
+    const frame = this.#frame;
+    const end = this.#at;
+    let bits = frame.length > shortFrameBytesMax ? 0x80 : 0;
+    for (let at = start; at < end && bits < 0x80; at++) bits |= frame[at] as number;
+    if (bits >= 0x80) return frame.toString('utf8', start, end);
+    this.#latin1 ??= frame.toString('latin1');
+    return this.#latin1.slice(start, end);
   }
 
   #take(bytes: number): number {

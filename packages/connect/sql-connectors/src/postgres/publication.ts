@@ -1,7 +1,9 @@
 /** The settings, the publication and the slot that logical replication needs on the server. */
+
 import { ConnectConfigError, type Finding } from '@ottla/connect';
 import { codeOf, fullName, nameKeyOf, quoteTable, type TableName } from '../database.ts';
 import { publishLockMsMax } from '../limits.ts';
+import { startOver } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Postgres } from './database.ts';
 import { scopesOf } from './publication-scope.ts';
@@ -13,6 +15,8 @@ export interface Names {
   readonly autocreate: 'filtered' | 'all_tables' | 'disabled';
   /** Whether standby servers keep a copy of the slot. */
   readonly failover: boolean;
+  /** Whether a slot that has lost its WAL is replaced, with a new snapshot. */
+  readonly recopies: boolean;
 }
 
 export interface Slot {
@@ -66,9 +70,9 @@ export async function checkServer(database: Postgres, names: Names, filter: Filt
     findings.push(error(`The slot ${names.slot} belongs to another database or plug-in. Choose another slot.name.`));
   else if (slot?.isLost === true)
     findings.push(
-      error(
-        `The slot ${names.slot} has lost its WAL. Drop it, and delete the connector's offsets to copy the tables again.`,
-      ),
+      names.recopies
+        ? { level: 'ok', message: `The slot ${names.slot} has lost its WAL. The next start copies the tables again.` }
+        : error(`The slot ${names.slot} has lost its WAL. Drop it. ${startOver}`),
     );
   else if (slot !== undefined)
     findings.push({ level: 'ok', message: `The slot ${names.slot} retains ${slot.retained} of WAL.` });

@@ -2,8 +2,8 @@
 import type { Timer } from '@ottla/base';
 import type { PluginContext } from '@ottla/connect';
 import type pg from 'pg';
-import { statusIntervalMs, unansweredStatusesMax } from '../limits.ts';
-import { Inbox } from '../source/inbox.ts';
+import { Inbox } from '../inbox.ts';
+import { chunkPauseMs, statusIntervalMs, unansweredStatusesMax } from '../limits.ts';
 import type { Postgres } from './database.ts';
 import { decodeFrame, formatLsn, type Message, statusFrame } from './pgoutput.ts';
 
@@ -23,6 +23,7 @@ export class Replication implements pg.Submittable {
   /** Zero confirms nothing. */
   #confirmed = 0n;
   #unanswered = 0;
+  #pingedAtMs = -Infinity;
   #timer: Timer | undefined;
   #isStreaming = false;
 
@@ -40,6 +41,14 @@ export class Replication implements pg.Submittable {
     if (lsn <= this.#confirmed) return;
     this.#confirmed = lsn;
     this.#sendStatus(false);
+  }
+
+  /** Asks for a keep-alive, which says how far the server has read its log. */
+  ping(): void {
+    const nowMs = this.#context.clock.monotonicMs();
+    if (nowMs - this.#pingedAtMs < chunkPauseMs) return;
+    this.#pingedAtMs = nowMs;
+    this.#sendStatus(true);
   }
 
   close(): Promise<void> {

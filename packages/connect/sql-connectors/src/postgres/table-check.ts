@@ -1,8 +1,10 @@
 /** What the catalog says about the captured tables that logical replication cannot carry. */
-import type { Finding } from '@ottla/connect';
+
 import { fullName, quoteTable, type TableName } from '../database.ts';
 import type { Filter } from '../source/filter.ts';
+import type { Refusal } from '../source/refusals.ts';
 import type { Postgres } from './database.ts';
+import { unknownInCatalog } from './known-catalog.ts';
 
 /** The condition that the table `c` has a replica identity. */
 export const hasIdentity = `(c.relreplident = 'f' or exists (select from pg_index where indrelid = c.oid and indimmediate
@@ -22,25 +24,14 @@ const generatedQuery = `select rn.nspname, r.relname, attname,
   exists (select from pg_index where indrelid = r.oid and (indisprimary or indisreplident) and attnum = any(indkey))
   from ${roots} join pg_attribute on attrelid = r.oid where ${isRoot} and attgenerated <> '' and not attisdropped order by 1, 2, 3`;
 
-const typesQuery = `select rn.nspname, r.relname, attname, ltrim(coalesce(base.typname, t.typname), '_') as type from ${roots}
-  join pg_attribute on attrelid = r.oid join pg_type t on t.oid = atttypid left join pg_type base on base.oid = t.typbasetype
-  where ${isRoot} and not attisdropped and coalesce(base.typname, t.typname) ~ '^_?(interval|timetz|varbit)$' order by 1, 2, 3`;
-/** Debezium's forms of these types have no room for all of a value. */
-const losses: Readonly<Record<string, string>> = {
-  interval:
-    'becomes microseconds, with 30.4375 days in a month. To keep months and days, set interval.handling.mode to string.',
-  timetz: 'is converted to UTC, and loses its zone.',
-  varbit: 'loses the number of its leading zeros.',
-};
-
 /** `isAdded` says whether the source is about to add a table to its publication, which the application would then feel. */
 export async function checkKinds(
   database: Postgres,
   filter: Filter,
   isAdded: (table: TableName) => boolean,
   isPublished: (table: TableName, column: string) => boolean,
-): Promise<Finding[]> {
-  const findings: Finding[] = [];
+): Promise<Refusal[]> {
+  const findings: Refusal[] = [];
   const warn = (message: string): void => void findings.push({ level: 'warning', message });
   const rowsOf = async (query: string): Promise<[TableName, ...string[]][]> =>
     (await database.query(query)).map(([schema, name, ...rest]) => [
@@ -70,7 +61,7 @@ export async function checkKinds(
   for (const [table, hasKey, isImmediate, isPartitioned] of await captured(keysQuery))
     if (isImmediate === 'f')
       warn(
-        `${fullName(table)} has a deferrable primary key. If one transaction gives a row the key of another, the copy loses a row.`,
+        `${fullName(table)} has a deferrable primary key. If one transaction gives a row the key of another, the copy loses a row. Make the key NOT DEFERRABLE.`,
       );
     else if (hasKey === 'f' && isPartitioned === 't')
       warn(
@@ -79,12 +70,11 @@ export async function checkKinds(
   for (const [table, column = '', isKey] of await captured(generatedQuery)) {
     if (isPublished(table, column)) continue;
     const subject = `${fullName(table)}.${column} is generated, and the log lacks it.`;
-    if (isKey === 't') findings.push({ level: 'error', message: `${subject} It is in the key, so exclude the table.` });
+    if (isKey === 't')
+      findings.push({ level: 'error', message: `${subject} It is in the key, so exclude the table.`, tables: [table] });
     else if (filter.hasColumn(table, column))
       warn(`${subject} It is left out. Generate it in the copy too, and add it to column.exclude.list.`);
   }
-  for (const [table, column = '', type = ''] of await captured(typesQuery))
-    if (filter.hasColumn(table, column) && (type !== 'interval' || database.modes.interval !== 'string'))
-      warn(`${fullName(table)}.${column} ${losses[type] ?? ''}`);
+  for (const message of await unknownInCatalog(database, filter)) warn(message);
   return findings;
 }

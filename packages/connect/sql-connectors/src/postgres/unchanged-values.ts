@@ -13,6 +13,7 @@ import type { Postgres } from './database.ts';
 const gone = ['42P01', '42703'];
 
 export async function readUnchangedValues(database: Postgres, changes: Change[]): Promise<Change[]> {
+  if (!changes.some(({ after }) => after?.includes(undefined))) return changes;
   for (const [place, change] of changes.entries()) {
     const { table, after } = change;
     if (after?.includes(undefined) !== true || table.key.length === 0) continue;

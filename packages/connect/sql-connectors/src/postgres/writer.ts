@@ -2,9 +2,9 @@
 import { finished } from 'node:stream/promises';
 import { ConnectConfigError, type Schema } from '@ottla/connect';
 import copyStreams from 'pg-copy-streams';
-import { type Column, codeOf, type Raw } from '../database.ts';
+import { type Column, codeOf, type Encode, type Raw } from '../database.ts';
 import { writesWithoutCopy } from '../limits.ts';
-import { type Encode, encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
+import { encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
 import { unknownSchema } from '../sink/shapes.ts';
 import type { Action, Target, Writer } from '../sink/writer.ts';
 import { timestampOfIso } from '../values/times.ts';

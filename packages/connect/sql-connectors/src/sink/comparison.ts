@@ -25,12 +25,11 @@ export class TableComparison implements SinkComparison {
     this.#writer = writer;
     this.#rowsMax = config['batch.size'];
     const unchanging = { ...config, 'schema.evolution': 'none' } as const;
-    this.#rows = new Rows(
-      unchanging,
-      writer,
-      () => Promise.resolve(),
-      (message) => warn(context, message),
-    );
+    this.#rows = new Rows(unchanging, writer, {
+      untilIdle: () => Promise.resolve(),
+      warn: (message) => warn(context, message),
+      hasWritten: () => true,
+    });
   }
 
   async rowOf(record: SinkRecord): Promise<ComparedRow | undefined> {

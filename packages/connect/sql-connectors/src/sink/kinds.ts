@@ -1,6 +1,6 @@
 /** The meaning of a field's schema for a database, and the form of its values that all databases accept. */
 import { DataError, decimalFromBytes, logicalNames, type Schema, type Struct } from '@ottla/connect';
-import type { Raw } from '../database.ts';
+import type { Encode } from '../database.ts';
 import { formatDays, formatTimeMicros, formatTimestamp, timestampOfIso } from '../values/times.ts';
 
 export type Kind =
@@ -17,9 +17,6 @@ export type Kind =
   | 'bits'
   /** A number of a record without a schema. The next record may have a fraction. */
   | 'number';
-
-/** The value is not null. */
-export type Encode = (value: unknown) => Exclude<Raw, null>;
 
 export const numberSchema: Schema = { type: 'float64', name: 'number' };
 
@@ -74,6 +71,7 @@ export function encoderOf(schema: Schema, zone: string): Encode {
       decimalFromBytes((value as Struct)['value'] as Uint8Array, boundedScale((value as Struct)['scale']));
   if (schema.type === 'array' || schema.type === 'struct' || schema.type === 'map') return jsonOf;
   return (value) => {
+    if (typeof value === 'number') return `${value}`;
     if (typeof value === 'string' || value instanceof Uint8Array) return value;
     return typeof value === 'object' ? jsonOf(value) : `${value as number | boolean | bigint}`;
   };

@@ -1,14 +1,16 @@
 /** Databases round a value to the type of its column without an error. That would hide a source column that has become wider. */
 import type { Schema } from '@ottla/connect';
-import type { Column } from '../database.ts';
-import { type Encode, kindOf } from './kinds.ts';
+import { type Column, type Encode } from '../database.ts';
+import { kindOf } from './kinds.ts';
 
 /** An encoder that throws if the column would round the value. */
 export function withoutRounding(encode: Encode, schema: Schema, { name, sqlType, type }: Column): Encode {
   const isRounded = type && testOf(schema, type.schema);
   if (isRounded === undefined) return encode;
+  const takesIntegers = kindOf(schema) === 'number';
   return (value) => {
     const raw = encode(value);
+    if (takesIntegers && Number.isInteger(value)) return raw;
     if (typeof raw === 'object' || !isRounded(String(raw))) return raw;
     throw new RangeError(`The column ${name} (${sqlType}) would round it. Widen the column, and restart the task.`);
   };

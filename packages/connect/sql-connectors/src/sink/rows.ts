@@ -1,4 +1,5 @@
 /** Turns records into rows. The work for a shape of record is done once, and kept as a plan. */
+
 import { messageOf } from '@ottla/base';
 import {
   ConnectConfigError,
@@ -9,15 +10,16 @@ import {
   type Struct,
   type StructSchema,
 } from '@ottla/connect';
-import { fullName, quoteTable, type Raw, type TableName } from '../database.ts';
+import { type Encode, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
 import type { SinkConfig } from '../settings.ts';
 import { unavailable } from '../values/column-types.ts';
+import { isStruct } from '../values/structs.ts';
 import { Zone } from '../values/zones.ts';
-import { type Encode, kindOf } from './kinds.ts';
+import { kindOf } from './kinds.ts';
 import { withoutRounding } from './rounding.ts';
-import { type Content, contentOf, isStruct, schemaOf, singleKeySchema, unknownSchema } from './shapes.ts';
-import { TableNames } from './table-names.ts';
+import { type Content, contentOf, schemaOf, singleKeySchema, unknownSchema } from './shapes.ts';
+import { type NamingTask, TableNames } from './table-names.ts';
 import { Tables } from './tables.ts';
 import type { Action, Target, Writer } from './writer.ts';
 
@@ -43,27 +45,29 @@ interface Shape {
   readonly schema: StructSchema | undefined;
 }
 
+interface Task extends NamingTask {
+  /** Resolves when the connection has no open transaction. */
+  untilIdle(): Promise<void>;
+}
+
 const unavailableBytes = Buffer.from(unavailable);
 
 export class Rows {
   readonly #config: SinkConfig;
   readonly #writer: Writer;
   readonly #tables: Tables;
-  readonly #untilIdle: () => Promise<void>;
+  readonly #task: Task;
   readonly #names: TableNames;
-  readonly #warn: (message: string) => unknown;
   /** By table, by the schema of the row, and by that of the key. */
   readonly #plans = new Map<TableName, Map<unknown, Map<unknown, Plan>>>();
   #planCount = 0;
 
-  /** `untilIdle` resolves when the connection has no open transaction. */
-  constructor(config: SinkConfig, writer: Writer, untilIdle: () => Promise<void>, warn: (message: string) => unknown) {
-    this.#warn = warn;
-    this.#untilIdle = untilIdle;
+  constructor(config: SinkConfig, writer: Writer, task: Task) {
+    this.#task = task;
     this.#config = config;
     this.#writer = writer;
     this.#tables = new Tables(config, writer);
-    this.#names = new TableNames(config, writer, warn);
+    this.#names = new TableNames(config, writer, task);
   }
 
   /** Undefined if there is nothing to write. A promise only for a new shape. Throws a `DataError` for a bad record. */
@@ -71,7 +75,7 @@ export class Rows {
     const content = contentOf(record);
     if (content.op === 't') {
       if (this.#config['truncate.enabled']) return this.#truncate(record, content);
-      this.#warn(
+      this.#task.warn(
         `A TRUNCATE in ${record.origin.topic} was skipped, so its rows stay. To apply those, set truncate.enabled to true.`,
       );
       return undefined;
@@ -153,7 +157,7 @@ export class Rows {
   async #truncate(record: SinkRecord, { source }: Content): Promise<Row | undefined> {
     const { database } = this.#writer;
     const name = this.#names.of(record, source);
-    await this.#untilIdle();
+    await this.#task.untilIdle();
     if ((await database.describe(name)) === undefined) return undefined;
     const target = { table: quoteTable(database, name), columns: [], keyLength: 0 };
     return { record, action: 'truncate', target, values: [] };
@@ -164,7 +168,7 @@ export class Rows {
     const { database } = this.#writer;
     const name = shape.table;
     const [key, others] = this.#fieldsOf(shape, name);
-    await this.#untilIdle();
+    await this.#task.untilIdle();
     if (shape.schema === undefined && (await database.describe(name)) === undefined) return undefined;
     const table = await this.#tables.withFields(name, key, others, hidesTypes);
     const written = [...key, ...others].flatMap((field) => {

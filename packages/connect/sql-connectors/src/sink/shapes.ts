@@ -1,6 +1,8 @@
 /** Finds the key and the row in a record, with or without schemas and with or without Debezium's envelope. */
+
 import { DataError, type Field, type Schema, type SinkRecord, type Struct, type StructSchema } from '@ottla/connect';
 import { cachedShapesMax, recentShapesMax } from '../limits.ts';
+import { isStruct } from '../values/structs.ts';
 import { numberSchema } from './kinds.ts';
 
 /** Stands for a null without a schema. It says nothing about the type of a new column. */
@@ -66,15 +68,6 @@ function hasShape(row: Struct, { fields }: StructSchema): boolean {
 /** The schema of a key that is a single value. */
 export function singleKeySchema(name: string, key: unknown, declared: Schema | undefined): StructSchema {
   return interned([{ name, schema: declared ?? schemaOfValue(key) }]);
-}
-
-export function isStruct(value: unknown): value is Struct {
-  return (
-    typeof value === 'object' &&
-    value !== null &&
-    !Array.isArray(value) &&
-    !(value instanceof Uint8Array || value instanceof Map)
-  );
 }
 
 function interned(fields: readonly Field[]): StructSchema {

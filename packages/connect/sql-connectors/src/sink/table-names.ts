@@ -1,5 +1,5 @@
 /** Which table a record is written to. */
-import { DataError, getField, type SinkRecord, type Struct } from '@ottla/connect';
+import { ConnectConfigError, DataError, getField, type SinkRecord, type Struct } from '@ottla/connect';
 import { fullName, type TableName } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
 import type { SinkConfig } from '../settings.ts';
@@ -7,6 +7,18 @@ import { matcherOf } from '../source/filter.ts';
 import { topicNameOf } from '../source/row-format.ts';
 import { offsetsTableOf } from './offsets.ts';
 import type { Writer } from './writer.ts';
+
+export interface NamingTask {
+  warn(message: string): unknown;
+  /** Whether an earlier task has written records of this topic. */
+  hasWritten(topic: string): boolean;
+}
+
+/** A topic as the transforms have named it, and as it was read. */
+interface Routed {
+  readonly topic: string;
+  readonly origin: string;
+}
 
 export class TableNames {
   /** Whether the records have a say in the name. */
@@ -19,11 +31,11 @@ export class TableNames {
   /** By the topics and the fields of `source`. */
   readonly #known = new Map<string, TableName>();
   /** By table, the first topic that was written to it. */
-  readonly #topics = new Map<string, string>();
-  readonly #warn: (message: string) => unknown;
+  readonly #topics = new Map<string, Routed>();
+  readonly #task: NamingTask;
 
-  constructor(config: SinkConfig, writer: Writer, warn: (message: string) => unknown) {
-    this.#warn = warn;
+  constructor(config: SinkConfig, writer: Writer, task: NamingTask) {
+    this.#task = task;
     this.#format = config['table.name.format'];
     this.#fields = Array.from(this.#format.matchAll(/\$\{source\.(\w+)\}/g), ([, field = '']) => field);
     this.usesSource = this.#fields.length > 0;
@@ -45,15 +57,24 @@ export class TableNames {
       .split('\0');
     const name = { schema: parts.at(-2) ?? this.#defaultSchema, name: parts.at(-1) ?? '' };
     this.#check(fullName(name), origin.topic, source);
-    const owner = this.#topics.get(fullName(name)) ?? topic;
-    if (owner !== topic && this.#format.includes('${'))
-      this.#warn(
-        `The topics ${owner} and ${topic} are both written to ${fullName(name)}. If they should not be, change table.name.format.`,
-      );
-    if (this.#topics.size < cachedShapesMax) this.#topics.set(fullName(name), owner);
+    if (this.#format.includes('${')) this.#claim(fullName(name), { topic, origin: origin.topic });
     if (this.#known.size >= cachedShapesMax) this.#known.clear();
     this.#known.set(key, name);
     return name;
+  }
+
+  /** Two topics may get one table by accident, as `a.b` and `a_b` do. With `${source.table}` that may be meant, as for shards. */
+  #claim(table: string, routed: Routed): void {
+    const owner = this.#topics.get(table) ?? routed;
+    if (this.#topics.size < cachedShapesMax) this.#topics.set(table, owner);
+    if (owner.topic === routed.topic) return;
+    const clash = `The topics ${owner.topic} and ${routed.topic} have the same table, ${table}.`;
+    if (this.usesSource) this.#task.warn(`${clash} If they should not, change table.name.format.`);
+    else {
+      const message = `${clash} Rename one with the transform regex-router, to another name or to that of the other.`;
+      if (![owner, routed].every(({ origin }) => this.#task.hasWritten(origin))) throw new ConnectConfigError(message);
+      this.#task.warn(message);
+    }
   }
 
   /** Whoever may write one topic must not reach the tables of the others. */

@@ -28,6 +28,8 @@ export class TableSink implements SinkTask {
   readonly #context: SinkContext;
   readonly #rows: Rows;
   readonly #truncates: boolean;
+  /** The topics that had stored offsets at their assignment. */
+  readonly #resumed = new Set<string>();
   /** The transaction of the last batch. The server works on it while the next batch is decoded. */
   #writing: Promise<void> = Promise.resolve();
 
@@ -37,12 +39,11 @@ export class TableSink implements SinkTask {
     this.#writer = writer;
     this.#offsets = offsets;
     this.#context = context;
-    this.#rows = new Rows(
-      config,
-      writer,
-      () => this.#writing,
-      (message) => warn(context, message),
-    );
+    this.#rows = new Rows(config, writer, {
+      untilIdle: () => this.#writing,
+      warn: (message) => warn(context, message),
+      hasWritten: (topic) => this.#resumed.has(topic),
+    });
   }
 
   async open(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
@@ -52,7 +53,9 @@ export class TableSink implements SinkTask {
         `${further.topic} has several partitions, so a TRUNCATE could delete later rows. Set truncate.enabled to false.`,
       );
     await this.#writing;
-    return this.#offsets.assign(partitions);
+    const stored = await this.#offsets.assign(partitions);
+    for (const { topic, offset } of stored) if (offset > 0) this.#resumed.add(topic);
+    return stored;
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -115,21 +118,25 @@ export class TableSink implements SinkTask {
     }
     await database.query('release savepoint batch');
     if (refusal === undefined) return;
-    // The row is good and has only come early. Skipping it would lose it.
-    if (rows.length === 1 && this.#writer.isForeignKeyError(refusal) && contentOf(first.record).op !== '')
-      throw new ConnectConfigError(
-        `${first.target.table} refuses a change: ${messageOf(refusal)}. ${foreignKeyAdvice}`,
-      );
-    if (rows.length === 1)
-      return this.#context.reject(
-        first.record,
-        new DataError(
-          `${first.target.table} refuses the row: ${messageOf(refusal)}${this.#writer.isForeignKeyError(refusal) ? `. ${foreignKeyAdvice}` : ''}`,
-          { cause: refusal },
-        ),
-      );
+    if (rows.length === 1) return this.#reject(first, refusal);
     await this.#write(rows.slice(0, rows.length >> 1));
     await this.#write(rows.slice(rows.length >> 1));
+  }
+
+  async #reject({ record, target }: Row, cause: unknown): Promise<void> {
+    const refusal = `${target.table} refuses the row: ${messageOf(cause)}`;
+    if (!this.#writer.isForeignKeyError(cause)) return this.#context.reject(record, new DataError(refusal, { cause }));
+    const message = `${refusal}. ${foreignKeyAdvice}`;
+    try {
+      await this.#context.reject(record, new DataError(message, { cause }));
+    } catch (error) {
+      // The row of a change event is good and has only come early, so the worker's advice to skip it would lose it.
+      throw error instanceof DataError && contentOf(record).op !== '' ? new ConnectConfigError(message) : error;
+    }
+    warn(
+      this.#context,
+      `Rows of ${target.table} were skipped, because a foreign key has refused them. ${foreignKeyAdvice}`,
+    );
   }
 }
 

@@ -1,7 +1,6 @@
 /** What the sink needs of a database, beyond queries. */
 import type { Schema } from '@ottla/connect';
-import type { Column, Database, Raw } from '../database.ts';
-import type { Encode } from './kinds.ts';
+import { type Column, type Database, type Encode, type Raw } from '../database.ts';
 
 /** The columns that some rows have, in one table. The same object serves all rows of that shape. */
 export interface Target {

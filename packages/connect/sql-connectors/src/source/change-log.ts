@@ -1,6 +1,8 @@
 /** What the change source needs of a database's log: PostgreSQL's replication slot, or MySQL's binary log. */
-import { ConnectConfigError, type Field, type Finding, type JsonObject, type Struct } from '@ottla/connect';
+
+import { ConnectConfigError, type Field, type JsonObject, type Struct } from '@ottla/connect';
 import type { Database, Raw, Table, TableName } from '../database.ts';
+import { type Refusal } from './refusals.ts';
 
 /** `at` is where a transaction stands in the log, and `changes` counts its changes that were read. */
 export interface LogPosition {
@@ -35,7 +37,8 @@ export interface Gap {
 /** A table whose entry in the catalog is new or has changed. With a `reason`, its rows have changed too. */
 export interface Review {
   readonly table: TableName;
-  readonly shape: JsonObject;
+  /** Undefined if the table is gone. */
+  readonly shape: JsonObject | undefined;
   readonly reason: string | undefined;
 }
 
@@ -44,6 +47,11 @@ export interface Scope {
   readonly condition: string | undefined;
   readonly omitted: readonly string[];
 }
+
+export const startOver =
+  "Delete the connector's offsets to copy the tables again. If nobody else writes their topics, first set snapshot.vanished.keys to delete.";
+
+export const verifyAdvice = 'Compare it with its topic by ottla connect verify.';
 
 /** The log cannot continue at the stored position. Only a new snapshot helps. */
 export class LostHistory extends ConnectConfigError {}
@@ -59,12 +67,19 @@ export interface ChangeLog {
   /** What `read` has met. The caller removes them. */
   readonly gaps?: Gap[];
   /** The findings about the server and the captured tables. Undefined if they cannot have changed since the last call. */
-  check(): Promise<Finding[] | undefined>;
+  check(): Promise<Refusal[] | undefined>;
   /** Compares the captured tables with the shapes of earlier reviews. */
-  review?(shapeOf: (table: TableName) => JsonObject | undefined): Promise<Review[]>;
+  review(watched: readonly TableName[], shapeOf: (table: TableName) => JsonObject | undefined): Promise<Review[]>;
+  /** Whether `read` has met a statement that should be reviewed at once. */
+  readonly isReviewDue?: boolean;
+  /** Set after `prepare` if the offset is that of another server: its `at` there. */
+  readonly formerAt?: bigint | undefined;
+  /** The present end of the log, and whether `read` has returned everything before such an end. */
+  end(): Promise<bigint>;
+  hasReached(end: bigint): boolean;
   scopeOf?(table: TableName): Scope | undefined;
-  /** The rows of a query that sees all changes which `read` has returned. Undefined if that is not possible right now. */
-  readCurrent(query: string, values: readonly Raw[]): Promise<Raw[][] | undefined>;
+  /** The rows of a query that sees all changes which `read` has returned. Undefined if that is not possible right now. They end with the row that reaches `bytesMax`. */
+  readCurrent(query: string, values: readonly Raw[], bytesMax?: number): Promise<Raw[][] | undefined>;
   /** Sets `position` to the stored offset or, without one, to the present. Returns the captured tables. */
   prepare(offset: JsonObject | undefined): Promise<TableName[]>;
   /** Begins a transaction on `database` that sees exactly the transactions before the returned `at`. */

@@ -6,6 +6,7 @@
  * A snapshot that continues after a restart sees newer rows; the log then repeats their changes, which ends in the same rows.
  * A table without a key cannot continue, so it is copied in one transaction.
  */
+
 import {
   type JsonObject,
   type SourceBatch,
@@ -22,6 +23,7 @@ import { type ChangeLog, type Gap, type LogPosition, LostHistory } from './chang
 import { Events } from './events.ts';
 import { checkNames } from './names-check.ts';
 import { type RecopyParts, snapshotOptions } from './recopy.ts';
+import { eased, hasPublished } from './refusals.ts';
 import { Requests } from './requests.ts';
 import { Sweep } from './sweep.ts';
 import { TableScan } from './table-scan.ts';
@@ -97,7 +99,7 @@ export class ChangeSource implements SourceTask {
     if (this.#config['snapshot.mode'] === 'initial_only') return { ...this.#batch(), done: true };
     const hasChanges = await this.#readChanges();
     if (this.#requests.isBusy && !(await this.#requests.step()) && !hasChanges) await this.#context.sleep(chunkPauseMs);
-    if (!this.#requests.hasNext) return this.#batch();
+    if (!(await this.#requests.isNextDue())) return this.#batch();
     // The copy answers the warnings about all that has happened so far.
     await this.#lookAtCatalog(true);
     const begin = this.#requests.take();
@@ -129,11 +131,11 @@ export class ChangeSource implements SourceTask {
       });
     this.#forgetAllBut(isRepeated ? [] : tables);
     for (const table of tables) {
-      this.#events.claim(table);
-      this.#watch.add(table);
+      this.#watch.setTopic(table, this.#events.claim(table), hasPublished(this.#context.positions, table));
       if (isRepeated) this.#offsets.set(keyOf(table), null);
     }
     await this.#review();
+    if (log.formerAt !== undefined) await this.#nameRepeats(tables, log.formerAt);
     if (copyingModes.includes(mode))
       this.#uncopied = tables.filter((table) => this.#offsetOf(table)?.['copied'] !== true);
     if (this.#uncopied.length > 0) this.#snapshotAt = await log.beginSnapshot(this.#uncopied);
@@ -142,15 +144,28 @@ export class ChangeSource implements SourceTask {
   async #check(isStart: boolean): Promise<void> {
     this.#checkedAtMs = this.#context.clock.monotonicMs();
     const findings = await this.#log.check();
-    if (findings !== undefined)
-      this.#watch.report([...findings, ...(await checkNames(this.#log.database, this.#parts.filter))], isStart);
+    if (findings === undefined) return;
+    const all = [...findings, ...(await checkNames(this.#log.database, this.#parts.filter))];
+    this.#watch.report(eased(all, this.#context.positions), isStart);
   }
 
   async #review(): Promise<void> {
-    for (const { table, shape, reason } of (await this.#log.review?.((one) => this.#watch.shapeOf(one))) ?? []) {
+    for (const { table, shape, reason } of await this.#log.review(this.#watch.tables, (one) =>
+      this.#watch.shapeOf(one),
+    )) {
       this.#watch.setShape(table, shape);
       if (reason !== undefined) this.#watch.differs(table, reason);
     }
+  }
+
+  /** On another server, nothing tells which changes a snapshot had seen. With a key, repeating them does no harm. */
+  async #nameRepeats(tables: readonly TableName[], formerAt: bigint): Promise<void> {
+    for (const table of tables.filter((one) => this.#sinceOf(one) > formerAt))
+      if ((await this.#log.database.describe(table))?.key.length === 0)
+        this.#watch.setWarning(
+          table,
+          `${fullName(table)} has no key, and the server has changed soon after its snapshot. Its topic may have rows twice.`,
+        );
   }
 
   /** A table that is captured again later must be copied again. */
@@ -168,9 +183,7 @@ export class ChangeSource implements SourceTask {
       if (sweep !== undefined) {
         if (!(await sweep.step())) return;
         this.#copy.sweep = undefined;
-        this.#watch.setWarning(name, sweep.problem);
-        if (sweep.deleted > 0)
-          this.#context.logger.warn('vanished rows were deleted', { table: fullName(name), rows: sweep.deleted });
+        this.#report(name, sweep);
       }
       const rows = await scan.read();
       for (const after of rows) this.#events.add({ op: 'r', table: scan.table, before: undefined, after, source });
@@ -182,6 +195,12 @@ export class ChangeSource implements SourceTask {
     this.#copy = undefined;
     this.#uncopied.shift();
     if (this.#uncopied.length === 0) await this.#log.database.query('commit');
+  }
+
+  #report(table: TableName, { count, problem }: Sweep): void {
+    if (count > 0 && this.#config['snapshot.vanished.keys'] === 'warn') return this.#watch.hasSurplus(table, count);
+    this.#watch.setWarning(table, problem);
+    if (count > 0) this.#context.logger.warn('vanished rows were deleted', { table: fullName(table), rows: count });
   }
 
   /** Undefined if the table was dropped. */
@@ -201,7 +220,9 @@ export class ChangeSource implements SourceTask {
     const since = isRepeated ? undefined : offset?.['since'];
     const source = this.#log.snapshotSource(name);
     const isSwept = offset === undefined && this.#parts.deletes;
-    const sweep = isSwept ? new Sweep({ ...this.#parts, query: this.#queryInSnapshot }, table, scan.table) : undefined;
+    const isDry = this.#config['snapshot.vanished.keys'] === 'warn';
+    const parts = { ...this.#parts, query: this.#queryInSnapshot, isDry };
+    const sweep = isSwept ? new Sweep(parts, table, scan.table) : undefined;
     return { scan, source, sweep, since: typeof since === 'string' ? since : String(this.#snapshotAt) };
   }
 
@@ -228,6 +249,7 @@ export class ChangeSource implements SourceTask {
       if (!skipped.includes(change.op)) this.#events.add(change);
       else if (change.op === 't' && this.#parts.deletes) this.#watch.differs(change.table, 'was truncated');
     }
+    if (this.#log.isReviewDue === true) await this.#review();
     for (const gap of this.#log.gaps?.splice(0) ?? []) this.#nameGap(gap);
     return changes.length > 0;
   }
@@ -260,7 +282,7 @@ export class ChangeSource implements SourceTask {
   #findSince(table: Table): bigint {
     // The table is new, so the log has all its rows.
     if (this.#lacksCopy(table)) this.#store(table, { copied: true });
-    this.#watch.add(table);
+    this.#watch.setTopic(table, this.#parts.filter.topicOf(table), false);
     this.#since.set(table, this.#sinceOf(table));
     return this.#sinceOf(table);
   }

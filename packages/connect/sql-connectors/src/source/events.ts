@@ -1,4 +1,5 @@
 /** Debezium's change events. */
+
 import { ottlaVersion } from '@ottla/base';
 import {
   ConnectConfigError,
@@ -16,6 +17,7 @@ import type { ChangeConfig } from '../settings.ts';
 import type { Change, ChangeLog, Values } from './change-log.ts';
 import type { Filter } from './filter.ts';
 import { clashesOf, renamingAdvice } from './names-check.ts';
+import { eased } from './refusals.ts';
 import { RowFormat } from './row-format.ts';
 
 interface Format {
@@ -33,8 +35,18 @@ export function field(name: string, type: PrimitiveType, optional = true): Field
 
 /** The fields of `source` that all databases have. */
 export function commonSource(connector: string, name: string, db: string, micros: bigint, isSnapshot: boolean): Struct {
-  const times = { ts_ms: Number(micros / 1_000n), ts_us: Number(micros), ts_ns: micros * 1_000n };
-  return { version: ottlaVersion, connector, name, snapshot: String(isSnapshot), db, sequence: null, ...times };
+  const [ts_ms, ts_us, ts_ns] = [Number(micros / 1_000n), Number(micros), micros * 1_000n];
+  return {
+    version: ottlaVersion,
+    connector,
+    name,
+    ts_ms,
+    snapshot: String(isSnapshot),
+    db,
+    sequence: null,
+    ts_us,
+    ts_ns,
+  };
 }
 
 /** Whether an update gives the row another key. Without the old key, it has not changed. */
@@ -75,9 +87,9 @@ export class Events {
   add(event: Event): void {
     const format = this.#formatOf(event);
     const { op } = event;
-    const { rows, masks } = format;
-    const before = masks === undefined ? event.before : masked(event.before, masks);
-    const after = masks === undefined ? event.after : masked(event.after, masks);
+    const { rows } = format;
+    const before = masked(event.before, format);
+    const after = masked(event.after, format);
     try {
       const old = before === undefined ? null : rows.valueOf(before, false);
       const now = after === undefined ? null : rows.valueOf(after, true);
@@ -118,8 +130,11 @@ export class Events {
   claim(table: TableName): string {
     const topic = this.#filter.topicOf(table);
     const owner = this.#owners.get(topic) ?? table;
-    const [clash] = clashesOf([owner, table], () => topic, renamingAdvice);
-    if (clash !== undefined) throw new ConnectConfigError(clash);
+    const [clash] = eased(
+      clashesOf([owner, table], () => topic, renamingAdvice),
+      this.#context.positions,
+    );
+    if (clash?.level === 'error') throw new ConnectConfigError(clash.message);
     this.#owners.set(topic, owner);
     return topic;
   }
@@ -179,11 +194,11 @@ export class Events {
   }
 }
 
-/** A mask also hides that a value is null, and a cut does not. */
-function masked(values: Values | undefined, masks: NonNullable<Format['masks']>): Values | undefined {
-  return values?.map((value, index) => {
-    const mask = masks[index];
-    return mask === undefined || value === undefined ? value : value === null ? mask('') || null : mask(String(value));
+function masked(values: Values | undefined, { masks, rows }: Format): Values | undefined {
+  if (masks === undefined || values === undefined) return values;
+  return rows.table.columns.map((column, index) => {
+    const [mask, value] = [masks[index], values[index]];
+    return mask === undefined || value === undefined ? value : mask(value === null ? null : String(value), column);
   });
 }
 

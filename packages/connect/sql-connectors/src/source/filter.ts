@@ -1,19 +1,20 @@
 /** Which tables and columns a source reads, and under which topics, keys and masks. */
+
 import { messageOf } from '@ottla/base';
 import { ConnectConfigError } from '@ottla/connect';
 import { RE2JS } from 're2js';
 import { fullName, type Table, type TableName } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
 import { type ChangeConfig, offsetsTableDefault } from '../settings.ts';
+import { type Mask, masksOf } from './masks.ts';
 import { topicNameOf } from './row-format.ts';
 
 type Matcher = (name: string) => boolean;
-type Mask = (text: string) => string;
 
 export class Filter {
   readonly #config: ChangeConfig;
   readonly #keys: readonly (readonly [Matcher | undefined, readonly string[]])[];
-  readonly #masks: readonly (readonly [Matcher | undefined, Mask])[];
+  readonly #masks: readonly { readonly pattern: string; readonly matches: Matcher | undefined; readonly mask: Mask }[];
   readonly #schema: (name: string) => boolean;
   readonly #table: (name: string) => boolean;
   readonly #column: (name: string) => boolean;
@@ -33,13 +34,8 @@ export class Filter {
         throw new ConnectConfigError('message.key.columns must be like public.orders:id,line;public.users:email.');
       return [matcherOf('message.key.columns', [item.slice(0, colon)]), listOf(item.slice(colon + 1), ',')];
     });
-    this.#masks = (['column.mask.with', 'column.truncate.to'] as const).flatMap((setting) =>
-      Object.entries(config[setting]).map(([key, patterns]): [Matcher | undefined, Mask] => {
-        const length = Number(/^(\d{1,6})\.chars$/.exec(key)?.[1]);
-        if (Number.isNaN(length)) throw new ConnectConfigError(`${setting}.${key} must be like ${setting}.12.chars.`);
-        const mask: Mask = setting === 'column.mask.with' ? () => '*'.repeat(length) : (text) => cut(text, length);
-        return [matcherOf(`${setting}.${key}`, listOf(patterns, ',')), mask];
-      }),
+    this.#masks = masksOf(config).flatMap(({ setting, patterns, mask }) =>
+      listOf(patterns, ',').map((pattern) => ({ pattern, matches: matcherOf(setting, [pattern]), mask })),
     );
   }
 
@@ -64,7 +60,17 @@ export class Filter {
   }
 
   maskOf(table: TableName, column: string): Mask | undefined {
-    return this.#masks.find(([matches]) => matches?.(`${fullName(table)}.${column}`))?.[1];
+    return this.#masks.find(({ matches }) => matches?.(`${fullName(table)}.${column}`))?.mask;
+  }
+
+  /** A sentence for each pattern of a mask that matches none of these columns. */
+  unusedMasks(columns: readonly string[]): string[] {
+    return this.#masks
+      .filter(({ matches }) => !columns.some((column) => matches?.(column)))
+      .map(
+        ({ pattern }) =>
+          `The mask for ${pattern} matches no column, so it hides nothing. Write it as SCHEMA.TABLE.COLUMN.`,
+      );
   }
 
   /** A sentence for each setting that has no effect with these tables. */
@@ -82,6 +88,20 @@ export class Filter {
         ? ['An item of message.key.columns matches no captured table.']
         : []),
     ];
+  }
+
+  /** The warning for a table without a key, unless `message.key.columns` gives it one. */
+  keyless(table: TableName): string[] {
+    if (this.#keys.some(([matches]) => matches?.(fullName(table)))) return [];
+    return [
+      `${fullName(table)} has no key, so a sink cannot apply its updates and deletes, and verify cannot compare it. Add a primary key, or name unique columns in message.key.columns.`,
+    ];
+  }
+
+  /** Whether `table.include.list` has the name itself, and not only a pattern that matches it. */
+  isNamed(table: TableName): boolean {
+    const name = fullName(table).toLowerCase();
+    return this.#config['table.include.list'].some((one) => one.replaceAll('\\', '').toLowerCase() === name);
   }
 
   hasTable(table: TableName): boolean {
@@ -116,9 +136,4 @@ export function matcherOf(setting: string, patterns: readonly string[]): ((name:
 
 function listOf(text: string, separator: string): string[] {
   return text.split(separator).flatMap((item) => item.trim() || []);
-}
-
-/** Does not split a character of two code units. */
-function cut(text: string, length: number): string {
-  return text.slice(0, length).replace(/[\ud800-\udbff]$/, '');
 }

@@ -1,16 +1,23 @@
 /** What the settings of a change source mean for the names of tables and columns that the catalog has. */
-import type { Finding } from '@ottla/connect';
+
 import { columnsNamed, type Database, fullName, type TableName } from '../database.ts';
 import type { Filter } from './filter.ts';
+import type { Refusal } from './refusals.ts';
 
-export async function checkNames(database: Database, filter: Filter): Promise<Finding[]> {
+export async function checkNames(database: Database, filter: Filter): Promise<Refusal[]> {
   const tables = (await database.tables(false)).filter((table) => filter.hasTable(table));
-  const errors = clashesOf(tables, (table) => filter.topicOf(table), renamingAdvice);
+  const errors: string[] = [];
   const warnings = filter.ineffective(tables);
+  const columns: string[] = [];
   for (const name of filter.changesColumns ? tables : []) {
     const table = await database.describe(name);
     if (table === undefined) continue;
     const key = filter.keyOf(table);
+    columns.push(...table.columns.map((column) => `${fullName(table)}.${column.name}`));
+    if (key.length > 0 && !table.uniqueKeys.some((unique) => unique.every((part) => key.includes(part))))
+      warnings.push(
+        `message.key.columns of ${fullName(table)} have no unique index. Rows with equal values are one row in a copy, and ottla connect snapshot is slow.`,
+      );
     for (const column of key.filter((one) => columnsNamed(table, [one])[0]?.type === undefined))
       errors.push(`message.key.columns names ${column}, which the events of ${fullName(table)} do not have.`);
     for (const { name: column, type } of table.columns)
@@ -25,25 +32,27 @@ export async function checkNames(database: Database, filter: Filter): Promise<Fi
     );
   }
   return [
+    ...clashesOf(tables, (table) => filter.topicOf(table), renamingAdvice),
     ...errors.map((message) => ({ level: 'error', message }) as const),
-    ...warnings.map((message) => ({ level: 'warning', message }) as const),
+    ...[...warnings, ...filter.unusedMasks(columns)].map((message) => ({ level: 'warning', message }) as const),
   ];
 }
 
 export const renamingAdvice = 'Set topic.name.adjustment.mode to unicode, or exclude one.';
 
-/** A sentence for each table whose topic is that of an earlier one. */
+/** An error for each table whose topic is that of an earlier one. */
 export function clashesOf(
   tables: readonly TableName[],
   topicOf: (table: TableName) => string,
   advice: string,
-): string[] {
+): Refusal[] {
   const owners = new Map<string, TableName>();
   return tables.flatMap((table) => {
     const topic = topicOf(table);
     const owner = owners.get(topic) ?? table;
     owners.set(topic, owner);
     if (owner.schema === table.schema && owner.name === table.name) return [];
-    return `${fullName(owner)} and ${fullName(table)} would share the topic ${topic}. ${advice}`;
+    const message = `${fullName(owner)} and ${fullName(table)} have the same topic, ${topic}. ${advice}`;
+    return { level: 'error', message, tables: [owner, table] };
   });
 }

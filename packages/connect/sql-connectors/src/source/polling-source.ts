@@ -1,8 +1,8 @@
 /** A source that asks tables or views for the rows behind the last value of a column. It sees no deletes. */
+
 import {
   ConnectConfigError,
   type ConnectRecord,
-  type Finding,
   type JsonObject,
   type SourceBatch,
   type SourceContext,
@@ -15,6 +15,7 @@ import { offsetsTableDefault, type PollingConfig } from '../settings.ts';
 import { Zone } from '../values/zones.ts';
 import { matcherOf } from './filter.ts';
 import { clashesOf } from './names-check.ts';
+import { eased, type Refusal } from './refusals.ts';
 import { RowFormat, topicNameOf } from './row-format.ts';
 import { TableScan } from './table-scan.ts';
 
@@ -72,6 +73,9 @@ export class PollingSource implements SourceTask {
       if (signal.aborted) return undefined;
       this.#nextRoundMs = clock.monotonicMs() + config['poll.interval.ms'];
       this.#unread = await polledTables(config, database);
+      for (const { level, message } of eased(topicClashes(config, this.#unread), this.#context.positions))
+        if (level === 'warning') warn(this.#context, message);
+        else throw new ConnectConfigError(message);
     }
     const name = this.#unread.shift();
     const table = name && (await describe(config, database, name));
@@ -79,11 +83,13 @@ export class PollingSource implements SourceTask {
     const order = orderOf(config, database, table);
     const conditions = order.map((column) => `${database.quote(column)} is not null`);
     const [time] = config.mode.startsWith('timestamp') ? columnsNamed(table, order) : [];
-    const aheadMs = time && Zone.concerns(time) ? (Zone.of(config['db.timezone'])?.offsetMs(clock.wallMs()) ?? 0) : 0;
-    // More rows may still get the current value of the column, and sort before those that were read.
+    const zone = time && Zone.concerns(time) ? Zone.of(config['db.timezone']) : undefined;
+    // An hour that is about to be repeated, when summer time ends, is read only the second time.
+    const aheadMs = Math.min(...[0, 3_600_000].map((laterMs) => zone?.offsetMs(clock.wallMs() + laterMs) ?? 0));
+    // More rows may still get the current value of the column, and sort before those that were read. A day is too long to wait.
     if (time !== undefined)
       conditions.push(
-        `${database.quote(time.name)} < ${database.ago(config['timestamp.delay.interval.ms'] + (time.tickMs ?? 0) - aheadMs)}`,
+        `${database.quote(time.name)} < ${database.ago(config['timestamp.delay.interval.ms'] + (time.sqlType === 'date' ? 0 : (time.tickMs ?? 0)) - aheadMs)}`,
       );
     const isDue = clock.monotonicMs() >= (this.#checkDueMs.get(fullName(table)) ?? 0);
     if (isDue)
@@ -116,9 +122,10 @@ export class PollingSource implements SourceTask {
   }
 }
 
-export async function checkPolling(config: PollingConfig, database: Database): Promise<Finding[]> {
-  const findings: Finding[] = [];
-  for (const name of await polledTables(config, database)) {
+export async function checkPolling(config: PollingConfig, database: Database): Promise<Refusal[]> {
+  const tables = await polledTables(config, database);
+  const findings = topicClashes(config, tables);
+  for (const name of tables) {
     const table = await describe(config, database, name);
     if (table === undefined) continue;
     const order = orderOf(config, database, table).join(', ');
@@ -157,6 +164,16 @@ async function warningsOf(config: PollingConfig, database: Database, table: Cata
       warnings.push(`${fullName(table)} has rows whose ${name} is NULL. They are not read until it has a value.`);
   for (const { name, sqlType } of table.columns.filter(({ type }) => type === undefined))
     warnings.push(`${fullName(table)}.${name} is left out, because it is a ${sqlType}.`);
+  const [time] = config.mode.startsWith('timestamp') ? columnsNamed(table, order) : [];
+  if (time?.sqlType === 'date' && config['timestamp.delay.interval.ms'] < (time.tickMs ?? 0))
+    warnings.push(
+      `${fullName(table)}.${time.name} has only days, so a row is missed if it changes on a day that was read already. To read each day after its end, set timestamp.delay.interval.ms to 1d.`,
+    );
+  if (config['numeric.mapping'] !== 'none' && config['decimal.handling.mode'] === 'precise')
+    for (const { name } of table.columns.filter(({ sqlType }) => sqlType.startsWith('decimal')))
+      warnings.push(
+        `${fullName(table)}.${name} is a DECIMAL, which numeric.mapping does not change. For a number, set decimal.handling.mode to double.`,
+      );
   const isUnique = table.uniqueKeys.some((key) => key.every((part) => order.includes(part)));
   if (config.mode === 'incrementing' && table.uniqueKeys.length > 0 && !isUnique)
     warnings.push(
@@ -177,14 +194,15 @@ async function polledTables(config: PollingConfig, database: Database): Promise<
       !(isExcluded !== undefined && names.some(isExcluded))
     );
   });
-  const [clash] = clashesOf(
-    tables,
-    ({ name }) => topicNameOf(config['topic.prefix'] + name),
-    'Read one with another topic.prefix.',
-  );
-  if (clash !== undefined) throw new ConnectConfigError(clash);
   if (tables.length > 0) return tables;
   throw new ConnectConfigError(`No table or view that ${database.address.user} can see matches table.include.list.`);
+}
+
+/** The mode `bulk` stores no positions, which would show that it has run before. */
+function topicClashes(config: PollingConfig, tables: readonly TableName[]): Refusal[] {
+  const topicOf = ({ name }: TableName): string => topicNameOf(config['topic.prefix'] + name);
+  const clashes = clashesOf(tables, topicOf, 'Read one with another connector and topic.prefix.');
+  return config.mode === 'bulk' ? clashes.map(({ message }) => ({ level: 'warning', message })) : clashes;
 }
 
 /** The key of the table separates rows with equal timestamps. */

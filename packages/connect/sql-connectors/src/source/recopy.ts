@@ -60,7 +60,7 @@ export class Recopy {
     if (catalog.key.length === 0 || !columnsNamed(catalog, catalog.key).every((one) => log.database.isOrdered(one)))
       return this.#set({
         state: 'refused',
-        message: `${shown} has no key that orders its rows. Give it a primary key.`,
+        message: `${shown} has no key that orders its rows. Give it a primary key of numbers, text or times, or delete the connector's offsets to copy all tables again.`,
       });
     const selection = new Selection(log.database, catalog, {
       ...snapshotOptions(this.#parts, catalog),
@@ -75,10 +75,10 @@ export class Recopy {
       catalog,
       table,
     );
-    const before = this.#sweep.deleted;
+    const before = this.#sweep.count;
     const state = (await this.#sweep.step()) ? 'copying' : 'deleting';
-    const { deleted, problem = null } = this.#sweep;
-    return this.#set({ state, deleted: this.progress.deleted + deleted - before, message: problem });
+    const { count, problem = null } = this.#sweep;
+    return this.#set({ state, deleted: this.progress.deleted + count - before, message: problem });
   }
 
   async close(): Promise<void> {
@@ -88,14 +88,18 @@ export class Recopy {
   async #copy(selection: Selection, table: Table): Promise<boolean> {
     const { log, events, rowsMax } = this.#parts;
     const limit = this.#rowsMax;
-    const rows = await log.readCurrent(`${selection.statement.text} limit ${limit}`, selection.statement.values);
+    const rows = await log.readCurrent(
+      `${selection.statement.text} limit ${limit}`,
+      selection.statement.values,
+      batchBytesMax,
+    );
     const bytes = rows?.reduce((sum, row) => sum + bytesOf(row), 0) ?? Infinity;
-    this.#rowsMax = bytes > batchBytesMax ? Math.ceil(limit / 2) : Math.min(rowsMax, 2 * limit);
+    this.#rowsMax = bytes >= batchBytesMax ? Math.ceil(limit / 2) : Math.min(rowsMax, 2 * limit);
     if (rows === undefined) return false;
     const source = log.snapshotSource(this.name);
     for (const after of rows) events.add({ op: 'r', table, before: undefined, after, source });
     selection.pass(rows);
-    const state = rows.length < limit ? 'done' : 'copying';
+    const state = rows.length < limit && bytes < batchBytesMax ? 'done' : 'copying';
     return this.#set({ ...selection.offset, state, copied: this.progress.copied + rows.length });
   }
 

@@ -11,6 +11,8 @@ export class Requests {
   /** The id of the last request that was taken, by the name in it. */
   readonly #taken = new Map<string, string>();
   #running: { readonly asked: string; readonly recopy: Recopy; isCommitted: boolean } | undefined;
+  /** The end of the log when the next request was seen. */
+  #logEnd: bigint | undefined;
 
   constructor(parts: RecopyParts, watch: Watch, store: (position: SourcePosition) => void) {
     this.#parts = parts;
@@ -22,9 +24,13 @@ export class Requests {
     return this.#running !== undefined;
   }
 
-  /** Whether there is a request that `take` would begin. */
-  get hasNext(): boolean {
-    return this.#running === undefined && this.#next() !== undefined;
+  /** Whether there is a request for `take`. It waits for the backlog of the log, whose older events would undo the copy. */
+  async isNextDue(): Promise<boolean> {
+    if (this.#running !== undefined || this.#next() === undefined) return false;
+    this.#logEnd ??= await this.#parts.log.end();
+    if (!this.#parts.log.hasReached(this.#logEnd)) return false;
+    this.#logEnd = undefined;
+    return true;
   }
 
   /** Returns what to call when the current batch is committed. The topic then has all keys that were published so far. */
@@ -58,8 +64,11 @@ export class Requests {
     const before = recopy.progress;
     const hasRead = await recopy.step();
     const { state, message } = recopy.progress;
+    const unfinished = `${fullName(recopy.name)} is being copied again. Until that is done, its topic may differ from it.`;
+    if (before['hasBegun'] !== true && state !== 'refused') this.#watch.setWarning(recopy.name, unfinished);
     // A warning that comes during the copy is about rows that it has passed, so it stays.
-    if (before['hasBegun'] !== true && state !== 'refused') this.#watch.setWarning(recopy.name, undefined);
+    if (state === 'done' && this.#watch.warningOf(recopy.name) === unfinished)
+      this.#watch.setWarning(recopy.name, undefined);
     if (before.state === 'deleting' && state === 'copying' && typeof message === 'string')
       this.#watch.setWarning(recopy.name, message);
     recopy.progress = { ...recopy.progress, hasBegun: true };

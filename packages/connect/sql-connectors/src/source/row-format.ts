@@ -1,6 +1,6 @@
 /** Turns the rows of one table into the structs of keys and values. */
 import { messageOf } from '@ottla/base';
-import { type ConnectRecord, DataError, type Schema, type Struct, type StructSchema, setField } from '@ottla/connect';
+import { type ConnectRecord, DataError, type Schema, type Struct, type StructSchema } from '@ottla/connect';
 import { type ColumnType, fullName, type Table } from '../database.ts';
 import { unavailable, zeroOf } from '../values/column-types.ts';
 import type { Values } from './change-log.ts';
@@ -20,6 +20,8 @@ export class RowFormat {
   readonly schema: StructSchema;
   readonly #key: readonly Slot[];
   readonly #slots: readonly Slot[];
+  readonly #emptyKey: Record<string, unknown>;
+  readonly #emptyRow: Record<string, unknown>;
   readonly #required: readonly number[];
 
   /** A key also has the columns that `isWanted` refuses. */
@@ -38,6 +40,8 @@ export class RowFormat {
     );
     this.#slots = slots.filter(({ name }) => isWanted(name));
     this.#key = table.key.flatMap((key) => slots.find(({ name }) => name === key) ?? []);
+    this.#emptyKey = Object.fromEntries(this.#key.map(({ name }) => [name, null]));
+    this.#emptyRow = Object.fromEntries(this.#slots.map(({ name }) => [name, null]));
     this.#required = slots.filter(({ schema }) => !schema.optional).map(({ index }) => index);
     this.keySchema = this.#key.length === 0 ? undefined : structOf(`${this.topic}.Key`, this.#key);
     this.schema = structOf(`${this.topic}.Value`, this.#slots);
@@ -64,7 +68,8 @@ export class RowFormat {
   }
 
   #read(slots: readonly Slot[], values: Values, isNew: boolean): Struct {
-    const struct: Record<string, unknown> = {};
+    // A copy has its final shape at once.
+    const struct = { ...(slots === this.#key ? this.#emptyKey : this.#emptyRow) };
     for (const { name, index, schema, decode } of slots) {
       const raw = values[index];
       let value: unknown = null;
@@ -74,7 +79,7 @@ export class RowFormat {
       } catch (cause) {
         throw new DataError(`Column ${name} of ${fullName(this.table)}: ${messageOf(cause)}`, { cause });
       }
-      setField(struct, name, value === null && schema.optional !== true ? zeroOf(schema) : value);
+      struct[name] = value === null && schema.optional !== true ? zeroOf(schema) : value;
     }
     return struct;
   }

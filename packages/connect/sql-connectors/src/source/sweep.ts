@@ -1,11 +1,26 @@
-/** Publishes a delete event for each key of a topic that its table does not have. A copy of the table must follow. */
+/** Finds the keys of a topic that its table does not have, and publishes a delete event for each. A copy of the table must follow. */
 import { messageOf } from '@ottla/base';
-import { type ConnectRecord, DataError, getField, type Schema, type SourceContext, type Struct } from '@ottla/connect';
-import { type CatalogTable, type Column, codeOf, columnsNamed, fullName, type Raw, type Table } from '../database.ts';
+import {
+  type ConnectRecord,
+  DataError,
+  getField,
+  logicalNames,
+  type Schema,
+  type SourceContext,
+  type Struct,
+} from '@ottla/connect';
+import {
+  type CatalogTable,
+  type Column,
+  codeOf,
+  columnsNamed,
+  type Encode,
+  fullName,
+  type Raw,
+  type Table,
+} from '../database.ts';
 import { sweptKeysMax, vanishedKeysMax } from '../limits.ts';
-import type { Encode } from '../sink/kinds.ts';
-import { isStruct } from '../sink/shapes.ts';
-import { comparableOf } from '../values/comparable.ts';
+import { comparableOf, isStruct } from '../values/structs.ts';
 import type { ChangeLog } from './change-log.ts';
 import type { Events } from './events.ts';
 
@@ -14,12 +29,15 @@ export interface SweepParts {
   readonly events: Events;
   readonly context: SourceContext;
   readonly encoderOf: (schema: Schema, column: Column) => Encode;
+  /** The keys are only counted, because they may be those of another writer. */
+  readonly isDry?: boolean;
   /** Undefined: ask again later. */
   readonly query: (text: string, values: readonly Raw[]) => Promise<Raw[][] | undefined>;
 }
 
 export class Sweep {
-  deleted = 0;
+  /** The vanished keys so far. */
+  count = 0;
   /** Why keys may have stayed. */
   problem: string | undefined;
   readonly #parts: SweepParts;
@@ -31,6 +49,8 @@ export class Sweep {
   /** Keys that are not in the table, and that the topic has not deleted so far. */
   readonly #vanished = new Map<string, Struct>();
   #unchecked: (readonly [string, Struct])[] = [];
+  /** Whether the unchecked keys have vanished before. They are checked again, because their rows may have come back meanwhile. */
+  #isFinal = false;
   #keysMax = sweptKeysMax;
 
   /** `table` has the columns of the events. */
@@ -47,8 +67,12 @@ export class Sweep {
   async step(): Promise<boolean> {
     try {
       if (this.#unchecked.length > 0) await this.#check();
-      else if (!(await this.#read())) return this.#publish();
-      if (this.#vanished.size >= vanishedKeysMax) this.#publish();
+      else if (this.#vanished.size < vanishedKeysMax && (await this.#read())) this.#isFinal = false;
+      else if (this.#vanished.size === 0) return true;
+      else {
+        [this.#unchecked, this.#isFinal] = [[...this.#vanished], true];
+        this.#vanished.clear();
+      }
       return false;
     } catch (error) {
       // An old key may be no value of the column's new type.
@@ -70,10 +94,14 @@ export class Sweep {
     const live = new Map<string, Struct>();
     for (const { key, value } of next.value) {
       const source = isStruct(value) && 'op' in value ? value['source'] : undefined;
-      if (isStruct(value) && value['op'] === 't') continue;
+      if (isStruct(value) ? value['op'] === 't' : key === null) continue;
       if (!isStruct(key)) throw new DataError('the topic has rows without a key, which cannot be deleted.');
       const id = this.#idOf(key);
-      const isDeleted = !isStruct(value) || (isStruct(source) ? value['op'] === 'd' : value['__deleted'] === 'true');
+      const isDeleted = isStruct(value)
+        ? isStruct(source)
+          ? value['op'] === 'd'
+          : value['__deleted'] === 'true'
+        : value === null;
       this.#vanished.delete(id);
       if (isDeleted) live.delete(id);
       else live.set(id, key);
@@ -85,6 +113,8 @@ export class Sweep {
   async #check(): Promise<void> {
     const { log, events, encoderOf, query } = this.#parts;
     const { database } = log;
+    const inexact = this.#key.find(isInexact);
+    if (inexact !== undefined) throw new DataError(`its keys do not have the exact values of ${inexact.name}.`);
     // A power of two, so that MySQL prepares few statements.
     const keys = this.#unchecked.slice(0, 2 ** Math.floor(Math.log2(Math.min(this.#keysMax, this.#unchecked.length))));
     const values: Raw[] = [];
@@ -119,22 +149,29 @@ export class Sweep {
         ),
       ),
     );
-    for (const [id, key] of keys) if (!found.has(id)) this.#vanished.set(id, key);
+    for (const [id, key] of keys.filter(([one]) => !found.has(one)))
+      if (this.#isFinal) this.#publish(key);
+      else this.#vanished.set(id, key);
     this.#unchecked = this.#unchecked.slice(keys.length);
   }
 
   /** A delete event does no harm if the topic deletes that key further on. */
-  #publish(): true {
-    const source = this.#parts.log.snapshotSource(this.#table);
-    for (const key of this.#vanished.values()) this.#parts.events.addDelete(this.#table, key, source);
-    this.deleted += this.#vanished.size;
-    this.#vanished.clear();
-    return true;
+  #publish(key: Struct): void {
+    const { events, log, isDry = false } = this.#parts;
+    if (!isDry) events.addDelete(this.#table, key, log.snapshotSource(this.#table));
+    this.count++;
   }
 
   #idOf(key: Struct): string {
     return JSON.stringify(this.#key.map(({ name }) => comparableOf(getField(key, name))));
   }
+}
+
+/** Such a key would not be found in its table. */
+function isInexact({ sqlType, type, tickMs = 1 }: Column): boolean {
+  if (/^(float|interval|time with time zone|bit varying)/.test(sqlType)) return true;
+  if (type?.schema.type === 'float64') return !sqlType.startsWith('double');
+  return type?.schema.name === logicalNames.time || (type?.schema.name === logicalNames.timestamp && tickMs === 1);
 }
 
 function rawOf(encode: Encode, value: unknown): Raw {

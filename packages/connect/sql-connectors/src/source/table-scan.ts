@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Json, JsonObject } from '@ottla/connect';
 import { type CatalogTable, columnsNamed, type Database, type Raw, type Statement, type Table } from '../database.ts';
-import type { Inbox } from './inbox.ts';
+import type { Inbox } from '../inbox.ts';
 
 export interface ScanOptions {
   readonly order: readonly string[];

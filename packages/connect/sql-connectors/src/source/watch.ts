@@ -1,4 +1,6 @@
 /** The warnings of a change source. One about a table whose topic differs from it is stored, until the table is copied again. */
+
+import { counted } from '@ottla/base';
 import {
   ConnectConfigError,
   type Finding,
@@ -9,6 +11,7 @@ import {
 } from '@ottla/connect';
 import { fullName, nameKeyOf, type TableName } from '../database.ts';
 import type { Filter } from './filter.ts';
+import { topicNameOf } from './row-format.ts';
 
 interface Watched {
   readonly table: TableName;
@@ -50,23 +53,38 @@ export class Watch {
       if (!this.#findings.has(message)) this.#findings.set(message, warn(this.#context, message));
   }
 
-  add(table: TableName): void {
-    this.#of(table);
+  /** Adds the table. Its topic is stored only if it is not that of the default settings. */
+  setTopic(table: TableName, topic: string, wasPublished: boolean): void {
+    const watched = this.#of(table);
+    const usual = topicNameOf(`${this.#server}.${fullName(table)}`);
+    const { topic: old = usual, ...rest } = watched.offset;
+    if (old === topic) return;
+    this.#set(watched, topic === usual ? rest : { ...rest, topic });
+    if (wasPublished) this.#advise(table, `${fullName(table)} has the new topic ${topic}, which lacks its older rows.`);
   }
 
   shapeOf(table: TableName): JsonObject | undefined {
     return this.#of(table).offset['shape'] as JsonObject | undefined;
   }
 
-  setShape(table: TableName, shape: JsonObject): void {
+  setShape(table: TableName, shape: JsonObject | undefined): void {
     const watched = this.#of(table);
-    this.#set(watched, { ...watched.offset, shape });
+    const { shape: _, ...rest } = watched.offset;
+    this.#set(watched, shape === undefined ? rest : { ...rest, shape });
+  }
+
+  warningOf(table: TableName): unknown {
+    return this.#of(table).offset['warning'];
   }
 
   /** `reason` continues a sentence that begins with the table. */
   differs(table: TableName, reason: string): void {
-    const command = ['ottla connect snapshot', ...[this.#context.connector, fullName(table)].map(shellWord)].join(' ');
-    this.setWarning(table, `${fullName(table)} ${reason}, which its topic does not show. Run: ${command}`);
+    this.#advise(table, `${fullName(table)} ${reason}, which its topic does not show.`);
+  }
+
+  hasSurplus(table: TableName, keys: number): void {
+    const found = `${fullName(table)} lacks ${counted(keys, 'key')} that its topic had before the snapshot.`;
+    this.#advise(table, `${found} If nobody else writes that topic, they should be deleted.`);
   }
 
   setWarning(table: TableName, warning: string | undefined): void {
@@ -75,6 +93,11 @@ export class Watch {
     if (old === warning) return;
     this.#set(watched, warning === undefined ? rest : { ...rest, warning });
     this.#show(watched);
+  }
+
+  #advise(table: TableName, problem: string): void {
+    const command = ['ottla connect snapshot', ...[this.#context.connector, fullName(table)].map(shellWord)].join(' ');
+    this.setWarning(table, `${problem} Run: ${command}`);
   }
 
   #of({ schema, name }: TableName): Watched {

@@ -18,7 +18,7 @@ export function addConnectRepairCommands(connect: Command, untilSignal: UntilSig
       "compare a source's tables with their topics, or a sink's topics with its tables, and print the keys that differ",
     )
     .addOption(
-      new Option('--wait <duration>', 'how long a source may take to publish a change (default: 10s)').argParser(
+      new Option('--wait <duration>', 'how long a connector may be behind without progress (default: 10s)').argParser(
         duration(0, 1),
       ),
     )
@@ -52,11 +52,11 @@ async function verify(files: readonly string[], flags: VerifyFlags, signal: Abor
       progress?.finish(),
     );
     results.push({ name, ...verdict });
-    if (verdict.count > 0) process.exitCode = 1;
+    if (verdict.count + verdict.uncompared > 0) process.exitCode = 1;
     if (flags.json === true) continue;
-    const { rows, records, count, differences, notes } = verdict;
+    const { rows, records, count, uncompared, differences, notes } = verdict;
     printLines(
-      `${name}: ${counted(count, 'difference')} in ${counted(rows, 'row')} and ${counted(records, 'record')}`,
+      `${name}: ${counted(count, 'difference')} in ${counted(rows, 'row')} and ${counted(records, 'record')}${uncompared > 0 ? `; ${uncompared} not compared` : ''}`,
       ...differences.map(
         (one) =>
           `  ${one.name}  ${one.key}  ${one.kind}${one.columns.length > 0 ? ` in ${one.columns.join(', ')}` : ''}`,
@@ -78,7 +78,7 @@ async function snapshot(name: string, table: string, flags: SnapshotFlags, signa
     progressed: (now) => {
       if (now === undefined && ++looks === silentLooks)
         notice(
-          `${name} has not begun: it is not running, or still copies another table. The request stays stored if you stop waiting.`,
+          `${name} has not begun: it is not running, is behind the log of its database, or still copies another table. The request stays stored if you stop waiting.`,
         );
       progress?.add((now?.copied ?? shown) - shown, 0);
       shown = now?.copied ?? shown;

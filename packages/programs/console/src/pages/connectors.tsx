@@ -13,6 +13,7 @@ import { type Config, ConnectorForm } from './connector-form.tsx';
 interface Part {
   readonly state: string;
   readonly trace?: string;
+  readonly warnings?: readonly string[];
 }
 
 interface Status {
@@ -101,6 +102,11 @@ export function ConnectorPage({ name }: { readonly name: string }): ReactNode {
         {(data) => (
           <>
             {causeOf(data) !== undefined && <Notice tone="bad">{sentence(causeOf(data)?.split('\n')[0] ?? '')}</Notice>}
+            {[...new Set(data.tasks.flatMap(({ warnings = [] }) => warnings))].map((warning) => (
+              <Notice key={warning} tone="warning">
+                {warning}
+              </Notice>
+            ))}
             <Facts
               of={{
                 'Plug-in': config?.['connector.class']?.split('.').at(-1) ?? unknown,

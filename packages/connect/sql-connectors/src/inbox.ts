@@ -1,6 +1,6 @@
 /** The queue between a connection, which pushes changes, and the task, which takes them in batches. */
 import type { Timers } from '@ottla/base';
-import { batchBytesMax, quietMsMax } from '../limits.ts';
+import { batchBytesMax, quietMsMax } from './limits.ts';
 
 interface Flow {
   pause(): void;
@@ -59,6 +59,17 @@ export class Inbox<Item> {
 
   get isEmpty(): boolean {
     return this.#items.length === 0 && this.#failure === undefined;
+  }
+
+  /** The first items up to the end, or up to the one that reaches `bytesMax`. The others are dropped as they come. */
+  async collect(sizeOf: (item: Item) => number, bytesMax: number): Promise<Item[]> {
+    const kept: Item[] = [];
+    for (let bytes = 0; !this.isDrained; )
+      for (const item of await this.take(true)) {
+        if (bytes < bytesMax) kept.push(item);
+        bytes += sizeOf(item);
+      }
+    return kept;
   }
 
   /** Waits a while for the first item or, with `untilFull`, for a whole batch. */

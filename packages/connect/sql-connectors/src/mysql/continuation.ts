@@ -1,0 +1,50 @@
+/** Whether a server has everything that the source has published, so that it can continue there. Each function throws if not. */
+import { ConnectConfigError, type JsonObject } from '@ottla/connect';
+import { LostHistory, startOver } from '../source/change-log.ts';
+import type { MySql } from './database.ts';
+
+/** For an offset of this server. */
+export async function requirePlace(database: MySql, { file, pos }: JsonObject): Promise<void> {
+  const [, size] = (await database.query('show binary logs')).find(([name]) => name === file) ?? [];
+  if (size === undefined)
+    throw new LostHistory(
+      `The server has removed the binary log ${JSON.stringify(file)}, so changes are missing. ${startOver}`,
+    );
+  if (Number(size) < Number(pos))
+    throw new LostHistory(`The binary log ends before the stored position, as after a restore. ${startOver}`);
+}
+
+/** For an offset of another server. `gtid` is that of a transaction which is partly published. */
+export async function requireTransactions(database: MySql, { gtids, gtid }: JsonObject): Promise<void> {
+  if (typeof gtids !== 'string')
+    throw new LostHistory(`The offsets are those of a server with another server_id, and have no GTIDs. ${startOver}`);
+  if (!/^(1|ON)$/.test(String((await database.query('select @@log_slave_updates'))[0]?.[0])))
+    throw new ConnectConfigError(
+      `The offsets are those of another server, whose changes this one has not logged: log_slave_updates is OFF. ${startOver}`,
+    );
+  const published = [...gtids.split(','), gtid].filter((one) => typeof one === 'string' && one !== '') as string[];
+  if (!(await (database.isMariaDb ? hasLogged : hasExecuted)(database, published)))
+    throw new LostHistory(
+      `The server lacks transactions that were published. If it is a replica that is still catching up, wait for it. If not: ${startOver}`,
+    );
+}
+
+/** MySQL itself compares only the transactions of which it is the origin. */
+async function hasExecuted(database: MySql, published: readonly string[]): Promise<boolean> {
+  return (
+    Number((await database.query('select gtid_subset(?, @@global.gtid_executed)', [published.join()]))[0]?.[0]) === 1
+  );
+}
+
+/** MariaDB knows the last number of each domain and server. It has none of a domain that was unused before its log began. */
+async function hasLogged(database: MySql, published: readonly string[]): Promise<boolean> {
+  const state = String((await database.query('select @@gtid_binlog_state'))[0]?.[0] ?? '');
+  const logged = state.split(',').map((one) => one.split('-'));
+  return published.every((one) => {
+    const [domain, server, number = '0'] = one.split('-');
+    const own = logged.filter(([other]) => other === domain);
+    return (
+      own.length === 0 || own.some(([, origin, last = '0']) => origin === server && BigInt(last) >= BigInt(number))
+    );
+  });
+}

@@ -1,0 +1,48 @@
+/** The kinds of tables that the source is tested with; `columnType` has the types. Whatever else the catalog has among the captured tables is reported. */
+import { type CatalogTable, columnsNamed, fullName } from '../database.ts';
+import { verifyAdvice } from '../source/change-log.ts';
+import type { Filter } from '../source/filter.ts';
+import { type MySql, systemDatabases, tableKinds } from './database.ts';
+
+const knownEngines = ['InnoDB', 'MyISAM', 'Aria'];
+const tablesQuery = 'select table_schema, table_name, table_type, engine from information_schema.tables order by 1, 2';
+
+/** Unless the source `follows` the log, only a snapshot's limits count. */
+export async function unknownInCatalog(database: MySql, filter: Filter, follows: boolean): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const [schema, name, kind = null, engine] of await database.query(tablesQuery)) {
+    const table = { schema: String(schema), name: String(name) };
+    if (systemDatabases.includes(table.schema) || !filter.hasTable(table)) continue;
+    const shown = fullName(table);
+    if (!tableKinds.includes(kind)) {
+      // A view has no rows of its own, so it is missed only if a pattern has asked for it.
+      if (kind !== 'VIEW' || filter.isNamed(table))
+        warnings.push(
+          `${shown} is a ${String(kind).toLowerCase()}, which a snapshot does not read. ${kind === 'VIEW' ? 'Poll it with sql-source, and add' : 'Add'} it to table.exclude.list.`,
+        );
+      continue;
+    }
+    if (follows && !knownEngines.includes(String(engine)))
+      warnings.push(`${shown} has the engine ${String(engine)}, whose changes the log may lack. ${verifyAdvice}`);
+    const described = await database.describe(table);
+    if (described !== undefined) warnings.push(...warningsOf(described, filter, follows));
+  }
+  return warnings;
+}
+
+function warningsOf(table: CatalogTable, filter: Filter, follows: boolean): string[] {
+  const shown = fullName(table);
+  const warnings = table.columns.flatMap(({ name, type, sqlType }) => {
+    if (type === undefined && filter.hasColumn(table, name))
+      return `${shown}.${name} is left out, because it is a ${sqlType}. If it should be, add it to column.exclude.list.`;
+    if (follows && /\([1-6]\).*mariadb-5\.3/.test(sqlType))
+      return `${shown}.${name} has an old format, which stops the source at the first change. Run ALTER TABLE ${table.from} FORCE.`;
+    return [];
+  });
+  if (!follows) return warnings;
+  if (columnsNamed(table, [table.rowEnd ?? ''])[0]?.sqlType.startsWith('bigint') === true)
+    warnings.push(
+      `${shown} is versioned by transaction ids, so the log has no rows of it. Add it to table.exclude.list.`,
+    );
+  return table.key.length === 0 ? [...warnings, ...filter.keyless(table)] : warnings;
+}

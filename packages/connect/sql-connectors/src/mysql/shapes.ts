@@ -1,0 +1,77 @@
+/** A statement does not say what a column was before. So the source keeps the types and the key of each table, and compares them with the catalog. */
+import type { JsonObject } from '@ottla/connect';
+import { nameKeyOf, type TableName } from '../database.ts';
+import type { Review } from '../source/change-log.ts';
+import { droppedColumns, returnedColumn } from '../source/dropped-columns.ts';
+import type { MySql } from './database.ts';
+
+type Shape = {
+  /** The name in lower case, and the type. */
+  readonly columns: readonly (readonly [string, string])[];
+  readonly dropped: readonly string[];
+  readonly key: string;
+};
+
+export class Shapes {
+  readonly #database: MySql;
+  /** In lower case, the tables that statements have altered since the last review. Undefined before the first. */
+  #altered: Set<string> | undefined;
+
+  constructor(database: MySql) {
+    this.#database = database;
+  }
+
+  get isDue(): boolean {
+    return (this.#altered?.size ?? 0) > 0;
+  }
+
+  /** Returns a reason if a column that the statement has dropped is in the catalog again. */
+  async altered(table: TableName, dropped: readonly string[]): Promise<string | undefined> {
+    this.#altered?.add(nameKeyOf(table).toLowerCase());
+    const names = dropped.length === 0 ? [] : ((await this.#shapeOf(table, undefined))?.columns ?? []);
+    return returnedColumn(
+      dropped,
+      names.map(([name]) => name),
+    );
+  }
+
+  async review(tables: readonly TableName[], knownOf: (table: TableName) => JsonObject | undefined): Promise<Review[]> {
+    const [altered, reviews] = [this.#altered, [] as Review[]];
+    this.#altered = new Set();
+    for (const table of tables) {
+      if (altered?.has(nameKeyOf(table).toLowerCase()) === false) continue;
+      const known = knownOf(table) as Shape | undefined;
+      const shape = await this.#shapeOf(table, known);
+      if (JSON.stringify(known) !== JSON.stringify(shape))
+        reviews.push({ table, shape, reason: known && shape && reasonOf(known, shape) });
+    }
+    return reviews;
+  }
+
+  async #shapeOf(name: TableName, known: Shape | undefined): Promise<Shape | undefined> {
+    const table = await this.#database.describe(name);
+    if (table === undefined) return undefined;
+    const columns = table.columns.map((column) => [column.name.toLowerCase(), column.sqlType] as const);
+    const before = [...(known?.dropped ?? []), ...(known?.columns ?? []).map(([one]) => one)];
+    return {
+      columns,
+      dropped: droppedColumns(
+        before,
+        columns.map(([one]) => one),
+      ),
+      key: table.key.join(),
+    };
+  }
+}
+
+function reasonOf(old: Shape, now: Shape): string | undefined {
+  if (old.key !== now.key) return 'has got another key';
+  const types = new Map(old.columns);
+  const isText = (type: string): boolean => /^(varchar|\w*text)\b/.test(type);
+  const [changed] = now.columns.find(([name, type]) => isText(type) && !isText(types.get(name) ?? type)) ?? [];
+  if (changed !== undefined) return `has the column ${changed}, whose values were converted to text`;
+  return returnedColumn(
+    old.dropped,
+    now.columns.map(([name]) => name),
+  );
+}

@@ -1,0 +1,31 @@
+/** The field `source` in the change events of PostgreSQL. */
+import type { Field, Struct } from '@ottla/connect';
+import type { TableName } from '../database.ts';
+import { field } from '../source/events.ts';
+
+/** Beside those that all databases have. */
+export const sourceFields: readonly Field[] = [
+  ...[field('schema', 'string', false), field('table', 'string', false)],
+  ...[field('txId', 'int64'), field('lsn', 'int64'), field('xmin', 'int64')],
+];
+
+/** It is made for each change, and spreading `common` is much slower. */
+export function sourceOf(common: Struct, { schema, name: table }: TableName, txId: number | null, lsn: bigint): Struct {
+  const { version, connector, name, ts_ms, snapshot, db, sequence, ts_us, ts_ns } = common;
+  return {
+    version,
+    connector,
+    name,
+    ts_ms,
+    snapshot,
+    db,
+    sequence,
+    ts_us,
+    ts_ns,
+    schema,
+    table,
+    txId,
+    lsn,
+    xmin: null,
+  };
+}
