@@ -38,6 +38,7 @@ const needs = {
   kafka: { debian: java, install: fetched('kafka') },
   'kafka-streams': { debian: java, install: fetched('kafka-streams') },
   'kafka-connect': { debian: java, install: fetched('kafka-connect') },
+  'new-postgres': { install: fetched('new-postgres') },
   mongodb: { install: fetched('mongodb') },
   seaweedfs: { install: fetched('seaweedfs') },
   releases: { install: fetched('releases') },

@@ -111,7 +111,7 @@ export const furtherParts = [
   suites('connect', 'connect connect-files'),
   suites('connect-s3', 'connect-s3', { needs: 'python seaweedfs' }),
   suites('mongodb', 'mongodb', { needs: 'mongodb' }),
-  suites('sql-connectors', 'sql-connectors postgres-offsets', { needs: 'databases' }),
+  suites('sql-connectors', 'sql-connectors postgres-offsets', { needs: 'databases new-postgres' }),
   suites('sql-crashes', 'sql-crashes', { needs: 'databases' }),
   sample('mysql', 'sql-connectors', { cases: 'mysql' }),
   suites('beside-debezium', 'beside-debezium', { needs: 'databases java' }),

@@ -2,8 +2,10 @@
  * `fetch.ts NAME` installs something that several suites share. A suite does that itself at its first use, but suites that run side by side
  * would write the same folder.
  */
+
 import { findVersion, releases } from './lib/earlier-version.ts';
 import { findKafka, findKafkaConnect, findKafkaStreams } from './lib/kafka-distribution.ts';
+import { findNewPostgres } from './lib/postgres.ts';
 import { type Found, findPython } from './lib/requirements.ts';
 import { findSeaweedFs } from './lib/seaweedfs.ts';
 import { findMongodb } from './mongodb/server.ts';
@@ -13,6 +15,7 @@ const finders: Readonly<Record<string, readonly (() => Promise<Found<string>>)[]
   kafka: [() => findKafka(console.log)],
   'kafka-streams': [() => findKafkaStreams(console.log)],
   'kafka-connect': [() => findKafkaConnect(console.log)],
+  'new-postgres': [findNewPostgres],
   mongodb: [findMongodb],
   seaweedfs: [findSeaweedFs],
   releases: releases.map((release) => () => findVersion(release.commit)),

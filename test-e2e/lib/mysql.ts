@@ -41,7 +41,7 @@ export class MySql {
   readonly port: number;
   readonly #folder = mkdtempSync(join(tmpdir(), 'ottla-mysql-'));
   readonly #program: string;
-  readonly #options: readonly string[];
+  #options: readonly string[];
   #server: ChildProcess | undefined;
 
   private constructor(program: string, port: number, options: readonly string[]) {
@@ -88,6 +88,13 @@ export class MySql {
       if (server.exitCode !== null) throw new Error(`the database has ended: ${printed()}`);
       return (await this.query('select 1').catch(() => [])).length === 1;
     });
+  }
+
+  /** Ends the server in good order, and starts it with other options. */
+  async restart(options: readonly string[]): Promise<void> {
+    if (this.#server?.kill('SIGTERM') === true) await once(this.#server, 'close');
+    this.#options = options;
+    await this.start();
   }
 
   async crash(): Promise<void> {

@@ -7,11 +7,12 @@ import { delimiter, join } from 'node:path';
 import pg from 'pg';
 import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { endWithUs, gatherOutput } from './node-process.ts';
-import { waitUntil } from './processes.ts';
+import { hasProgram, root, runToEnd, waitUntil } from './processes.ts';
 import { type Found, orFail } from './requirements.ts';
 
 /** Debian has a folder for each version here, and none of them in the path. */
 const debianFolder = '/usr/lib/postgresql';
+const newVersion = '18.6';
 const startMsMax = 120_000;
 /** PostgreSQL refuses to run as root. */
 const account = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
@@ -27,6 +28,26 @@ export function findPostgres(): Found<string> {
   return orFail(
     found === undefined ? { missing: 'PostgreSQL is not installed (Debian package postgresql)' } : { found },
   );
+}
+
+/** The folder with the programs of a version that has failover slots, which Debian's lacks. It is installed once from conda-forge. */
+export async function findNewPostgres(): Promise<Found<string>> {
+  // The account of the server may be unable to enter the repository.
+  const isReadable = spawnSync('test', ['-x', root], { ...account, cwd: '/' }).status === 0;
+  const folder = join(isReadable ? join(root, '.cache') : tmpdir(), `postgresql-${newVersion}`);
+  const isInstalled = (): boolean => existsSync(join(folder, 'bin', 'postgres'));
+  if (!isInstalled() && hasProgram('micromamba'))
+    await runToEnd(['micromamba', 'create', '-y', '-p', folder, '-c', 'conda-forge', `postgresql=${newVersion}`]);
+  return orFail(
+    isInstalled()
+      ? { found: join(folder, 'bin') }
+      : { missing: `PostgreSQL ${newVersion} could not be installed with micromamba` },
+  );
+}
+
+export interface Session {
+  query<Row extends object>(text: string): Promise<Row[]>;
+  close(): Promise<void>;
 }
 
 export class Postgres {
@@ -55,9 +76,9 @@ export class Postgres {
     }
   }
 
-  /** Another new server with the same programs and settings. */
-  another(): Promise<Postgres> {
-    return Postgres.started(this.#programs, this.#settings.slice(3));
+  /** Another new server with the same settings. */
+  another(programs: string = this.#programs): Promise<Postgres> {
+    return Postgres.started(programs, this.#settings.slice(3));
   }
 
   /** A stopped server with a copy of this one's directory, which must be stopped too. */
@@ -102,15 +123,25 @@ export class Postgres {
 
   /** The rows of a statement, on a connection of its own. */
   async query<Row extends object>(text: string): Promise<Row[]> {
+    const session = await this.session();
+    return session.query<Row>(text).finally(() => session.close());
+  }
+
+  /** One connection for many statements. A statement that fails rolls its transaction back. */
+  async session(): Promise<Session> {
     const client = new pg.Client({ host: '127.0.0.1', port: this.port, user: 'postgres', database: 'postgres' });
     // The query reports a broken connection.
     client.on('error', () => undefined);
-    try {
-      await client.connect();
-      return (await client.query<Row>(text)).rows;
-    } finally {
-      await client.end();
-    }
+    await client.connect();
+    const query = async <Row extends object>(text: string): Promise<Row[]> => {
+      try {
+        return (await client.query<Row>(text)).rows;
+      } catch (error) {
+        await client.query('rollback').catch(() => 'the connection is broken');
+        throw error;
+      }
+    };
+    return { query, close: () => client.end() };
   }
 
   async close(): Promise<void> {

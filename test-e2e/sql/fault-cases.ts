@@ -1,41 +1,13 @@
 /** Schemas and statements that a log cannot carry as they are. Each is carried after all, refused or named, and the advice is followed. */
+
 import { deepStrictEqual, doesNotMatch, match, ok, rejects, strictEqual } from 'node:assert';
-import type { SinkHarness, SourceHarness } from '@ottla/connect';
+import type { SourceHarness } from '@ottla/connect';
 import type { MySql } from '../lib/mysql.ts';
 import type { Postgres } from '../lib/postgres.ts';
 import { waitUntil } from '../lib/processes.ts';
+import { expectNamed, findingsOf, follow, itemsOf } from './advice.ts';
 import { type Config, Server } from './servers.ts';
-import { type Cases, eventsOf, Trial } from './trial.ts';
-
-async function findingsOf(trial: Trial, config: Config = {}): Promise<string> {
-  return (await trial.check(config))
-    .flatMap(({ level, message }) => (level === 'ok' ? [] : `${level}: ${message}`))
-    .join('\n');
-}
-
-async function follow(trial: Trial, advice: string): Promise<void> {
-  for (const [, statement = ''] of advice.matchAll(/[Rr]un (ALTER .*?)(\.$|, or )/gm))
-    await trial.server.run(statement);
-}
-
-const itemsOf = ({ records }: SourceHarness) => eventsOf(records.filter(({ topic }) => topic.endsWith('.items')));
-
-/** The source names the change, also after a restart, until the snapshot that it advises has made the copy equal. */
-async function expectNamed(trial: Trial, source: SourceHarness, reason: RegExp, given?: SinkHarness): Promise<void> {
-  const sink = given ?? (await trial.sink());
-  await source.readUntil(() => source.warnings.some((warning) => reason.test(warning)));
-  await source.stop();
-  await source.start();
-  match(
-    source.warnings.join(),
-    new RegExp(`${reason.source}.*Run: ottla connect snapshot ${trial.from} ${trial.from}.items`),
-  );
-  strictEqual((await source.snapshot(`${trial.from}.items`)).state, 'done');
-  await trial.catchUp(source);
-  await trial.deliver(source, sink);
-  await trial.expectEqual('items');
-  deepStrictEqual(source.warnings, []);
-}
+import { type Cases, Trial } from './trial.ts';
 
 /** A source whose next start may be on another server. */
 function movedSource(trial: Trial, config: Config): { source: SourceHarness; moveTo(port: number): void } {
@@ -82,9 +54,9 @@ export const faultCases: Cases = {
       await trial.run(`create table ${name} (id int primary key); insert into ${name} values (1)`);
     match(
       await findingsOf(trial),
-      /error: .* would share the topic db\.from\d+\.__\. Set topic\.name\.adjustment\.mode to unicode/,
+      /error: .* have the same topic, db\.from\d+\.__\. Set topic\.name\.adjustment\.mode to unicode/,
     );
-    await rejects(trial.source().start(), /share the topic/);
+    await rejects(trial.source().start(), /the same topic/);
 
     const source = trial.source({ 'topic.name.adjustment.mode': 'unicode' });
     await source.start();
@@ -93,14 +65,14 @@ export const faultCases: Cases = {
     for (const name of ['订单', '客户']) await trial.expectEqual(name);
   },
 
-  "fault: foreign keys in the sink's tables are named, and no row is skipped for them": async (trial) => {
+  "fault: foreign keys in the sink's tables are named, and the advice skips no row": async (trial) => {
     const tables = (schema: string): string => `create table ${schema}.parent (id int primary key);
       create table ${schema}.child (id int primary key, parent int, foreign key (parent) references ${schema}.parent (id))`;
     const source = await trial.withMarks(
       `${tables('FROM')}; ${tables('TO')}; insert into FROM.parent values (1); insert into FROM.child values (1, 1)`,
     );
-    const strict = await trial.sink(trial.sinkConfig(), true);
-    await rejects(trial.deliver(source, strict), /Set foreign\.keys to ignore/);
+    const strict = await trial.sink();
+    await rejects(trial.deliver(source, strict), /^ConnectConfigError: .* Set foreign\.keys to ignore\.$/);
     await strict.crash();
     const sink = await trial.sink({ ...trial.sinkConfig(), 'foreign.keys': 'ignore' });
     sink.append(source.records);
@@ -298,7 +270,7 @@ export const postgresFaultCases: Cases = {
       await rejects(source.readUntil(source.records.length + 1), /as after a restore.*Delete the connector's offsets/);
       await source.stop();
 
-      const again = trial.source({ 'database.port': String(restored.port) });
+      const again = trial.source({ 'database.port': String(restored.port), 'snapshot.vanished.keys': 'delete' });
       again.records.push(...source.records);
       await again.start();
       await again.readUntil(() => itemsOf(again).some(({ after }) => after?.['id'] === 5));
@@ -314,6 +286,7 @@ export const postgresFaultCases: Cases = {
       'create table FROM.items (id int primary key); insert into FROM.items values (1), (2)',
       {
         'snapshot.mode': 'when_needed',
+        'snapshot.vanished.keys': 'delete',
       },
     );
     await source.stop();
@@ -431,7 +404,8 @@ export const mysqlFaultCases: Cases = {
   'fault: an ignored database is named, and a promoted replica continues inside a transaction': async (outer) => {
     const ids = outer.server.system === 'mysql' ? ['--gtid-mode=ON', '--enforce-gtid-consistency'] : [];
     const primary = await (outer.server.process as MySql).another([...ids, '--binlog-ignore-db=ignored']);
-    const replica = await primary.another([...ids, '--server-id=2', '--log-slave-updates', '--log-bin=other']);
+    const ofReplica = [...ids, '--server-id=2', '--log-bin=other'];
+    const replica = await primary.another([...ofReplica, '--log-slave-updates=OFF']);
     const trial = await Trial.begun(new Server(outer.server.system, primary));
     try {
       await trial.run('create schema ignored; use ignored; create table items (id int primary key)');
@@ -439,22 +413,40 @@ export const mysqlFaultCases: Cases = {
         await findingsOf(trial, { 'table.include.list': 'ignored.items' }),
         /not log .* ignored\. Start it without binlog_ignore_db/,
       );
+      await primary.restart(ids);
+      doesNotMatch(await findingsOf(trial, { 'table.include.list': 'ignored.items' }), /warning/);
       await replica.query(
         outer.server.system === 'mysql'
           ? `change replication source to source_host = '127.0.0.1', source_port = ${primary.port}, source_user = 'root', source_auto_position = 1; start replica`
           : `change master to master_host = '127.0.0.1', master_port = ${primary.port}, master_user = 'root', master_use_gtid = slave_pos; start replica`,
       );
+      const atReplica = { 'database.port': String(replica.port) };
+      match(await findingsOf(trial, atReplica), /is a replica .* Start it with --log-slave-updates/);
+      await replica.restart([...ofReplica, '--log-slave-updates']);
+      doesNotMatch(await findingsOf(trial, atReplica), /is a replica/);
       await trial.run(
         'create table FROM.items (id int primary key, text text); insert into FROM.items values (0, null)',
       );
       const { source, moveTo } = movedSource(trial, { 'max.batch.size': '10' });
       await source.start();
       await source.readUntil(1);
+      await waitUntil(
+        'the replica has the table',
+        60_000,
+        async () => (await replica.query(`select 1 from ${trial.from}.items`).catch(() => [])).length > 0,
+      );
+      await replica.query('stop replica');
       await trial.run("insert into FROM.items values (1, '')");
       await trial.run(`insert into FROM.items select n, repeat('x', 500) from ${trial.server.numbers(2, 500)}`);
       await source.readUntil(10);
       await source.stop();
       ok(source.records.length < 500, 'the source has stopped inside the transaction');
+      moveTo(replica.port);
+      await rejects(
+        source.start(),
+        /lacks transactions that were published\. If it is a replica that is still catching up, wait/,
+      );
+      await replica.query('start replica');
       await waitUntil(
         'the replica has all rows',
         60_000,
@@ -463,7 +455,6 @@ export const mysqlFaultCases: Cases = {
       );
       await primary.crash();
       await replica.query(`stop replica; insert into ${trial.from}.items values (501, '')`);
-      moveTo(replica.port);
       for (const count of [300, 502]) {
         await source.start();
         await source.readUntil(count);

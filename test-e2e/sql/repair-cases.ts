@@ -7,14 +7,14 @@ import { Admin } from '@ottla/admin';
 import { createConnectLogger, runConnectors, verifyConnector } from '@ottla/connect-worker';
 import { startCluster } from '@ottla/node';
 import type { MySql } from '../lib/mysql.ts';
-import { program } from '../lib/node-process.ts';
-import type { Postgres } from '../lib/postgres.ts';
+import { program, startNodeProcess } from '../lib/node-process.ts';
+import { findNewPostgres, type Postgres } from '../lib/postgres.ts';
 import { runToEnd, waitUntil } from '../lib/processes.ts';
 import { sized } from '../lib/settings.ts';
 import { type Config, Server } from './servers.ts';
 import { type Cases, Trial } from './trial.ts';
 
-const rows = sized(2_000);
+const rows = 2_000;
 
 function sourceOf({ server, from }: Trial, more: Config = {}): Config {
   return {
@@ -52,6 +52,41 @@ async function differencesOf(config: Config, bootstrapServers: string, waitMs = 
 }
 
 export const repairCases: Cases = {
+  'verify finds one planted difference among many rows': async (trial) => {
+    const count = sized(2_000);
+    const folder = mkdtempSync(join(tmpdir(), 'ottla-planted-'));
+    const node = await startNodeProcess({ dataDir: join(folder, 'node') });
+    const [address, source, id] = [`127.0.0.1:${node.ports.grpc}`, sourceOf(trial), Math.ceil(count * 0.7)];
+    try {
+      await trial.run(`create table FROM.items (id int primary key, price decimal(8,2), note text);
+        insert into FROM.items select n, n % 10000 / 100.0, concat('note ', n) from ${trial.server.numbers(1, count)}`);
+      await runConnectors([{ ...source, 'snapshot.mode': 'initial_only' }], {
+        client: { bootstrapServers: address },
+        signal: new AbortController().signal,
+        logger: createConnectLogger({ level: 'warn' }),
+      });
+      await trial.run(`update FROM.items set price = price + 0.01 where id = ${id}`);
+      writeFileSync(join(folder, 'in.json'), JSON.stringify(source));
+      const words = ['connect', 'verify', join(folder, 'in.json'), '--wait', '1s', '--bootstrap-server', address];
+
+      // The heap is too small for a million rows.
+      const { stdout, stderr, code } = await runToEnd([
+        process.execPath,
+        '--max-old-space-size=128',
+        program,
+        ...words,
+      ]);
+
+      const shown = count.toLocaleString('en');
+      const head = `in: 1 difference in ${shown} rows and ${shown} records`;
+      strictEqual(stdout, `${head}\n  db.${trial.from}.items  id=${id}  differs in price\n`, stdout + stderr);
+      strictEqual(code, 1);
+    } finally {
+      await node.kill();
+      rmSync(folder, { recursive: true });
+    }
+  },
+
   'verify finds nothing under writes, then planted differences, and snapshot mends them': async (trial) => {
     const { server, from, to } = trial;
     await using cluster = await startCluster();
@@ -72,6 +107,9 @@ export const repairCases: Cases = {
         JSON.stringify(await server.run(`select count(*), sum(id), sum(n) from ${schema}.items`).catch(String));
       await waitUntil('the copy is equal', 120_000, async () => (await sums(to)) === (await sums(from)));
     };
+    await whileRunning([source], address, async () => deepStrictEqual(await differencesOf(source, address), []));
+    await trial.run('create table TO.items (id int primary key, n int, price decimal(8,2), day date, doc json)');
+    match((await differencesOf(sink, address, 0)).join(), /^id=\d+ only in the topic,/, 'a sink that has never run');
     await whileRunning([source, sink], address, async () => {
       await untilCopied(0);
       const writes = { count: 0, isOver: false };
@@ -111,16 +149,12 @@ export const repairCases: Cases = {
 
   'a promoted replica continues without a snapshot, and verify finds nothing': async (outer) => {
     const { system, isPostgres, process: first } = outer.server;
-    if (
-      isPostgres &&
-      (await outer.run("select 1 where current_setting('server_version_num')::int < 170000")).length > 0
-    ) {
-      console.log('SKIPPED failover slots need PostgreSQL 17; put its programs first in PATH');
-      return;
-    }
-    if (system === 'mysql') return;
+    const programs = isPostgres ? await findNewPostgres() : { found: '' };
+    if ('missing' in programs) return console.log(`SKIPPED ${programs.missing}`);
     await using cluster = await startCluster();
-    const [primary, replica] = await (isPostgres ? postgresPair(first as Postgres) : mariaDbPair(first as MySql));
+    const [primary, replica] = await (isPostgres
+      ? postgresPair(first as Postgres, programs.found)
+      : mysqlPair(first as MySql));
     const trial = await Trial.begun(new Server(system, primary));
     const [table, address] = [`${trial.from}.items`, cluster.grpcBootstrap];
     const source = sourceOf(trial, isPostgres ? { 'slot.failover': 'true', 'heartbeat.interval.ms': '0' } : {});
@@ -162,8 +196,8 @@ export const repairCases: Cases = {
   },
 };
 
-async function postgresPair(like: Postgres): Promise<[Postgres, Postgres]> {
-  const primary = await like.another();
+async function postgresPair(like: Postgres, programs: string): Promise<[Postgres, Postgres]> {
+  const primary = await like.another(programs);
   await primary.query("select pg_create_physical_replication_slot('standby', true)");
   await primary.stop();
   const standby = await primary.copied([
@@ -176,10 +210,14 @@ async function postgresPair(like: Postgres): Promise<[Postgres, Postgres]> {
   return [primary, standby];
 }
 
-async function mariaDbPair(like: MySql): Promise<[MySql, MySql]> {
-  const [primary, replica] = [await like.another([]), await like.another(['--server-id=2', '--log-slave-updates'])];
+async function mysqlPair(like: MySql): Promise<[MySql, MySql]> {
+  const ids = like.isMariaDb ? [] : ['--gtid-mode=ON', '--enforce-gtid-consistency'];
+  const primary = await like.another(ids);
+  const replica = await like.another([...ids, '--server-id=2', '--log-slave-updates']);
   await replica.query(
-    `change master to master_host = '127.0.0.1', master_port = ${primary.port}, master_user = 'root', master_use_gtid = slave_pos; start replica`,
+    like.isMariaDb
+      ? `change master to master_host = '127.0.0.1', master_port = ${primary.port}, master_user = 'root', master_use_gtid = slave_pos; start replica`
+      : `change replication source to source_host = '127.0.0.1', source_port = ${primary.port}, source_user = 'root', source_auto_position = 1; start replica`,
   );
   return [primary, replica];
 }

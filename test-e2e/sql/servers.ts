@@ -1,6 +1,6 @@
 /** PostgreSQL, MariaDB and MySQL behind one interface. A "schema" is a database in the last two. */
 import { findMariaDb, findMySql, MySql } from '../lib/mysql.ts';
-import { findPostgres, Postgres } from '../lib/postgres.ts';
+import { findPostgres, Postgres, type Session } from '../lib/postgres.ts';
 import { chosenVariants } from '../lib/settings.ts';
 
 export type System = 'postgres' | 'mariadb' | 'mysql';
@@ -12,7 +12,10 @@ export class Server {
   readonly process: Postgres | MySql;
   readonly isPostgres: boolean;
 
-  constructor(system: System, process: Postgres | MySql) {
+  readonly #session: Session | undefined;
+
+  constructor(system: System, process: Postgres | MySql, session?: Session) {
+    this.#session = session;
     this.system = system;
     this.process = process;
     this.isPostgres = system === 'postgres';
@@ -20,7 +23,16 @@ export class Server {
 
   /** Several statements may be given if none returns rows. */
   run(text: string): Promise<Row[]> {
-    return this.process.query<Row>(text);
+    return (this.#session ?? this.process).query<Row>(text);
+  }
+
+  /** The same server, whose `run` keeps one connection if a new one would cost a process. */
+  async session(): Promise<{ readonly server: Server } & AsyncDisposable> {
+    const session = this.process instanceof Postgres ? await this.process.session() : undefined;
+    return {
+      server: new Server(this.system, this.process, session),
+      [Symbol.asyncDispose]: async () => session?.close(),
+    };
   }
 
   quote(name: string): string {
@@ -88,10 +100,11 @@ export async function withServer<Result>(
   }
   const process =
     system === 'postgres'
-      ? await Postgres.started(program.found, ['wal_level=logical', 'max_replication_slots=40', 'fsync=off'])
+      ? await Postgres.started(program.found, ['wal_level=logical', 'max_replication_slots=40', 'fsync=off', 'jit=off'])
       : await MySql.started(program.found, [
           '--innodb-flush-log-at-trx-commit=2',
           '--sync-binlog=0',
+          ...(system === 'mariadb' ? ['--debug-no-sync'] : []),
           ...(system === 'mysql' ? withoutGtids : []),
         ]);
   try {

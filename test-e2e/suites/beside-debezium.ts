@@ -60,6 +60,8 @@ async function compare(servers: readonly Server[], java: readonly string[], plac
     servers.map((server) => ({
       ...debeziumConfig(server, 'shop', `${side}_${server.system}`, place),
       'skipped.operations': 'none',
+      'column.mask.hash.SHA-256.with.salt.first': 'shop.whole.a',
+      'column.mask.hash.v2.SHA-256.with.salt.second': 'shop.whole.b',
     }));
   const engines: Engine[] = [
     startDebezium(java, configs('debezium'), place),
@@ -102,7 +104,7 @@ function firstRows(server: Server): string {
   const samples = new Samples(server, false);
   return `create schema shop; ${samples.create('shop')}; ${samples.insert('shop', 1)}; create table shop.last (id int primary key);
     create table shop.strict (b varchar(9), a int, n int not null, t text not null, d decimal(5,2) not null, o int, primary key (a, b));
-    create table shop.whole (id int primary key, t text); insert into shop.whole values (0, null);
+    create table shop.whole (id int primary key, t text, a varchar(20) default 'ü€', b text); insert into shop.whole values (0, null, 'a', 'b');
     ${server.isPostgres ? 'alter table shop.whole replica identity full' : 'do 1'}`;
 }
 
@@ -123,7 +125,7 @@ function changes(server: Server): string {
       'delete from shop.strict',
     ],
     ...[
-      `insert into shop.whole values (1, 'a')`,
+      `insert into shop.whole (id, t, b) values (1, 'a', '🦦')`,
       "update shop.whole set t = 'b' where id = 1",
       'delete from shop.whole where id = 1',
       'truncate table shop.whole',

@@ -1,9 +1,11 @@
 /** The SQL connectors with real databases and without a cluster. */
 
 import { isChosen } from '../lib/settings.ts';
+import { adviceCases, mysqlAdviceCases, postgresAdviceCases } from '../sql/advice-cases.ts';
 import { commonCases } from '../sql/common-cases.ts';
 import { contractCases } from '../sql/contract-cases.ts';
 import { faultCases, mysqlFaultCases, postgresFaultCases } from '../sql/fault-cases.ts';
+import { guideCases } from '../sql/guide-cases.ts';
 import { generatedCase } from '../sql/histories/comparison.ts';
 import { lossCases } from '../sql/loss-cases.ts';
 import { repairCases } from '../sql/repair-cases.ts';
@@ -21,8 +23,11 @@ async function runCases(server: Server): Promise<string[]> {
     ...commonCases,
     ...lossCases,
     ...faultCases,
+    ...adviceCases,
     ...repairCases,
-    ...(server.isPostgres ? { ...postgresCases, ...postgresFaultCases } : { ...mysqlCases, ...mysqlFaultCases }),
+    ...(server.isPostgres
+      ? { ...postgresCases, ...postgresFaultCases, ...postgresAdviceCases, ...guideCases }
+      : { ...mysqlCases, ...mysqlFaultCases, ...mysqlAdviceCases }),
   }).map(([name, body]) => ({
     name,
     run: async () => {

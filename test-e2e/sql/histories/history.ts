@@ -1,6 +1,6 @@
 /** From a seed: tables, and the transactions and migrations of an application. The sink's tables get the same columns and no constraints. */
 import type { Server } from '../servers.ts';
-import { keyTypes, postgresDefinitions, type Type, typesOf } from './types.ts';
+import { keyTypes, postgresDefinitions, type Type, typesOf, widerTypesOf } from './types.ts';
 
 interface Column extends Type {
   readonly name: string;
@@ -14,11 +14,19 @@ export interface Table {
   columns: Column[];
 }
 
+interface Migration {
+  /** The server may refuse it. */
+  readonly text: string;
+  readonly changesType?: boolean;
+  /** What follows for the sink's table if the server has taken it. */
+  done(): string;
+}
+
 const words = ['order', 'Größe', '名前', 'имя', 'اسم', 'a b', 'a-b', 'a_b', '1st', 'select', 'x.y', 'q"`'];
 const kinds = {
-  postgres: ['plain', 'plain', 'full', 'partitioned', 'unique', 'generated', 'child'],
-  mariadb: ['plain', 'plain', 'myisam', 'partitioned', 'unique', 'generated', 'child', 'versioned'],
-  mysql: ['plain', 'plain', 'myisam', 'partitioned', 'unique', 'generated', 'child'],
+  postgres: ['plain', 'plain', 'full', 'partitioned', 'unique', 'generated', 'child', 'keyless'],
+  mariadb: ['plain', 'plain', 'myisam', 'partitioned', 'unique', 'generated', 'child', 'keyless', 'versioned'],
+  mysql: ['plain', 'plain', 'myisam', 'partitioned', 'unique', 'generated', 'child', 'keyless'],
 };
 
 export class History {
@@ -50,8 +58,8 @@ export class History {
   }
 
   /** Statements of the application. The server may refuse them, as for a key that exists. */
-  transaction(): string {
-    const writes = (): string => Array.from({ length: 1 + this.below(3) }, () => this.#write()).join(';\n');
+  transaction(cascades = true): string {
+    const writes = (): string => Array.from({ length: 1 + this.below(3) }, () => this.#write(cascades)).join(';\n');
     const scratch = this.#server.isPostgres
       ? 'select 1'
       : 'create temporary table if not exists TO.scratch (id int); insert into TO.plain values (1)';
@@ -64,8 +72,7 @@ export class History {
     ])();
   }
 
-  /** A statement that the server may refuse, and what follows for the sink's table if it does not. */
-  migration(): { readonly text: string; done(): string } {
+  migration(): Migration {
     const table = this.pick(this.tables);
     const { isPostgres, system } = this.#server;
     const [from, to] = [`FROM.${this.#quote(table)}`, `TO.${this.#quote(table)}`];
@@ -87,24 +94,64 @@ export class History {
       },
     });
     const renamed = { ...old, name: column.name };
-    const part = `FROM.${this.#server.quote(`${table.name}_0`)}`;
-    return this.pick([
+    const partitioned = this.tables.find(({ kind }) => kind === 'partitioned');
+    if (partitioned !== undefined && this.below(2) === 0) return only(this.#ofPartition(partitioned));
+    return this.pick<() => Migration>([
+      () => this.#retyping(table, old, alter),
+      () => this.#retyping(table, old, alter),
       () => add('null'),
       () => add(isPostgres ? 'null' : 'null first'),
       () => add(`not null default ${this.pick(column.values)}`),
       () => (table.columns.length > 1 ? without(`${alter} drop ${this.#quote(old)}`, []) : add('null')),
       () => without(`${alter} rename column ${this.#quote(old)} to ${this.#quote(renamed)}`, [renamed]),
       () => only(`truncate table ${from}`),
-      () => only(isPostgres ? `truncate ${part}` : `${alter} truncate partition p0`),
+      () => only(`create index ${this.#quote(column)} on ${from} ((${this.#quote(this.pick(table.key))} is null))`),
       () => only(isPostgres ? `vacuum full ${from}` : `optimize table ${from}`),
     ])();
+  }
+
+  /** The column becomes a wider number or text. PostgreSQL may also give it other values on the way. */
+  #retyping(table: Table, old: Column, alter: string): Migration {
+    const { isPostgres } = this.#server;
+    const sql = this.pick(widerTypesOf(this.#server.system, old.sql));
+    const [name, changed] = [this.#quote(old), { ...old, sql }];
+    const change = (value: string): string =>
+      isPostgres ? `alter ${name} type ${sql} using ${value}::${sql}` : `modify ${name} ${sql} null`;
+    const done = (): string => {
+      table.columns = table.columns.map((one) => (one === old ? changed : one));
+      return `${isPostgres ? '' : "set sql_mode = ''; "}alter table TO.${this.#quote(table)} ${change(name)}`;
+    };
+    const dropDefault = isPostgres ? `alter ${name} drop default, ` : '';
+    return { text: `${alter} ${dropDefault}${change(this.pick([name, 'null']))}`, changesType: true, done };
+  }
+
+  /** The first partition loses its rows, or changes them while it is not part of the table. */
+  #ofPartition(table: Table): string {
+    const [whole, part] = [table.name, `${table.name}_0`].map((name) => `FROM.${this.#server.quote(name)}`);
+    const change = (name = ''): string => this.pick([`delete from ${name} where id < 3`, `update ${name} set id = id`]);
+    if (this.#server.isPostgres) {
+      const attach = (name = ''): string =>
+        `alter table ${whole} attach partition ${name} for values with (modulus 2, remainder 0)`;
+      const other = `TO.${this.#server.quote(this.#name())}`;
+      return this.pick([
+        `truncate ${part}`,
+        `alter table ${whole} detach partition ${part}; ${change(part)}; ${attach(part)}`,
+        `create table ${other} (like ${whole}); insert into ${other} select * from ${part} where id > 1; drop table ${part}; ${attach(other)}`,
+      ]);
+    }
+    const other = `TO.${this.#server.quote(this.#name())}`;
+    const exchange = `alter table ${whole} exchange partition p0 with table ${other}`;
+    return this.pick([
+      `alter table ${whole} truncate partition p0`,
+      `create table ${other} like ${whole}; alter table ${other} remove partitioning; ${exchange}; ${change(other)}; ${exchange}`,
+    ]);
   }
 
   #create(): string {
     const { isPostgres, system } = this.#server;
     const kind = this.pick(kinds[system]);
     const id: Column = { name: 'id', sql: 'int', values: ['0', '1', '2', '3', '4', '5'] };
-    const second = { ...this.pick(keyTypes[isPostgres ? 'postgres' : 'mysql']), name: this.#name() };
+    const second = { ...this.pick(keyTypes[system]), name: this.#name() };
     const key = ['partitioned', 'child', 'generated'].includes(kind)
       ? this.pick([[id], [id, second]])
       : this.pick([[id], [second], [second, id]]);
@@ -122,6 +169,7 @@ export class History {
     const constraint =
       {
         unique: `constraint ${index} unique (${list})${isPostgres ? '' : ', serial_id int not null auto_increment, unique a_first (serial_id)'}`,
+        keyless: 'check (1 = 1)',
         generated: `twice int generated always as (id * 2) stored, primary key (${list})`,
         child: `primary key (${list}), foreign key (id) references FROM.parents (id) on delete cascade`,
       }[kind] ?? `primary key (${list})`;
@@ -129,15 +177,16 @@ export class History {
       `create table FROM.${this.#server.quote(`${table.name}_${number}`)} partition of FROM.${name} for values with (modulus 2, remainder ${number})`;
     const rest = {
       full: `; alter table FROM.${name} replica identity full`,
+      keyless: isPostgres ? `; alter table FROM.${name} replica identity full` : '',
       unique: isPostgres ? `; alter table FROM.${name} replica identity using index ${index}` : '',
       partitioned: `partition by hash (id) ${isPostgres ? `; ${partOf(0)}; ${partOf(1)}` : 'partitions 2'}`,
       myisam: 'engine MyISAM',
       versioned: 'with system versioning',
     }[kind];
-    return `create table FROM.${name} (${definitions}, ${constraint}) ${rest ?? ''}; create table TO.${name} (${definitions}, primary key (${list}))`;
+    return `create table FROM.${name} (${definitions}, ${constraint}) ${rest ?? ''}; create table TO.${name} (${definitions}, ${kind === 'keyless' ? constraint : `primary key (${list})`})`;
   }
 
-  #write(): string {
+  #write(cascades: boolean): string {
     const table = this.pick(this.tables);
     const [name, all] = [`FROM.${this.#quote(table)}`, [...table.key, ...table.columns]];
     const [part, other] = [this.pick(table.key), this.pick(table.columns)];
@@ -148,6 +197,8 @@ export class History {
       `into ${name} (${all.map((one) => this.#quote(one)).join()}) values ${[0, 1, 2].map(() => `(${all.map(valueOf).join()})`).join()}`;
     const insert = (): string =>
       this.#server.isPostgres ? `insert ${rows()} on conflict do nothing` : `replace ${rows()}`;
+    // Most tables without a key are logs, whose rows never change.
+    if (table.kind === 'keyless' && this.below(8) > 0) return insert();
     return this.pick([
       ...[insert, insert, insert],
       () => `update ${name} set ${equals(other)}`,
@@ -155,7 +206,9 @@ export class History {
       () => `update ${name} set ${equals(part)} where ${equals(part)}`,
       () => `delete from ${name} where ${equals(part)}`,
       () =>
-        `delete from FROM.parents where id = ${this.below(6)}; insert into FROM.parents select n from ${this.#server.numbers(0, 5)} where n not in (select id from FROM.parents)`,
+        !cascades
+          ? insert()
+          : `delete from FROM.parents where id = ${this.below(6)}; insert into FROM.parents select n from ${this.#server.numbers(0, 5)} where n not in (select id from FROM.parents)`,
     ])();
   }
 

@@ -10,8 +10,19 @@ export interface Type {
 const type = (sql: string, ...values: string[]): Type => ({ sql, values });
 const quoted = (sql: string, ...values: string[]): Type => ({ sql, values: values.map((value) => `'${value}'`) });
 
+const mysqlKeys: readonly Type[] = [
+  type('bigint', '0', '-1', '9007199254740993', '9007199254740992', '-9223372036854775807'),
+  quoted('varchar(20) collate utf8mb4_bin', '', 'a', 'A', '日本', "it''s"),
+  quoted('varchar(20) charset latin1', 'a', 'ü', '€'),
+  type('binary(4)', "x'00000000'", "x'01000000'", "x'00000001'", "x'ff'"),
+  quoted('decimal(12,3)', '0', '1.5', '-1.5', '999999999.999'),
+  quoted('datetime(6)', '1969-12-31 23:59:59.999999', '2026-03-29 02:30', '1000-01-01'),
+  quoted('date', '1000-01-01', '1582-10-10', '2024-02-29'),
+  quoted('time(1)', '-01:00:00', '00:00:00.5', '100:00:00'),
+];
+
 /** No two values of a type are equal in its collation. */
-export const keyTypes: Readonly<Record<'postgres' | 'mysql', readonly Type[]>> = {
+export const keyTypes: Readonly<Record<System, readonly Type[]>> = {
   postgres: [
     type('bigint', '0', '-1', '9007199254740993', '9007199254740992', '-9223372036854775807'),
     quoted('text', '', 'a', 'A', 'a ', '日本', "it''s"),
@@ -21,14 +32,15 @@ export const keyTypes: Readonly<Record<'postgres' | 'mysql', readonly Type[]>> =
     quoted('timestamptz', '1969-12-31 23:59:59.999999+00', '2026-03-29 02:30+02', '2026-03-29 02:30+00'),
     quoted('date', '0001-01-01', '1582-10-10', '2024-02-29'),
   ],
-  mysql: [
-    type('bigint', '0', '-1', '9007199254740993', '9007199254740992', '-9223372036854775807'),
-    quoted('varchar(20) collate utf8mb4_bin', '', 'a', 'A', '日本', "it''s"),
-    quoted('varchar(20) charset latin1', 'a', 'ü', '€'),
-    type('binary(4)', "x'00000000'", "x'01000000'", "x'00000001'", "x'ff'"),
-    quoted('decimal(12,3)', '0', '1.5', '-1.5', '999999999.999'),
-    quoted('datetime(6)', '1969-12-31 23:59:59.999999', '2026-03-29 02:30', '1000-01-01'),
-    quoted('date', '1000-01-01', '1582-10-10', '2024-02-29'),
+  mysql: mysqlKeys,
+  mariadb: [
+    ...mysqlKeys,
+    quoted(
+      'uuid',
+      '123e4567-e89b-12d3-a456-426655440000',
+      'f47ac10b-58cc-4372-a567-0e02b2c3d400',
+      '023e4567-e89b-12d3-b456-426655440000',
+    ),
   ],
 };
 
@@ -74,13 +86,29 @@ const postgres: readonly Type[] = [
   quoted('timestamptz[]', '{"2026-01-01 00:00+01",NULL}'),
   quoted('bytea[]', '{"\\\\x00ff"}'),
   quoted('box[]', '{(1,1),(0,0);(2,2),(1,1)}'),
+  quoted('"char"', 'a'),
+  quoted('name', 'a b'),
+  quoted('cidr', '10.0.0.0/8'),
+  quoted('macaddr', '08:00:2b:01:02:03'),
+  quoted('line', '{1,-1,0.5}'),
+  quoted('lseg', '[(0,0),(1,1)]'),
+  quoted('path', '[(0,0),(1,1)]', '((0,0),(1,1))'),
+  quoted('circle', '<(0,0),0.1>'),
+  quoted('tsquery', 'a & !b'),
+  quoted('jsonpath', '$.a[*] ? (@ > 1)'),
+  quoted('xid8', '18446744073709551615'),
+  quoted('int8multirange', '{}', '{[1,3),[5,)}'),
+  quoted('citext', 'Ab'),
+  quoted('hstore', 'a=>NULL, "b c"=>"ü"'),
+  quoted('ltree', 'a.b'),
   quoted('FROM.mood', 'sad', 'so, so'),
   quoted('FROM.mood[]', '{sad,"so, so"}'),
   quoted('FROM.amount', '0', '12.5'),
   quoted('FROM.pair', '(1,"a b")', '(,)'),
 ];
 
-export const postgresDefinitions = `create type FROM.mood as enum ('sad', 'so, so'); create domain FROM.amount as numeric(8,2) check (value >= 0);
+export const postgresDefinitions = `create extension if not exists citext; create extension if not exists hstore;
+  create extension if not exists ltree; create type FROM.mood as enum ('sad', 'so, so'); create domain FROM.amount as numeric(8,2) check (value >= 0);
   create type FROM.pair as (n int, text text)`;
 
 const mysql: readonly Type[] = [
@@ -127,6 +155,7 @@ const mysql: readonly Type[] = [
     },
     ...{ dec8: 'é', macroman: '†', sjis: '日本ｱ', ujis: '日本', gbk: '中文', big5: '中文', euckr: '한글', ascii: '~' },
   }).map(([charset, text]) => quoted(`varchar(9) charset ${charset}`, text, 'a')),
+  type('mediumtext charset gbk', "repeat('中', 140000)", "'a'"),
   type('tinytext', "'a\\0b\\\\'"),
   type('mediumtext', "repeat('ü', 40000)", "''"),
   type('binary(6)', "x'0100'", "x''"),
@@ -165,3 +194,12 @@ const ofSystem: Readonly<Record<System, readonly Type[]>> = {
 };
 
 export const typesOf = (system: System): readonly Type[] => ofSystem[system];
+
+/** Types that take each value of this one, as it is written in SQL. */
+export function widerTypesOf(system: System, sql: string): string[] {
+  if (/^(\w*int(eger)?\b|year)/.test(sql) && !sql.includes('[')) return ['bigint', 'decimal(30,2)', 'varchar(40)'];
+  if (/^(real|float)$/.test(sql)) return ['double precision'];
+  if (sql === 'date' && system !== 'postgres') return ['datetime(3)'];
+  if (system === 'postgres') return ['text'];
+  return [/binary|blob|^bit|point/.test(sql) ? 'longblob' : 'longtext'];
+}
