@@ -252,7 +252,7 @@ const debeziumCases: Case[] = [
     value: eventOf('string', { after: outboxDocument }),
   },
   ...[{}, { 'json.schemas.enable': 'false' }, { 'extension.attributes.enable': 'false' }].map((config) => ({
-    ...{ converter: typed, className: 'io.debezium.converters.CloudEventsConverter', config: config as Config },
+    ...{ converter: typed, className: 'io.debezium.converters.CloudEventsConverter', config },
     value: eventOf('string', { after: document }),
   })),
 ];

@@ -241,9 +241,10 @@ export const postgresAdviceCases: Cases = {
       'offsets.table': `${trial.to}.offsets`,
       'foreign.keys': 'ignore',
     };
-    const refusal = await sqlSink.check?.(configOf(sqlSink, ofSink), createPluginContext()).catch(String);
-    match(String(refusal), /GRANT SET ON PARAMETER/);
-    await follow(trial, String(refusal));
+    const refusal =
+      (await sqlSink.check?.(configOf(sqlSink, ofSink), createPluginContext()).then(() => '', String)) ?? '';
+    match(refusal, /GRANT SET ON PARAMETER/);
+    await follow(trial, refusal);
     await trial.deliver(source, await trial.sink(ofSink));
 
     await trial.expectEqual('items');
@@ -296,6 +297,25 @@ export const postgresAdviceCases: Cases = {
 };
 
 export const mysqlAdviceCases: Cases = {
+  'changes from before DROP SYSTEM VERSIONING have no rows of the history': async (trial) => {
+    if (trial.server.system !== 'mariadb') return;
+    const source = await trial.withMarks(
+      'create table FROM.items (id int primary key, n int) with system versioning; insert into FROM.items values (1, 1)',
+    );
+    await source.stop();
+    await trial.run('update FROM.items set n = 2; alter table FROM.items drop system versioning');
+    await source.start();
+    await trial.catchUp(source);
+
+    deepStrictEqual(
+      itemsOf(source).map(({ op, after }) => [op, after]),
+      [
+        ['r', { id: 1, n: 1 }],
+        ['u', { id: 1, n: 2 }],
+      ],
+    );
+  },
+
   'advice: engines and types that the source does not know are named': async (trial) => {
     await trial.run(
       'create table FROM.items (id int primary key, place point); create table FROM.cache (id int primary key) engine memory',

@@ -77,8 +77,7 @@ export const repairCases: Cases = {
         ...words,
       ]);
 
-      const shown = count.toLocaleString('en');
-      const head = `in: 1 difference in ${shown} rows and ${shown} records`;
+      const head = `in: 1 difference in ${count} rows and ${count} records`;
       strictEqual(stdout, `${head}\n  db.${trial.from}.items  id=${id}  differs in price\n`, stdout + stderr);
       strictEqual(code, 1);
     } finally {
@@ -150,7 +149,7 @@ export const repairCases: Cases = {
   'a promoted replica continues without a snapshot, and verify finds nothing': async (outer) => {
     const { system, isPostgres, process: first } = outer.server;
     const programs = isPostgres ? await findNewPostgres() : { found: '' };
-    if ('missing' in programs) return console.log(`SKIPPED ${programs.missing}`);
+    if ('missing' in programs) return void console.log(`SKIPPED ${programs.missing}`);
     await using cluster = await startCluster();
     const [primary, replica] = await (isPostgres
       ? postgresPair(first as Postgres, programs.found)

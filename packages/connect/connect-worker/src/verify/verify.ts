@@ -166,7 +166,7 @@ class Verification {
     const { context, spec } = this.#run;
     const waitMs = this.#options.waitMs ?? verifyWaitMsDefault;
     for (const topic of this.#topics) this.#start(await offsetsOf(spec.runtime, topic, 'latest'));
-    for (let [least, endMs] = [Infinity, Infinity]; ; await context.sleep(Math.min(500, waitMs))) {
+    for (let [least, endMs] = [Infinity, Infinity]; ; ) {
       const lags = new Map(this.#starts);
       for (const { partition, offset } of await readOffsets(spec.runtime, spec.pipeline)) {
         const place = `${partition['kafka_topic'] as string}/${Number(partition['kafka_partition'])}`;
@@ -175,6 +175,7 @@ class Verification {
       const behind = [...lags.values()].reduce((sum, lag) => sum + lag, 0);
       if (behind < least) [least, endMs] = [behind, context.clock.monotonicMs() + waitMs];
       if (behind === 0 || context.signal.aborted || context.clock.monotonicMs() >= endMs) return behind;
+      await context.sleep(Math.min(500, waitMs));
     }
   }
 

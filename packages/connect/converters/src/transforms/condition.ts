@@ -98,7 +98,7 @@ class Parser {
       const [, source, flag] = /^\/(.*)\/(i?)$/s.exec(token ?? '') ?? [];
       if (source === undefined) throw refusal(token);
       const pattern = await compiled('filter.condition', flag === '' ? source : `(?i)${source}`);
-      return given((own) => typeof own !== 'object' && pattern.matches(`${own as string}`));
+      return given((own) => typeof own !== 'object' && pattern.matches(String(own as string | number)));
     }
     if (operator === 'in' || operator === 'nin') {
       const items = this.#list();

@@ -63,8 +63,9 @@ export class LogTables {
     const current = await this.#database.describe(logged);
     const [columns, readers, converted]: [Column[], Read[], [number, string][]] = [[], [], []];
     const names = logged.key.map((index) => logged.columns[index]?.name ?? '');
-    // A dropped table has no catalog entry, but the key of a versioned one ends with this column.
-    const rowEnd = current === undefined ? names.find((name) => name === 'row_end') : current.rowEnd;
+    // The catalog lacks the column if the table or its versioning was dropped since, but the logged key ends with it.
+    const isGone = current?.columns.some(({ name }) => name === 'row_end') !== true;
+    const rowEnd = current?.rowEnd ?? names.find((name) => isGone && name === 'row_end');
     for (const [index, column] of logged.columns.entries()) {
       const { name } = column;
       const charset = await this.#charsetOf(column.collation);
