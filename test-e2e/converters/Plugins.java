@@ -7,11 +7,13 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.apache.kafka.connect.transforms.predicates.Predicate;
@@ -47,8 +49,11 @@ public class Plugins {
     });
     SchemaAndValue key = converter.toConnectData("", bytesOf(one.get("key")));
     SchemaAndValue value = converter.toConnectData("", bytesOf(one.get("value")));
-    SinkRecord record = new SinkRecord("shop.public.orders", 3, key.schema(), key.value(), value.schema(), value.value(), 7,
-        1767139200123L, TimestampType.CREATE_TIME);
+    // The routers of an outbox leave the partition open, which the record of a sink does not allow.
+    ConnectRecord<?> record = one.path("className").asText().endsWith("EventRouter")
+        ? new SourceRecord(Map.of(), Map.of(), "shop.public.orders", 3, key.schema(), key.value(), value.schema(), value.value())
+        : new SinkRecord("shop.public.orders", 3, key.schema(), key.value(), value.schema(), value.value(), 7,
+            1767139200123L, TimestampType.CREATE_TIME);
     record.headers().addString("trace", "t1");
     ObjectNode result = json.createObjectNode();
     if (one.has("className")) {
@@ -58,8 +63,8 @@ public class Plugins {
         return result.put("value", textOf(other.fromConnectData("", value.schema(), value.value())));
       }
       ((org.apache.kafka.common.Configurable) plugin).configure(configOf(one.get("config")));
-      if (plugin instanceof Predicate) return result.put("passes", ((Predicate<SinkRecord>) plugin).test(record));
-      record = ((Transformation<SinkRecord>) plugin).apply(record);
+      if (plugin instanceof Predicate) return result.put("passes", ((Predicate) plugin).test(record));
+      record = ((Transformation) plugin).apply(record);
     }
     if (record == null) return result;
     result.put("topic", record.topic());

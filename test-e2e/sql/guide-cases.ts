@@ -43,7 +43,10 @@ export const guideCases: Cases = {
     const follow = async ({ language, text, file }: Block, next: Block | undefined): Promise<unknown> => {
       if (language === 'sql') return server.run(text);
       const here = `${text}database.port: ${server.process.port}\n`.replace('dbname: shop', 'dbname: postgres');
-      if (file !== undefined) return void writeFileSync(join(cwd, file), here.replace('localhost', '127.0.0.1'));
+      if (file !== undefined) {
+        writeFileSync(join(cwd, file), here.replace('localhost', '127.0.0.1'));
+        return undefined;
+      }
       if (language !== 'console') return undefined;
       const words = Array.from(text.matchAll(/'(.*?)'|\S+/g), ([word, quoted]) => quoted ?? word).slice(2);
       if (next?.language === 'text') return untilShown([process.execPath, program, ...words], next.text, { cwd, env });

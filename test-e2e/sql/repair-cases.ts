@@ -149,7 +149,10 @@ export const repairCases: Cases = {
   'a promoted replica continues without a snapshot, and verify finds nothing': async (outer) => {
     const { system, isPostgres, process: first } = outer.server;
     const programs = isPostgres ? await findNewPostgres() : { found: '' };
-    if ('missing' in programs) return void console.log(`SKIPPED ${programs.missing}`);
+    if ('missing' in programs) {
+      console.log(`SKIPPED ${programs.missing}`);
+      return;
+    }
     await using cluster = await startCluster();
     const [primary, replica] = await (isPostgres
       ? postgresPair(first as Postgres, programs.found)

@@ -128,12 +128,18 @@ class Run {
     if (table.kind === 'generated' && trial.server.isPostgres)
       ok(isNamed({ name: 'twice' }), 'the generated column is named');
     this.#count('named columns', mayMend ? table.columns.filter(isNamed).length : 0);
-    if (isDeepStrictEqual(copied, rows)) return void this.#count(mayMend ? 'equal' : 'equal after more changes', 1);
+    if (isDeepStrictEqual(copied, rows)) {
+      this.#count(mayMend ? 'equal' : 'equal after more changes', 1);
+      return;
+    }
     if (table.kind === 'keyless' && own.some((one) => one.includes('has no key'))) {
       const isRefused = sink.rejected.some(
         ({ record }) => (record.value as { source: Row }).source['table'] === table.name,
       );
-      if (isRefused || advisesSnapshot) return void this.#count('without a key, and named', Number(mayMend));
+      if (isRefused || advisesSnapshot) {
+        this.#count('without a key, and named', Number(mayMend));
+        return;
+      }
     }
     if (advisesSnapshot && mayMend) {
       await source.snapshot(name);

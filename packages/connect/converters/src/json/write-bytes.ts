@@ -107,7 +107,10 @@ function putterOf(schema: Schema, options: JsonOptions): Put {
   if (schema.type !== 'struct' || schema.fields.length === 0) return (value) => output.text(write(value));
   const members = schema.fields.map((field, index) => memberOf(field, index, options));
   return (value) => {
-    if (value === null || value === undefined) return void output.text(write(value));
+    if (value === null || value === undefined) {
+      output.text(write(value));
+      return;
+    }
     if (!isStruct(value)) mismatch(value, 'a struct');
     let index = 0;
     // The fields are usually in the order of the schema, and this loop reads them without looking their names up.
@@ -137,7 +140,10 @@ function memberOf({ name, schema }: Field, index: number, options: JsonOptions):
 function putMember(member: Member, value: unknown): void {
   const { repeated } = member;
   const isSame = Object.is(value, member.last);
-  if (isSame && repeated.length > 0) return void output.piece(repeated);
+  if (isSame && repeated.length > 0) {
+    output.piece(repeated);
+    return;
+  }
   const before = output.end - output.start;
   output.piece(member.label);
   try {

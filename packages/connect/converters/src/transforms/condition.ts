@@ -98,7 +98,7 @@ class Parser {
       const [, source, flag] = /^\/(.*)\/(i?)$/s.exec(token ?? '') ?? [];
       if (source === undefined) throw refusal(token);
       const pattern = await compiled('filter.condition', flag === '' ? source : `(?i)${source}`);
-      return given((own) => typeof own !== 'object' && pattern.matches(String(own as string | number)));
+      return given((own) => isScalar(own) && pattern.matches(String(own)));
     }
     if (operator === 'in' || operator === 'nin') {
       const items = this.#list();
@@ -162,6 +162,10 @@ function signOf(one: unknown, other: unknown): number {
   const [left, right] = areTexts ? [one, other] : [numberOf(one), numberOf(other)];
   if (left === undefined || right === undefined) return Number.NaN;
   return left < right ? -1 : left > right ? 1 : left <= right ? 0 : Number.NaN;
+}
+
+function isScalar(value: unknown): value is string | number | bigint | boolean {
+  return typeof value !== 'object';
 }
 
 function numberOf(value: unknown): number | bigint | undefined {

@@ -198,8 +198,10 @@ export class ChangeSource implements SourceTask {
   }
 
   #report(table: TableName, { count, problem }: Sweep): void {
-    if (count > 0 && this.#config['snapshot.vanished.keys'] === 'warn')
-      return void this.#watch.hasSurplus(table, count);
+    if (count > 0 && this.#config['snapshot.vanished.keys'] === 'warn') {
+      this.#watch.hasSurplus(table, count);
+      return;
+    }
     this.#watch.setWarning(table, problem);
     if (count > 0) this.#context.logger.warn('vanished rows were deleted', { table: fullName(table), rows: count });
   }
