@@ -319,7 +319,7 @@ test('a restart does not lose a record that waits for mapAsync', async () => {
 
 test('coalescing keeps the last change of each key and window, and none of a failed record', () => {
   const topology = new Topology();
-  const letters = topology.stream('in').flatMap((_key, word) => [...word!].map((letter) => [letter, letter] as const));
+  const letters = topology.stream('in').flatMap((_key, word) => Array.from(word!, (one) => [one, one] as const));
   const counts = letters
     .repartition({ name: 'letters' })
     .groupByKey()

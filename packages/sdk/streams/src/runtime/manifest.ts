@@ -38,7 +38,7 @@ export function manifestOf(times: TimePlan): Manifest {
   const stores = plan.stages.flatMap((stage) => stage.stores);
   const internal = plan.graph.sources.filter(({ topic }) => topic.isInternal);
   const keysOf = ({ format }: { readonly format: string }): string => (format === 'string' ? 'any' : format);
-  return Object.fromEntries([
+  return Object.fromEntries<Manifest[string]>([
     ...stores.map((spec) => {
       const shape = `${spec.shape} (keys: ${keysOf(spec.key)}, values: ${spec.value.format})`;
       const inputs = times.sourcesOf(times.nodesOf(spec)).map(({ topic }) => plan.topicOf(topic));
