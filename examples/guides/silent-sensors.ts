@@ -17,7 +17,8 @@ topology
     },
     wallTimer: (sensor, context) => {
       context.store(deadlines).delete(sensor);
-      context.forward(sensor, 'has been silent for a minute');
+      // Without the third argument, the alarm would have the event time, which is that of the last record.
+      context.forward(sensor, 'has been silent for a minute', context.wallMs);
     },
   })
   .to('alarms');
