@@ -309,6 +309,7 @@ class DiskLogManager implements LogManager {
   async #runUpkeep(): Promise<void> {
     this.#journal?.upkeep();
     this.#shared.readBuffers.upkeep();
+    this.#shared.tailBudget.upkeep();
     const nowMs = this.#options.ports.clock.wallMs();
     const turns = this.#turns();
     const due = [...this.logs.values()].filter((log) => log.needsUpkeep(nowMs));

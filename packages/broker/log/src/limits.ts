@@ -60,14 +60,20 @@ export const CHECKPOINT_OS_BYTES: number = 1024 * 1024 * 1024;
 /** Milliseconds after which maintenance makes a checkpoint even if fewer bytes were appended. */
 export const CHECKPOINT_INTERVAL_MS = 30_000;
 
-/** The same with policy `os`, where a checkpoint also bounds what a power loss removes. */
-export const CHECKPOINT_INTERVAL_OS_MS = 5000;
+/** Milliseconds after which maintenance syncs a log with policy `os` that has `CHECKPOINT_BYTES_MIN`, to bound what a power loss removes. */
+export const SYNC_INTERVAL_OS_MS = 5000;
 
 /** Bytes after the last checkpoint below which maintenance makes none, because they are quickly read. */
 export const CHECKPOINT_BYTES_MIN: number = 1024 * 1024;
 
 /** Bytes in the tail cache of one log. The oldest are dropped if they are committed, or if the tail caches of all logs are full. */
 export const TAIL_CACHE_LOG_BYTES_MAX: number = 8 * 1024 * 1024;
+
+/** Bytes that are appended to a log after its last read, from which its tail cache is emptied. */
+export const TAIL_UNREAD_BYTES: number = 256 * 1024;
+
+/** Maintenance runs since that read which must have passed too. */
+export const TAIL_UNREAD_UPKEEPS = 5;
 
 /** Bytes in the tail caches of all logs. The oldest of all are dropped. A node uses a share of `memory.max.bytes` instead. */
 export const TAIL_CACHE_BYTES_MAX: number = 64 * 1024 * 1024;

@@ -2,7 +2,12 @@
 import { ErrorCode, type LeaderEpoch, type Offset } from '@ottla/base';
 import { batchLeaderEpoch, batchMaxTimestamp, setBatchBaseOffset, setBatchLeaderEpoch } from '@ottla/record-batch';
 import { describe, expect, it } from 'vitest';
-import { TAIL_CACHE_LOG_BYTES_MAX } from '../src/index.ts';
+import {
+  CHECKPOINT_BYTES_MIN,
+  SYNC_INTERVAL_OS_MS,
+  TAIL_CACHE_LOG_BYTES_MAX,
+  UPKEEP_INTERVAL_MS,
+} from '../src/index.ts';
 import { baseOffsetsOf, batch, Rig, read, readAll } from './rig.ts';
 
 describe('append', () => {
@@ -232,6 +237,7 @@ describe('read', () => {
     const rig = new Rig(undefined, { maxMessageBytes: 1 << 30 });
     const { log } = await rig.withManager({ tailCacheBytesMax: 4 * 1024 * 1024 });
     const value = 'x'.repeat(1024 * 1024);
+    await log.read({ startOffset: 0 as Offset, endOffsetMax: 0 as Offset, bytesMax: 1, minOneBatch: true });
     for (let at = 0; at < 12; at += 1) await rig.store(log, batch({ values: [value] }));
 
     expect(log.describe().tailCacheBytes).toBeLessThanOrEqual(4 * 1024 * 1024);

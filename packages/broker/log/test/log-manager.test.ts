@@ -3,6 +3,7 @@ import type { LeaderEpoch, Offset, PartitionIndex, TopicId } from '@ottla/base';
 import { allLost, VirtualDisk } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
 import { openLogManager } from '../src/index.ts';
+import { CHECKPOINT_BYTES_MIN, SYNC_INTERVAL_OS_MS, UPKEEP_INTERVAL_MS } from '../src/limits.ts';
 import { batch, logsDirectory, partition, Rig, read, readAll, topicId } from './rig.ts';
 
 async function durableRoot(rig: Rig): Promise<void> {
@@ -187,6 +188,20 @@ describe('flush policy', () => {
     await rig.time.advance(1);
     expect(log.durableEndOffset).toBe(1);
     expect((await rig.after(rig.disk.killProcess()).log()).endOffset).toBe(1);
+  });
+
+  it.each([
+    [SYNC_INTERVAL_OS_MS - UPKEEP_INTERVAL_MS, 0],
+    [SYNC_INTERVAL_OS_MS + 2 * UPKEEP_INTERVAL_MS, 1],
+  ])('with os, a power loss %i ms after a large append leaves %i records', async (ms, records) => {
+    const rig = new Rig(undefined, { flushPolicy: 'os', maxMessageBytes: 2 * CHECKPOINT_BYTES_MIN });
+    await durableRoot(rig);
+    const { log } = await rig.withManager();
+    rig.append(log, batch({ values: ['x'.repeat(CHECKPOINT_BYTES_MIN)] }));
+
+    await rig.time.advance(ms);
+
+    expect((await rig.after(rig.disk.crash(allLost)).log()).endOffset).toBe(records);
   });
 
   it('after a change back to group, earlier writes are synced', async () => {

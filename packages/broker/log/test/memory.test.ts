@@ -18,6 +18,7 @@ async function collectGarbage(): Promise<void> {
 
 it('the tail cache does not keep the memory of evicted batches', async () => {
   const cache = new TailCache(new TailBudget(64 * mebibyte));
+  cache.noteReader();
   const chunks: WeakRef<Uint8Array>[] = [];
   for (let at = 0; at < 100; at += 1) {
     const bytes = new Uint8Array(mebibyte);
@@ -34,6 +35,7 @@ it('the tail cache does not keep the memory of evicted batches', async () => {
 
 it('the tail cache keeps the batches that followers still have to read, within the limit of all logs', () => {
   const cache = new TailCache(new TailBudget(32 * mebibyte));
+  cache.noteReader();
   const addUntil = (end: number, committedEnd: number): void => {
     for (let at = cache.bytes / mebibyte; at < end; at += 1)
       cache.add(

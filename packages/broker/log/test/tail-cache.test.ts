@@ -1,7 +1,7 @@
 /** The shares of the logs in the memory for the latest records. */
 import { expect, test } from 'vitest';
 import { TailBudget, TailCache } from '../src/caches/tail-cache.ts';
-import { TAIL_CACHE_LOG_BYTES_MAX } from '../src/limits.ts';
+import { TAIL_CACHE_LOG_BYTES_MAX, TAIL_UNREAD_UPKEEPS } from '../src/limits.ts';
 
 const chunkBytes = TAIL_CACHE_LOG_BYTES_MAX / 8;
 
@@ -9,6 +9,7 @@ const chunkBytes = TAIL_CACHE_LOG_BYTES_MAX / 8;
 function append(cache: TailCache, from: number, count: number, committedEnd: number): void {
   for (let startOffset = from; startOffset < from + count; startOffset += 1) {
     const bytes = new Uint8Array(chunkBytes);
+    cache.noteReader();
     cache.add({ bytes, bufferRef: undefined, startOffset, endOffset: startOffset + 1 }, committedEnd);
   }
 }
@@ -41,4 +42,22 @@ test('without a log above its limit, the oldest records of all logs are dropped'
   append(second, 0, 6, 6);
 
   expect([first.startOffset, second.startOffset]).toEqual([4, 0]);
+});
+
+test('a log that nobody has read for a while keeps nothing, until a reader returns', () => {
+  const budget = new TailBudget(TAIL_CACHE_LOG_BYTES_MAX);
+  const cache = new TailCache(budget);
+  const appendUnread = (offset: number): number | undefined => {
+    const bytes = new Uint8Array(chunkBytes);
+    cache.add({ bytes, bufferRef: undefined, startOffset: offset, endOffset: offset + 1 }, offset);
+    return cache.startOffset;
+  };
+  append(cache, 0, 1, 0);
+
+  const soonAfterRead = appendUnread(1);
+  for (let run = 0; run < TAIL_UNREAD_UPKEEPS; run += 1) budget.upkeep();
+  const later = [appendUnread(2), budget.bytes];
+  cache.noteReader();
+
+  expect([soonAfterRead, later, appendUnread(3)]).toEqual([0, [undefined, 0], 3]);
 });

@@ -4,7 +4,7 @@
  * response, so a failure closes the connection; the client can see no other sign. The error code is never
  * UNKNOWN_SERVER_ERROR. From version 12 on, the first write of a transaction adds the partition to it (KIP-890).
  */
-import { CodecId, ErrorCode, noTopicId } from '@ottla/base';
+import { CodecId, ErrorCode } from '@ottla/base';
 import {
   ApiKey,
   decodeProduceRequest,
@@ -131,7 +131,8 @@ function finishSilently(
 function responseOf(call: KafkaCall, request: ProduceRequest, results: readonly ProduceResult[]): ProduceResponseInput {
   let slot = 0;
   const responses = request.topicData.map((data) => ({
-    ...(call.version >= 13 ? { topicId: data.topicId } : { name: data.name, topicId: noTopicId }),
+    name: data.name,
+    topicId: data.topicId,
     partitionResponses: data.partitionData.map(({ index }) => {
       const result = results[slot] ?? refusedAcks;
       slot += 1;

@@ -1,11 +1,12 @@
 /**
  * The most recently appended batches of a log, so that consumers at the end of the log need no file access. The cache
  * refers to the appended buffers without a copy, and never changes them. Its size is bounded for each log, and through
- * `TailBudget` for all logs together.
+ * `TailBudget` for all logs together. A log that nobody reads keeps nothing, so the next request gets the same memory while
+ * the processor's caches still have it.
  */
 import type { BufferRef } from '@ottla/base';
 import { batchEndOffset, wholeBatchBytes } from '@ottla/record-batch';
-import { TAIL_CACHE_LOG_BYTES_MAX } from '../limits.ts';
+import { TAIL_CACHE_LOG_BYTES_MAX, TAIL_UNREAD_BYTES, TAIL_UNREAD_UPKEEPS } from '../limits.ts';
 
 interface TailChunk {
   readonly cache: TailCache;
@@ -60,6 +61,7 @@ export class TailBudget {
   #chunks: TailChunk[] = [];
   #first = 0;
   #dropped = 0;
+  #upkeeps = 0;
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
@@ -67,6 +69,15 @@ export class TailBudget {
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** The number of maintenance runs, which is a clock that costs a read nothing. */
+  get upkeeps(): number {
+    return this.#upkeeps;
+  }
+
+  upkeep(): void {
+    this.#upkeeps += 1;
   }
 
   add(chunk: TailChunk): void {
@@ -105,6 +116,8 @@ export class TailCache {
   #chunks: TailChunk[] = [];
   #first = 0;
   #bytes = 0;
+  #bytesSinceRead = 0;
+  #readAtUpkeep = -TAIL_UNREAD_UPKEEPS;
 
   constructor(budget: TailBudget) {
     this.#budget = budget;
@@ -119,12 +132,24 @@ export class TailCache {
     return this.#chunks[this.#first]?.startOffset;
   }
 
+  /** Somebody reads the log, at any offset. */
+  noteReader(): void {
+    this.#bytesSinceRead = 0;
+    this.#readAtUpkeep = this.#budget.upkeeps;
+  }
+
   /**
    * Adds appended batches directly after the last ones. Batches that are not committed stay while the budget has room, because the
    * followers still read them.
    */
   add(appended: AppendedBytes, committedEnd: number): void {
     const { bytes, bufferRef, startOffset, endOffset } = appended;
+    if (this.#isUnread) {
+      this.clear();
+      bufferRef?.release();
+      return;
+    }
+    this.#bytesSinceRead += bytes.length;
     const chunk: TailChunk = { cache: this, bytes, bufferRef, startOffset, endOffset, dropped: false };
     this.#chunks.push(chunk);
     this.#bytes += chunk.bytes.length;
@@ -181,6 +206,12 @@ export class TailCache {
       if (chunk === undefined || !taken.takeFrom(chunk)) break;
     }
     return taken;
+  }
+
+  get #isUnread(): boolean {
+    return (
+      this.#bytesSinceRead >= TAIL_UNREAD_BYTES && this.#budget.upkeeps - this.#readAtUpkeep >= TAIL_UNREAD_UPKEEPS
+    );
   }
 
   /** The end offset of the first chunk; infinite without chunks. */

@@ -15,6 +15,7 @@ import { readSegment } from './read-segment.ts';
 
 /** Implements `PartitionLog.read`. */
 export function readLog(core: LogCore, request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
+  core.tail.noteReader();
   const outcome = readStored(core, request);
   if (request.hidesEmptyBatches !== true) return outcome;
   const tailStart = core.tail.startOffset ?? Number.POSITIVE_INFINITY;

@@ -2,7 +2,7 @@
 import { FileSystemError, messageOf } from '@ottla/base';
 import { makeCheckpoint } from '../checkpoints/checkpoint.ts';
 import { saveDamage } from '../damage/damage-file.ts';
-import { CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS, CHECKPOINT_INTERVAL_OS_MS } from '../limits.ts';
+import { CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS, SYNC_INTERVAL_OS_MS } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { removeDue } from '../writing/deletion.ts';
 import { probeSpace } from '../writing/failure.ts';
@@ -16,6 +16,7 @@ export class LogUpkeep {
   #checkpointing: Promise<void> | undefined;
   #syncedAtMs = 0;
   #checkpointedAtMs: number;
+  #boundedAtMs = 0;
 
   constructor(core: LogCore, writer: GroupWriter) {
     this.#core = core;
@@ -49,7 +50,7 @@ export class LogUpkeep {
       core.tasks.run(() => retain(core, this.#writer, { nowMs, isStopped })),
     );
     if (this.#isCheckpointDue()) this.#checkpointWanted = true;
-    if (this.#checkpointWanted) await this.#checkpoint();
+    await (this.#checkpointWanted ? this.#checkpoint() : this.#boundLoss());
   }
 
   /** The recovered part would be read again after the next crash. A checkpoint is worthwhile only if that part is large. */
@@ -69,6 +70,17 @@ export class LogUpkeep {
     else if (nowMs - this.#syncedAtMs >= core.settings.flushMs) void this.#writer.syncWritten();
   }
 
+  /** A sync is much cheaper than a checkpoint. Maintenance waits for it, so that only a few logs sync at a time. */
+  async #boundLoss(): Promise<void> {
+    const core = this.#core;
+    if (core.flushPolicy !== 'os' || core.state !== 'open' || core.rewinding) return;
+    const nowMs = core.shared.ports.clock.monotonicMs();
+    const isOld = nowMs - Math.max(this.#checkpointedAtMs, this.#boundedAtMs) >= SYNC_INTERVAL_OS_MS;
+    if (!isOld || this.#bytesBehindCheckpoint < CHECKPOINT_BYTES_MIN) return;
+    this.#boundedAtMs = nowMs;
+    await this.#writer.syncWritten();
+  }
+
   /** Whether maintenance has nothing to do. This is the case for most logs, so the check must be cheap. */
   #isQuiet(nowMs: number): boolean {
     const core = this.#core;
@@ -82,8 +94,7 @@ export class LogUpkeep {
   #isCheckpointDue(): boolean {
     if (this.#core.damage.hasRebuiltFiles) return true;
     const now = this.#core.shared.ports.clock.monotonicMs();
-    const intervalMs = this.#core.flushPolicy === 'os' ? CHECKPOINT_INTERVAL_OS_MS : CHECKPOINT_INTERVAL_MS;
-    if (now - this.#checkpointedAtMs < intervalMs) return false;
+    if (now - this.#checkpointedAtMs < CHECKPOINT_INTERVAL_MS) return false;
     return this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN || this.#hasOldUnsavedTransaction;
   }
 

@@ -106,6 +106,6 @@ export class BufferPool {
 
 /** The buffer size for this many bytes: the next quarter of a power of two. */
 function classBytesOf(bytes: number): number {
-  const step = 2 ** Math.max(0, 29 - Math.clz32(bytes - 1));
+  const step = 1 << Math.max(0, 29 - Math.clz32(bytes - 1));
   return Math.ceil(bytes / step) * step;
 }
