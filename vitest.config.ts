@@ -21,7 +21,12 @@ const compiledSources: Plugin = {
   },
 };
 
-const include = ['packages/*/*/test/**/*.test.ts', 'fuzz/test/**/*.test.ts', 'examples/**/*.test.ts'];
+const include = [
+  'packages/*/*/test/**/*.test.ts',
+  'fuzz/test/**/*.test.ts',
+  'examples/**/*.test.ts',
+  'scripts/*.test.mjs',
+];
 
 /**
  * Tests with protobufjs or avsc, which overwrite `toString` of their own prototypes and are not part of the product.

@@ -1,10 +1,11 @@
 /**
- * Checks the repository for problems that no compiler finds: the three lists of dependencies agree, files are not too
- * long, forbidden words are absent, every package has a README, and the documents pass `tidy-documents.mjs`.
+ * Checks the repository for problems that no compiler finds: the three lists of dependencies agree, imports run one way, files are
+ * not too long, forbidden words are absent, every package has a README, and the documents pass `tidy-documents.mjs`.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { importProblems } from './import-directions.mjs';
 import { layers, packageName, pathOf } from './layers.mjs';
 import { root } from './run.mjs';
 import { documentProblems } from './tidy-documents.mjs';
@@ -24,7 +25,7 @@ checkLengths();
 checkWords();
 checkRealms();
 checkReadmes();
-problems.push(...documentProblems(files, read));
+problems.push(...importProblems(files, read), ...documentProblems(files, read));
 
 for (const problem of problems) console.error(problem);
 console.log(problems.length === 0 ? `tidy: ${files.length} files read` : `tidy: ${problems.length} problems`);
