@@ -2,12 +2,7 @@
 import { ErrorCode, type LeaderEpoch, type Offset } from '@ottla/base';
 import { batchLeaderEpoch, batchMaxTimestamp, setBatchBaseOffset, setBatchLeaderEpoch } from '@ottla/record-batch';
 import { describe, expect, it } from 'vitest';
-import {
-  CHECKPOINT_BYTES_MIN,
-  SYNC_INTERVAL_OS_MS,
-  TAIL_CACHE_LOG_BYTES_MAX,
-  UPKEEP_INTERVAL_MS,
-} from '../src/index.ts';
+import { TAIL_CACHE_LOG_BYTES_MAX } from '../src/index.ts';
 import { baseOffsetsOf, batch, Rig, read, readAll } from './rig.ts';
 
 describe('append', () => {
