@@ -1,5 +1,5 @@
 /**
- * The least work for a synced produce in Node. It overwrites a part of one file with all batches that have arrived meanwhile, and
+ * A synced produce in plain Node, without pooled memory. It overwrites a part of one file with all batches that have arrived meanwhile, and
  * answers when that write is durable. It has no checksum, no log and no file for each partition. Other requests go to a broker.
  */
 import { constants, fsyncSync, openSync, writeFileSync, writev } from 'node:fs';

@@ -68,6 +68,7 @@ export function measureWrites(match: Match, { options }: BenchContext): Promise<
 async function warm(parties: Parties, load: Load, runs: number): Promise<void> {
   const { kafka, ottla } = parties.match;
   await runOnce({ ...parties, seconds: runs * parties.seconds }, load, kafka, false);
+  await runBare(parties, load);
   await runOnce(parties, load, ottla, false);
   await runOnce(parties, load, ottla, true);
   await Promise.all([dropTopic(kafka, 'unsynced'), dropTopic(ottla, 'unsynced'), dropTopic(ottla, 'synced')]);
@@ -75,12 +76,11 @@ async function warm(parties: Parties, load: Load, runs: number): Promise<void> {
 
 /** The synced runs come first, while the page cache has nothing else to write. */
 async function runRound(parties: Parties, load: Load): Promise<Round> {
-  const { match, bare } = parties;
+  const { match } = parties;
   const diskMbPerSecond = syncedRate(diskBytesPerSync);
-  const leaders = [{ port: bare.port, partitions: Array.from({ length: load.partitions }, (_, index) => index) }];
   const round = {
     diskMbPerSecond,
-    bare: (await write(parties, load, { topic: 'limit', leaders, pids: bare.pids })).run,
+    bare: await runBare(parties, load),
     ottlaSynced: await runOnce(parties, load, match.ottla, true),
     kafkaSynced: await runOnce(parties, load, match.kafka, true),
     kafka: await runOnce(parties, load, match.kafka, false),
@@ -89,6 +89,12 @@ async function runRound(parties: Parties, load: Load): Promise<Round> {
   const both = [match.kafka, match.ottla];
   await Promise.all(both.flatMap((from) => [dropTopic(from, 'unsynced'), dropTopic(from, 'synced')]));
   return round;
+}
+
+async function runBare(parties: Parties, load: Load): Promise<Run> {
+  const { port, pids } = parties.bare;
+  const leaders = [{ port, partitions: Array.from({ length: load.partitions }, (_, index) => index) }];
+  return (await write(parties, load, { topic: 'limit', leaders, pids })).run;
 }
 
 async function runOnce(parties: Parties, load: Load, to: Candidate, isSynced: boolean): Promise<Run> {

@@ -54,7 +54,10 @@ export const HELD_CHUNK_OVERHEAD_BYTES = 512;
  */
 export const CHECKPOINT_BYTES: number = 32 * 1024 * 1024;
 
-/** The same with policy `os`, where each checkpoint is also a sync that the policy does not ask for. */
+/**
+ * The same with policy `os`, where each checkpoint is also a sync that the policy does not ask for. After `SYNC_INTERVAL_OS_MS`,
+ * `CHECKPOINT_BYTES` applies.
+ */
 export const CHECKPOINT_OS_BYTES: number = 1024 * 1024 * 1024;
 
 /** Milliseconds after which maintenance makes a checkpoint even if fewer bytes were appended. */

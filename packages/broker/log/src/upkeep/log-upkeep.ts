@@ -2,7 +2,7 @@
 import { FileSystemError, messageOf } from '@ottla/base';
 import { makeCheckpoint } from '../checkpoints/checkpoint.ts';
 import { saveDamage } from '../damage/damage-file.ts';
-import { CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS, SYNC_INTERVAL_OS_MS } from '../limits.ts';
+import { CHECKPOINT_BYTES, CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS, SYNC_INTERVAL_OS_MS } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { removeDue } from '../writing/deletion.ts';
 import { probeSpace } from '../writing/failure.ts';
@@ -94,7 +94,14 @@ export class LogUpkeep {
   #isCheckpointDue(): boolean {
     if (this.#core.damage.hasRebuiltFiles) return true;
     const now = this.#core.shared.ports.clock.monotonicMs();
-    if (now - this.#checkpointedAtMs < CHECKPOINT_INTERVAL_MS) return false;
+    const ageMs = now - this.#checkpointedAtMs;
+    if (
+      ageMs >= SYNC_INTERVAL_OS_MS &&
+      this.#core.flushPolicy === 'os' &&
+      this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES
+    )
+      return true;
+    if (ageMs < CHECKPOINT_INTERVAL_MS) return false;
     return this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES_MIN || this.#hasOldUnsavedTransaction;
   }
 

@@ -40,7 +40,8 @@ export function adoptSocket(accepted: net.Socket): AdoptedSocket | undefined {
     readable: true,
     writable: true,
     onread: {
-      buffer: (): Uint8Array => sink.nextMemory?.()?.subarray(0, directReadBytesMax) ?? shared,
+      buffer: (): Uint8Array =>
+        (survivesExceptions() ? undefined : sink.nextMemory?.()?.subarray(0, directReadBytesMax)) ?? shared,
       callback: (count: number, bytes: Uint8Array): boolean => {
         sink.data(bytes.subarray(0, count));
         return true;
@@ -81,4 +82,12 @@ export function readSecuredInPlace(socket: net.Socket): AdoptedSocket['start'] |
     (handle as { useUserBuffer(bytes: Uint8Array): void }).useUserBuffer(shared);
     socket.on('data', (chunk: Buffer) => sink.data(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength)));
   };
+}
+
+/**
+ * If anything throws in the turn of a read, Node keeps the previous buffer for the next read. That would overwrite a frame which is
+ * in use. So a process that continues after an uncaught exception never changes the buffer.
+ */
+function survivesExceptions(): boolean {
+  return process.listenerCount('uncaughtException') > 0 || process.hasUncaughtExceptionCaptureCallback();
 }

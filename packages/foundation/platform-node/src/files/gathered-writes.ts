@@ -1,6 +1,6 @@
 /**
  * Hands the small writes of one turn to the thread pool together. A request for a hundred partitions then wakes one thread, and
- * the event loop once. A write that is not completed this way is left to its caller, whose own call also finds the error.
+ * the event loop once. What a list does not write, its caller writes alone.
  */
 import {
   gatheredWriteBytesMax,
@@ -16,7 +16,7 @@ import { createWriteList, type ListedWrite, type WriteList } from './write-list.
 /** A write that waits for its list. */
 export interface GatheredWrite extends ListedWrite {
   readonly bytes: number;
-  /** The first `count` bytes are written. The caller writes the others. */
+  /** The first `count` bytes are written. The caller writes the others. A negative count is an `errno`. */
   readonly ended: (count: number) => void;
 }
 

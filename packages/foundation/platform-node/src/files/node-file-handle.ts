@@ -2,12 +2,16 @@
  * An open file with a raw file descriptor. `close` waits for running calls. The number of a closed descriptor is reused
  * immediately, so a late write would go to another file.
  */
+import { getSystemErrorName } from 'node:util';
 import { type FileHandle, FileSystemError, fileSystemError } from '@ottla/base';
 import type { GatheredWrites } from './gathered-writes.ts';
 import { linuxCalls } from './linux-calls.ts';
 import { NodeFilePages } from './node-file-pages.ts';
 import type { SystemCalls } from './system-calls.ts';
 import { readFully, without, writeFully } from './transfer.ts';
+
+/** Errors of a list that say nothing about the file. Others count, because a file system may report them only once. */
+const listErrors: ReadonlySet<string> = new Set(['EAGAIN', 'EINTR', 'EINVAL', 'ENOTSUP']);
 
 /** How a file is written. */
 export interface WriteWay {
@@ -107,8 +111,11 @@ export class NodeFileHandle implements FileHandle {
         reject(fileSystemError('write to', this.path, thrown));
       };
       const ended = (count: number): void => {
+        const code = count < 0 ? getSystemErrorName(count) : undefined;
+        const written = Math.max(0, count);
         if (count === bytes) done();
-        else writeFully(this.calls, descriptor, without(chunks, count), position + count).then(done, failed);
+        else if (code !== undefined && !listErrors.has(code)) failed(Object.assign(new Error(code), { code }));
+        else writeFully(this.calls, descriptor, without(chunks, written), position + written).then(done, failed);
       };
       gathered.add({ descriptor, chunks, position, bytes, ended });
     });

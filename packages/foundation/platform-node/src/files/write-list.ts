@@ -15,7 +15,7 @@ export interface ListedWrite {
 
 /** Performs one list at a time. */
 export interface WriteList {
-  /** Calls `ended` with the bytes that each write has written: 0 if it has failed or was not tried. */
+  /** Calls `ended` with the bytes that each write has written: 0 if it was not tried, a negative `errno` if it has failed. */
   run(writes: readonly ListedWrite[], ended: (counts: readonly number[]) => void): void;
 }
 
@@ -76,7 +76,7 @@ class LinuxWriteList implements WriteList {
     let missing = 0;
     const collect = (found: number): void => {
       for (let at = 0; at < found * event.words; at += event.words)
-        counts[this.#events[at + event.data] ?? 0] = Math.max(0, this.#events[at + event.result] ?? 0);
+        counts[this.#events[at + event.data] ?? 0] = this.#events[at + event.result] ?? 0;
       // A wait fails only if a signal interrupts it.
       missing -= Math.max(0, found);
       if (missing > 0) this.#inPool(this.#numbers.getEvents, [1, missing, this.#addressOf(this.#events)], collect);

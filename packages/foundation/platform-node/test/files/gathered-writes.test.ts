@@ -1,10 +1,11 @@
 /** Writes of one turn that go to the system together. */
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { FileHandle } from '@ottla/base';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { GatheredWrites } from '../../src/files/gathered-writes.ts';
+import { linuxCalls } from '../../src/files/linux-calls.ts';
 import { createWriteList, type WriteList } from '../../src/files/write-list.ts';
 import { createNodeFileSystem, nodeSystemCalls } from '../../src/index.ts';
 import { callsWith } from './faulty-calls.ts';
@@ -17,7 +18,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(root, { recursive: true, force: true }));
 
-const hasLists = createWriteList() !== undefined;
+const hasLists = typeof linuxCalls() !== 'string';
 
 function filesWith(createList: () => WriteList | undefined, afterWrites = 0): ReturnType<typeof createNodeFileSystem> {
   const calls = callsWith({
@@ -102,6 +103,21 @@ test('the rest of a write that its list has written in part follows', async () =
       20,
     ),
   );
+});
+
+test('an error of a listed write is reported, although another attempt would succeed', async () => {
+  const full: WriteList = {
+    run: (writes, ended) => queueMicrotask(() => ended(writes.map(() => -constants.errno.ENOSPC))),
+  };
+  const handles = await openAll(
+    filesWith(() => full),
+    4,
+  );
+
+  const ends = await Promise.allSettled(handles.map((file) => file.write([Uint8Array.of(1)], 0)));
+
+  expect(ends).toMatchObject(handles.map(() => ({ reason: { code: 'noSpace' } })));
+  for (const file of handles) await file.close();
 });
 
 test('on a system without lists, each write is handed over alone', async () => {

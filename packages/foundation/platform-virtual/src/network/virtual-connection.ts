@@ -79,6 +79,8 @@ export class VirtualConnection implements ByteConnection {
   /** The next bytes are on their way from the disk into the page cache. */
   private isReading = false;
   private ending = false;
+  /** The memory that the other side has named for its next chunk. */
+  private lent: Uint8Array | undefined;
   private endSent = false;
   private endHeard = false;
   private closed = false;
@@ -187,7 +189,11 @@ export class VirtualConnection implements ByteConnection {
     }
     if (chunk.length === 0) return;
     this.waitingBytes -= chunk.length;
-    this.peer?.handler?.data(chunk);
+    const { lent } = this;
+    const fits = lent !== undefined && chunk.length <= lent.length;
+    if (fits) lent.set(chunk);
+    this.peer?.handler?.data(fits ? lent.subarray(0, chunk.length) : chunk);
+    this.lent = this.peer?.handler?.nextMemory?.();
     // The chunk was valid only during the call. A reader that kept it finds invalid data.
     chunk.fill(reusedMemoryByte);
     if (this.full && this.waitingBytes < virtualHighMarkBytes) {
