@@ -1,6 +1,12 @@
 /** Runs a topology without a cluster. */
 import type { Logger } from '@ottla/base';
-import { InvalidStateError, partitionOfKey, platformOf } from '@ottla/client-core';
+import {
+  InvalidStateError,
+  type KnownOptions,
+  partitionOfKey,
+  platformOf,
+  warnOfUnknownOptions,
+} from '@ottla/client-core';
 import { topicOf } from './dsl/checks.ts';
 import type { InputTopic, OutputTopic } from './dsl/options.ts';
 import { graphOf, type Topology } from './dsl/topology.ts';
@@ -49,6 +55,25 @@ export interface TestRecord<Key, Value> {
   readonly headers: readonly Header[];
 }
 
+const optionNames: KnownOptions<TestDriverOptions> = {
+  ...{ event: 'streams.option.unknown', of: 'new TestDriver' },
+  names: {
+    partitions: true,
+    onError: true,
+    wallMs: true,
+    partitionIdleMs: true,
+    maxAheadMs: true,
+    onAhead: true,
+    logger: true,
+  },
+};
+
+const recordNames: KnownOptions<TestRecord<unknown, unknown>> = {
+  ...{ event: 'streams.option.unknown', of: 'TestDriver.write' },
+  names: { key: true, value: true, timestamp: true, partition: true, headers: true },
+  renamed: { timestampMs: 'timestamp' },
+};
+
 type Written = InputRecord & { readonly partition: number };
 
 /**
@@ -77,6 +102,7 @@ export class TestDriver {
     const counts = newCounts();
     this.counts = counts;
     this.#logger = options.logger ?? platformOf({}).logger;
+    warnOfUnknownOptions(this.#logger, options, optionNames);
     this.#setup = {
       plan: new Plan(graphOf(topology), 'test'),
       onError: checkedPolicy(options.onError),
@@ -113,6 +139,7 @@ export class TestDriver {
     const inputs = [...plan.inputs('external'), ...plan.globals.map((spec) => spec.name)];
     if (!inputs.includes(name))
       throw invalidTopology(`the topology does not read ${name}; it reads ${inputs.join(', ')}`);
+    warnOfUnknownOptions(this.#logger, record, recordNames);
     const { key = null, value, headers = {}, ...rest } = record;
     const own = Object.entries(headers).map(([header, data]) => headerOf(header, data));
     this.#lastWriteMs = this.#wallMs;

@@ -74,3 +74,17 @@ test('an event time in microseconds is called too large', () => {
     /too large.*microseconds.*correct the record or the program/,
   );
 });
+
+test('an option or a field of a record that the driver does not know is named', () => {
+  const topology = new Topology();
+  topology.stream('in').to('out');
+  const record = { value: 'x', timestampMs: 60_000 };
+  const [driver, lines] = watched(topology, { partition: 3 } as TestDriverOptions);
+
+  driver.write('in', record);
+
+  expect(lines).toEqual([
+    expect.stringMatching(/"partition".*partitions/),
+    expect.stringMatching(/"timestampMs".*timestamp/),
+  ]);
+});

@@ -11,6 +11,7 @@ import {
   topicConfigsByName,
   unknownConfigAdvice,
 } from '@ottla/metadata-core';
+import { settingNames } from './resolve.ts';
 
 /**
  * Returns the text to send. Unknown or invalid input is not changed, so that the server refuses it by its own rules.
@@ -41,6 +42,8 @@ export function typedConfigProblem(
 /** Undefined if there is such a config, otherwise a sentence with a similar name. */
 export function configNameProblem(type: keyof typeof ConfigResourceType, name: string): string | undefined {
   if (declarationsOf(type).has(name)) return undefined;
+  if (type === 'broker' && settingNames.has(name))
+    return `${name} is read only when a node starts; set it with --set or in the settings file, and restart the node`;
   const advice = unknownConfigAdvice(ConfigResourceType[type], name);
   return `there is no ${type} config "${name.slice(0, 100)}". ${advice}`;
 }

@@ -108,5 +108,6 @@ test('variables of Kafka get a warning that names the variable of Ottla, and tho
 });
 
 test('a broker config of Kafka is not called a misspelling', () => {
+  expect(configNameProblem('broker', 'log.read.trust.ms')).toContain('set it with --set');
   expect(configNameProblem('broker', 'num.io.threads')).toContain('no meaning in Ottla');
 });
