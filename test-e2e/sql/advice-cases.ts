@@ -316,6 +316,35 @@ export const mysqlAdviceCases: Cases = {
     );
   },
 
+  'advice: a generated column arrives, or is named where the server does not log it': async (trial) => {
+    const source = await trial.withMarks(
+      'create table FROM.items (id int primary key, a int as (n * 2) stored, b int as (n * 3) virtual, n int)',
+    );
+    const writes = 'insert into FROM.items (id, n) values (1, 1), (2, 2); update FROM.items set n = 5 where id = 1';
+    await trial.run(`${writes}; delete from FROM.items where id = 2`);
+    await trial.catchUp(source);
+    const rowsOf = (harness: typeof source): unknown[] => itemsOf(harness).map(({ after }) => after);
+    const isLogged = itemsOf(source).every(
+      ({ after }) => after === null || (after['a'] !== null && after['b'] !== null),
+    );
+    if (isLogged) {
+      deepStrictEqual(rowsOf(source).slice(2), [{ id: 1, a: 10, b: 15, n: 5 }, null]);
+      return;
+    }
+    match(await findingsOf(trial), /items\.a is generated, .* add it to column\.exclude\.list/);
+    match(source.warnings.join(), /items has got values in the generated column/);
+    await source.stop();
+
+    const config = { 'column.exclude.list': `${trial.from}.items.[ab]` };
+    strictEqual(await findingsOf(trial, config), '');
+    const narrow = trial.source(config);
+    await narrow.start();
+    await trial.catchUp(narrow);
+    await trial.run('update FROM.items set n = 6');
+    await trial.catchUp(narrow);
+    deepStrictEqual([rowsOf(narrow).at(-1), narrow.warnings], [{ id: 1, n: 6 }, []]);
+  },
+
   'advice: engines and types that the source does not know are named': async (trial) => {
     await trial.run(
       'create table FROM.items (id int primary key, place point); create table FROM.cache (id int primary key) engine memory',

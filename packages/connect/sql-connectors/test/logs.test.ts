@@ -3,7 +3,7 @@ import { heldTransactionBytesMax } from '../src/limits.ts';
 import { Commits, type Committed } from '../src/mysql/commits.ts';
 import { Gtids } from '../src/mysql/gtids.ts';
 import { type BinlogEntry, LogEvents } from '../src/mysql/log-events.ts';
-import { formOf, readImages } from '../src/mysql/row-images.ts';
+import { formOf, type Read, readImages } from '../src/mysql/row-images.ts';
 import { meaningOf } from '../src/mysql/statements.ts';
 import { History } from '../src/postgres/history.ts';
 import { decodeFrame } from '../src/postgres/pgoutput.ts';
@@ -125,4 +125,19 @@ test('local times follow the summer time of their zone', () => {
     '2026-03-29 01:00:00',
   ]);
   expect(zone.toLocal('2026-07-01 22:00:00+00')).toBe('2026-07-02 00:00:00');
+});
+
+test('the images of an update may each lack other columns', () => {
+  const readers = [0, 1, 2].map((): Read => (cursor) => cursor.number(1));
+  const [old, now] = [
+    [0b00, 7, 8],
+    [0b01, 9],
+  ];
+
+  const images = readImages(Buffer.from([...old, ...now, ...old, ...now]), readers, [[1], [0]]);
+
+  expect(images.slice(2)).toEqual([
+    [7, null, 8],
+    [null, null, 9],
+  ]);
 });

@@ -26,8 +26,19 @@ export async function unknownInCatalog(database: MySql, filter: Filter, follows:
       warnings.push(`${shown} has the engine ${String(engine)}, whose changes the log may lack. ${verifyAdvice}`);
     const described = await database.describe(table);
     if (described !== undefined) warnings.push(...warningsOf(described, filter, follows));
+    if (described !== undefined && follows && /^MariaDB (?!10\.)/.test(database.product))
+      warnings.push(...unloggedColumns(described, filter));
   }
   return warnings;
+}
+
+/** MariaDB 10.11 logs generated columns, and 11.8 leaves them out. The columns of system versioning stay. */
+function unloggedColumns(table: CatalogTable, filter: Filter): string[] {
+  return table.columns.flatMap(({ name, isGenerated, sqlType }) => {
+    const isPeriod = table.rowEnd !== undefined && sqlType === 'timestamp(6)';
+    if (!isGenerated || isPeriod || !filter.hasColumn(table, name)) return [];
+    return `${fullName(table)}.${name} is generated, and this version of MariaDB may leave it out of its log. Changes then have null there. Generate it in the copy too, and add it to column.exclude.list.`;
+  });
 }
 
 function warningsOf(table: CatalogTable, filter: Filter, follows: boolean): string[] {

@@ -5,7 +5,7 @@ import { fullName, type TableName } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
 import { startOver } from '../source/change-log.ts';
 import { Cursor } from './cursor.ts';
-import { type Read, readImages, skipperOf, uncompressed } from './row-images.ts';
+import { type Absent, type Read, readImages, skipperOf, uncompressed } from './row-images.ts';
 import { type LoggedTable, readTableMap } from './table-map.ts';
 
 export interface RowsEntry {
@@ -13,6 +13,8 @@ export interface RowsEntry {
   readonly op: 'c' | 'u' | 'd';
   readonly table: LoggedTable;
   readonly images: Buffer;
+  /** Unset if the images have all columns. */
+  readonly absent?: Absent | undefined;
   readonly timeMs: number;
 }
 
@@ -145,27 +147,35 @@ export class LogEvents {
     const count = body.packed();
     const present = (op === 'u' ? [0, 1] : [0]).map(() => body.take((count + 7) >> 3));
     const images = form.isCompressed ? uncompressed(body.rest()) : body.rest();
-    const entry: RowsEntry = { kind: 'rows', op, table, images, timeMs };
+    const entry: RowsEntry = { kind: 'rows', op, table, images, absent: absentIn(present, count), timeMs };
     if (!this.#options.isCaptured(table)) return [skipped(entry)];
     if (table.columns[0]?.name === '') throw written(table, 'binlog_row_metadata was not FULL');
     if (given === partialUpdate) throw written(table, 'binlog_row_value_options was not empty');
-    if (present.some((bits) => table.columns.some((_, index) => (((bits[index >> 3] ?? 0) >> (index & 7)) & 1) === 0)))
-      throw written(table, 'binlog_row_image was not FULL');
     return [{ ...entry, images: Buffer.from(images) }];
   }
 }
 
 /** A position counts the rows of all tables, so that it stays valid when the patterns change. */
-export function skipped({ op, table, images }: RowsEntry): BinlogEntry {
+export function skipped({ op, table, images, absent }: RowsEntry): BinlogEntry {
   try {
     const readers = skippers.get(table) ?? table.columns.map(skipperOf);
     skippers.set(table, readers);
-    const count = readers.length === 0 ? 1 : readImages(images, readers).length;
+    const count = readers.length === 0 ? 1 : readImages(images, readers, absent).length;
     return { kind: 'skipped', rows: op === 'u' ? count >> 1 : count };
   } catch {
     // Any number serves that is the same at each reading.
     return { kind: 'skipped', rows: 1 };
   }
+}
+
+function absentIn(present: readonly Buffer[], count: number): Absent | undefined {
+  const absent = present.map((bits) => {
+    const indexes: number[] = [];
+    for (let index = 0; index < count; index++)
+      if ((((bits[index >> 3] ?? 0) >> (index & 7)) & 1) === 0) indexes.push(index);
+    return indexes;
+  });
+  return absent.some(({ length }) => length > 0) ? absent : undefined;
 }
 
 function statementOf(type: number, body: Cursor, timeMs: number): BinlogEntry & { kind: 'statement' } {
@@ -194,6 +204,6 @@ function gtidOf(type: number, body: Cursor, serverId: number): string {
   return `${uuid.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')}:${body.long()}`;
 }
 
-function written(table: TableName, state: string): Error {
+export function written(table: TableName, state: string): Error {
   return new ConnectConfigError(`A change of ${fullName(table)} was logged while ${state}. Set it so. ${startOver}`);
 }

@@ -4,13 +4,20 @@ import { type Column, fullName, type Raw, type Table } from '../database.ts';
 import { convertedBytesMax, convertedTextsMax } from '../limits.ts';
 import type { Change } from '../source/change-log.ts';
 import type { MySql } from './database.ts';
-import type { RowsEntry } from './log-events.ts';
+import { type RowsEntry, written } from './log-events.ts';
 import { formOf, type Read, readImages, type Text } from './row-images.ts';
 import { binaryCollation, codes, type LoggedColumn, type LoggedTable } from './table-map.ts';
 import { columnType, textOfBytes } from './types.ts';
 
 /** Undefined for a row of a system-versioned table's history. */
 export type LoggedRow = Pick<Change, 'op' | 'before' | 'after'> | undefined;
+
+interface Decoded {
+  readonly table: Table;
+  readonly rows: readonly LoggedRow[];
+  /** The generated columns that the server has left out, as MariaDB 11.8 does. They are null. */
+  readonly lacking: readonly Column[];
+}
 
 interface Format {
   readonly table: Table;
@@ -19,6 +26,8 @@ interface Format {
   readonly converted: readonly (readonly [index: number, charset: string])[];
   /** The column that tells when a row became history, or -1. */
   readonly rowEnd: number;
+  /** The columns that are generated, or that the catalog lacks, so that they may have been. */
+  readonly generated: readonly string[];
 }
 
 interface Charset {
@@ -35,9 +44,14 @@ export class LogTables {
     this.#database = database;
   }
 
-  async decode({ op, table: logged, images: bytes }: RowsEntry): Promise<{ table: Table; rows: LoggedRow[] }> {
-    const { table, readers, converted, rowEnd } = this.#formats.get(logged) ?? (await this.#formatOf(logged));
-    const images = readImages(bytes, readers);
+  async decode({ op, table: logged, images: bytes, absent }: RowsEntry): Promise<Decoded> {
+    const { table, readers, converted, rowEnd, generated } =
+      this.#formats.get(logged) ?? (await this.#formatOf(logged));
+    const lacking = absent === undefined ? [] : table.columns.filter((_, index) => absent.flat().includes(index));
+    const isNeeded = (column: Column): boolean =>
+      !generated.includes(column.name) || table.key.includes(column.name) || column === table.columns[rowEnd];
+    if (lacking.some(isNeeded)) throw written(table, 'binlog_row_image was not FULL');
+    const images = readImages(bytes, readers, absent);
     for (const [index, charset] of converted) {
       const filled = images.filter((image) => image[index] !== null);
       const texts = await this.#convert(
@@ -56,7 +70,7 @@ export class LogTables {
         (before ?? after) && { op: before === undefined ? 'c' : after === undefined ? 'd' : 'u', before, after },
       );
     }
-    return { table, rows };
+    return { table, rows, lacking };
   }
 
   async #formatOf(logged: LoggedTable): Promise<Format> {
@@ -69,12 +83,15 @@ export class LogTables {
     for (const [index, column] of logged.columns.entries()) {
       const { name } = column;
       const charset = await this.#charsetOf(column.collation);
-      const [written, read] = formOf(column, { ...charset, labels: await this.#convert(column.labels, charset.name) });
+      const [loggedType, read] = formOf(column, {
+        ...charset,
+        labels: await this.#convert(column.labels, charset.name),
+      });
       const declared = current?.columns.find((one) => one.name === name);
       refuseOldFraction(logged, column, declared);
-      const isAddress = /^(uuid|inet\d)$/.test(declared?.sqlType ?? '') && written.startsWith('binary');
-      const isVector = declared?.sqlType.startsWith('vector') === true && written === 'blob';
-      const sqlType = declared !== undefined && (isAddress || isVector) ? declared.sqlType : written;
+      const isAddress = /^(uuid|inet\d)$/.test(declared?.sqlType ?? '') && loggedType.startsWith('binary');
+      const isVector = declared?.sqlType.startsWith('vector') === true && loggedType === 'blob';
+      const sqlType = declared !== undefined && (isAddress || isVector) ? declared.sqlType : loggedType;
       // MariaDB logs the hidden columns of long unique indexes and of system versioning.
       const hidden = rowEnd === undefined ? /^DB_ROW_HASH_\d+$/ : /^(DB_ROW_HASH_\d+|row_start|row_end)$/;
       const type = declared === undefined && hidden.test(name) ? undefined : columnType(sqlType, this.#database.modes);
@@ -87,13 +104,16 @@ export class LogTables {
         length: declared?.length,
       });
       readers.push(isAddress ? (cursor) => textOfBytes(sqlType, read(cursor) as Buffer) : read);
-      if (written === 'text' && charset.decode === undefined) converted.push([index, charset.name]);
+      if (loggedType === 'text' && charset.decode === undefined) converted.push([index, charset.name]);
     }
     // The server does not log a unique index over a prefix or a hash as the key.
     const unique = current?.key.every((part) => columns.some(({ name }) => name === part)) === true ? current.key : [];
     const key = names.length > 0 ? names.filter((name) => name !== rowEnd) : unique;
     const table = { schema: logged.schema, name: logged.name, columns, key };
-    const format = { table, readers, converted, rowEnd: columns.findIndex(({ name }) => name === rowEnd) };
+    const generated = columns.flatMap(({ name }) =>
+      current?.columns.find((one) => one.name === name)?.isGenerated === false ? [] : name,
+    );
+    const format = { table, readers, converted, generated, rowEnd: columns.findIndex(({ name }) => name === rowEnd) };
     this.#formats.set(logged, format);
     return format;
   }

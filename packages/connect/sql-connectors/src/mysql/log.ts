@@ -4,12 +4,13 @@ import { type Field, type Finding, type JsonObject, type PluginContext, type Str
 import { bytesOf, codeOf, quoteTable, type Raw, type TableName } from '../database.ts';
 import { batchBytesMax, lockWaitSecondsMax } from '../limits.ts';
 import { type Change, type ChangeLog, type Gap, type LogPosition, type Review } from '../source/change-log.ts';
-import { commonSource, field } from '../source/events.ts';
+import { commonSource } from '../source/events.ts';
 import type { Filter } from '../source/filter.ts';
 import { type Binlog, openBinlog } from './binlog.ts';
 import type { Committed, Undone } from './commits.ts';
 import { requirePlace, requireTransactions } from './continuation.ts';
 import { MySql, systemDatabases } from './database.ts';
+import { sourceFields, withRow } from './event-source.ts';
 import { Gtids } from './gtids.ts';
 import { type BinlogEntry, type RowsEntry } from './log-events.ts';
 import { LogTables } from './log-tables.ts';
@@ -34,11 +35,7 @@ const noServer = -1;
 export class MySqlLog implements ChangeLog {
   readonly database: MySql;
   readonly connector: string;
-  readonly sourceFields: readonly Field[] = [
-    ...[field('table', 'string'), field('server_id', 'int64', false), field('gtid', 'string')],
-    ...[field('file', 'string', false), field('pos', 'int64', false), field('row', 'int32', false)],
-    ...[field('thread', 'int64'), field('query', 'string')],
-  ];
+  readonly sourceFields: readonly Field[] = sourceFields;
   readonly gaps: Gap[] = [];
   position: LogPosition = { at: 0n, changes: 0 };
   formerAt: bigint | undefined;
@@ -325,11 +322,14 @@ export class MySqlLog implements ChangeLog {
 
   /** A restart reads its transaction from the start, and skips as many changes as the position has. */
   async #addRows(entry: RowsEntry, changes: Change[]): Promise<void> {
-    const { table, rows } = await this.#tables.decode(entry);
+    const { table, rows, lacking } = await this.#tables.decode(entry);
     const transaction = this.#transaction;
     const { at, gtid } = transaction;
     const done = at === this.position.at ? this.position.changes : 0;
     const common = this.#sourceOf(table, at, entry.timeMs, false);
+    const lost = lacking.find(({ name, type }) => type !== undefined && this.#options.filter.hasColumn(table, name));
+    if (lost !== undefined && entry.op !== 'd' && !this.gaps.some(({ tables }) => tables?.[0] === table))
+      this.gaps.push({ tables: [table], at, reason: `has got values in the generated column ${lost.name}` });
     for (const [row, values] of rows.entries())
       if (++transaction.changes > done && values !== undefined)
         changes.push({
@@ -361,29 +361,4 @@ export class MySqlLog implements ChangeLog {
       pos: Number(BigInt.asUintN(Number(fileShift), at)),
     };
   }
-}
-
-/** It is made for each change, and spreading `source` is much slower. */
-function withRow(source: Struct, row: number): Struct {
-  const { version, connector, name, ts_ms, snapshot, db, sequence, ts_us, ts_ns, table, server_id, gtid, file, pos } =
-    source;
-  return {
-    version,
-    connector,
-    name,
-    ts_ms,
-    snapshot,
-    db,
-    sequence,
-    ts_us,
-    ts_ns,
-    table,
-    server_id,
-    gtid,
-    file,
-    pos,
-    row,
-    thread: null,
-    query: null,
-  };
 }

@@ -7,6 +7,9 @@ import * as packed from './packed-values.ts';
 import { binaryCollation, codes, type LoggedColumn } from './table-map.ts';
 
 /** Reads one value that is not null. */
+/** The ascending indexes of the columns that images lack. An update has one list for its old rows and one for its new ones. */
+export type Absent = readonly (readonly number[])[];
+
 export type Read = (cursor: Cursor) => Raw;
 
 /** How the bytes of a column become text. */
@@ -24,14 +27,20 @@ const integers = new Map<number, readonly [string, number]>([
   [codes.longLong, ['bigint', 8]],
 ]);
 
-/** The images of an update alternate between old and new. Each begins with a bit for each null. */
-export function readImages(bytes: Buffer, readers: readonly Read[]): Raw[][] {
+/** The images of an update alternate between old and new. Each begins with a bit for each null. An absent column is null too. */
+export function readImages(bytes: Buffer, readers: readonly Read[], absent: Absent = []): Raw[][] {
   const [cursor, images] = [new Cursor(bytes), [] as Raw[][]];
+  const sides = absent.map((indexes) => readers.filter((_, index) => !indexes.includes(index)));
   while (!cursor.isDone) {
-    const nulls = cursor.skip((readers.length + 7) >> 3);
-    images.push(
-      readers.map((read, index) => (((bytes[nulls + (index >> 3)] ?? 0) >> (index & 7)) & 1 ? null : read(cursor))),
+    const side = images.length % Math.max(1, absent.length);
+    const present = sides[side] ?? readers;
+    if (present.length === 0) throw new RangeError('A row of the binary log has no columns');
+    const nulls = cursor.skip((present.length + 7) >> 3);
+    const image = present.map((read, index) =>
+      ((bytes[nulls + (index >> 3)] ?? 0) >> (index & 7)) & 1 ? null : read(cursor),
     );
+    for (const index of absent[side] ?? []) image.splice(index, 0, null);
+    images.push(image);
   }
   return images;
 }
