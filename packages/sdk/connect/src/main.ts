@@ -67,7 +67,10 @@ function warningsIn(logger: Logger, warned: ContextOptions['warned']): Warn {
       const isFull = warnings.size >= warningsMax;
       if (isFull) surplus.add(message);
       const shown = isFull ? 'There are more warnings, which only the log has.' : message;
-      if (!warnings.has(shown)) warned?.([...warnings.add(shown)]);
+      if (!warnings.has(shown)) {
+        warnings.add(shown);
+        warned?.([...warnings]);
+      }
     }
     return () => {
       if (warnings.delete(message)) warned?.([...warnings]);
