@@ -89,8 +89,10 @@ export class PendingBatch {
   }
 
   stored(result: Omit<BatchResult, 'firstIndex'>): void {
-    const { firstIndex } = this;
-    for (const waiter of this.waiters) waiter.stored({ ...result, firstIndex });
+    const { topic, partition, baseOffset, logAppendTimeMs } = result;
+    // All waiters share one object: with single sends, a batch has as many waiters as records.
+    const shared: BatchResult = { topic, partition, baseOffset, logAppendTimeMs, firstIndex: this.firstIndex };
+    for (const waiter of this.waiters) waiter.stored(shared);
   }
 
   /** The records without an error in `own` get `error`. */
