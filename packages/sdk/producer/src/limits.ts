@@ -25,6 +25,11 @@ export const coordinatorAnswerMsMax = 3_000;
 /** Milliseconds for which a refusal in the metadata of a topic fails its records. Above: the cluster is asked again first. */
 export const topicProblemAgeMsMax = 100;
 
+/** Bytes of a block of memory that the encoded strings of several records share. When it is full, the next one is allocated. */
+export const textBlockBytes: number = 64 * 1024;
+/** The length of the longest string in such a block, in UTF-16 units of up to 3 bytes. A longer one gets its own memory. */
+export const packedTextLengthMax: number = 4 * 1024;
+
 /** Bytes of records without a key that go to one partition in a row. Then the next partition has its turn. */
 export const keylessTurnBytesMax: number = 64 * 1024;
 

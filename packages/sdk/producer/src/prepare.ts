@@ -2,7 +2,7 @@
 import { messageOf } from '@ottla/base';
 import { isBytes, SerializationError, type Serializer, type SerializerContext, shown } from '@ottla/client-core';
 import { type NewRecord, noHeaders, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
-import { recordOverheadBytesMax } from './limits.ts';
+import { packedTextLengthMax, recordOverheadBytesMax, textBlockBytes } from './limits.ts';
 import type { HeadersInput, ProducerRecord } from './record.ts';
 
 /** A serialized record with its topic and partition. */
@@ -19,6 +19,7 @@ export interface Preparing<Key, Value> {
 }
 
 const encoder = new TextEncoder();
+const utf8BytesPerUnitMax = 3;
 /** For serializers that do not see them, so that their records cost no context. */
 const keyAlone: SerializerContext = { part: 'key', headers: [] };
 const valueAlone: SerializerContext = { part: 'value', headers: [] };
@@ -71,6 +72,28 @@ export const plainSerializer: Serializer<unknown> = {
     throw new TypeError(`it is ${shown(value)}; without a serializer only text and bytes can be sent`);
   },
 };
+
+/**
+ * Like `plainSerializer`, but short strings share blocks of memory, because an allocation for each is a large part of a send. A
+ * block is written once, so its bytes stay valid while a record waits.
+ */
+export function packingSerializer(): Serializer<unknown> {
+  let block = new Uint8Array(0);
+  let used = 0;
+  return {
+    serialize: (value, topic) => {
+      if (typeof value !== 'string' || value.length > packedTextLengthMax)
+        return plainSerializer.serialize(value, topic);
+      if (block.length - used < value.length * utf8BytesPerUnitMax) {
+        block = new Uint8Array(textBlockBytes);
+        used = 0;
+      }
+      const at = used;
+      used += encoder.encodeInto(value, block.subarray(at)).written;
+      return block.subarray(at, used);
+    },
+  };
+}
 
 function serialized<Data>(
   serializer: Serializer<Data>,

@@ -24,7 +24,7 @@ import { closeTimeoutMsDefault, topicProblemAgeMsMax } from './limits.ts';
 import { producerOptionNames } from './option-names.ts';
 import { type ProducerOptions, type ProducerSettings, resolveProducerOptions } from './options.ts';
 import { DefaultPartitioner, type Partitioner } from './partitioner.ts';
-import { type PreparedRecord, type Preparing, plainSerializer, prepare } from './prepare.ts';
+import { type PreparedRecord, type Preparing, packingSerializer, plainSerializer, prepare } from './prepare.ts';
 import type { ProducerRecord, RecordMetadata, SentMany, SentRange } from './record.ts';
 import { Sender } from './sending/sender.ts';
 import { unreachableOf } from './sending/unreachable.ts';
@@ -87,9 +87,11 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       expired: (topic) => this.#blockedTooLong(topic),
     });
     this.#partitioner = options.partitioner ?? new DefaultPartitioner(platform.randomness);
+    // A partitioner of the user sees the bytes, and may expect that they fill their `buffer`.
+    const plain = options.partitioner === undefined ? packingSerializer() : plainSerializer;
     this.#preparing = {
-      keySerializer: options.keySerializer ?? plainSerializer,
-      valueSerializer: options.valueSerializer ?? plainSerializer,
+      keySerializer: options.keySerializer ?? plain,
+      valueSerializer: options.valueSerializer ?? plain,
       recordBytesMax: settings.maxRequestSize,
     };
     if (options.keySerializer?.loadToSerialize !== undefined || options.valueSerializer?.loadToSerialize !== undefined)

@@ -43,6 +43,16 @@ describe('a producer', () => {
     expect(leader.requests).toHaveLength(1);
   });
 
+  it('stores strings of any length and script unchanged, also if they wait for metadata', async () => {
+    const { producer, time, leader } = await start();
+    const lengths = [0, 1, 1_365, 2_048, 4_096, 4_097];
+    const texts = values(4).flatMap(() => ['a', 'é', '€', '😀'].flatMap((one) => lengths.map((n) => one.repeat(n))));
+
+    await time.settle(sendAll(producer, [...texts, 'half \ud83d']));
+
+    expect(leader.logs[0]).toEqual([...texts, 'half \ufffd']);
+  });
+
   it('collects the records within lingerMs into one batch', async () => {
     const { producer, time, leader } = await start({ lingerMs: 50 });
     await time.settle(producer.send({ topic: 't', value: 'first' }));
