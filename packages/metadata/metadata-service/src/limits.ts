@@ -20,6 +20,8 @@ export const snapshotAfterRecords = 10_000;
 export const snapshotAfterBytes: number = 16 * 1024 * 1024;
 /** Records that are encoded in one turn of the event loop while a snapshot is written. */
 export const snapshotRecordsPerTurn = 2_000;
+/** Encoded bytes from which such a turn takes no further record. */
+export const snapshotBytesPerTurn: number = 1024 * 1024;
 /** Milliseconds between two checks of the leader for expired sessions. A session can end this much after its timeout. */
 export const sessionClockTickMs = 100;
 /**

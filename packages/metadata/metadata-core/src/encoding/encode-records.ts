@@ -25,8 +25,11 @@ const byNumber: ReadonlyMap<number, AnyFormat> = new Map(
   Object.values(formats).map((format) => [format.number, format]),
 );
 
-/** Encodes records, for one entry of the metadata log or one part of a snapshot. */
-export function encodeRecords(records: Iterable<MetadataRecord>): Uint8Array {
+/** Encodes records, for one entry of the metadata log or one part of a snapshot. It takes no further record once it has `bytesMax`. */
+export function encodeRecords(
+  records: Iterable<MetadataRecord>,
+  bytesMax: number = Number.POSITIVE_INFINITY,
+): Uint8Array {
   const { writer, fields } = takeWriters();
   writer.byte(formatVersion);
   for (const record of records) {
@@ -36,6 +39,7 @@ export function encodeRecords(records: Iterable<MetadataRecord>): Uint8Array {
     writer.unsigned(format.number);
     writer.unsigned(body.length);
     writer.bytes(body);
+    if (writer.length >= bytesMax) break;
   }
   const bytes = writer.finish();
   if (writer.length <= encodingMemoryKeptBytesMax) spare = { writer, fields };

@@ -4,7 +4,7 @@
  */
 import type { Timers } from '@ottla/base';
 import { encodeRecords, type MetadataImage, type MetadataRecord, snapshotRecords } from '@ottla/metadata-core';
-import { snapshotRecordsPerTurn } from '../limits.ts';
+import { snapshotBytesPerTurn, snapshotRecordsPerTurn } from '../limits.ts';
 
 /** The pieces of the snapshot; undefined if `isOver` returned true in between. */
 export function writeSnapshot(
@@ -14,27 +14,24 @@ export function writeSnapshot(
 ): Promise<readonly Uint8Array[] | undefined> {
   const records = snapshotRecords(image);
   const pieces: Uint8Array[] = [];
+  let next = records.next();
+  function* ofTurn(): Generator<MetadataRecord, undefined> {
+    for (let count = 0; count < snapshotRecordsPerTurn && next.done !== true; count += 1) {
+      const { value } = next;
+      next = records.next();
+      yield value;
+    }
+  }
   return new Promise((resolve) => {
     const turn = (): void => {
       if (isOver()) {
         resolve(undefined);
         return;
       }
-      const some = take(records, snapshotRecordsPerTurn);
-      if (some.length > 0 || pieces.length === 0) pieces.push(encodeRecords(some));
-      if (some.length < snapshotRecordsPerTurn) resolve(pieces);
+      pieces.push(encodeRecords(ofTurn(), snapshotBytesPerTurn));
+      if (next.done === true) resolve(pieces);
       else timers.soon(turn);
     };
     timers.soon(turn);
   });
-}
-
-function take(records: Iterator<MetadataRecord>, count: number): MetadataRecord[] {
-  const taken: MetadataRecord[] = [];
-  while (taken.length < count) {
-    const next = records.next();
-    if (next.done === true) break;
-    taken.push(next.value);
-  }
-  return taken;
 }
