@@ -48,11 +48,7 @@ async function warm(load: Load, { kafka, ottla, bare }: Candidates, clients: Omi
   for (const to of [ottla, bare]) await runOnce(load, { ...clients, to });
 }
 
-async function runRound(
-  load: Load,
-  { kafka, ottla, bare }: Candidates,
-  clients: Omit<Parties, 'to'>,
-): Promise<Round> {
+async function runRound(load: Load, { kafka, ottla, bare }: Candidates, clients: Omit<Parties, 'to'>): Promise<Round> {
   const run = (to: Candidate, isSynced: boolean): Promise<Run> =>
     runOnce(load, { ...clients, to }, syncConfigs(to, isSynced));
   return {
