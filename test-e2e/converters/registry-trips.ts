@@ -153,16 +153,25 @@ async function wrapsCloudEvents(url: string): Promise<void> {
     ['json', 'avro'],
     ['avro', 'avro'],
   ] as const) {
-    const converter = await converterOf('cloudevents', { 'serializer.type': event, 'data.serializer.type': data }, url);
+    const converter = await converterOf(
+      'cloudevents',
+      {
+        'serializer.type': event,
+        'data.serializer.type': data,
+        'avro.schema.registry.url': url.replace('//', '//user:secret@'),
+      },
+      url,
+    );
     const bytes = await converter.encode(
       `cloud-${event}`,
       fields({ before: row, after: row, op: text, source }),
       value,
     );
     const read = (await converter.decode('', Buffer.from(bytes!), [])).value as Record<string, unknown>;
+    deepStrictEqual(Buffer.from(bytes!).includes('secret'), false, 'an event lacks the login of the registry');
     deepStrictEqual(
-      [read['id'], read['iodebeziumpos'], read['datacontenttype'], read['data']],
-      ['name:n;file:f;pos:4', '4', `application/${data}`, { before: null, after: { id: 1 } }],
+      [String(read['id']).replace(/[\da-f]{24}$/, ''), read['iodebeziumpos'], read['datacontenttype'], read['data']],
+      ['name:n;file:f;pos:4;data:', '4', `application/${data}`, { before: null, after: { id: 1 } }],
     );
   }
 }

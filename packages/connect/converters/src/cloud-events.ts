@@ -1,4 +1,5 @@
 /** Change events in the structured form of CloudEvents 1.0, with the attributes that Debezium gives them. */
+
 import {
   type Converter,
   type ConverterPlugin,
@@ -15,6 +16,7 @@ import { bufferOf, bySchema, isBytes, isStruct, mismatch } from './data.ts';
 import { jsonConverter } from './json/converter.ts';
 import { parseData, textOf } from './json/parse.ts';
 import { writeData, writerOf } from './json/write.ts';
+import { digestOf } from './main.ts';
 import { registryConverters } from './registry/plugins.ts';
 import { fieldOf, fieldsOf } from './transforms/part.ts';
 
@@ -30,7 +32,7 @@ const formats = ['json', 'avro'] as const;
 
 export const cloudEventsConverter: ConverterPlugin = defineConverter({
   name: 'cloudevents',
-  doc: "Change events as CloudEvents. The row is in `data`, and the event's `op` and `source` become attributes. A sink gets the whole CloudEvent, without a schema.",
+  doc: "Change events as CloudEvents. The row is in `data`, and the event's `op` and `source` become attributes. The `id` is Debezium's, with a digest of the data where several rows share it. A sink gets the whole CloudEvent, without a schema.",
   classNames: ['io.debezium.converters.CloudEventsConverter'],
   settings: {
     'serializer.type': { type: 'enum', allowed: formats, default: 'json', doc: 'The format of the event.' },
@@ -68,7 +70,10 @@ export const cloudEventsConverter: ConverterPlugin = defineConverter({
       ? { 'schema.registry.url': url ?? '' }
       : { 'schemas.enable': String(config['json.schemas.enable']) };
     const inner = await plugin.create(configOf(plugin, settings), context);
-    const registry = hasAvroData ? url || context.registry?.url : undefined;
+    // Each event has this URL, so it must not have the login.
+    const registry = hasAvroData
+      ? (url || context.registry?.url)?.replace(/\/\/[^/]*@/g, '//').replace(/\/+$/, '')
+      : undefined;
     return new CloudEvents(inner, { isAvro, registry, hasExtensions: config['extension.attributes.enable'] });
   },
 });
@@ -173,6 +178,11 @@ class CloudEvents implements Converter {
     const { registry } = this.#options;
     const connector = String(source['connector']);
     const id = (connectors[connector]?.id ?? []).map((name) => `${name.replace('_ms', '')}:${String(source[name])}`);
+    // Consumers drop events with a known id, and the rows of a snapshot or a transaction share their position.
+    if (connector !== 'mongodb' || event['op'] === 'r') {
+      const place = ['db', 'schema', 'table', 'collection', 'row'].map((name) => getField(source, name));
+      id.push(`data:${digestOf(writeData([event['op'], ...place]), data)}`);
+    }
     const extensions = sourceFields.map(({ name, schema }): [string, unknown] => {
       const value = getField(source, name);
       return [extensionOf(name), schema.type === 'int64' && value !== null ? `${value as bigint}` : value];

@@ -1,5 +1,12 @@
 /** The transforms that replace classes of Confluent and of kafka-connect-transform-common, with the samples of their manuals. */
-import { type ConnectRecord, configOf, createPluginContext, type RawConfig, type Transform } from '@ottla/connect';
+import {
+  type ConnectRecord,
+  configOf,
+  createPluginContext,
+  decimalSchema,
+  type RawConfig,
+  type Transform,
+} from '@ottla/connect';
 import { expect, test } from 'vitest';
 import { converterPlugins } from '../src/index.ts';
 
@@ -84,4 +91,26 @@ test('the present becomes a field, and a field becomes the timestamp', async () 
     ...{ value: { at: 77 }, timestamp: 77 },
     valueSchema: { fields: [{ name: 'at', schema: { name: 'org.apache.kafka.connect.data.Timestamp' } }] },
   });
+});
+
+test('a filter compares decimals as numbers, and refuses values without an order', async () => {
+  const variable = { type: 'struct', name: 'io.debezium.data.VariableScaleDecimal', fields: [] } as const;
+  const schemas = { paid: decimalSchema(2), total: decimalSchema(2), sum: variable, flag: { type: 'int16' } } as const;
+  const fields = Object.entries(schemas).map(([name, schema]) => ({ name, schema }));
+  const value = { paid: '100.00', total: '20.00', sum: { scale: 1, value: Uint8Array.of(125) }, flag: 1 };
+  const typed = { topic: 'a', value, valueSchema: { type: 'struct', fields } } as const;
+  const greater = await keeping('$[?(@.sum > 12)]');
+
+  expect((await keeping('$[?(@.paid > @.total && @.sum == 12.5 && @.flag == true)]'))(typed)).toBe(typed);
+  expect(() => greater({ topic: 'a', value })).toThrow('compares a struct');
+  expect(() => greater({ topic: 'a', value: { sum: 'BOI=' } })).toThrow('no order');
+});
+
+test('microseconds do not name a topic as if they were milliseconds', async () => {
+  const transform = await transformOf('message-timestamp-router', { 'message.timestamp.keys': 'at' });
+  const fields = [{ name: 'at', schema: { type: 'int64', name: 'io.debezium.time.MicroTimestamp' } } as const];
+
+  expect(() => transform({ topic: 'a', value: { at: 1e15 }, valueSchema: { type: 'struct', fields } })).toThrow(
+    'set time.precision.mode to connect',
+  );
 });

@@ -28,7 +28,7 @@ const shared = {
     type: 'string',
     default: 'TopicNameStrategy',
     aliases: ['key.subject.name.strategy', 'value.subject.name.strategy'],
-    doc: "TopicNameStrategy, RecordNameStrategy or TopicRecordNameStrategy, with or without Confluent's package.",
+    doc: "TopicNameStrategy, RecordNameStrategy or TopicRecordNameStrategy, with or without Confluent's package. With RecordNameStrategy, records such as `a-b` and `a_b` have one subject, which is refused. Protobuf notices that only while one task meets both.",
   },
 } as const;
 

@@ -2,7 +2,7 @@
  * The filter expressions of JSONPath, such as `$.order[?(@.total >= 100 && @.state in ['paid', 'sent'])]`. It has fields, but no
  * wildcards, indexes or functions. No part of it is run as code.
  */
-import { ConnectConfigError, getField } from '@ottla/connect';
+import { ConnectConfigError, DataError, getField } from '@ottla/connect';
 import { isStruct } from '../data.ts';
 import { compiled } from './routing.ts';
 
@@ -108,7 +108,16 @@ class Parser {
     if (holds === undefined) throw refusal(operator);
     if (this.#takes('null')) return (value) => holds(left(value) === null ? 0 : Number.NaN);
     const right = this.#operand();
-    return given((own, value) => (right(value) === null ? undefined : holds(signOf(own, right(value)))));
+    return given((own, value) => {
+      const other = right(value);
+      if (other === null) return undefined;
+      const sign = signOf(own, other);
+      if (Number.isNaN(sign) && /[<>]/.test(operator) && !Number.isNaN(own) && !Number.isNaN(other))
+        throw new DataError(
+          `filter.condition has ${operator} between values that have no order, such as a text and a number`,
+        );
+      return holds(sign);
+    });
   }
 
   #list(): Operand[] {
@@ -157,7 +166,8 @@ function pathOf(path: string): Operand {
 
 /** Beside a number, the text of a decimal counts as a number too. */
 function signOf(one: unknown, other: unknown): number {
-  if (typeof one === 'boolean' || typeof other === 'boolean') return one === other ? 0 : Number.NaN;
+  if (!isScalar(one) || (other !== null && !isScalar(other)))
+    throw new DataError('filter.condition compares a struct, a list or bytes; name a field with a single value');
   const areTexts = typeof one === 'string' && typeof other === 'string';
   const [left, right] = areTexts ? [one, other] : [numberOf(one), numberOf(other)];
   if (left === undefined || right === undefined) return Number.NaN;
@@ -168,8 +178,10 @@ function isScalar(value: unknown): value is string | number | bigint | boolean {
   return typeof value !== 'object';
 }
 
-function numberOf(value: unknown): number | bigint | undefined {
+export function numberOf(value: unknown): number | bigint | undefined {
   if (typeof value === 'number' || typeof value === 'bigint') return value;
+  // The booleans of MySQL are numbers.
+  if (typeof value === 'boolean') return Number(value);
   if (typeof value !== 'string' || !/^-?\d+(\.\d+)?([eE][+-]?\d+)?$/.test(value)) return undefined;
   return /^-?\d+$/.test(value) ? BigInt(value) : Number(value);
 }

@@ -15,12 +15,9 @@ export const extractTimestamp: TransformPlugin = defineTransform({
     ({ 'field.name': name }) =>
     (record) => {
       if ((record.value ?? null) === null) return record;
-      const schema = record.valueSchema && fieldOf(record.valueSchema, name).schema;
       const value = getField(structOf(record.value), name);
       if (value === null) throw new DataError(`the field ${name} is null`);
-      if (/Micro|Nano|time\.Date$/.test(schema?.name ?? ''))
-        throw new DataError(`the field ${name} does not count milliseconds; set time.precision.mode to connect`);
-      return { ...record, timestamp: timeOfLogical(schema, value) ?? Number(checkedInteger(value, 'int64')) };
+      return { ...record, timestamp: millisecondsOf(record.valueSchema, name, value) };
     },
 });
 
@@ -74,13 +71,21 @@ export const messageTimestampRouter: TransformPlugin = defineTransform({
     const [parse, print] = [parserOf(format), formatterOf(config['topic.timestamp.format'])];
     return (record) => {
       const struct = structOf(record.value);
-      const value = names.map((name) => getField(struct, name)).find((one) => one !== null);
-      if (value === undefined) throw new DataError(`the value has none of the fields ${names.join(', ')}`);
+      const field = names.find((name) => getField(struct, name) !== null);
+      if (field === undefined) throw new DataError(`the value has none of the fields ${names.join(', ')}`);
+      const value = getField(struct, field);
       const time = print(
-        typeof value === 'string' && format !== '' ? parse(value) : Number(checkedInteger(value, 'int64')),
+        typeof value === 'string' && format !== '' ? parse(value) : millisecondsOf(record.valueSchema, field, value),
       );
       const filled = (_text: string, name: string): string => (name === 'topic' ? record.topic : time);
       return { ...record, topic: config['topic.format'].replace(/\$\{(topic|timestamp)\}/g, filled) };
     };
   },
 });
+
+function millisecondsOf(struct: Schema | undefined, name: string, value: unknown): number {
+  const schema = struct && fieldOf(struct, name).schema;
+  if (/Micro|Nano|time\.Date$/.test(schema?.name ?? ''))
+    throw new DataError(`the field ${name} does not count milliseconds; set time.precision.mode to connect`);
+  return timeOfLogical(schema, value) ?? Number(checkedInteger(value, 'int64'));
+}

@@ -1,6 +1,16 @@
 /** Confluent's `Filter`, which looks at the fields of a record. */
-import { DataError, defineTransform, type TransformPlugin } from '@ottla/connect';
-import { conditionOf } from './condition.ts';
+
+import {
+  DataError,
+  decimalFromBytes,
+  defineTransform,
+  getField,
+  logicalNames,
+  type Schema,
+  type TransformPlugin,
+} from '@ottla/connect';
+import { isBytes, isStruct } from '../data.ts';
+import { conditionOf, numberOf } from './condition.ts';
 
 const className = 'io.confluent.connect.transforms.Filter';
 
@@ -34,7 +44,7 @@ export const filterBy: TransformPlugin = defineTransform({
     const { 'filter.type': type, 'missing.or.null.behavior': fallback, part } = config;
     return (record) => {
       if (part === 'value' && (record.value ?? null) === null) return record;
-      const matches = condition(record[part] ?? null);
+      const matches = condition(withNumbers(record[`${part}Schema`], record[part] ?? null));
       if (matches === undefined && fallback === 'fail')
         throw new DataError(
           'a field of filter.condition is missing or null; set missing.or.null.behavior to include or exclude',
@@ -43,3 +53,14 @@ export const filterBy: TransformPlugin = defineTransform({
     };
   },
 });
+
+/** A decimal is a text or a struct, and must be compared as a number. */
+function withNumbers(schema: Schema | undefined, value: unknown): unknown {
+  if (schema?.name === logicalNames.decimal) return numberOf(value) ?? value;
+  if (schema?.type === 'array' && Array.isArray(value)) return value.map((item) => withNumbers(schema.items, item));
+  if (schema?.type !== 'struct' || !isStruct(value)) return value;
+  const { value: bytes, scale } = value;
+  if (schema.name === 'io.debezium.data.VariableScaleDecimal' && isBytes(bytes))
+    return Number(`${decimalFromBytes(bytes, 0)}e${-Number(scale)}`);
+  return Object.fromEntries(schema.fields.map((one) => [one.name, withNumbers(one.schema, getField(value, one.name))]));
+}
