@@ -123,7 +123,9 @@ export class MySql {
 
   #flags(): string[] {
     const log = this.isMariaDb ? '--innodb-log-file-size=32M' : '--innodb-redo-log-capacity=32M';
-    return ['--no-defaults', `--user=${userInfo().username}`, `--datadir=${this.#folder}/data`, log];
+    // A starting server deletes the temporary tables in its tmpdir, also those of another server.
+    const folders = [`--datadir=${this.#folder}/data`, `--tmpdir=${this.#folder}`];
+    return ['--no-defaults', `--user=${userInfo().username}`, ...folders, log];
   }
 
   async #initialize(): Promise<void> {
