@@ -62,7 +62,7 @@ export const adviceCases: Cases = {
     sink.append(records);
     await rejects(
       sink.deliver(),
-      /The topics a\.b and a_b have the same table, .* Rename one with the transform regex-router/,
+      /The topics a\.b and a_b have the same table, .* Rename a_b with the transform regex-router/,
     );
     await sink.crash();
     const config = { ...trial.sinkConfig('a_b') };
@@ -77,6 +77,22 @@ export const adviceCases: Cases = {
     await merging.flush();
 
     strictEqual((await trial.run('select id from TO.a_b')).length, 4);
+  },
+
+  'advice: a second topic for a table stays refused after a restart': async (trial) => {
+    const sink = await trial.sink(trial.sinkConfig('${topic}'));
+    sink.append([{ topic: 'a.b', key: { id: 1 }, value: { id: 1, n: 1 } }]);
+    await sink.deliver();
+    await sink.stop();
+    await sink.start();
+
+    sink.append([{ topic: 'a_b', key: { id: 1 }, value: { id: 1, n: 2 } }]);
+
+    await rejects(sink.deliver(), /Rename a_b with the transform regex-router, to another name or to a\.b/);
+    deepStrictEqual(
+      (await trial.run('select n from TO.a_b')).map(({ n }) => Number(n)),
+      [1],
+    );
   },
 
   'advice: a tolerant sink skips a row that a foreign key refuses': async (trial) => {
@@ -183,6 +199,8 @@ export const adviceCases: Cases = {
     await trial.run('alter table FROM.items add unique (id)');
     strictEqual(await findingsOf(trial, { 'message.key.columns': '.*items:id' }), '');
     match(await findingsOf(trial, { 'column.mask.with.3.chars': 'items.id' }), /mask for items\.id matches no column/);
+    match(await findingsOf(trial, { 'column.exclude.list': 'id' }), /No column matches id in column\.exclude\.list/);
+    doesNotMatch(await findingsOf(trial, { 'column.exclude.list': `${trial.from}.items.id` }), /No column/);
   },
 
   'a hash is the same in the snapshot and in the log, and as long as its column': async (trial) => {
@@ -190,6 +208,7 @@ export const adviceCases: Cases = {
     const source = await trial.withMarks(
       `create table FROM.items (id int primary key, a varchar(12), b text, c text); ${row(1)}`,
       {
+        'column.truncate.to.100.chars': '.*\\.items\\.b',
         'column.mask.hash.v2.SHA-256.with.salt.pep.per': '.*\\.items\\.[abc]',
       },
     );
@@ -343,6 +362,15 @@ export const mysqlAdviceCases: Cases = {
     await trial.run('update FROM.items set n = 6');
     await trial.catchUp(narrow);
     deepStrictEqual([rowsOf(narrow).at(-1), narrow.warnings], [{ id: 1, n: 6 }, []]);
+  },
+
+  'advice: a column that becomes text is named also in a table that is younger than the task': async (trial) => {
+    const source = await trial.withMarks('select 1');
+    await trial.run(`create table FROM.items (id int primary key, day date); insert into FROM.items values (1, '2026-12-26');
+      alter table FROM.items modify day varchar(20)`);
+    await trial.run('create table TO.items (id int primary key, day varchar(20))');
+
+    await expectNamed(trial, source, /converted/);
   },
 
   'advice: engines and types that the source does not know are named': async (trial) => {

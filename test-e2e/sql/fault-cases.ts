@@ -467,6 +467,17 @@ export const mysqlFaultCases: Cases = {
           .sort((one, other) => one - other),
         Array.from({ length: 502 }, (_, id) => id),
       );
+      // MySQL has tags from version 8.3 on.
+      const tagged = `set gtid_next = 'AUTOMATIC:fix'; insert into ${trial.from}.items values (502, '')`;
+      if (outer.server.system !== 'mysql' || (await replica.query("select 1 where version() like '8.0%'")).length > 0)
+        return;
+      await replica.query(tagged);
+      for (const count of [503, 0]) {
+        await source.start();
+        await source.readUntil(count);
+        match(source.warnings.join(), /tagged GTID/);
+        await source.stop();
+      }
     } finally {
       await trial.end().finally(() => Promise.all([primary.close(), replica.close()]));
     }

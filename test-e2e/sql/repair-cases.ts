@@ -90,9 +90,10 @@ export const repairCases: Cases = {
     const { server, from, to } = trial;
     await using cluster = await startCluster();
     const address = cluster.grpcBootstrap;
-    await trial.run(`create table FROM.items (id int primary key, n int, price decimal(8,2), day date, doc json);
-      insert into FROM.items select n, 0, 12.5, '2026-12-26', '{"b": 1, "a": [1.50]}' from ${server.numbers(1, rows)}`);
-    const source = sourceOf(trial);
+    const columns = `id int primary key, n int, price decimal(8,2), day date, doc json, took ${server.isPostgres ? 'interval' : 'text'}`;
+    await trial.run(`create table FROM.items (${columns}); insert into FROM.items
+      select n, 0, 12.5, '2026-12-26', '{"b": 1, "a": [1.50]}', '1 month 2 days 3 s' from ${server.numbers(1, rows)}`);
+    const source = sourceOf(trial, server.isPostgres ? { 'interval.handling.mode': 'string' } : {});
     const admin = new Admin({ bootstrapServers: address });
     await admin.createTopics([{ name: `db.${from}.items`, partitions: 3 }]).finally(() => admin.close());
     const sink = { name: 'out', 'connector.class': 'sql-sink', topics: `db.${from}.items`, ...trial.sinkConfig() };
@@ -107,7 +108,7 @@ export const repairCases: Cases = {
       await waitUntil('the copy is equal', 120_000, async () => (await sums(to)) === (await sums(from)));
     };
     await whileRunning([source], address, async () => deepStrictEqual(await differencesOf(source, address), []));
-    await trial.run('create table TO.items (id int primary key, n int, price decimal(8,2), day date, doc json)');
+    await trial.run(`create table TO.items (${columns})`);
     match((await differencesOf(sink, address, 0)).join(), /^id=\d+ only in the topic,/, 'a sink that has never run');
     await whileRunning([source, sink], address, async () => {
       await untilCopied(0);

@@ -1,10 +1,12 @@
 /** The cases for one kind of database. */
+
 import { deepStrictEqual, match, ok, rejects, strictEqual } from 'node:assert';
 import { chownSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pg from 'pg';
 import { createAuthority, issueCertificate } from '../../packages/programs/node/src/security/certificates.ts';
 import { waitUntil } from '../lib/processes.ts';
+import { follow } from './advice.ts';
 import { type Cases, eventsOf, type Trial } from './trial.ts';
 
 async function errorsOf(trial: Trial, config = {}): Promise<string> {
@@ -226,9 +228,9 @@ export const mysqlCases: Cases = {
     await trial.run(`create table FROM.items (id int primary key); insert into FROM.items values (1);
       create user FROM@'127.0.0.1' identified by 'p''w'; grant select on FROM.* to FROM@'127.0.0.1'`);
     const login = { 'database.user': trial.from, 'database.password': "p'w" };
-    match(await errorsOf(trial, login), /GRANT REPLICATION SLAVE, REPLICATION CLIENT/);
+    await follow(trial, await errorsOf(trial, login));
 
-    await trial.run("grant reload, replication slave, replication client on *.* to FROM@'127.0.0.1'");
+    await trial.run("grant reload on *.* to FROM@'127.0.0.1'");
     const source = trial.source(login);
     await source.start();
     await source.readUntil(1);

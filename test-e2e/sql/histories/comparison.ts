@@ -21,7 +21,7 @@ export function generatedCase(server: Server): { name: string; run(): Promise<vo
   const run = async (): Promise<void> => {
     await using cluster = await startCluster();
     await using session = await server.session();
-    const [failed, counts] = [[] as number[], {}];
+    const [failed, counts] = [[] as number[], {} as Record<string, number>];
     for (let seed = first; seed <= last; seed++) {
       const trial = await Trial.begun(session.server);
       const format = formats[seed % formats.length] ?? '';
@@ -43,6 +43,7 @@ export function generatedCase(server: Server): { name: string; run(): Promise<vo
         );
     }
     deepStrictEqual(failed, []);
+    ok((counts['statements'] ?? 0) > (counts['refused by the server'] ?? 0), 'the server has taken most statements');
   };
   return { name: 'generated histories leave no difference unnamed', run };
 }
@@ -113,11 +114,12 @@ class Run {
     const name = `${trial.from}.${table.name}`;
     const isNamed = (column: { name: string }): boolean =>
       [...this.#named].some((one) => one.startsWith(`${name}.${column.name} `));
-    const list = [...table.key, ...table.columns.filter((one) => !isNamed(one))].map((one) =>
-      trial.server.quote(one.name),
-    );
-    const texts = list.map((one) => (trial.server.isPostgres ? `${one}::text` : one));
+    // A snapshot may name a further column, such as a renamed one with a zero date.
     const rowsOf = async (schema: string): Promise<Row[]> => {
+      const list = [...table.key, ...table.columns.filter((one) => !isNamed(one))].map((one) =>
+        trial.server.quote(one.name),
+      );
+      const texts = list.map((one) => (trial.server.isPostgres ? `${one}::text` : one));
       const rows = await trial.server.run(`select ${texts.join()} from ${schema}.${trial.server.quote(table.name)}`);
       const sortable = rows.map((row) => [JSON.stringify(row), row] as const);
       return sortable.sort(([one], [other]) => (one < other ? -1 : 1)).map(([, row]) => row);
@@ -145,7 +147,7 @@ class Run {
       await source.snapshot(name);
       await this.#deliver(sink);
     }
-    deepStrictEqual(await rowsOf(trial.to), rows);
+    deepStrictEqual(await rowsOf(trial.to), await rowsOf(trial.from));
     this.#count('equal after the advised snapshot', 1);
   }
 

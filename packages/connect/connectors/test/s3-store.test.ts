@@ -54,6 +54,11 @@ test('keys that may write only into the directories of topics get a warning', as
   expect(await levelsOf({ 'topics.dir': 'narrow' }, false)).toEqual(['ok', 'warning']);
 }, 60_000);
 
+test('the compression of another format gets a warning', async () => {
+  expect(await levelsOf({ format: 'avro', 's3.compression.type': 'gzip' }, true)).toEqual(['ok', 'warning']);
+  expect(await levelsOf({ format: 'avro', 'avro.codec': 'deflate' }, true)).toEqual(['ok']);
+}, 60_000);
+
 test('an Avro file has its schema, and then its values between two equal markers', async () => {
   const valueSchema: Schema = { type: 'struct', name: 'Row', fields: [{ name: 'id', schema: { type: 'int32' } }] };
   const sink = new SinkHarness(s3Sink, { ...config, format: 'avro', 'avro.codec': 'deflate' }, { tolerant: true });

@@ -42,7 +42,7 @@ export async function requestSnapshot(
     const stored = await positions.read(options.signal);
     if (!stored.some(({ partition }) => 'server' in partition))
       throw new ConnectConfigError(
-        `No postgres-source or mysql-source named ${connector} has run in the group ${runtime.group}.`,
+        `No postgres-source or mysql-source named ${connector} has run in the group ${runtime.group}.${/\.(ya?ml|json|properties)$/.test(connector) ? ' Give the name of the connector, not its file.' : ''}`,
       );
     // The clock of an earlier request may have been ahead.
     const earlier = stored.find(({ partition }) => partition['request'] === table)?.offset?.['id'];

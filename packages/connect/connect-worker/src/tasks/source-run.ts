@@ -178,7 +178,9 @@ class SourceFlow {
         `It has ${sizeOf(record)} bytes, more than producer.override.max.request.size (${bytesMax}).`,
       );
     if (!this.#topics.has(record.topic) && !isTopicName(record.topic))
-      throw new DataError('The name of a topic has 1 to 249 letters, digits, dots, dashes or underscores.');
+      throw new DataError(
+        `Its topic would be ${JSON.stringify(record.topic)}. The name of a topic has 1 to 249 letters, digits, dots, dashes or underscores.`,
+      );
     if (record.timestamp !== undefined && !(Number.isSafeInteger(record.timestamp) && record.timestamp >= 0))
       throw new DataError('Its timestamp is no number of milliseconds since 1970.');
   }

@@ -55,12 +55,7 @@ export const mongodbSink: SinkConnector = defineSink({
   classNames: [mongoClass],
   presets: { [mongoClass]: { 'document.id.strategy': 'BsonOidStrategy', 'delete.on.null.values': 'false' } },
   settings: sinkSettings,
-  ignored: [
-    'max.num.retries',
-    'retries.defer.timeout',
-    'bulk.write.ordered',
-    'document.id.strategy.overwrite.existing',
-  ],
+  ignored: ['max.num.retries', 'retries.defer.timeout', 'bulk.write.ordered'],
   fixed: {
     'writemodel.strategy': ['com.mongodb.kafka.connect.sink.writemodel.strategy.ReplaceOneDefaultStrategy'],
     'post.processor.chain': ['com.mongodb.kafka.connect.sink.processor.DocumentIdAdder'],

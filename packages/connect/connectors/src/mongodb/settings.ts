@@ -101,6 +101,11 @@ export const sinkSettings = {
     default: 'auto',
     doc: '`auto` takes `_id` from the value, else from the key, else from topic, partition and offset. Others: ProvidedInValueStrategy, ProvidedInKeyStrategy, FullKeyStrategy, and KafkaMetaDataStrategy, for which BsonOidStrategy stands too. UuidStrategy makes a UUID from topic, partition and offset, so that a repeated record changes nothing.',
   },
+  'document.id.strategy.overwrite.existing': {
+    type: 'boolean',
+    default: false,
+    doc: 'Whether UuidStrategy replaces an `_id` that the value has. It has no effect on the other strategies.',
+  },
   'delete.on.null.values': {
     type: 'boolean',
     default: true,

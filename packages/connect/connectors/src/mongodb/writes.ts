@@ -104,7 +104,10 @@ export class Writes {
     if (this.#strategy === 'auto') return document.get('_id') ?? this.#keyId(record) ?? coordinatesOf(record);
     if (this.#strategy === 'ProvidedInValue') return document.get('_id') ?? missing('the value has no field _id');
     if (this.#strategy === 'KafkaMetaData' || this.#strategy === 'BsonOid') return coordinatesOf(record);
-    if (this.#strategy === 'Uuid') return uuidOf(coordinatesOf(record));
+    if (this.#strategy === 'Uuid') {
+      const own = this.#config['document.id.strategy.overwrite.existing'] ? undefined : document.get('_id');
+      return own ?? uuidOf(coordinatesOf(record));
+    }
     return this.#keyId(record) ?? missing('the record has no key');
   }
 

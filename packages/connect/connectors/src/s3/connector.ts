@@ -3,7 +3,7 @@
 import { messageOf } from '@ottla/base';
 import { defineSink, type Finding, loadDriver, type PluginContext, type SinkConnector } from '@ottla/connect';
 import type { Bucket } from './bucket.ts';
-import { type Config, problemsOf, settings } from './settings.ts';
+import { type Config, problemsOf, settings, shortName } from './settings.ts';
 
 export const s3Sink: SinkConnector = defineSink({
   name: 's3-sink',
@@ -46,7 +46,8 @@ export const s3Sink: SinkConnector = defineSink({
       await bucket.list(`${config['topics.dir']}/`);
       const listed: Finding = { level: 'ok', message: `The bucket ${config['s3.bucket.name']} can be listed.` };
       // A new object may trigger other programs, so only the user's own check writes one.
-      return context.isStart === true ? [listed] : [listed, ...(await tryWriting(bucket, config, context))];
+      const written = context.isStart === true ? [] : await tryWriting(bucket, config, context);
+      return [listed, ...written, ...unusedCompression(config)];
     } finally {
       bucket.close();
     }
@@ -57,6 +58,16 @@ export const s3Sink: SinkConnector = defineSink({
     return new S3SinkTask({ bucket: await openBucket(config, context), format }, config, context);
   },
 });
+
+function unusedCompression(config: Config): Finding[] {
+  const format = shortName(config['format.class']);
+  const unused = [
+    ...(config['s3.compression.type'] !== 'none' && format !== 'json' ? ['s3.compression.type'] : []),
+    ...(config['avro.codec'] !== 'null' && format !== 'avro' ? ['avro.codec'] : []),
+  ];
+  const own = format === 'json' ? 's3.compression.type' : `${format}.codec`;
+  return unused.map((key) => ({ level: 'warning', message: `${key} has no effect on ${format}. Use ${own}.` }));
+}
 
 async function openBucket(config: Config, context: PluginContext) {
   const loaded = await loadDriver('@aws-sdk/client-s3', () => import('./bucket.ts'));

@@ -36,15 +36,19 @@ async function hasExecuted(database: MySql, published: readonly string[]): Promi
   );
 }
 
-/** MariaDB knows the last number of each domain and server. It has none of a domain that was unused before its log began. */
+/** MariaDB knows the last number of each domain and server. Of a domain that was unused since its log began, it knows where it replicates. */
 async function hasLogged(database: MySql, published: readonly string[]): Promise<boolean> {
-  const state = String((await database.query('select @@gtid_binlog_state'))[0]?.[0] ?? '');
-  const logged = state.split(',').map((one) => one.split('-'));
+  const [states = []] = await database.query('select @@gtid_binlog_state, @@gtid_slave_pos');
+  const [logged = [], applied = []] = states.map((state) =>
+    String(state)
+      .split(',')
+      .map((one) => one.split('-')),
+  );
   return published.every((one) => {
     const [domain, server, number = '0'] = one.split('-');
     const own = logged.filter(([other]) => other === domain);
-    return (
-      own.length === 0 || own.some(([, origin, last = '0']) => origin === server && BigInt(last) >= BigInt(number))
-    );
+    if (own.length === 0)
+      return applied.some(([other, , last = '0']) => other === domain && BigInt(last) >= BigInt(number));
+    return own.some(([, origin, last = '0']) => origin === server && BigInt(last) >= BigInt(number));
   });
 }

@@ -31,6 +31,8 @@ interface LogOptions {
 /** `at` has the number of the file above these bits, and above the next ones how often the server has changed. */
 const [fileShift, moveShift] = [40n, 80n];
 const noServer = -1;
+const cannotMove =
+  'A transaction has a tagged GTID or none. The source cannot continue on another server without a new snapshot.';
 
 export class MySqlLog implements ChangeLog {
   readonly database: MySql;
@@ -89,6 +91,8 @@ export class MySqlLog implements ChangeLog {
         const { at, executed } = await this.#end();
         await this.#startAt({ at, changes: 0 }, executed);
       } else await this.#continueAt(offset);
+      if (this.#gtids === undefined && Gtids.hasTags((await this.#end()).executed ?? ''))
+        warn(this.#context, cannotMove);
     }
     return (await database.tables(false)).filter(this.#isCaptured);
   }
@@ -238,7 +242,10 @@ export class MySqlLog implements ChangeLog {
     // Places on this server may be stored before a transaction of it is, so the next start must count as a further move.
     this.#moved = { ...offset, moves: Number(this.#moves), server_id: noServer };
     this.#gtids = new Gtids(executed ?? '');
-    this.formerAt = origin === noServer ? 0n : this.#atOf(file as string, Number(pos)) - (1n << moveShift);
+    this.formerAt =
+      origin === noServer
+        ? BigInt(Number(moves)) << moveShift
+        : this.#atOf(file as string, Number(pos)) - (1n << moveShift);
     this.position = { at: this.#moves << moveShift, changes: 0 };
   }
 
@@ -297,11 +304,7 @@ export class MySqlLog implements ChangeLog {
 
   /** Another server would send this transaction again, without the later ones. */
   #forgetGtids(): void {
-    if (this.#gtids !== undefined)
-      warn(
-        this.#context,
-        'A transaction has a tagged GTID or none. The source cannot continue on another server without a new snapshot.',
-      );
+    if (this.#gtids !== undefined) warn(this.#context, cannotMove);
     this.#gtids = undefined;
   }
 
@@ -323,6 +326,7 @@ export class MySqlLog implements ChangeLog {
   /** A restart reads its transaction from the start, and skips as many changes as the position has. */
   async #addRows(entry: RowsEntry, changes: Change[]): Promise<void> {
     const { table, rows, lacking } = await this.#tables.decode(entry);
+    this.#shapes.saw(table);
     const transaction = this.#transaction;
     const { at, gtid } = transaction;
     const done = at === this.position.at ? this.position.changes : 0;

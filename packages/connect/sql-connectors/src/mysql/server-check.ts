@@ -55,15 +55,22 @@ async function checkSettings(database: MySql): Promise<Finding[]> {
     const now = name === 'log_bin' ? 'Start the server with --log-bin' : `Run SET GLOBAL ${name} = '${wanted}'`;
     error(`${name} is ${value}. ${now}, and put that into the server's option file.`);
   }
-  await database.query('show binary logs').catch((cause: unknown) => {
-    if (codeOf(cause) === 'ER_SPECIFIC_ACCESS_DENIED_ERROR')
-      error('The user may not read the log. Run GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* for it.');
-    else if (codeOf(cause) !== 'ER_NO_BINARY_LOGGING') throw cause;
-  });
+  const [, user = '', host = ''] =
+    /^(.*)@(.*)$/s.exec(String((await database.query('select current_user()'))[0]?.[0])) ?? [];
+  const account = [user, host].map((part) => (part === '' ? "''" : database.quote(part))).join('@');
+  const grant = `Run GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO ${account}.`;
+  const isDenied = await database.query('show binary logs').then(
+    () => false,
+    (cause: unknown) => {
+      if (!['ER_SPECIFIC_ACCESS_DENIED_ERROR', 'ER_NO_BINARY_LOGGING'].includes(codeOf(cause))) throw cause;
+      return codeOf(cause) !== 'ER_NO_BINARY_LOGGING';
+    },
+  );
   // Privileges may also come from roles, which this does not show.
   const grants = (await database.query('show grants')).map(String).join('\n');
-  if (!/REPLICATION (SLAVE|REPLICA)\b|ALL PRIVILEGES ON \*/.test(grants))
-    findings.push({ level: 'warning', message: 'The user seems to lack REPLICATION SLAVE. Grant it ON *.*.' });
+  if (isDenied) error(`The user may not read the log. ${grant}`);
+  else if (!/REPLICATION (SLAVE|REPLICA)\b|ALL PRIVILEGES ON \*/.test(grants))
+    findings.push({ level: 'warning', message: `The user seems to lack REPLICATION SLAVE. ${grant}` });
   return findings;
 }
 
@@ -96,7 +103,7 @@ async function cascades(database: MySql, tables: readonly TableName[]): Promise<
       String(text).match(/(?<=^ {2}CONSTRAINT .* FOREIGN KEY .*)ON (DELETE|UPDATE) (CASCADE|SET NULL)/gm) ?? [];
     if (actions.length > 0)
       warnings.push(
-        `${fullName(table)} has ${[...new Set(actions)].join(' and ')}, whose changes the server does not log. Let the application change these rows itself, or repair the topic with ottla connect snapshot.`,
+        `${fullName(table)} has ${[...new Set(actions)].join(' and ')}, whose changes the server does not log. Let the application change these rows itself, or repair the topic after such a change with ottla connect snapshot NAME ${fullName(table)}.`,
       );
   }
   return warnings;

@@ -1,6 +1,6 @@
 /** A statement does not say what a column was before. So the source keeps the types and the key of each table, and compares them with the catalog. */
 import type { JsonObject } from '@ottla/connect';
-import { nameKeyOf, type TableName } from '../database.ts';
+import { nameKeyOf, type Table, type TableName } from '../database.ts';
 import type { Review } from '../source/change-log.ts';
 import { droppedColumns, returnedColumn } from '../source/dropped-columns.ts';
 import type { MySql } from './database.ts';
@@ -17,12 +17,19 @@ export class Shapes {
   /** In lower case, the tables that statements have altered since the last review. Undefined before the first. */
   #altered: Set<string> | undefined;
 
+  /** The first form in the log of each table since its last review. It stands in for the shape of a table that is new. */
+  readonly #logged = new Map<string, Table>();
+
   constructor(database: MySql) {
     this.#database = database;
   }
 
   get isDue(): boolean {
     return (this.#altered?.size ?? 0) > 0;
+  }
+
+  saw(table: Table): void {
+    if (!this.#logged.has(nameKeyOf(table))) this.#logged.set(nameKeyOf(table), table);
   }
 
   /** Returns a reason if a column that the statement has dropped is in the catalog again. */
@@ -39,29 +46,35 @@ export class Shapes {
     const [altered, reviews] = [this.#altered, [] as Review[]];
     this.#altered = new Set();
     for (const table of tables) {
-      if (altered?.has(nameKeyOf(table).toLowerCase()) === false) continue;
-      const known = knownOf(table) as Shape | undefined;
-      const shape = await this.#shapeOf(table, known);
+      const [known, logged] = [knownOf(table) as Shape | undefined, this.#logged.get(nameKeyOf(table))];
+      this.#logged.delete(nameKeyOf(table));
+      const old = known ?? (logged && shapeOf(logged, undefined));
+      const isNew = known === undefined && logged !== undefined;
+      if (!isNew && altered?.has(nameKeyOf(table).toLowerCase()) === false) continue;
+      const shape = await this.#shapeOf(table, old);
       if (JSON.stringify(known) !== JSON.stringify(shape))
-        reviews.push({ table, shape, reason: known && shape && reasonOf(known, shape) });
+        reviews.push({ table, shape, reason: old && shape && reasonOf(old, shape) });
     }
     return reviews;
   }
 
   async #shapeOf(name: TableName, known: Shape | undefined): Promise<Shape | undefined> {
     const table = await this.#database.describe(name);
-    if (table === undefined) return undefined;
-    const columns = table.columns.map((column) => [column.name.toLowerCase(), column.sqlType] as const);
-    const before = [...(known?.dropped ?? []), ...(known?.columns ?? []).map(([one]) => one)];
-    return {
-      columns,
-      dropped: droppedColumns(
-        before,
-        columns.map(([one]) => one),
-      ),
-      key: table.key.join(),
-    };
+    return table && shapeOf(table, known);
   }
+}
+
+function shapeOf(table: Table, known: Shape | undefined): Shape {
+  const columns = table.columns.map((column) => [column.name.toLowerCase(), column.sqlType] as const);
+  const before = [...(known?.dropped ?? []), ...(known?.columns ?? []).map(([one]) => one)];
+  return {
+    columns,
+    dropped: droppedColumns(
+      before,
+      columns.map(([one]) => one),
+    ),
+    key: table.key.join(),
+  };
 }
 
 function reasonOf(old: Shape, now: Shape): string | undefined {
@@ -70,6 +83,9 @@ function reasonOf(old: Shape, now: Shape): string | undefined {
   const isText = (type: string): boolean => /^(varchar|\w*text)\b/.test(type);
   const [changed] = now.columns.find(([name, type]) => isText(type) && !isText(types.get(name) ?? type)) ?? [];
   if (changed !== undefined) return `has the column ${changed}, whose values were converted to text`;
+  const lengthOf = (type = ''): number => Number(/^varchar\((\d+)/.exec(type)?.[1] ?? Number.NaN);
+  const [cut] = now.columns.find(([name, type]) => lengthOf(type) < lengthOf(types.get(name))) ?? [];
+  if (cut !== undefined) return `has the column ${cut}, whose values may have been cut`;
   return returnedColumn(
     old.dropped,
     now.columns.map(([name]) => name),

@@ -43,15 +43,15 @@ export async function checkKinds(
   for (const [root, schema = '', name = '', identified, isNarrower, isUnlogged] of await rowsOf(leavesQuery)) {
     if (!filter.hasTable(root) && !isAdded(root)) continue;
     const subject = `The partition ${schema}.${name} of ${fullName(root)}`;
-    const advice = `Run ALTER TABLE ${quoteTable(database, { schema, name })} REPLICA IDENTITY FULL.`;
+    const alter = `ALTER TABLE ${quoteTable(database, { schema, name })} REPLICA IDENTITY FULL`;
     if (isUnlogged === 't') warn(`${subject} is unlogged or foreign, so its changes are not read.`);
     else if (identified !== 't')
       findings.push({
         level: isAdded(root) ? 'error' : 'warning',
-        message: `${subject} has no replica identity. In a publication, it refuses the application's UPDATE and DELETE. ${advice}`,
+        message: `${subject} has no replica identity. In a publication, it refuses the application's UPDATE and DELETE. Add a primary key to ${fullName(root)}, or run ${alter}.`,
       });
     else if (isNarrower === 't')
-      warn(`${subject} does not inherit REPLICA IDENTITY FULL, so its old rows have only the key. ${advice}`);
+      warn(`${subject} does not inherit REPLICA IDENTITY FULL, so its old rows have only the key. Run ${alter}.`);
   }
   for (const [parent, schema = '', name = ''] of await captured(childrenQuery))
     if (!filter.hasTable({ schema, name }))

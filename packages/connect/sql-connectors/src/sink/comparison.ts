@@ -28,7 +28,7 @@ export class TableComparison implements SinkComparison {
     this.#rows = new Rows(unchanging, writer, {
       untilIdle: () => Promise.resolve(),
       warn: (message) => warn(context, message),
-      hasWritten: () => true,
+      written: undefined,
     });
   }
 
@@ -40,7 +40,12 @@ export class TableComparison implements SinkComparison {
     const name = fullName(known.table);
     if (action === 'truncate') return { name, values: null };
     if (target.keyLength === 0) throw new DataError('they have no key.');
-    const texts = target.columns.map((column, index) => [column.name, textOf(values[index] ?? null, column)] as const);
+    const texts = target.columns.map((column, index) => {
+      const raw = values[index] ?? null;
+      // An interval in ISO 8601 is compared by its length, as those of the table are read.
+      const isIso = column.sqlType === 'interval' && typeof raw === 'string' && raw.startsWith('P');
+      return isIso ? this.#readerOf(column)(raw) : ([column.name, textOf(raw, column)] as const);
+    });
     const key = texts.slice(0, target.keyLength);
     known.key = key.map(([column]) => column);
     return { name, key: keyOf(key), values: action === 'delete' ? null : texts, isPartial: true };

@@ -70,6 +70,13 @@ export class Offsets {
     return stored.filter(({ offset }) => offset !== noOffset);
   }
 
+  /** The topics of which any task of this sink has written records. */
+  async writtenTopics(): Promise<string[]> {
+    const { database } = this.#writer;
+    const query = `select distinct topic from ${this.#target.table} where reader = ${database.parameter(0)} and next_offset > 0`;
+    return (await database.query(query, [this.#scope.reader])).map(String);
+  }
+
   /** Begins a transaction that stores these offsets. Throws if another task has taken one of the partitions over. */
   async begin(offsets: readonly PartitionOffset[]): Promise<void> {
     for (const statement of this.#writer.begin) await this.#writer.database.query(statement);

@@ -10,8 +10,8 @@ import type { Writer } from './writer.ts';
 
 export interface NamingTask {
   warn(message: string): unknown;
-  /** Whether an earlier task has written records of this topic. */
-  hasWritten(topic: string): boolean;
+  /** The topics of which earlier or other tasks have written records. A comparison has none, and refuses no topic. */
+  readonly written: ReadonlySet<string> | undefined;
 }
 
 /** A topic as the transforms have named it, and as it was read. */
@@ -65,16 +65,25 @@ export class TableNames {
 
   /** Two topics may get one table by accident, as `a.b` and `a_b` do. With `${source.table}` that may be meant, as for shards. */
   #claim(table: string, routed: Routed): void {
-    const owner = this.#topics.get(table) ?? routed;
+    const owner = this.#topics.get(table) ?? this.#earlierOwner(routed) ?? routed;
     if (this.#topics.size < cachedShapesMax) this.#topics.set(table, owner);
     if (owner.topic === routed.topic) return;
     const clash = `The topics ${owner.topic} and ${routed.topic} have the same table, ${table}.`;
     if (this.usesSource) this.#task.warn(`${clash} If they should not, change table.name.format.`);
     else {
-      const message = `${clash} Rename one with the transform regex-router, to another name or to that of the other.`;
-      if (![owner, routed].every(({ origin }) => this.#task.hasWritten(origin))) throw new ConnectConfigError(message);
+      const message = `${clash} Rename ${routed.origin} with the transform regex-router, to another name or to ${owner.topic}.`;
+      if (![owner, routed].every(({ origin }) => this.#task.written?.has(origin) ?? true))
+        throw new ConnectConfigError(message);
       this.#task.warn(message);
     }
+  }
+
+  /** A refusal must outlive the restart that follows it, also if the other topic is idle. */
+  #earlierOwner({ topic, origin }: Routed): Routed | undefined {
+    const { written } = this.#task;
+    if (this.usesSource || written === undefined || written.has(origin) || written.has(topic)) return undefined;
+    const other = [...written].find((one) => one.replaceAll('.', '_') === topic.replaceAll('.', '_'));
+    return other === undefined ? undefined : { topic: other, origin: other };
   }
 
   /** Whoever may write one topic must not reach the tables of the others. */

@@ -28,7 +28,7 @@ export class TableSink implements SinkTask {
   readonly #context: SinkContext;
   readonly #rows: Rows;
   readonly #truncates: boolean;
-  /** The topics that had stored offsets at their assignment. */
+  /** The topics that had stored offsets at an assignment. */
   readonly #resumed = new Set<string>();
   /** The transaction of the last batch. The server works on it while the next batch is decoded. */
   #writing: Promise<void> = Promise.resolve();
@@ -42,7 +42,7 @@ export class TableSink implements SinkTask {
     this.#rows = new Rows(config, writer, {
       untilIdle: () => this.#writing,
       warn: (message) => warn(context, message),
-      hasWritten: (topic) => this.#resumed.has(topic),
+      written: this.#resumed,
     });
   }
 
@@ -54,7 +54,7 @@ export class TableSink implements SinkTask {
       );
     await this.#writing;
     const stored = await this.#offsets.assign(partitions);
-    for (const { topic, offset } of stored) if (offset > 0) this.#resumed.add(topic);
+    for (const topic of await this.#offsets.writtenTopics()) this.#resumed.add(topic);
     return stored;
   }
 
@@ -157,7 +157,7 @@ export async function applyForeignKeys(config: SinkConfig, writer: Writer): Prom
   const parts = config['table.name.format'].replace(/\$\{[^}]*\}/g, '*').split('.');
   const [schema, table] = [parts.at(-2) ?? writer.database.defaultSchema, parts.at(-1) ?? ''];
   const referring = (await writer.referringTables(schema)).filter((one) => table.includes('*') || one === table);
-  const message = `Tables of ${schema} have foreign keys: ${referring.join(', ')}. If the sink writes them, it can fail. ${foreignKeyAdvice}`;
+  const message = `Tables of ${schema} have foreign keys: ${referring.join(', ')}. If the sink writes them, it can fail, or with errors.tolerance all lose rows. ${foreignKeyAdvice}`;
   return referring.length === 0 ? [] : [message];
 }
 

@@ -160,11 +160,13 @@ export class ChangeSource implements SourceTask {
 
   /** On another server, nothing tells which changes a snapshot had seen. With a key, repeating them does no harm. */
   async #nameRepeats(tables: readonly TableName[], formerAt: bigint): Promise<void> {
-    for (const table of tables.filter((one) => this.#sinceOf(one) > formerAt))
+    for (const table of tables.filter(
+      (one) => this.#sinceOf(one) > formerAt && this.#watch.warningOf(one) === undefined,
+    ))
       if ((await this.#log.database.describe(table))?.key.length === 0)
         this.#watch.setWarning(
           table,
-          `${fullName(table)} has no key, and the server has changed soon after its snapshot. Its topic may have rows twice.`,
+          `${fullName(table)} has no key, and the server has changed soon after its snapshot. Its topic may have rows twice. To be sure, delete the topic and the connector's offsets.`,
         );
   }
 

@@ -11,6 +11,8 @@ import { topicNameOf } from './row-format.ts';
 
 type Matcher = (name: string) => boolean;
 
+const columnLists = ['column.include.list', 'column.exclude.list'] as const;
+
 export class Filter {
   readonly #config: ChangeConfig;
   readonly #keys: readonly (readonly [Matcher | undefined, readonly string[]])[];
@@ -39,9 +41,9 @@ export class Filter {
     );
   }
 
-  /** Whether there are masks or keys of the user's choice. */
+  /** Whether there are masks, keys or lists of columns of the user's choice. */
   get changesColumns(): boolean {
-    return this.#keys.length + this.#masks.length > 0;
+    return this.#keys.length + this.#masks.length > 0 || columnLists.some((list) => this.#config[list].length > 0);
   }
 
   topicOf(table: TableName): string {
@@ -71,6 +73,17 @@ export class Filter {
         ({ pattern }) =>
           `The mask for ${pattern} matches no column, so it hides nothing. Write it as SCHEMA.TABLE.COLUMN.`,
       );
+  }
+
+  /** A sentence for each pattern in the lists of columns that matches none of these. */
+  unusedPatterns(columns: readonly string[]): string[] {
+    return columnLists.flatMap((list) =>
+      this.#config[list].flatMap((pattern) => {
+        const matches = matcherOf(list, [pattern]);
+        if (columns.some((column) => matches?.(column))) return [];
+        return `No column matches ${pattern} in ${list}. Write it as SCHEMA.TABLE.COLUMN.`;
+      }),
+    );
   }
 
   /** A sentence for each setting that has no effect with these tables. */

@@ -6,17 +6,18 @@ import type { ChangeConfig } from '../settings.ts';
 
 export type Mask = (text: string | null, column: Column) => string | null;
 
+/** The first that matches a column counts, so those that hide more come first. */
 const kinds = {
   'column.mask.with': {
     example: '12.chars',
     // It also hides that a value is null.
     maskOf: (key: string) => withLength(key, (length) => () => '*'.repeat(length)),
   },
+  'column.mask.hash': { example: 'v2.SHA-256.with.salt.SALT', maskOf: hashing },
   'column.truncate.to': {
     example: '12.chars',
     maskOf: (key: string) => withLength(key, (length) => (text) => text && cut(text, length)),
   },
-  'column.mask.hash': { example: 'v2.SHA-256.with.salt.SALT', maskOf: hashing },
 };
 
 /** `setting` is the name for messages, without a salt. */

@@ -14,11 +14,11 @@ export async function checkNames(database: Database, filter: Filter): Promise<Re
     if (table === undefined) continue;
     const key = filter.keyOf(table);
     columns.push(...table.columns.map((column) => `${fullName(table)}.${column.name}`));
-    if (key.length > 0 && !table.uniqueKeys.some((unique) => unique.every((part) => key.includes(part))))
+    if (key !== table.key && !table.uniqueKeys.some((unique) => unique.every((part) => key.includes(part))))
       warnings.push(
         `message.key.columns of ${fullName(table)} have no unique index. Rows with equal values are one row in a copy, and ottla connect snapshot is slow.`,
       );
-    for (const column of key.filter((one) => columnsNamed(table, [one])[0]?.type === undefined))
+    for (const column of key.filter((one) => key !== table.key && columnsNamed(table, [one])[0]?.type === undefined))
       errors.push(`message.key.columns names ${column}, which the events of ${fullName(table)} do not have.`);
     for (const { name: column, type } of table.columns)
       if (
@@ -34,7 +34,9 @@ export async function checkNames(database: Database, filter: Filter): Promise<Re
   return [
     ...clashesOf(tables, (table) => filter.topicOf(table), renamingAdvice),
     ...errors.map((message) => ({ level: 'error', message }) as const),
-    ...[...warnings, ...filter.unusedMasks(columns)].map((message) => ({ level: 'warning', message }) as const),
+    ...[...warnings, ...filter.unusedMasks(columns), ...filter.unusedPatterns(columns)].map(
+      (message) => ({ level: 'warning', message }) as const,
+    ),
   ];
 }
 

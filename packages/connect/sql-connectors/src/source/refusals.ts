@@ -14,10 +14,14 @@ export function eased(findings: readonly Refusal[], positions: readonly SourcePo
   }));
 }
 
-/** A source that takes no snapshots has a position for the log, and none for its tables. */
+/** A source that takes no snapshots has a position for the log, and none for its tables. One of 0.3.0 has not watched them either. */
 export function hasPublished(positions: readonly SourcePosition[], table: TableName): boolean {
-  const ofTables = positions.map(({ partition }) => partition).filter((partition) => 'table' in partition);
-  if (ofTables.length === 0) return positions.some(({ partition }) => 'server' in partition);
+  const partitions = positions.map(({ partition }) => partition);
+  const ofTables = partitions.filter((one) => 'table' in one);
+  const watched = partitions.filter((one) => 'watched' in one);
+  if (ofTables.length === 0 && watched.length > 0)
+    return watched.some((one) => one['schema'] === table.schema && one['watched'] === table.name);
+  if (ofTables.length === 0) return partitions.some((one) => 'server' in one);
   return ofTables.some((one) =>
     'schema' in one ? one['schema'] === table.schema && one['table'] === table.name : one['table'] === fullName(table),
   );
