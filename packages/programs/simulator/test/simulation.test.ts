@@ -18,7 +18,6 @@ const quickSeeds: Readonly<Record<string, number>> = {
   'skip-truncate': 3,
   'no-duplicate-suppression': 4,
   'no-member-check': 4,
-  'reused-buffers': 2,
 };
 
 describe('a simulation', () => {

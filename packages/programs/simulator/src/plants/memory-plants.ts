@@ -12,7 +12,7 @@ export const reusedBuffers: Plant = {
 /**
  * The bug happens once in this number of buffers. With each buffer, the node would do no work that could be checked.
  */
-const earlyReleaseOneIn = 40;
+const earlyReleaseOneIn = 10;
 
 /** Sometimes frees a buffer at the first release, regardless of the number of references. */
 class EarlyReusePool extends BufferPool {
