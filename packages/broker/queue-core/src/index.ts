@@ -1,0 +1,2 @@
+export { Queue } from './queue.ts';
+export * from './types.ts';

@@ -1,0 +1,22 @@
+/** The bounds of a queue, and the sizes from which its memory is estimated. */
+
+/** The number of offsets in a page. It is part of the stored format, and never changes. */
+export const pageOffsets = 256;
+
+/** The number of pages in one write. Further pages follow in the next write, and confirmations wait for it. */
+export const pagesPerWriteMax = 2_000;
+
+/** The size above which a write takes no further page. */
+export const writeBytesMax = 524_288;
+
+/** The number of records whose wait ends in one step. The others follow in the next turn. */
+export const dueRecordsPerStepMax = 10_000;
+
+/** A queue may have this many unfinished records although the node's memory for queues is used up. */
+export const unfinishedRecordsMin = 10_000;
+
+/** The length of the reason that a worker gives for a failure. A longer one is cut. */
+export const reasonBytesMax = 1_000;
+
+/** The estimated memory of a page, of a column of numbers in a page, of a key, and of a dead letter's cause. */
+export const estimatedBytes = { page: 800, column: 2_250, key: 72, cause: 150 } as const;

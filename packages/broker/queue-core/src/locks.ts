@@ -1,0 +1,81 @@
+import type { Holder } from './types.ts';
+
+/** The holder of records whose connection or leader is gone. Nobody can acknowledge them. */
+export const nobody: Holder = -1;
+
+/** The records of one acquisition or renewal. */
+export interface Lock {
+  holder: Holder;
+  /** On the monotonic clock. */
+  readonly untilMs: number;
+  /** Whether the records are suspected of crashing their workers. */
+  readonly hasSuspects: boolean;
+  /** Also those that have left this lock. */
+  readonly offsets: number[];
+  /** The number of records that are still under it. */
+  size: number;
+}
+
+/** Who holds which record, and until when. */
+export class Locks {
+  readonly #byOffset = new Map<number, Lock>();
+  readonly #locks = new Set<Lock>();
+  /** No lock ends before this time. */
+  #firstEndMs = Infinity;
+
+  /** The number of held records. */
+  get size(): number {
+    return this.#byOffset.size;
+  }
+
+  get firstEndMs(): number {
+    return this.#locks.size === 0 ? Infinity : this.#firstEndMs;
+  }
+
+  of(offset: number): Lock | undefined {
+    return this.#byOffset.get(offset);
+  }
+
+  /** Puts a record that has no lock under this one. */
+  add(offset: number, lock: Lock): void {
+    if (lock.size === 0) {
+      this.#firstEndMs = Math.min(this.firstEndMs, lock.untilMs);
+      this.#locks.add(lock);
+    }
+    lock.size += 1;
+    lock.offsets.push(offset);
+    this.#byOffset.set(offset, lock);
+  }
+
+  remove(offset: number): void {
+    const lock = this.#byOffset.get(offset);
+    if (lock === undefined) return;
+    this.#byOffset.delete(offset);
+    lock.size -= 1;
+    if (lock.size === 0) this.#locks.delete(lock);
+  }
+
+  heldBy(holder: Holder): Lock[] {
+    return [...this.#locks].filter((lock) => lock.holder === holder);
+  }
+
+  offsetsOf(locks: readonly Lock[]): number[] {
+    return locks.flatMap((lock) => lock.offsets.filter((offset) => this.#byOffset.get(offset) === lock));
+  }
+
+  /** The records whose lock has ended. The caller removes them. */
+  expired(nowMs: number): number[] {
+    if (this.firstEndMs > nowMs) return [];
+    const ended: Lock[] = [];
+    this.#firstEndMs = Infinity;
+    for (const lock of this.#locks) {
+      if (lock.untilMs <= nowMs) ended.push(lock);
+      else this.#firstEndMs = Math.min(this.#firstEndMs, lock.untilMs);
+    }
+    return this.offsetsOf(ended);
+  }
+}
+
+export function newLock(holder: Holder, untilMs: number, hasSuspects = false): Lock {
+  return { holder, untilMs, hasSuspects, offsets: [], size: 0 };
+}

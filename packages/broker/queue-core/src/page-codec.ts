@@ -1,0 +1,107 @@
+/**
+ * The stored form of a page: a version byte (0), then runs of equal records. All numbers are unsigned varints.
+ *
+ *   run: offsets skipped since the last run, length, phase | suspect, deliveries,
+ *        waiting and dead: the wall time
+ *        dying: the kind of the cause, the length of the reason, its bytes
+ *
+ * A record that waits for its first delivery is stored as available, because its time is in the log. So a page of
+ * delayed records has 6 bytes.
+ */
+import { pageOffsets } from './limits.ts';
+import { Flag, Phase, phaseMask, type RecordTable } from './record-table.ts';
+import { type Cause, causeKinds, type StoredPage } from './types.ts';
+
+export interface StoredRun {
+  readonly startOffset: number;
+  length: number;
+  readonly state: number;
+  readonly deliveries: number;
+  readonly wallMs: number;
+  readonly cause: Cause | undefined;
+}
+
+const version = 0;
+
+export function encodePage(table: RecordTable, causes: ReadonlyMap<number, Cause>, index: number): Uint8Array {
+  const runs = runsOf(table, causes, index * pageOffsets);
+  const bytes: number[] = runs.length === 0 ? [] : [version];
+  let endOffset = index * pageOffsets;
+  for (const { startOffset, length, state, deliveries, wallMs, cause } of runs) {
+    for (const value of [startOffset - endOffset, length, state, deliveries]) writeNumber(bytes, value);
+    if (hasTime(state)) writeNumber(bytes, wallMs);
+    if (cause !== undefined) {
+      writeNumber(bytes, causeKinds.indexOf(cause.kind));
+      writeNumber(bytes, cause.reason.length);
+      bytes.push(...cause.reason);
+    }
+    endOffset = startOffset + length;
+  }
+  return Uint8Array.from(bytes);
+}
+
+/** Undefined if the bytes are not a page of this version. */
+export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefined {
+  if (bytes.length > 0 && bytes[0] !== version) return undefined;
+  let at = 1;
+  const read = (): number => {
+    let value = 0;
+    for (let scale = 1; at < bytes.length && scale <= 2 ** 49; scale *= 128) {
+      const byte = bytes[at++] as number;
+      value += (byte & 127) * scale;
+      if (byte < 128) return value;
+    }
+    return Number.NaN;
+  };
+  const runs: StoredRun[] = [];
+  for (let endOffset = index * pageOffsets; at < bytes.length; ) {
+    const [startOffset, length, state, deliveries] = [endOffset + read(), read(), read(), read()];
+    const phase = state & ~Flag.suspect;
+    const wallMs = hasTime(state) ? read() : 0;
+    let cause: Cause | undefined;
+    if (phase === Phase.dying) {
+      const [kind, reasonBytes] = [causeKinds[read()], read()];
+      if (kind === undefined || !(at + reasonBytes <= bytes.length)) return undefined;
+      cause = { kind, reason: Uint8Array.from(bytes.subarray(at, at + reasonBytes)) };
+      at += reasonBytes;
+    }
+    endOffset = startOffset + length;
+    const fits = endOffset <= (index + 1) * pageOffsets && deliveries <= 255 && wallMs >= 0;
+    if (!fits || phase < Phase.available || phase > Phase.dead) return undefined;
+    runs.push({ startOffset, length, state, deliveries, wallMs, cause });
+  }
+  return runs;
+}
+
+function hasTime(state: number): boolean {
+  return (state & phaseMask) === Phase.waiting || (state & phaseMask) === Phase.dead;
+}
+
+function runsOf(table: RecordTable, causes: ReadonlyMap<number, Cause>, pageStart: number): StoredRun[] {
+  const runs: StoredRun[] = [];
+  let last: StoredRun | undefined;
+  for (let offset = pageStart; offset < pageStart + pageOffsets; offset += 1) {
+    let state = table.state(offset) & (phaseMask | Flag.suspect);
+    if ((state & phaseMask) === Phase.finished) {
+      last = undefined;
+      continue;
+    }
+    const deliveries = table.deliveries(offset);
+    if (state === Phase.waiting && deliveries === 0) state = Phase.available;
+    const wallMs = hasTime(state) ? table.time(offset) : 0;
+    const cause = (state & phaseMask) === Phase.dying ? causes.get(offset) : undefined;
+    if (last?.state === state && last.deliveries === deliveries && last.wallMs === wallMs && last.cause === cause) {
+      last.length += 1;
+    } else {
+      last = { startOffset: offset, length: 1, state, deliveries, wallMs, cause };
+      runs.push(last);
+    }
+  }
+  return runs;
+}
+
+function writeNumber(bytes: number[], value: number): void {
+  let rest = value;
+  for (; rest >= 128; rest = Math.floor(rest / 128)) bytes.push((rest % 128) + 128);
+  bytes.push(rest);
+}

@@ -1,0 +1,85 @@
+const chunkBits = 12;
+const chunkPairs = 1 << chunkBits;
+const chunkMask = chunkPairs - 1;
+
+/**
+ * A binary min-heap of offsets with a rank, in 16 bytes each. Its memory is a list of chunks, so growth copies nothing
+ * large, and a heap that shrinks returns its memory.
+ */
+export class PairHeap {
+  readonly #chunks: Float64Array[] = [new Float64Array(16)];
+  #size = 0;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  get bytes(): number {
+    return this.#chunks.length * this.#chunk(0).byteLength;
+  }
+
+  /** Infinity if the heap is empty. */
+  get firstRank(): number {
+    return this.#size === 0 ? Infinity : this.#rank(0);
+  }
+
+  push(rank: number, offset: number): void {
+    this.#grow();
+    let place = this.#size;
+    this.#size += 1;
+    while (place > 0) {
+      const parent = (place - 1) >> 1;
+      if (this.#rank(parent) <= rank) break;
+      this.#put(place, this.#rank(parent), this.#offset(parent));
+      place = parent;
+    }
+    this.#put(place, rank, offset);
+  }
+
+  /** Removes the pair with the lowest rank, and returns its offset. The heap must not be empty. */
+  pop(): number {
+    const first = this.#offset(0);
+    this.#size -= 1;
+    const size = this.#size;
+    const rank = this.#rank(size);
+    let place = 0;
+    for (let child = 1; child < size; child = 2 * place + 1) {
+      if (child + 1 < size && this.#rank(child + 1) < this.#rank(child)) child += 1;
+      if (this.#rank(child) >= rank) break;
+      this.#put(place, this.#rank(child), this.#offset(child));
+      place = child;
+    }
+    this.#put(place, rank, this.#offset(size));
+    if (this.#chunks.length > (size >> chunkBits) + 2) this.#chunks.pop();
+    return first;
+  }
+
+  #grow(): void {
+    const first = this.#chunk(0);
+    if (this.#size < chunkPairs && 2 * this.#size === first.length) {
+      const larger = new Float64Array(2 * first.length);
+      larger.set(first);
+      this.#chunks[0] = larger;
+    } else if (this.#size >> chunkBits === this.#chunks.length) {
+      this.#chunks.push(new Float64Array(2 * chunkPairs));
+    }
+  }
+
+  #chunk(place: number): Float64Array {
+    return this.#chunks[place >> chunkBits] as Float64Array;
+  }
+
+  #rank(place: number): number {
+    return this.#chunk(place)[2 * (place & chunkMask)] as number;
+  }
+
+  #offset(place: number): number {
+    return this.#chunk(place)[2 * (place & chunkMask) + 1] as number;
+  }
+
+  #put(place: number, rank: number, offset: number): void {
+    const chunk = this.#chunk(place);
+    chunk[2 * (place & chunkMask)] = rank;
+    chunk[2 * (place & chunkMask) + 1] = offset;
+  }
+}

@@ -1,0 +1,207 @@
+/**
+ * The state of each offset, in pages. A page exists only while one of its records is unfinished, so the size does not
+ * depend on the distance between such records. Each offset has exactly one phase:
+ *
+ *   (read) ──▶ waiting ── due ──▶ available ── acquire ──▶ held ── accept ──▶ finished
+ *                 ▲                   ▲                     │ └── reject, last delivery ──▶ dying ── letter ──▶ dead
+ *                 └───── back-off ────┴── release, expiry ──┘                                                    │
+ *                                     └────────────────────────────── redrive ───────────────────────────────────┘
+ */
+import { estimatedBytes, pageOffsets } from './limits.ts';
+
+/** The numbers are stored. */
+export const Phase = { finished: 0, available: 1, waiting: 2, held: 3, dying: 4, dead: 5 } as const;
+
+/** Bits beside the phase. Only `suspect` is stored. */
+export const Flag = {
+  /** The last delivery may have failed because of another record. */
+  suspect: 8,
+  /** Key and delay must be read from the log. */
+  unread: 16,
+  /** The record is in the chain of its key. */
+  linked: 32,
+  /** The record is not the first in that chain. */
+  blocked: 64,
+} as const;
+
+export const phaseMask = 7;
+
+/** The index of the page with this offset. */
+export const pageOf = (offset: number): number => Math.floor(offset / pageOffsets);
+
+interface Page {
+  readonly startOffset: number;
+  /** The states, then the delivery counts. */
+  readonly bytes: Uint8Array;
+  /** The number of states that are not 0. */
+  used: number;
+  isDirty: boolean;
+  times: Float64Array | undefined;
+  links: Float64Array | undefined;
+}
+
+/** The stored part of a state. A first wait follows from the log, and a back-off begins with another change. */
+function storedPart(state: number): number {
+  const phase = state & phaseMask;
+  return (phase === Phase.waiting ? Phase.available : phase) | (state & Flag.suspect);
+}
+
+export class RecordTable {
+  /** The indexes of the pages that differ from their stored form. */
+  readonly #dirty = new Set<number>();
+  readonly #pages = new Map<number, Page>();
+  /** The same pages, ascending. */
+  readonly #sorted: Page[] = [];
+  /** The number of offsets with each state. */
+  readonly #counts = new Int32Array(2 * Flag.blocked);
+  #columns = 0;
+  #last: Page | undefined;
+
+  get bytes(): number {
+    return this.#pages.size * estimatedBytes.page + this.#columns * estimatedBytes.column;
+  }
+
+  get isDirty(): boolean {
+    return this.#dirty.size > 0;
+  }
+
+  /** The number of offsets whose state passes the test. State 0 is not counted. */
+  count(test: (state: number) => boolean): number {
+    let sum = 0;
+    for (let state = 1; state < this.#counts.length; state += 1) {
+      const count = this.#counts[state] as number;
+      if (count > 0 && test(state)) sum += count;
+    }
+    return sum;
+  }
+
+  /** A phase with flags. */
+  state(offset: number): number {
+    const page = this.#find(offset);
+    return page === undefined ? 0 : (page.bytes[offset - page.startOffset] as number);
+  }
+
+  phase(offset: number): number {
+    return this.state(offset) & phaseMask;
+  }
+
+  /** State 0 forgets the offset. */
+  setState(offset: number, state: number): void {
+    const page = this.#find(offset) ?? this.#create(pageOf(offset));
+    const at = offset - page.startOffset;
+    const before = page.bytes[at] as number;
+    page.bytes[at] = state;
+    if (state === 0) page.bytes[pageOffsets + at] = 0;
+    if (before !== 0) (this.#counts[before] as number) -= 1;
+    if (state !== 0) (this.#counts[state] as number) += 1;
+    page.used += Number(state !== 0) - Number(before !== 0);
+    if (!page.isDirty && storedPart(before) !== storedPart(state)) this.markDirty(pageOf(offset));
+    if (page.used === 0) this.#remove(page);
+  }
+
+  /** Keeps the flags. */
+  setPhase(offset: number, phase: number): void {
+    this.setState(offset, (this.state(offset) & ~phaseMask) | phase);
+  }
+
+  deliveries(offset: number): number {
+    const page = this.#find(offset);
+    return page === undefined ? 0 : (page.bytes[pageOffsets + offset - page.startOffset] as number);
+  }
+
+  /** This and the following setters are for offsets that have a state. They accompany a change of the phase. */
+  setDeliveries(offset: number, deliveries: number): void {
+    const page = this.#find(offset) as Page;
+    page.bytes[pageOffsets + offset - page.startOffset] = deliveries;
+  }
+
+  /** The end of a back-off, or of the time in which a dead record can be redriven. */
+  time(offset: number): number {
+    return this.#find(offset)?.times?.[offset % pageOffsets] ?? 0;
+  }
+
+  setTime(offset: number, wallMs: number): void {
+    const page = this.#find(offset) as Page;
+    page.times ??= this.#column();
+    page.times[offset - page.startOffset] = wallMs;
+  }
+
+  /** See `KeyChains`. */
+  link(offset: number): number {
+    return this.#find(offset)?.links?.[offset % pageOffsets] ?? 0;
+  }
+
+  setLink(offset: number, link: number): void {
+    const page = this.#find(offset) as Page;
+    page.links ??= this.#column();
+    page.links[offset - page.startOffset] = link;
+  }
+
+  /** The first offset from `fromOffset` on that has a state and passes the test; Infinity if there is none. */
+  first(fromOffset: number, test: (state: number, deliveries: number) => boolean): number {
+    for (let place = this.#placeOf(fromOffset); place < this.#sorted.length; place += 1) {
+      const { startOffset, bytes } = this.#sorted[place] as Page;
+      for (let at = Math.max(0, fromOffset - startOffset); at < pageOffsets; at += 1) {
+        const state = bytes[at] as number;
+        if (state !== 0 && test(state, bytes[pageOffsets + at] as number)) return startOffset + at;
+      }
+    }
+    return Infinity;
+  }
+
+  markDirty(index: number): void {
+    this.#dirty.add(index);
+    const page = this.#pages.get(index);
+    if (page !== undefined) page.isDirty = true;
+  }
+
+  markClean(index: number): void {
+    this.#dirty.delete(index);
+    const page = this.#pages.get(index);
+    if (page !== undefined) page.isDirty = false;
+  }
+
+  /** Ascending. */
+  dirtyPages(): number[] {
+    return [...this.#dirty].sort((one, other) => one - other);
+  }
+
+  #find(offset: number): Page | undefined {
+    const last = this.#last;
+    if (last !== undefined && offset >= last.startOffset && offset < last.startOffset + pageOffsets) return last;
+    this.#last = this.#pages.get(pageOf(offset));
+    return this.#last;
+  }
+
+  /** The place in `#sorted` of the first page that ends above the offset. */
+  #placeOf(offset: number): number {
+    let [low, high] = [0, this.#sorted.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#sorted[middle] as Page).startOffset + pageOffsets <= offset) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #create(index: number): Page {
+    const startOffset = index * pageOffsets;
+    const bytes = new Uint8Array(2 * pageOffsets);
+    const page: Page = { startOffset, bytes, used: 0, isDirty: false, times: undefined, links: undefined };
+    this.#pages.set(index, page);
+    this.#sorted.splice(this.#placeOf(startOffset), 0, page);
+    return page;
+  }
+
+  #remove(page: Page): void {
+    this.#pages.delete(pageOf(page.startOffset));
+    this.#sorted.splice(this.#placeOf(page.startOffset), 1);
+    this.#columns -= Number(page.times !== undefined) + Number(page.links !== undefined);
+    this.#last = undefined;
+  }
+
+  #column(): Float64Array {
+    this.#columns += 1;
+    return new Float64Array(pageOffsets);
+  }
+}

@@ -1,0 +1,154 @@
+/** The words that a queue shares with its shell. */
+
+/** The moment of an input. Locks use the monotonic clock; delays and back-off use the wall clock, because they are stored. */
+export interface Moment {
+  readonly monotonicMs: number;
+  readonly wallMs: number;
+}
+
+/** The wait between two deliveries of a record. */
+export interface Backoff {
+  readonly type: 'fixed' | 'exponential';
+  /** The wait after the first delivery. */
+  readonly firstMs: number;
+  readonly maxMs: number;
+  /** Up to this share of each wait is left out at random, from 0 to 1. */
+  readonly jitter: number;
+}
+
+/** The configs of a group. `ordersByKey` and `readsDelays` are fixed for the life of a `Queue`. */
+export interface QueueRules {
+  readonly lockMs: number;
+  /** From 1 to 255. */
+  readonly deliveriesMax: number;
+  /** The number of records that all workers together may hold. */
+  readonly locksMax: number;
+  readonly backoff: Backoff;
+  readonly ordersByKey: boolean;
+  readonly readsDelays: boolean;
+  readonly isPaused: boolean;
+  /** Without dead letters, a record that has failed for good is finished. */
+  readonly hasDeadLetters: boolean;
+  /** How long a dead record can be redriven. */
+  readonly deadMs: number;
+}
+
+/** The memory of all queues of a node. They change `usedBytes`. */
+export interface QueueMemory {
+  readonly bytesMax: number;
+  usedBytes: number;
+}
+
+/** A connection or stream that holds records. The shell assigns the number. */
+export type Holder = number;
+
+/** Successive records that were acquired together. */
+export interface AcquiredRange {
+  readonly startOffset: number;
+  readonly endOffset: number;
+  /** The number of this delivery, from 1. */
+  readonly deliveries: number;
+}
+
+/**
+ * What a holder says about records.
+ *
+ * - `release`: the delivery failed, maybe because of another record that came with this one
+ * - `retry`: the delivery failed because of this record
+ * - `putBack`: the holder has not begun, so the delivery does not count
+ * - `gap`: the offset has no record
+ */
+export type Verdict = 'accept' | 'release' | 'retry' | 'reject' | 'renew' | 'putBack' | 'gap';
+
+export interface Acknowledgement {
+  readonly startOffset: number;
+  readonly endOffset: number;
+  readonly verdict: Verdict;
+  /** The delivery that is meant. Default: the current one. */
+  readonly deliveries?: number | undefined;
+  /** For the dead letter, in UTF-8. */
+  readonly reason?: Uint8Array | undefined;
+}
+
+/** Why a record has failed for good. The index is stored. */
+export const causeKinds = ['rejected', 'failed', 'unanswered'] as const;
+
+export interface Cause {
+  readonly kind: (typeof causeKinds)[number];
+  readonly reason: Uint8Array;
+}
+
+/** A record whose dead letter is not written yet. */
+export interface DeadLetterIntent {
+  readonly offset: number;
+  readonly deliveries: number;
+  readonly cause: Cause;
+}
+
+/**
+ * A read of the log that the queue needs. `new` continues behind the known records. The other two read keys and delays
+ * again, which are not stored: `begun` for records that were delivered before, then `again` for the others.
+ */
+export interface WantedRead {
+  readonly pass: 'new' | 'begun' | 'again';
+  readonly startOffset: number;
+}
+
+/** Successive records of the log. A record with a key is a run of its own. */
+export interface RecordRun {
+  readonly startOffset: number;
+  readonly endOffset: number;
+  /** A hash of the key. */
+  readonly key?: number | undefined;
+  /** No delivery before this wall time. */
+  readonly dueMs?: number | undefined;
+}
+
+/** The result of a read. Offsets below `endOffset` that are in no run have no record for this group. */
+export interface FinishedRead extends WantedRead {
+  readonly endOffset: number;
+  readonly runs: readonly RecordRun[];
+}
+
+/** The unfinished records among `pageOffsets` offsets. Empty bytes: there are none. */
+export interface StoredPage {
+  readonly index: number;
+  readonly bytes: Uint8Array;
+}
+
+/**
+ * The stored form of a queue, or a change of it. A record below `nextOffset` is finished unless a page lists it. The
+ * pages of a change must be stored before its `nextOffset`.
+ */
+export interface StoredQueue {
+  readonly nextOffset: number;
+  readonly pages: readonly StoredPage[];
+}
+
+export interface QueueWrite extends StoredQueue {
+  /** Whether the stored state has all changes so far after this write. */
+  readonly isComplete: boolean;
+}
+
+/** The known records by their state. */
+export interface QueueCounts {
+  readonly ready: number;
+  readonly held: number;
+  /** Waiting for their time, or for the end of a back-off. */
+  readonly delayed: number;
+  /** Waiting for an earlier record of their key. */
+  readonly blocked: number;
+  /** Waiting for their dead letter. */
+  readonly dying: number;
+  readonly dead: number;
+}
+
+/** Events since the queue was loaded. */
+export interface QueueTotals {
+  accepted: number;
+  retried: number;
+  expired: number;
+  failed: number;
+  /** Unfinished records that retention or DeleteRecords has removed. */
+  lost: number;
+}

@@ -1,0 +1,228 @@
+import { describe, expect, it } from 'vitest';
+import { Queue } from '../src/index.ts';
+import { plainRules, Rig } from './rig.ts';
+
+const range = (start: number, end: number): number[] => Array.from({ length: end - start }, (_, at) => start + at);
+
+describe('deliveries', () => {
+  it('a slow record does not stop the records far behind it', () => {
+    const rig = new Rig({ locksMax: 100 });
+    rig.append(50_000);
+    expect(rig.take(1, 1)).toEqual([0]);
+
+    for (let taken = rig.take(2); taken.length > 0; taken = rig.take(2)) rig.say(2, 'accept', taken);
+    rig.store();
+
+    expect(rig.queue.totals.accepted).toBe(49_999);
+    expect([rig.queue.startOffset, rig.pages.size]).toEqual([0, 1]);
+  });
+
+  it('a record that crashes its workers fails after the last delivery, and its neighbours do not', () => {
+    const rig = new Rig();
+    rig.append(100);
+    const withBadRecord: number[] = [];
+
+    for (let holder = 1, taken = rig.take(1); taken.length > 0; taken = rig.take(holder)) {
+      if (taken.includes(37)) {
+        withBadRecord.push(taken.length);
+        rig.queue.abandon(holder++, 'lost', rig.now);
+      } else rig.say(holder, 'accept', taken);
+    }
+
+    expect(withBadRecord).toHaveLength(5);
+    expect(withBadRecord.at(-1)).toBe(1);
+    expect(rig.queue.totals).toMatchObject({ accepted: 99, failed: 1 });
+  });
+
+  it('a holder that leaves releases its own records, also behind those of another one', () => {
+    const rig = new Rig();
+    rig.append(6);
+    for (const holder of [1, 2, 1]) rig.take(holder, 2);
+
+    rig.queue.abandon(1, 'lost', rig.now);
+
+    expect(rig.take(3)).toEqual([0, 1, 4, 5]);
+    expect(rig.say(2, 'accept', [2, 3])).toBe(true);
+  });
+
+  it('acknowledgements with a record of another holder change nothing', () => {
+    const rig = new Rig();
+    rig.append(2);
+    rig.take(1, 1);
+    rig.take(2, 1);
+
+    expect(rig.say(1, 'accept', [0, 1])).toBe(false);
+    expect(rig.queue.acknowledge(1, [{ startOffset: 0, endOffset: 2 ** 53, verdict: 'accept' }], rig.now)).toBe(false);
+    expect(rig.queue.counts.held).toBe(2);
+  });
+
+  it('the answer to an expired delivery does not count for the next one', () => {
+    const rig = new Rig();
+    rig.append(1);
+    rig.take(1);
+    rig.nowMs += 30_000;
+    rig.take(1);
+
+    const late = { startOffset: 0, endOffset: 1, verdict: 'accept', deliveries: 1 } as const;
+
+    expect(rig.queue.acknowledge(1, [late], rig.now)).toBe(false);
+  });
+
+  it('the back-off doubles up to its limit, less the jitter', () => {
+    const rig = new Rig({ backoff: { type: 'exponential', firstMs: 1_000, maxMs: 5_000, jitter: 0.2 } });
+    rig.append(1);
+
+    const waits = range(0, 4).map(() => {
+      rig.say(1, 'retry', rig.take(1));
+      const waitMs = rig.queue.wakeInMs(rig.now);
+      rig.nowMs += waitMs;
+      return waitMs;
+    });
+
+    expect(waits).toEqual([900, 1_800, 3_600, 4_500]);
+  });
+});
+
+describe('a log that loses records', () => {
+  it('removed records are counted as lost, and a held one can still be accepted', () => {
+    const rig = new Rig();
+    rig.append(10);
+    rig.take(1, 2);
+    rig.append(10);
+
+    rig.queue.dropBelow(15);
+
+    expect([rig.queue.totals.lost, rig.queue.startOffset]).toEqual([13, 0]);
+    expect(rig.say(1, 'accept', [0, 1])).toBe(true);
+    expect([rig.queue.startOffset, rig.take(1)]).toEqual([15, range(15, 20)]);
+  });
+
+  it('a key continues when compaction has removed its waiting record', () => {
+    const rig = new Rig({ ordersByKey: true });
+    rig.append(1, { key: 1, dueMs: 5_000 });
+    rig.append(1, { key: 1 });
+    rig.read();
+    rig.store();
+
+    rig.log[0] = undefined;
+    rig.failOver();
+
+    expect(rig.take(1)).toEqual([1]);
+  });
+});
+
+describe('stored state', () => {
+  it('the pages of a failed write are part of the next one', () => {
+    const rig = new Rig({ deliveriesMax: 2 });
+    rig.append(2);
+    rig.take(1);
+    rig.say(1, 'accept', [0]);
+    rig.queue.writeFailed(rig.queue.takeWrite());
+    rig.store();
+
+    rig.failOver();
+
+    expect(rig.queue.acquire(2, 10, rig.now)).toEqual([{ startOffset: 1, endOffset: 2, deliveries: 2 }]);
+  });
+
+  it('every second one of 60,000 records stays accepted', () => {
+    const rig = new Rig({ locksMax: 100_000 });
+    rig.append(60_000);
+    const isEven = (offset: number): boolean => offset % 2 === 0;
+    rig.say(1, 'accept', rig.take(1).filter(isEven));
+    rig.store();
+
+    rig.failOver();
+
+    expect(rig.take(2)).toEqual(range(0, 60_000).filter((offset) => !isEven(offset)));
+  });
+
+  it('a dead letter that was not written keeps its cause, cut between characters', () => {
+    const rig = new Rig({ hasDeadLetters: true });
+    rig.append(1);
+    rig.take(1);
+    const reason = new TextEncoder().encode('€'.repeat(400));
+    rig.queue.acknowledge(1, [{ startOffset: 0, endOffset: 1, verdict: 'reject', reason }], rig.now);
+    rig.store();
+
+    rig.failOver();
+
+    const cause = { kind: 'rejected', reason: reason.slice(0, 999) };
+    expect(rig.queue.deadLetterIntents(10)).toEqual([{ offset: 0, deliveries: 1, cause }]);
+  });
+
+  it.each([[[1, 0, 1, 1, 0]], [[0, 0, 1]], [[0, 255, 1, 2, 1, 0]], [[0, 0, 1, 7, 0]], [[0, 0, 1, 4, 1, 0, 9]]])(
+    'the page %j is refused',
+    (bytes) => {
+      const rig = new Rig();
+      expect(rig.queue.restore([{ index: 0, bytes: Uint8Array.from(bytes) }], rig.now)).toBe(false);
+    },
+  );
+});
+
+describe('order by key', () => {
+  it('a redriven record waits for the held one of its key, also after a failover', () => {
+    const rig = new Rig({ ordersByKey: true, hasDeadLetters: true });
+    rig.append(2, { key: 1 });
+    rig.say(1, 'reject', rig.take(1));
+    rig.queue.deadLettersWritten([0], rig.now);
+    expect(rig.take(1)).toEqual([1]);
+    expect(rig.queue.redrive(0, Infinity)).toBe(1);
+    rig.store();
+
+    rig.failOver();
+
+    expect(rig.take(2)).toEqual([]);
+    rig.nowMs += 30_000;
+    expect(rig.take(2)).toEqual([1]);
+    rig.say(2, 'accept', [1]);
+    expect(rig.take(2)).toEqual([0]);
+  });
+
+  it('a free key passes 200,000 records of a blocked one, until the memory is used up', () => {
+    const rig = new Rig({ ordersByKey: true });
+    rig.append(200_000, { key: 1 });
+    rig.append(1, { key: 2 });
+    rig.memory.bytesMax = 1_000_000;
+    expect([rig.take(1), rig.queue.isFull]).toEqual([[0], true]);
+
+    rig.memory.bytesMax = 10_000_000;
+
+    expect([rig.take(1), rig.queue.isFull]).toEqual([[200_000], false]);
+  });
+});
+
+it('five million delayed records need less than 128 MiB, and delay no new record after a failover', () => {
+  const count = 5_000_000;
+  const memory = { bytesMax: 128 * 2 ** 20, usedBytes: 0 };
+  const now = { monotonicMs: 0, wallMs: 0 };
+  const options = { rules: plainRules, memory, random: () => 0 };
+  const readOnce = (queue: Queue, logEnd: number): boolean => {
+    const wanted = queue.nextRead(logEnd);
+    if (wanted === undefined) return false;
+    const { startOffset } = wanted;
+    const endOffset = Math.min(startOffset + 5_000, startOffset < count ? count : logEnd);
+    const dueMs = startOffset < count ? 1_000_000 + startOffset : undefined;
+    queue.admit({ ...wanted, endOffset, runs: [{ startOffset, endOffset, dueMs }] }, now);
+    return true;
+  };
+  const first = new Queue(0, options);
+  while (readOnce(first, count));
+  expect([first.counts.delayed, first.isFull]).toEqual([count, false]);
+  const writes = [first.takeWrite()];
+  while (writes.at(-1)?.isComplete === false) writes.push(first.takeWrite());
+  const pages = writes.flatMap((write) => write.pages);
+  expect(pages.reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan(150_000);
+  first.close();
+
+  const second = new Queue(count, options);
+  second.restore(pages, now);
+  readOnce(second, count + 1);
+  readOnce(second, count + 1);
+
+  expect(second.acquire(1, 10, now)).toEqual([{ startOffset: count, endOffset: count + 1, deliveries: 1 }]);
+  while (readOnce(second, count + 1));
+  expect([second.counts.delayed, second.nextRead(count + 1)]).toEqual([count, undefined]);
+  expect(second.acquire(1, 10, { monotonicMs: 0, wallMs: 999_999 })).toEqual([]);
+  expect(second.acquire(1, 1, { monotonicMs: 0, wallMs: 1_000_000 })).toHaveLength(1);
+}, 60_000);

@@ -1,0 +1,101 @@
+/** A queue with a log and a store in memory, and a clock that the test moves. */
+import { type AcquiredRange, type Moment, Queue, type QueueRules, type QueueWrite, type Verdict } from '../src/index.ts';
+
+export const plainRules: QueueRules = {
+  lockMs: 30_000,
+  deliveriesMax: 5,
+  locksMax: 2_000,
+  backoff: { type: 'fixed', firstMs: 0, maxMs: 0, jitter: 0 },
+  ordersByKey: false,
+  readsDelays: true,
+  isPaused: false,
+  hasDeadLetters: false,
+  deadMs: 1_000_000,
+};
+
+export interface LoggedRecord {
+  readonly key?: number | undefined;
+  readonly dueMs?: number | undefined;
+}
+
+export const offsetsOf = (ranges: readonly AcquiredRange[]): number[] =>
+  ranges.flatMap(({ startOffset, endOffset }) =>
+    Array.from({ length: endOffset - startOffset }, (_, index) => startOffset + index),
+  );
+
+export class Rig {
+  /** By offset; undefined where the log has no record. */
+  readonly log: (LoggedRecord | undefined)[] = [];
+  readonly pages = new Map<number, Uint8Array>();
+  readonly memory = { bytesMax: Infinity, usedBytes: 0 };
+  storedOffset = 0;
+  nowMs = 0;
+  readOffsets = 100;
+  random = (): number => 0.5;
+  queue: Queue;
+
+  constructor(rules: Partial<QueueRules> = {}) {
+    this.queue = this.#create({ ...plainRules, ...rules });
+  }
+
+  get now(): Moment {
+    return { monotonicMs: this.nowMs, wallMs: this.nowMs };
+  }
+
+  append(count: number, record: LoggedRecord = {}): void {
+    for (let index = 0; index < count; index += 1) this.log.push(record);
+  }
+
+  /** Performs up to this many reads. */
+  read(readsMax = Infinity): void {
+    for (let reads = 0; reads < readsMax; reads += 1) {
+      const wanted = this.queue.nextRead(this.log.length);
+      if (wanted === undefined) return;
+      const endOffset = Math.min(this.log.length, wanted.startOffset + this.readOffsets);
+      const runs = this.log.slice(wanted.startOffset, endOffset).flatMap((record, index) => {
+        const startOffset = wanted.startOffset + index;
+        return record === undefined ? [] : [{ ...record, startOffset, endOffset: startOffset + 1 }];
+      });
+      this.queue.admit({ ...wanted, endOffset, runs }, this.now);
+    }
+  }
+
+  take(holder: number, recordsMax = 100_000): number[] {
+    this.read();
+    return offsetsOf(this.queue.acquire(holder, recordsMax, this.now));
+  }
+
+  say(holder: number, verdict: Verdict, offsets: readonly number[]): boolean {
+    const all = offsets.map((offset) => ({ startOffset: offset, endOffset: offset + 1, verdict }));
+    return this.queue.acknowledge(holder, all, this.now);
+  }
+
+  store(): void {
+    for (let isComplete = false; !isComplete; ) {
+      const write = this.queue.takeWrite();
+      this.storePages(write.pages);
+      this.storedOffset = write.nextOffset;
+      this.queue.written(write);
+      ({ isComplete } = write);
+    }
+  }
+
+  storePages(pages: QueueWrite['pages']): void {
+    for (const { index, bytes } of pages) {
+      if (bytes.length === 0) this.pages.delete(index);
+      else this.pages.set(index, bytes);
+    }
+  }
+
+  /** Another leader continues with what is stored. */
+  failOver(): void {
+    this.queue.close();
+    this.queue = this.#create(this.queue.rules);
+    const pages = [...this.pages].map(([index, bytes]) => ({ index, bytes }));
+    if (!this.queue.restore(pages, this.now)) throw new Error('a stored page cannot be read');
+  }
+
+  #create(rules: QueueRules): Queue {
+    return new Queue(this.storedOffset, { rules, memory: this.memory, random: () => this.random() });
+  }
+}
