@@ -22,6 +22,7 @@ export const layers = [
     imports: ['base', 'rpc', 'metadata-core', 'raft-core', 'raft-node'],
   },
   { path: 'broker/replication', pure: true, imports: ['base'] },
+  { path: 'broker/queue-core', pure: true, imports: [] },
   { path: 'broker/coordinators', pure: true, imports: ['base', 'kafka-protocol'] },
   { path: 'broker/log', pure: false, imports: ['base', 'record-batch'] },
   { path: 'broker/login', pure: false, imports: ['base', 'metadata-core'] },
@@ -46,7 +47,7 @@ export const layers = [
       'login',
       'admission',
       'registry',
-      'partitions',
+      'partitions', 'queue-core',
     ],
   },
   {

@@ -5,7 +5,7 @@ import {
   KafkaListener,
   type KafkaListenerAddress,
   type KafkaListenerParts,
-  MissingFeatures,
+  ShareSessions,
   servedApis,
 } from '@ottla/kafka-listener';
 import type { BrokerEndpoint } from '@ottla/metadata-core';
@@ -121,8 +121,8 @@ class AssembledBroker implements Broker {
     return this.#isSettled ? this.#registration.problem : 'the broker opens its logs';
   }
 
-  measureGroups(): Promise<void> {
-    return this.#groupLag.measure();
+  async measureGroups(): Promise<void> {
+    await Promise.all([this.#groupLag.measure(), this.services.queues.metrics.measure()]);
   }
 
   watchConnections(listener: string, count: () => number): void {
@@ -290,7 +290,8 @@ class AssembledBroker implements Broker {
       wallMs: () => platform.clock.wallMs(),
       nextTurn: () => new Promise((resolve) => platform.timers.soon(resolve)),
       served: () => servedApis,
-      missingFeatures: new MissingFeatures(platform.logger),
+      shareSessions: new ShareSessions((groupId) => this.services.queues.openSession(groupId)),
+      after: (ms, task) => platform.timers.after(ms, task),
       soon: (task) => platform.timers.soon(task),
     };
     const { requestBytesMax, connectionsIdleMsMax: idleMsMax, memory } = settings;

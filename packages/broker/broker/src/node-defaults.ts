@@ -9,7 +9,7 @@ import { brokerSettings } from './settings.ts';
 export function nodeDefaults(settings: ResolvedSettings, nodeId: BrokerId): NodeDefaults {
   const texts = new Map<string, string>();
   for (const [name, { value, source }] of settings.values) {
-    const isDefault = brokerConfigsByName.has(name) || name.startsWith('group.consumer.');
+    const isDefault = brokerConfigsByName.has(name) || /^group\.(consumer|share)\./.test(name);
     if (source !== undefined && isDefault) texts.set(name, formatSetting(value));
   }
   return { brokerId: nodeId, texts, keyBytesMax: brokerSettings(settings).memory.coordinationBytes };

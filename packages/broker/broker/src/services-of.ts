@@ -20,9 +20,12 @@ import {
   type PeerCalls,
   ProducersService,
   ProduceService,
+  Queues,
   QuorumService,
   QuotasService,
   ReplicasService,
+  Scheduler,
+  SchedulesService,
   TopicsService,
   Transactions,
   UsersService,
@@ -90,10 +93,25 @@ export function servicesOf(
     groupOffsets,
     producers,
   });
+  const produce = new ProduceService({ ...context, gate: transactions.gate });
+  const { peers, server } = transactions;
+  const queueOptions = {
+    ...platform,
+    ...context,
+    randomness: platform.randomness.stream('queues'),
+    retentionCheckIntervalMs: settings.retentionCheckIntervalMs,
+    groups,
+    produce,
+    peers,
+    server,
+  };
+  const queues = new Queues(queueOptions);
   const services = Object.freeze({
     groups,
     groupOffsets,
-    produce: new ProduceService({ ...context, gate: transactions.gate }),
+    produce,
+    queues,
+    schedules: new SchedulesService(context),
     fetch: new FetchService(context),
     offsets: new OffsetsService(context),
     topics: new TopicsService(context),
@@ -111,5 +129,5 @@ export function servicesOf(
     quorum: new QuorumService(context),
     diagnosis: new DiagnosisService({ ...context, cluster, repairs }),
   });
-  return { services, coordinators: [groups, transactions], peers: transactions.peers, server: transactions.server };
+  return { services, coordinators: [groups, transactions, queues, new Scheduler(queueOptions)], peers, server };
 }

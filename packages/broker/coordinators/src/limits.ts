@@ -149,3 +149,12 @@ export const transactionTopicBytes = 300;
 
 /** The estimated bytes of a partition in a transaction. */
 export const transactionPartitionBytes = 100;
+
+/** The number of topics to which a member of a share group subscribes. Above: INVALID_REQUEST. */
+export const shareTopicsMax = 2_000;
+/** Characters of such a member's id, client id, rack and topics. Above: INVALID_REQUEST. */
+export const shareMemberCharsMax = 255;
+/** The estimated memory of a member, topic or page of a share group, without its texts and bytes. */
+export const shareEntryBytes = 300;
+/** The estimated memory of the pages in one reply to a load. The leader asks again for the others. */
+export const shareLoadBytesMax: number = 2 * 1024 * 1024;

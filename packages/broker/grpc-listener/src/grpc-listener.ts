@@ -42,6 +42,7 @@ import { deleteRecords, initProducerId, listOffsets, offsetForLeaderEpoch } from
 import { produceStream } from './produce-stream.ts';
 import { publishBatch, publishOne } from './publish-calls.ts';
 import { bytesOf, publishStream } from './publish-stream.ts';
+import { queueRegistrations } from './queues/queue-calls.ts';
 import {
   changeMembers,
   describeQuorum,
@@ -87,6 +88,7 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
     ...diagnosisRegistrations(parts),
     ...groupRegistrations(parts),
     ...membershipRegistrations(parts),
+    ...queueRegistrations(parts),
     ...transactionRegistrations(parts),
     ...userRegistrations(parts),
   ];

@@ -86,3 +86,8 @@ export const expiredCallsMsMax = 1000;
  * the maximum is half of the remaining time. Then the response is sent, and the next call is checked.
  */
 export const heldAnswerMsMax = 10_000;
+
+/** Outcomes in one message of a worker. Above: INVALID_ARGUMENT. */
+export const workOutcomesMax = 10_000;
+/** Milliseconds until the stream of a worker tries a failed delivery or heartbeat again. */
+export const workRetryMs = 100;

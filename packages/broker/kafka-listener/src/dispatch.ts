@@ -153,6 +153,10 @@ class Dispatched implements KafkaCall {
     return this.#connection.local;
   }
 
+  get connection(): KafkaConnection {
+    return this.#connection;
+  }
+
   get login(): ConnectionLogin {
     return this.#connection.login;
   }

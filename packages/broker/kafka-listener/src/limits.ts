@@ -36,8 +36,14 @@ export const requestBytesInFlightPerConnectionMax: number = 16 * 1024 * 1024;
  * because its clients send only one.
  */
 export const fetchesWaitingPerConnectionMax = 8;
-/** Clients for which a missing feature is logged. Requests of further clients are refused without a log event. */
-export const missingFeatureClientsMax = 100;
+/** Share sessions on a node; a member has one on each node from which it fetches. Above: SHARE_SESSION_LIMIT_REACHED. */
+export const shareSessionsMax = 10_000;
+/** Partitions in a share session. Above: INVALID_REQUEST, and the session ends. */
+export const sharePartitionsPerSessionMax = 10_000;
+/** Characters of a member's id in a share session. Above: INVALID_REQUEST. */
+export const shareMemberIdCharsMax = 255;
+/** Milliseconds that ShareFetch waits for records, whatever it asks for. */
+export const shareWaitMsMax = 30_000;
 /**
  * Bytes that are read ahead on a connection that waits for earlier responses, plus one chunk. Beyond it, the connection
  * is not read, and the broker notices a disconnected client only later.

@@ -164,6 +164,10 @@ export class DiskPartitionLog implements PartitionLog {
     this.#core.marks.noteRemovedTombstones(endOffset);
   }
 
+  noteFinished(endOffset: Offset): void {
+    this.#core.marks.finishedEnd = endOffset;
+  }
+
   startEpoch(leaderEpoch: LeaderEpoch): void {
     this.#core.startEpoch(leaderEpoch);
   }

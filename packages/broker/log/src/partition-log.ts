@@ -132,6 +132,8 @@ export interface PartitionLog {
   noteHighWatermark(offset: Offset): void;
   /** The leader of this log has removed tombstones below this offset. */
   noteRemovedTombstones(endOffset: Offset): void;
+  /** All queues have finished the records below this offset. It is not stored, and may decrease. */
+  noteFinished(endOffset: Offset): void;
   /** The epoch of a new leader starts at the end of this log. */
   startEpoch(leaderEpoch: LeaderEpoch): void;
 

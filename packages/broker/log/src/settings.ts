@@ -37,6 +37,8 @@ export interface LogSettings {
   readonly retentionCheckIntervalMs: number;
   /** `retention.bytes`; -1: no limit. */
   readonly retentionBytes: number;
+  /** `retention.keep.unfinished`: retention deletes only below the offset of `PartitionLog.noteFinished`. Default: false. */
+  readonly keepsUnfinished?: boolean;
   /** `max.message.bytes`: the largest batch that a client may append. */
   readonly maxMessageBytes: number;
   /** `compression.type`: the codec in which a leader stores batches; undefined keeps the producer's codec. */

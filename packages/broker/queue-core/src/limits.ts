@@ -20,3 +20,6 @@ export const reasonBytesMax = 1_000;
 
 /** The estimated memory of a page, of a column of numbers in a page, of a key, and of a dead letter's cause. */
 export const estimatedBytes = { page: 800, column: 2_250, key: 72, cause: 150 } as const;
+
+/** Milliseconds in which workers can renew or finish the records of the last leader. Then these are delivered again. */
+export const reclaimMs = 5_000;

@@ -1,6 +1,6 @@
 import type { Holder } from './types.ts';
 
-/** The holder of records whose connection or leader is gone. Nobody can acknowledge them. */
+/** The holder of records whose connection or leader is gone. Only the number of their delivery can acknowledge them. */
 export const nobody: Holder = -1;
 
 /** The records of one acquisition or renewal. */

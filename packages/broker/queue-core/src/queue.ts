@@ -8,7 +8,7 @@
  *    and no dead letter (INV-QUEUE-1). So a deposed leader delivers nothing, and no delivery has the number of an earlier one.
  */
 import { Intake } from './intake.ts';
-import { pageOffsets, pagesPerWriteMax, unfinishedRecordsMin, writeBytesMax } from './limits.ts';
+import { pageOffsets, pagesPerWriteMax, reclaimMs, unfinishedRecordsMin, writeBytesMax } from './limits.ts';
 import { type Lock, Locks, newLock, nobody } from './locks.ts';
 import { decodePage, encodePage, type StoredRun } from './page-codec.ts';
 import type { PairHeap } from './pair-heap.ts';
@@ -66,8 +66,8 @@ export class Queue {
   /** Adds stored pages, before any other input. False if one of them cannot be read. */
   restore(pages: StoredQueue['pages'], now: Moment): boolean {
     const { table, rules } = this.#records;
-    // A worker of the last leader may still work on its records, so their keys stay taken for the time of a lock.
-    const lock = newLock(nobody, now.monotonicMs + (rules.ordersByKey ? rules.lockMs : 0));
+    // Workers of the last leader may still work on their records, so their keys stay taken for the time of a lock.
+    const lock = newLock(nobody, now.monotonicMs + Math.min(rules.lockMs, rules.ordersByKey ? Infinity : reclaimMs));
     for (const page of pages) {
       const runs = decodePage(page);
       if (runs === undefined) return false;
@@ -327,9 +327,12 @@ export class Queue {
     return heap.firstRank;
   }
 
-  #holds(holder: Holder, { startOffset, endOffset, deliveries }: Acknowledgement): boolean {
+  #holds(holder: Holder, { startOffset, endOffset, deliveries, verdict }: Acknowledgement): boolean {
+    // After `putBack` the next holder gets the same number.
+    const needsHolder = deliveries === undefined || verdict === 'putBack';
     for (let offset = startOffset; offset < endOffset; offset += 1) {
-      if (this.#locks.of(offset)?.holder !== holder) return false;
+      const lock = this.#locks.of(offset);
+      if (lock === undefined || (needsHolder && lock.holder !== holder)) return false;
       if (deliveries !== undefined && this.#records.table.deliveries(offset) !== deliveries) return false;
     }
     return true;

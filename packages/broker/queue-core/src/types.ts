@@ -64,7 +64,7 @@ export interface Acknowledgement {
   readonly startOffset: number;
   readonly endOffset: number;
   readonly verdict: Verdict;
-  /** The delivery that is meant. Default: the current one. */
+  /** The delivery that is meant. With it, a worker can continue on another connection, also at the next leader. */
   readonly deliveries?: number | undefined;
   /** For the dead letter, in UTF-8. */
   readonly reason?: Uint8Array | undefined;

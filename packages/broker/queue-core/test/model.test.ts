@@ -153,7 +153,7 @@ function play(seed: number): void {
     const later = model.records.slice(stored.length);
     model.records = structuredClone(stored);
     for (const { offset, key, dueMs } of later) model.add(offset, { key, dueMs });
-    const untilMs = rig.nowMs + (rules.ordersByKey ? rules.lockMs : 0);
+    const untilMs = rig.nowMs + rules.lockMs;
     for (const record of model.in('held')) Object.assign(record, { holder: -1, untilMs });
     rig.failOver();
   };

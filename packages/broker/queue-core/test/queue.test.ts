@@ -121,8 +121,21 @@ describe('stored state', () => {
     rig.store();
 
     rig.failOver();
+    rig.nowMs += 5_000;
 
     expect(rig.queue.acquire(2, 10, rig.now)).toEqual([{ startOffset: 1, endOffset: 2, deliveries: 2 }]);
+  });
+
+  it('a worker finishes its record at the next leader, by the number of the delivery', () => {
+    const rig = new Rig();
+    rig.append(1);
+    rig.take(1);
+    rig.store();
+
+    rig.failOver();
+
+    expect(rig.say(2, 'accept', [0])).toBe(false);
+    expect(rig.queue.acknowledge(2, [{ startOffset: 0, endOffset: 1, verdict: 'accept', deliveries: 1 }], rig.now)).toBe(true);
   });
 
   it('every second one of 60,000 records stays accepted', () => {
@@ -133,6 +146,7 @@ describe('stored state', () => {
     rig.store();
 
     rig.failOver();
+    rig.nowMs += 5_000;
 
     expect(rig.take(2)).toEqual(range(0, 60_000).filter((offset) => !isEven(offset)));
   });

@@ -14,6 +14,8 @@ import type { GroupOffsetsService } from './groups/group-offsets-service.ts';
 import type { GroupsService } from './groups/groups-service.ts';
 import type { OffsetsService } from './offsets/offsets-service.ts';
 import type { ProduceService } from './produce/produce-service.ts';
+import type { Queues } from './queues/queues.ts';
+import type { SchedulesService } from './schedules/schedules-service.ts';
 import type { ProducersService } from './transactions/producers-service.ts';
 import type { TransactionAdminService } from './transactions/transaction-admin-service.ts';
 import type { TransactionsService } from './transactions/transactions-service.ts';
@@ -28,6 +30,8 @@ export interface BrokerServices {
   readonly offsets: OffsetsService;
   readonly groups: GroupsService;
   readonly groupOffsets: GroupOffsetsService;
+  readonly queues: Queues;
+  readonly schedules: SchedulesService;
   readonly topics: TopicsService;
   readonly replicas: ReplicasService;
   readonly configs: ConfigsService;

@@ -47,3 +47,8 @@ export { ProducersService } from './transactions/producers-service.ts';
 export { transactionTopicName } from './transactions/transaction-coordinators.ts';
 export { transactionSettingDeclarations } from './transactions/transaction-settings.ts';
 export { Transactions } from './transactions/transactions.ts';
+export type { Acknowledgement, Verdict } from '@ottla/queue-core';
+export type { Delivery, PartitionFailure, QueueSession, SessionPartition, Taken } from './queues/queue-session.ts';
+export { Queues } from './queues/queues.ts';
+export { Scheduler } from './schedules/scheduler.ts';
+export { SchedulesService } from './schedules/schedules-service.ts';

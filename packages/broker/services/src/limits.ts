@@ -114,3 +114,43 @@ export const unverifiedBytesMax: number = 64 * 1024 * 1024;
 export const unverifiedWriteBytes = 1024;
 /** Milliseconds between two checks for transactions that block readers. Only in a cluster that uses transactions. */
 export const blockedReadersCheckMs = 5000;
+
+/** The share of the heap for the unfinished records of queues. Above it, queues read no new records, and report that. */
+export const queueHeapShare = 0.5;
+/** Bytes of the log that a queue examines before other work gets its turn, unless a batch is larger. */
+export const queueScanBytesMax: number = 256 * 1024;
+/** Bytes of batches in one delivery, unless its first batch is larger. The other records stay available. */
+export const deliveryBytesMax: number = 4 * 1024 * 1024;
+/** Reads of the log for one partition of a delivery. The other records stay available. */
+export const deliveryReadsMax = 200;
+/** Milliseconds that an acknowledgement or delivery waits until it is stored. Then it fails, and may still be stored. */
+export const queueStoreWaitMsMax = 10_000;
+/** Milliseconds until a change is stored for which no request waits, such as an expired lock. */
+export const queueLazyWriteMs = 100;
+/** Milliseconds until a queue repeats a failed load, write, read or dead letter. */
+export const queueRetryMs = 250;
+/** Milliseconds after which a queue or schedule compares its next time with the wall clock again, which may have jumped. */
+export const wallClockCheckMs = 5_000;
+/** Milliseconds after which a queue without workers and requests leaves the memory. It is loaded again when it is needed. */
+export const queueIdleMsMax = 600_000;
+/** Milliseconds that a description waits for a queue to load and examine its log. Then it has the numbers so far. */
+export const queueMeasureMsMax = 2_000;
+/** Partitions of share groups in one description, or in the metrics of a node. Further ones have no numbers. */
+export const queuesMeasuredMax = 5_000;
+/** Milliseconds from the timestamp of a record to its delivery. A later time in its header is lowered, and logged. */
+export const delayMsMax: number = 366 * 86_400_000;
+/** Dead letters that a queue writes at once. */
+export const deadLettersAtOnceMax = 500;
+/** Bytes of a batch of dead letters, if the topic allows as many. A letter that is larger alone gets only the cause. */
+export const deadLetterBytesMax: number = 8 * 1024 * 1024;
+
+/** Schedules in a cluster. Above: POLICY_VIOLATION. */
+export const schedulesMax = 10_000;
+/** Bytes of the key and the value of a schedule. Above: INVALID_REQUEST. */
+export const scheduleRecordBytesMax: number = 8 * 1024;
+/** The shortest interval of a schedule in milliseconds, because each run is a change of the metadata. Below: INVALID_REQUEST. */
+export const scheduleIntervalMsMin = 1_000;
+/** Milliseconds until a run that has failed is tried again. */
+export const scheduleRetryMs = 500;
+/** Missed runs of a cron expression that are counted. The record of the next run states at most this number. */
+export const missedRunsCountedMax = 100;

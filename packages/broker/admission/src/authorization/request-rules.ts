@@ -109,6 +109,13 @@ export const kafkaRules: RequestRules = {
   ConsumerGroupDescribe: { ...needs('describe group', 'describe topic'), note: 'On all topics of its assignments.' },
   ListConfigResources: needs('describeConfigs cluster'),
   DescribeTopicPartitions: needs('describe topic'),
+  ShareGroupHeartbeat: needs('read group', 'describe topic'),
+  ShareGroupDescribe: { ...needs('describe group', 'describe topic'), note: 'On all topics of its members.' },
+  ShareFetch: commits,
+  ShareAcknowledge: commits,
+  DescribeShareGroupOffsets: needs('describe group', 'describe topic'),
+  AlterShareGroupOffsets: commits,
+  DeleteShareGroupOffsets: needs('delete group', 'read topic'),
 };
 
 export const grpcRules: RequestRules = {
@@ -156,6 +163,13 @@ export const grpcRules: RequestRules = {
   'Membership/Join': joins,
   'Membership/CommitOffsets': commits,
   'Membership/FetchOffsets': needs('describe group', 'describe topic'),
+  'Queues/Work': commits,
+  'Queues/CreateQueue': commits,
+  'Queues/DescribeQueues': { ...needs('describe group'), note: 'Topics without describe are left out.' },
+  'Queues/Redrive': commits,
+  'Schedules/PutSchedule': needs('write topic'),
+  'Schedules/DeleteSchedule': needs('write topic'),
+  'Schedules/ListSchedules': lists('read topic'),
   'Transactions/Transact: init': needs('write transactionalId'),
   'Transactions/Transact: commit offsets': needs('write transactionalId', 'read group', 'read topic'),
   'Transactions/Transact: end': needs('write transactionalId'),

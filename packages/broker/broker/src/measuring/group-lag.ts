@@ -118,7 +118,7 @@ export class GroupLagMetrics {
   async #committed(): Promise<readonly Committed[]> {
     const { groups, groupOffsets } = this.#context.services;
     const listed = await resultOf<readonly ListedGroup[]>((answer) => groups.list(caller, answer));
-    const all = listed.ok ? listed.reply : [];
+    const all = listed.ok ? listed.reply.filter(({ type }) => type !== 'share') : [];
     const found: Committed[] = [];
     let left = groupLagPartitionsMax;
     let measured = 0;

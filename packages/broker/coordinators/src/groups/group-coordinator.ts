@@ -25,6 +25,8 @@ import { downgradeIfPossible, reasonAgainstProtocol, upgrade, useClassicProtocol
 import { readGroupRecord } from './records.ts';
 import { replayRecord, resumeGroup } from './replay.ts';
 import type { GroupSettings } from './settings.ts';
+import { describeShare, handleShare } from './share/share-kind.ts';
+import type { ShareInput } from './share/share-messages.ts';
 import type { TopicsView } from './topics-view.ts';
 import { Turn } from './turn.ts';
 
@@ -124,6 +126,21 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
       case 'commitOffsets':
         this.#commit(turn, input);
         break;
+      case 'listShares': {
+        const shares = [...this.#groups.values()].flatMap(({ membership }) =>
+          membership.type === 'share' ? [describeShare(membership, turn.topics)] : [],
+        );
+        turn.replyCommitted('listShares', input.to, shares);
+        break;
+      }
+      case 'shareHeartbeat':
+      case 'loadShare':
+      case 'writeShare':
+      case 'setShareOffsets':
+      case 'deleteShareOffsets':
+      case 'describeShare':
+        this.#share(turn, input);
+        break;
       default:
         this.#handleOfGroup(turn, input);
     }
@@ -179,6 +196,10 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
       return;
     }
     const known = this.#groups.get(groupId);
+    if (known?.membership.type === 'share') {
+      turn.refuseJoin(input.to, ErrorCode.INCONSISTENT_GROUP_PROTOCOL, memberId);
+      return;
+    }
     if (known?.membership.type === 'consumer' && known.membership.size > 0) {
       joinAsClassic(turn, known.membership, input);
       // The client may have replaced the last member of the consumer protocol.
@@ -213,7 +234,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
     const group = known ?? newGroup(groupId, turn.now.wallMs);
     const { length } = turn.effects;
     if (group.membership.type === 'classic') group.membership = upgrade(turn, group.membership, input);
-    else consumerHeartbeat(turn, group.membership, input);
+    else if (group.membership.type === 'consumer') consumerHeartbeat(turn, group.membership, input);
     if (isUnstored(group)) return;
     if (known === undefined) this.#groups.set(groupId, group);
     if (memberEpoch < 0) downgradeIfPossible(turn, group);
@@ -222,11 +243,22 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
     if (turn.effects.length > length + 1 || isShorter) this.#setTimer(turn, group);
   }
 
+  #share(turn: Turn, input: ShareInput): void {
+    const known = this.#groups.get(input.groupId);
+    const before = known?.membership.type === 'share' ? known.membership : undefined;
+    const obstacle = known !== undefined ? 'otherKind' : this.#groups.isFull ? 'noMemory' : undefined;
+    const membership = handleShare(turn, before, input, obstacle);
+    if (membership === undefined) return;
+    const group = known ?? { ...newGroup(input.groupId, turn.now.wallMs), membership };
+    if (known === undefined) this.#groups.set(group.id, group);
+    if (input.kind === 'shareHeartbeat') this.#setTimer(turn, group);
+  }
+
   #handleOfGroup(
     turn: Turn,
     input: Exclude<
       GroupInput,
-      { kind: 'list' | 'topicsDeleted' | 'topicsChanged' | 'join' | 'consumerHeartbeat' | 'commitOffsets' }
+      ShareInput | { kind: 'list' | 'listShares' | 'topicsDeleted' | 'topicsChanged' | 'join' | 'consumerHeartbeat' | 'commitOffsets' }
     >,
   ) {
     const groupId = 'request' in input ? input.request.groupId : input.groupId;
@@ -356,4 +388,6 @@ function forgetTopics(
       }),
   );
   turn.append(records);
+  const { membership } = group;
+  for (const { topicId } of topics) turn.append(kindOf(membership).topicDeleted?.(membership, topicId) ?? []);
 }

@@ -47,10 +47,12 @@ export interface GroupKind<State extends Members> {
   expireMembers(turn: Turn, state: State): void;
   /** Replaces each deadline, which belongs to a timeout of `timeoutMs`. */
   extendDeadlines(turn: Turn, state: State, extended: (atMs: number, timeoutMs: number) => number): void;
-  /** Whether a client is about to become a member. The group does not expire then. */
+  /** Whether a client is about to become a member, or work waits for one. The group does not expire then. */
   awaitsMembers?(state: State): boolean;
   /** Topics of the cluster were created, deleted or extended. */
   topicsChanged?(state: State): void;
+  /** Forgets a deleted topic. Returns the records of that change. */
+  topicDeleted?(state: State, topicId: TopicId): CoordinatorRecord[];
 
   /** Heartbeat of the classic protocol. Returns whether a deadline may be earlier now. */
   heartbeat(turn: Turn, state: State, input: HeartbeatInput): boolean;

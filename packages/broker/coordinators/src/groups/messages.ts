@@ -17,6 +17,7 @@ import type {
   SyncGroupResponseInput,
 } from '@ottla/kafka-protocol';
 import type { CoordinatorRecord, RequestId } from '../machine.ts';
+import type { ShareGroupDescription, ShareInput, ShareReplies } from './share/share-messages.ts';
 
 /** JoinGroup. */
 export interface JoinInput {
@@ -126,6 +127,8 @@ export type GroupInput =
   | CommitOffsetsInput
   | FetchOffsetsInput
   | DeleteOffsetsInput
+  | ShareInput
+  | { readonly kind: 'listShares'; readonly to: RequestId }
   | { readonly kind: 'describe'; readonly to: RequestId; readonly groupId: string }
   /** Whether a member with server-side assignment may fetch offsets with this epoch. */
   | {
@@ -160,7 +163,7 @@ export interface ListedGroup {
   readonly groupId: string;
   readonly protocolType: string;
   readonly state: string;
-  readonly type: 'classic' | 'consumer';
+  readonly type: 'classic' | 'consumer' | 'share';
 }
 
 /** The response in Kafka's form, and what only Ottla's own clients are told. */
@@ -170,7 +173,7 @@ export interface ConsumerHeartbeatReply extends ConsumerGroupHeartbeatResponseIn
 }
 
 /** The reply to each kind of request. */
-export interface GroupReplies {
+export interface GroupReplies extends ShareReplies {
   readonly join: JoinGroupResponseInput;
   readonly sync: SyncGroupResponseInput;
   readonly heartbeat: ErrorCode;
@@ -187,6 +190,7 @@ export interface GroupReplies {
   /** Undefined if there is no such group with server-side assignment. */
   readonly describeConsumers: ConsumerGroupDescribeResponseDescribedGroupInput | undefined;
   readonly list: readonly ListedGroup[];
+  readonly listShares: readonly ShareGroupDescription[];
   readonly delete: ErrorCode;
 }
 

@@ -6,7 +6,7 @@
  *   classic group                                              group with server-side assignment, also for its
  *               ◀── the last one has left ───────────────────  classic members
  */
-import { ErrorCode, type TopicId } from '@ottla/base';
+import { assert, ErrorCode, type TopicId } from '@ottla/base';
 import { ProtocolError } from '@ottla/kafka-protocol';
 import { groupBytesMax } from '../limits.ts';
 import type { CoordinatorRecord } from '../machine.ts';
@@ -49,6 +49,8 @@ import { Turn } from './turn.ts';
 export function reasonAgainstProtocol(turn: Turn, group: Group | undefined, isJoining: boolean): Refusal | undefined {
   const membership = group?.membership;
   if (membership?.type === 'consumer') return undefined;
+  if (membership?.type === 'share')
+    return { error: ErrorCode.GROUP_ID_NOT_FOUND, message: `Group ${membership.id} is a share group. Use another id.` };
   const message = isJoining
     ? membership !== undefined && membership.size > 0 && reasonAgainstUpgrade(turn, membership)
     : 'No group with this id uses server-side assignment.';
@@ -73,6 +75,7 @@ function reasonAgainstUpgrade({ settings }: Turn, classic: ClassicGroup): string
  * became empty is stored again, because its offsets are retained from then on.
  */
 export function useClassicProtocol(turn: Turn, group: Group): ClassicGroup {
+  assert(group.membership.type !== 'share', 'a share group keeps its kind');
   const { membership } = group;
   if (membership.type === 'classic') return membership;
   const classic = new ClassicGroup(group.id, membership.emptySinceMs);

@@ -19,6 +19,10 @@ export interface GroupSettings {
   /** The current times of one group. Default: the two above. */
   readonly timesOf?: (groupId: string) => ConsumerTimes;
   readonly consumerMembersMax: number;
+  /** `group.share.max.size`. */
+  readonly shareMembersMax: number;
+  /** The times of a share group, from its configs. */
+  readonly shareTimesOf: (groupId: string) => ShareTimes;
   /**
    * `upgrade`: from the classic protocol to server-side assignment, when the first member of the consumer protocol joins.
    * `downgrade`: back, when the last one has left.
@@ -40,8 +44,16 @@ export const groupSettingsDefault: GroupSettings = Object.freeze({
   consumerSessionTimeoutMs: 45_000,
   consumerHeartbeatMs: 5_000,
   consumerMembersMax: 2_147_483_647,
+  shareMembersMax: 1_000,
+  shareTimesOf: () => ({ sessionTimeoutMs: 45_000, heartbeatMs: 5_000 }),
   migrationPolicy: 'bidirectional',
   offsetMetadataCharsMax: 4_096,
   offsetsRetentionMs: 604_800_000,
   offsetsCheckMs: 600_000,
 });
+
+/** The times of the members of a share group. */
+export interface ShareTimes {
+  readonly sessionTimeoutMs: number;
+  readonly heartbeatMs: number;
+}

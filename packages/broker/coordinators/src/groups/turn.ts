@@ -1,7 +1,7 @@
 import type { ErrorCode } from '@ottla/base';
 import type { CoordinatorEffect, CoordinatorRecord, Moment, RequestId } from '../machine.ts';
 import type { GroupReplies, GroupReply } from './messages.ts';
-import type { ConsumerTimes, GroupSettings } from './settings.ts';
+import type { ConsumerTimes, GroupSettings, ShareTimes } from './settings.ts';
 import type { TopicsView } from './topics-view.ts';
 
 /** The surroundings of a step. */
@@ -40,6 +40,10 @@ export class Turn {
   /** The session timeout and the heartbeat interval of a group with server-side assignment. */
   timesOf(groupId: string): ConsumerTimes {
     return this.settings.timesOf?.(groupId) ?? this.settings;
+  }
+
+  shareTimesOf(groupId: string): ShareTimes {
+    return this.settings.shareTimesOf(groupId);
   }
 
   append(records: readonly CoordinatorRecord[]): void {

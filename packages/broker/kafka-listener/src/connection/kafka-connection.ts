@@ -46,6 +46,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   /** When the last bytes arrived. The difference to the start of a request is its waiting time. */
   #chunkMs = 0;
   #closed = false;
+  #closeTasks: Set<() => void> | undefined;
   /** The broker has closed its write side, and further input is dropped. */
   #isEnded = false;
   #closeReason: CloseReason | undefined;
@@ -138,7 +139,16 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
     this.login.closed();
     this.#dropFrame();
     this.#parts.admission.requestMemory.give(this.#answers.abandon());
+    for (const task of this.#closeTasks ?? []) task();
     this.#parts.gone(this, this.#closeReason, this.#closeDetail ?? error?.message);
+  }
+
+  /** Returns the function that removes the task. */
+  whenClosed(task: () => void): () => void {
+    if (this.#closed) this.#parts.timers.soon(task);
+    this.#closeTasks ??= new Set();
+    this.#closeTasks.add(task);
+    return () => void this.#closeTasks?.delete(task);
   }
 
   /** Closes the connection immediately. */

@@ -1,6 +1,6 @@
 /**
- * FindCoordinator (10), versions 0 to 6. Groups and transactional ids have coordinators. For share groups the error is
- * UNSUPPORTED_VERSION, because clients do not retry that error.
+ * FindCoordinator (10), versions 0 to 6. Groups and transactional ids have coordinators. The state of a share group
+ * is at the coordinator of the group, so the key type that Kafka's brokers use for it is refused.
  */
 import { ErrorCode } from '@ottla/base';
 import {
@@ -47,8 +47,7 @@ async function findCoordinators(
 
 async function findOne(call: KafkaCall, keyType: number, key: string) {
   if (keyType !== groupType && keyType !== transactionType) {
-    call.listener.missingFeatures.requested('share groups', call.caller);
-    const message = 'This broker coordinates consumer groups and transactions, not share groups.';
+    const message = 'This broker coordinates groups and transactions. Share groups have the key type of groups.';
     return unknown(key, ErrorCode.UNSUPPORTED_VERSION, message);
   }
   const { groups, transactions } = call.listener.services;

@@ -1,10 +1,10 @@
-import type { BufferRef, NamedListener, NetworkAddress, SecurityProtocol, TlsServer } from '@ottla/base';
+import type { BufferRef, NamedListener, NetworkAddress, SecurityProtocol, Timers, TlsServer } from '@ottla/base';
 import type { Reader, Writer } from '@ottla/kafka-protocol';
 import type { Caller } from '@ottla/login';
 import type { BrokerServices } from '@ottla/services';
 import type { ConnectionLogin } from '../connection/connection-login.ts';
-import type { MissingFeatures } from '../missing-features.ts';
 import type { FetchSessions } from '../sessions/fetch-sessions.ts';
+import type { SessionConnection, ShareSessions } from '../sessions/share-sessions.ts';
 
 /** What clients of one Kafka listener see. */
 export interface KafkaListenerAddress {
@@ -30,7 +30,8 @@ export interface KafkaListenerParts extends KafkaListenerAddress {
   readonly nextTurn: () => Promise<void>;
   /** The advertised versions, for ApiVersions. */
   readonly served: () => readonly ServedApi[];
-  readonly missingFeatures: MissingFeatures;
+  readonly shareSessions: ShareSessions;
+  readonly after: Timers['after'];
   /** Runs a task after other work had its turn. */
   readonly soon: (task: () => void) => void;
 }
@@ -47,6 +48,7 @@ export interface KafkaCall {
   readonly caller: Caller;
   /** The login of the client's connection. */
   readonly login: Pick<ConnectionLogin, 'mechanisms' | 'handshake' | 'authenticate'>;
+  readonly connection: SessionConnection;
   readonly version: number;
   /** The local address of the client's connection. */
   readonly local: NetworkAddress;

@@ -15,6 +15,8 @@ export class LogMarks implements StoredMarks {
   #removedTombstonesEnd = 0;
   #appendedEmptyEnd = 0;
   #possiblyCommittedEnd = 0;
+  /** See `PartitionLog.noteFinished`. */
+  finishedEnd = 0;
 
   /**
    * From this offset on, each header contains the latest timestamp of its records. Before it, a header may contain the

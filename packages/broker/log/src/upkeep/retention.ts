@@ -47,6 +47,7 @@ export function isRetentionDue(core: LogCore, nowMs: number): boolean {
 }
 
 function isDeletable(core: LogCore, segment: Segment): boolean {
+  if (core.settings.keepsUnfinished === true && segment.endOffset > core.marks.finishedEnd) return false;
   return segment.sizeBytes > 0 && segment.endOffset <= Math.min(core.offsets.highWatermark, core.offsets.durableEnd);
 }
 

@@ -25,6 +25,7 @@ import {
 } from '@ottla/metadata-core';
 import { isBrokerOwner, type Submitted } from '@ottla/partitions';
 import { requestIdUserCharsMax } from '../limits.ts';
+import { schedulesPrefix } from '../schedules/stored-schedule.ts';
 import {
   type CoordinationCommand,
   electionResource,
@@ -230,7 +231,10 @@ export class CoordinationService {
 
   #brokersRefusal(command: CoordinationCommand): ProtocolOutcome | undefined {
     if (command.kind === 'openSession') return isBrokerOwner(command.owner) ? reservedOwner : undefined;
-    if (command.kind === 'transact') return undefined;
+    if (command.kind === 'transact') {
+      const writes = [...command.operations, ...command.otherwise].filter(({ kind }) => kind !== 'get');
+      return writes.some(({ path }) => path.startsWith(schedulesPrefix)) ? reservedKey : undefined;
+    }
     return sessionsOf(command).some((session) => this.#isBrokers(session)) ? brokersSession : undefined;
   }
 
@@ -280,6 +284,11 @@ const brokersSession: ProtocolOutcome = {
 const reservedOwner: ProtocolOutcome = {
   code: ErrorCode.INVALID_REQUEST,
   message: 'owner names that begin with "broker " are reserved for brokers; choose another name',
+};
+
+const reservedKey: ProtocolOutcome = {
+  code: ErrorCode.INVALID_REQUEST,
+  message: `keys below ${schedulesPrefix} are schedules; change them with "ottla schedule", or choose another path`,
 };
 
 const noLeader: ProtocolOutcome = {

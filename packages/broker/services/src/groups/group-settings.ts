@@ -6,7 +6,7 @@ import {
   settingValue,
 } from '@ottla/base';
 import { type GroupSettings, groupSettingsDefault, type MigrationPolicy } from '@ottla/coordinators';
-import { groupConfigs } from '@ottla/metadata-core';
+import { groupConfigs, shareNodeConfigs } from '@ottla/metadata-core';
 import type { InternalTopicSettings } from '../coordinators/internal-topic.ts';
 
 /** The settings of consumer groups and their committed offsets, with Kafka's names. */
@@ -69,6 +69,24 @@ const consumerMembersMax: NumberSetting = {
   min: 1,
   applies: 'restart',
 };
+const shareMembersMax: NumberSetting = {
+  kind: 'int',
+  name: 'group.share.max.size',
+  documentation: 'The maximum number of members of a share group.',
+  default: groupSettingsDefault.shareMembersMax,
+  min: 1,
+  max: 10_000,
+  boundReason: 'each heartbeat examines all members',
+  applies: 'restart',
+};
+const shareDefaults = Object.values(shareNodeConfigs).map(
+  (config): NumberSetting => ({
+    ...config,
+    name: `group.${config.name}`,
+    documentation: `${config.documentation} The default of the group config ${config.name}.`,
+    applies: 'restart',
+  }),
+);
 const migrationPolicy: EnumSetting<MigrationPolicy> = {
   kind: 'enum',
   name: 'group.consumer.migration.policy',
@@ -137,6 +155,8 @@ export const groupSettingDeclarations: readonly SettingDeclaration[] = Object.fr
   ...Object.values(groupConfigs).flatMap(({ min, max }) => [min, max]),
   consumerMembersMax,
   migrationPolicy,
+  shareMembersMax,
+  ...shareDefaults,
   offsetMetadataCharsMax,
   retentionMinutes,
   retentionCheckMs,
@@ -154,6 +174,8 @@ export function groupSettings(resolved: ResolvedSettings): GroupSettings {
     consumerSessionTimeoutMs: settingValue(resolved, consumerSessionTimeoutMs),
     consumerHeartbeatMs: settingValue(resolved, consumerHeartbeatMs),
     consumerMembersMax: settingValue(resolved, consumerMembersMax),
+    shareMembersMax: settingValue(resolved, shareMembersMax),
+    shareTimesOf: groupSettingsDefault.shareTimesOf,
     migrationPolicy: settingValue(resolved, migrationPolicy),
     offsetMetadataCharsMax: settingValue(resolved, offsetMetadataCharsMax),
     offsetsRetentionMs: settingValue(resolved, retentionMinutes) * 60_000,

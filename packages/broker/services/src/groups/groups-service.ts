@@ -52,6 +52,7 @@ import type {
   GroupRequestKind,
   GroupResult,
 } from './groups-types.ts';
+import { shareRulesOf } from './share-rules.ts';
 
 /** The collaborators of the service. */
 export interface GroupsContext extends Omit<CoordinatorContext<GroupInput, GroupReply>, 'create' | 'loads'> {
@@ -85,6 +86,12 @@ const operations: Readonly<Record<GroupRequestKind, Operation>> = {
   describeConsumers: 'describe',
   checkMember: 'describe',
   delete: 'delete',
+  shareHeartbeat: 'read',
+  describeShare: 'describe',
+  loadShare: 'read',
+  writeShare: 'read',
+  setShareOffsets: 'read',
+  deleteShareOffsets: 'delete',
 };
 
 /** Old clients commit offsets without a group id, so the group with an empty id can be read and deleted. */
@@ -103,7 +110,7 @@ export class GroupsService implements HostedCoordinator {
     const newId = (): string => randomUuid(context.randomness);
     this.#memory = { bytesMax: (context.heapBytesMax ?? Infinity) * groupHeapShare, usedBytes: 0 };
     this.#problems = new ThrottledLog(context.logger, context.clock);
-    const settings: GroupSettings = { ...context.groupSettings, timesOf: (groupId) => this.timesOf(groupId) };
+    const settings: GroupSettings = { ...context.groupSettings, timesOf: (groupId) => this.timesOf(groupId), shareTimesOf: (groupId) => shareRulesOf(context, groupId) };
     const create = (): GroupCoordinator =>
       new GroupCoordinator(settings, newId, topicsView(context.metadata), this.#memory);
     this.#runtime = new CoordinatorRuntime({ ...context, create, loads: new LoadQueue(), topic: offsetsTopicName });
@@ -178,7 +185,7 @@ export class GroupsService implements HostedCoordinator {
       failed: (code) => answer({ ok: false, error: code }),
     };
     // Some clients give up after a few errors at the start. Later requests must not hold back the responses behind them.
-    return kind === 'join'
+    return kind === 'join' || kind === 'loadShare'
       ? this.#runtime.askLoaded(partition, input, receiver)
       : this.#runtime.ask(partition, input, receiver);
   }
@@ -253,6 +260,21 @@ export class GroupsService implements HostedCoordinator {
     }
     const [error] = errors;
     answer(error === undefined ? { ok: true, reply: groups } : { ok: false, error });
+  }
+
+  /** The leaders of the partitions of `__consumer_offsets`; none before the first group. */
+  get coordinators(): readonly BrokerId[] {
+    return this.#topic.partitions.map(({ leader }) => leader);
+  }
+
+  /** All share groups of one coordinator on this node, for the brokers themselves. */
+  listShares(partition: number): Promise<GroupResult<GroupReplies['listShares']>> {
+    return new Promise((resolve) => {
+      this.#runtime.askLoaded(partition, (to) => ({ kind: 'listShares', to }), {
+        replied: (reply) => resolve({ ok: true, reply: reply as GroupReplies['listShares'] }),
+        failed: (error) => resolve({ ok: false, error }),
+      });
+    });
   }
 
   /** The times of a group's members with server-side assignment: from its configs, or from the settings of this node. */

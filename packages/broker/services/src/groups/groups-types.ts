@@ -7,7 +7,7 @@ export type GroupResult<Reply> =
   { readonly ok: true; readonly reply: Reply } | { readonly ok: false; readonly error: ErrorCode };
 
 /** A request of a client about one group. */
-export type GroupRequestKind = Exclude<keyof GroupReplies, 'list'>;
+export type GroupRequestKind = Exclude<keyof GroupReplies, 'list' | 'listShares'>;
 
 /** The content of a request. */
 export type GroupRequest<Kind extends GroupRequestKind> = Omit<Extract<GroupInput, { kind: Kind }>, 'kind' | 'to'>;

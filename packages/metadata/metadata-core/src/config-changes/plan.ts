@@ -13,6 +13,7 @@ import {
 import { configConflict, configValueProblem, declarationsFor } from '../configs/check-config.ts';
 import { groupConfigConflict, groupNameProblem } from '../configs/check-group-config.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
+import { shareConfigProblem } from '../configs/share-configs.ts';
 import { levelProblem } from '../features/levels.ts';
 import { HeapBudget } from '../heap-budget.ts';
 import { configOf, type MetadataImage } from '../image.ts';
@@ -101,7 +102,7 @@ function planResources<Item extends NamedResource>(
     if (!named.ok) return { type, name, outcome: named.outcome };
     const worked = work.apply(named.resource, item);
     const conflict = worked.ok
-      ? (configConflict(named.resource.type, worked.values) ?? schemaConfigProblem(image, worked.values))
+      ? (configConflict(named.resource.type, worked.values) ?? schemaConfigProblem(image, worked.values) ?? shareConfigProblem(image, worked.values))
       : worked.outcome;
     const isGroup = worked.ok && type === ConfigResourceType.group;
     const problem =

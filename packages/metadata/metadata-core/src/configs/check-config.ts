@@ -29,7 +29,6 @@ export function declarationsFor(type: ConfigResourceType): ReadonlyMap<string, S
 /** The text to append to a message about a config that this type of resource does not have. */
 export function unknownConfigAdvice(type: ConfigResourceType, name: string): string {
   const known = [...declarationsFor(type).keys()];
-  if (type === ConfigResourceType.group) return `Groups have only ${known.join(' and ')} in Ottla.`;
   return (type === ConfigResourceType.broker ? settingAdvice : spellingAdvice)(name, known);
 }
 

@@ -4,6 +4,7 @@ import { groupNameCharsMax } from '../limits.ts';
 import type { ResourceConfig } from '../state/config-resource.ts';
 import { effectiveGroupConfig, type NodeDefaults } from './effective-config.ts';
 import { type GroupConfig, groupConfigs } from './group-configs.ts';
+import { shareConfigs } from './share-configs.ts';
 
 /** The reason why no group can have this name. As in Kafka, the group need not exist. */
 export function groupNameProblem(name: string): ProtocolOutcome | undefined {
@@ -23,7 +24,16 @@ export function groupConfigConflict(values: ResourceConfig, node: NodeDefaults):
     (heartbeatMs < sessionMs
       ? undefined
       : `${heartbeat.declaration.name} is ${heartbeatMs}; it must be below ${session.declaration.name}, which is ${sessionMs}.`);
-  return problem === undefined ? undefined : outcome(ErrorCode.INVALID_CONFIG, problem);
+  const sentence = problem ?? shareTimesProblem(values, node);
+  return sentence === undefined ? undefined : outcome(ErrorCode.INVALID_CONFIG, sentence);
+}
+
+function shareTimesProblem(values: ResourceConfig, node: NodeDefaults): string | undefined {
+  const { sessionTimeoutMs: session, heartbeatMs: heartbeat } = shareConfigs;
+  const sessionMs = Number(effectiveGroupConfig(values, node, session).value);
+  const heartbeatMs = Number(effectiveGroupConfig(values, node, heartbeat).value);
+  if (heartbeatMs < sessionMs) return undefined;
+  return `${heartbeat.name} is ${heartbeatMs}; it must be below ${session.name}, which is ${sessionMs}.`;
 }
 
 function msOf({ declaration }: GroupConfig, values: ResourceConfig, node: NodeDefaults): number {

@@ -1,5 +1,6 @@
 /** The configs of consumer groups, and the settings of a node that bound them. Names and defaults are Kafka's. */
 import type { NumberSetting, SettingDeclaration } from '@ottla/base';
+import { shareConfigs } from './share-configs.ts';
 
 /** A config of a group. Without a value, the setting of the node applies whose name is `group.` and this name. */
 export interface GroupConfig {
@@ -50,5 +51,7 @@ export const groupConfigs: Readonly<Record<'sessionTimeoutMs' | 'heartbeatMs', G
 
 /** The declarations by the names of the configs. */
 export const groupConfigsByName: ReadonlyMap<string, SettingDeclaration> = new Map(
-  Object.values(groupConfigs).map(({ declaration }) => [declaration.name, declaration]),
+  [...Object.values(groupConfigs).map(({ declaration }) => declaration), ...Object.values(shareConfigs)].map(
+    (declaration) => [declaration.name, declaration],
+  ),
 );

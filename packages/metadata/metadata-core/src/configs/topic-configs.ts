@@ -9,6 +9,7 @@ import {
 } from '@ottla/base';
 import { inertTopicConfigs } from './inert-topic-configs.ts';
 import { schemaConfigs } from './schema-configs.ts';
+import { queueTopicConfigs } from './share-configs.ts';
 import { throttledReplicas } from './throttle-configs.ts';
 
 const dayMs = 86_400_000;
@@ -86,6 +87,7 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
     'Bytes of log between two entries of an index.',
   ]),
   ...schemaConfigs,
+  ...queueTopicConfigs,
   maxCompactionLagMs: whole('long', 'max.compaction.lag.ms', longUnbounded, { min: 1 }, [
     'The maximum time before a record of a compacted topic is compacted.',
   ]),

@@ -14,6 +14,7 @@ import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { configConflict, configValueProblem } from '../configs/check-config.ts';
 import { brokerConfigValue } from '../configs/effective-config.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
+import { shareConfigProblem } from '../configs/share-configs.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax } from '../limits.ts';
 import { type Assigned, assignByHand, assignByPlacement } from '../partitions/assign.ts';
@@ -82,7 +83,7 @@ function itemProblem(topic: NewTopic, index: number, repeated: ReadonlySet<strin
 
 function planTopic(image: MetadataImage, topic: NewTopic, context: PlanContext): Assigned {
   const problem =
-    nameTaken(image, topic.name) ?? configsProblem(topic.configs) ?? schemaConfigProblem(image, topic.configs);
+    nameTaken(image, topic.name) ?? configsProblem(topic.configs) ?? schemaConfigProblem(image, topic.configs) ?? shareConfigProblem(image, topic.configs);
   if (problem !== undefined) return { ok: false, outcome: problem };
   return topic.assignments.length > 0 ? byHand(image, topic) : byPlacement(image, topic, context);
 }

@@ -1,0 +1,44 @@
+/** The services `Queues` and `Schedules`. */
+import { ErrorCode, type RpcRegistration, randomUuid, serve } from '@ottla/base';
+import type { Submitted } from '@ottla/partitions';
+import { queuesService, schedulesService } from '@ottla/rpc';
+import type { GrpcListenerParts } from '../listener-parts.ts';
+import { failureOf } from '../proto-values.ts';
+import { unary } from '../unary-call.ts';
+import { workStream } from './work-stream.ts';
+
+export function queueRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
+  return [
+    serve(queuesService.work, workStream(parts)),
+    unary(parts, queuesService.createQueue, async ({ services, platform }, caller, request) => {
+      // A member that joins makes the group read the topic.
+      const worker = { ...request, memberId: randomUuid(platform.randomness) };
+      const { code, message } = await services.queues.groups.report(caller, worker, false);
+      if (code !== ErrorCode.NONE) throw failureOf(code, message);
+      await services.queues.groups.report(caller, worker, true);
+      return {};
+    }),
+    unary(parts, queuesService.describeQueues, async ({ services }, caller, { groupId }) => ({
+      queues: await replyOf(services.queues.groups.queues(caller, groupId)),
+    })),
+    unary(parts, queuesService.redrive, async ({ services }, caller, request) => ({
+      records: await replyOf(services.queues.groups.redrive(caller, request)),
+    })),
+    unary(parts, schedulesService.putSchedule, async ({ services }, caller, { schedule }) => {
+      if (schedule === undefined) throw failureOf(ErrorCode.INVALID_REQUEST, 'The request has no schedule.');
+      return { nextRunMs: await replyOf(services.schedules.put(caller, schedule)) };
+    }),
+    unary(parts, schedulesService.deleteSchedule, async ({ services }, caller, { topic, name }) => ({
+      existed: await replyOf(services.schedules.delete(caller, topic, name)),
+    })),
+    unary(parts, schedulesService.listSchedules, async ({ services }, caller, { topic }) => ({
+      schedules: await replyOf(services.schedules.list(caller, topic)),
+    })),
+  ];
+}
+
+async function replyOf<Reply>(submitting: Promise<Submitted<Reply>>): Promise<Reply> {
+  const result = await submitting;
+  if (!result.ok) throw failureOf(result.outcome.code, result.outcome.message);
+  return result.reply;
+}

@@ -1,0 +1,248 @@
+/**
+ * `Queues.Work`: delivers records while the worker has credit, and confirms its outcomes. The node sends the worker's
+ * heartbeats to the coordinator.
+ */
+import {
+  describeError,
+  ErrorCode,
+  outcome,
+  type ProtocolOutcome,
+  type RpcServerHandler,
+  type RpcStream,
+  type RpcStreamHandler,
+  releaseAll,
+  type Timer,
+  type TopicId,
+} from '@ottla/base';
+import type { Caller } from '@ottla/login';
+import { ConfigResourceType, configOf, topicByName } from '@ottla/metadata-core';
+import { queuesService, type WorkOutcome, type WorkRequest, type WorkResponse, type WorkStart } from '@ottla/rpc';
+import type { QueueSession, SessionPartition, Taken, Verdict } from '@ottla/services';
+import { joined } from '../bytes.ts';
+import { giveUpCall } from '../guarded.ts';
+import { workOutcomesMax, workRetryMs } from '../limits.ts';
+import { callerOf, type GrpcListenerParts } from '../listener-parts.ts';
+import { failureOf } from '../proto-values.ts';
+import { costOfFetched, costOfRequest, fetchableBytes } from '../quota-costs.ts';
+import { ReadingGate } from '../reading-gate.ts';
+
+/** By the numbers of `WorkVerdict`. */
+const verdicts: readonly (Verdict | undefined)[] = [undefined, 'accept', 'retry', 'reject', 'renew', 'putBack', 'gap', 'release'];
+const encoder = new TextEncoder();
+
+export function workStream(parts: GrpcListenerParts): RpcServerHandler<WorkRequest, WorkResponse> {
+  return (stream, info) => new WorkCall(parts, stream, callerOf(parts, info));
+}
+
+interface Started extends WorkStart {
+  readonly topicId: TopicId;
+  readonly session: QueueSession;
+  readonly unfollow: () => void;
+}
+
+class WorkCall implements RpcStreamHandler<WorkRequest> {
+  readonly #parts: GrpcListenerParts;
+  readonly #stream: RpcStream<WorkResponse>;
+  readonly #caller: Caller;
+  readonly #gate: ReadingGate;
+  #started: Started | undefined;
+  #partitions: readonly SessionPartition[] = [];
+  /** The leaders of the topic, as text. */
+  #leaders: string | undefined;
+  #recordsMax = 0;
+  #sent = 0;
+  /** Resolves when the confirmations so far are sent. */
+  #confirmed: Promise<void> = Promise.resolve();
+  #heartbeat: Timer | undefined;
+  #isMember = false;
+  /** A delivery is on its way, or the stream pauses after an error or because of a quota. */
+  #isTaking = false;
+  #isOver = false;
+
+  constructor(parts: GrpcListenerParts, stream: RpcStream<WorkResponse>, caller: Caller) {
+    this.#parts = parts;
+    this.#stream = stream;
+    this.#caller = caller;
+    this.#gate = new ReadingGate(stream, parts);
+  }
+
+  message({ start, recordsMax, outcomes }: WorkRequest): void {
+    if (this.#isOver) return;
+    const problem = this.#started === undefined ? this.#start(start) : undefined;
+    if (problem !== undefined || outcomes.length > workOutcomesMax) {
+      this.#abort(problem ?? outcome(ErrorCode.INVALID_REQUEST, `A message has at most ${workOutcomesMax} outcomes.`));
+      return;
+    }
+    this.#gate.throttle(costOfRequest(this.#parts, this.#caller));
+    this.#recordsMax = recordsMax;
+    if (outcomes.length > 0) this.#confirm(outcomes);
+    this.#take();
+  }
+
+  drained(): void {
+    this.#gate.drained();
+    this.#take();
+  }
+
+  ended(): void {
+    const left = this.#end('closed');
+    this.#run(Promise.all([this.#confirmed, left]).then(() => this.#stream.end()));
+  }
+
+  /** The worker continues with its records at the next leader, so they are not released. */
+  closing(): void {
+    void this.#end('kept');
+    const failure = failureOf(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'The node is stopping.');
+    this.#run(this.#confirmed.then(() => this.#stream.abort(failure)));
+  }
+
+  failed(): void {
+    void this.#end('lost');
+  }
+
+  #start(start: WorkStart | undefined): ProtocolOutcome | undefined {
+    if (start === undefined) return outcome(ErrorCode.INVALID_REQUEST, 'The first message must have `start`.');
+    const { groupId, topic: name, requiredConfigs } = start;
+    const { services, metadata } = this.#parts;
+    const check = (): ProtocolOutcome | undefined => services.queues.groups.refusal(this.#caller, groupId, 'read', [name]);
+    const refusal = check();
+    if (refusal !== undefined) return refusal;
+    const topic = topicByName(metadata.image(), name);
+    if (topic === undefined) return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}.`);
+    const configs = configOf(metadata.image(), { type: ConfigResourceType.group, name: groupId });
+    const missing = requiredConfigs.find((config) => !configs.has(config));
+    if (missing !== undefined) return outcome(ErrorCode.COORDINATOR_NOT_AVAILABLE, `Group ${groupId} has no value for ${missing} yet.`);
+    this.#caller.openCall?.keepWhile('queue', check);
+    const session = services.queues.openSession(groupId);
+    session.changed = () => this.#take();
+    this.#started = { ...start, topicId: topic.id, session, unfollow: services.queues.onChange(() => this.#followLeaders()) };
+    this.#followLeaders();
+    this.#run(this.#beat(this.#started));
+    return undefined;
+  }
+
+  #followLeaders(): void {
+    if (this.#started === undefined || this.#isOver) return;
+    const { topicId, topic: name } = this.#started;
+    const { metadata } = this.#parts;
+    const leaders = metadata.image().topics.get(topicId)?.partitions.map(({ leader }) => leader);
+    if (leaders === undefined) {
+      this.#abort(outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${name} was deleted.`));
+      return;
+    }
+    const { nodeId } = metadata.quorum.local();
+    this.#partitions = leaders.flatMap((leader, partition) => (leader === nodeId ? [{ topicId, partition }] : []));
+    if (this.#leaders !== undefined && this.#leaders !== leaders.join()) this.#write({ leadersChanged: true });
+    this.#leaders = leaders.join();
+    this.#take();
+  }
+
+  /** Records are delivered from the first success on. Later failures only make the group's list of members incomplete. */
+  async #beat(started: Started): Promise<void> {
+    const { services, platform } = this.#parts;
+    const result = await services.queues.groups.report(this.#caller, started, false);
+    if (this.#isOver) return;
+    const isGood = result.code === ErrorCode.NONE;
+    if (!isGood && !describeError(result.code).retriable) return this.#abort(result);
+    if (isGood && !this.#isMember) {
+      this.#isMember = true;
+      this.#write({});
+      this.#take();
+    }
+    const waitMs = isGood ? services.queues.rulesOf(started.groupId).heartbeatMs : workRetryMs;
+    this.#heartbeat = platform.timers.after(waitMs, () => this.#run(this.#beat(started)));
+  }
+
+  #confirm(outcomes: readonly WorkOutcome[]): void {
+    const { session, topicId } = this.#started as Started;
+    const codes = outcomes.map(async ({ partition, startOffset, endOffset, attempt, verdict: number, reason }) => {
+      const verdict = verdicts[number];
+      if (verdict === undefined || startOffset >= endOffset) return ErrorCode.INVALID_REQUEST;
+      const one = { startOffset, endOffset, verdict, deliveries: attempt, reason: reason === '' ? undefined : encoder.encode(reason) };
+      return (await session.acknowledge(this.#caller, { topicId, partition }, [one])).error;
+    });
+    this.#gate.entered(0);
+    this.#confirmed = Promise.all([Promise.all(codes), this.#confirmed]).then(([all]) => {
+      this.#gate.answered(0, this.#write({ confirmation: { codes: all } }));
+    });
+    this.#run(this.#confirmed);
+  }
+
+  #take(): void {
+    const recordsMax = this.#recordsMax - this.#sent;
+    if (this.#isTaking || this.#isOver || !this.#isMember || recordsMax <= 0 || !this.#gate.isWritable) return;
+    const { session } = this.#started as Started;
+    let pauseMs = costOfFetched(this.#parts, this.#caller, 0);
+    const mayGive = (bytes: number): boolean => {
+      pauseMs = costOfFetched(this.#parts, this.#caller, bytes);
+      return pauseMs === 0;
+    };
+    const request = { partitions: this.#partitions, recordsMax, bytesMax: fetchableBytes(this.#parts, this.#caller), mayGive };
+    const taking = pauseMs > 0 ? Promise.resolve(undefined) : session.take(this.#caller, request);
+    if (taking === undefined) return;
+    this.#isTaking = true;
+    const again = (): void => {
+      this.#isTaking = false;
+      this.#take();
+    };
+    this.#run(
+      taking.then((taken) => {
+        if (taken !== undefined && this.#deliver(session, taken)) again();
+        else this.#parts.platform.timers.after(pauseMs || workRetryMs, again);
+      }),
+    );
+  }
+
+  /** Whether there were records. Partitions with errors are tried again, or have moved to another node. */
+  #deliver(session: QueueSession, taken: Taken): boolean {
+    const found = taken.deliveries.filter(({ ranges }) => ranges.length > 0);
+    if (this.#isOver || found.length === 0) {
+      session.putBack(taken);
+      return false;
+    }
+    const bufferRefs = [...taken.bufferRefs];
+    const deliveries = found.map(({ partition, batches, ranges }) => {
+      const { bytes, bufferRef } = joined(this.#parts.platform.buffers, batches, batches.reduce((sum, { length }) => sum + length, 0));
+      if (bufferRef !== undefined) bufferRefs.push(bufferRef);
+      for (const { startOffset, endOffset } of ranges) this.#sent += endOffset - startOffset;
+      return { partition, batches: bytes, ranges: ranges.map(({ deliveries: attempt, ...range }) => ({ ...range, attempt })) };
+    });
+    this.#parts.metrics.sent(taken.bytes);
+    this.#write({ deliveries }, () => {
+      releaseAll(bufferRefs);
+      this.#parts.admission.responseMemory.give(taken.bytes);
+    });
+    return true;
+  }
+
+  #write(response: Partial<WorkResponse>, released?: () => void): boolean {
+    const { lockMs, deliveriesMax } = this.#parts.services.queues.rulesOf(this.#started?.groupId ?? '');
+    const isWritable = this.#stream.write({ lockMs, attemptsMax: deliveriesMax, deliveries: [], leadersChanged: false, ...response }, released);
+    this.#gate.wrote(isWritable);
+    return isWritable;
+  }
+
+  #abort({ code, message }: ProtocolOutcome): void {
+    void this.#end('lost');
+    this.#stream.abort(failureOf(code, message));
+  }
+
+  /** Resolves when the member has left. A worker that has not ended its stream itself may have others, so it stays. */
+  #end(how: 'closed' | 'lost' | 'kept'): Promise<unknown> | undefined {
+    if (this.#isOver) return undefined;
+    this.#isOver = true;
+    this.#gate.close();
+    this.#heartbeat?.cancel();
+    const started = this.#started;
+    started?.unfollow();
+    started?.session.close(how);
+    return started !== undefined && how === 'closed' ? this.#parts.services.queues.groups.report(this.#caller, started, true) : undefined;
+  }
+
+  #run(work: Promise<unknown>): void {
+    work.catch((thrown: unknown) => {
+      void this.#end('lost');
+      giveUpCall(this.#parts.platform.logger, { path: queuesService.work.path, stream: this.#stream }, thrown);
+    });
+  }
+}

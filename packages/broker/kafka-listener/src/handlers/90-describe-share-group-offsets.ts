@@ -1,0 +1,50 @@
+/** DescribeShareGroupOffsets (90), versions 0 and 1: the first unfinished record of each partition, and the number of unfinished ones. */
+import { ErrorCode, noTopicId } from '@ottla/base';
+import {
+  ApiKey,
+  decodeDescribeShareGroupOffsetsRequest,
+  encodeDescribeShareGroupOffsetsResponse,
+  type DescribeShareGroupOffsetsRequest,
+  type DescribeShareGroupOffsetsResponseInput,
+} from '@ottla/kafka-protocol';
+import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
+import { byTopic, sentenceOrNull } from './share-requests.ts';
+
+const handler: ApiHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponseInput> = {
+  key: ApiKey.DescribeShareGroupOffsets,
+  minVersion: 0,
+  maxVersion: 1,
+  decode: decodeDescribeShareGroupOffsetsRequest,
+  encode: encodeDescribeShareGroupOffsetsResponse,
+  handle: (call, request, answer) => answerLater(call, serve(call, request), answer),
+};
+
+/** DescribeShareGroupOffsets. */
+export const describeShareGroupOffsetsHandler: AnyApiHandler = sealed(handler);
+
+async function serve(call: KafkaCall, request: DescribeShareGroupOffsetsRequest): Promise<DescribeShareGroupOffsetsResponseInput> {
+  const groups = [];
+  // One group after the other, because each can ask all brokers.
+  for (const { groupId, topics } of request.groups) {
+    const wanted = topics?.flatMap(({ topicName: topic, partitions }) => partitions.map((partition) => ({ topic, partition })));
+    const result = await call.listener.services.queues.groups.offsets(call.caller, groupId, wanted);
+    groups.push({
+      groupId,
+      errorCode: result.ok ? ErrorCode.NONE : result.outcome.code,
+      errorMessage: result.ok ? null : result.outcome.message,
+      topics: byTopic(result.ok ? result.reply : [], ({ topic }) => topic).map(([topicName, offsets]) => ({
+        topicName,
+        topicId: offsets[0]?.topicId ?? noTopicId,
+        partitions: offsets.map(({ partition, startOffset, leaderEpoch, lag, error }) => ({
+          partitionIndex: partition,
+          startOffset,
+          leaderEpoch,
+          lag,
+          errorCode: error,
+          errorMessage: sentenceOrNull(error),
+        })),
+      })),
+    });
+  }
+  return { throttleTimeMs: 0, groups };
+}

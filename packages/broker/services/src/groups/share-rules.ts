@@ -1,0 +1,64 @@
+import type { SettingDeclaration, SettingValueOf } from '@ottla/base';
+import type { ShareTimes } from '@ottla/coordinators';
+import {
+  ConfigResourceType,
+  shareConfigs as configs,
+  configOf,
+  effectiveGroupConfig,
+  type MetadataAccess,
+  type NodeDefaults,
+  shareStartOf,
+} from '@ottla/metadata-core';
+import type { IsolationLevel } from '@ottla/partitions';
+import type { QueueRules } from '@ottla/queue-core';
+
+/** The configs of a share group in effect. */
+export interface ShareRules extends QueueRules, ShareTimes {
+  /** A number: so many milliseconds ago. */
+  readonly start: 'earliest' | 'latest' | number;
+  readonly isolation: IsolationLevel;
+  readonly allowsRenewal: boolean;
+  /** Empty: none. */
+  readonly deadLetterTopic: string;
+  readonly copiesDeadRecords: boolean;
+}
+
+/** By the defaults of a node and the own values of a group, which the metadata replaces with each change. */
+const resolved = new WeakMap<NodeDefaults, WeakMap<object, ShareRules>>();
+
+export function shareRulesOf(
+  { metadata, defaults }: { readonly metadata: MetadataAccess; readonly defaults: NodeDefaults },
+  groupId: string,
+): ShareRules {
+  const own = configOf(metadata.image(), { type: ConfigResourceType.group, name: groupId });
+  const known = resolved.get(defaults) ?? new WeakMap<object, ShareRules>();
+  const rules = known.get(own) ?? resolve((declaration) => effectiveGroupConfig(own, defaults, declaration).value);
+  resolved.set(defaults, known.set(own, rules));
+  return rules;
+}
+
+function resolve(value: <Declaration extends SettingDeclaration>(of: Declaration) => SettingValueOf<Declaration>): ShareRules {
+  return {
+    sessionTimeoutMs: value(configs.sessionTimeoutMs),
+    heartbeatMs: value(configs.heartbeatMs),
+    lockMs: value(configs.lockMs),
+    deliveriesMax: value(configs.deliveriesMax),
+    locksMax: value(configs.locksMax),
+    backoff: {
+      type: value(configs.backoffType),
+      firstMs: value(configs.backoffMs),
+      maxMs: value(configs.backoffMsMax),
+      jitter: value(configs.jitterPercent) / 100,
+    },
+    ordersByKey: value(configs.ordersByKey),
+    readsDelays: value(configs.readsDelays),
+    isPaused: value(configs.isPaused),
+    hasDeadLetters: value(configs.deadLetterTopic) !== '',
+    deadMs: value(configs.redriveMs),
+    start: shareStartOf(value(configs.start)) ?? 'latest',
+    isolation: value(configs.isolation) === 'read_committed' ? 'readCommitted' : 'readUncommitted',
+    allowsRenewal: value(configs.allowsRenewal),
+    deadLetterTopic: value(configs.deadLetterTopic),
+    copiesDeadRecords: value(configs.copiesDeadRecords),
+  };
+}

@@ -1,0 +1,42 @@
+import type { Admission } from '@ottla/admission';
+import type { BrokerId, Platform, ThrottledLog, Timers } from '@ottla/base';
+import type { MetadataAccess, NodeDefaults } from '@ottla/metadata-core';
+import type { PartitionTable } from '@ottla/partitions';
+import type { Moment } from '@ottla/queue-core';
+import type { GroupsService } from '../groups/groups-service.ts';
+import type { PeerCallServer } from '../peers/peer-call-server.ts';
+import type { PeerCalls } from '../peers/peer-calls.ts';
+import type { ProduceService } from '../produce/produce-service.ts';
+
+/** The parts of the broker that queues use. */
+export interface QueuesOptions
+  extends Pick<Platform, 'clock' | 'timers' | 'compression' | 'crc32c' | 'workerPool' | 'logger' | 'randomness' | 'metrics'> {
+  readonly nodeId: BrokerId;
+  readonly metadata: MetadataAccess;
+  readonly defaults: NodeDefaults;
+  readonly partitions: PartitionTable;
+  readonly admission: Admission;
+  readonly groups: GroupsService;
+  readonly produce: ProduceService;
+  readonly peers: PeerCalls;
+  readonly server: PeerCallServer;
+  readonly retentionCheckIntervalMs: number;
+  /** The limit of the heap. Default: none. */
+  readonly heapBytesMax?: number | undefined;
+}
+
+export interface QueuesContext extends QueuesOptions {
+  readonly problems: ThrottledLog;
+}
+
+export function momentOf({ clock }: Pick<QueuesOptions, 'clock'>): Moment {
+  return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
+}
+
+/** With 0, it resolves after other work had its turn. */
+export function pause(timers: Timers, ms: number): Promise<void> {
+  return new Promise((resolve) => {
+    if (ms === 0) timers.soon(resolve);
+    else timers.after(ms, resolve);
+  });
+}

@@ -1,0 +1,138 @@
+/** Writes records that have failed for good to the topic of their group, with Kafka's headers (KIP-1191). */
+import { nodeCaller } from '@ottla/admission';
+import { describeError, ErrorCode, releaseAll } from '@ottla/base';
+import { queueTopicConfigs, topicByName, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
+import { type Partition, topicNamed } from '@ottla/partitions';
+import type { DeadLetterIntent } from '@ottla/queue-core';
+import { type BatchRecord, type NewRecord, RecordBatchBuilder, RecordBatchError, recordAt } from '@ottla/record-batch';
+import { peerSharesService } from '@ottla/rpc';
+import type { ShareRules } from '../groups/share-rules.ts';
+import { deadLetterBytesMax, deliveryBytesMax, peerCallMsMax } from '../limits.ts';
+import type { QueuesContext } from './context.ts';
+import { readRanges } from './read-ranges.ts';
+import { openBatch } from './scan-log.ts';
+
+interface LetterSource {
+  readonly groupId: string;
+  readonly partition: Partition;
+  readonly rules: ShareRules;
+  readonly bytesPerOffset: number;
+}
+
+const encoder = new TextEncoder();
+const sentences = {
+  rejected: 'A worker has rejected the record.',
+  failed: 'The last delivery has failed.',
+  unanswered: 'The worker of the last delivery did not answer: its lock expired, or its connection ended.',
+} as const;
+
+/** Writes one batch with the first letters, and returns their offsets. Throws with the reason if it cannot. */
+export async function writeDeadLetters(
+  context: QueuesContext,
+  source: LetterSource,
+  intents: readonly DeadLetterIntent[],
+): Promise<number[]> {
+  const { deadLetterTopic: topic } = source.rules;
+  // The group has lost its topic for dead letters since these records failed.
+  if (topic === '') return intents.map(({ offset }) => offset);
+  const image = context.metadata.image();
+  const partitions = topicByName(image, topic)?.partitions ?? [];
+  const { takesDeadLetters } = queueTopicConfigs;
+  if (partitions.length === 0 || !topicConfigValue(image, topic, context.defaults, takesDeadLetters))
+    throw new Error(`topic ${topic} must exist and have ${takesDeadLetters.name}=true`);
+  const allowedBytes = topicConfigValue(image, topic, context.defaults, topicConfigDeclarations.maxMessageBytes);
+  const { batch, offsets } = await lettersOf(context, source, intents, Math.min(allowedBytes, deadLetterBytesMax));
+  const partition = source.partition.index % partitions.length;
+  const leader = partitions[partition]?.leader;
+  const result = leader === undefined ? undefined : await context.peers.call(leader, peerSharesService.appendDeadLetters, { topic, partition, batch });
+  if (result?.code === ErrorCode.NONE) return offsets;
+  throw new Error(`partition ${partition} of ${topic}: ${result?.message ?? 'its leader does not answer'}`);
+}
+
+export function serveDeadLetters({ server, produce }: QueuesContext): void {
+  server.handle(peerSharesService.appendDeadLetters, ({ topic, partition, batch }) => {
+    // The log keeps the bytes.
+    const partitions = [{ topic: topicNamed(topic), partition, batches: new Uint8Array(batch) }];
+    const request = { acks: 'all', timeoutMs: peerCallMsMax, transactionalId: undefined, partitions } as const;
+    return new Promise((resolve) => {
+      produce.produce(nodeCaller, request, ([result]) => {
+        const code = result?.error ?? ErrorCode.REQUEST_TIMED_OUT;
+        resolve({ code, message: result?.message || describeError(code).sentence });
+      });
+    });
+  });
+}
+
+async function lettersOf(
+  context: QueuesContext,
+  source: LetterSource,
+  intents: readonly DeadLetterIntent[],
+  batchBytesMax: number,
+): Promise<{ readonly batch: Uint8Array; readonly offsets: number[] }> {
+  const { log } = source.partition;
+  const copied = source.rules.copiesDeadRecords ? intents.filter(({ offset }) => offset >= log.startOffset) : [];
+  const ranges = copied.map(({ offset }) => ({ startOffset: offset, endOffset: offset + 1, deliveries: 0 }));
+  const read = await readRanges(context, log, ranges, { bytesMax: deliveryBytesMax, bytesPerOffset: source.bytesPerOffset });
+  try {
+    const originals = await originalsOf(context, read.batches, new Set(copied.map(({ offset }) => offset)));
+    const timestampMs = context.clock.wallMs();
+    let builder = new RecordBatchBuilder({ batchBytesMax });
+    const offsets: number[] = [];
+    for (const intent of intents) {
+      if (intent.offset >= (read.left[0]?.startOffset ?? Infinity)) break;
+      const original = originals.get(intent.offset);
+      const omitted = original === undefined && source.rules.copiesDeadRecords ? 'unreadable' : undefined;
+      if (!builder.tryAppend({ ...letterOf(source, intent, original, omitted), timestampMs })) break;
+      if (builder.estimatedSizeBytes > batchBytesMax) {
+        builder = new RecordBatchBuilder({ batchBytesMax });
+        builder.tryAppend({ ...letterOf(source, intent, undefined, 'too-large'), timestampMs });
+      }
+      offsets.push(intent.offset);
+    }
+    if (offsets.length === 0) throw new Error(`offset ${intents[0]?.offset} cannot be read`);
+    return { batch: builder.build(context.compression, context.crc32c), offsets };
+  } finally {
+    releaseAll(read.bufferRefs);
+  }
+}
+
+async function originalsOf(
+  context: QueuesContext,
+  batches: readonly Uint8Array[],
+  offsets: ReadonlySet<number>,
+): Promise<Map<number, BatchRecord>> {
+  const originals = new Map<number, BatchRecord>();
+  for (const batch of batches) {
+    try {
+      for (const cursor = await openBatch(context, batch); cursor.next(); )
+        if (offsets.has(cursor.offset)) originals.set(cursor.offset, recordAt(cursor));
+    } catch (error) {
+      // The letters of these records say that they are unreadable.
+      if (!(error instanceof RecordBatchError)) throw error;
+    }
+  }
+  return originals;
+}
+
+function letterOf(
+  { groupId, partition }: LetterSource,
+  { offset, deliveries, cause }: DeadLetterIntent,
+  original: BatchRecord | undefined,
+  omitted: 'unreadable' | 'too-large' | undefined,
+): Omit<NewRecord, 'timestampMs'> {
+  const facts = {
+    topic: partition.topicName,
+    partition: partition.index,
+    offset,
+    group: groupId,
+    'delivery.count': deliveries,
+    cause: cause.kind,
+    ...(omitted === undefined ? {} : { omitted }),
+  };
+  const headers = [
+    ...(original?.headers ?? []),
+    ...Object.entries(facts).map(([name, fact]) => ({ key: `__dlq.errors.${name}`, value: encoder.encode(String(fact)) })),
+    { key: '__dlq.errors.message', value: cause.reason.length > 0 ? cause.reason : encoder.encode(sentences[cause.kind]) },
+  ];
+  return { key: original?.key ?? null, value: original?.value ?? null, headers };
+}

@@ -1,0 +1,296 @@
+import { ErrorCode, type LeaderEpoch, messageOf, type Offset, randomHex, type Timer } from '@ottla/base';
+import type { Partition, ReadWaiter } from '@ottla/partitions';
+import { Queue, type QueueMemory, type QueueTotals } from '@ottla/queue-core';
+import type { ShareAddress } from '@ottla/rpc';
+import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
+import { deadLettersAtOnceMax, queueIdleMsMax, queueRetryMs, wallClockCheckMs } from '../limits.ts';
+import { momentOf, pause, type QueuesContext } from './context.ts';
+import { writeDeadLetters } from './dead-letters.ts';
+import { type LoadedState, loadState } from './queue-store.ts';
+import { scanLog } from './scan-log.ts';
+import { StateWriter } from './state-writer.ts';
+
+/** What the queues of a node share. */
+export interface QueueHost extends QueuesContext {
+  readonly memory: QueueMemory;
+  /** Counts events of a queue. */
+  readonly count: (queue: LedQueue, event: keyof QueueTotals, records: number) => void;
+  readonly closed: (queue: LedQueue) => void;
+}
+
+/** The errors of a load that a repetition does not mend, and what clients are told. */
+const loadErrors = new Map<ErrorCode, ErrorCode>([
+  [ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+  [ErrorCode.INVALID_GROUP_ID, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+  [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+  [ErrorCode.FENCED_LEADER_EPOCH, ErrorCode.NOT_LEADER_OR_FOLLOWER],
+]);
+
+/**
+ * The shell of one group's queue on a partition, for one leader epoch. It loads the state, reads the log for the core,
+ * sets its timer, stores its changes and writes its dead letters.
+ *
+ *   loading ──▶ open ── other leader or epoch, fenced, other kind of order, idle ──▶ closed
+ */
+export class LedQueue implements ReadWaiter {
+  readonly address: ShareAddress;
+  readonly partition: Partition;
+  rules: ShareRules;
+  /** Undefined while the state is loaded, and after the end. */
+  core: Queue | undefined;
+  /** Why the queue was closed. NONE: another one may be opened at once. */
+  closedWith: ErrorCode | undefined;
+  /** The lost records of earlier loads. */
+  lostBefore = 0;
+  /** The average size of the records in the last read. */
+  bytesPerOffset = 1_024;
+  readonly #host: QueueHost;
+  readonly #epoch: LeaderEpoch;
+  readonly #watchers = new Set<() => void>();
+  readonly #counted: QueueTotals = { accepted: 0, retried: 0, expired: 0, failed: 0, lost: 0 };
+  readonly #busy = { turn: false, reads: false, letters: false };
+  #writer: StateWriter | undefined;
+  #timer: Timer | undefined;
+  #timerMs = Infinity;
+  #usedMs: number;
+  #logStart = 0;
+
+  constructor(host: QueueHost, groupId: string, partition: Partition) {
+    this.#host = host;
+    this.address = { groupId, topicId: partition.topicId, partition: partition.index, owner: randomHex(host.randomness) };
+    this.partition = partition;
+    this.rules = shareRulesOf(host, groupId);
+    this.#epoch = partition.leaderEpoch;
+    this.#usedMs = host.clock.monotonicMs();
+    partition.watch(this);
+    this.#run('queue.load.failed', () => this.#load(), () => this.close(ErrorCode.KAFKA_STORAGE_ERROR));
+  }
+
+  /** Whether the queue has loaded its state, and has read what it needs of the log. */
+  get isSettled(): boolean {
+    return this.core !== undefined && this.core.nextRead(this.#readEnd) === undefined;
+  }
+
+  /** Calls the watcher when records can be acquired, when the queue has settled, and at its end. */
+  watch(watcher: () => void): void {
+    this.#watchers.add(watcher);
+  }
+
+  unwatch(watcher: () => void): void {
+    this.#watchers.delete(watcher);
+    this.#usedMs = this.#host.clock.monotonicMs();
+  }
+
+  /** The core has changed. Resolves with NONE when that is replicated (INV-QUEUE-1). */
+  stored(): Promise<ErrorCode> {
+    this.proceed();
+    return this.#writer?.stored() ?? Promise.resolve(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  /** Does what the core needs, after this turn. */
+  proceed(): void {
+    if (this.#busy.turn) return;
+    this.#busy.turn = true;
+    this.#host.timers.soon(() => {
+      this.#busy.turn = false;
+      this.#step();
+    });
+  }
+
+  /** Ends the records that retention has removed. After `always`, also those that were held at the last call. */
+  followLogStart(always = false): void {
+    const { startOffset } = this.partition.log;
+    if (this.core === undefined || (!always && startOffset === this.#logStart)) return;
+    this.#logStart = startOffset;
+    this.core.dropBelow(startOffset);
+  }
+
+  /** The configs of the group may have changed. Keys and delays are read only by a new load. */
+  configure(): void {
+    const rules = shareRulesOf(this.#host, this.address.groupId);
+    if (rules === this.rules) return;
+    const needsLoad = rules.ordersByKey !== this.rules.ordersByKey || rules.readsDelays !== this.rules.readsDelays;
+    if (needsLoad && this.core !== undefined) {
+      this.close(ErrorCode.NONE);
+      return;
+    }
+    this.rules = rules;
+    this.core?.configure(rules);
+    this.proceed();
+  }
+
+  moreBytes(): void {
+    this.proceed();
+  }
+
+  changed(): void {
+    const { isLeader, leaderEpoch } = this.partition;
+    if (isLeader && leaderEpoch === this.#epoch) this.proceed();
+    else this.close(isLeader ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  close(code: ErrorCode): void {
+    if (this.closedWith !== undefined) return;
+    this.closedWith = code;
+    this.#report();
+    this.core?.close();
+    this.core = undefined;
+    this.#writer?.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    this.#timer?.cancel();
+    this.partition.unwatch(this);
+    this.#host.closed(this);
+    // The partition may be in the middle of a step.
+    this.#host.timers.soon(() => this.#wake());
+  }
+
+  get #readEnd(): Offset {
+    return this.partition.readEnd(this.rules.isolation);
+  }
+
+  get #names(): { group: string; topic: string; partition: number } {
+    return { group: this.address.groupId, topic: this.partition.topicName, partition: this.partition.index };
+  }
+
+  async #load(): Promise<void> {
+    const host = this.#host;
+    // The constructor's caller has not noted this queue yet.
+    await pause(host.timers, 0);
+    while (this.closedWith === undefined) {
+      const state = this.partition.knowsCommitted ? await loadState(host, this.address, this.#epoch) : undefined;
+      if (typeof state === 'object') return this.#open(state, await this.#firstOffset(state));
+      const code = state && loadErrors.get(state);
+      if (code !== undefined && code !== ErrorCode.NONE) this.close(code);
+      else if (this.#isIdle) this.close(ErrorCode.NONE);
+      else await pause(host.timers, queueRetryMs);
+    }
+  }
+
+  /** The offset behind the records that the stored state describes. */
+  async #firstOffset({ progress: { nextOffset }, writtenEpoch, beginsAtStart }: LoadedState): Promise<number> {
+    const { log } = this.partition;
+    if (nextOffset < 0) {
+      const { start } = this.rules;
+      if (beginsAtStart || start === 'earliest') return log.startOffset;
+      const end = this.#readEnd;
+      if (start === 'latest') return end;
+      return (await log.offsetForTime(Math.max(0, this.#host.clock.wallMs() - start), end))?.offset ?? end;
+    }
+    if (writtenEpoch < 0) return Math.max(log.startOffset, Math.min(nextOffset, log.endOffset));
+    // After an unclean election, other records have the offsets of those that the last leader had alone.
+    const { endOffset } = log.endOffsetForEpoch(writtenEpoch as LeaderEpoch);
+    const commonEnd = endOffset < 0 ? log.endOffset : Math.max(endOffset, log.startOffset);
+    if (commonEnd < nextOffset) this.#host.logger.warn('queue.log.truncated', { ...this.#names, from: nextOffset, to: commonEnd });
+    return Math.min(nextOffset, commonEnd);
+  }
+
+  #open({ pages, progress }: LoadedState, nextOffset: number): void {
+    if (this.closedWith !== undefined) return;
+    const host = this.#host;
+    const core = new Queue(nextOffset, { rules: this.rules, memory: host.memory, random: () => host.randomness.uint32() / 2 ** 32 });
+    if (!core.restore(pages, momentOf(host)))
+      throw new Error('the stored state cannot be read; set the offsets of the group to begin again');
+    this.core = core;
+    this.lostBefore = progress.lostRecords;
+    const fenced = (): void => this.close(ErrorCode.NONE);
+    this.#writer = new StateWriter(host, { address: this.address, core, lostBefore: this.lostBefore, fenced });
+    void this.stored();
+  }
+
+  get #isIdle(): boolean {
+    return this.#watchers.size === 0 && this.#host.clock.monotonicMs() - this.#usedMs >= queueIdleMsMax;
+  }
+
+  #step(): void {
+    const { core } = this;
+    if (core === undefined) return;
+    const now = momentOf(this.#host);
+    this.followLogStart();
+    core.advance(now);
+    const isDying = core.deadLetterIntents(1).length > 0;
+    if (this.#isIdle && !core.isDirty && !isDying) {
+      this.close(ErrorCode.NONE);
+      return;
+    }
+    const { isSettled } = this;
+    if (!isSettled) this.#runAlone('reads', 'queue.read.failed', () => this.#read(core));
+    if (isDying) this.#runAlone('letters', 'queue.dead_letters.failed', () => this.#bury(core));
+    this.#writer?.storeSoon();
+    this.#report();
+    this.#setTimer(now.monotonicMs, Math.min(core.wakeInMs(now), wallClockCheckMs));
+    if (isSettled || core.mayDeliver) this.#wake();
+  }
+
+  #wake(): void {
+    for (const watcher of [...this.#watchers]) watcher();
+  }
+
+  #setTimer(nowMs: number, inMs: number): void {
+    if (nowMs + inMs >= this.#timerMs) return;
+    this.#timer?.cancel();
+    this.#timerMs = nowMs + inMs;
+    this.#timer = this.#host.timers.after(Math.ceil(inMs), () => {
+      this.#timerMs = Infinity;
+      this.#step();
+    });
+  }
+
+  async #read(core: Queue): Promise<void> {
+    const wanted = core.nextRead(this.#readEnd);
+    const scan = wanted && (await scanLog(this.#host, this.partition, this.rules, wanted));
+    if (this.core !== core) return;
+    if (scan === undefined) return pause(this.#host.timers, queueRetryMs);
+    if (scan.bytes > 0) this.bytesPerOffset = Math.max(1, scan.bytes / (scan.endOffset - scan.startOffset));
+    this.followLogStart();
+    core.admit(scan, momentOf(this.#host));
+  }
+
+  /** The intent is stored first, so a record with a dead letter is never delivered again by itself. */
+  async #bury(core: Queue): Promise<void> {
+    const intents = core.deadLetterIntents(deadLettersAtOnceMax);
+    if ((await this.stored()) !== ErrorCode.NONE) return;
+    const source = { groupId: this.address.groupId, partition: this.partition, rules: this.rules, bytesPerOffset: this.bytesPerOffset };
+    core.deadLettersWritten(await writeDeadLetters(this.#host, source, intents), momentOf(this.#host));
+    this.followLogStart(true);
+    await this.stored();
+  }
+
+  #runAlone(kind: 'reads' | 'letters', event: string, work: () => Promise<void>): void {
+    if (this.#busy[kind]) return;
+    this.#busy[kind] = true;
+    const done = (): void => {
+      this.#busy[kind] = false;
+      this.proceed();
+    };
+    this.#run(event, () => work().then(done), () => this.#host.timers.after(4 * queueRetryMs, done));
+  }
+
+  #run(event: string, work: () => Promise<void>, failed: () => void): void {
+    work().catch((error: unknown) => {
+      if (this.closedWith === undefined) this.#warn(event, { reason: messageOf(error) });
+      failed();
+    });
+  }
+
+  #warn(event: string, fields: Readonly<Record<string, string | number>>): void {
+    const names = this.#names;
+    this.#host.problems.warn(`${event}:${names.group}:${names.topic}`, event, { ...names, ...fields });
+  }
+
+  #report(): void {
+    const { core } = this;
+    if (core === undefined) return;
+    for (const event of Object.keys(this.#counted) as (keyof QueueTotals)[]) {
+      const records = core.totals[event] - this.#counted[event];
+      if (records === 0) continue;
+      this.#counted[event] += records;
+      this.#host.count(this, event, records);
+      if (event === 'lost') this.#warn('queue.records.lost', { records, hint: lostHint });
+      if (event === 'failed' && !this.rules.hasDeadLetters) this.#warn('queue.records.dropped', { records, hint: droppedHint });
+    }
+    if (core.isFull) this.#warn('queue.memory.full', { usedBytes: this.#host.memory.usedBytes, hint: fullHint });
+  }
+}
+
+const lostHint = 'unfinished records were deleted from the topic; set retention.keep.unfinished=true on it';
+const droppedHint = 'records have failed for good; to keep such records, set errors.deadletterqueue.topic.name on the group';
+const fullHint = 'newer records wait until delayed or blocked ones are finished; give the node a larger heap (NODE_OPTIONS=--max-old-space-size)';

@@ -1,0 +1,102 @@
+/** What the leader of a partition does for descriptions and redrives. Both load the queue if necessary. */
+import { describeError, ErrorCode, type Offset, releaseAll } from '@ottla/base';
+import { findPartition, topicWithId } from '@ottla/partitions';
+import { RecordBatchError } from '@ottla/record-batch';
+import { peerSharesService, type QueuePartition, type ShareAddress } from '@ottla/rpc';
+import { queueMeasureMsMax } from '../limits.ts';
+import type { LedQueue } from './led-queue.ts';
+import type { SessionHost } from './queue-session.ts';
+import { addressOf } from './queue-store.ts';
+import { dueMsOf, openBatch } from './scan-log.ts';
+
+export function serveMeasures(host: SessionHost): void {
+  host.server.handle(peerSharesService.measureShares, async ({ addresses }) => ({
+    partitions: await Promise.all(
+      addresses.map((address) => measure(host, address).catch(() => unmeasured(address.partition, ErrorCode.KAFKA_STORAGE_ERROR))),
+    ),
+  }));
+  host.server.handle(peerSharesService.redriveShare, async ({ address, startOffset, endOffset }) => {
+    const queue = await currentQueue(host, addressOf(address));
+    if (typeof queue === 'number') return { code: queue, records: 0 };
+    queue.followLogStart(true);
+    const records = queue.core?.redrive(startOffset, endOffset) ?? 0;
+    return { code: await queue.stored(), records };
+  });
+}
+
+export function unmeasured(partition: number, code: ErrorCode, message: string = describeError(code).sentence): QueuePartition {
+  const counts = { ready: 0, active: 0, delayed: 0, blocked: 0, dying: 0, dead: 0, lost: 0 };
+  return { ...counts, partition, error: { code, message }, startOffset: -1, oldestReadyMs: 0, full: false };
+}
+
+async function measure(host: SessionHost, address: ShareAddress): Promise<QueuePartition> {
+  const queue = await currentQueue(host, address);
+  if (typeof queue === 'number') return unmeasured(address.partition, queue);
+  const { core, partition, rules } = queue;
+  if (core === undefined) return unmeasured(address.partition, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+  queue.followLogStart();
+  queue.proceed();
+  const { ready, held: active, ...counts } = core.counts;
+  const backlog = Math.max(0, partition.readEnd(rules.isolation) - core.nextOffset);
+  const firstOffset = Math.min(core.firstReadyOffset, backlog > 0 ? core.nextOffset : Infinity);
+  return {
+    ...counts,
+    partition: partition.index,
+    startOffset: core.startOffset,
+    ready: ready + backlog,
+    active,
+    lost: queue.lostBefore + core.totals.lost,
+    full: core.isFull && backlog > 0,
+    oldestReadyMs: firstOffset === Infinity ? 0 : await ageOf(host, queue, firstOffset as Offset),
+  };
+}
+
+/** The queue with the stored state that the asker has seen, or a later one. */
+async function currentQueue(host: SessionHost, address: ShareAddress): Promise<LedQueue | ErrorCode> {
+  const { topicId, partition: index, groupId, owner } = addressOf(address);
+  const untilMs = host.clock.monotonicMs() + queueMeasureMsMax;
+  for (;;) {
+    const { partition, error } = findPartition(host, topicWithId(topicId), index);
+    if (partition?.isLeader !== true) return partition === undefined ? error : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    const queue = host.queueOf(groupId, partition);
+    // A write shows whether a reset has ended the ownership.
+    if (queue.core !== undefined && queue.address.owner !== owner) await queue.stored();
+    await settled(host, queue, untilMs);
+    if (queue.core !== undefined) return queue;
+    if (queue.closedWith !== ErrorCode.NONE || host.clock.monotonicMs() >= untilMs)
+      return queue.closedWith || ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+  }
+}
+
+function settled({ timers, clock }: SessionHost, queue: LedQueue, untilMs: number): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      timer.cancel();
+      queue.unwatch(check);
+      resolve();
+    };
+    const check = (): void => (queue.isSettled || queue.closedWith !== undefined ? end() : undefined);
+    const timer = timers.after(untilMs - clock.monotonicMs(), end);
+    queue.watch(check);
+    check();
+  });
+}
+
+/** The time since the record was added or due. */
+async function ageOf(host: SessionHost, { partition: { log }, rules }: LedQueue, offset: Offset): Promise<number> {
+  const read = await log.read({ startOffset: offset, endOffsetMax: log.writtenEndOffset, bytesMax: 1, minOneBatch: true });
+  if (read.kind !== 'batches' || read.chunks[0] === undefined) return 0;
+  try {
+    for (const cursor = await openBatch(host, read.chunks[0]); cursor.next(); ) {
+      if (cursor.offset < offset) continue;
+      const sinceMs = Math.max(cursor.timestampMs, (rules.readsDelays && dueMsOf(cursor)) || 0);
+      return sinceMs <= 0 ? 0 : Math.max(0, Math.round(host.clock.wallMs() - sinceMs));
+    }
+    return 0;
+  } catch (error) {
+    if (error instanceof RecordBatchError) return 0;
+    throw error;
+  } finally {
+    releaseAll(read.bufferRefs);
+  }
+}

@@ -1,0 +1,69 @@
+import type { Counter } from '@ottla/base';
+import type { QueueTotals } from '@ottla/queue-core';
+import type { QueueDescription, QueuePartition } from '@ottla/rpc';
+import { queueMeasureMsMax } from '../limits.ts';
+import { pause } from './context.ts';
+import { describeQueues } from './describe-queues.ts';
+import type { LedQueue, QueueHost } from './led-queue.ts';
+import { listedShares } from './queue-store.ts';
+
+const states = ['ready', 'active', 'delayed', 'blocked', 'dying', 'dead'] as const;
+
+/**
+ * The leader of a partition counts events. The coordinator of a group reports its states, also while the group has no
+ * worker; it measures them before a scrape.
+ */
+export class QueueMetrics {
+  readonly #host: QueueHost;
+  readonly #events: Counter<'group' | 'topic' | 'event'>;
+  #measured: readonly QueueDescription[] = [];
+  #measuring: Promise<void> | undefined;
+
+  constructor(host: QueueHost) {
+    this.#host = host;
+    const { metrics } = host;
+    const labels = ['group', 'topic', 'partition'] as const;
+    const of = 'of a share group that this node coordinates';
+    this.#events = metrics.counter({
+      name: 'ottla_queue_events_total',
+      help: 'Records of share groups on partitions that this node leads, by event: accepted, retried, expired (the lock), failed (for good), lost (deleted unfinished).',
+      labels: ['group', 'topic', 'event'],
+    });
+    const stateHelp = `Records ${of}, by state: ${states.join(', ')}.`;
+    metrics.reading({ name: 'ottla_queue_records', help: stateHelp, labels: [...labels, 'state'] }, (report) =>
+      this.#each((partition, names) => {
+        for (const state of states) report(partition[state], ...names, state);
+      }),
+    );
+    const ageHelp = `Time since the first ready record ${of} was added or due; 0 if none is ready, or the group is paused.`;
+    metrics.reading({ name: 'ottla_queue_oldest_ready_seconds', help: ageHelp, labels }, (report) =>
+      this.#each(({ oldestReadyMs }, names, paused) => report(paused ? 0 : oldestReadyMs / 1000, ...names)),
+    );
+    const memoryHelp = 'Estimated memory of the unfinished records of share groups on this node.';
+    metrics.reading({ name: 'ottla_queue_memory_bytes', help: memoryHelp }, (report) => report(host.memory.usedBytes));
+  }
+
+  count({ address, partition }: LedQueue, event: keyof QueueTotals, records: number): void {
+    this.#events.add(records, { group: address.groupId, topic: partition.topicName, event });
+  }
+
+  /** Never rejects. If leaders are slow, it resolves early, and the earlier numbers remain. */
+  measure(): Promise<void> {
+    this.#measuring ??= this.#measure().finally(() => {
+      this.#measuring = undefined;
+    });
+    return Promise.race([this.#measuring, pause(this.#host.timers, queueMeasureMsMax / 2)]);
+  }
+
+  async #measure(): Promise<void> {
+    const { groups, nodeId } = this.#host;
+    const own = groups.coordinators.flatMap((leader, index) => (leader === nodeId ? [groups.listShares(index)] : []));
+    const shares = (await Promise.all(own)).flatMap((result) => (result.ok ? result.reply.flatMap(listedShares) : []));
+    this.#measured = await describeQueues(this.#host, shares);
+  }
+
+  #each(report: (partition: QueuePartition, names: readonly string[], paused: boolean) => void): void {
+    for (const { groupId, topic, partitions, paused } of this.#measured)
+      for (const one of partitions) if (one.error === undefined) report(one, [groupId, topic, String(one.partition)], paused);
+  }
+}

@@ -1,0 +1,51 @@
+import type { Offset, Timer } from '@ottla/base';
+import type { Partition } from '@ottla/partitions';
+import type { QueuesContext } from './context.ts';
+import { listShares } from './queue-store.ts';
+
+/**
+ * Tells the logs with `retention.keep.unfinished` how far all share groups have finished them. Only leaders are told;
+ * followers delete what their leader has deleted. While a coordinator does not answer, the offsets stay. Without such a
+ * topic on this node there is no timer.
+ */
+export class QueueRetention {
+  readonly #context: QueuesContext;
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(context: QueuesContext) {
+    this.#context = context;
+  }
+
+  /** Partitions were opened, or configs have changed. */
+  watch(): void {
+    if (this.#timer !== undefined || this.#isClosed) return;
+    this.#timer = this.#context.timers.after(this.#context.retentionCheckIntervalMs, () => void this.#check());
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  async #check(): Promise<void> {
+    const keeping = [...this.#context.partitions].filter(({ log }) => log.settings.keepsUnfinished === true);
+    const led = keeping.filter(({ isLeader }) => isLeader);
+    if (led.length > 0) await this.#release(led);
+    this.#timer = undefined;
+    if (keeping.length > 0) this.watch();
+  }
+
+  async #release(partitions: readonly Partition[]): Promise<void> {
+    const shares = await listShares(this.#context);
+    if (typeof shares === 'number') return;
+    const kept = new Map<string, (readonly number[])[]>();
+    for (const { topicId, keptOffsets } of shares) kept.set(topicId, [...(kept.get(topicId) ?? []), keptOffsets]);
+    for (const { topicId, index, log, replicas } of partitions) {
+      const offsets = kept.get(topicId)?.map((ofGroup) => ofGroup[index] ?? 0) ?? [0];
+      log.noteFinished(Math.min(...offsets) as Offset);
+      // Followers of a quiet partition learn its start from this.
+      replicas?.progressed();
+    }
+  }
+}

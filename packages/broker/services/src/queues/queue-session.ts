@@ -1,0 +1,208 @@
+import { type BufferRef, ErrorCode, releaseAll, type TopicId } from '@ottla/base';
+import type { Caller } from '@ottla/login';
+import { type CurrentLeader, findPermitted, type Partition, topicWithId } from '@ottla/partitions';
+import type { Acknowledgement, AcquiredRange, Holder, Verdict } from '@ottla/queue-core';
+import { deliveryBytesMax, queueRetryMs } from '../limits.ts';
+import { momentOf, pause, type QueuesContext } from './context.ts';
+import type { LedQueue } from './led-queue.ts';
+import { countOf, type RangeBatches, readRanges } from './read-ranges.ts';
+
+export interface SessionPartition {
+  readonly topicId: TopicId;
+  readonly partition: number;
+}
+
+export interface PartitionFailure {
+  readonly error: ErrorCode;
+  readonly currentLeader?: CurrentLeader | undefined;
+}
+
+/** The records of one partition, or the reason why it has none. */
+export interface Delivery extends SessionPartition, PartitionFailure {
+  readonly batches: readonly Uint8Array[];
+  readonly ranges: readonly AcquiredRange[];
+}
+
+/** The receiver returns `bytes` to the response memory, and releases the buffers. */
+export interface Taken {
+  readonly deliveries: readonly Delivery[];
+  readonly bytes: number;
+  readonly bufferRefs: readonly BufferRef[];
+}
+
+export interface TakeRequest {
+  readonly partitions: readonly SessionPartition[];
+  readonly recordsMax: number;
+  readonly bytesMax: number;
+  /** Whether the client's quota allows so many bytes. If not, the records stay available. */
+  readonly mayGive: (bytes: number) => boolean;
+}
+
+export interface SessionHost extends QueuesContext {
+  readonly queueOf: (groupId: string, partition: Partition) => LedQueue;
+}
+
+interface Acquisition {
+  readonly queue: LedQueue;
+  readonly ranges: readonly AcquiredRange[];
+  readonly stored: Promise<ErrorCode>;
+}
+
+/** One connection or stream of a worker to this node. It holds records of the partitions that this node leads. */
+export class QueueSession {
+  readonly groupId: string;
+  /** Called when `take` may have a result. */
+  changed: () => void = () => undefined;
+  readonly #host: SessionHost;
+  readonly #holder: Holder;
+  readonly #queues = new Map<Partition, LedQueue>();
+  readonly #watcher = (): void => this.changed();
+  #turn = 0;
+  #isClosed = false;
+
+  constructor(host: SessionHost, groupId: string, holder: Holder) {
+    this.#host = host;
+    this.groupId = groupId;
+    this.#holder = holder;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Applies all acknowledgements or none, at once. Resolves when they are replicated. */
+  async acknowledge(caller: Caller, at: SessionPartition, all: readonly Acknowledgement[]): Promise<PartitionFailure> {
+    const queue = this.#find(caller, at);
+    if ('error' in queue) return queue;
+    // A worker of the last leader tries again.
+    if (queue.core === undefined && all.every(({ deliveries }) => deliveries !== undefined)) return { error: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS };
+    const isAllowed = queue.rules.allowsRenewal || all.every(({ verdict }) => verdict !== 'renew');
+    if (!isAllowed || queue.core?.acknowledge(this.#holder, all, momentOf(this.#host)) !== true)
+      return { error: ErrorCode.INVALID_RECORD_STATE };
+    return failureOf(queue, await queue.stored());
+  }
+
+  /**
+   * Acquires records at once, and resolves with them when that is replicated. Undefined if there is neither a record
+   * nor an error; `changed` is called later then.
+   */
+  take(caller: Caller, request: TakeRequest): Promise<Taken> | undefined {
+    if (this.#isClosed) return undefined;
+    const { partitions } = request;
+    const now = momentOf(this.#host);
+    const failures: Delivery[] = [];
+    const acquired: Acquisition[] = [];
+    // Without memory for responses, the timers of the queues call `changed` again.
+    let left = this.#host.admission.responseMemory.freeBytes > 0 ? request.recordsMax : 0;
+    this.#turn += 1;
+    for (let index = 0; index < partitions.length; index += 1) {
+      const at = partitions[(index + this.#turn) % partitions.length] as SessionPartition;
+      const queue = this.#find(caller, at);
+      if ('error' in queue) failures.push({ ...at, ...queue, batches: [], ranges: [] });
+      if ('error' in queue || left === 0) continue;
+      queue.followLogStart();
+      const ranges = queue.core?.acquire(this.#holder, left, now) ?? [];
+      if (ranges.length > 0) acquired.push({ queue, ranges, stored: queue.stored() });
+      left -= countOf(ranges);
+    }
+    return acquired.length + failures.length === 0 ? undefined : this.#deliver(request, acquired, failures);
+  }
+
+  /** Returns records that have not reached the worker. */
+  putBack({ deliveries, bytes, bufferRefs }: Taken): void {
+    for (const queue of this.#queues.values()) {
+      const { topicId, partition } = queue.address;
+      const own = deliveries.find((one) => one.topicId === topicId && one.partition === partition);
+      this.#say(queue, 'putBack', own?.ranges ?? []);
+    }
+    releaseAll(bufferRefs);
+    this.#host.admission.responseMemory.give(bytes);
+  }
+
+  /** Releases the records that the session holds. `lost`: the worker has not said that it stops. `kept`: they stay locked. */
+  close(how: 'closed' | 'lost' | 'kept'): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    for (const queue of this.#queues.values()) {
+      queue.unwatch(this.#watcher);
+      if (how !== 'kept') queue.core?.abandon(this.#holder, how, momentOf(this.#host));
+      queue.proceed();
+    }
+    this.#queues.clear();
+    this.changed();
+  }
+
+  #find(caller: Caller, at: SessionPartition): LedQueue | PartitionFailure {
+    const found = findPermitted(this.#host, caller, 'read', { topic: topicWithId(at.topicId), partition: at.partition });
+    const { partition } = found;
+    if (partition === undefined) return { error: found.error, currentLeader: found.currentLeader };
+    const known = this.#queues.get(partition);
+    if (known !== undefined && known.closedWith === undefined) return known;
+    this.#queues.delete(partition);
+    if (!partition.isLeader) return { error: ErrorCode.NOT_LEADER_OR_FOLLOWER, currentLeader: partition.currentLeader };
+    if (known?.closedWith !== undefined && known.closedWith !== ErrorCode.NONE) return { error: known.closedWith };
+    if (this.#isClosed) return { error: ErrorCode.INVALID_RECORD_STATE };
+    const queue = this.#host.queueOf(this.groupId, partition);
+    this.#queues.set(partition, queue);
+    queue.watch(this.#watcher);
+    // The offsets of the group may have been reset while it had no members. Only a write shows that.
+    if (queue.core !== undefined) void queue.stored();
+    return queue;
+  }
+
+  async #deliver(request: TakeRequest, acquired: readonly Acquisition[], failures: readonly Delivery[]): Promise<Taken> {
+    const { clock, timers } = this.#host;
+    const beganMs = clock.monotonicMs();
+    const reads = await this.#read(request, acquired);
+    const deliveries = [...failures];
+    const codes = await Promise.all(acquired.map(({ stored }) => stored));
+    const isLate = clock.monotonicMs() - beganMs > queueRetryMs;
+    for (const [index, { queue }] of acquired.entries()) {
+      const { batches = [], found = [], error = ErrorCode.NONE } = reads[index] ?? {};
+      const at = { topicId: queue.partition.topicId, partition: queue.partition.index };
+      // The worker gets the whole time of its lock.
+      const isHeld = codes[index] === ErrorCode.NONE && queue.core !== undefined && !this.#isClosed && (!isLate || this.#say(queue, 'renew', found));
+      if (!isHeld) this.#say(queue, 'putBack', found);
+      if (isHeld && found.length > 0) deliveries.push({ ...at, error: ErrorCode.NONE, batches, ranges: found });
+      else if (error !== ErrorCode.NONE) deliveries.push({ ...at, error, batches: [], ranges: [] });
+    }
+    const bytes = reads.reduce((sum, read) => sum + read.bytes, 0);
+    const taken = { deliveries, bytes, bufferRefs: reads.flatMap((read) => read.bufferRefs) };
+    if (bytes > 0 && !request.mayGive(bytes)) {
+      this.putBack(taken);
+      return { deliveries: failures, bytes: 0, bufferRefs: [] };
+    }
+    if (bytes === 0 && reads.some(({ error }) => error !== ErrorCode.NONE)) await pause(timers, queueRetryMs);
+    return taken;
+  }
+
+  /** Records that do not fit, or cannot be read, stay available. */
+  async #read(request: TakeRequest, acquired: readonly Acquisition[]): Promise<RangeBatches[]> {
+    const { responseMemory } = this.#host.admission;
+    let bytesMax = Math.max(1, Math.min(request.bytesMax, deliveryBytesMax, Math.floor(responseMemory.freeBytes / 4)));
+    const reads: RangeBatches[] = [];
+    for (const { queue, ranges } of acquired) {
+      const size = { bytesMax, bytesPerOffset: queue.bytesPerOffset };
+      const read = await readRanges(this.#host, queue.partition.log, bytesMax > 0 ? ranges : [], size);
+      this.#say(queue, 'gap', read.missing);
+      this.#say(queue, 'putBack', bytesMax > 0 ? read.left : ranges);
+      if (read.left.length > 0) queue.followLogStart(true);
+      responseMemory.charge(read.bytes);
+      bytesMax -= read.bytes;
+      reads.push(read);
+    }
+    return reads;
+  }
+
+  /** Whether the session still held the records. */
+  #say(queue: LedQueue, verdict: Verdict, ranges: readonly AcquiredRange[]): boolean {
+    if (ranges.length === 0) return true;
+    queue.proceed();
+    const all = ranges.map((range) => ({ ...range, verdict }));
+    return queue.core?.acknowledge(this.#holder, all, momentOf(this.#host)) === true;
+  }
+}
+
+function failureOf({ partition }: LedQueue, error: ErrorCode): PartitionFailure {
+  return { error, currentLeader: error === ErrorCode.NOT_LEADER_OR_FOLLOWER ? partition.currentLeader : undefined };
+}

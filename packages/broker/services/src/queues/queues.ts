@@ -1,0 +1,115 @@
+import { ErrorCode, ThrottledLog, type TopicId } from '@ottla/base';
+import { type MetadataDelta, queueTopicConfigs, topicConfigValue } from '@ottla/metadata-core';
+import type { Partition } from '@ottla/partitions';
+import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
+import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
+import { queueHeapShare } from '../limits.ts';
+import type { QueuesOptions } from './context.ts';
+import { serveDeadLetters } from './dead-letters.ts';
+import { LedQueue, type QueueHost } from './led-queue.ts';
+import { serveMeasures } from './measure-queue.ts';
+import { QueueMetrics } from './queue-metrics.ts';
+import { QueueRetention } from './queue-retention.ts';
+import { QueueSession, type SessionHost } from './queue-session.ts';
+import { serveStore } from './queue-store.ts';
+import { ShareGroupsService } from './share-groups-service.ts';
+
+/**
+ * The queues of the partitions that this broker leads. A queue is loaded by the first request for it, so a broker
+ * without share groups has no state, timer or call for them.
+ */
+export class Queues implements HostedCoordinator {
+  readonly groups: ShareGroupsService;
+  readonly metrics: QueueMetrics;
+  readonly #host: QueueHost & SessionHost;
+  readonly #queues = new Map<Partition, Map<string, LedQueue>>();
+  readonly #retention: QueueRetention;
+  readonly #followers = new Set<() => void>();
+  #holders = 0;
+  #isStopping = false;
+
+  constructor(options: QueuesOptions) {
+    this.#host = {
+      ...options,
+      problems: new ThrottledLog(options.logger, options.clock),
+      memory: { bytesMax: (options.heapBytesMax ?? Infinity) * queueHeapShare, usedBytes: 0 },
+      count: (queue, event, records) => this.metrics.count(queue, event, records),
+      queueOf: (groupId, partition) => this.#queueOf(groupId, partition),
+      closed: ({ partition, address }) => {
+        const ofPartition = this.#queues.get(partition);
+        ofPartition?.delete(address.groupId);
+        if (ofPartition?.size === 0) this.#queues.delete(partition);
+      },
+    };
+    this.groups = new ShareGroupsService(this.#host);
+    this.metrics = new QueueMetrics(this.#host);
+    this.#retention = new QueueRetention(this.#host);
+    serveStore(this.#host);
+    serveDeadLetters(this.#host);
+    serveMeasures(this.#host);
+  }
+
+  /** Whether requests must not wait any more. */
+  get isStopping(): boolean {
+    return this.#isStopping;
+  }
+
+  /** The caller checks the right on the group with each request. The session checks those on topics. */
+  openSession(groupId: string): QueueSession {
+    this.#holders += 1;
+    return new QueueSession(this.#host, groupId, this.#holders);
+  }
+
+  rulesOf(groupId: string): ShareRules {
+    return shareRulesOf(this.#host, groupId);
+  }
+
+  /** Calls the function after changes of partitions, and when the broker stops. Returns the function that ends that. */
+  onChange(follower: () => void): () => void {
+    this.#followers.add(follower);
+    return () => void this.#followers.delete(follower);
+  }
+
+  follow({ configs, partitions, topicsDeleted }: MetadataDelta): void {
+    if (partitions.length > 0 || topicsDeleted.length > 0) this.#tellFollowers();
+    if (configs.length === 0) return;
+    for (const queue of this.#all()) queue.configure();
+    this.#retention.watch();
+  }
+
+  topicChanged(topicId: TopicId): void {
+    const { partitions, metadata, defaults } = this.#host;
+    const name = partitions.topicWithId(topicId)?.name;
+    if (name !== undefined && topicConfigValue(metadata.image(), name, defaults, queueTopicConfigs.keepsUnfinished))
+      this.#retention.watch();
+    this.#tellFollowers();
+  }
+
+  endWaits(): void {
+    this.#isStopping = true;
+    this.#tellFollowers();
+  }
+
+  close(): void {
+    this.#retention.close();
+    for (const queue of this.#all()) queue.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  #tellFollowers(): void {
+    if (this.#followers.size === 0) return;
+    this.#host.timers.soon(() => {
+      for (const follower of [...this.#followers]) follower();
+    });
+  }
+
+  #all(): LedQueue[] {
+    return [...this.#queues.values()].flatMap((ofPartition) => [...ofPartition.values()]);
+  }
+
+  #queueOf(groupId: string, partition: Partition): LedQueue {
+    const ofPartition = this.#queues.get(partition) ?? new Map<string, LedQueue>();
+    const queue = ofPartition.get(groupId) ?? new LedQueue(this.#host, groupId, partition);
+    this.#queues.set(partition, ofPartition.set(groupId, queue));
+    return queue;
+  }
+}

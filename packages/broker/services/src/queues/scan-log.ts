@@ -1,0 +1,140 @@
+/** Finds the records of a group in the log. It opens batches only for groups that ask for keys or delays. */
+import { CodecId, type Offset, releaseAll } from '@ottla/base';
+import type { Partition } from '@ottla/partitions';
+import type { FinishedRead, RecordRun, WantedRead } from '@ottla/queue-core';
+import {
+  batchBaseOffset,
+  batchCodec,
+  batchEndOffset,
+  batchIsControl,
+  batchIsTransactional,
+  batchProducerId,
+  batchRecordCount,
+  DECOMPRESSION_LIMITS,
+  forEachBatch,
+  hashKey,
+  IN_PLACE_BATCH_BYTES_MAX,
+  IN_PLACE_OPENED_BYTES_MAX,
+  keyHashWords,
+  openRecordsTask,
+  RecordBatchError,
+  RecordCursor,
+} from '@ottla/record-batch';
+import type { ShareRules } from '../groups/share-rules.ts';
+import { delayMsMax, queueScanBytesMax } from '../limits.ts';
+import type { QueuesContext } from './context.ts';
+
+/** The header with the time of a record's first delivery: milliseconds since the epoch, in decimal digits. */
+const delayHeader = 'ottla-deliver-at';
+
+/** The result of a scan, and the size of its batches. */
+export interface Scan extends FinishedRead {
+  readonly bytes: number;
+}
+
+/** Undefined if the log has changed, or has nothing to read yet. Throws if it is damaged. */
+export async function scanLog(
+  context: QueuesContext,
+  partition: Partition,
+  rules: ShareRules,
+  wanted: WantedRead,
+): Promise<Scan | undefined> {
+  const { log } = partition;
+  const { abortRemovals } = log;
+  const isNew = wanted.pass === 'new';
+  const startOffset = Math.max(wanted.startOffset, log.startOffset) as Offset;
+  // Known records are committed, also if a new leader does not know that yet.
+  const endOffsetMax = isNew ? partition.readEnd(rules.isolation) : log.writtenEndOffset;
+  const read = await log.read({ startOffset, endOffsetMax, bytesMax: queueScanBytesMax, minOneBatch: true });
+  if (read.kind === 'damaged') throw new Error(read.message);
+  if (read.kind === 'outOfRange') return undefined;
+  try {
+    const hidesAborted = isNew && rules.isolation === 'readCommitted';
+    const aborted = hidesAborted ? await log.abortedTransactions(startOffset, read.nextOffset) : [];
+    const runs: RecordRun[] = [];
+    for (const batch of batchesIn(read.chunks)) {
+      const [baseOffset, endOffset] = [batchBaseOffset(batch, 0), batchEndOffset(batch, 0)];
+      const producerId = batchIsTransactional(batch, 0) ? batchProducerId(batch, 0) : -1;
+      const isAborted = aborted.some(
+        (one) => one.producerId === producerId && one.startOffset <= baseOffset && baseOffset < one.markerOffset,
+      );
+      if (isAborted || batchIsControl(batch, 0) || batchRecordCount(batch, 0) === 0) continue;
+      const isDense = batchRecordCount(batch, 0) === endOffset - baseOffset;
+      if (isDense && !rules.ordersByKey && !rules.readsDelays) runs.push({ startOffset: baseOffset, endOffset });
+      else for (const run of await runsOf(context, partition, rules, batch)) runs.push(run);
+    }
+    if (hidesAborted && log.abortRemovals !== abortRemovals) return undefined;
+    // The start of the log may have passed new records, which must be counted as lost first.
+    if (read.nextOffset <= wanted.startOffset || (isNew && startOffset > wanted.startOffset)) return undefined;
+    return { ...wanted, endOffset: read.nextOffset, runs, bytes: read.bytes };
+  } finally {
+    releaseAll(read.bufferRefs);
+  }
+}
+
+/** Views of the batches. */
+export function batchesIn(chunks: readonly Uint8Array[]): Uint8Array[] {
+  const batches: Uint8Array[] = [];
+  for (const chunk of chunks) forEachBatch(chunk, (at, size) => void batches.push(chunk.subarray(at, at + size)));
+  return batches;
+}
+
+/** A large compressed batch is opened in a worker. Throws a `RecordBatchError`. */
+export async function openBatch(context: QueuesContext, batch: Uint8Array): Promise<RecordCursor> {
+  const { compression } = context;
+  if (batchCodec(batch, 0) === CodecId.none) return new RecordCursor(batch, 0, { compression });
+  const input = { batch, ...DECOMPRESSION_LIMITS };
+  const isSmall = batch.length <= IN_PLACE_BATCH_BYTES_MAX;
+  const inPlace = isSmall ? openRecordsTask.run({ ...input, outputBytesMax: IN_PLACE_OPENED_BYTES_MAX }, context) : {};
+  const output = inPlace.records === undefined ? await context.workerPool.run(openRecordsTask, input) : inPlace;
+  if (output.records !== undefined) return new RecordCursor(batch, 0, { compression, opened: output.records });
+  throw new RecordBatchError(output.faultCode ?? 'tooLarge', output.faultMessage ?? '');
+}
+
+/** The time in the record's header; NaN if that is no number, and undefined without one. */
+export function dueMsOf(cursor: RecordCursor): number | undefined {
+  const digits = cursor.headers().findLast(({ key }) => key === delayHeader)?.value;
+  if (digits === undefined) return undefined;
+  if (digits === null || digits.length === 0) return Number.NaN;
+  return digits.reduce((sum, digit) => (digit >= 48 && digit <= 57 ? sum * 10 + digit - 48 : Number.NaN), 0);
+}
+
+const hash = new Uint32Array(keyHashWords);
+
+/** 52 bits. Two keys with the same hash would only wait for each other. */
+function hashOf(key: Uint8Array): number {
+  hashKey(key, 0, key.length, hash, 0);
+  return (hash[0] as number) * 2 ** 20 + ((hash[1] as number) >>> 12);
+}
+
+/** A batch that cannot be read is delivered as it is, so that its records fail where users look. */
+async function runsOf(context: QueuesContext, partition: Partition, rules: ShareRules, batch: Uint8Array): Promise<RecordRun[]> {
+  const { topicName: topic, index } = partition;
+  const warn = (event: string, offset: number, reason: string): void =>
+    context.problems.warn(`${event}:${topic}`, event, { topic, partition: index, offset, reason });
+  const runs: { startOffset: number; endOffset: number; key: number | undefined; dueMs: number | undefined }[] = [];
+  try {
+    for (const cursor = await openBatch(context, batch); cursor.next(); ) {
+      const { offset, timestampMs } = cursor;
+      const key = rules.ordersByKey && cursor.hasKey ? hashOf(cursor.key() as Uint8Array) : undefined;
+      let dueMs = rules.readsDelays ? dueMsOf(cursor) : undefined;
+      if (dueMs !== undefined && !(dueMs <= timestampMs + delayMsMax)) {
+        const latestMs = (timestampMs < 0 ? context.clock.wallMs() : timestampMs) + delayMsMax;
+        if (!(dueMs <= latestMs)) warn('queue.delay.invalid', offset, Number.isNaN(dueMs) ? noNumber : tooLate);
+        dueMs = Number.isNaN(dueMs) ? undefined : Math.min(dueMs, latestMs);
+      }
+      const last = runs[runs.length - 1];
+      if (key === undefined && last?.endOffset === offset && last.key === undefined && last.dueMs === dueMs) last.endOffset += 1;
+      else runs.push({ startOffset: offset, endOffset: offset + 1, key, dueMs });
+    }
+    return runs;
+  } catch (error) {
+    if (!(error instanceof RecordBatchError)) throw error;
+    const startOffset = batchBaseOffset(batch, 0);
+    warn('queue.batch.unreadable', startOffset, error.message);
+    return [{ startOffset, endOffset: startOffset + Math.min(batchRecordCount(batch, 0), batch.length) }];
+  }
+}
+
+const noNumber = `the header ${delayHeader} must have milliseconds since the epoch in decimal digits; the record is delivered at once`;
+const tooLate = `the header ${delayHeader} is more than 366 days after the record's timestamp; the record is delivered after 366 days`;

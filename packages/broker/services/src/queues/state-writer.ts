@@ -1,0 +1,108 @@
+import { ErrorCode, type Timer } from '@ottla/base';
+import type { Queue } from '@ottla/queue-core';
+import { peerSharesService, type ShareAddress } from '@ottla/rpc';
+import { queueLazyWriteMs, queueRetryMs, queueStoreWaitMsMax } from '../limits.ts';
+import { pause, type QueuesContext } from './context.ts';
+import { callCoordinator } from './queue-store.ts';
+
+/** The requests that wait for the same write. */
+interface Wait {
+  readonly sinceMs: number;
+  readonly stored: Promise<ErrorCode>;
+  readonly resolve: (code: ErrorCode) => void;
+}
+
+export interface WrittenQueue {
+  readonly address: ShareAddress;
+  readonly core: Queue;
+  /** The lost records of earlier loads. */
+  readonly lostBefore: number;
+  /** Another load, a reset or a deletion has ended the right to write. */
+  readonly fenced: () => void;
+}
+
+/** Stores the changes of a queue at its coordinator. One write is in flight; the changes meanwhile share the next one. */
+export class StateWriter {
+  readonly #context: QueuesContext;
+  readonly #queue: WrittenQueue;
+  /** For the next write, and for those that were taken already. */
+  #next: Wait | undefined;
+  #taken: Wait[] = [];
+  #sequence = 0;
+  #isWriting = false;
+  #lazy: Timer | undefined;
+  #closedWith: ErrorCode | undefined;
+
+  constructor(context: QueuesContext, queue: WrittenQueue) {
+    this.#context = context;
+    this.#queue = queue;
+  }
+
+  /** Resolves with NONE when all changes of this turn are replicated, and this node still owns the state. */
+  stored(): Promise<ErrorCode> {
+    if (this.#closedWith !== undefined) return Promise.resolve(this.#closedWith);
+    if (this.#next === undefined) {
+      let resolve: Wait['resolve'] = () => undefined;
+      const stored = new Promise<ErrorCode>((done) => {
+        resolve = done;
+      });
+      this.#next = { sinceMs: this.#context.clock.monotonicMs(), stored, resolve };
+      void this.#write();
+    }
+    return this.#next.stored;
+  }
+
+  /** Stores changes for which nobody waits. */
+  storeSoon(): void {
+    if (this.#lazy !== undefined || this.#closedWith !== undefined || !this.#queue.core.isDirty) return;
+    this.#lazy = this.#context.timers.after(queueLazyWriteMs, () => {
+      this.#lazy = undefined;
+      if (this.#queue.core.isDirty) void this.stored();
+    });
+  }
+
+  close(code: ErrorCode): void {
+    this.#closedWith = code;
+    this.#lazy?.cancel();
+    for (const wait of [...this.#taken.splice(0), this.#next]) wait?.resolve(code);
+    this.#next = undefined;
+  }
+
+  async #write(): Promise<void> {
+    if (this.#isWriting) return;
+    this.#isWriting = true;
+    const { timers } = this.#context;
+    await pause(timers, 0);
+    for (let isDone = false; this.#closedWith === undefined && (!isDone || this.#next !== undefined); ) {
+      if (this.#next !== undefined) this.#taken.push(this.#next);
+      this.#next = undefined;
+      const result = await this.#writeOnce();
+      isDone = result === 'complete';
+      if (isDone) for (const { resolve } of this.#taken.splice(0)) resolve(ErrorCode.NONE);
+      if (result === 'failed') await pause(timers, queueRetryMs);
+    }
+    this.#isWriting = false;
+  }
+
+  async #writeOnce(): Promise<'complete' | 'partial' | 'failed'> {
+    const { address, core, lostBefore, fenced } = this.#queue;
+    const write = core.takeWrite();
+    const { nextOffset, pages, isComplete } = write;
+    // Until all pages are stored, the next leader may need any record that is still in the log.
+    const keptOffset = isComplete ? core.keptOffset : 0;
+    const progress = { nextOffset, startOffset: core.startOffset, keptOffset, lostRecords: lostBefore + core.totals.lost };
+    this.#sequence += 1;
+    const request = { address, sequence: this.#sequence, progress, pages };
+    const result = await callCoordinator(this.#context, address.groupId, peerSharesService.writeShare, request);
+    if (result?.code === ErrorCode.NONE) {
+      core.written(write);
+      return isComplete ? 'complete' : 'partial';
+    }
+    core.writeFailed(write);
+    if (result?.code === ErrorCode.FENCED_STATE_EPOCH || result?.code === ErrorCode.GROUP_ID_NOT_FOUND) fenced();
+    const limitMs = this.#context.clock.monotonicMs() - queueStoreWaitMsMax;
+    for (const { sinceMs, resolve } of this.#taken) if (sinceMs <= limitMs) resolve(ErrorCode.REQUEST_TIMED_OUT);
+    this.#taken = this.#taken.filter(({ sinceMs }) => sinceMs > limitMs);
+    return 'failed';
+  }
+}

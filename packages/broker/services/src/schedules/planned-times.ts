@@ -1,0 +1,52 @@
+/** The times of a schedule's runs. Each follows from the planned time before it, never from the moment of a timer. */
+import { missedRunsCountedMax } from '../limits.ts';
+
+export interface Times {
+  readonly name: string;
+  /** Empty if `everyMs` applies. */
+  readonly cron: string;
+  /** Empty: UTC. */
+  readonly timeZone: string;
+  readonly everyMs: number;
+}
+
+/** The last run that is due, the number of earlier ones that it replaces, and the run behind it. */
+export interface DueRun {
+  readonly plannedMs: number;
+  readonly missed: number;
+  readonly nextMs: number;
+}
+
+/** The first planned time behind `afterMs`. Throws if the expression is invalid, or has no such time. */
+export async function nextRunMs(times: Times, afterMs: number): Promise<number> {
+  return times.cron === '' ? afterMs + times.everyMs : (await cronFrom(times, afterMs)).next().getTime();
+}
+
+/** `plannedMs` is the first run that is not written, and at most `nowMs`. */
+export async function dueRun(times: Times, plannedMs: number, nowMs: number): Promise<DueRun> {
+  if (times.cron === '') {
+    const missed = Math.floor((nowMs - plannedMs) / times.everyMs);
+    const lastMs = plannedMs + missed * times.everyMs;
+    return { plannedMs: lastMs, missed, nextMs: lastMs + times.everyMs };
+  }
+  const runs = await cronFrom(times, plannedMs);
+  let lastMs = plannedMs;
+  for (let missed = 0; missed < missedRunsCountedMax; missed += 1) {
+    const nextMs = runs.next().getTime();
+    if (nextMs > nowMs) return { plannedMs: lastMs, missed, nextMs };
+    lastMs = nextMs;
+  }
+  lastMs = Math.max(lastMs, (await cronFrom(times, nowMs + 1)).prev().getTime());
+  return { plannedMs: lastMs, missed: missedRunsCountedMax, nextMs: await nextRunMs(times, nowMs) };
+}
+
+interface CronRuns {
+  next(): { getTime(): number };
+  prev(): { getTime(): number };
+}
+
+async function cronFrom({ cron, timeZone, name }: Times, fromMs: number): Promise<CronRuns> {
+  const { CronExpressionParser } = await import('cron-parser');
+  // With the seed, "H" means the same time on all nodes.
+  return CronExpressionParser.parse(cron, { currentDate: fromMs, tz: timeZone || 'UTC', hashSeed: name });
+}

@@ -1,0 +1,110 @@
+import { messageOf, ThrottledLog, type Timer } from '@ottla/base';
+import { hasCapability, keyAt, type MetadataDelta } from '@ottla/metadata-core';
+import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
+import { scheduleRetryMs, wallClockCheckMs } from '../limits.ts';
+import type { QueuesContext, QueuesOptions } from '../queues/context.ts';
+import { dueRun } from './planned-times.ts';
+import { readSchedule, scheduleKeys, schedulesPrefix, storeSchedule } from './stored-schedule.ts';
+import { writeRun } from './write-run.ts';
+
+interface Entry {
+  readonly path: string;
+  timer: Timer | undefined;
+  isBusy: boolean;
+  /** The schedule or its partition has changed during the step. */
+  isOutdated: boolean;
+  /** The planned time of the last run that this node knows to be committed. */
+  writtenMs: number | undefined;
+}
+
+/**
+ * Runs the schedules whose partitions this broker leads. A run has two steps: the leader claims it in the metadata, with
+ * the high watermark of the partition, and then appends its record. A leader that finds a claim searches the log from that
+ * offset first. So each run is written once, whichever node leads, and the next one is claimed only after that.
+ */
+export class Scheduler implements HostedCoordinator {
+  readonly #context: QueuesContext;
+  readonly #entries = new Map<string, Entry>();
+  #hasListed = false;
+  #isStopped = false;
+
+  constructor(options: QueuesOptions) {
+    this.#context = { ...options, problems: new ThrottledLog(options.logger, options.clock) };
+  }
+
+  follow({ coordination, partitions, topicsDeleted }: MetadataDelta): void {
+    if (!this.#hasListed || partitions.length > 0 || topicsDeleted.length > 0) this.topicChanged();
+    for (const { key } of coordination?.keys ?? []) if (key.startsWith(schedulesPrefix)) this.#examine(key);
+  }
+
+  topicChanged(): void {
+    const paths = this.#hasListed ? [...this.#entries.keys()] : scheduleKeys(this.#context.metadata.image()).map(({ path }) => path);
+    this.#hasListed = true;
+    for (const path of paths) this.#examine(path);
+  }
+
+  endWaits(): void {
+    this.#isStopped = true;
+    for (const { timer } of this.#entries.values()) timer?.cancel();
+  }
+
+  close(): void {
+    this.endWaits();
+  }
+
+  #examine(path: string): void {
+    const entry = this.#entries.get(path) ?? { path, timer: undefined, isBusy: false, isOutdated: false, writtenMs: undefined };
+    this.#entries.set(path, entry);
+    entry.isOutdated = true;
+    if (!entry.isBusy) this.#stepIn(entry, 0);
+  }
+
+  #stepIn(entry: Entry, ms: number): void {
+    entry.timer?.cancel();
+    if (this.#isStopped || ms === Infinity) return;
+    entry.timer = this.#context.timers.after(ms, () => {
+      entry.isBusy = true;
+      entry.isOutdated = false;
+      const failed = (error: unknown): number => {
+        this.#context.problems.warn(entry.path, 'schedule.run.failed', { schedule: entry.path, reason: messageOf(error), retryMs: scheduleRetryMs });
+        return scheduleRetryMs;
+      };
+      void this.#step(entry).catch(failed).then((nextMs) => {
+        entry.isBusy = false;
+        this.#stepIn(entry, entry.isOutdated ? 0 : nextMs);
+      });
+    });
+  }
+
+  /** Returns the time until the next step. */
+  async #step(entry: Entry): Promise<number> {
+    const context = this.#context;
+    const { metadata, partitions, clock, nodeId } = context;
+    const image = metadata.image();
+    const key = keyAt(image, entry.path);
+    const schedule = hasCapability(image, 'shareGroups') ? readSchedule(key) : undefined;
+    if (schedule === undefined) {
+      this.#entries.delete(entry.path);
+      return Infinity;
+    }
+    const topic = image.topics.get(schedule.topicId);
+    if (topic === undefined) return (await storeSchedule(metadata, entry.path, key, undefined)) === true ? 0 : scheduleRetryMs;
+    if (topic.partitions[schedule.partition]?.leader !== nodeId) return Infinity;
+    const partition = partitions.get(schedule.topicId, schedule.partition);
+    if (partition?.isLeader !== true || !partition.knowsCommitted) return scheduleRetryMs;
+    const { last } = schedule;
+    if (last !== null && entry.writtenMs !== last.plannedMs) {
+      await writeRun(context, partition, schedule, last);
+      entry.writtenMs = last.plannedMs;
+      return 0;
+    }
+    const nowMs = clock.wallMs();
+    if (nowMs < schedule.nextMs) return Math.min(schedule.nextMs - nowMs, wallClockCheckMs);
+    const offset = partition.highWatermark;
+    const { nextMs, plannedMs, missed } = await dueRun(schedule, schedule.nextMs, nowMs);
+    const stored = await storeSchedule(metadata, entry.path, key, { ...schedule, nextMs, last: { plannedMs, missed, offset } });
+    if (typeof stored !== 'boolean') throw new Error(stored.message);
+    if (stored && missed > 0) context.logger.warn('schedule.runs.missed', { topic: topic.name, schedule: schedule.name, missed, plannedMs });
+    return stored ? 0 : scheduleRetryMs;
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * A schedule in the metadata: a key with JSON, which only brokers may write. So a change and a run are compare-and-set
+ * on one value.
+ */
+import { ErrorCode, outcome, type ProtocolOutcome, type TopicId } from '@ottla/base';
+import { type KeyState, listKeys, type MetadataAccess, type MetadataImage } from '@ottla/metadata-core';
+import { schedulesMax } from '../limits.ts';
+import { submit } from '../submit.ts';
+import type { Times } from './planned-times.ts';
+
+export const schedulesPrefix = '/__schedules/';
+
+/** A run that a leader has claimed. If its record is in the partition, it is at or behind `offset`. */
+export interface ClaimedRun {
+  readonly plannedMs: number;
+  /** The earlier runs that this one replaces. */
+  readonly missed: number;
+  readonly offset: number;
+}
+
+export interface StoredSchedule extends Times {
+  readonly topicId: TopicId;
+  readonly partition: number;
+  /** In base64. */
+  readonly key: string | null;
+  readonly value: string | null;
+  readonly nextMs: number;
+  readonly last: ClaimedRun | null;
+}
+
+export function schedulePath(topicId: TopicId, name: string): string {
+  return `${schedulesPrefix}${topicId}/${name}`;
+}
+
+export function scheduleKeys(image: MetadataImage): readonly KeyState[] {
+  return listKeys(image, { prefix: schedulesPrefix, after: undefined, limit: schedulesMax }).keys;
+}
+
+/** Undefined if the key is no schedule: a client of an earlier version may have written it. */
+export function readSchedule(key: KeyState | undefined): StoredSchedule | undefined {
+  try {
+    const stored = key && (JSON.parse(new TextDecoder().decode(key.value)) as StoredSchedule | null);
+    return stored && schedulePath(stored.topicId, stored.name) === key?.path ? stored : undefined;
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}
+
+/** Replaces or deletes the key, if it still is as `before`. False if it is not. */
+export async function storeSchedule(
+  metadata: MetadataAccess,
+  path: string,
+  before: KeyState | undefined,
+  after: StoredSchedule | undefined,
+): Promise<boolean | ProtocolOutcome> {
+  const value = after && new TextEncoder().encode(JSON.stringify(after));
+  const result = await submit(metadata, {
+    kind: 'transact',
+    conditions: [{ kind: 'number', path, of: 'modRevision', is: 'equal', number: before?.modRevision ?? 0 }],
+    operations: [value === undefined ? { kind: 'delete', path } : { kind: 'put', path, value, sequential: false, session: undefined }],
+    otherwise: [],
+  });
+  if (!result.ok) return result.outcome;
+  const { code, message } = result.reply.outcome;
+  return code === ErrorCode.NONE ? result.reply.held : outcome(code, message);
+}
+
+export function toBase64(bytes: Uint8Array | undefined): string | null {
+  return bytes === undefined ? null : btoa(String.fromCharCode(...bytes));
+}
+
+export function fromBase64(text: string | null): Uint8Array | undefined {
+  return text === null ? undefined : Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+}

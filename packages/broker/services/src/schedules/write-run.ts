@@ -1,0 +1,80 @@
+/** Writes the record of a claimed run, unless an earlier leader or attempt has written it. */
+import { nodeCaller } from '@ottla/admission';
+import { describeError, ErrorCode, type Offset, releaseAll } from '@ottla/base';
+import { type Partition, topicWithId } from '@ottla/partitions';
+import { batchProducerId, batchRecordCount, RecordBatchBuilder, RecordBatchError } from '@ottla/record-batch';
+import { coordinatorCommitMsMax, queueScanBytesMax } from '../limits.ts';
+import { pause, type QueuesContext } from '../queues/context.ts';
+import { batchesIn, openBatch } from '../queues/scan-log.ts';
+import { type ClaimedRun, fromBase64, type StoredSchedule } from './stored-schedule.ts';
+
+/** Resolves when the record is committed. Throws with the reason if that is not known. */
+export async function writeRun(context: QueuesContext, partition: Partition, schedule: StoredSchedule, run: ClaimedRun): Promise<void> {
+  const { leaderEpoch } = partition;
+  const identity = { 'ottla-schedule': schedule.name, 'ottla-planned-at': String(run.plannedMs) };
+  const endOffset = await findRun(context, partition, run.offset, identity);
+  if (!partition.isLeader || partition.leaderEpoch !== leaderEpoch) throw new Error('the partition has another leader');
+  if (endOffset === undefined) return append(context, schedule, { ...identity, 'ottla-missed-runs': String(run.missed) });
+  if (partition.highWatermark < endOffset) throw new Error('the record of the run is not replicated yet');
+}
+
+/** The offset behind the record. One that retention may have removed counts as written. */
+async function findRun(
+  context: QueuesContext,
+  { log }: Partition,
+  fromOffset: number,
+  identity: Readonly<Record<string, string>>,
+): Promise<number | undefined> {
+  const endOffsetMax = log.endOffset;
+  for (let startOffset = fromOffset as Offset; startOffset < endOffsetMax; ) {
+    const read = await log.read({ startOffset, endOffsetMax, bytesMax: queueScanBytesMax, minOneBatch: true });
+    if (read.kind === 'outOfRange') return log.startOffset;
+    if (read.kind === 'damaged') throw new Error(read.message);
+    try {
+      for (const batch of batchesIn(read.chunks)) {
+        const offset = await offsetOfRun(context, batch, identity);
+        if (offset !== undefined) return offset + 1;
+      }
+    } finally {
+      releaseAll(read.bufferRefs);
+    }
+    // The end of the log is not written yet.
+    await pause(context.timers, read.nextOffset === startOffset ? 10 : 0);
+    if (log.endOffset < endOffsetMax || log.state !== 'open') throw new Error('the log has changed');
+    startOffset = read.nextOffset;
+  }
+  return undefined;
+}
+
+async function offsetOfRun(context: QueuesContext, batch: Uint8Array, identity: Readonly<Record<string, string>>): Promise<number | undefined> {
+  if (batchRecordCount(batch, 0) !== 1 || batchProducerId(batch, 0) >= 0) return undefined;
+  try {
+    const cursor = await openBatch(context, batch);
+    const headers = cursor.next() ? cursor.headers() : [];
+    const has = ([name, text]: [string, string]): boolean =>
+      headers.some(({ key, value }) => key === name && value !== null && new TextDecoder().decode(value) === text);
+    return Object.entries(identity).every(has) ? cursor.offset : undefined;
+  } catch (error) {
+    if (error instanceof RecordBatchError) return undefined;
+    throw error;
+  }
+}
+
+function append(context: QueuesContext, schedule: StoredSchedule, texts: Readonly<Record<string, string>>): Promise<void> {
+  const builder = new RecordBatchBuilder();
+  builder.tryAppend({
+    key: fromBase64(schedule.key) ?? null,
+    value: fromBase64(schedule.value) ?? null,
+    headers: Object.entries(texts).map(([key, text]) => ({ key, value: new TextEncoder().encode(text) })),
+    timestampMs: context.clock.wallMs(),
+  });
+  const batches = builder.build(context.compression, context.crc32c);
+  const partitions = [{ topic: topicWithId(schedule.topicId), partition: schedule.partition, batches }];
+  const request = { acks: 'all', timeoutMs: coordinatorCommitMsMax, transactionalId: undefined, partitions } as const;
+  return new Promise((resolve, reject) => {
+    context.produce.produce(nodeCaller, request, ([result]) => {
+      if (result === undefined || result.error === ErrorCode.NONE) resolve();
+      else reject(new Error(result.message || describeError(result.error).sentence));
+    });
+  });
+}
