@@ -106,6 +106,7 @@ export const layers = [
   { path: 'sdk/consumer', pure: false, imports: ['base', 'record-batch', 'rpc', 'client-core'] },
   { path: 'sdk/coordination', pure: false, imports: ['base', 'rpc', 'client-core'] },
   { path: 'sdk/admin', pure: false, imports: ['base', 'rpc', 'client-core', 'coordination'] },
+  { path: 'sdk/queue', pure: false, imports: ['base', 'record-batch', 'rpc', 'client-core', 'producer', 'admin'] },
   { path: 'formats/schema-formats', pure: false, imports: ['base'] },
   { path: 'sdk/schemas', pure: false, imports: ['base', 'client-core', 'schema-formats', 'producer', 'consumer'] },
   {
@@ -211,7 +212,7 @@ export const layers = [
       'node',
       'producer',
       'consumer',
-      'platform-node',
+      'platform-node', 'queue',
     ],
   },
 ];

@@ -13,6 +13,7 @@ export const entryPoints = {
   admin: { module: 'sdk/admin/dist/index.js', name: 'ottla/admin' },
   coordination: { module: 'sdk/coordination/dist/index.js', name: 'ottla/coordination' },
   schemas: { module: 'sdk/schemas/dist/index.js', name: 'ottla/schemas' },
+  queue: { module: 'sdk/queue/dist/index.js', name: 'ottla/queue' },
   streams: { module: 'sdk/streams/dist/index.js', name: 'ottla/streams' },
   connect: { module: 'sdk/connect/dist/index.js', name: 'ottla/connect' },
 };

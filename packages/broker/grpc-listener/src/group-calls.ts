@@ -77,7 +77,10 @@ async function describeOne(parts: GrpcListenerParts, caller: Caller, groupId: st
   if (!offsets.ok) return undescribed(offsets.error);
   const group =
     classic.reply === undefined ? assigned.reply && assignedGroup(assigned.reply) : classicGroup(classic.reply);
-  if (group === undefined) return undescribed(ErrorCode.GROUP_ID_NOT_FOUND);
+  if (group === undefined) {
+    const share = await services.queues.groups.describe(caller, groupId);
+    return share.ok ? { groupId, ...shareGroup(share.reply), offsets: [] } : undescribed(ErrorCode.GROUP_ID_NOT_FOUND);
+  }
   return {
     groupId,
     error: undefined,
@@ -99,6 +102,21 @@ async function describeOne(parts: GrpcListenerParts, caller: Caller, groupId: st
 }
 
 type GroupState = Pick<GroupDescription, 'state' | 'protocolType' | 'protocol' | 'members'>;
+
+/** Its positions are no committed offsets; `Queues.DescribeQueues` has them. */
+function shareGroup({ state, members }: NonNullable<GroupReplies['describeShare']>): GroupState {
+  return {
+    state,
+    protocolType: 'share',
+    protocol: 'simple',
+    members: members.map(({ id, clientId, clientHost, assigned }) => ({
+      memberId: id,
+      clientId,
+      clientHost,
+      partitions: assigned.flatMap(({ name, partitions }) => Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition }))),
+    })),
+  };
+}
 
 function classicGroup(group: NonNullable<GroupReplies['describe']>): GroupState {
   const { groupState: state, protocolType, protocolData: protocol, members } = group;

@@ -130,7 +130,7 @@ export const queueLazyWriteMs = 100;
 /** Milliseconds until a queue repeats a failed load, write, read or dead letter. */
 export const queueRetryMs = 250;
 /** Milliseconds after which a queue or schedule compares its next time with the wall clock again, which may have jumped. */
-export const wallClockCheckMs = 5_000;
+export const wallClockCheckMs = 1_000;
 /** Milliseconds after which a queue without workers and requests leaves the memory. It is loaded again when it is needed. */
 export const queueIdleMsMax = 600_000;
 /** Milliseconds that a description waits for a queue to load and examine its log. Then it has the numbers so far. */

@@ -17,7 +17,7 @@ export * from './configs/effective-config.ts';
 export * from './configs/group-configs.ts';
 export * from './configs/kafka-settings.ts';
 export * from './configs/replication-throttle.ts';
-export { queueTopicConfigs, shareConfigs, shareNodeConfigs, shareStartOf } from './configs/share-configs.ts';
+export { shareConfigs, shareNodeConfigs, shareStartOf } from './configs/share-configs.ts';
 export type { ReplicationSide } from './configs/throttle-configs.ts';
 export * from './configs/topic-config.ts';
 export * from './configs/topic-configs.ts';

@@ -15,6 +15,8 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
   ['produce', async () => (await import('./commands/produce.ts')).addProduceCommand],
   ['consume', async () => (await import('./commands/consume.ts')).addConsumeCommand],
   ['group', async () => (await import('./commands/group.ts')).addGroupCommands],
+  ['queue', async () => (await import('./commands/queue.ts')).addQueueCommands],
+  ['schedule', async () => (await import('./commands/schedule.ts')).addScheduleCommands],
   ['transaction', async () => (await import('./commands/transaction.ts')).addTransactionCommands],
   ['schema', async () => (await import('./commands/schema.ts')).addSchemaCommands],
   ['streams', async () => (await import('./commands/streams.ts')).addStreamsCommands],

@@ -9,3 +9,4 @@ export * from './history/operations.ts';
 export * from './limits.ts';
 export * from './plants/plants.ts';
 export * from './simulation.ts';
+export { type Attempt, type JobData, QueueHistory } from './queues/history.ts';

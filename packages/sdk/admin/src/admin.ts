@@ -67,6 +67,8 @@ import type {
   TopicListing,
   TopicPartition,
 } from './types.ts';
+import { QueueAdmin } from './queue-admin.ts';
+import { ScheduleAdmin } from './schedule-admin.ts';
 import { UserAdmin } from './user-admin.ts';
 
 /**
@@ -87,6 +89,10 @@ export class Admin {
   readonly users: UserAdmin;
   /** Lists, creates and deletes ACLs, and explains decisions. */
   readonly acls: AclAdmin;
+  /** Lists, pauses and redrives queues. */
+  readonly queues: QueueAdmin;
+  /** Sets, lists and deletes schedules. */
+  readonly schedules: ScheduleAdmin;
   readonly #connection: Connection;
   readonly #topics: TopicAdmin;
   readonly #configs: ConfigAdmin;
@@ -109,6 +115,8 @@ export class Admin {
     this.#topics = new TopicAdmin(call, adminService, new PartitionSizes(this.#connection, leaders));
     this.#configs = new ConfigAdmin(call, (brokerId) => this.#callOf(brokerId), adminService);
     this.acls = new AclAdmin(call);
+    this.queues = new QueueAdmin(call, this.#configs);
+    this.schedules = new ScheduleAdmin(call);
     this.#quotas = new QuotaAdmin(call, adminService);
     this.users = new UserAdmin(call);
     this.#quorum = new QuorumAdmin(call, quorumService);

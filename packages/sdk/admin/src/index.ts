@@ -16,6 +16,8 @@ export {
   type ResetOffset,
   type ResetTopic,
 } from './offset-reset.ts';
+export type { QueueAdmin, QueueCounts, QueueDescription, QueuePartition } from './queue-admin.ts';
+export type { NewSchedule, ScheduleAdmin, ScheduleDescription } from './schedule-admin.ts';
 export type { TransactionAdmin } from './transaction-admin.ts';
 export * from './transaction-types.ts';
 export * from './types.ts';

@@ -47,3 +47,5 @@ export const aclsPerCallMax = 1_000;
 export const aclFiltersPerCallMax = 100;
 /** Users that one finding of `diagnose` names. The others are counted. */
 export const findingUsersMax = 50;
+/** Milliseconds for which a record of a queue may be ready before `diagnose` warns. */
+export const queueWaitWarningMs = 900_000;

@@ -38,6 +38,8 @@ function kafkaProbes({ topicId }: Furnished): readonly Probe[] {
     isMute: key === ApiKey.DescribeLogDirs && version < 3,
     async send({ node }) {
       const client = await node.connect();
+      // An acknowledgement needs a session on its connection.
+      if (key === ApiKey.ShareAcknowledge) await node.settle(client.send(ApiKey.ShareFetch, 2, { groupId: 's', memberId: 'm' }));
       let response: unknown = 'no response';
       client.send(key, version, request).then(
         (sent) => (response = sent),

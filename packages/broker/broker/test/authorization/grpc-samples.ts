@@ -42,6 +42,7 @@ const acl = {
   operation: 3,
   permission: 3,
 } as const;
+const queue = { groupId: 's', topic: 't' };
 const value = Buffer.from('new');
 
 function produced(transactional: boolean): Partial<rpc.ProduceRequest> {
@@ -105,6 +106,13 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
   const fetched = { ...inEpoch, topicId: '', fetchOffset: 0, partitionMaxBytes: 1000, lastFetchedEpoch: -1 };
   return [
     ...coordinationSamples(sessionId),
+    sample(rpc.queuesService.createQueue, queue),
+    sample(rpc.queuesService.work, { start: { ...queue, memberId: 'm', requiredConfigs: [] }, recordsMax: 1 }),
+    sample(rpc.queuesService.describeQueues, { groupId: 's' }),
+    sample(rpc.queuesService.redrive, queue),
+    sample(rpc.schedulesService.putSchedule, { schedule: { topic: 't', name: 'n', cron: '', timeZone: '', everyMs: 3_600_000 } }),
+    sample(rpc.schedulesService.listSchedules),
+    sample(rpc.schedulesService.deleteSchedule, { topic: 't', name: 'n' }),
     sample(log.produce, produced(false)),
     sample(log.produce, produced(true), 'in a transaction'),
     sample(log.fetch, { maxBytes: 1000, partitions: [fetched] }),

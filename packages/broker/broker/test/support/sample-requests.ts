@@ -24,6 +24,7 @@ const aclFilter = {
   permissionType: 1,
 };
 
+const shareMember = { groupId: 's', memberId: 'm' };
 const producer = { transactionalId: 'id', producerId: 1, producerEpoch: 0 };
 
 export const sampleRequests: ReadonlyMap<number, Make> = new Map<number, Make>([
@@ -314,6 +315,28 @@ export const sampleRequests: ReadonlyMap<number, Make> = new Map<number, Make>([
       ],
     }),
   ],
+  [ApiKey.ShareGroupHeartbeat, (_, { name }) => ({ ...shareMember, memberEpoch: 0, subscribedTopicNames: [name] })],
+  [ApiKey.ShareGroupDescribe, () => ({ groupIds: ['s', ''], includeAuthorizedOperations: true })],
+  [
+    ApiKey.ShareFetch,
+    (_, { id }) => ({
+      ...{ ...shareMember, shareSessionEpoch: 0, maxWaitMs: 0, maxRecords: 1 },
+      topics: [{ topicId: id, partitions: partitions({}, 'partitionIndex') }],
+    }),
+  ],
+  [
+    ApiKey.ShareAcknowledge,
+    (_, { id }) => ({
+      ...{ ...shareMember, shareSessionEpoch: 1 },
+      topics: [{ topicId: id, partitions: partitions({ acknowledgementBatches: [{ acknowledgeTypes: [1] }] }, 'partitionIndex') }],
+    }),
+  ],
+  [ApiKey.DescribeShareGroupOffsets, (_, { name }) => ({ groups: [{ groupId: 's', topics: [{ topicName: name, partitions: [0, 9] }] }] })],
+  [
+    ApiKey.AlterShareGroupOffsets,
+    (_, { name }) => ({ groupId: 'r', topics: [{ topicName: name, partitions: partitions({ startOffset: 0 }, 'partitionIndex') }] }),
+  ],
+  [ApiKey.DeleteShareGroupOffsets, (_, { name }) => ({ groupId: 'r', topics: [{ topicName: name }] })],
   [ApiKey.UnregisterBroker, () => ({ brokerId: 9 })],
   [ApiKey.DescribeProducers, (_, { name }) => ({ topics: [{ name, partitionIndexes: [0, 9] }] })],
   [

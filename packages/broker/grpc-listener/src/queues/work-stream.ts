@@ -37,6 +37,7 @@ export function workStream(parts: GrpcListenerParts): RpcServerHandler<WorkReque
 interface Started extends WorkStart {
   readonly topicId: TopicId;
   readonly session: QueueSession;
+  readonly atMs: number;
   readonly unfollow: () => void;
 }
 
@@ -66,7 +67,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#gate = new ReadingGate(stream, parts);
   }
 
-  message({ start, recordsMax, outcomes }: WorkRequest): void {
+  message({ start, recordsMax, outcomes, stops }: WorkRequest): void {
     if (this.#isOver) return;
     const problem = this.#started === undefined ? this.#start(start) : undefined;
     if (problem !== undefined || outcomes.length > workOutcomesMax) {
@@ -75,7 +76,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     }
     this.#gate.throttle(costOfRequest(this.#parts, this.#caller));
     this.#recordsMax = recordsMax;
-    if (outcomes.length > 0) this.#confirm(outcomes);
+    if (outcomes.length > 0 || stops) this.#confirm(outcomes);
     this.#take();
   }
 
@@ -100,6 +101,10 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     void this.#end('lost');
   }
 
+  get #arrivedMs(): number {
+    return Math.ceil(this.#parts.platform.clock.monotonicMs());
+  }
+
   #start(start: WorkStart | undefined): ProtocolOutcome | undefined {
     if (start === undefined) return outcome(ErrorCode.INVALID_REQUEST, 'The first message must have `start`.');
     const { groupId, topic: name, requiredConfigs } = start;
@@ -115,7 +120,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#caller.openCall?.keepWhile('queue', check);
     const session = services.queues.openSession(groupId);
     session.changed = () => this.#take();
-    this.#started = { ...start, topicId: topic.id, session, unfollow: services.queues.onChange(() => this.#followLeaders()) };
+    this.#started = { ...start, topicId: topic.id, atMs: this.#arrivedMs, session, unfollow: services.queues.onChange(() => this.#followLeaders()) };
     this.#followLeaders();
     this.#run(this.#beat(this.#started));
     return undefined;
@@ -132,7 +137,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     }
     const { nodeId } = metadata.quorum.local();
     this.#partitions = leaders.flatMap((leader, partition) => (leader === nodeId ? [{ topicId, partition }] : []));
-    if (this.#leaders !== undefined && this.#leaders !== leaders.join()) this.#write({ leadersChanged: true });
+    if (this.#isMember && this.#leaders !== leaders.join()) this.#write({ leadersChanged: true });
     this.#leaders = leaders.join();
     this.#take();
   }
@@ -146,7 +151,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     if (!isGood && !describeError(result.code).retriable) return this.#abort(result);
     if (isGood && !this.#isMember) {
       this.#isMember = true;
-      this.#write({});
+      this.#write({ nodeMs: started.atMs });
       this.#take();
     }
     const waitMs = isGood ? services.queues.rulesOf(started.groupId).heartbeatMs : workRetryMs;
@@ -161,9 +166,10 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       const one = { startOffset, endOffset, verdict, deliveries: attempt, reason: reason === '' ? undefined : encoder.encode(reason) };
       return (await session.acknowledge(this.#caller, { topicId, partition }, [one])).error;
     });
+    const nodeMs = this.#arrivedMs;
     this.#gate.entered(0);
     this.#confirmed = Promise.all([Promise.all(codes), this.#confirmed]).then(([all]) => {
-      this.#gate.answered(0, this.#write({ confirmation: { codes: all } }));
+      this.#gate.answered(0, this.#write({ confirmation: { codes: all }, nodeMs }));
     });
     this.#run(this.#confirmed);
   }
@@ -196,7 +202,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   /** Whether there were records. Partitions with errors are tried again, or have moved to another node. */
   #deliver(session: QueueSession, taken: Taken): boolean {
     const found = taken.deliveries.filter(({ ranges }) => ranges.length > 0);
-    if (this.#isOver || found.length === 0) {
+    if (this.#isOver || found.length === 0 || this.#sent >= this.#recordsMax) {
       session.putBack(taken);
       return false;
     }
@@ -208,7 +214,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       return { partition, batches: bytes, ranges: ranges.map(({ deliveries: attempt, ...range }) => ({ ...range, attempt })) };
     });
     this.#parts.metrics.sent(taken.bytes);
-    this.#write({ deliveries }, () => {
+    this.#write({ deliveries, nodeMs: Math.floor(taken.lockedAtMs) }, () => {
       releaseAll(bufferRefs);
       this.#parts.admission.responseMemory.give(taken.bytes);
     });
@@ -217,7 +223,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
 
   #write(response: Partial<WorkResponse>, released?: () => void): boolean {
     const { lockMs, deliveriesMax } = this.#parts.services.queues.rulesOf(this.#started?.groupId ?? '');
-    const isWritable = this.#stream.write({ lockMs, attemptsMax: deliveriesMax, deliveries: [], leadersChanged: false, ...response }, released);
+    const isWritable = this.#stream.write({ lockMs, attemptsMax: deliveriesMax, deliveries: [], leadersChanged: false, nodeMs: 0, ...response }, released);
     this.#gate.wrote(isWritable);
     return isWritable;
   }

@@ -34,7 +34,7 @@ const handler: ApiHandler<ShareFetchRequest, ShareFetchResponseInput> = {
 /** ShareFetch. */
 export const shareFetchHandler: AnyApiHandler = sealed(handler);
 
-const nothing: Taken = { deliveries: [], bytes: 0, bufferRefs: [] };
+const nothing: Taken = { deliveries: [], lockedAtMs: 0, bytes: 0, bufferRefs: [] };
 const keyOf = ({ topicId, partition }: SessionPartition): string => `${topicId}:${partition}`;
 
 function problemOf(request: ShareFetchRequest): ProtocolOutcome | undefined {

@@ -74,8 +74,8 @@ function acknowledgementsOf(batches: readonly AcknowledgementBatch[], mayRenew: 
 }
 
 /** Groups the items by a topic, in the order of their first occurrence. */
-export function byTopic<Item>(items: Iterable<Item>, topicOf: (item: Item) => string): [string, Item[]][] {
-  const topics = new Map<string, Item[]>();
+export function byTopic<Item, Topic>(items: Iterable<Item>, topicOf: (item: Item) => Topic): [Topic, Item[]][] {
+  const topics = new Map<Topic, Item[]>();
   for (const item of items) {
     const ofTopic = topics.get(topicOf(item)) ?? [];
     ofTopic.push(item);

@@ -35,7 +35,7 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
     retentionMs: config.cleanupPolicy.includes('delete') ? config.retentionMs : -1,
     retentionCheckIntervalMs: node.retentionCheckIntervalMs,
     retentionBytes: config.cleanupPolicy.includes('delete') ? config.retentionBytes : -1,
-    keepsUnfinished: config.keepsUnfinished,
+    keepsUnfinished: config.retentionKeepUnfinished,
     maxMessageBytes: config.maxMessageBytes,
     compressionCodec: storedCodecs[config.compressionType],
     messageTimestampType: config.messageTimestampType,

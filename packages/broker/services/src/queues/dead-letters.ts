@@ -1,7 +1,7 @@
 /** Writes records that have failed for good to the topic of their group, with Kafka's headers (KIP-1191). */
 import { nodeCaller } from '@ottla/admission';
 import { describeError, ErrorCode, releaseAll } from '@ottla/base';
-import { queueTopicConfigs, topicByName, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
+import { topicByName, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
 import { type Partition, topicNamed } from '@ottla/partitions';
 import type { DeadLetterIntent } from '@ottla/queue-core';
 import { type BatchRecord, type NewRecord, RecordBatchBuilder, RecordBatchError, recordAt } from '@ottla/record-batch';
@@ -37,7 +37,7 @@ export async function writeDeadLetters(
   if (topic === '') return intents.map(({ offset }) => offset);
   const image = context.metadata.image();
   const partitions = topicByName(image, topic)?.partitions ?? [];
-  const { takesDeadLetters } = queueTopicConfigs;
+  const takesDeadLetters = topicConfigDeclarations.errorsDeadletterqueueGroupEnable;
   if (partitions.length === 0 || !topicConfigValue(image, topic, context.defaults, takesDeadLetters))
     throw new Error(`topic ${topic} must exist and have ${takesDeadLetters.name}=true`);
   const allowedBytes = topicConfigValue(image, topic, context.defaults, topicConfigDeclarations.maxMessageBytes);

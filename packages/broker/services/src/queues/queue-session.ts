@@ -26,6 +26,8 @@ export interface Delivery extends SessionPartition, PartitionFailure {
 /** The receiver returns `bytes` to the response memory, and releases the buffers. */
 export interface Taken {
   readonly deliveries: readonly Delivery[];
+  /** When the locks began, on the monotonic clock. */
+  readonly lockedAtMs: number;
   readonly bytes: number;
   readonly bufferRefs: readonly BufferRef[];
 }
@@ -44,7 +46,8 @@ export interface SessionHost extends QueuesContext {
 
 interface Acquisition {
   readonly queue: LedQueue;
-  readonly ranges: readonly AcquiredRange[];
+  /** After the read, only the records that it has found. */
+  ranges: readonly AcquiredRange[];
   readonly stored: Promise<ErrorCode>;
 }
 
@@ -57,6 +60,8 @@ export class QueueSession {
   readonly #holder: Holder;
   readonly #queues = new Map<Partition, LedQueue>();
   readonly #watcher = (): void => this.changed();
+  /** Acquisitions that have not left the node yet. */
+  readonly #unsent = new Set<Acquisition>();
   #turn = 0;
   #isClosed = false;
 
@@ -105,7 +110,7 @@ export class QueueSession {
       if (ranges.length > 0) acquired.push({ queue, ranges, stored: queue.stored() });
       left -= countOf(ranges);
     }
-    return acquired.length + failures.length === 0 ? undefined : this.#deliver(request, acquired, failures);
+    return acquired.length + failures.length === 0 ? undefined : this.#deliver(request, acquired, failures, now.monotonicMs);
   }
 
   /** Returns records that have not reached the worker. */
@@ -123,6 +128,7 @@ export class QueueSession {
   close(how: 'closed' | 'lost' | 'kept'): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    for (const { queue, ranges } of this.#unsent) this.#say(queue, 'putBack', ranges);
     for (const queue of this.#queues.values()) {
       queue.unwatch(this.#watcher);
       if (how !== 'kept') queue.core?.abandon(this.#holder, how, momentOf(this.#host));
@@ -150,27 +156,27 @@ export class QueueSession {
     return queue;
   }
 
-  async #deliver(request: TakeRequest, acquired: readonly Acquisition[], failures: readonly Delivery[]): Promise<Taken> {
+  async #deliver(request: TakeRequest, acquired: readonly Acquisition[], failures: readonly Delivery[], lockedAtMs: number): Promise<Taken> {
     const { clock, timers } = this.#host;
-    const beganMs = clock.monotonicMs();
+    for (const one of acquired) this.#unsent.add(one);
     const reads = await this.#read(request, acquired);
     const deliveries = [...failures];
     const codes = await Promise.all(acquired.map(({ stored }) => stored));
-    const isLate = clock.monotonicMs() - beganMs > queueRetryMs;
+    for (const one of acquired) this.#unsent.delete(one);
+    const waitedMs = clock.monotonicMs() - lockedAtMs;
     for (const [index, { queue }] of acquired.entries()) {
       const { batches = [], found = [], error = ErrorCode.NONE } = reads[index] ?? {};
       const at = { topicId: queue.partition.topicId, partition: queue.partition.index };
-      // The worker gets the whole time of its lock.
-      const isHeld = codes[index] === ErrorCode.NONE && queue.core !== undefined && !this.#isClosed && (!isLate || this.#say(queue, 'renew', found));
+      const isHeld = codes[index] === ErrorCode.NONE && queue.core !== undefined && !this.#isClosed && 2 * waitedMs < queue.rules.lockMs;
       if (!isHeld) this.#say(queue, 'putBack', found);
       if (isHeld && found.length > 0) deliveries.push({ ...at, error: ErrorCode.NONE, batches, ranges: found });
       else if (error !== ErrorCode.NONE) deliveries.push({ ...at, error, batches: [], ranges: [] });
     }
     const bytes = reads.reduce((sum, read) => sum + read.bytes, 0);
-    const taken = { deliveries, bytes, bufferRefs: reads.flatMap((read) => read.bufferRefs) };
+    const taken = { deliveries, lockedAtMs, bytes, bufferRefs: reads.flatMap((read) => read.bufferRefs) };
     if (bytes > 0 && !request.mayGive(bytes)) {
       this.putBack(taken);
-      return { deliveries: failures, bytes: 0, bufferRefs: [] };
+      return { deliveries: failures, lockedAtMs, bytes: 0, bufferRefs: [] };
     }
     if (bytes === 0 && reads.some(({ error }) => error !== ErrorCode.NONE)) await pause(timers, queueRetryMs);
     return taken;
@@ -181,12 +187,14 @@ export class QueueSession {
     const { responseMemory } = this.#host.admission;
     let bytesMax = Math.max(1, Math.min(request.bytesMax, deliveryBytesMax, Math.floor(responseMemory.freeBytes / 4)));
     const reads: RangeBatches[] = [];
-    for (const { queue, ranges } of acquired) {
+    for (const one of acquired) {
+      const { queue, ranges } = one;
       const size = { bytesMax, bytesPerOffset: queue.bytesPerOffset };
       const read = await readRanges(this.#host, queue.partition.log, bytesMax > 0 ? ranges : [], size);
       this.#say(queue, 'gap', read.missing);
       this.#say(queue, 'putBack', bytesMax > 0 ? read.left : ranges);
       if (read.left.length > 0) queue.followLogStart(true);
+      one.ranges = read.found;
       responseMemory.charge(read.bytes);
       bytesMax -= read.bytes;
       reads.push(read);
@@ -194,12 +202,11 @@ export class QueueSession {
     return reads;
   }
 
-  /** Whether the session still held the records. */
-  #say(queue: LedQueue, verdict: Verdict, ranges: readonly AcquiredRange[]): boolean {
-    if (ranges.length === 0) return true;
+  #say(queue: LedQueue, verdict: Verdict, ranges: readonly AcquiredRange[]): void {
+    if (ranges.length === 0) return;
     queue.proceed();
     const all = ranges.map((range) => ({ ...range, verdict }));
-    return queue.core?.acknowledge(this.#holder, all, momentOf(this.#host)) === true;
+    queue.core?.acknowledge(this.#holder, all, momentOf(this.#host));
   }
 }
 

@@ -1,5 +1,5 @@
 import { ErrorCode, ThrottledLog, type TopicId } from '@ottla/base';
-import { type MetadataDelta, queueTopicConfigs, topicConfigValue } from '@ottla/metadata-core';
+import { type MetadataDelta, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
@@ -80,7 +80,7 @@ export class Queues implements HostedCoordinator {
   topicChanged(topicId: TopicId): void {
     const { partitions, metadata, defaults } = this.#host;
     const name = partitions.topicWithId(topicId)?.name;
-    if (name !== undefined && topicConfigValue(metadata.image(), name, defaults, queueTopicConfigs.keepsUnfinished))
+    if (name !== undefined && topicConfigValue(metadata.image(), name, defaults, topicConfigDeclarations.retentionKeepUnfinished))
       this.#retention.watch();
     this.#tellFollowers();
   }

@@ -120,6 +120,7 @@ export class ShareGroupsService {
     if (refusal !== undefined) return refused(refusal);
     const found = items.map((item) => ({ ...this.#readable(caller, item), offset: Math.max(-1, item.offset) }));
     const offsets = found.flatMap(({ topicId, partition, offset }) => (topicId === undefined ? [] : [{ topicId, partition, offset }]));
+    if (offsets.length === 0) return { ok: true, reply: found };
     const result = await this.#ask(caller, 'setShareOffsets', { groupId, offsets });
     const error = result.ok ? result.reply : result.error;
     if (error !== ErrorCode.NONE) return refused(failed(error));

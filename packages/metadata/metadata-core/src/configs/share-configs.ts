@@ -70,9 +70,9 @@ export const shareConfigs: typeof shareNodeConfigs &
   redriveMs: number('duration', 'share.redrive.window.ms', [0, 7 * dayMs, 366 * dayMs], 'How long a record can be sent back to its share group after its dead letter was written.'),
 };
 
-export const queueTopicConfigs: Readonly<Record<'keepsUnfinished' | 'takesDeadLetters', BooleanSetting>> = {
-  keepsUnfinished: flag('retention.keep.unfinished', false, 'Whether retention keeps records until all share groups of the topic have finished them. Without a share group it then deletes nothing.'),
-  takesDeadLetters: flag('errors.deadletterqueue.group.enable', false, 'Whether share groups may write their dead letters to this topic.'),
+export const queueTopicConfigs: Readonly<Record<'retentionKeepUnfinished' | 'errorsDeadletterqueueGroupEnable', BooleanSetting>> = {
+  retentionKeepUnfinished: flag('retention.keep.unfinished', false, 'Whether retention keeps records until all share groups of the topic have finished them. Without a share group it then deletes nothing.'),
+  errorsDeadletterqueueGroupEnable: flag('errors.deadletterqueue.group.enable', false, 'Whether share groups may write their dead letters to this topic.'),
 };
 
 const names: readonly string[] = [...Object.values(shareConfigs), ...Object.values(queueTopicConfigs)].map(({ name }) => name);

@@ -28,6 +28,8 @@ export interface TopicConfigDeclarations {
   readonly keySchemaValidation: EnumSetting<'off' | 'id' | 'full'>;
   readonly valueSchemaValidation: EnumSetting<'off' | 'id' | 'full'>;
   readonly schemaSubjectStrategy: EnumSetting<'topic' | 'topic-record' | 'record'>;
+  readonly retentionKeepUnfinished: BooleanSetting;
+  readonly errorsDeadletterqueueGroupEnable: BooleanSetting;
   readonly maxCompactionLagMs: NumberSetting;
   readonly maxMessageBytes: NumberSetting;
   readonly messageTimestampType: EnumSetting<'CreateTime' | 'LogAppendTime'>;

@@ -6,6 +6,11 @@ export interface ClusterClock {
   /** Lets this much time pass. A virtual clock jumps from event to event, a real one waits. */
   advance(durationMs: number): Promise<void>;
   /**
+   * Sets the wall clock forward, and lets two seconds pass in which delayed jobs and schedules notice it. The time between
+   * costs nothing, and no timeout sees it. A real clock rejects.
+   */
+  jump(durationMs: number): Promise<void>;
+  /**
    * Lets time pass until the promise settles, and returns its result. With a virtual clock, the promises of clients
    * settle only during this call or `advance`, because nothing happens between calls.
    */
@@ -15,5 +20,6 @@ export interface ClusterClock {
 export const realClusterClock: ClusterClock = {
   wallMs: () => Date.now(),
   advance: (durationMs) => new Promise((resolve) => void setTimeout(resolve, durationMs)),
+  jump: () => Promise.reject(new Error("a real clock cannot jump; start the cluster with clock: 'virtual'")),
   settle: (work) => work,
 };

@@ -84,6 +84,10 @@ function clockOf(time: VirtualTime): ClusterClock {
   return {
     wallMs: () => time.clock.wallMs(),
     advance: (durationMs) => time.advance(durationMs),
+    jump: (durationMs) => {
+      time.jumpWall(durationMs);
+      return time.advance(2_000);
+    },
     settle: async (work) => {
       let isSettled = false;
       const mark = (): void => {

@@ -2,6 +2,7 @@
 import { clusterScenario } from './cluster-scenario.ts';
 import { metadataScenario } from './metadata-scenario.ts';
 import { nodeScenario } from './node-scenario.ts';
+import { queuesScenario } from './queues-scenario.ts';
 import { raftScenario } from './raft-scenario.ts';
 import type { Scenario } from './scenario.ts';
 import { schemasScenario } from './schemas-scenario.ts';
@@ -14,6 +15,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   clusterScenario,
   transactionsScenario,
   schemasScenario,
+  queuesScenario,
 ];
 
 /** The scenario of this name. */

@@ -1,10 +1,12 @@
 /** `admin.diagnose`: collects the state of the cluster and runs all checks. */
+import type { QueueAdmin } from '../queue-admin.ts';
 import type { TransactionAdmin } from '../transaction-admin.ts';
 import type { ClusterHealth, ConfigDescription, ConfigResource, ExaminedNode, TopicDescription } from '../types.ts';
 import type { UserAdmin } from '../user-admin.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkLeaders } from './check-leaders.ts';
 import { checkNode, type TryAddress } from './check-node.ts';
+import { checkQueues } from './check-queues.ts';
 import { type BrokerConfigs, checkReplication } from './check-replication.ts';
 import { checkTransactions } from './check-transactions.ts';
 import { checkUsers } from './check-users.ts';
@@ -13,6 +15,7 @@ import type { Finding } from './finding.ts';
 /** The calls of the admin client that the checks need. */
 interface Source {
   readonly transactions: Pick<TransactionAdmin, 'listBlocking'>;
+  readonly queues: Pick<QueueAdmin, 'list'>;
   readonly users: Pick<UserAdmin, 'listUnpaired'>;
   describeQuorum(): Promise<ClusterHealth>;
   describeConfigs(resource: ConfigResource): Promise<readonly ConfigDescription[]>;
@@ -33,6 +36,7 @@ export async function diagnose(
   const perNode = await Promise.all(nodes.map((node) => checkNode(node, tryAddress)));
   const replication = checkReplication(health.brokers.length, topics, await configsOf(admin, health, nodes));
   const users = await admin.users.listUnpaired().then(checkUsers, () => []);
+  const queues = await admin.queues.list().then(checkQueues, () => []);
   // Last, because its metadata refresh closes the connections to nodes that are no brokers.
   // The other checks report a cluster that does not answer.
   const transactions = await admin.transactions.listBlocking().then(checkTransactions, () => []);
@@ -41,6 +45,7 @@ export async function diagnose(
     ...checkLeaders(health, topics),
     ...replication,
     ...transactions,
+    ...queues,
     ...users,
     ...perNode.flat(),
   ];

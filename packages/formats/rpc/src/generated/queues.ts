@@ -1,0 +1,1442 @@
+/** Made by scripts/generate.ts from ottla/v1/queues.proto. Do not edit. */
+import type { MessageCodec, RpcMethod } from '@ottla/base';
+import { ProtoReader } from '../codec/proto-reader.ts';
+import { encodeWith, partsWith, type ProtoWriter } from '../codec/proto-writer.ts';
+import { readItemError, writeItemError, type ItemError } from './common.ts';
+
+const noBytes = new Uint8Array(0);
+
+/** The enumeration WorkVerdict. */
+export const WorkVerdict = {
+  unspecified: 0,
+  /** The records are done. */
+  accept: 1,
+  /** The attempt has failed. The records come again after the back-off, if they have attempts left. */
+  retry: 2,
+  /** The records have failed for good. */
+  reject: 3,
+  /** The work continues, and the lock begins again. */
+  renew: 4,
+  /** The worker has not begun, so the attempt does not count. Valid only on the stream of the delivery. */
+  putBack: 5,
+  /** The batches have no records at these offsets. */
+  gap: 6,
+  /** The worker has interrupted the attempt, which counts. */
+  release: 7,
+  /** A value that this version does not know. */
+  unrecognized: -1,
+} as const;
+export type WorkVerdict = (typeof WorkVerdict)[keyof typeof WorkVerdict];
+
+function knownWorkVerdict(value: number): WorkVerdict {
+  return value >= 0 && value <= 7 ? (value as WorkVerdict) : WorkVerdict.unrecognized;
+}
+
+/** The message WorkRequest. */
+export interface WorkRequest {
+  /** Only in the first message. */
+  readonly start?: WorkStart | undefined;
+  /** The node sends records until this stream has had so many in total. A later message may lower it. */
+  readonly recordsMax: number;
+  /** The node confirms each message that has outcomes, in their order. */
+  readonly outcomes: readonly WorkOutcome[];
+  /** Makes the node confirm this message also without outcomes. With `records_max` 0, no record follows that confirmation. */
+  readonly stops: boolean;
+}
+
+/** Encodes and decodes {@link WorkRequest}. */
+export const WorkRequest: MessageCodec<WorkRequest> = {
+  encode: (message) => encodeWith(message, writeWorkRequest, 0),
+  decode: (bytes) => readWorkRequest(new ProtoReader(bytes)),
+};
+
+export function writeWorkRequest(writer: ProtoWriter, message: WorkRequest): void {
+  if (message.stops) {
+    writer.bool(message.stops);
+    writer.tag(32);
+  }
+  for (let index = message.outcomes.length - 1; index >= 0; index -= 1) {
+    const mark3 = writer.written;
+    writeWorkOutcome(writer, message.outcomes[index] as WorkOutcome);
+    writer.lengthSince(mark3);
+    writer.tag(26);
+  }
+  if (message.recordsMax !== 0) {
+    writer.int64(message.recordsMax);
+    writer.tag(16);
+  }
+  if (message.start !== undefined) {
+    const mark1 = writer.written;
+    writeWorkStart(writer, message.start);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readWorkRequest(reader: ProtoReader): WorkRequest {
+  let start: WorkStart | undefined;
+  let recordsMax: number = 0;
+  const outcomes: WorkOutcome[] = [];
+  let stops: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        start = readWorkStart(reader);
+        reader.leave(outer);
+        break;
+      }
+      case 16:
+        recordsMax = reader.int64();
+        break;
+      case 26: {
+        const outer = reader.enter();
+        reader.element();
+        outcomes.push(readWorkOutcome(reader));
+        reader.leave(outer);
+        break;
+      }
+      case 32:
+        stops = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { start, recordsMax, outcomes, stops };
+}
+
+/** The message WorkStart. */
+export interface WorkStart {
+  readonly groupId: string;
+  readonly topic: string;
+  /** Chosen by the worker, and the same on all its streams. */
+  readonly memberId: string;
+  /**
+   * The node ends the call with UNAVAILABLE unless it knows a value for each of these configs of the group. So a worker
+   * that has just set them gets no record under the defaults.
+   */
+  readonly requiredConfigs: readonly string[];
+}
+
+/** Encodes and decodes {@link WorkStart}. */
+export const WorkStart: MessageCodec<WorkStart> = {
+  encode: (message) => encodeWith(message, writeWorkStart, 0),
+  decode: (bytes) => readWorkStart(new ProtoReader(bytes)),
+};
+
+export function writeWorkStart(writer: ProtoWriter, message: WorkStart): void {
+  for (let index = message.requiredConfigs.length - 1; index >= 0; index -= 1) {
+    writer.string(message.requiredConfigs[index] as string);
+    writer.tag(34);
+  }
+  if (message.memberId !== '') {
+    writer.string(message.memberId);
+    writer.tag(26);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(18);
+  }
+  if (message.groupId !== '') {
+    writer.string(message.groupId);
+    writer.tag(10);
+  }
+}
+
+export function readWorkStart(reader: ProtoReader): WorkStart {
+  let groupId: string = '';
+  let topic: string = '';
+  let memberId: string = '';
+  const requiredConfigs: string[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        groupId = reader.string();
+        break;
+      case 18:
+        topic = reader.string();
+        break;
+      case 26:
+        memberId = reader.string();
+        break;
+      case 34:
+        reader.element();
+        requiredConfigs.push(reader.string());
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { groupId, topic, memberId, requiredConfigs };
+}
+
+/** The outcome of successive records. It is valid on any stream to the leader of the partition, also to a new leader. */
+export interface WorkOutcome {
+  readonly partition: number;
+  readonly startOffset: number;
+  /** Exclusive. */
+  readonly endOffset: number;
+  /** From the delivery. */
+  readonly attempt: number;
+  readonly verdict: WorkVerdict;
+  /** Why the attempt has failed, for the dead letter. */
+  readonly reason: string;
+}
+
+/** Encodes and decodes {@link WorkOutcome}. */
+export const WorkOutcome: MessageCodec<WorkOutcome> = {
+  encode: (message) => encodeWith(message, writeWorkOutcome, 0),
+  decode: (bytes) => readWorkOutcome(new ProtoReader(bytes)),
+};
+
+export function writeWorkOutcome(writer: ProtoWriter, message: WorkOutcome): void {
+  if (message.reason !== '') {
+    writer.string(message.reason);
+    writer.tag(50);
+  }
+  if (message.verdict !== 0) {
+    writer.int32(message.verdict);
+    writer.tag(40);
+  }
+  if (message.attempt !== 0) {
+    writer.int32(message.attempt);
+    writer.tag(32);
+  }
+  if (message.endOffset !== 0) {
+    writer.int64(message.endOffset);
+    writer.tag(24);
+  }
+  if (message.startOffset !== 0) {
+    writer.int64(message.startOffset);
+    writer.tag(16);
+  }
+  if (message.partition !== 0) {
+    writer.int32(message.partition);
+    writer.tag(8);
+  }
+}
+
+export function readWorkOutcome(reader: ProtoReader): WorkOutcome {
+  let partition: number = 0;
+  let startOffset: number = 0;
+  let endOffset: number = 0;
+  let attempt: number = 0;
+  let verdict: WorkVerdict = 0;
+  let reason: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        partition = reader.int32();
+        break;
+      case 16:
+        startOffset = reader.int64();
+        break;
+      case 24:
+        endOffset = reader.int64();
+        break;
+      case 32:
+        attempt = reader.int32();
+        break;
+      case 40:
+        verdict = knownWorkVerdict(reader.int32());
+        break;
+      case 50:
+        reason = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { partition, startOffset, endOffset, attempt, verdict, reason };
+}
+
+/** The message WorkResponse. */
+export interface WorkResponse {
+  /** How long the records of this message are locked. */
+  readonly lockMs: number;
+  readonly attemptsMax: number;
+  readonly deliveries: readonly WorkDelivery[];
+  /** Answers the oldest such message that has no confirmation yet. */
+  readonly confirmation?: WorkConfirmation | undefined;
+  /** The leaders or the number of the topic's partitions have changed. */
+  readonly leadersChanged: boolean;
+}
+
+/** Encodes and decodes {@link WorkResponse}. */
+export const WorkResponse: MessageCodec<WorkResponse> = {
+  encode: (message) => encodeWith(message, writeWorkResponse, hintWorkResponse(message)),
+  encodeInParts: (message) => partsWith(message, writeWorkResponse),
+  decode: (bytes) => readWorkResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeWorkResponse(writer: ProtoWriter, message: WorkResponse): void {
+  if (message.leadersChanged) {
+    writer.bool(message.leadersChanged);
+    writer.tag(40);
+  }
+  if (message.confirmation !== undefined) {
+    const mark4 = writer.written;
+    writeWorkConfirmation(writer, message.confirmation);
+    writer.lengthSince(mark4);
+    writer.tag(34);
+  }
+  for (let index = message.deliveries.length - 1; index >= 0; index -= 1) {
+    const mark3 = writer.written;
+    writeWorkDelivery(writer, message.deliveries[index] as WorkDelivery);
+    writer.lengthSince(mark3);
+    writer.tag(26);
+  }
+  if (message.attemptsMax !== 0) {
+    writer.int32(message.attemptsMax);
+    writer.tag(16);
+  }
+  if (message.lockMs !== 0) {
+    writer.int32(message.lockMs);
+    writer.tag(8);
+  }
+}
+
+export function hintWorkResponse(message: WorkResponse): number {
+  let bytes = 64;
+  for (const element of message.deliveries) bytes += hintWorkDelivery(element);
+  return bytes;
+}
+
+export function readWorkResponse(reader: ProtoReader): WorkResponse {
+  let lockMs: number = 0;
+  let attemptsMax: number = 0;
+  const deliveries: WorkDelivery[] = [];
+  let confirmation: WorkConfirmation | undefined;
+  let leadersChanged: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        lockMs = reader.int32();
+        break;
+      case 16:
+        attemptsMax = reader.int32();
+        break;
+      case 26: {
+        const outer = reader.enter();
+        reader.element();
+        deliveries.push(readWorkDelivery(reader));
+        reader.leave(outer);
+        break;
+      }
+      case 34: {
+        const outer = reader.enter();
+        confirmation = readWorkConfirmation(reader);
+        reader.leave(outer);
+        break;
+      }
+      case 40:
+        leadersChanged = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged };
+}
+
+/** The message WorkDelivery. */
+export interface WorkDelivery {
+  readonly partition: number;
+  /** Record batches in Kafka's format. They may have records that are in no range, which the worker must skip. */
+  readonly batches: Uint8Array;
+  /** Ascending. */
+  readonly ranges: readonly WorkRange[];
+}
+
+/** Encodes and decodes {@link WorkDelivery}. */
+export const WorkDelivery: MessageCodec<WorkDelivery> = {
+  encode: (message) => encodeWith(message, writeWorkDelivery, hintWorkDelivery(message)),
+  encodeInParts: (message) => partsWith(message, writeWorkDelivery),
+  decode: (bytes) => readWorkDelivery(new ProtoReader(bytes)),
+};
+
+export function writeWorkDelivery(writer: ProtoWriter, message: WorkDelivery): void {
+  for (let index = message.ranges.length - 1; index >= 0; index -= 1) {
+    const mark3 = writer.written;
+    writeWorkRange(writer, message.ranges[index] as WorkRange);
+    writer.lengthSince(mark3);
+    writer.tag(26);
+  }
+  if (message.batches.length > 0) {
+    writer.bytes(message.batches);
+    writer.tag(18);
+  }
+  if (message.partition !== 0) {
+    writer.int32(message.partition);
+    writer.tag(8);
+  }
+}
+
+export function hintWorkDelivery(message: WorkDelivery): number {
+  let bytes = 64;
+  bytes += message.batches.length + 8;
+  return bytes;
+}
+
+export function readWorkDelivery(reader: ProtoReader): WorkDelivery {
+  let partition: number = 0;
+  let batches: Uint8Array = noBytes;
+  const ranges: WorkRange[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        partition = reader.int32();
+        break;
+      case 18:
+        batches = reader.bytes();
+        break;
+      case 26: {
+        const outer = reader.enter();
+        reader.element();
+        ranges.push(readWorkRange(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { partition, batches, ranges };
+}
+
+/** The message WorkRange. */
+export interface WorkRange {
+  readonly startOffset: number;
+  /** Exclusive. */
+  readonly endOffset: number;
+  /** From 1. */
+  readonly attempt: number;
+}
+
+/** Encodes and decodes {@link WorkRange}. */
+export const WorkRange: MessageCodec<WorkRange> = {
+  encode: (message) => encodeWith(message, writeWorkRange, 0),
+  decode: (bytes) => readWorkRange(new ProtoReader(bytes)),
+};
+
+export function writeWorkRange(writer: ProtoWriter, message: WorkRange): void {
+  if (message.attempt !== 0) {
+    writer.int32(message.attempt);
+    writer.tag(24);
+  }
+  if (message.endOffset !== 0) {
+    writer.int64(message.endOffset);
+    writer.tag(16);
+  }
+  if (message.startOffset !== 0) {
+    writer.int64(message.startOffset);
+    writer.tag(8);
+  }
+}
+
+export function readWorkRange(reader: ProtoReader): WorkRange {
+  let startOffset: number = 0;
+  let endOffset: number = 0;
+  let attempt: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        startOffset = reader.int64();
+        break;
+      case 16:
+        endOffset = reader.int64();
+        break;
+      case 24:
+        attempt = reader.int32();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { startOffset, endOffset, attempt };
+}
+
+/** The message WorkConfirmation. */
+export interface WorkConfirmation {
+  /**
+   * Kafka's error code for each outcome. 0: it is replicated. 121 INVALID_RECORD_STATE: the attempt is over, for example
+   * because its lock has expired. After another code, send the outcome to the leader of the partition again.
+   */
+  readonly codes: readonly number[];
+}
+
+/** Encodes and decodes {@link WorkConfirmation}. */
+export const WorkConfirmation: MessageCodec<WorkConfirmation> = {
+  encode: (message) => encodeWith(message, writeWorkConfirmation, 0),
+  decode: (bytes) => readWorkConfirmation(new ProtoReader(bytes)),
+};
+
+export function writeWorkConfirmation(writer: ProtoWriter, message: WorkConfirmation): void {
+  if (message.codes.length > 0) {
+    const mark1 = writer.written;
+    for (let index = message.codes.length - 1; index >= 0; index -= 1)
+      writer.int32(message.codes[index] as number);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readWorkConfirmation(reader: ProtoReader): WorkConfirmation {
+  const codes: number[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        reader.element();
+        codes.push(reader.int32());
+        break;
+      case 10: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          codes.push(reader.int32());
+        }
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { codes };
+}
+
+/** The message CreateQueueRequest. */
+export interface CreateQueueRequest {
+  readonly groupId: string;
+  readonly topic: string;
+}
+
+/** Encodes and decodes {@link CreateQueueRequest}. */
+export const CreateQueueRequest: MessageCodec<CreateQueueRequest> = {
+  encode: (message) => encodeWith(message, writeCreateQueueRequest, 0),
+  decode: (bytes) => readCreateQueueRequest(new ProtoReader(bytes)),
+};
+
+export function writeCreateQueueRequest(writer: ProtoWriter, message: CreateQueueRequest): void {
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(18);
+  }
+  if (message.groupId !== '') {
+    writer.string(message.groupId);
+    writer.tag(10);
+  }
+}
+
+export function readCreateQueueRequest(reader: ProtoReader): CreateQueueRequest {
+  let groupId: string = '';
+  let topic: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        groupId = reader.string();
+        break;
+      case 18:
+        topic = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { groupId, topic };
+}
+
+/** The message CreateQueueResponse. */
+export interface CreateQueueResponse {
+}
+
+/** Encodes and decodes {@link CreateQueueResponse}. */
+export const CreateQueueResponse: MessageCodec<CreateQueueResponse> = {
+  encode: (message) => encodeWith(message, writeCreateQueueResponse, 0),
+  decode: (bytes) => readCreateQueueResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeCreateQueueResponse(_writer: ProtoWriter, _message: CreateQueueResponse): void {
+}
+
+export function readCreateQueueResponse(reader: ProtoReader): CreateQueueResponse {
+  while (reader.more()) {
+    const tag = reader.tag();
+    reader.skip(tag);
+  }
+  return {};
+}
+
+/** The message DescribeQueuesRequest. */
+export interface DescribeQueuesRequest {
+  /** Empty: all share groups that the user may describe. */
+  readonly groupId: string;
+}
+
+/** Encodes and decodes {@link DescribeQueuesRequest}. */
+export const DescribeQueuesRequest: MessageCodec<DescribeQueuesRequest> = {
+  encode: (message) => encodeWith(message, writeDescribeQueuesRequest, 0),
+  decode: (bytes) => readDescribeQueuesRequest(new ProtoReader(bytes)),
+};
+
+export function writeDescribeQueuesRequest(writer: ProtoWriter, message: DescribeQueuesRequest): void {
+  if (message.groupId !== '') {
+    writer.string(message.groupId);
+    writer.tag(10);
+  }
+}
+
+export function readDescribeQueuesRequest(reader: ProtoReader): DescribeQueuesRequest {
+  let groupId: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        groupId = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { groupId };
+}
+
+/** The message DescribeQueuesResponse. */
+export interface DescribeQueuesResponse {
+  readonly queues: readonly QueueDescription[];
+}
+
+/** Encodes and decodes {@link DescribeQueuesResponse}. */
+export const DescribeQueuesResponse: MessageCodec<DescribeQueuesResponse> = {
+  encode: (message) => encodeWith(message, writeDescribeQueuesResponse, 0),
+  decode: (bytes) => readDescribeQueuesResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeDescribeQueuesResponse(writer: ProtoWriter, message: DescribeQueuesResponse): void {
+  for (let index = message.queues.length - 1; index >= 0; index -= 1) {
+    const mark1 = writer.written;
+    writeQueueDescription(writer, message.queues[index] as QueueDescription);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readDescribeQueuesResponse(reader: ProtoReader): DescribeQueuesResponse {
+  const queues: QueueDescription[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        reader.element();
+        queues.push(readQueueDescription(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { queues };
+}
+
+/** A share group with one of its topics. */
+export interface QueueDescription {
+  readonly groupId: string;
+  readonly topic: string;
+  /** The members of the group. */
+  readonly workers: number;
+  readonly paused: boolean;
+  /** Empty: none. */
+  readonly deadLetterTopic: string;
+  readonly partitions: readonly QueuePartition[];
+}
+
+/** Encodes and decodes {@link QueueDescription}. */
+export const QueueDescription: MessageCodec<QueueDescription> = {
+  encode: (message) => encodeWith(message, writeQueueDescription, 0),
+  decode: (bytes) => readQueueDescription(new ProtoReader(bytes)),
+};
+
+export function writeQueueDescription(writer: ProtoWriter, message: QueueDescription): void {
+  for (let index = message.partitions.length - 1; index >= 0; index -= 1) {
+    const mark6 = writer.written;
+    writeQueuePartition(writer, message.partitions[index] as QueuePartition);
+    writer.lengthSince(mark6);
+    writer.tag(50);
+  }
+  if (message.deadLetterTopic !== '') {
+    writer.string(message.deadLetterTopic);
+    writer.tag(42);
+  }
+  if (message.paused) {
+    writer.bool(message.paused);
+    writer.tag(32);
+  }
+  if (message.workers !== 0) {
+    writer.int32(message.workers);
+    writer.tag(24);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(18);
+  }
+  if (message.groupId !== '') {
+    writer.string(message.groupId);
+    writer.tag(10);
+  }
+}
+
+export function readQueueDescription(reader: ProtoReader): QueueDescription {
+  let groupId: string = '';
+  let topic: string = '';
+  let workers: number = 0;
+  let paused: boolean = false;
+  let deadLetterTopic: string = '';
+  const partitions: QueuePartition[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        groupId = reader.string();
+        break;
+      case 18:
+        topic = reader.string();
+        break;
+      case 24:
+        workers = reader.int32();
+        break;
+      case 32:
+        paused = reader.bool();
+        break;
+      case 42:
+        deadLetterTopic = reader.string();
+        break;
+      case 50: {
+        const outer = reader.enter();
+        reader.element();
+        partitions.push(readQueuePartition(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { groupId, topic, workers, paused, deadLetterTopic, partitions };
+}
+
+/** The message QueuePartition. */
+export interface QueuePartition {
+  readonly partition: number;
+  /** With an error, the other fields are unknown. */
+  readonly error?: ItemError | undefined;
+  /** The first unfinished record. */
+  readonly startOffset: number;
+  /** Records that wait for a worker. A long backlog counts as ready, because its keys and delays are not read yet. */
+  readonly ready: number;
+  /** Records that workers hold. */
+  readonly active: number;
+  /** Records that wait for their time, or for the end of a back-off. */
+  readonly delayed: number;
+  /** Records that wait for an earlier record with their key. */
+  readonly blocked: number;
+  /** Records that have failed for good, and whose dead letter is not written yet. */
+  readonly dying: number;
+  /** Records with a dead letter that can be redriven. */
+  readonly dead: number;
+  /** Unfinished records that retention or a deletion has removed from the topic. */
+  readonly lost: number;
+  /** The time since the first ready record was added or due; 0 if none is ready. */
+  readonly oldestReadyMs: number;
+  /** The node has no memory for more unfinished records, so newer ones are not delivered. */
+  readonly full: boolean;
+}
+
+/** Encodes and decodes {@link QueuePartition}. */
+export const QueuePartition: MessageCodec<QueuePartition> = {
+  encode: (message) => encodeWith(message, writeQueuePartition, 0),
+  decode: (bytes) => readQueuePartition(new ProtoReader(bytes)),
+};
+
+export function writeQueuePartition(writer: ProtoWriter, message: QueuePartition): void {
+  if (message.full) {
+    writer.bool(message.full);
+    writer.tag(96);
+  }
+  if (message.oldestReadyMs !== 0) {
+    writer.int64(message.oldestReadyMs);
+    writer.tag(88);
+  }
+  if (message.lost !== 0) {
+    writer.int64(message.lost);
+    writer.tag(80);
+  }
+  if (message.dead !== 0) {
+    writer.int64(message.dead);
+    writer.tag(72);
+  }
+  if (message.dying !== 0) {
+    writer.int64(message.dying);
+    writer.tag(64);
+  }
+  if (message.blocked !== 0) {
+    writer.int64(message.blocked);
+    writer.tag(56);
+  }
+  if (message.delayed !== 0) {
+    writer.int64(message.delayed);
+    writer.tag(48);
+  }
+  if (message.active !== 0) {
+    writer.int64(message.active);
+    writer.tag(40);
+  }
+  if (message.ready !== 0) {
+    writer.int64(message.ready);
+    writer.tag(32);
+  }
+  if (message.startOffset !== 0) {
+    writer.int64(message.startOffset);
+    writer.tag(24);
+  }
+  if (message.error !== undefined) {
+    const mark2 = writer.written;
+    writeItemError(writer, message.error);
+    writer.lengthSince(mark2);
+    writer.tag(18);
+  }
+  if (message.partition !== 0) {
+    writer.int32(message.partition);
+    writer.tag(8);
+  }
+}
+
+export function readQueuePartition(reader: ProtoReader): QueuePartition {
+  let partition: number = 0;
+  let error: ItemError | undefined;
+  let startOffset: number = 0;
+  let ready: number = 0;
+  let active: number = 0;
+  let delayed: number = 0;
+  let blocked: number = 0;
+  let dying: number = 0;
+  let dead: number = 0;
+  let lost: number = 0;
+  let oldestReadyMs: number = 0;
+  let full: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        partition = reader.int32();
+        break;
+      case 18: {
+        const outer = reader.enter();
+        error = readItemError(reader);
+        reader.leave(outer);
+        break;
+      }
+      case 24:
+        startOffset = reader.int64();
+        break;
+      case 32:
+        ready = reader.int64();
+        break;
+      case 40:
+        active = reader.int64();
+        break;
+      case 48:
+        delayed = reader.int64();
+        break;
+      case 56:
+        blocked = reader.int64();
+        break;
+      case 64:
+        dying = reader.int64();
+        break;
+      case 72:
+        dead = reader.int64();
+        break;
+      case 80:
+        lost = reader.int64();
+        break;
+      case 88:
+        oldestReadyMs = reader.int64();
+        break;
+      case 96:
+        full = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full };
+}
+
+/** The message RedriveRequest. */
+export interface RedriveRequest {
+  readonly groupId: string;
+  readonly topic: string;
+  /** Absent: all partitions. */
+  readonly partition?: number | undefined;
+  /** Only the record at this offset of the topic. It needs `partition`. */
+  readonly offset?: number | undefined;
+}
+
+/** Encodes and decodes {@link RedriveRequest}. */
+export const RedriveRequest: MessageCodec<RedriveRequest> = {
+  encode: (message) => encodeWith(message, writeRedriveRequest, 0),
+  decode: (bytes) => readRedriveRequest(new ProtoReader(bytes)),
+};
+
+export function writeRedriveRequest(writer: ProtoWriter, message: RedriveRequest): void {
+  if (message.offset !== undefined) {
+    writer.int64(message.offset);
+    writer.tag(32);
+  }
+  if (message.partition !== undefined) {
+    writer.int32(message.partition);
+    writer.tag(24);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(18);
+  }
+  if (message.groupId !== '') {
+    writer.string(message.groupId);
+    writer.tag(10);
+  }
+}
+
+export function readRedriveRequest(reader: ProtoReader): RedriveRequest {
+  let groupId: string = '';
+  let topic: string = '';
+  let partition: number | undefined;
+  let offset: number | undefined;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        groupId = reader.string();
+        break;
+      case 18:
+        topic = reader.string();
+        break;
+      case 24:
+        partition = reader.int32();
+        break;
+      case 32:
+        offset = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { groupId, topic, partition, offset };
+}
+
+/** The message RedriveResponse. */
+export interface RedriveResponse {
+  readonly records: number;
+}
+
+/** Encodes and decodes {@link RedriveResponse}. */
+export const RedriveResponse: MessageCodec<RedriveResponse> = {
+  encode: (message) => encodeWith(message, writeRedriveResponse, 0),
+  decode: (bytes) => readRedriveResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeRedriveResponse(writer: ProtoWriter, message: RedriveResponse): void {
+  if (message.records !== 0) {
+    writer.int64(message.records);
+    writer.tag(8);
+  }
+}
+
+export function readRedriveResponse(reader: ProtoReader): RedriveResponse {
+  let records: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        records = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { records };
+}
+
+/** The message Schedule. */
+export interface Schedule {
+  readonly topic: string;
+  /** Unique among the schedules of the topic. */
+  readonly name: string;
+  /** Five fields, or six that begin with the seconds. Either this or `every_ms`. */
+  readonly cron: string;
+  /** For `cron`, such as "Europe/Berlin". Empty: UTC. */
+  readonly timeZone: string;
+  readonly everyMs: number;
+  /** The record of each run. */
+  readonly key?: Uint8Array | undefined;
+  readonly value?: Uint8Array | undefined;
+}
+
+/** Encodes and decodes {@link Schedule}. */
+export const Schedule: MessageCodec<Schedule> = {
+  encode: (message) => encodeWith(message, writeSchedule, hintSchedule(message)),
+  encodeInParts: (message) => partsWith(message, writeSchedule),
+  decode: (bytes) => readSchedule(new ProtoReader(bytes)),
+};
+
+export function writeSchedule(writer: ProtoWriter, message: Schedule): void {
+  if (message.value !== undefined) {
+    writer.bytes(message.value);
+    writer.tag(58);
+  }
+  if (message.key !== undefined) {
+    writer.bytes(message.key);
+    writer.tag(50);
+  }
+  if (message.everyMs !== 0) {
+    writer.int64(message.everyMs);
+    writer.tag(40);
+  }
+  if (message.timeZone !== '') {
+    writer.string(message.timeZone);
+    writer.tag(34);
+  }
+  if (message.cron !== '') {
+    writer.string(message.cron);
+    writer.tag(26);
+  }
+  if (message.name !== '') {
+    writer.string(message.name);
+    writer.tag(18);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
+}
+
+export function hintSchedule(message: Schedule): number {
+  let bytes = 64;
+  if (message.key !== undefined) bytes += message.key.length + 8;
+  if (message.value !== undefined) bytes += message.value.length + 8;
+  return bytes;
+}
+
+export function readSchedule(reader: ProtoReader): Schedule {
+  let topic: string = '';
+  let name: string = '';
+  let cron: string = '';
+  let timeZone: string = '';
+  let everyMs: number = 0;
+  let key: Uint8Array | undefined;
+  let value: Uint8Array | undefined;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      case 18:
+        name = reader.string();
+        break;
+      case 26:
+        cron = reader.string();
+        break;
+      case 34:
+        timeZone = reader.string();
+        break;
+      case 40:
+        everyMs = reader.int64();
+        break;
+      case 50:
+        key = reader.bytes();
+        break;
+      case 58:
+        value = reader.bytes();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topic, name, cron, timeZone, everyMs, key, value };
+}
+
+/** The message ScheduleState. */
+export interface ScheduleState {
+  readonly schedule?: Schedule | undefined;
+  /** Planned times in milliseconds since the epoch. -1: none. */
+  readonly nextRunMs: number;
+  readonly lastRunMs: number;
+}
+
+/** Encodes and decodes {@link ScheduleState}. */
+export const ScheduleState: MessageCodec<ScheduleState> = {
+  encode: (message) => encodeWith(message, writeScheduleState, hintScheduleState(message)),
+  encodeInParts: (message) => partsWith(message, writeScheduleState),
+  decode: (bytes) => readScheduleState(new ProtoReader(bytes)),
+};
+
+export function writeScheduleState(writer: ProtoWriter, message: ScheduleState): void {
+  if (message.lastRunMs !== 0) {
+    writer.int64(message.lastRunMs);
+    writer.tag(24);
+  }
+  if (message.nextRunMs !== 0) {
+    writer.int64(message.nextRunMs);
+    writer.tag(16);
+  }
+  if (message.schedule !== undefined) {
+    const mark1 = writer.written;
+    writeSchedule(writer, message.schedule);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function hintScheduleState(message: ScheduleState): number {
+  let bytes = 64;
+  if (message.schedule !== undefined) bytes += hintSchedule(message.schedule);
+  return bytes;
+}
+
+export function readScheduleState(reader: ProtoReader): ScheduleState {
+  let schedule: Schedule | undefined;
+  let nextRunMs: number = 0;
+  let lastRunMs: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        schedule = readSchedule(reader);
+        reader.leave(outer);
+        break;
+      }
+      case 16:
+        nextRunMs = reader.int64();
+        break;
+      case 24:
+        lastRunMs = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { schedule, nextRunMs, lastRunMs };
+}
+
+/** The message PutScheduleRequest. */
+export interface PutScheduleRequest {
+  readonly schedule?: Schedule | undefined;
+}
+
+/** Encodes and decodes {@link PutScheduleRequest}. */
+export const PutScheduleRequest: MessageCodec<PutScheduleRequest> = {
+  encode: (message) => encodeWith(message, writePutScheduleRequest, hintPutScheduleRequest(message)),
+  encodeInParts: (message) => partsWith(message, writePutScheduleRequest),
+  decode: (bytes) => readPutScheduleRequest(new ProtoReader(bytes)),
+};
+
+export function writePutScheduleRequest(writer: ProtoWriter, message: PutScheduleRequest): void {
+  if (message.schedule !== undefined) {
+    const mark1 = writer.written;
+    writeSchedule(writer, message.schedule);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function hintPutScheduleRequest(message: PutScheduleRequest): number {
+  let bytes = 64;
+  if (message.schedule !== undefined) bytes += hintSchedule(message.schedule);
+  return bytes;
+}
+
+export function readPutScheduleRequest(reader: ProtoReader): PutScheduleRequest {
+  let schedule: Schedule | undefined;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        schedule = readSchedule(reader);
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { schedule };
+}
+
+/** The message PutScheduleResponse. */
+export interface PutScheduleResponse {
+  readonly nextRunMs: number;
+}
+
+/** Encodes and decodes {@link PutScheduleResponse}. */
+export const PutScheduleResponse: MessageCodec<PutScheduleResponse> = {
+  encode: (message) => encodeWith(message, writePutScheduleResponse, 0),
+  decode: (bytes) => readPutScheduleResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writePutScheduleResponse(writer: ProtoWriter, message: PutScheduleResponse): void {
+  if (message.nextRunMs !== 0) {
+    writer.int64(message.nextRunMs);
+    writer.tag(8);
+  }
+}
+
+export function readPutScheduleResponse(reader: ProtoReader): PutScheduleResponse {
+  let nextRunMs: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        nextRunMs = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { nextRunMs };
+}
+
+/** The message DeleteScheduleRequest. */
+export interface DeleteScheduleRequest {
+  readonly topic: string;
+  readonly name: string;
+}
+
+/** Encodes and decodes {@link DeleteScheduleRequest}. */
+export const DeleteScheduleRequest: MessageCodec<DeleteScheduleRequest> = {
+  encode: (message) => encodeWith(message, writeDeleteScheduleRequest, 0),
+  decode: (bytes) => readDeleteScheduleRequest(new ProtoReader(bytes)),
+};
+
+export function writeDeleteScheduleRequest(writer: ProtoWriter, message: DeleteScheduleRequest): void {
+  if (message.name !== '') {
+    writer.string(message.name);
+    writer.tag(18);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
+}
+
+export function readDeleteScheduleRequest(reader: ProtoReader): DeleteScheduleRequest {
+  let topic: string = '';
+  let name: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      case 18:
+        name = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topic, name };
+}
+
+/** The message DeleteScheduleResponse. */
+export interface DeleteScheduleResponse {
+  readonly existed: boolean;
+}
+
+/** Encodes and decodes {@link DeleteScheduleResponse}. */
+export const DeleteScheduleResponse: MessageCodec<DeleteScheduleResponse> = {
+  encode: (message) => encodeWith(message, writeDeleteScheduleResponse, 0),
+  decode: (bytes) => readDeleteScheduleResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeDeleteScheduleResponse(writer: ProtoWriter, message: DeleteScheduleResponse): void {
+  if (message.existed) {
+    writer.bool(message.existed);
+    writer.tag(8);
+  }
+}
+
+export function readDeleteScheduleResponse(reader: ProtoReader): DeleteScheduleResponse {
+  let existed: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        existed = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { existed };
+}
+
+/** The message ListSchedulesRequest. */
+export interface ListSchedulesRequest {
+  /** Empty: all topics that the user may read. */
+  readonly topic: string;
+}
+
+/** Encodes and decodes {@link ListSchedulesRequest}. */
+export const ListSchedulesRequest: MessageCodec<ListSchedulesRequest> = {
+  encode: (message) => encodeWith(message, writeListSchedulesRequest, 0),
+  decode: (bytes) => readListSchedulesRequest(new ProtoReader(bytes)),
+};
+
+export function writeListSchedulesRequest(writer: ProtoWriter, message: ListSchedulesRequest): void {
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
+}
+
+export function readListSchedulesRequest(reader: ProtoReader): ListSchedulesRequest {
+  let topic: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topic };
+}
+
+/** The message ListSchedulesResponse. */
+export interface ListSchedulesResponse {
+  readonly schedules: readonly ScheduleState[];
+}
+
+/** Encodes and decodes {@link ListSchedulesResponse}. */
+export const ListSchedulesResponse: MessageCodec<ListSchedulesResponse> = {
+  encode: (message) => encodeWith(message, writeListSchedulesResponse, hintListSchedulesResponse(message)),
+  encodeInParts: (message) => partsWith(message, writeListSchedulesResponse),
+  decode: (bytes) => readListSchedulesResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeListSchedulesResponse(writer: ProtoWriter, message: ListSchedulesResponse): void {
+  for (let index = message.schedules.length - 1; index >= 0; index -= 1) {
+    const mark1 = writer.written;
+    writeScheduleState(writer, message.schedules[index] as ScheduleState);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function hintListSchedulesResponse(message: ListSchedulesResponse): number {
+  let bytes = 64;
+  for (const element of message.schedules) bytes += hintScheduleState(element);
+  return bytes;
+}
+
+export function readListSchedulesResponse(reader: ProtoReader): ListSchedulesResponse {
+  const schedules: ScheduleState[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        reader.element();
+        schedules.push(readScheduleState(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { schedules };
+}
+
+/** The methods of the service ottla.v1.Queues. */
+export const queuesService: {
+  /**
+   * Delivers records of the partitions that this node leads. A worker opens a stream to each leader of its topic, and is
+   * a member of the group while one is open. When the client ends its side, the records that it holds are released.
+   */
+  readonly work: RpcMethod<WorkRequest, WorkResponse>;
+  /** Creates the share group if it is missing, and makes it read the topic. `Work` does that too. Any node serves it. */
+  readonly createQueue: RpcMethod<CreateQueueRequest, CreateQueueResponse>;
+  /** The numbers of records in each state. Any node serves it. */
+  readonly describeQueues: RpcMethod<DescribeQueuesRequest, DescribeQueuesResponse>;
+  /** Gives dead records to their group again, with all attempts. Other groups do not notice it. Any node serves it. */
+  readonly redrive: RpcMethod<RedriveRequest, RedriveResponse>;
+} = {
+  work: {
+    path: '/ottla.v1.Queues/Work',
+    kind: 'bidirectional',
+    request: WorkRequest,
+    response: WorkResponse,
+  },
+  createQueue: {
+    path: '/ottla.v1.Queues/CreateQueue',
+    kind: 'unary',
+    request: CreateQueueRequest,
+    response: CreateQueueResponse,
+  },
+  describeQueues: {
+    path: '/ottla.v1.Queues/DescribeQueues',
+    kind: 'unary',
+    request: DescribeQueuesRequest,
+    response: DescribeQueuesResponse,
+  },
+  redrive: {
+    path: '/ottla.v1.Queues/Redrive',
+    kind: 'unary',
+    request: RedriveRequest,
+    response: RedriveResponse,
+  },
+};
+
+/** Records that the cluster writes at planned times. Any node serves these calls. */
+export const schedulesService: {
+  /** Creates or replaces a schedule. If its times stay the same, so does its next run. */
+  readonly putSchedule: RpcMethod<PutScheduleRequest, PutScheduleResponse>;
+  readonly deleteSchedule: RpcMethod<DeleteScheduleRequest, DeleteScheduleResponse>;
+  readonly listSchedules: RpcMethod<ListSchedulesRequest, ListSchedulesResponse>;
+} = {
+  putSchedule: {
+    path: '/ottla.v1.Schedules/PutSchedule',
+    kind: 'unary',
+    request: PutScheduleRequest,
+    response: PutScheduleResponse,
+  },
+  deleteSchedule: {
+    path: '/ottla.v1.Schedules/DeleteSchedule',
+    kind: 'unary',
+    request: DeleteScheduleRequest,
+    response: DeleteScheduleResponse,
+  },
+  listSchedules: {
+    path: '/ottla.v1.Schedules/ListSchedules',
+    kind: 'unary',
+    request: ListSchedulesRequest,
+    response: ListSchedulesResponse,
+  },
+};

@@ -1,0 +1,58 @@
+/** `ottla schedule set, list, delete`. */
+import type { ScheduleDescription } from '@ottla/admin';
+import type { Command } from 'commander';
+import { duration } from '../input/typed-values.ts';
+import { durationText } from '../output/duration-text.ts';
+import { printJson, printLines } from '../output/print.ts';
+import { UsageError } from '../usage-error.ts';
+import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
+
+interface SetFlags extends ClientFlags {
+  readonly cron?: string;
+  readonly timeZone?: string;
+  readonly every?: number;
+  readonly key?: string;
+  readonly value?: string;
+}
+
+/** Adds the commands. */
+export function addScheduleCommands(program: Command): void {
+  const schedule = program.command('schedule').description('records that the cluster writes at planned times');
+  clientCommand(schedule.command('set <topic> <name>').description('create or replace a schedule'))
+    .option('--cron <expression>', 'five fields such as "30 2 * * 1-5", or six that begin with the seconds')
+    .option('--time-zone <name>', 'for --cron, such as Europe/Berlin; default: UTC')
+    .option('--every <duration>', 'instead of --cron, an interval such as 15m', duration(1_000, 1))
+    .option('--key <text>', 'the key of each record')
+    .option('--value <text>', 'the value of each record; JSON for workers of ottla/queue')
+    .action(set);
+  clientCommand(schedule.command('list [topic]').description('list the schedules with their next runs')).action(list);
+  clientCommand(schedule.command('delete <topic> <name>').description('delete a schedule')).action(remove);
+}
+
+async function set(topic: string, name: string, flags: SetFlags): Promise<void> {
+  const { cron, timeZone, every: everyMs, key, value } = flags;
+  if ((cron === undefined) === (everyMs === undefined)) throw new UsageError('give either --cron or --every');
+  const nextRun = await withAdmin(flags, (admin) => admin.schedules.put({ topic, name, cron, timeZone, everyMs, key, value }));
+  say(flags, `schedule ${name} of ${topic} runs next at ${nextRun.toISOString()}`, { topic, name, nextRun });
+}
+
+async function list(topic: string | undefined, flags: ClientFlags): Promise<void> {
+  const schedules = await withAdmin(flags, (admin) => admin.schedules.list(topic));
+  const textOf = (bytes: Uint8Array | undefined): string | null => (bytes === undefined ? null : new TextDecoder().decode(bytes));
+  if (flags.json === true) printJson(schedules.map((one) => ({ ...one, key: textOf(one.key), value: textOf(one.value) })));
+  else if (schedules.length === 0) printLines('there are no schedules');
+  else
+    print<ScheduleDescription>(flags, schedules, {
+      topic: (one) => one.topic,
+      name: ({ name }) => name,
+      times: ({ cron, timeZone, everyMs = 0 }) => (cron === undefined ? `every ${durationText(everyMs)}` : `${cron} (${timeZone})`),
+      'next run': ({ nextRun }) => nextRun.toISOString(),
+      'last run': ({ lastRun }) => lastRun?.toISOString() ?? '-',
+    });
+}
+
+async function remove(topic: string, name: string, flags: ClientFlags): Promise<void> {
+  if (!(await withAdmin(flags, (admin) => admin.schedules.delete(topic, name))))
+    throw new Error(`topic ${topic} has no schedule ${name}; "ottla schedule list" shows all`);
+  say(flags, `deleted schedule ${name} of ${topic}`, { topic, name, deleted: true });
+}

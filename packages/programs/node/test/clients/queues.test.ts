@@ -1,0 +1,255 @@
+/** `ottla/queue` with whole nodes on the virtual clock. */
+import { Admin } from '@ottla/admin';
+import { silentLogger } from '@ottla/base';
+import { Consumer } from '@ottla/consumer';
+import { Producer } from '@ottla/producer';
+import { type Job, Queue, type QueueOptions, RejectJobError } from '@ottla/queue';
+import { afterEach, expect, test } from 'vitest';
+import { startCluster } from '../../src/index.ts';
+
+const dayMs = 86_400_000;
+let cluster: Awaited<ReturnType<typeof startVirtual>>;
+let admin: Admin;
+const clients: { close(timeoutMs?: number): Promise<void> }[] = [];
+
+function startVirtual(brokers: number, settings: Readonly<Record<string, string>>) {
+  return startCluster({ brokers, clock: 'virtual', settings: { 'offsets.topic.num.partitions': '2', ...settings } });
+}
+
+async function start(brokers = 1, settings: Readonly<Record<string, string>> = {}): Promise<void> {
+  cluster = await startVirtual(brokers, settings);
+  admin = kept(new Admin(connection()));
+}
+
+const connection = () => ({ bootstrapServers: cluster.grpcBootstrap, platform: cluster.clientPlatform, logger: silentLogger });
+const settle = <Result>(promise: Promise<Result>): Promise<Result> => cluster.clock.settle(promise);
+const advance = (ms: number): Promise<void> => cluster.clock.advance(ms);
+const nowMs = (): number => cluster.clientPlatform.clock.wallMs();
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => void cluster.clientPlatform.timers.after(ms, resolve));
+const queueOf = (options: QueueOptions = {}, name = 'jobs'): Queue<string> => kept(new Queue<string>(name, { ...connection(), ...options }));
+
+function kept<Client extends (typeof clients)[number]>(client: Client): Client {
+  clients.push(client);
+  return client;
+}
+
+/** Works on the queue, and returns the list of what the handler has seen. */
+function collect(queue: Queue<string>, handle: (job: Job<string>) => unknown = () => undefined, concurrency = 1): string[] {
+  const seen: string[] = [];
+  const handler = (job: Job<string>): unknown => {
+    seen.push(`${job.data}#${job.attempt}`);
+    return handle(job);
+  };
+  queue.work(handler, { concurrency });
+  return seen;
+}
+
+afterEach(async () => {
+  await settle(Promise.all(clients.splice(0).map((client) => client.close(0))));
+  await cluster.stop();
+});
+
+test('jobs from before the first worker are delivered, once each, to several workers', async () => {
+  await start();
+  const queue = queueOf();
+  const names = Array.from({ length: 3_000 }, (_, index) => `job ${index}`);
+  await settle(queue.addMany(names.map((data) => ({ data }))));
+  expect(await settle(queue.describe())).toMatchObject({ ready: 3_000, workers: 0 });
+
+  const [first, second] = [collect(queue, () => sleep(1), 10), collect(queueOf(), () => sleep(1), 10)];
+  await advance(2_000);
+
+  expect([...first, ...second].sort()).toEqual(names.map((name) => `${name}#1`).sort());
+  expect(Math.min(first.length, second.length)).toBeGreaterThan(500);
+  expect(await settle(queue.describe())).toMatchObject({ ready: 0, active: 0, workers: 2 });
+});
+
+test('a failing job backs off, holds back its key only, becomes a dead letter, and is redriven to its group alone', async () => {
+  await start();
+  const queue = queueOf({ attempts: 3, backoff: { delay: '1s', jitter: 0 } });
+  for (const [data, key] of [['bad', 'a'], ['next', 'a'], ['free', 'b'], ['invalid', 'c']]) await settle(queue.add(data!, { key }));
+  const times: number[] = [];
+  let isBroken = true;
+  const other = collect(queueOf({ group: 'audit' }));
+  const seen = collect(queue, ({ data }) => {
+    if (data === 'invalid' && isBroken) throw new RejectJobError('no such address');
+    if (data === 'bad' && isBroken) throw new Error(`attempt ${times.push(nowMs())} failed`);
+  });
+  await advance(5_000);
+
+  expect(seen).toEqual(['bad#1', 'free#1', 'invalid#1', 'bad#2', 'bad#3', 'next#1']);
+  expect([times[1]! - times[0]!, times[2]! - times[1]!].map((ms) => Math.floor(ms / 100))).toEqual([10, 20]);
+  const letters: unknown[] = [];
+  collect(queueOf({}, 'dlq.jobs'), ({ data, key, headers }) => letters.push([data, key, headers['__dlq.errors.cause'], headers['__dlq.errors.message']]));
+  await advance(1_000);
+  expect(letters).toEqual([['invalid', 'c', 'rejected', 'no such address'], ['bad', 'a', 'failed', 'attempt 3 failed']]);
+
+  isBroken = false;
+  expect([await settle(queue.redrive('0-3')), await settle(queue.redrive())]).toEqual([1, 1]);
+  await advance(1_000);
+  expect(seen.slice(6)).toEqual(['invalid#1', 'bad#1']);
+  expect(other).toHaveLength(4);
+});
+
+test('a delayed job comes at its time after a failover, while ordinary consumers see it at once', async () => {
+  await start(3);
+  const queue = queueOf({ partitions: 3 });
+  const lateMs: number[] = [];
+  collect(queue, ({ data }) => lateMs.push(nowMs() - Number(data)));
+  await settle(queue.addMany(['a', 'b', 'c', 'd', 'e', 'f'].map((key) => ({ key, data: String(nowMs() + 30_000), delay: '30s' }))));
+  const consumer = kept(new Consumer({ ...connection(), groupId: 'plain', autoOffsetReset: 'earliest' }));
+  consumer.subscribe(['jobs']);
+  expect((await settle(consumer.poll(5_000))).length).toBeGreaterThan(0);
+
+  await cluster.kill(0);
+  await advance(32_000);
+
+  expect(lateMs.map((ms) => ms >= 0 && ms < 100)).toEqual(Array(6).fill(true));
+});
+
+test('a long job keeps its lock, also while the nodes restart one by one', async () => {
+  await start(3);
+  const queue = queueOf({ lockDuration: '10s', orderByKey: false });
+  await settle(queue.add('long'));
+  let signal: AbortSignal | undefined;
+  const seen = collect(queue, (job) => {
+    ({ signal } = job);
+    return sleep(60_000);
+  }, 2);
+  await advance(15_000);
+
+  for (const [index, node] of cluster.nodes.entries()) {
+    await node.stop();
+    await cluster.restart(index);
+    await advance(5_000);
+  }
+  await advance(45_000);
+
+  expect([seen, signal?.aborted]).toEqual([['long#1'], false]);
+  expect(await settle(queue.describe())).toMatchObject({ ready: 0, active: 0, delayed: 0 });
+});
+
+test('the signal is aborted when the lock cannot be renewed', async () => {
+  await start();
+  const queue = queueOf({ lockDuration: '5s' });
+  await settle(queue.add('long'));
+  const ends: number[] = [];
+  const seen = collect(queue, ({ signal }) => new Promise((resolve) => signal.addEventListener('abort', () => resolve(ends.push(nowMs())))));
+  await advance(1_000);
+  const pausedMs = nowMs();
+
+  cluster.pause(0);
+  await advance(10_000);
+  cluster.resume(0);
+  await advance(15_000);
+
+  expect(ends[0]! - pausedMs).toBeLessThan(5_000);
+  expect(seen).toEqual(['long#1', 'long#2']);
+});
+
+test('jobs do not wait behind a slow one, and close returns those that have not begun', async () => {
+  await start();
+  const queue = queueOf();
+  await settle(queue.addMany(Array.from({ length: 200 }, (_, index) => ({ data: String(index) }))));
+  const first = collect(queue, ({ data }) => (data === '100' ? sleep(10_000) : undefined));
+  await advance(1_000);
+  const second = collect(queueOf());
+  await advance(1_000);
+  expect([first.length, second.length, second.every((one) => one.endsWith('#1'))]).toEqual([101, 99, true]);
+
+  await settle(queue.close(100));
+  await advance(2_000);
+
+  expect(second.at(-1)).toBe('100#2');
+});
+
+test('a job of a transaction exists only after the commit', async () => {
+  await start(1, { 'transaction.state.log.num.partitions': '1' });
+  const queue = queueOf();
+  const producer = kept(new Producer({ ...connection(), transactionalId: 'app' }));
+  const seen = collect(queue);
+
+  for (const end of ['abort', 'commit'] as const) {
+    const transaction = await settle(producer.beginTransaction());
+    await settle(queue.add(end, { transaction }));
+    await advance(500);
+    expect(seen).toEqual([]);
+    await settle(transaction[end]());
+  }
+  await advance(500);
+
+  expect(seen).toEqual(['commit#1']);
+});
+
+test('a paused queue delivers nothing, and doctor names a job that waits long', async () => {
+  await start();
+  const queue = queueOf();
+  await settle(queue.add('x'));
+  await settle(queue.pause());
+  const seen = collect(queue);
+  await advance(16 * 60_000);
+
+  const findings = await settle(admin.diagnose());
+  expect(findings.filter(({ check }) => check === 'queues')).toMatchObject([{ level: 'warning', remedy: expect.stringContaining('queue resume jobs') }]);
+  expect(seen).toEqual([]);
+  await settle(queue.resume());
+  await advance(100);
+  expect(seen).toEqual(['x#1']);
+});
+
+test('a job with a delay of 30 days outlasts the default retention, which deletes it when it is done', async () => {
+  await start();
+  const queue = queueOf();
+  const startOffset = async (): Promise<number | undefined> => (await settle(admin.listOffsets([{ topic: 'jobs', partition: 0, at: 'earliest' }])))[0]?.offset;
+  await settle(queue.add('later', { delay: '30d' }));
+  const seen = collect(queue);
+  await advance(1_000);
+
+  await cluster.clock.jump(29 * dayMs);
+  await advance(11 * 60_000);
+  expect([seen, await startOffset()]).toEqual([[], 0]);
+  await cluster.clock.jump(dayMs);
+  await advance(11 * 60_000);
+
+  expect([seen, await startOffset()]).toEqual([['later#1'], 1]);
+});
+
+test('a delay beyond the retention of another topic is refused, until the topic keeps unfinished records', async () => {
+  await start();
+  await settle(admin.createTopics([{ name: 'jobs' }]));
+  const queue = queueOf();
+
+  await expect(settle(queue.add('x', { delay: '8d' }))).rejects.toThrow('set retention.keep.unfinished=true');
+  await expect(queue.add('x', { delay: '400d' })).rejects.toThrow('delay is');
+  await expect(queue.add('x', { priority: 1 } as never)).rejects.toThrow('no option priority');
+  await settle(admin.alterConfigs({ type: 'topic', name: 'jobs' }, [{ name: 'retention.keep.unfinished', operation: 'set', value: 'true' }]));
+
+  expect(await settle(queue.add('x', { delay: '8d' }))).toBe('0-0');
+});
+
+test('each run of a schedule is written once while leaders die, and missed runs become one', async () => {
+  await start(3);
+  const queue = queueOf();
+  const runs: number[][] = [];
+  collect(queue, ({ headers }) => runs.push([Number(headers['ottla-planned-at']), Number(headers['ottla-missed-runs'])]));
+  const firstMs = (await settle(queue.schedule('tick', { every: '2s' }, 'tick'))).getTime();
+  await advance(500);
+  expect((await settle(queue.schedule('tick', { every: '2s' }, 'tock'))).getTime()).toBe(firstMs);
+
+  for (const index of [0, 1, 2]) {
+    await cluster.kill(index);
+    await advance(12_000);
+    await cluster.restart(index);
+    await advance(6_000);
+  }
+  await cluster.clock.jump(60_000);
+  await advance(10_000);
+  expect(await settle(queue.unschedule('tick'))).toBe(true);
+
+  let plannedMs = firstMs - 2_000;
+  for (const [atMs, missed = 0] of runs) expect(atMs).toBe((plannedMs += 2_000 * (1 + missed)));
+  expect(nowMs() - plannedMs).toBeLessThan(3_000);
+  expect(runs.some(([, missed = 0]) => missed >= 29)).toBe(true);
+  await expect(settle(queue.schedule('bad', { cron: '61 * * * *' }, ''))).rejects.toThrow('cron expression');
+  await expect(settle(queue.schedule('bad', { cron: '0 * * * *', timeZone: 'Berlin' }, ''))).rejects.toThrow('time zone');
+});

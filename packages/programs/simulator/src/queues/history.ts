@@ -1,0 +1,73 @@
+/** What the adders and workers of a queue have seen, and its rules. Simulated and real runs use the same ones. */
+import type { Violation } from '../checkers/violation.ts';
+
+/** The data of a job. */
+export interface JobData {
+  readonly name: string;
+  /** No attempt may begin before this wall time. */
+  readonly dueMs: number;
+}
+
+export interface Attempt {
+  readonly worker: string;
+  readonly data: JobData;
+  readonly key: string | null;
+  readonly offset: number;
+  readonly attempt: number;
+  readonly beganMs: number;
+  /** When the handler ended, its signal was aborted, or its process was killed. */
+  endedMs: number;
+  /** `returned`: the worker has not reported that the acceptance failed. `doubtful`: it has, or could not any more. */
+  result: 'running' | 'returned' | 'doubtful' | 'failed';
+}
+
+export class QueueHistory {
+  /** The names of the jobs whose `add` has succeeded. */
+  readonly added: Set<string> = new Set();
+  /** In the order of their beginning. */
+  readonly attempts: Attempt[] = [];
+  /** The names of the jobs with a dead letter. */
+  readonly dead: Set<string> = new Set();
+  /** The planned times of a schedule's records, by their ids, with the number of runs that each replaces. */
+  readonly runs: Map<string, { readonly plannedMs: number; readonly missed: number }> = new Map();
+
+  /** `everyMs` is the interval of the schedule. */
+  check(limits: { readonly attemptsMax: number; readonly everyMs: number }): Violation[] {
+    const violations: Violation[] = [];
+    const violate = (invariant: string, message: string): void => void violations.push({ invariant, message });
+    const byName = new Map<string, Attempt[]>();
+    const lastOfKey = new Map<string, Attempt>();
+    for (const one of this.attempts) {
+      const { data, key, attempt } = one;
+      const earlier = byName.get(data.name) ?? [];
+      byName.set(data.name, [...earlier, one]);
+      if (one.beganMs < data.dueMs) violate('early-job', `${textOf(one)}, and was due at ${data.dueMs}`);
+      if (attempt > limits.attemptsMax) violate('too-many-attempts', textOf(one));
+      if (earlier.some((other) => other.attempt === attempt)) violate('repeated-attempt', `${textOf(one)}, for the second time`);
+      const accepted = earlier.find((other) => other.result === 'returned' && other.attempt < attempt);
+      if (accepted !== undefined) violate('accepted-job-returned', `${textOf(one)}, after the acceptance by ${accepted.worker}`);
+      if (key === null) continue;
+      const last = lastOfKey.get(key);
+      lastOfKey.set(key, one);
+      if (last !== undefined && last.endedMs > one.beganMs) violate('two-holders', `${textOf(one)}, while ${textOf(last)}`);
+      if (last !== undefined && last.offset > one.offset) violate('key-order', `${textOf(one)}, after ${textOf(last)}`);
+    }
+    for (const name of this.added) {
+      const isDone = byName.get(name)?.some(({ result }) => result === 'returned' || result === 'doubtful') === true;
+      if (!isDone && !this.dead.has(name)) violate('lost-job', `job ${name} is neither accepted nor dead`);
+    }
+    for (const name of this.dead)
+      if (byName.get(name)?.some(({ result }) => result === 'returned')) violate('accepted-job-dead', `job ${name} has a dead letter`);
+    const runs = [...this.runs.values()].sort((one, other) => one.plannedMs - other.plannedMs);
+    for (const [index, { plannedMs, missed }] of runs.entries()) {
+      const beforeMs = runs[index - 1]?.plannedMs;
+      if (beforeMs !== undefined && plannedMs - beforeMs !== (1 + missed) * limits.everyMs)
+        violate('schedule-runs', `the run of ${plannedMs} with ${missed} missed ones follows that of ${beforeMs}`);
+    }
+    return violations;
+  }
+}
+
+function textOf({ data, attempt, key, worker, beganMs }: Attempt): string {
+  return `attempt ${attempt} of job ${data.name} (key ${key}) began on ${worker} at ${beganMs}`;
+}

@@ -1,0 +1,133 @@
+/** The queues part of the admin client. */
+import { InvalidOptionError, RequestFailedError, shown, textArgument } from '@ottla/client-core';
+import { queuesService, type QueueDescription as WireQueue } from '@ottla/rpc';
+import type { Call } from './call.ts';
+import type { ConfigAdmin } from './config-admin.ts';
+
+/** The unfinished and dead records of a queue, or of one partition. */
+export interface QueueCounts {
+  /** Waiting for a worker. A long backlog counts as ready, because its keys and delays are not read yet. */
+  readonly ready: number;
+  /** Held by workers. */
+  readonly active: number;
+  /** Waiting for their time, or for the end of a back-off. */
+  readonly delayed: number;
+  /** Waiting for an earlier record with their key. */
+  readonly blocked: number;
+  /** Failed for good, and their dead letter is not written yet. */
+  readonly dying: number;
+  /** Failed for good. They can be redriven. */
+  readonly dead: number;
+  /** Removed from the topic while they were unfinished, since the offsets of the group were last set. */
+  readonly lost: number;
+  /** The time since the first ready record was added or due; 0 if none is ready. */
+  readonly oldestReadyMs: number;
+  /** A node has no memory for more unfinished records, so newer ones are not delivered. */
+  readonly full: boolean;
+}
+
+export interface QueuePartition extends QueueCounts {
+  readonly partition: number;
+  /** The first unfinished record. */
+  readonly startOffset: number;
+  /** Why the numbers of this partition are unknown. */
+  readonly error: string | undefined;
+}
+
+/** A share group with one of its topics. The counts are those of the partitions without an error. */
+export interface QueueDescription extends QueueCounts {
+  readonly group: string;
+  readonly topic: string;
+  /** The members of the group. */
+  readonly workers: number;
+  readonly paused: boolean;
+  readonly deadLetterTopic: string | undefined;
+  readonly partitions: readonly QueuePartition[];
+}
+
+/** `admin.queues`: share groups, whether their members are workers of `ottla/queue` or Kafka's share consumers. */
+export class QueueAdmin {
+  readonly #call: Call;
+  readonly #configs: ConfigAdmin;
+
+  constructor(call: Call, configs: ConfigAdmin) {
+    this.#call = call;
+    this.#configs = configs;
+  }
+
+  /** All queues that the user may see, by group and topic. */
+  list(): Promise<QueueDescription[]> {
+    return this.#describe('', 'list the queues');
+  }
+
+  /** The queues of a group, one for each of its topics. Rejects if it has none. */
+  async describe(group: string): Promise<QueueDescription[]> {
+    const queues = await this.#describe(textArgument('group', group), `describe queue ${group}`);
+    if (queues.length === 0) throw notFound(`there is no share group ${group} with a topic`);
+    return queues;
+  }
+
+  /** The queue of a group on one topic. Rejects if there is none. */
+  async describeTopic(group: string, topic: string): Promise<QueueDescription> {
+    const queue = (await this.describe(group)).find((one) => one.topic === topic);
+    if (queue === undefined) throw notFound(`share group ${group} does not read topic ${topic}`);
+    return queue;
+  }
+
+  /** Creates the share group if it is missing, and makes it read the topic. Its first worker would do that too. */
+  async create(group: string, topic: string): Promise<void> {
+    const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic) };
+    await this.#call(queuesService.createQueue, request, `create queue ${group}`);
+  }
+
+  /** No member of the group gets further records until `resume`. */
+  pause(group: string): Promise<void> {
+    return this.#configs.alter({ type: 'group', name: group }, [{ name: 'share.paused', operation: 'set', value: 'true' }]);
+  }
+
+  /** Ends a pause. */
+  resume(group: string): Promise<void> {
+    return this.#configs.alter({ type: 'group', name: group }, [{ name: 'share.paused', operation: 'delete' }]);
+  }
+
+  /** Gives the dead records to this group again, or only the one with an id such as "0-42". Resolves with their number. */
+  async redrive(group: string, topic: string, jobId?: string): Promise<number> {
+    const [, partition, offset] = /^(\d{1,9})-(\d{1,15})$/.exec(jobId ?? '') ?? [];
+    if (jobId !== undefined && offset === undefined)
+      throw new InvalidOptionError(`the id of the job is ${shown(jobId)}; it must be partition and offset, such as 0-42`);
+    const one = offset === undefined ? {} : { partition: Number(partition), offset: Number(offset) };
+    const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic), ...one };
+    return (await this.#call(queuesService.redrive, request, `redrive queue ${group}`)).records;
+  }
+
+  async #describe(groupId: string, about: string): Promise<QueueDescription[]> {
+    const { queues } = await this.#call(queuesService.describeQueues, { groupId }, about);
+    const nameOf = ({ group, topic }: QueueDescription): string => `${group}\0${topic}`;
+    return queues.map(described).sort((one, other) => (nameOf(one) < nameOf(other) ? -1 : 1));
+  }
+}
+
+function notFound(message: string): Error {
+  return new RequestFailedError(message, { kafkaError: 'GROUP_ID_NOT_FOUND' });
+}
+
+function described({ groupId, topic, workers, paused, deadLetterTopic, partitions }: WireQueue): QueueDescription {
+  const sum = (name: Exclude<keyof QueueCounts, 'full'>): number => partitions.reduce((total, one) => total + one[name], 0);
+  return {
+    group: groupId,
+    topic,
+    workers,
+    paused,
+    deadLetterTopic: deadLetterTopic === '' ? undefined : deadLetterTopic,
+    ready: sum('ready'),
+    active: sum('active'),
+    delayed: sum('delayed'),
+    blocked: sum('blocked'),
+    dying: sum('dying'),
+    dead: sum('dead'),
+    lost: sum('lost'),
+    oldestReadyMs: partitions.reduce((most, { oldestReadyMs }) => Math.max(most, oldestReadyMs), 0),
+    full: partitions.some(({ full }) => full),
+    partitions: partitions.map((one) => ({ ...one, error: one.error?.message })),
+  };
+}

@@ -1,0 +1,76 @@
+/** The schedules part of the admin client. */
+import { InvalidOptionError, integerOption, isBytes, objectArgument, shown, textArgument } from '@ottla/client-core';
+import { schedulesService } from '@ottla/rpc';
+import type { Call } from './call.ts';
+
+/** A record that the cluster writes at planned times. It needs either `cron` or `everyMs`. */
+export interface NewSchedule {
+  readonly topic: string;
+  /** Unique among the schedules of the topic. */
+  readonly name: string;
+  /** Five fields, or six that begin with the seconds. */
+  readonly cron?: string | undefined;
+  /** For `cron`, such as 'Europe/Berlin'. Default: UTC. */
+  readonly timeZone?: string | undefined;
+  /** At least 1 000. */
+  readonly everyMs?: number | undefined;
+  readonly key?: string | Uint8Array | undefined;
+  readonly value?: string | Uint8Array | undefined;
+}
+
+export interface ScheduleDescription extends NewSchedule {
+  readonly key: Uint8Array | undefined;
+  readonly value: Uint8Array | undefined;
+  readonly nextRun: Date;
+  /** The planned time of the last run. */
+  readonly lastRun: Date | undefined;
+}
+
+/** `admin.schedules`. */
+export class ScheduleAdmin {
+  readonly #call: Call;
+
+  constructor(call: Call) {
+    this.#call = call;
+  }
+
+  /** Creates or replaces a schedule, and resolves with its next run. That stays the same if its times do. */
+  async put(given: NewSchedule): Promise<Date> {
+    const { topic, name, cron = '', timeZone = '', everyMs, key, value } = objectArgument('the schedule', given, 'an object');
+    if (typeof cron !== 'string' || typeof timeZone !== 'string') throw new InvalidOptionError('cron and timeZone must be text');
+    const schedule = {
+      topic: textArgument('topic', topic),
+      name: textArgument('the name of a schedule', name),
+      cron,
+      timeZone,
+      everyMs: everyMs === undefined ? 0 : integerOption('everyMs', everyMs, 1_000, 2 ** 40),
+      key: bytesOf('key', key),
+      value: bytesOf('value', value),
+    };
+    return new Date((await this.#call(schedulesService.putSchedule, { schedule }, `set schedule ${name}`)).nextRunMs);
+  }
+
+  /** Resolves with whether the schedule existed. */
+  async delete(topic: string, name: string): Promise<boolean> {
+    const request = { topic: textArgument('topic', topic), name: textArgument('the name of a schedule', name) };
+    return (await this.#call(schedulesService.deleteSchedule, request, `delete schedule ${name}`)).existed;
+  }
+
+  /** The schedules of a topic, or of all topics that the user may read. */
+  async list(topic = ''): Promise<ScheduleDescription[]> {
+    const { schedules } = await this.#call(schedulesService.listSchedules, { topic }, 'list the schedules');
+    return schedules.flatMap(({ schedule, nextRunMs, lastRunMs }) => {
+      if (schedule === undefined) return [];
+      const { cron, timeZone, everyMs, key, value } = schedule;
+      const times = cron === '' ? { everyMs } : { cron, timeZone: timeZone || 'UTC' };
+      const runs = { nextRun: new Date(nextRunMs), lastRun: lastRunMs < 0 ? undefined : new Date(lastRunMs) };
+      return [{ topic: schedule.topic, name: schedule.name, ...times, key, value, ...runs }];
+    });
+  }
+}
+
+function bytesOf(name: string, value: unknown): Uint8Array | undefined {
+  if (value === undefined || isBytes(value)) return value;
+  if (typeof value === 'string') return new TextEncoder().encode(value);
+  throw new InvalidOptionError(`the ${name} of the schedule is ${shown(value)}; it must be text or bytes`);
+}

@@ -1,0 +1,107 @@
+import { type BatchRecord, batchCrc, batchEndOffset, computeBatchCrc, forEachBatch, RecordCursor, recordAt } from '@ottla/record-batch';
+import type { ClientPlatform } from '@ottla/client-core';
+import { messageOf } from '@ottla/base';
+import type { WorkDelivery, WorkResponse } from '@ottla/rpc';
+import type { Job } from './job.ts';
+
+const decoder = new TextDecoder();
+
+/** An attempt that this worker holds. Its handler gets it as the `Job`. */
+export class HeldJob implements Job<unknown, unknown> {
+  data: unknown;
+  key: unknown;
+  readonly partition: number;
+  readonly offset: number;
+  readonly attempt: number;
+  readonly isLastAttempt: boolean;
+  #controller: AbortController | undefined;
+  readonly #lock: JobLock;
+
+  constructor(place: { partition: number; offset: number; attempt: number; attemptsMax: number }, lock: JobLock) {
+    this.partition = place.partition;
+    this.offset = place.offset;
+    this.attempt = place.attempt;
+    this.isLastAttempt = place.attempt >= place.attemptsMax;
+    this.#lock = lock;
+  }
+
+  /** For the worker. It is no own property, so that a job can be logged and compared. */
+  get lock(): JobLock {
+    return this.#lock;
+  }
+
+  get id(): string {
+    return `${this.partition}-${this.offset}`;
+  }
+
+  get timestamp(): number {
+    return this.#lock.record?.timestampMs ?? -1;
+  }
+
+  get headers(): Readonly<Record<string, string>> {
+    const headers = this.#lock.record?.headers ?? [];
+    return Object.fromEntries(headers.map(({ key, value }) => [key, decoder.decode(value ?? undefined)]));
+  }
+
+  /** Created at the first use, because most handlers never ask for it. */
+  get signal(): AbortSignal {
+    this.#controller ??= new AbortController();
+    return this.#controller.signal;
+  }
+
+  abort(reason: Error): void {
+    this.#controller ??= new AbortController();
+    this.#controller.abort(reason);
+  }
+}
+
+/** What the worker knows about the lock of a job. */
+export interface JobLock {
+  /** Undefined if the offset has no record, or if its batch is unreadable. */
+  readonly record: BatchRecord | undefined;
+  /** Why its batch is unreadable. */
+  readonly fault: string | undefined;
+  readonly receivedMs: number;
+  lockMs: number;
+  /** On the monotonic clock, and a little before the end of the lock on the node. */
+  untilMs: number;
+
+  renewal: 'none' | 'sent';
+  /** The job has its outcome, or the lock is lost. */
+  isOver: boolean;
+}
+
+/** The end of a lock that the node has begun at this time or later. The margin is for late timers. */
+export function lockEndMs(fromMs: number, lockMs: number): number {
+  return fromMs + 0.9 * lockMs;
+}
+
+/** One job for each acquired offset. */
+export function jobsOf({ lockMs, attemptsMax }: WorkResponse, delivery: WorkDelivery, lockedAtMs: number, platform: ClientPlatform): HeldJob[] {
+  const { partition, batches, ranges } = delivery;
+  const receivedMs = platform.clock.monotonicMs();
+  const untilMs = lockEndMs(lockedAtMs, lockMs);
+  const jobs: HeldJob[] = [];
+  let place = 0;
+  let next = ranges[0]?.startOffset ?? Infinity;
+  const add = (record: BatchRecord | undefined, fault?: string): void => {
+    const { attempt = 0, endOffset = 0 } = ranges[place] ?? {};
+    const lock: JobLock = { record, fault, receivedMs, lockMs, untilMs, renewal: 'none', isOver: false };
+    jobs.push(new HeldJob({ partition, offset: next, attempt, attemptsMax }, lock));
+    next = next + 1 < endOffset ? next + 1 : (ranges[++place]?.startOffset ?? Infinity);
+  };
+  forEachBatch(batches, (at) => {
+    try {
+      if (computeBatchCrc(batches, at, platform.crc32c) !== batchCrc(batches, at)) throw new Error('its checksum is wrong');
+      for (const cursor = new RecordCursor(batches, at, platform); next < Infinity && cursor.next(); ) {
+        while (next < cursor.offset) add(undefined);
+        if (next === cursor.offset) add(recordAt(cursor));
+      }
+      while (next < batchEndOffset(batches, at)) add(undefined);
+    } catch (error) {
+      while (next < batchEndOffset(batches, at)) add(undefined, `the batch of the job cannot be read: ${messageOf(error)}`);
+    }
+  });
+  while (next < Infinity) add(undefined, 'the batch of the job is incomplete');
+  return jobs;
+}

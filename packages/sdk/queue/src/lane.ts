@@ -1,0 +1,109 @@
+import { RpcError, type RpcStream } from '@ottla/base';
+import type { Connection, ServerAddress } from '@ottla/client-core';
+import { queuesService, type WorkRequest, type WorkResponse, type WorkStart, type WorkVerdict } from '@ottla/rpc';
+import type { HeldJob } from './held-job.ts';
+
+/** What the worker says about successive jobs. */
+export interface Outcome {
+  readonly jobs: HeldJob[];
+  readonly verdict: WorkVerdict;
+  readonly reason: string;
+  /** It is sent apart from the outcomes of other jobs. */
+  readonly isAlone?: boolean;
+}
+
+export interface LaneEvents {
+  received(lane: Lane, response: WorkResponse): void;
+  /** A code of undefined: the stream has ended, and the outcome may be stored or not. */
+  answered(outcome: Outcome, code: number | undefined, answer: { readonly sentMs: number; readonly lockMs: number }): void;
+  ended(lane: Lane, error: RpcError | undefined): void;
+}
+
+/** The stream of a worker to one leader. */
+export class Lane {
+  readonly nodeId: number;
+  /** The number of jobs that the stream has delivered. */
+  received = 0;
+  readonly #stream: RpcStream<WorkRequest>;
+  readonly #events: LaneEvents;
+  readonly #nowMs: () => number;
+  readonly #unconfirmed: { readonly outcomes: readonly Outcome[]; readonly sentMs: number }[] = [];
+  readonly #openedMs: number;
+  /** This clock minus that of the node, or a little less. */
+  #clockOffsetMs: number | undefined;
+  #recordsMax = 0;
+  #state: 'open' | 'stopped' | 'ending' | 'over' = 'open';
+
+  constructor(connection: Connection, node: { nodeId: number; address: ServerAddress }, start: WorkStart, events: LaneEvents) {
+    this.nodeId = node.nodeId;
+    this.#events = events;
+    this.#nowMs = () => connection.platform.clock.monotonicMs();
+    this.#openedMs = this.#nowMs();
+    const handler = {
+      message: (response: WorkResponse) => this.#receive(response),
+      drained: () => undefined,
+      ended: () => this.#over(undefined),
+      failed: (error: RpcError) => this.#over(error),
+    };
+    const metadata = new Map([['ottla-client-id', connection.settings.clientId]]);
+    this.#stream = connection.channels.to(node.address).open(queuesService.work, handler, { metadata });
+    this.#stream.write({ start, recordsMax: 0, outcomes: [], stops: false });
+  }
+
+  /** When the oldest message without a confirmation was sent; Infinity if there is none. */
+  get waitsSinceMs(): number {
+    return this.#unconfirmed[0]?.sentMs ?? Infinity;
+  }
+
+  /** Sends the outcomes, and allows so many more jobs. After `stops`, a confirmation proves that no further job comes. */
+  send(outcomes: readonly Outcome[], room: number, stops: boolean): void {
+    if (this.#state === 'ending' || this.#state === 'over') return;
+    const recordsMax = stops ? 0 : this.received + room;
+    const needsConfirmation = outcomes.length > 0 || (stops && this.#state === 'open');
+    if (!needsConfirmation && recordsMax === this.#recordsMax) return;
+    if (stops) this.#state = 'stopped';
+    this.#recordsMax = recordsMax;
+    if (needsConfirmation) this.#unconfirmed.push({ outcomes, sentMs: this.#nowMs() });
+    const wire = outcomes.map(({ jobs, verdict, reason }) => {
+      const { partition, offset, attempt } = jobs[0] as HeldJob;
+      return { partition, startOffset: offset, endOffset: offset + jobs.length, attempt, verdict, reason };
+    });
+    this.#stream.write({ recordsMax, outcomes: wire, stops: stops && needsConfirmation });
+  }
+
+  /** The earliest time on this clock at which the locks of a response have begun. */
+  lockedAtMs({ nodeMs }: WorkResponse): number {
+    return Math.min(this.#nowMs(), nodeMs + (this.#clockOffsetMs ?? 0));
+  }
+
+  /** Leaves the group. */
+  end(): void {
+    if (this.#state === 'ending' || this.#state === 'over') return;
+    this.#state = 'ending';
+    this.#stream.end();
+  }
+
+  drop(): void {
+    if (this.#state === 'over') return;
+    this.#over(undefined);
+    this.#stream.abort(new RpcError('cancelled', 'the worker does not need this stream any more'));
+  }
+
+  #receive(response: WorkResponse): void {
+    if (this.#state === 'over') return;
+    const { confirmation, lockMs, nodeMs } = response;
+    const { outcomes = [], sentMs = 0 } = (confirmation && this.#unconfirmed.shift()) ?? {};
+    if (confirmation !== undefined) this.#clockOffsetMs = sentMs - nodeMs;
+    else this.#clockOffsetMs ??= this.#openedMs - nodeMs;
+    for (const [index, outcome] of outcomes.entries()) this.#events.answered(outcome, confirmation?.codes[index], { sentMs, lockMs });
+    this.#events.received(this, response);
+  }
+
+  #over(error: RpcError | undefined): void {
+    if (this.#state === 'over') return;
+    this.#state = 'over';
+    this.#events.ended(this, error);
+    for (const { outcomes, sentMs } of this.#unconfirmed.splice(0))
+      for (const outcome of outcomes) this.#events.answered(outcome, undefined, { sentMs, lockMs: 0 });
+  }
+}

@@ -1,0 +1,25 @@
+/** The bounds of queues and workers. */
+
+/** Milliseconds by which a job can be delayed. Above: `InvalidOptionError`. */
+export const delayMsMax: number = 366 * 86_400_000;
+/** Milliseconds for which the creation of topic and group is repeated after errors that may pass. Then `add` rejects. */
+export const setUpMsMax = 30_000;
+/** Jobs that a worker holds beyond its concurrency. It holds about as many as it begins within `prefetchMs`. */
+export const prefetchedJobsMax = 1_000;
+export const prefetchMs = 50;
+/** Milliseconds after which a job that no handler has begun goes back to the queue, without using an attempt. */
+export const unbegunMsMax = 250;
+/** Milliseconds between two checks of a worker's locks. */
+export const lockCheckMs = 100;
+/** Milliseconds between two looks at the leaders of the topic: usually, and while a node does not answer. */
+export const leaderCheckMs = { usual: 5_000, troubled: 250 } as const;
+/** Milliseconds without a confirmation after which a node may have lost its partitions. */
+export const confirmationMsMax = 1_000;
+/** Outcomes in one message. Further ones are sent in the next. */
+export const outcomesPerMessageMax = 2_000;
+/** Characters of an error that are sent for the dead letter. */
+export const reasonCharsMax = 1_000;
+/** Milliseconds that `close` waits for running handlers by default, and then for the last confirmations. */
+export const closeMs = { handlers: 30_000, confirmations: 10_000 } as const;
+/** A lock is renewed when less than this share of it is left. */
+export const renewalShare = 0.6;
