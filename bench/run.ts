@@ -33,6 +33,7 @@ import { aclsScenario } from './versus/acls.ts';
 import { commitScenario } from './versus/commit-scenario.ts';
 import { etcdScenario } from './versus/etcd/etcd-scenario.ts';
 import { besideOneNode, besideThreeNodes } from './versus/kafka-scenario.ts';
+import { queuesScenario } from './versus/queues.ts';
 import { sizingScenario } from './versus/sizing.ts';
 
 const scenarios: readonly Scenario[] = [
@@ -59,10 +60,11 @@ const scenarios: readonly Scenario[] = [
   streamKeysScenario,
   connectScenario,
   consoleScenario,
+  queuesScenario,
   soakScenario,
 ];
 
-const byNameOnly: readonly Scenario[] = [failoverScenario, sizingScenario, streamsScenario, connectScenario];
+const byNameOnly: readonly Scenario[] = [failoverScenario, sizingScenario, streamsScenario, connectScenario, queuesScenario];
 
 cleanUpAtEnd();
 process.exit(await main(process.argv.slice(2)));

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { allErrors, formatSetting, type MetricDeclaration, type SettingDeclaration, silentLogger } from '@ottla/base';
 import { brokerSettingDeclarations, servedApis } from '@ottla/broker';
 import { findApi } from '@ottla/kafka-protocol';
-import { brokerConfigsOfNodes, topicConfigsByName } from '@ottla/metadata-core';
+import { brokerConfigsOfNodes, groupConfigsByName, topicConfigsByName } from '@ottla/metadata-core';
 import {
   assembleNode,
   environmentNameOf,
@@ -36,6 +36,7 @@ let stale = 0;
 
 write('docs/reference/settings.md', settingsDocument());
 write('docs/reference/topic-configs.md', topicConfigsDocument());
+write('docs/reference/group-configs.md', groupConfigsDocument());
 write('docs/reference/errors.md', errorsDocument());
 write('docs/reference/kafka-apis.md', apisDocument());
 write('docs/reference/rights.md', rightsDocument());
@@ -97,6 +98,20 @@ function topicConfigsDocument(): string {
   return page(
     'Settings of a topic',
     'Set them when a topic is created (`ottla topic create NAME --config name=value`) or later (`ottla config set topic NAME name=value`). They take effect immediately.',
+    table(['setting', 'default', 'bound', 'meaning'], rows),
+  );
+}
+
+function groupConfigsDocument(): string {
+  const rows = [...groupConfigsByName.values()].map((setting) => [
+    `\`${setting.name}\``,
+    defaultOf(setting),
+    boundOf(setting),
+    setting.documentation,
+  ]);
+  return page(
+    'Settings of a group',
+    'Set them with `ottla config set group NAME name=value`, also before the group exists. Those that begin with `consumer.` apply to consumer groups with server-side assignment, and the others to [share groups](../guides/queues.md).',
     table(['setting', 'default', 'bound', 'meaning'], rows),
   );
 }

@@ -10,6 +10,9 @@ import { startNodeProcess } from './lib/node-process.ts';
 import { type Found, findProcessFiles, findProgram, findSpace, skip } from './lib/requirements.ts';
 import { firstSeed, scale, settingProblems, sized, takeFilterProblems } from './lib/settings.ts';
 import { summaryOf, type Verdict } from './lib/verdict.ts';
+import { runCrashes as runQueueCrashes } from './queues/crashes.ts';
+import { runDelays } from './queues/delays.ts';
+import { runFranzGo, runJava } from './queues/kafka-clients.ts';
 import { aclToolFlags, runAclTool } from './suites/acl-tool.ts';
 import { runAvroVerdicts } from './suites/avro-verdicts.ts';
 import { runBesideDebezium } from './suites/beside-debezium.ts';
@@ -86,6 +89,10 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'python-grpc': () => onNode(({ grpc }) => runPythonGrpc(grpc)),
   schemas: runSchemas,
   'group-tool': () => onNode(runGroupTool),
+  'share-java': () => onNode(runJava),
+  'share-go': () => onNode((listeners) => runFranzGo(listeners, Number(process.env['OTTLA_E2E_SHARE_RECORDS'] ?? 50_000))),
+  'queue-crashes': () => runQueueCrashes(Number(process.env['OTTLA_E2E_QUEUE_ROUNDS'] ?? 6)),
+  'queue-delays': () => runDelays(Number(process.env['OTTLA_E2E_DELAYED_JOBS'] ?? 5_000_000)),
   'mirror-maker': () => onNode(runMirrorMaker),
   groups: () => onNode(runGroups, groupFlags),
   logins: runLogins,

@@ -11,10 +11,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.tools.ConsumerPerformance;
 import org.apache.kafka.tools.ProducerPerformance;
+import org.apache.kafka.tools.ShareConsumerPerformance;
 
 /**
  * Runs Kafka's performance tools in one process, which stays warm. A line has commands that run at the same time, separated by ` & `:
- * `produce` or `consume` with the arguments of the tool, or `keyed BOOTSTRAP TOPIC PRODUCERS RECORDS`, because the tool has neither keys nor
+ * `produce`, `consume` or `share` with the arguments of the tool, or `keyed BOOTSTRAP TOPIC PRODUCERS RECORDS`, because the tool has neither keys nor
  * several producers. The line `done` follows their output.
  */
 public class PerformanceTools {
@@ -33,6 +34,7 @@ public class PerformanceTools {
     try {
       if (words[0].equals("produce")) ProducerPerformance.main(rest);
       else if (words[0].equals("consume")) ConsumerPerformance.main(rest);
+      else if (words[0].equals("share")) ShareConsumerPerformance.main(rest);
       else keyed(rest[0], rest[1], Integer.parseInt(rest[2]), Integer.parseInt(rest[3]));
     } catch (Exception error) {
       fail(error);

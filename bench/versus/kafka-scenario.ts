@@ -20,6 +20,7 @@ import { measureStall } from './stall.ts';
 import { withClusters } from './three-nodes.ts';
 import { measureThroughput, type ThroughputPlan } from './throughput.ts';
 import { withTlsServers } from './tls-servers.ts';
+import { measureShares } from './shares.ts';
 import { measureTransactions } from './transactions.ts';
 import { withServers } from './two-servers.ts';
 import { loadsOfOneNode, loadsOfThreeNodes } from './usual-loads.ts';
@@ -76,6 +77,11 @@ export const besideOneNode: readonly Scenario[] = [
   ),
   besideKafka({ name: 'kafka-start', part: 'start' }, ({ options }, kafka) => measureStart(kafka, options.pairs)),
   kafkaGroupsScenario,
+  besideKafka({ name: 'kafka-shares', part: 'shares', findClient: findTools }, (context, kafka, tools) =>
+    withServers(kafka, context, (match) =>
+      withJavaClient(tools, 'PerformanceTools', (java) => measureShares(match, java, context.options.quick ? 20_000 : 3_000_000)),
+    ),
+  ),
   besideKafka(
     { name: 'kafka-transactions', part: 'transactions', findClient: () => findJavaClient('TransactionLoad') },
     (context, kafka, load) =>

@@ -177,7 +177,7 @@ groups:
           summary: Writes queue up on {{ $labels.instance }}, and producers are slowed down.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaRequestsSlow
-        expr: histogram_quantile(0.99, sum by (le, api) (rate(ottla_request_seconds_bucket{api!~"Fetch|Subscribe|JoinGroup|SyncGroup"}[5m]))) > 0.5
+        expr: histogram_quantile(0.99, sum by (le, api) (rate(ottla_request_seconds_bucket{api!~"Fetch|ShareFetch|Subscribe|JoinGroup|SyncGroup"}[5m]))) > 0.5
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -217,4 +217,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: A transaction has blocked read_committed consumers on {{ $labels.instance }} for {{ $value | humanizeDuration }}.
+          runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaQueueBehind
+        expr: max by (group, topic) (ottla_queue_oldest_ready_seconds) > 900
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: A record of {{ $labels.topic }} has waited {{ $value | humanizeDuration }} for a worker of {{ $labels.group }}.
           runbook: docs/operations/runbook.md#alerts

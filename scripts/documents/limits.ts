@@ -54,6 +54,14 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/metadata-core':
       'metadataHeapShare metadataKindReservedBytes nodeHeapBytes partitionStateHeapBytes partitionLogHeapBytes',
   },
+  'Queues and schedules': {
+    'broker/services':
+      'queueHeapShare deliveryBytesMax delayMsMax deadLetterBytesMax queueStoreWaitMsMax queuesMeasuredMax schedulesMax scheduleRecordBytesMax scheduleIntervalMsMin missedRunsCountedMax',
+    'broker/queue-core': 'unfinishedRecordsMin reasonBytesMax reclaimMs',
+    'broker/coordinators': 'shareTopicsMax shareMemberCharsMax',
+    'broker/kafka-listener': 'shareSessionsMax sharePartitionsPerSessionMax',
+    'sdk/queue': 'prefetchedJobsMax unbegunMsMax',
+  },
   'Consumer groups': {
     'broker/coordinators':
       'groupIdCharsMax groupMembersMax groupBytesMax subscribedCharsMax expressionCharsMax expressionWorkMax groupGrowthFactorMax groupLoadFactorMax',

@@ -80,6 +80,8 @@ log.dirs=${dataDir}
 offsets.topic.replication.factor=1
 transaction.state.log.replication.factor=1
 transaction.state.log.min.isr=1
+share.coordinator.state.topic.replication.factor=1
+share.coordinator.state.topic.min.isr=1
 `;
 
 /** Formats the directory if necessary and starts a server in it. It accepts requests some seconds later. */

@@ -13,6 +13,7 @@ import { playHistory, type ServedVersions, type Stage } from '../beside-kafka/hi
 import { Peer } from '../beside-kafka/peer.ts';
 import { Report } from '../beside-kafka/report.ts';
 import { Settling } from '../beside-kafka/settling.ts';
+import { compareShares, shareKeys } from '../beside-kafka/shares.ts';
 import { compareTransactions, transactionKeys } from '../beside-kafka/transactions.ts';
 import { findKafka } from '../lib/kafka-distribution.ts';
 import { type KafkaProcess, startKafkaProcess } from '../lib/kafka-process.ts';
@@ -55,6 +56,8 @@ const commonSettings = [
 const kafkaSettings = [
   ...commonSettings,
   'group.consumer.assignment.interval.ms=0',
+  'group.share.assignment.interval.ms=0',
+  'share.coordinator.state.topic.num.partitions=1',
   'log.cleaner.dedupe.buffer.size=10000000',
 ];
 
@@ -160,6 +163,7 @@ async function compareAll(stage: Stage, { firstSeed, requests, hasAcls }: Beside
   // They come last, because their internal topic would appear in the other histories at different moments.
   for (let index = 0; index * requestsPerTransactionHistory < requests; index += 1)
     problems.push(...(await compareTransactions(stage, firstSeed + index)));
+  problems.push(...(await compareShares(stage)));
   const neverSeen = unused(allowed);
   if (requests >= fullRunRequests) return { problems: [...problems, ...neverSeen], notEvaluated: [] };
   if (neverSeen.length > 0) console.log(`not in this short run:\n${neverSeen.join('\n')}`);
@@ -209,7 +213,7 @@ async function servedBy(ottla: Peer): Promise<ServedVersions[]> {
   const { apiKeys } = await ottla.need<{ readonly apiKeys: readonly Served[] }>(ApiKey.ApiVersions, 0, {});
   return apiKeys.flatMap(({ apiKey, minVersion, maxVersion }) => {
     const known = apis.find(({ key }) => key === apiKey);
-    if (known === undefined || transactionKeys.has(apiKey) || loginKeys.has(apiKey)) return [];
+    if (known === undefined || transactionKeys.has(apiKey) || shareKeys.has(apiKey) || loginKeys.has(apiKey)) return [];
     const { name } = known;
     return [
       {

@@ -204,7 +204,7 @@ function play(seed: number): void {
   if (model.in('dead').length === 0) expect(rig.pages.size).toBe(0);
 }
 
-it('the queue does what the model does, for 200 seeds', () => {
+it('the queue does what the model does, for 200 seeds (FAULT-204, FAULT-207, FAULT-211, FAULT-213)', () => {
   for (let seed = 1; seed <= 200; seed += 1) {
     try {
       play(seed);

@@ -17,7 +17,7 @@ describe('deliveries', () => {
     expect([rig.queue.startOffset, rig.pages.size]).toEqual([0, 1]);
   });
 
-  it('a record that crashes its workers fails after the last delivery, and its neighbours do not', () => {
+  it('a record that crashes its workers fails after the last delivery, and its neighbours do not (FAULT-203)', () => {
     const rig = new Rig();
     rig.append(100);
     const withBadRecord: number[] = [];
@@ -34,7 +34,7 @@ describe('deliveries', () => {
     expect(rig.queue.totals).toMatchObject({ accepted: 99, failed: 1 });
   });
 
-  it('a holder that leaves releases its own records, also behind those of another one', () => {
+  it('a holder that leaves releases its own records, also behind those of another one (FAULT-205)', () => {
     const rig = new Rig();
     rig.append(6);
     for (const holder of [1, 2, 1]) rig.take(holder, 2);
@@ -84,7 +84,7 @@ describe('deliveries', () => {
 });
 
 describe('a log that loses records', () => {
-  it('removed records are counted as lost, and a held one can still be accepted', () => {
+  it('removed records are counted as lost, and a held one can still be accepted (FAULT-206)', () => {
     const rig = new Rig();
     rig.append(10);
     rig.take(1, 2);
@@ -97,7 +97,7 @@ describe('a log that loses records', () => {
     expect([rig.queue.startOffset, rig.take(1)]).toEqual([15, range(15, 20)]);
   });
 
-  it('a key continues when compaction has removed its waiting record', () => {
+  it('a key continues when compaction has removed its waiting record (FAULT-206)', () => {
     const rig = new Rig({ ordersByKey: true });
     rig.append(1, { key: 1, dueMs: 5_000 });
     rig.append(1, { key: 1 });
@@ -112,7 +112,7 @@ describe('a log that loses records', () => {
 });
 
 describe('stored state', () => {
-  it('the pages of a failed write are part of the next one', () => {
+  it('the pages of a failed write are part of the next one (FAULT-207)', () => {
     const rig = new Rig({ deliveriesMax: 2 });
     rig.append(2);
     rig.take(1);
@@ -138,7 +138,7 @@ describe('stored state', () => {
     expect(rig.queue.acknowledge(2, [{ startOffset: 0, endOffset: 1, verdict: 'accept', deliveries: 1 }], rig.now)).toBe(true);
   });
 
-  it('every second one of 60,000 records stays accepted', () => {
+  it('every second one of 60,000 records stays accepted (FAULT-210)', () => {
     const rig = new Rig({ locksMax: 100_000 });
     rig.append(60_000);
     const isEven = (offset: number): boolean => offset % 2 === 0;
@@ -151,7 +151,7 @@ describe('stored state', () => {
     expect(rig.take(2)).toEqual(range(0, 60_000).filter((offset) => !isEven(offset)));
   });
 
-  it('a dead letter that was not written keeps its cause, cut between characters', () => {
+  it('a dead letter that was not written keeps its cause, cut between characters (FAULT-209)', () => {
     const rig = new Rig({ hasDeadLetters: true });
     rig.append(1);
     rig.take(1);
@@ -175,7 +175,7 @@ describe('stored state', () => {
 });
 
 describe('order by key', () => {
-  it('a redriven record waits for the held one of its key, also after a failover', () => {
+  it('a redriven record waits for the held one of its key, also after a failover (FAULT-211)', () => {
     const rig = new Rig({ ordersByKey: true, hasDeadLetters: true });
     rig.append(2, { key: 1 });
     rig.say(1, 'reject', rig.take(1));
@@ -193,7 +193,7 @@ describe('order by key', () => {
     expect(rig.take(2)).toEqual([0]);
   });
 
-  it('a free key passes 200,000 records of a blocked one, until the memory is used up', () => {
+  it('a free key passes 200,000 records of a blocked one, until the memory is used up (FAULT-212)', () => {
     const rig = new Rig({ ordersByKey: true });
     rig.append(200_000, { key: 1 });
     rig.append(1, { key: 2 });
@@ -206,7 +206,7 @@ describe('order by key', () => {
   });
 });
 
-it('five million delayed records need less than 128 MiB, and delay no new record after a failover', () => {
+it('five million delayed records need less than 128 MiB, and delay no new record after a failover (FAULT-213)', () => {
   const count = 5_000_000;
   const memory = { bytesMax: 128 * 2 ** 20, usedBytes: 0 };
   const now = { monotonicMs: 0, wallMs: 0 };

@@ -10,7 +10,7 @@ async function runsFrom(cron: string, from: string, count: number): Promise<stri
   return runs.map((ms) => new Date(ms).toISOString().slice(5, 16));
 }
 
-test('a daily run happens once in the night in which its hour comes twice', async () => {
+test('a daily run happens once in the night in which its hour comes twice (FAULT-214)', async () => {
   expect(await runsFrom('30 2 * * *', '2026-10-24T00:00Z', 3)).toEqual(['10-24T00:30', '10-25T00:30', '10-26T01:30']);
 });
 

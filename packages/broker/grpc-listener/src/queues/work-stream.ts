@@ -199,12 +199,12 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     );
   }
 
-  /** Whether there were records. Partitions with errors are tried again, or have moved to another node. */
+  /** Whether the partitions had records. Partitions with errors are tried again, or have moved to another node. */
   #deliver(session: QueueSession, taken: Taken): boolean {
     const found = taken.deliveries.filter(({ ranges }) => ranges.length > 0);
     if (this.#isOver || found.length === 0 || this.#sent >= this.#recordsMax) {
       session.putBack(taken);
-      return false;
+      return found.length > 0;
     }
     const bufferRefs = [...taken.bufferRefs];
     const deliveries = found.map(({ partition, batches, ranges }) => {

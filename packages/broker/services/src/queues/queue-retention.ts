@@ -5,8 +5,8 @@ import { listShares } from './queue-store.ts';
 
 /**
  * Tells the logs with `retention.keep.unfinished` how far all share groups have finished them. Only leaders are told;
- * followers delete what their leader has deleted. While a coordinator does not answer, the offsets stay. Without such a
- * topic on this node there is no timer.
+ * followers delete what their leader has deleted. While a coordinator does not answer, the offsets stay. The timer
+ * ends if this node has no such topic.
  */
 export class QueueRetention {
   readonly #context: QueuesContext;

@@ -2,7 +2,7 @@ import { nodeCaller } from '@ottla/admission';
 import { describeError, ErrorCode, outcome, type ProtocolOutcome, success, type TopicId } from '@ottla/base';
 import type { GroupReplies, ShareGroupDescription } from '@ottla/coordinators';
 import type { Caller, Operation } from '@ottla/login';
-import { levelProblem, topicByName } from '@ottla/metadata-core';
+import { hasCapability, levelProblem, topicByName } from '@ottla/metadata-core';
 import type { Submitted } from '@ottla/partitions';
 import { peerSharesService, type QueueDescription, type RedriveRequest } from '@ottla/rpc';
 import { type GroupRequest, type GroupRequestKind, type GroupResult, resultOf } from '../groups/groups-types.ts';
@@ -146,6 +146,8 @@ export class ShareGroupsService {
   /** The queues of one group, or with an empty id those of all groups that the caller may see. */
   async queues(caller: Caller, groupId: string): Promise<Submitted<QueueDescription[]>> {
     const { admission, metadata } = this.#context;
+    // Nodes of an earlier version would not answer.
+    if (groupId === '' && !hasCapability(metadata.image(), 'shareGroups')) return { ok: true, reply: [] };
     const refusal = groupId === '' ? undefined : this.refusal(caller, groupId, 'describe');
     const shares = refusal ?? (await listShares(this.#context, groupId));
     if (!Array.isArray(shares)) return refused(typeof shares === 'number' ? failed(shares) : shares);

@@ -264,6 +264,11 @@ export interface WorkResponse {
   readonly confirmation?: WorkConfirmation | undefined;
   /** The leaders or the number of the topic's partitions have changed. */
   readonly leadersChanged: boolean;
+  /**
+   * Milliseconds on a clock of the node. With deliveries: when their locks began. In the first response, and with a
+   * confirmation: when the request arrived. So a worker can tell how long a delivery was on its way.
+   */
+  readonly nodeMs: number;
 }
 
 /** Encodes and decodes {@link WorkResponse}. */
@@ -274,6 +279,10 @@ export const WorkResponse: MessageCodec<WorkResponse> = {
 };
 
 export function writeWorkResponse(writer: ProtoWriter, message: WorkResponse): void {
+  if (message.nodeMs !== 0) {
+    writer.int64(message.nodeMs);
+    writer.tag(48);
+  }
   if (message.leadersChanged) {
     writer.bool(message.leadersChanged);
     writer.tag(40);
@@ -312,6 +321,7 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
   const deliveries: WorkDelivery[] = [];
   let confirmation: WorkConfirmation | undefined;
   let leadersChanged: boolean = false;
+  let nodeMs: number = 0;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -337,11 +347,14 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
       case 40:
         leadersChanged = reader.bool();
         break;
+      case 48:
+        nodeMs = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged };
+  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs };
 }
 
 /** The message WorkDelivery. */

@@ -3,7 +3,8 @@ import { Admin } from '@ottla/admin';
 import { silentLogger } from '@ottla/base';
 import { Consumer } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
-import { type Job, Queue, type QueueOptions, RejectJobError } from '@ottla/queue';
+import { type Job, Queue, type QueueOptions, RejectJobError, serdes } from '@ottla/queue';
+import { defineTopic } from '@ottla/schemas';
 import { afterEach, expect, test } from 'vitest';
 import { startCluster } from '../../src/index.ts';
 
@@ -91,7 +92,7 @@ test('a failing job backs off, holds back its key only, becomes a dead letter, a
   expect(other).toHaveLength(4);
 });
 
-test('a delayed job comes at its time after a failover, while ordinary consumers see it at once', async () => {
+test('a delayed job comes at its time after a failover, while ordinary consumers see it at once (FAULT-213)', async () => {
   await start(3);
   const queue = queueOf({ partitions: 3 });
   const lateMs: number[] = [];
@@ -181,13 +182,45 @@ test('a job of a transaction exists only after the commit', async () => {
   expect(seen).toEqual(['commit#1']);
 });
 
+test('a typed topic gives jobs their types, and a job that breaks them becomes a dead letter at once', async () => {
+  await start();
+  const queue = kept(new Queue(defineTopic('jobs', { key: serdes.string, value: serdes.int32 }), connection()));
+  await settle(queueOf().add('no number'));
+  await settle(queue.add(41));
+  const seen: (number | null)[] = [];
+
+  queue.work(({ data }) => seen.push(data));
+  await advance(1_000);
+
+  expect(seen).toEqual([41]);
+  expect(await settle(queue.describe())).toMatchObject({ dead: 1, delayed: 0 });
+});
+
+test('a deposed leader delivers nothing, and its workers move on', async () => {
+  await start(3);
+  const queue = queueOf({ partitions: 1 });
+  await settle(queue.add('first'));
+  const seen = collect(queue);
+  await advance(1_000);
+  await settle(queue.add('delayed', { delay: '3s' }));
+  const [topic] = await settle(admin.describeTopics(['jobs']));
+
+  cluster.partition([cluster.nodes.findIndex(({ id }) => id === topic?.partitions[0]?.leaderId)]);
+  await advance(40_000);
+  cluster.heal();
+  await advance(40_000);
+
+  expect(seen.map((one) => one.split('#')[0])).toEqual(['first', 'delayed']);
+  expect(await settle(queue.describe())).toMatchObject({ ready: 0, active: 0, delayed: 0 });
+});
+
 test('a paused queue delivers nothing, and doctor names a job that waits long', async () => {
   await start();
   const queue = queueOf();
   await settle(queue.add('x'));
   await settle(queue.pause());
   const seen = collect(queue);
-  await advance(16 * 60_000);
+  await cluster.clock.jump(16 * 60_000);
 
   const findings = await settle(admin.diagnose());
   expect(findings.filter(({ check }) => check === 'queues')).toMatchObject([{ level: 'warning', remedy: expect.stringContaining('queue resume jobs') }]);
@@ -200,7 +233,7 @@ test('a paused queue delivers nothing, and doctor names a job that waits long', 
 test('a job with a delay of 30 days outlasts the default retention, which deletes it when it is done', async () => {
   await start();
   const queue = queueOf();
-  const startOffset = async (): Promise<number | undefined> => (await settle(admin.listOffsets([{ topic: 'jobs', partition: 0, at: 'earliest' }])))[0]?.offset;
+  const startOffset = async (): Promise<number | undefined> => (await settle(admin.listOffsets([{ topic: 'jobs', partition: 0 }], 'earliest')))[0]?.offset;
   await settle(queue.add('later', { delay: '30d' }));
   const seen = collect(queue);
   await advance(1_000);
@@ -227,7 +260,7 @@ test('a delay beyond the retention of another topic is refused, until the topic 
   expect(await settle(queue.add('x', { delay: '8d' }))).toBe('0-0');
 });
 
-test('each run of a schedule is written once while leaders die, and missed runs become one', async () => {
+test('each run of a schedule is written once while leaders die, and missed runs become one (FAULT-214)', async () => {
   await start(3);
   const queue = queueOf();
   const runs: number[][] = [];

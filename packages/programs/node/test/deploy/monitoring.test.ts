@@ -73,7 +73,7 @@ it.each(queries)('%s uses metrics and labels of the program', (_, query, text) =
 
 it.each(queries.filter(([, query]) => /ottla_request_(station_)?seconds_/.test(query)))(
   '%s leaves out the time that requests wait for records or for other members of a group',
-  (_, query) => expect(query).toContain('{api!~"Fetch|Subscribe|JoinGroup|SyncGroup"}'),
+  (_, query) => expect(query).toContain('{api!~"Fetch|ShareFetch|Subscribe|JoinGroup|SyncGroup"}'),
 );
 
 it.each(files)('%s works with any data source for Prometheus', (file) => {

@@ -29,7 +29,7 @@ async function clientOf(node: TestNode) {
     describe: async (resourceName: string) => {
       const resources = [{ resourceType: 32, resourceName, configurationKeys: null }];
       const { results } = await send<DescribeConfigsResponse>(ApiKey.DescribeConfigs, 4, { resources });
-      return results[0]?.configs.map(({ name, value, configSource }) => [name, value, configSource]);
+      return results[0]?.configs.filter(({ name }) => name.startsWith('consumer.')).map(({ name, value, configSource }) => [name, value, configSource]);
     },
     beat: (groupId: string, memberEpoch: number) => {
       const joining =
@@ -51,7 +51,7 @@ test('configs of a group are checked, stored, listed, and described with their s
     await set('g', session, '1000'),
     await set('g', session, '100000'),
     await set('g', session, 'x'),
-    await set('g', 'share.auto.offset.reset', 'earliest'),
+    await set('g', 'streams.num.standby.replicas', '1'),
   ];
   const codes = [await set('', session, '50000'), await set('g', session, '50000')];
   await node.restart();

@@ -126,7 +126,7 @@ test('members get exact numbers of records from one batch, and outcomes survive 
   expect(await (await Member.join('c')).fetch()).toEqual([[1, 1, 2], [7, 9, 1]]);
 });
 
-test('a group begins at the end by default, but at the start of partitions that are added later', async () => {
+test('a group begins at the end by default, but at the start of partitions that are added later (FAULT-201)', async () => {
   await start({ 'share.auto.offset.reset': 'latest' });
   await produce(['old']);
   const member = await Member.join('a');
@@ -139,7 +139,7 @@ test('a group begins at the end by default, but at the start of partitions that 
   expect(await member.fetch({}, 1)).toEqual([[0, 0, 1]]);
 });
 
-test('a lost connection counts as a delivery, and the end of an earlier connection releases nothing', async () => {
+test('a lost connection counts as a delivery, and the end of an earlier connection releases nothing (FAULT-202, FAULT-205)', async () => {
   await start({ 'share.delivery.count.limit': '2' });
   await produce(['x']);
   const [first, second] = [await Member.join('a'), await Member.join('b')];
@@ -187,7 +187,7 @@ test('sessions and acknowledgements are checked', async () => {
   expect(await configure({ 'share.auto.offset.reset': 'by_duration:1h' })).toBe(ErrorCode.INVALID_CONFIG);
 });
 
-test('a waiting fetch is answered at once when its partition goes away', async () => {
+test('a waiting fetch is answered at once when its partition goes away (FAULT-208)', async () => {
   await start();
   const member = await Member.join('a');
   const waiting = member.request({ maxWaitMs: 20_000 });
@@ -201,7 +201,7 @@ test('a waiting fetch is answered at once when its partition goes away', async (
   expect(await positions()).toEqual([]);
 });
 
-test('records that are deleted unfinished are counted, and a held one can still be accepted', async () => {
+test('records that are deleted unfinished are counted, and a held one can still be accepted (FAULT-206)', async () => {
   await start();
   await produce(numbers(6));
   const member = await Member.join('a');
@@ -215,7 +215,7 @@ test('records that are deleted unfinished are counted, and a held one can still 
   expect(node.logger.events.filter(({ event }) => event === 'queue.records.lost')).toHaveLength(1);
 });
 
-test('dead letters wait for their topic across a restart, are split by size, and have the bytes and the cause', async () => {
+test('dead letters wait for their topic across a restart, are split by size, and have the bytes and the cause (FAULT-209)', async () => {
   await start({ 'errors.deadletterqueue.topic.name': 'dlq.t' });
   const values = ['a'.repeat(900), 'b'.repeat(900), 'c'.repeat(5_000), 'd'];
   await produce({ values, codec: CodecId.gzip });

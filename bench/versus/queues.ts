@@ -1,0 +1,144 @@
+/** `ottla/queue` beside BullMQ on Redis: jobs of 200 bytes and empty handlers, with client and server on one machine. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { Queue } from '@ottla/queue';
+import { freePort } from '../../test-e2e/lib/free-port.ts';
+import { gatherOutput } from '../../test-e2e/lib/node-process.ts';
+import { hasProgram, root, runToEnd, waitUntil } from '../../test-e2e/lib/processes.ts';
+import { endWithUs, makeFolder, removeFolder } from '../lib/cleanup.ts';
+import { withNode } from '../lib/nodes.ts';
+import { ratiosOf, spreadOf } from '../lib/statistics.ts';
+import { type Measure, nothing } from '../report/result.ts';
+import type { Scenario } from '../scenarios/scenario.ts';
+
+const bullmqVersion = '6.9.0';
+const folder = join(root, '.cache', 'bench-bullmq');
+const data = { text: 'x'.repeat(200 - '{"text":""}'.length) };
+const jobsPerBulk = 1_000;
+const concurrency = 100;
+
+/** A new, empty queue of either system. */
+interface Contender {
+  add(): Promise<unknown>;
+  addBulk(count: number): Promise<unknown>;
+  /** Resolves when the server has confirmed the acceptance of so many jobs. */
+  process(count: number): Promise<void>;
+  close(): Promise<unknown>;
+}
+
+interface BullMq {
+  readonly Queue: new (name: string, options: object) => { add(name: string, data: object): Promise<unknown>; addBulk(jobs: object[]): Promise<unknown>; obliterate(): Promise<void>; close(): Promise<void> };
+  readonly Worker: new (name: string, handler: () => Promise<void>, options: object) => { on(event: 'completed', listener: () => void): void; close(): Promise<void> };
+}
+
+type Rates = Record<'bulk adds' | 'single adds' | 'processed jobs', number>;
+
+export const queuesScenario: Scenario = {
+  name: 'queues',
+  about: 'jobs per second beside BullMQ on Redis, with its defaults and with a sync for each write',
+  peer: `BullMQ ${bullmqVersion}`,
+  run: async ({ options, progress }) => {
+    if (!hasProgram('redis-server')) return { ...nothing, skipped: ['there is no redis-server on the path'] };
+    const bullmq = await loadBullMq();
+    const jobs = options.quick ? 2_000 : 100_000;
+    const runs: Record<'Ottla' | 'Redis' | 'synced Redis', Rates[]> = { Ottla: [], Redis: [], 'synced Redis': [] };
+    await withNode(({ process: { ports } }) =>
+      withRedis([], (usual) =>
+        withRedis(['--appendonly', 'yes', '--appendfsync', 'always'], async (synced) => {
+          // The first round warms everything up.
+          for (let round = 0; round <= options.pairs; round += 1) {
+            progress(`round ${round} of ${options.pairs}`);
+            runs.Ottla[Math.max(0, round - 1)] = await measure(ottlaQueue(`127.0.0.1:${ports.grpc}`, `jobs-${round}`), jobs);
+            runs.Redis[Math.max(0, round - 1)] = await measure(bullQueue(bullmq, usual), jobs);
+            runs['synced Redis'][Math.max(0, round - 1)] = await measure(bullQueue(bullmq, synced), jobs);
+          }
+        }),
+      ),
+    );
+    const measures = (['bulk adds', 'single adds', 'processed jobs'] as const).flatMap((what): Measure[] => {
+      const of = (name: keyof typeof runs): number[] => runs[name].map((rates) => rates[what]);
+      return [
+        ...(['Ottla', 'Redis', 'synced Redis'] as const).map((name) => ({ name: `${what}, ${name}`, unit: 'jobs/s', value: spreadOf(of(name)) })),
+        { name: `${what}, Ottla to BullMQ`, unit: '×', value: ratiosOf(of('Ottla'), of('Redis')), ...(what === 'single adds' ? {} : { wanted: '>= 3' }) },
+      ];
+    });
+    return { ...nothing, measures };
+  },
+};
+
+/** Single adds are awaited one by one. */
+async function measure(queue: Contender, jobs: number): Promise<Rates> {
+  const rateOf = async (count: number, times: number, work: () => Promise<unknown>): Promise<number> => {
+    const beganMs = performance.now();
+    for (let time = 0; time < times; time += 1) await work();
+    return (1_000 * count) / (performance.now() - beganMs);
+  };
+  await queue.add();
+  const singles = jobs / 20;
+  const rates = {
+    'bulk adds': await rateOf(jobs, jobs / jobsPerBulk, () => queue.addBulk(jobsPerBulk)),
+    'single adds': await rateOf(singles, singles, () => queue.add()),
+    'processed jobs': await rateOf(1 + jobs + singles, 1, () => queue.process(1 + jobs + singles)),
+  };
+  await queue.close();
+  return rates;
+}
+
+function ottlaQueue(bootstrapServers: string, name: string): Contender {
+  const queue = new Queue(name, { bootstrapServers });
+  return {
+    add: () => queue.add(data),
+    addBulk: (count) => queue.addMany(Array.from({ length: count }, () => ({ data }))),
+    process: (count) =>
+      new Promise((resolve, reject) => {
+        let left = count;
+        const worker = queue.work(() => void (--left === 0 && worker.close().then(resolve)), { concurrency, onError: reject });
+      }),
+    close: () => queue.close(),
+  };
+}
+
+function bullQueue({ Queue: BullQueue, Worker }: BullMq, port: number): Contender {
+  const connection = { host: '127.0.0.1', port };
+  const queue = new BullQueue('jobs', { connection });
+  return {
+    add: () => queue.add('job', data),
+    addBulk: (count) => queue.addBulk(Array.from({ length: count }, () => ({ name: 'job', data }))),
+    process: (count) =>
+      new Promise((resolve) => {
+        let left = count;
+        const worker = new Worker('jobs', () => Promise.resolve(), { connection, concurrency });
+        worker.on('completed', () => void (--left === 0 && worker.close().then(resolve)));
+      }),
+    close: () => queue.obliterate().then(() => queue.close()),
+  };
+}
+
+async function loadBullMq(): Promise<BullMq> {
+  if (!existsSync(join(folder, 'node_modules', 'bullmq'))) {
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true }));
+    const command = ['npm', 'install', `bullmq@${bullmqVersion}`, 'ioredis', '--prefix', folder, '--no-audit', '--no-fund'];
+    const { code, stderr } = await runToEnd(command, { timeoutMs: 600_000 });
+    if (code !== 0) throw new Error(`BullMQ cannot be installed: ${stderr}`);
+  }
+  return createRequire(join(folder, 'package.json'))('bullmq') as BullMq;
+}
+
+async function withRedis(flags: readonly string[], use: (port: number) => Promise<void>): Promise<void> {
+  const [port, directory] = [await freePort(), makeFolder('redis')];
+  const child = spawn('redis-server', ['--bind', '127.0.0.1', '--port', String(port), '--dir', directory, ...flags]);
+  endWithUs(child);
+  const [printed, ended] = [gatherOutput(child), once(child, 'close')];
+  try {
+    await waitUntil('Redis accepts connections', 30_000, () => printed().includes('Ready to accept connections'));
+    await use(port);
+  } finally {
+    child.kill('SIGKILL');
+    await ended;
+    removeFolder(directory);
+  }
+}

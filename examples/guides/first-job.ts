@@ -1,0 +1,12 @@
+import { Queue } from 'ottla/queue';
+
+const emails = new Queue<{ to: string }>('emails');
+await emails.add({ to: 'ada@example.com' }, { key: 'ada', delay: '1s' });
+
+emails.work(
+  (job) => {
+    console.log(`sent to ${job.data.to} in attempt ${job.attempt}`);
+    void emails.close(); // a real worker goes on
+  },
+  { concurrency: 10 },
+);

@@ -1,0 +1,70 @@
+/** Unmodified share consumers of Kafka: Java's with `kafka-share-groups.sh`, and the tests of franz-go. */
+import { mkdirSync } from 'node:fs';
+import { Admin } from '@ottla/admin';
+import { compileJava, lightJava } from '../lib/java.ts';
+import { findMeasuredKafka } from '../lib/kafka-distribution.ts';
+import { hasProgram, root, runToEnd } from '../lib/processes.ts';
+import { skip } from '../lib/requirements.ts';
+
+interface Listeners {
+  readonly kafka: string;
+  readonly grpc: string;
+}
+
+const franzGo = 'github.com/twmb/franz-go@v1.22.3';
+const goTests = ['TestShareGroupETL', 'TestShareGroupAckOnClose', 'TestShareGroupOffsetsAdmin'];
+
+const printedByJava: readonly RegExp[] = [
+  /^explicit +\S+ +\/127.0.0.1 +\S+ +1\b/m,
+  // The consumer returns a renewed record again.
+  /^explicit: \[accept#1, last#1, reject#1, release#1, release#2, renew#1, renew#1\]$/m,
+  /^implicit: 3000 deliveries$/m,
+  /^implicit +Empty\s*$/m,
+  /^explicit +verdicts +0 +5 +0\s*$[^]*^explicit +verdicts +0 +0 +5\s*$/m,
+  /^verdicts +Successful/m,
+  /was successful/,
+];
+
+export async function runJava({ kafka, grpc }: Listeners): Promise<string[]> {
+  const jars = await findMeasuredKafka(console.log);
+  const classPath = 'missing' in jars ? jars : await compileJava('test-e2e/queues/ShareConsumers.java', jars.found);
+  if ('missing' in classPath) {
+    skip(`Java's share consumer: ${classPath.missing}`);
+    return [];
+  }
+  const admin = new Admin({ bootstrapServers: grpc });
+  try {
+    const takesLetters = { 'errors.deadletterqueue.group.enable': 'true' };
+    await admin.createTopics([{ name: 'verdicts', partitions: 1 }, { name: 'many', partitions: 3 }, { name: 'dlq.verdicts', partitions: 1, configs: takesLetters }]);
+    const configs = Object.entries({ 'share.auto.offset.reset': 'earliest', 'errors.deadletterqueue.topic.name': 'dlq.verdicts' });
+    for (const name of ['explicit', 'implicit'])
+      await admin.alterConfigs({ type: 'group', name }, configs.map(([config, value]) => ({ name: config, operation: 'set', value })));
+    const { code, stdout, stderr } = await runToEnd([...lightJava, '-cp', classPath.found, 'ShareConsumers', kafka], { timeoutMs: 180_000 });
+    const [letters] = await admin.listOffsets([{ topic: 'dlq.verdicts', partition: 0 }], 'latest');
+    const missing = printedByJava.filter((pattern) => !pattern.test(stdout));
+    if (code === 0 && missing.length === 0 && letters?.offset === 1) return [];
+    return [`Java ended with ${code} and ${letters?.offset} dead letters, without ${missing.join(' ')}:\n${(stdout + stderr).slice(-4_000)}`];
+  } finally {
+    await admin.close();
+  }
+}
+
+/** A test that skips itself counts as failed. */
+export async function runFranzGo({ kafka }: Listeners, records: number): Promise<string[]> {
+  if (!hasProgram('go')) {
+    skip('the share tests of franz-go: Go is not installed');
+    return [];
+  }
+  const folder = `${root}.cache/e2e-go`;
+  const program = `${folder}/franz-go.test`;
+  mkdirSync(folder, { recursive: true });
+  const downloaded = await runToEnd(['go', 'mod', 'download', '-json', franzGo], { cwd: folder, timeoutMs: 300_000 });
+  const { Dir: source } = JSON.parse(downloaded.stdout || '{}') as { readonly Dir?: string };
+  if (source === undefined) return [`${franzGo} cannot be downloaded: ${downloaded.stdout}${downloaded.stderr}`];
+  const built = await runToEnd(['go', 'test', '-c', '-vet=off', '-o', program, './pkg/kgo'], { cwd: source, timeoutMs: 600_000 });
+  if (built.code !== 0) return [`the tests of franz-go cannot be built: ${built.stderr}`];
+  const env = { KGO_SEEDS: kafka, KGO_TEST_RF: '1', KGO_TEST_RECORDS: String(records), KGO_LOG_LEVEL: 'none' };
+  const { stdout, stderr } = await runToEnd([program, '-test.v', '-test.run', `^(${goTests.join('|')})$`], { env, timeoutMs: 600_000 });
+  const failed = goTests.filter((name) => !stdout.includes(`--- PASS: ${name} `));
+  return failed.length === 0 ? [] : [`${failed.join(', ')} did not pass:\n${(stdout + stderr).slice(-4_000)}`];
+}
