@@ -205,7 +205,7 @@ test('a deposed leader delivers nothing, and its workers move on', async () => {
   await settle(queue.add('delayed', { delay: '3s' }));
   const [topic] = await settle(admin.describeTopics(['jobs']));
 
-  cluster.partition([cluster.nodes.findIndex(({ id }) => id === topic?.partitions[0]?.leaderId)]);
+  cluster.partition([cluster.nodes.findIndex(({ nodeId }) => nodeId === topic?.partitions[0]?.leaderId)]);
   await advance(40_000);
   cluster.heal();
   await advance(40_000);

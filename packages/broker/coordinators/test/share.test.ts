@@ -1,0 +1,84 @@
+/** The stored state of share groups: who may write it, and what a later coordinator reads. */
+import { ErrorCode, type TopicId } from '@ottla/base';
+import { expect, test } from 'vitest';
+import {
+  type CoordinatorRecord,
+  GroupCoordinator,
+  type GroupInput,
+  type GroupMemory,
+  groupSettingsDefault,
+  type TopicsView,
+} from '../src/index.ts';
+
+const topicId = '1'.repeat(32) as TopicId;
+const topics: TopicsView = { find: () => ({ id: topicId, partitions: 1 }), nameOf: () => 't', names: () => ['t'] };
+const now = { monotonicMs: 0, wallMs: 0 };
+const progress = { nextOffset: 600, startOffset: 3, keptOffset: 3, lostRecords: 0 };
+const page = (index: number, ...bytes: number[]) => ({ index, bytes: Uint8Array.from(bytes) });
+
+function coordinatorOf(log: CoordinatorRecord[]) {
+  const memory: GroupMemory = { bytesMax: Infinity, usedBytes: 0 };
+  const coordinator = new GroupCoordinator(groupSettingsDefault, () => 'id', topics, memory);
+  for (const record of log) expect(coordinator.replay(record)).toBe(true);
+  coordinator.started(now);
+  const ask = (kind: GroupInput['kind'], fields: object = {}): unknown => {
+    const effects = coordinator.handle({ kind, to: 1, groupId: 'g', topicId, partition: 0, ...fields } as GroupInput, now);
+    for (const effect of effects) if (effect.kind === 'append') log.push(...effect.records);
+    return effects.find((effect) => effect.kind === 'reply')?.reply;
+  };
+  return {
+    memory,
+    ask,
+    beat: (memberEpoch: number) =>
+      ask('shareHeartbeat', { memberId: 'm', memberEpoch, rackId: null, topics: ['t'], clientId: '', clientHost: '', readsFromStart: false }),
+    load: (owner: string, leaderEpoch: number, fromPage = 0) => ask('loadShare', { owner, leaderEpoch, fromPage }),
+    write: (owner: string, sequence: number, ...pages: object[]) => ask('writeShare', { owner, sequence, progress, pages }),
+  };
+}
+
+function compacted(log: readonly CoordinatorRecord[]): CoordinatorRecord[] {
+  const last = new Map(log.map((record) => [record.key.join(), record]));
+  return log.filter((record) => last.get(record.key.join()) === record && record.value !== undefined);
+}
+
+test('only the last load may write, and only with a higher number (FAULT-207)', () => {
+  const { beat, load, write } = coordinatorOf([]);
+  beat(0);
+  load('old', 1);
+  expect(write('old', 2, page(0, 1))).toBe(ErrorCode.NONE);
+  expect(write('old', 1, page(0, 9))).toBe(ErrorCode.DUPLICATE_SEQUENCE_NUMBER);
+
+  expect(load('new', 2)).toMatchObject({ head: { ...progress, writtenEpoch: 1 }, pages: [page(0, 1)] });
+
+  expect([write('old', 3), load('older', 1)]).toEqual([ErrorCode.FENCED_STATE_EPOCH, ErrorCode.FENCED_LEADER_EPOCH]);
+});
+
+test('a later coordinator has the same state from the compacted log, and none after a deletion', () => {
+  const log: CoordinatorRecord[] = [];
+  const first = coordinatorOf(log);
+  first.beat(0);
+  first.load('a', 1);
+  first.write('a', 1, page(0, 1), page(1, 2), page(2, 3));
+  first.write('a', 2, page(1), page(2, 4));
+  first.beat(-1);
+
+  const later = coordinatorOf(compacted(log));
+
+  expect(later.ask('describeShare')).toEqual(first.ask('describeShare'));
+  expect(later.load('a', 1)).toMatchObject({ pages: [page(0, 1), page(2, 4)] });
+  expect(later.memory.usedBytes).toBe(first.memory.usedBytes);
+  expect(first.ask('delete')).toBe(ErrorCode.NONE);
+  expect([compacted(log), first.memory.usedBytes, coordinatorOf(log).ask('list')]).toEqual([[], 0, []]);
+});
+
+test('a large state is loaded in parts', () => {
+  const { beat, load, write } = coordinatorOf([]);
+  beat(0);
+  load('a', 1);
+  write('a', 1, ...Array.from({ length: 10_000 }, (_, index) => page(index, 1)));
+
+  const first = load('b', 2) as { pages: unknown[]; hasMore: boolean };
+  const second = load('b', 2, first.pages.length) as typeof first;
+
+  expect([first.hasMore, second.hasMore, first.pages.length + second.pages.length]).toEqual([true, false, 10_000]);
+});

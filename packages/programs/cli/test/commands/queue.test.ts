@@ -1,0 +1,49 @@
+/** `ottla queue` and `ottla schedule` against a node, as a user runs them. */
+import { type Node, startNode } from '@ottla/node';
+import { Queue, RejectJobError } from '@ottla/queue';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type Ended, ottla } from '../typed.ts';
+
+let node: Node;
+const run = (...args: readonly string[]): Promise<Ended> => ottla(...args, '--bootstrap-server', node.grpcBootstrap);
+
+beforeAll(async () => {
+  node = await startNode({ memory: true, settings: { 'offsets.topic.num.partitions': '2' } });
+});
+
+afterAll(() => node.stop());
+
+test('a queue is listed, described, paused, redriven and deleted', async () => {
+  expect((await run('queue', 'list')).out).toBe('there are no queues\n');
+  await using queue = new Queue<string>('mails', { bootstrapServers: node.grpcBootstrap });
+  await queue.addMany([{ data: 'bad' }, { data: 'later', key: 'a', delay: '1h' }, { data: 'behind it', key: 'a' }]);
+  const worker = queue.work(() => Promise.reject(new RejectJobError('no')), { onError: () => undefined });
+  await expect.poll(async () => (await queue.describe()).dead).toBe(1);
+  await worker.close();
+
+  expect((await run('queue', 'pause', 'mails')).out).toBe('paused mails\n');
+  expect((await run('queue', 'list')).out).toMatch(/^mails +mails +paused +0 +0 +0 +1 +1 +1 +0 +-$/m);
+  expect((await run('queue', 'redrive', 'mails', '--job', '0-0')).out).toBe('gave 1 dead record back to mails\n');
+  expect((await run('queue', 'resume', 'mails')).code).toBe(0);
+  expect((await run('queue', 'describe', 'mails')).out).toContain('group mails on topic mails: running, 0 workers, dead letters in dlq.mails');
+  expect(JSON.parse((await run('queue', 'describe', 'mails', '--json')).out)).toMatchObject([{ ready: 1, dead: 0 }]);
+  const metrics = await (await fetch(`http://127.0.0.1:${node.ports.http}/metrics`)).text();
+  expect(metrics).toContain('ottla_queue_records{group="mails",topic="mails",partition="0",state="delayed"} 1');
+  expect(metrics).toMatch(/^ottla_queue_oldest_ready_seconds\{group="mails",topic="mails",partition="0"\} (?!0$)/m);
+  expect((await run('group', 'list')).out).toMatch(/^mails +/m);
+  expect((await run('group', 'delete', 'mails')).code).toBe(0);
+  expect(await run('queue', 'pause', 'mails')).toMatchObject({ code: 1, err: expect.stringContaining('there is no share group mails') });
+});
+
+test('a schedule is set, listed and deleted, and is no key that clients can write', async () => {
+  await run('topic', 'create', 'reports');
+
+  const set = await run('schedule', 'set', 'reports', 'nightly', '--cron', '30 2 * * *', '--time-zone', 'Asia/Tokyo', '--value', '{}');
+
+  expect(set.out).toMatch(/^schedule nightly of reports runs next at \S+T17:30:00.000Z\n$/);
+  expect((await run('schedule', 'list')).out).toContain('30 2 * * * (Asia/Tokyo)');
+  expect((await run('schedule', 'set', 'reports', 'x', '--cron', '30 2')).err).toContain('five fields');
+  expect((await run('key', 'put', '/__schedules/x', '{}')).err).toContain('are schedules');
+  expect((await run('schedule', 'delete', 'reports', 'nightly')).code).toBe(0);
+  expect((await run('schedule', 'delete', 'reports', 'nightly')).err).toContain('has no schedule nightly');
+});
