@@ -11,7 +11,7 @@ export {
   type MigrationPolicy,
   type ShareTimes,
 } from './groups/settings.ts';
-export * from './groups/share/share-messages.ts';
+export * from './groups/share-messages.ts';
 export * from './groups/topics-view.ts';
 export { groupIdCharsMax, transactionalIdCharsMax } from './limits.ts';
 export * from './machine.ts';

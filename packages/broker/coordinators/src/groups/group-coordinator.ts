@@ -12,21 +12,20 @@ import { joinAsClassic } from './consumer/classic-members.ts';
 import { consumerHeartbeat } from './consumer/heartbeat.ts';
 import { noMemory } from './consumer/room.ts';
 import { invalidHeartbeat } from './consumer/validation.ts';
-import { extendSessions, type Group, groupDeletion, isUnstored, newGroup } from './group.ts';
+import { extendSessions, forgetTopics, type Group, groupDeletion, isUnstored, newGroup } from './group.ts';
 import { type GroupMemory, GroupTable } from './group-table.ts';
 import { kindOf } from './kinds.ts';
 import type { CommitOffsetsInput, ConsumerHeartbeatInput, GroupInput, GroupReply, JoinInput } from './messages.ts';
 import { expireOffsets } from './offset-expiry.ts';
 import { commitOffsets, deleteOffsets, fetchOffsets } from './offset-requests.ts';
 import { OffsetKeys } from './offsets/offset-keys.ts';
-import { offsetRecord } from './offsets/offset-records.ts';
 import { OpenTransactions } from './open-transactions.ts';
 import { downgradeIfPossible, reasonAgainstProtocol, upgrade, useClassicProtocol } from './protocols.ts';
 import { readGroupRecord } from './records.ts';
 import { replayRecord, resumeGroup } from './replay.ts';
 import type { GroupSettings } from './settings.ts';
 import { describeShare, handleShare } from './share/share-kind.ts';
-import type { ShareInput } from './share/share-messages.ts';
+import type { ShareInput } from './share-messages.ts';
 import type { TopicsView } from './topics-view.ts';
 import { Turn } from './turn.ts';
 
@@ -370,24 +369,4 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
 
 function isJoinable(groupId: string): boolean {
   return groupId !== '' && groupId.length <= groupIdCharsMax;
-}
-
-/** Deletes the offsets of deleted topics, but not those of a newer topic with the same name. */
-function forgetTopics(
-  turn: Turn,
-  group: Group,
-  topics: Extract<GroupInput, { kind: 'topicsDeleted' }>['topics'],
-): void {
-  const records = topics.flatMap(({ name, topicId }) =>
-    group.offsets
-      .ofTopic(name)
-      .filter(([partition]) => group.offsets.get(name, partition, topicId) !== undefined)
-      .map(([partition]) => {
-        group.offsets.delete(name, partition);
-        return offsetRecord(group.id, name, partition, undefined);
-      }),
-  );
-  turn.append(records);
-  const { membership } = group;
-  for (const { topicId } of topics) turn.append(kindOf(membership).topicDeleted?.(membership, topicId) ?? []);
 }

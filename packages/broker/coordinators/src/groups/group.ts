@@ -1,6 +1,7 @@
 import type { CoordinatorRecord } from '../machine.ts';
 import { ClassicGroup } from './classic/classic-group.ts';
 import { kindOf, type Membership } from './kinds.ts';
+import type { GroupInput } from './messages.ts';
 import { CommittedOffsets } from './offsets/committed-offsets.ts';
 import { offsetRecord } from './offsets/offset-records.ts';
 import type { Turn } from './turn.ts';
@@ -41,4 +42,24 @@ export function groupDeletion({ id, membership, offsets }: Group): CoordinatorRe
 export function extendSessions(turn: Turn, { membership }: Group, lateMs: number): void {
   const extended = (atMs: number, timeoutMs: number): number => atMs + lateMs + Math.min(lateMs, timeoutMs);
   kindOf(membership).extendDeadlines(turn, membership, extended);
+}
+
+/** Deletes the offsets of deleted topics, but not those of a newer topic with the same name. */
+export function forgetTopics(
+  turn: Turn,
+  group: Group,
+  topics: Extract<GroupInput, { kind: 'topicsDeleted' }>['topics'],
+): void {
+  const records = topics.flatMap(({ name, topicId }) =>
+    group.offsets
+      .ofTopic(name)
+      .filter(([partition]) => group.offsets.get(name, partition, topicId) !== undefined)
+      .map(([partition]) => {
+        group.offsets.delete(name, partition);
+        return offsetRecord(group.id, name, partition, undefined);
+      }),
+  );
+  turn.append(records);
+  const { membership } = group;
+  for (const { topicId } of topics) turn.append(kindOf(membership).topicDeleted?.(membership, topicId) ?? []);
 }

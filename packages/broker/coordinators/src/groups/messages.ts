@@ -17,7 +17,7 @@ import type {
   SyncGroupResponseInput,
 } from '@ottla/kafka-protocol';
 import type { CoordinatorRecord, RequestId } from '../machine.ts';
-import type { ShareGroupDescription, ShareInput, ShareReplies } from './share/share-messages.ts';
+import type { ShareGroupDescription, ShareInput, ShareReplies } from './share-messages.ts';
 
 /** JoinGroup. */
 export interface JoinInput {

@@ -41,7 +41,7 @@ export async function readRanges(
     const nearOffset = startOffset + queueScanBytesMax / bytesPerOffset;
     const { endOffset } = result.left.findLast((range) => range.startOffset <= nearOffset) ?? first;
     const wantedBytes = Math.min(bytesMax, Math.ceil(1.1 * (endOffset - startOffset) * bytesPerOffset));
-    const read = await log.read({ startOffset, endOffsetMax: log.writtenEndOffset, bytesMax: wantedBytes, minOneBatch: true });
+    const read = await log.read({ startOffset, endOffsetMax: log.writtenEndOffset, bytesMax: wantedBytes, minOneBatch: true, readAhead: false });
     if (read.kind === 'damaged') result.error = read.errorCode as ErrorCode;
     if (read.kind !== 'batches') break;
     const taken = takeBatches(context, result, batchesIn(read.chunks), bytesMax);

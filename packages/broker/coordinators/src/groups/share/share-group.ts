@@ -1,7 +1,7 @@
 import type { TopicId } from '@ottla/base';
 import { shareEntryBytes } from '../../limits.ts';
 import type { Members } from '../group-kind.ts';
-import type { ShareHead, ShareMemberDetails } from './share-messages.ts';
+import type { ShareHead, ShareMemberDetails } from '../share-messages.ts';
 
 export interface ShareMember {
   readonly id: string;

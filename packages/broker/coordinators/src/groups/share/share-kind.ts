@@ -11,7 +11,7 @@ import {
   refuseHeartbeat,
   shareHeartbeat,
 } from './share-members.ts';
-import type { ShareGroupDescription, ShareInput } from './share-messages.ts';
+import type { ShareGroupDescription, ShareInput } from '../share-messages.ts';
 import { deleteGroup, deleteTopic, readShareRecord } from './share-records.ts';
 import { deleteShareOffsets, loadShare, setShareOffsets, writeShare } from './share-state.ts';
 

@@ -5,7 +5,7 @@ import type { CoordinatorRecord } from '../../machine.ts';
 import type { TopicsView } from '../topics-view.ts';
 import type { Turn } from '../turn.ts';
 import type { ShareGroup, ShareMember } from './share-group.ts';
-import type { AssignedTopic, ShareHeartbeatInput } from './share-messages.ts';
+import type { AssignedTopic, ShareHeartbeatInput } from '../share-messages.ts';
 import { raiseEpoch, storeMember, storeTopic } from './share-records.ts';
 
 type Refusal = readonly [ErrorCode, string];

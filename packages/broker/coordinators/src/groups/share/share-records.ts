@@ -9,7 +9,7 @@ import type { CoordinatorRecord } from '../../machine.ts';
 import type { MembersRecord } from '../group-kind.ts';
 import { written } from '../written.ts';
 import { ShareGroup, type ShareMember } from './share-group.ts';
-import type { ShareHead, ShareMemberDetails, SharePage } from './share-messages.ts';
+import type { ShareHead, ShareMemberDetails, SharePage } from '../share-messages.ts';
 
 const RecordType = { group: 1000, member: 1001, topic: 1002, head: 1003, page: 1004 } as const;
 

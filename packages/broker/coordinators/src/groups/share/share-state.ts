@@ -14,7 +14,7 @@ import type {
   SharePage,
   ShareReplies,
   WriteShareInput,
-} from './share-messages.ts';
+} from '../share-messages.ts';
 import { deletePartition, deleteTopic, raiseEpoch, storeHead, storePage, storeTopic } from './share-records.ts';
 
 const noHead: ShareHead = {

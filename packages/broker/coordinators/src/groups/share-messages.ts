@@ -1,6 +1,6 @@
 /** The requests about share groups (KIP-932), and their replies. */
 import type { ErrorCode, TopicId } from '@ottla/base';
-import type { RequestId } from '../../machine.ts';
+import type { RequestId } from '../machine.ts';
 
 /** What the leader of a partition reports with each write. */
 export interface ShareProgress {
