@@ -94,10 +94,9 @@ export class ShareGroupsService {
     const result = submitted(await this.#ask(caller, 'describeShare', { groupId }));
     if (!result.ok) return result;
     const group = result.reply;
-    const measured = await describeQueues(this.#context, group === undefined ? [] : listedShares(group));
-    const all = measured
-      .filter(({ topic: name }) => admission.permits(caller, 'describe', { kind: 'topic', name }))
-      .flatMap(({ topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })));
+    const topics = group?.topics.filter(({ name }) => admission.permits(caller, 'describe', { kind: 'topic', name })) ?? [];
+    const measured = await describeQueues(this.#context, group === undefined ? [] : listedShares({ ...group, topics }));
+    const all = measured.flatMap(({ topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })));
     const reply = (wanted ?? all).map(({ topic, partition }): ShareOffset => {
       const none = { topic, partition, topicId: undefined, startOffset: -1, leaderEpoch: -1, lag: -1 };
       if (!admission.authorize(caller, 'describe', { kind: 'topic', name: topic }))
@@ -107,7 +106,7 @@ export class ShareGroupsService {
       const one = measured.find((queue) => queue.topic === topic)?.partitions[partition];
       if (one === undefined) return known;
       const leaderEpoch = state?.partitions[partition]?.leaderEpoch ?? -1;
-      const stored = group?.topics.find(({ name }) => name === topic)?.heads.get(partition)?.startOffset ?? -1;
+      const stored = topics.find(({ name }) => name === topic)?.heads.get(partition)?.startOffset ?? -1;
       if (one.error !== undefined) return { ...known, leaderEpoch, startOffset: stored };
       return { ...known, leaderEpoch, startOffset: one.startOffset, lag: one.ready + one.active + one.delayed + one.blocked + one.dying };
     });
