@@ -71,6 +71,8 @@ class Model {
   }
 }
 
+const copied = (records: readonly Modelled[]): Modelled[] => records.map((record) => ({ ...record }));
+
 function randomOf(seed: number): (below: number) => number {
   let state = Math.imul(seed, 0x9e37_79b1) | 1;
   return (below) => {
@@ -122,7 +124,7 @@ function play(seed: number): void {
   };
   const store = (): void => {
     rig.store();
-    stored = structuredClone(model.records);
+    stored = copied(model.records);
   };
   const append = (): void => {
     // Markers and aborted records leave gaps, some of them longer than a page.
@@ -151,7 +153,7 @@ function play(seed: number): void {
   };
   const failOver = (): void => {
     const later = model.records.slice(stored.length);
-    model.records = structuredClone(stored);
+    model.records = copied(stored);
     for (const { offset, key, dueMs } of later) model.add(offset, { key, dueMs });
     const untilMs = rig.nowMs + rules.lockMs;
     for (const record of model.in('held')) Object.assign(record, { holder: -1, untilMs });
@@ -212,4 +214,4 @@ it('the queue does what the model does, for 200 seeds (FAULT-204, FAULT-207, FAU
       throw new Error(`seed ${seed}`, { cause });
     }
   }
-}, 60_000);
+});

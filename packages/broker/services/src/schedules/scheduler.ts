@@ -66,7 +66,10 @@ export class Scheduler implements HostedCoordinator {
       entry.isBusy = true;
       entry.isOutdated = false;
       const failed = (error: unknown): number => {
-        this.#context.problems.warn(entry.path, 'schedule.run.failed', { schedule: entry.path, reason: messageOf(error), retryMs: scheduleRetryMs });
+        const image = this.#context.metadata.image();
+        const stored = readSchedule(keyAt(image, entry.path));
+        const names = { topic: (stored && image.topics.get(stored.topicId)?.name) ?? '', schedule: stored?.name ?? '' };
+        this.#context.problems.warn(entry.path, 'schedule.run.failed', { ...names, reason: messageOf(error), retryMs: scheduleRetryMs });
         return scheduleRetryMs;
       };
       void this.#step(entry).catch(failed).then((nextMs) => {

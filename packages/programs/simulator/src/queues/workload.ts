@@ -36,7 +36,7 @@ export class QueueWorkload implements ClusterExtension {
   /** Of the other clients, only one producer and one consumer remain. */
   swarm({ safetyMs, faults }: ClusterSwarm): Partial<ClusterSwarm> {
     return {
-      settings: { 'offsets.topic.num.partitions': '2' },
+      settings: { 'offsets.topic.num.partitions': '2', 'default.replication.factor': '3', 'min.insync.replicas': '2' },
       safetyMs: safetyMs + 4_000,
       // A clock that goes back an hour makes delayed jobs wait for that hour.
       faults: faults.filter((fault) => fault !== 'wall-jump'),
@@ -55,7 +55,8 @@ export class QueueWorkload implements ClusterExtension {
     };
   }
 
-  start(clients: Clients): void {
+  start(clients: Clients, { catalog }: Context): void {
+    catalog.hide(`dlq.${topic}`);
     clients.add(1, 'adder', (name, context) => new Adder(name, context, this.#history));
     clients.add(3, 'worker', (name, context) => new JobWorker(name, context, this.#history));
   }
@@ -161,7 +162,7 @@ class Adder extends BaseActor {
     if (!this.#hasSchedule) await this.#runs.schedule('tick', { every: everyMs }, 'tick');
     this.#hasSchedule = true;
     const { random, context } = this;
-    const jobs = Array.from({ length: random.between(1, 3) }, () => {
+    const jobs = Array.from({ length: random.between(1, 8) }, () => {
       const at = random.chance(0.2) ? Math.ceil(context.clock.wallMs()) + random.between(1, 3_000) : undefined;
       return { data: { name: `${this.name}:${this.#serial++}`, dueMs: at ?? 0 }, at, key: random.chance(0.5) ? random.pick(keys) : undefined };
     });

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import { Queue } from '../src/index.ts';
+import { plainRules } from './rig.ts';
+
+it('five million delayed records need less than 128 MiB, and delay no new record after a failover (FAULT-213)', () => {
+  const count = 5_000_000;
+  const memory = { bytesMax: 128 * 2 ** 20, usedBytes: 0 };
+  const now = { monotonicMs: 0, wallMs: 0 };
+  const options = { rules: plainRules, memory, random: () => 0 };
+  const readOnce = (queue: Queue, logEnd: number): boolean => {
+    const wanted = queue.nextRead(logEnd);
+    if (wanted === undefined) return false;
+    const { startOffset } = wanted;
+    const endOffset = Math.min(startOffset + 5_000, startOffset < count ? count : logEnd);
+    const dueMs = startOffset < count ? 1_000_000 + startOffset : undefined;
+    queue.admit({ ...wanted, endOffset, runs: [{ startOffset, endOffset, dueMs }] }, now);
+    return true;
+  };
+  const first = new Queue(0, options);
+  while (readOnce(first, count));
+  expect([first.counts.delayed, first.isFull]).toEqual([count, false]);
+  const writes = [first.takeWrite()];
+  while (writes.at(-1)?.isComplete === false) writes.push(first.takeWrite());
+  const pages = writes.flatMap((write) => write.pages);
+  expect(pages.reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan(150_000);
+  first.close();
+
+  const second = new Queue(count, options);
+  second.restore(pages, now);
+  readOnce(second, count + 1);
+  readOnce(second, count + 1);
+
+  expect(second.acquire(1, 10, now)).toEqual([{ startOffset: count, endOffset: count + 1, deliveries: 1 }]);
+  while (readOnce(second, count + 1));
+  expect([second.counts.delayed, second.nextRead(count + 1)]).toEqual([count, undefined]);
+  expect(second.acquire(1, 10, { monotonicMs: 0, wallMs: 999_999 })).toEqual([]);
+  expect(second.acquire(1, 1, { monotonicMs: 0, wallMs: 1_000_000 })).toHaveLength(1);
+});
