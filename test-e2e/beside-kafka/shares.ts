@@ -56,7 +56,7 @@ class Member {
 
   /** The error code, and the delivery count of each acquired offset. */
   async fetch(more: object = {}): Promise<unknown[]> {
-    const bounds = { maxWaitMs: 300, minBytes: 1, maxRecords: 100, batchSize: 100 };
+    const bounds = { maxWaitMs: 300, minBytes: 1, maxRecords: 100, batchSize: 100, forgottenTopicsData: [] };
     const response = await this.peer.need<protocol.ShareFetchResponse>(ApiKey.ShareFetch, this.#version, { ...this.#request([], more), ...bounds, ...more });
     const partitions = response.responses.flatMap((topic) => topic.partitions);
     const acquired = partitions.flatMap(({ acquiredRecords }) => acquiredRecords).flatMap(({ firstOffset, lastOffset, deliveryCount }) =>

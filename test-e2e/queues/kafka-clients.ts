@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { Admin } from '@ottla/admin';
 import { compileJava, lightJava } from '../lib/java.ts';
-import { findMeasuredKafka } from '../lib/kafka-distribution.ts';
+import { findKafka } from '../lib/kafka-distribution.ts';
 import { hasProgram, root, runToEnd } from '../lib/processes.ts';
 import { skip } from '../lib/requirements.ts';
 
@@ -26,7 +26,7 @@ const printedByJava: readonly RegExp[] = [
 ];
 
 export async function runJava({ kafka, grpc }: Listeners): Promise<string[]> {
-  const jars = await findMeasuredKafka(console.log);
+  const jars = await findKafka(console.log);
   const classPath = 'missing' in jars ? jars : await compileJava('test-e2e/queues/ShareConsumers.java', jars.found);
   if ('missing' in classPath) {
     skip(`Java's share consumer: ${classPath.missing}`);

@@ -31,6 +31,11 @@ interface Furnished {
 
 const refusal = /"(code|errorCode|kafkaCode|partitionErrorCode)":(29|30|31|53)\b/;
 
+const openingFetch = {
+  ...{ groupId: 's', memberId: 'm', shareSessionEpoch: 0, topics: [], forgottenTopicsData: [] },
+  ...{ maxWaitMs: 0, minBytes: 0, maxRecords: 0, batchSize: 0 },
+};
+
 function kafkaProbes({ topicId }: Furnished): readonly Probe[] {
   return kafkaSamples(topicId).map(({ name, key, version, request }) => ({
     name,
@@ -39,7 +44,7 @@ function kafkaProbes({ topicId }: Furnished): readonly Probe[] {
     async send({ node }) {
       const client = await node.connect();
       // An acknowledgement needs a session on its connection.
-      if (key === ApiKey.ShareAcknowledge) await node.settle(client.send(ApiKey.ShareFetch, 2, { groupId: 's', memberId: 'm' }));
+      if (key === ApiKey.ShareAcknowledge) await node.settle(client.send(ApiKey.ShareFetch, 2, openingFetch));
       let response: unknown = 'no response';
       client.send(key, version, request).then(
         (sent) => (response = sent),

@@ -320,15 +320,16 @@ export const sampleRequests: ReadonlyMap<number, Make> = new Map<number, Make>([
   [
     ApiKey.ShareFetch,
     (_, { id }) => ({
-      ...{ ...shareMember, shareSessionEpoch: 0, maxWaitMs: 0, maxRecords: 1 },
-      topics: [{ topicId: id, partitions: partitions({}, 'partitionIndex') }],
+      ...{ ...shareMember, shareSessionEpoch: 0, maxWaitMs: 0, minBytes: 0, maxRecords: 1, batchSize: 1 },
+      topics: [{ topicId: id, partitions: partitions({ acknowledgementBatches: [] }, 'partitionIndex') }],
+      forgottenTopicsData: [],
     }),
   ],
   [
     ApiKey.ShareAcknowledge,
     (_, { id }) => ({
       ...{ ...shareMember, shareSessionEpoch: 1 },
-      topics: [{ topicId: id, partitions: partitions({ acknowledgementBatches: [{ acknowledgeTypes: [1] }] }, 'partitionIndex') }],
+      topics: [{ topicId: id, partitions: partitions({ acknowledgementBatches: [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }] }, 'partitionIndex') }],
     }),
   ],
   [ApiKey.DescribeShareGroupOffsets, (_, { name }) => ({ groups: [{ groupId: 's', topics: [{ topicName: name, partitions: [0, 9] }] }] })],
