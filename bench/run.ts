@@ -64,7 +64,13 @@ const scenarios: readonly Scenario[] = [
   soakScenario,
 ];
 
-const byNameOnly: readonly Scenario[] = [failoverScenario, sizingScenario, streamsScenario, connectScenario, queuesScenario];
+const byNameOnly: readonly Scenario[] = [
+  failoverScenario,
+  sizingScenario,
+  streamsScenario,
+  connectScenario,
+  queuesScenario,
+];
 
 cleanUpAtEnd();
 process.exit(await main(process.argv.slice(2)));

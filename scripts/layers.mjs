@@ -47,7 +47,8 @@ export const layers = [
       'login',
       'admission',
       'registry',
-      'partitions', 'queue-core',
+      'partitions',
+      'queue-core',
     ],
   },
   {
@@ -212,7 +213,8 @@ export const layers = [
       'node',
       'producer',
       'consumer',
-      'platform-node', 'queue',
+      'platform-node',
+      'queue',
     ],
   },
 ];

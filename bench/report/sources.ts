@@ -7,7 +7,18 @@ import { root } from '../../test-e2e/lib/processes.ts';
 
 const node = ['foundation/base', 'foundation/platform-node', 'formats', 'metadata', 'broker', 'programs/node'];
 /** The scenarios whose clients are the SDKs. */
-const withSdk = ['sdk', 'serializers', 'latency', 'groups', 'etcd', 'sessions', 'tests', 'streams', 'stream-keys', 'queues'];
+const withSdk = [
+  'sdk',
+  'serializers',
+  'latency',
+  'groups',
+  'etcd',
+  'sessions',
+  'tests',
+  'streams',
+  'stream-keys',
+  'queues',
+];
 
 /** The commit of the working tree, and whether it has further changes. */
 export function currentCommit(): string {

@@ -16,11 +16,11 @@ import { measureLatency } from './latency.ts';
 import { measureLoads } from './loads.ts';
 import { findOpenLoop } from './open-loop-client.ts';
 import { measureReads } from './reads.ts';
+import { measureShares } from './shares.ts';
 import { measureStall } from './stall.ts';
 import { withClusters } from './three-nodes.ts';
 import { measureThroughput, type ThroughputPlan } from './throughput.ts';
 import { withTlsServers } from './tls-servers.ts';
-import { measureShares } from './shares.ts';
 import { measureTransactions } from './transactions.ts';
 import { withServers } from './two-servers.ts';
 import { loadsOfOneNode, loadsOfThreeNodes } from './usual-loads.ts';
@@ -79,7 +79,9 @@ export const besideOneNode: readonly Scenario[] = [
   kafkaGroupsScenario,
   besideKafka({ name: 'kafka-shares', part: 'shares', findClient: findTools }, (context, kafka, tools) =>
     withServers(kafka, context, (match) =>
-      withJavaClient(tools, 'PerformanceTools', (java) => measureShares(match, java, context.options.quick ? 20_000 : 3_000_000)),
+      withJavaClient(tools, 'PerformanceTools', (java) =>
+        measureShares(match, java, context.options.quick ? 20_000 : 3_000_000),
+      ),
     ),
   ),
   besideKafka(

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { Queue } from '@ottla/queue';
-import { freePort } from '../../test-e2e/lib/free-port.ts';
+import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { gatherOutput } from '../../test-e2e/lib/node-process.ts';
 import { hasProgram, root, runToEnd, waitUntil } from '../../test-e2e/lib/processes.ts';
 import { endWithUs, makeFolder, removeFolder } from '../lib/cleanup.ts';
@@ -30,8 +30,20 @@ interface Contender {
 }
 
 interface BullMq {
-  readonly Queue: new (name: string, options: object) => { add(name: string, data: object): Promise<unknown>; addBulk(jobs: object[]): Promise<unknown>; obliterate(): Promise<void>; close(): Promise<void> };
-  readonly Worker: new (name: string, handler: () => Promise<void>, options: object) => { on(event: 'completed', listener: () => void): void; close(): Promise<void> };
+  readonly Queue: new (
+    name: string,
+    options: object,
+  ) => {
+    add(name: string, data: object): Promise<unknown>;
+    addBulk(jobs: object[]): Promise<unknown>;
+    obliterate(): Promise<void>;
+    close(): Promise<void>;
+  };
+  readonly Worker: new (
+    name: string,
+    handler: () => Promise<void>,
+    options: object,
+  ) => { on(event: 'completed', listener: () => void): void; close(): Promise<void> };
 }
 
 type Rates = Record<'bulk adds' | 'single adds' | 'processed jobs', number>;
@@ -51,7 +63,10 @@ export const queuesScenario: Scenario = {
           // The first round warms everything up.
           for (let round = 0; round <= options.pairs; round += 1) {
             progress(`round ${round} of ${options.pairs}`);
-            runs.Ottla[Math.max(0, round - 1)] = await measure(ottlaQueue(`127.0.0.1:${ports.grpc}`, `jobs-${round}`), jobs);
+            runs.Ottla[Math.max(0, round - 1)] = await measure(
+              ottlaQueue(`127.0.0.1:${ports.grpc}`, `jobs-${round}`),
+              jobs,
+            );
             runs.Redis[Math.max(0, round - 1)] = await measure(bullQueue(bullmq, usual), jobs);
             runs['synced Redis'][Math.max(0, round - 1)] = await measure(bullQueue(bullmq, synced), jobs);
           }
@@ -61,8 +76,17 @@ export const queuesScenario: Scenario = {
     const measures = (['bulk adds', 'single adds', 'processed jobs'] as const).flatMap((what): Measure[] => {
       const of = (name: keyof typeof runs): number[] => runs[name].map((rates) => rates[what]);
       return [
-        ...(['Ottla', 'Redis', 'synced Redis'] as const).map((name) => ({ name: `${what}, ${name}`, unit: 'jobs/s', value: spreadOf(of(name)) })),
-        { name: `${what}, Ottla to BullMQ`, unit: '×', value: ratiosOf(of('Ottla'), of('Redis')), ...(what === 'single adds' ? {} : { wanted: '>= 3' }) },
+        ...(['Ottla', 'Redis', 'synced Redis'] as const).map((name) => ({
+          name: `${what}, ${name}`,
+          unit: 'jobs/s',
+          value: spreadOf(of(name)),
+        })),
+        {
+          name: `${what}, Ottla to BullMQ`,
+          unit: '×',
+          value: ratiosOf(of('Ottla'), of('Redis')),
+          ...(what === 'single adds' ? {} : { wanted: '>= 3' }),
+        },
       ];
     });
     return { ...nothing, measures };
@@ -95,7 +119,10 @@ function ottlaQueue(bootstrapServers: string, name: string): Contender {
     process: (count) =>
       new Promise((resolve, reject) => {
         let left = count;
-        const worker = queue.work(() => void (--left === 0 && worker.close().then(resolve)), { concurrency, onError: reject });
+        const worker = queue.work(() => void (--left === 0 && worker.close().then(resolve)), {
+          concurrency,
+          onError: reject,
+        });
       }),
     close: () => queue.close(),
   };
@@ -121,7 +148,16 @@ async function loadBullMq(): Promise<BullMq> {
   if (!existsSync(join(folder, 'node_modules', 'bullmq'))) {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true }));
-    const command = ['npm', 'install', `bullmq@${bullmqVersion}`, 'ioredis', '--prefix', folder, '--no-audit', '--no-fund'];
+    const command = [
+      'npm',
+      'install',
+      `bullmq@${bullmqVersion}`,
+      'ioredis',
+      '--prefix',
+      folder,
+      '--no-audit',
+      '--no-fund',
+    ];
     const { code, stderr } = await runToEnd(command, { timeoutMs: 600_000 });
     if (code !== 0) throw new Error(`BullMQ cannot be installed: ${stderr}`);
   }

@@ -9,40 +9,67 @@ import type { Match } from './throughput.ts';
 
 const topic = 'shared';
 
-export async function measureShares({ kafka, ottla, pairs, progress }: Match, java: JavaClient, records: number): Promise<ScenarioResult> {
+export async function measureShares(
+  { kafka, ottla, pairs, progress }: Match,
+  java: JavaClient,
+  records: number,
+): Promise<ScenarioResult> {
   const rates = { Kafka: [] as number[], Ottla: [] as number[] };
   for (const server of [kafka, ottla]) {
     await makeTopic(server, topic, {});
-    await lastLineOf(java, `produce --bootstrap-server ${server.bootstrap} --topic ${topic} --num-records ${records} --record-size 200 --throughput -1`);
+    await lastLineOf(
+      java,
+      `produce --bootstrap-server ${server.bootstrap} --topic ${topic} --num-records ${records} --record-size 200 --throughput -1`,
+    );
   }
   // The first round warms everything up.
   for (let round = 0; round <= pairs; round += 1) {
     progress(`round ${round} of ${pairs}`);
-    for (const server of [kafka, ottla]) rates[server.name][Math.max(0, round - 1)] = await consume(server, java, `group-${round}`, records);
+    for (const server of [kafka, ottla])
+      rates[server.name][Math.max(0, round - 1)] = await consume(server, java, `group-${round}`, records);
   }
   const measures = [
-    ...(['Ottla', 'Kafka'] as const).map((name) => ({ name: `share consumer, ${name}`, unit: 'records/s', value: spreadOf(rates[name]) })),
+    ...(['Ottla', 'Kafka'] as const).map((name) => ({
+      name: `share consumer, ${name}`,
+      unit: 'records/s',
+      value: spreadOf(rates[name]),
+    })),
     { name: 'share consumer, Ottla to Kafka', unit: '×', value: ratiosOf(rates.Ottla, rates.Kafka), wanted: '>= 1' },
   ];
   return { ...nothing, measures };
 }
 
 /** The offsets are set first. Otherwise Kafka would assign the partition with the second heartbeat, five seconds later. */
-async function consume({ name, port, bootstrap }: Candidate, java: JavaClient, group: string, records: number): Promise<number> {
+async function consume(
+  { name, port, bootstrap }: Candidate,
+  java: JavaClient,
+  group: string,
+  records: number,
+): Promise<number> {
   const peer = new Peer(name, port);
   const configs = [{ name: 'share.auto.offset.reset', configOperation: 0, value: 'earliest' }];
-  await peer.need(ApiKey.IncrementalAlterConfigs, 1, { resources: [{ resourceType: 32, resourceName: group, configs }], validateOnly: false });
+  await peer.need(ApiKey.IncrementalAlterConfigs, 1, {
+    resources: [{ resourceType: 32, resourceName: group, configs }],
+    validateOnly: false,
+  });
   const topics = [{ topicName: topic, partitions: [{ partitionIndex: 0, startOffset: 0 }] }];
   for (let errorCode = -1, tries = 0; errorCode !== 0; tries += 1) {
     if (tries === 600) throw new Error(`${name} does not set the offsets of ${group}: error ${errorCode}`);
     await peer.need(ApiKey.FindCoordinator, 2, { key: group, keyType: 0 });
-    ({ errorCode } = await peer.need<{ errorCode: number }>(ApiKey.AlterShareGroupOffsets, 0, { groupId: group, topics }));
+    ({ errorCode } = await peer.need<{ errorCode: number }>(ApiKey.AlterShareGroupOffsets, 0, {
+      groupId: group,
+      topics,
+    }));
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
   peer.close();
-  const line = await lastLineOf(java, `share --bootstrap-server ${bootstrap} --topic ${topic} --group ${group} --num-records ${records} --timeout 60000 --hide-header`);
+  const line = await lastLineOf(
+    java,
+    `share --bootstrap-server ${bootstrap} --topic ${topic} --group ${group} --num-records ${records} --timeout 60000 --hide-header`,
+  );
   const [, , , , perSecond, consumed] = line.split(',').map(Number);
-  if (consumed !== records || perSecond === undefined) throw new Error(`${name} has not delivered ${records} records: ${line}`);
+  if (consumed !== records || perSecond === undefined)
+    throw new Error(`${name} has not delivered ${records} records: ${line}`);
   return perSecond;
 }
 

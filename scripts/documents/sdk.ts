@@ -7,8 +7,25 @@ const entries = [
   ['All clients', 'sdk/client-core', ['ClientOptions', 'Serializer', 'Deserializer']],
   ['ottla/producer', 'sdk/producer', ['Producer', 'ProducerOptions', 'ProducerRecord', 'Transaction']],
   ['ottla/consumer', 'sdk/consumer', ['Consumer', 'ConsumerOptions', 'RunOptions', 'RebalanceListener']],
-  ['ottla/admin', 'sdk/admin', ['Admin', 'NewTopic', 'ReplicaMoves', 'TransactionAdmin', 'UserAdmin', 'QueueAdmin', 'ScheduleAdmin', 'NewSchedule']],
-  ['ottla/queue', 'sdk/queue', ['Queue', 'QueueOptions', 'Backoff', 'AddOptions', 'WorkOptions', 'Job', 'Worker', 'ScheduleTimes']],
+  [
+    'ottla/admin',
+    'sdk/admin',
+    [
+      'Admin',
+      'NewTopic',
+      'ReplicaMoves',
+      'TransactionAdmin',
+      'UserAdmin',
+      'QueueAdmin',
+      'ScheduleAdmin',
+      'NewSchedule',
+    ],
+  ],
+  [
+    'ottla/queue',
+    'sdk/queue',
+    ['Queue', 'QueueOptions', 'Backoff', 'AddOptions', 'WorkOptions', 'Job', 'Worker', 'ScheduleTimes'],
+  ],
   [
     'ottla/coordination',
     'sdk/coordination',

@@ -41,15 +41,27 @@ class Member {
   }
 
   async beat(memberEpoch: number, more: object = {}): Promise<protocol.ShareGroupHeartbeatResponse> {
-    const request = { groupId: this.#name, memberId: this.#id, memberEpoch, subscribedTopicNames: [this.#name], ...more };
+    const request = {
+      groupId: this.#name,
+      memberId: this.#id,
+      memberEpoch,
+      subscribedTopicNames: [this.#name],
+      ...more,
+    };
     return this.peer.need(ApiKey.ShareGroupHeartbeat, 1, request);
   }
 
   /** Kafka assigns a partition when its state is initialised. */
   async join(): Promise<unknown> {
-    let response = await until(() => this.beat(0), ({ errorCode }) => errorCode === ErrorCode.NONE);
+    let response = await until(
+      () => this.beat(0),
+      ({ errorCode }) => errorCode === ErrorCode.NONE,
+    );
     const beat = async (): Promise<typeof response> => (response = await this.beat(response.memberEpoch));
-    const { assignment, heartbeatIntervalMs } = await until(beat, (one) => (one.assignment?.topicPartitions.length ?? 0) > 0);
+    const { assignment, heartbeatIntervalMs } = await until(
+      beat,
+      (one) => (one.assignment?.topicPartitions.length ?? 0) > 0,
+    );
     this.topicId = assignment?.topicPartitions[0]?.topicId ?? '';
     return [heartbeatIntervalMs, assignment?.topicPartitions.map(({ partitions }) => partitions)];
   }
@@ -57,18 +69,31 @@ class Member {
   /** The error code, and the delivery count of each acquired offset. */
   async fetch(more: object = {}): Promise<unknown[]> {
     const bounds = { maxWaitMs: 300, minBytes: 1, maxRecords: 100, batchSize: 100, forgottenTopicsData: [] };
-    const response = await this.peer.need<protocol.ShareFetchResponse>(ApiKey.ShareFetch, this.#version, { ...this.#request([], more), ...bounds, ...more });
+    const response = await this.peer.need<protocol.ShareFetchResponse>(ApiKey.ShareFetch, this.#version, {
+      ...this.#request([], more),
+      ...bounds,
+      ...more,
+    });
     const partitions = response.responses.flatMap((topic) => topic.partitions);
-    const acquired = partitions.flatMap(({ acquiredRecords }) => acquiredRecords).flatMap(({ firstOffset, lastOffset, deliveryCount }) =>
-      Array.from({ length: lastOffset - firstOffset + 1 }, (_, index) => `${firstOffset + index}#${deliveryCount}`),
-    );
+    const acquired = partitions
+      .flatMap(({ acquiredRecords }) => acquiredRecords)
+      .flatMap(({ firstOffset, lastOffset, deliveryCount }) =>
+        Array.from({ length: lastOffset - firstOffset + 1 }, (_, index) => `${firstOffset + index}#${deliveryCount}`),
+      );
     return [response.errorCode || (partitions.find(({ errorCode }) => errorCode !== 0)?.errorCode ?? 0), ...acquired];
   }
 
   async say(firstOffset: number, lastOffset: number, acknowledgeTypes: number[], more: object = {}): Promise<unknown> {
     const request = { ...this.#request([{ firstOffset, lastOffset, acknowledgeTypes }], more), ...more };
-    const response = await this.peer.need<protocol.ShareAcknowledgeResponse>(ApiKey.ShareAcknowledge, this.#version, request);
-    return [response.errorCode, ...response.responses.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))];
+    const response = await this.peer.need<protocol.ShareAcknowledgeResponse>(
+      ApiKey.ShareAcknowledge,
+      this.#version,
+      request,
+    );
+    return [
+      response.errorCode,
+      ...response.responses.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),
+    ];
   }
 
   #request(acknowledgementBatches: readonly object[], more: object): object {
@@ -91,32 +116,61 @@ async function prepare(peer: Peer, name: string): Promise<void> {
   const topics = [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }];
   await peer.need(ApiKey.CreateTopics, 5, { topics, timeoutMs: waitMsMax, validateOnly: false });
   const configs = [{ name: 'share.auto.offset.reset', configOperation: 0, value: 'earliest' }];
-  await peer.need(ApiKey.IncrementalAlterConfigs, 1, { resources: [{ resourceType: 32, resourceName: name, configs }], validateOnly: false });
+  await peer.need(ApiKey.IncrementalAlterConfigs, 1, {
+    resources: [{ resourceType: 32, resourceName: name, configs }],
+    validateOnly: false,
+  });
   const builder = new RecordBatchBuilder();
   for (let count = 0; count < 6; count += 1) builder.tryAppend({ key: null, value: null, timestampMs: Date.now() });
-  const topicData = [{ name, partitionData: [{ index: 0, records: builder.build(createNodeCompression(), nodeCrc32c) }] }];
-  const produce = (): Promise<protocol.ProduceResponse> => peer.need(ApiKey.Produce, 9, { transactionalId: null, acks: -1, timeoutMs: waitMsMax, topicData });
+  const topicData = [
+    { name, partitionData: [{ index: 0, records: builder.build(createNodeCompression(), nodeCrc32c) }] },
+  ];
+  const produce = (): Promise<protocol.ProduceResponse> =>
+    peer.need(ApiKey.Produce, 9, { transactionalId: null, acks: -1, timeoutMs: waitMsMax, topicData });
   await until(produce, ({ responses }) => responses[0]?.partitionResponses[0]?.errorCode === ErrorCode.NONE);
 }
 
-function administration(peer: Peer, name: string): Record<'describe' | 'offsets' | 'reset' | 'forget', (groupId?: string) => Promise<unknown>> {
+function administration(
+  peer: Peer,
+  name: string,
+): Record<'describe' | 'offsets' | 'reset' | 'forget', (groupId?: string) => Promise<unknown>> {
   return {
     describe: async (groupId = name) => {
-      const { groups } = await peer.need<protocol.ShareGroupDescribeResponse>(ApiKey.ShareGroupDescribe, 1, { groupIds: [groupId] });
-      return groups.map(({ errorCode, groupState, assignorName, members }) => [errorCode, groupState, assignorName, members.map(({ memberId }) => memberId).sort()]);
+      const { groups } = await peer.need<protocol.ShareGroupDescribeResponse>(ApiKey.ShareGroupDescribe, 1, {
+        groupIds: [groupId],
+      });
+      return groups.map(({ errorCode, groupState, assignorName, members }) => [
+        errorCode,
+        groupState,
+        assignorName,
+        members.map(({ memberId }) => memberId).sort(),
+      ]);
     },
     offsets: async (groupId = name) => {
       const request = { groups: [{ groupId, topics: [{ topicName: name, partitions: [0] }] }] };
-      const { groups } = await peer.need<protocol.DescribeShareGroupOffsetsResponse>(ApiKey.DescribeShareGroupOffsets, 1, request);
-      return groups.map(({ errorCode, topics }) => [errorCode, topics[0]?.partitions.map((one) => [one.errorCode, one.startOffset, one.lag])]);
+      const { groups } = await peer.need<protocol.DescribeShareGroupOffsetsResponse>(
+        ApiKey.DescribeShareGroupOffsets,
+        1,
+        request,
+      );
+      return groups.map(({ errorCode, topics }) => [
+        errorCode,
+        topics[0]?.partitions.map((one) => [one.errorCode, one.startOffset, one.lag]),
+      ]);
     },
     reset: async (groupId = name) => {
       const topics = [{ topicName: name, partitions: [{ partitionIndex: 0, startOffset: 4 }] }];
-      const response = await peer.need<protocol.AlterShareGroupOffsetsResponse>(ApiKey.AlterShareGroupOffsets, 0, { groupId, topics });
+      const response = await peer.need<protocol.AlterShareGroupOffsetsResponse>(ApiKey.AlterShareGroupOffsets, 0, {
+        groupId,
+        topics,
+      });
       return response.errorCode || response.responses[0]?.partitions[0]?.errorCode;
     },
     forget: async (groupId = name) => {
-      const response = await peer.need<protocol.DeleteShareGroupOffsetsResponse>(ApiKey.DeleteShareGroupOffsets, 0, { groupId, topics: [{ topicName: name }] });
+      const response = await peer.need<protocol.DeleteShareGroupOffsetsResponse>(ApiKey.DeleteShareGroupOffsets, 0, {
+        groupId,
+        topics: [{ topicName: name }],
+      });
       return response.errorCode || response.responses[0]?.errorCode;
     },
   };
@@ -125,7 +179,9 @@ function administration(peer: Peer, name: string): Record<'describe' | 'offsets'
 /** The result of each step. */
 async function story(broker: Peer['name'], port: number, name: string, version: number): Promise<Map<string, string>> {
   // Kafka's share sessions need the form of its own ids.
-  const [first, second] = ['A', 'B'].map((letter) => new Member(new Peer(broker, port), name, `${letter.repeat(21)}Q`, version)) as [Member, Member];
+  const [first, second] = ['A', 'B'].map(
+    (letter) => new Member(new Peer(broker, port), name, `${letter.repeat(21)}Q`, version),
+  ) as [Member, Member];
   const { describe, offsets, reset, forget } = administration(first.peer, name);
   const codeOf = async (response: Promise<{ errorCode: number }>): Promise<number> => (await response).errorCode;
   const hasRecords = (result: unknown[]): boolean => result.length > 1;
@@ -178,13 +234,21 @@ async function story(broker: Peer['name'], port: number, name: string, version: 
 }
 
 /** Returns the differences. */
-export async function compareShares(stage: { readonly kafkaPort: number; readonly ottlaPort: number; readonly timeMs: number }): Promise<string[]> {
+export async function compareShares(stage: {
+  readonly kafkaPort: number;
+  readonly ottlaPort: number;
+  readonly timeMs: number;
+}): Promise<string[]> {
   const problems: string[] = [];
   for (const version of [1, 2]) {
     const name = `shares-${stage.timeMs}-${version}`;
-    const [kafka, ottla] = await Promise.all([story('Kafka', stage.kafkaPort, name, version), story('Ottla', stage.ottlaPort, name, version)]);
+    const [kafka, ottla] = await Promise.all([
+      story('Kafka', stage.kafkaPort, name, version),
+      story('Ottla', stage.ottlaPort, name, version),
+    ]);
     for (const [title, result] of kafka)
-      if (result !== ottla.get(title)) problems.push(`share groups, version ${version}, ${title}: Kafka ${result}, Ottla ${ottla.get(title)}`);
+      if (result !== ottla.get(title))
+        problems.push(`share groups, version ${version}, ${title}: Kafka ${result}, Ottla ${ottla.get(title)}`);
     console.log(`share groups, version ${version}: ${kafka.size} steps`);
   }
   return problems;

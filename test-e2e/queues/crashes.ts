@@ -1,4 +1,4 @@
-/** A queue on three nodes, while nodes are killed and frozen and workers are killed. The rules are those of the simulator. */
+/** A queue on three nodes, while nodes and workers are killed and frozen. The rules are those of the simulator. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -8,9 +8,15 @@ import { RealCluster } from '../cluster/real-cluster.ts';
 import { endWithUs } from '../lib/node-process.ts';
 import { root, sleep, waitUntil } from '../lib/processes.ts';
 
-type WorkerEvent = Pick<Attempt, 'data' | 'key' | 'offset' | 'attempt'> & { readonly event: string; readonly id: string; readonly atMs: number };
+type WorkerEvent = Pick<Attempt, 'data' | 'key' | 'offset' | 'attempt'> & {
+  readonly event: string;
+  readonly id: string;
+  readonly atMs: number;
+};
 
 const everyMs = 1_000;
+/** Longer than the locks of `worker.ts`. */
+const frozenMs = 8_000;
 
 class WorkerProcess {
   readonly #child: ChildProcess;
@@ -41,6 +47,15 @@ class WorkerProcess {
     }
   }
 
+  /** A frozen handler does nothing, so its attempt ends here. It learns that from its signal when it runs again. */
+  async freeze(ms: number): Promise<void> {
+    this.#child.kill('SIGSTOP');
+    const frozenMs = Date.now();
+    await sleep(ms);
+    for (const one of this.#attempts.values()) one.endedMs = Math.min(one.endedMs, Math.max(frozenMs, one.beganMs));
+    this.#child.kill('SIGCONT');
+  }
+
   async stop(): Promise<void> {
     this.#child.stdin?.end();
     await this.#ended;
@@ -50,11 +65,18 @@ class WorkerProcess {
     const name = `${id} ${job.attempt}`;
     const one = this.#attempts.get(name);
     if (event === 'began') {
-      const begun: Attempt = { ...job, worker: String(this.#child.pid), beganMs: atMs, endedMs: Infinity, result: 'running' };
+      const begun: Attempt = {
+        ...job,
+        worker: String(this.#child.pid),
+        beganMs: atMs,
+        endedMs: Infinity,
+        result: 'running',
+      };
       this.#attempts.set(name, begun);
       history.attempts.push(begun);
     } else if (event === 'doubted' && one?.result === 'returned') one.result = 'doubtful';
-    else if (event !== 'doubted' && one?.result === 'running') Object.assign(one, { endedMs: atMs, result: event });
+    else if (event !== 'doubted' && one?.result === 'running')
+      Object.assign(one, { endedMs: Math.min(one.endedMs, atMs), result: event });
   }
 }
 
@@ -68,14 +90,14 @@ export async function runCrashes(rounds: number): Promise<string[]> {
   try {
     await runs.schedule('tick', { every: everyMs }, null);
     await jobs.addMany([]);
-    const workers = [0, 1].map(() => new WorkerProcess(bootstrapServers, history));
+    const workers = [0, 1, 2].map(() => new WorkerProcess(bootstrapServers, history));
     const state = { isOver: false };
     const adding = addJobs(jobs, history, state);
-    await waitUntil('both workers have jobs', 120_000, () => workers.every(({ attempts }) => attempts > 0));
+    await waitUntil('all workers have jobs', 120_000, () => workers.every(({ attempts }) => attempts > 0));
     for (let round = 0; round < rounds; round += 1) {
-      await disturb(cluster, round);
       await workers.shift()?.kill();
       workers.push(new WorkerProcess(bootstrapServers, history));
+      await Promise.all([disturb(cluster, round), workers[0]?.freeze(frozenMs)]);
     }
     state.isOver = true;
     await adding;
@@ -83,12 +105,22 @@ export async function runCrashes(rounds: number): Promise<string[]> {
     await untilEmpty(jobs);
     await Promise.all(workers.map((worker) => worker.stop()));
     letters.work(({ data }) => history.dead.add(data.name));
-    runs.work(({ id, headers }) => history.runs.set(id, { plannedMs: Number(headers['ottla-planned-at']), missed: Number(headers['ottla-missed-runs']) }));
+    runs.work(({ id, headers }) =>
+      history.runs.set(id, {
+        plannedMs: Number(headers['ottla-planned-at']),
+        missed: Number(headers['ottla-missed-runs']),
+      }),
+    );
     await Promise.all([untilEmpty(letters), untilEmpty(runs)]);
-    console.log(`${history.added.size} jobs, ${history.attempts.length} attempts, ${history.dead.size} dead, ${history.runs.size} runs`);
+    console.log(
+      `${history.added.size} jobs, ${history.attempts.length} attempts, ${history.dead.size} dead, ${history.runs.size} runs`,
+    );
     console.log(await cluster.mustCli('queue', 'list'));
     history.attempts.sort((one, other) => one.beganMs - other.beganMs);
-    return history.check({ attemptsMax: 4, everyMs }).slice(0, 20).map(({ invariant, message }) => `${invariant}: ${message}`);
+    return history
+      .check({ attemptsMax: 4, everyMs })
+      .slice(0, 20)
+      .map(({ invariant, message }) => `${invariant}: ${message}`);
   } finally {
     await Promise.all([jobs, letters, runs].map((queue) => queue.close(0)));
     await cluster.close();
@@ -108,12 +140,20 @@ async function disturb(cluster: RealCluster, round: number): Promise<void> {
   await sleep(2_000);
 }
 
-async function addJobs(queue: Queue<JobData>, history: QueueHistory, state: { readonly isOver: boolean }): Promise<void> {
+async function addJobs(
+  queue: Queue<JobData>,
+  history: QueueHistory,
+  state: { readonly isOver: boolean },
+): Promise<void> {
   for (let serial = 0; !state.isOver; ) {
     const batch = Array.from({ length: 4 }, () => {
       serial += 1;
       const at = serial % 9 === 0 ? Date.now() + (serial % 2_000) : undefined;
-      return { data: { name: String(serial), dueMs: at ?? 0 }, at, key: serial % 2 === 0 ? `key ${serial % 46}` : undefined };
+      return {
+        data: { name: String(serial), dueMs: at ?? 0 },
+        at,
+        key: serial % 2 === 0 ? `key ${serial % 46}` : undefined,
+      };
     });
     await queue.addMany(batch);
     for (const { data } of batch) history.added.add(data.name);
@@ -124,6 +164,10 @@ async function addJobs(queue: Queue<JobData>, history: QueueHistory, state: { re
 function untilEmpty(queue: Pick<Queue, 'name' | 'describe'>): Promise<void> {
   return waitUntil(`queue ${queue.name} is empty`, 120_000, async () => {
     const described = await queue.describe().catch(() => undefined);
-    return described?.partitions.every((one) => one.error === undefined && one.ready + one.active + one.delayed + one.blocked + one.dying === 0) === true;
+    return (
+      described?.partitions.every(
+        (one) => one.error === undefined && one.ready + one.active + one.delayed + one.blocked + one.dying === 0,
+      ) === true
+    );
   });
 }

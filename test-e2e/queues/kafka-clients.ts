@@ -35,15 +35,29 @@ export async function runJava({ kafka, grpc }: Listeners): Promise<string[]> {
   const admin = new Admin({ bootstrapServers: grpc });
   try {
     const takesLetters = { 'errors.deadletterqueue.group.enable': 'true' };
-    await admin.createTopics([{ name: 'verdicts', partitions: 1 }, { name: 'many', partitions: 3 }, { name: 'dlq.verdicts', partitions: 1, configs: takesLetters }]);
-    const configs = Object.entries({ 'share.auto.offset.reset': 'earliest', 'errors.deadletterqueue.topic.name': 'dlq.verdicts' });
+    await admin.createTopics([
+      { name: 'verdicts', partitions: 1 },
+      { name: 'many', partitions: 3 },
+      { name: 'dlq.verdicts', partitions: 1, configs: takesLetters },
+    ]);
+    const configs = Object.entries({
+      'share.auto.offset.reset': 'earliest',
+      'errors.deadletterqueue.topic.name': 'dlq.verdicts',
+    });
     for (const name of ['explicit', 'implicit'])
-      await admin.alterConfigs({ type: 'group', name }, configs.map(([config, value]) => ({ name: config, operation: 'set', value })));
-    const { code, stdout, stderr } = await runToEnd([...lightJava, '-cp', classPath.found, 'ShareConsumers', kafka], { timeoutMs: 180_000 });
+      await admin.alterConfigs(
+        { type: 'group', name },
+        configs.map(([config, value]) => ({ name: config, operation: 'set', value })),
+      );
+    const { code, stdout, stderr } = await runToEnd([...lightJava, '-cp', classPath.found, 'ShareConsumers', kafka], {
+      timeoutMs: 180_000,
+    });
     const [letters] = await admin.listOffsets([{ topic: 'dlq.verdicts', partition: 0 }], 'latest');
     const missing = printedByJava.filter((pattern) => !pattern.test(stdout));
     if (code === 0 && missing.length === 0 && letters?.offset === 1) return [];
-    return [`Java ended with ${code} and ${letters?.offset} dead letters, without ${missing.join(' ')}:\n${(stdout + stderr).slice(-4_000)}`];
+    return [
+      `Java ended with ${code} and ${letters?.offset} dead letters, without ${missing.join(' ')}:\n${(stdout + stderr).slice(-4_000)}`,
+    ];
   } finally {
     await admin.close();
   }
@@ -61,10 +75,16 @@ export async function runFranzGo({ kafka }: Listeners, records: number): Promise
   const downloaded = await runToEnd(['go', 'mod', 'download', '-json', franzGo], { cwd: folder, timeoutMs: 300_000 });
   const { Dir: source } = JSON.parse(downloaded.stdout || '{}') as { readonly Dir?: string };
   if (source === undefined) return [`${franzGo} cannot be downloaded: ${downloaded.stdout}${downloaded.stderr}`];
-  const built = await runToEnd(['go', 'test', '-c', '-vet=off', '-o', program, './pkg/kgo'], { cwd: source, timeoutMs: 600_000 });
+  const built = await runToEnd(['go', 'test', '-c', '-vet=off', '-o', program, './pkg/kgo'], {
+    cwd: source,
+    timeoutMs: 600_000,
+  });
   if (built.code !== 0) return [`the tests of franz-go cannot be built: ${built.stderr}`];
   const env = { KGO_SEEDS: kafka, KGO_TEST_RF: '1', KGO_TEST_RECORDS: String(records), KGO_LOG_LEVEL: 'none' };
-  const { stdout, stderr } = await runToEnd([program, '-test.v', '-test.run', `^(${goTests.join('|')})$`], { env, timeoutMs: 600_000 });
+  const { stdout, stderr } = await runToEnd([program, '-test.v', '-test.run', `^(${goTests.join('|')})$`], {
+    env,
+    timeoutMs: 600_000,
+  });
   const failed = goTests.filter((name) => !stdout.includes(`--- PASS: ${name} `));
   return failed.length === 0 ? [] : [`${failed.join(', ')} did not pass:\n${(stdout + stderr).slice(-4_000)}`];
 }

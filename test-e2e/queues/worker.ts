@@ -3,7 +3,12 @@ import { writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Job, Queue, RejectJobError } from '@ottla/queue';
 
-const queue = new Queue('jobs', { bootstrapServers: process.argv[2] ?? '', attempts: 4, backoff: { delay: 50 }, lockDuration: '6s' });
+const queue = new Queue('jobs', {
+  bootstrapServers: process.argv[2] ?? '',
+  attempts: 4,
+  backoff: { delay: 50 },
+  lockDuration: '6s',
+});
 
 function tell(event: string, { id, data, key, offset, attempt }: Job): void {
   writeSync(1, `${JSON.stringify({ event, id, data, key, offset, attempt, atMs: Date.now() })}\n`);

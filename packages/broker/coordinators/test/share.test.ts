@@ -22,7 +22,10 @@ function coordinatorOf(log: CoordinatorRecord[]) {
   for (const record of log) expect(coordinator.replay(record)).toBe(true);
   coordinator.started(now);
   const ask = (kind: GroupInput['kind'], fields: object = {}): unknown => {
-    const effects = coordinator.handle({ kind, to: 1, groupId: 'g', topicId, partition: 0, ...fields } as GroupInput, now);
+    const effects = coordinator.handle(
+      { kind, to: 1, groupId: 'g', topicId, partition: 0, ...fields } as GroupInput,
+      now,
+    );
     for (const effect of effects) if (effect.kind === 'append') log.push(...effect.records);
     return effects.find((effect) => effect.kind === 'reply')?.reply;
   };
@@ -30,9 +33,18 @@ function coordinatorOf(log: CoordinatorRecord[]) {
     memory,
     ask,
     beat: (memberEpoch: number) =>
-      ask('shareHeartbeat', { memberId: 'm', memberEpoch, rackId: null, topics: ['t'], clientId: '', clientHost: '', readsFromStart: false }),
+      ask('shareHeartbeat', {
+        memberId: 'm',
+        memberEpoch,
+        rackId: null,
+        topics: ['t'],
+        clientId: '',
+        clientHost: '',
+        readsFromStart: false,
+      }),
     load: (owner: string, leaderEpoch: number, fromPage = 0) => ask('loadShare', { owner, leaderEpoch, fromPage }),
-    write: (owner: string, sequence: number, ...pages: object[]) => ask('writeShare', { owner, sequence, progress, pages }),
+    write: (owner: string, sequence: number, ...pages: object[]) =>
+      ask('writeShare', { owner, sequence, progress, pages }),
   };
 }
 

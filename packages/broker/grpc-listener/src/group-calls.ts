@@ -113,7 +113,9 @@ function shareGroup({ state, members }: NonNullable<GroupReplies['describeShare'
       memberId: id,
       clientId,
       clientHost,
-      partitions: assigned.flatMap(({ name, partitions }) => Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition }))),
+      partitions: assigned.flatMap(({ name, partitions }) =>
+        Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition })),
+      ),
     })),
   };
 }

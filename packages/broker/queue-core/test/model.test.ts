@@ -35,7 +35,10 @@ class Model {
   }
 
   retry(record: Modelled, nowMs: number, backsOff: boolean): void {
-    if (record.deliveries >= this.rules.deliveriesMax) return this.fail(record);
+    if (record.deliveries >= this.rules.deliveriesMax) {
+      this.fail(record);
+      return;
+    }
     record.phase = 'open';
     record.notBeforeMs = backsOff ? nowMs + this.rules.backoff.firstMs : 0;
   }
@@ -138,9 +141,17 @@ function play(seed: number): void {
   };
   const answer = (): void => {
     const [holder, verdict] = [draw(3), verdicts[draw(verdicts.length)] as Verdict];
-    const chosen = model.records.filter((one) => (one.phase === 'held' && one.holder === holder ? draw(3) : draw(400) === 0));
+    const chosen = model.records.filter((one) =>
+      one.phase === 'held' && one.holder === holder ? draw(3) : draw(400) === 0,
+    );
     const holds = chosen.every((one) => one.phase === 'held' && one.holder === holder);
-    expect(rig.say(holder, verdict, chosen.map(({ offset }) => offset))).toBe(holds);
+    expect(
+      rig.say(
+        holder,
+        verdict,
+        chosen.map(({ offset }) => offset),
+      ),
+    ).toBe(holds);
     if (holds) for (const record of chosen) model.apply(record, verdict, rig.nowMs);
   };
   const leave = (): void => {
@@ -196,7 +207,13 @@ function play(seed: number): void {
     rig.read();
     take(0, 1_000);
     const held = model.in('held').filter(({ holder }) => holder === 0);
-    expect(rig.say(0, 'accept', held.map(({ offset }) => offset))).toBe(true);
+    expect(
+      rig.say(
+        0,
+        'accept',
+        held.map(({ offset }) => offset),
+      ),
+    ).toBe(true);
     for (const record of held) record.phase = 'finished';
     writeLetters();
   }

@@ -134,7 +134,9 @@ describe('stored state', () => {
     rig.failOver();
 
     expect(rig.say(2, 'accept', [0])).toBe(false);
-    expect(rig.queue.acknowledge(2, [{ startOffset: 0, endOffset: 1, verdict: 'accept', deliveries: 1 }], rig.now)).toBe(true);
+    expect(
+      rig.queue.acknowledge(2, [{ startOffset: 0, endOffset: 1, verdict: 'accept', deliveries: 1 }], rig.now),
+    ).toBe(true);
   });
 
   it('every second one of 60,000 records stays accepted (FAULT-210)', () => {

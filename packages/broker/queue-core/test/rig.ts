@@ -1,5 +1,12 @@
 /** A queue with a log and a store in memory, and a clock that the test moves. */
-import { type AcquiredRange, type Moment, Queue, type QueueRules, type QueueWrite, type Verdict } from '../src/index.ts';
+import {
+  type AcquiredRange,
+  type Moment,
+  Queue,
+  type QueueRules,
+  type QueueWrite,
+  type Verdict,
+} from '../src/index.ts';
 
 export const plainRules: QueueRules = {
   lockMs: 30_000,

@@ -1,3 +1,4 @@
+export type { Acknowledgement, Verdict } from '@ottla/queue-core';
 export { AclsService } from './admin/acls-service.ts';
 export { ClusterService, type NodeDescription } from './admin/cluster-service.ts';
 export {
@@ -43,12 +44,11 @@ export { PeerCallServer } from './peers/peer-call-server.ts';
 export { PeerCalls } from './peers/peer-calls.ts';
 export { ProduceService } from './produce/produce-service.ts';
 export type { ProducePartition, ProduceResult } from './produce/produce-types.ts';
-export { ProducersService } from './transactions/producers-service.ts';
-export { transactionTopicName } from './transactions/transaction-coordinators.ts';
-export { transactionSettingDeclarations } from './transactions/transaction-settings.ts';
-export { Transactions } from './transactions/transactions.ts';
-export type { Acknowledgement, Verdict } from '@ottla/queue-core';
 export type { Delivery, PartitionFailure, QueueSession, SessionPartition, Taken } from './queues/queue-session.ts';
 export { Queues } from './queues/queues.ts';
 export { Scheduler } from './schedules/scheduler.ts';
 export { SchedulesService } from './schedules/schedules-service.ts';
+export { ProducersService } from './transactions/producers-service.ts';
+export { transactionTopicName } from './transactions/transaction-coordinators.ts';
+export { transactionSettingDeclarations } from './transactions/transaction-settings.ts';
+export { Transactions } from './transactions/transactions.ts';

@@ -25,5 +25,9 @@ test('an hourly run keeps its distance when the clocks change', async () => {
 test('after a long outage the last planned time is due', async () => {
   const [plannedMs, nowMs] = [Date.parse('2026-01-01T00:00Z'), Date.parse('2026-02-01T10:00:30Z')];
 
-  expect(await dueRun(inBerlin('* * * * *'), plannedMs, nowMs)).toEqual({ plannedMs: nowMs - 30_000, missed: 100, nextMs: nowMs + 30_000 });
+  expect(await dueRun(inBerlin('* * * * *'), plannedMs, nowMs)).toEqual({
+    plannedMs: nowMs - 30_000,
+    missed: 100,
+    nextMs: nowMs + 30_000,
+  });
 });

@@ -8,5 +8,5 @@ export * from './history/history.ts';
 export * from './history/operations.ts';
 export * from './limits.ts';
 export * from './plants/plants.ts';
-export * from './simulation.ts';
 export { type Attempt, type JobData, QueueHistory } from './queues/history.ts';
+export * from './simulation.ts';

@@ -33,9 +33,11 @@ import { ReplicaMoves } from './moves/replica-moves.ts';
 import { OffsetAdmin } from './offset-admin.ts';
 import { type OffsetReset, type OffsetResetPlan, planOffsetReset } from './offset-reset.ts';
 import { PartitionSizes } from './partition-sizes.ts';
+import { QueueAdmin } from './queue-admin.ts';
 import { QuorumAdmin } from './quorum-admin.ts';
 import { QuotaAdmin } from './quota-admin.ts';
 import { ReplicaAdmin } from './replica-admin.ts';
+import { ScheduleAdmin } from './schedule-admin.ts';
 import { snapshotParts } from './snapshot-admin.ts';
 import { TopicAdmin } from './topic-admin.ts';
 import { TransactionAdmin } from './transaction-admin.ts';
@@ -67,8 +69,6 @@ import type {
   TopicListing,
   TopicPartition,
 } from './types.ts';
-import { QueueAdmin } from './queue-admin.ts';
-import { ScheduleAdmin } from './schedule-admin.ts';
 import { UserAdmin } from './user-admin.ts';
 
 /**

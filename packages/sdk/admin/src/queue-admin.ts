@@ -82,7 +82,9 @@ export class QueueAdmin {
 
   /** No member of the group gets further records until `resume`. */
   pause(group: string): Promise<void> {
-    return this.#configs.alter({ type: 'group', name: group }, [{ name: 'share.paused', operation: 'set', value: 'true' }]);
+    return this.#configs.alter({ type: 'group', name: group }, [
+      { name: 'share.paused', operation: 'set', value: 'true' },
+    ]);
   }
 
   /** Ends a pause. */
@@ -94,7 +96,9 @@ export class QueueAdmin {
   async redrive(group: string, topic: string, jobId?: string): Promise<number> {
     const [, partition, offset] = /^(\d{1,9})-(\d{1,15})$/.exec(jobId ?? '') ?? [];
     if (jobId !== undefined && offset === undefined)
-      throw new InvalidOptionError(`the id of the job is ${shown(jobId)}; it must be partition and offset, such as 0-42`);
+      throw new InvalidOptionError(
+        `the id of the job is ${shown(jobId)}; it must be partition and offset, such as 0-42`,
+      );
     const one = offset === undefined ? {} : { partition: Number(partition), offset: Number(offset) };
     const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic), ...one };
     return (await this.#call(queuesService.redrive, request, `redrive queue ${group}`)).records;
@@ -112,7 +116,8 @@ function notFound(message: string): Error {
 }
 
 function described({ groupId, topic, workers, paused, deadLetterTopic, partitions }: WireQueue): QueueDescription {
-  const sum = (name: Exclude<keyof QueueCounts, 'full'>): number => partitions.reduce((total, one) => total + one[name], 0);
+  const sum = (name: Exclude<keyof QueueCounts, 'full'>): number =>
+    partitions.reduce((total, one) => total + one[name], 0);
   return {
     group: groupId,
     topic,

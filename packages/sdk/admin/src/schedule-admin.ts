@@ -5,6 +5,7 @@ import type { Call } from './call.ts';
 
 /** A record that the cluster writes at planned times. It needs either `cron` or `everyMs`. */
 export interface NewSchedule {
+  /** The topic of the records. It must exist. */
   readonly topic: string;
   /** Unique among the schedules of the topic. */
   readonly name: string;
@@ -14,7 +15,9 @@ export interface NewSchedule {
   readonly timeZone?: string | undefined;
   /** At least 1 000. */
   readonly everyMs?: number | undefined;
+  /** The key of each record. */
   readonly key?: string | Uint8Array | undefined;
+  /** The value of each record; JSON for workers of `ottla/queue`. */
   readonly value?: string | Uint8Array | undefined;
 }
 
@@ -36,8 +39,17 @@ export class ScheduleAdmin {
 
   /** Creates or replaces a schedule, and resolves with its next run. That stays the same if its times do. */
   async put(given: NewSchedule): Promise<Date> {
-    const { topic, name, cron = '', timeZone = '', everyMs, key, value } = objectArgument('the schedule', given, 'an object');
-    if (typeof cron !== 'string' || typeof timeZone !== 'string') throw new InvalidOptionError('cron and timeZone must be text');
+    const {
+      topic,
+      name,
+      cron = '',
+      timeZone = '',
+      everyMs,
+      key,
+      value,
+    } = objectArgument('the schedule', given, 'an object');
+    if (typeof cron !== 'string' || typeof timeZone !== 'string')
+      throw new InvalidOptionError('cron and timeZone must be text');
     const schedule = {
       topic: textArgument('topic', topic),
       name: textArgument('the name of a schedule', name),

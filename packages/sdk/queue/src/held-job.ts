@@ -1,6 +1,14 @@
-import { type BatchRecord, batchCrc, batchEndOffset, computeBatchCrc, forEachBatch, RecordCursor, recordAt } from '@ottla/record-batch';
-import type { ClientPlatform } from '@ottla/client-core';
 import { messageOf } from '@ottla/base';
+import type { ClientPlatform } from '@ottla/client-core';
+import {
+  type BatchRecord,
+  batchCrc,
+  batchEndOffset,
+  computeBatchCrc,
+  forEachBatch,
+  RecordCursor,
+  recordAt,
+} from '@ottla/record-batch';
 import type { WorkDelivery, WorkResponse } from '@ottla/rpc';
 import type { Job } from './job.ts';
 
@@ -77,7 +85,12 @@ export function lockEndMs(fromMs: number, lockMs: number): number {
 }
 
 /** One job for each acquired offset. */
-export function jobsOf({ lockMs, attemptsMax }: WorkResponse, delivery: WorkDelivery, lockedAtMs: number, platform: ClientPlatform): HeldJob[] {
+export function jobsOf(
+  { lockMs, attemptsMax }: WorkResponse,
+  delivery: WorkDelivery,
+  lockedAtMs: number,
+  platform: ClientPlatform,
+): HeldJob[] {
   const { partition, batches, ranges } = delivery;
   const receivedMs = platform.clock.monotonicMs();
   const untilMs = lockEndMs(lockedAtMs, lockMs);
@@ -92,14 +105,16 @@ export function jobsOf({ lockMs, attemptsMax }: WorkResponse, delivery: WorkDeli
   };
   forEachBatch(batches, (at) => {
     try {
-      if (computeBatchCrc(batches, at, platform.crc32c) !== batchCrc(batches, at)) throw new Error('its checksum is wrong');
+      if (computeBatchCrc(batches, at, platform.crc32c) !== batchCrc(batches, at))
+        throw new Error('its checksum is wrong');
       for (const cursor = new RecordCursor(batches, at, platform); next < Infinity && cursor.next(); ) {
         while (next < cursor.offset) add(undefined);
         if (next === cursor.offset) add(recordAt(cursor));
       }
       while (next < batchEndOffset(batches, at)) add(undefined);
     } catch (error) {
-      while (next < batchEndOffset(batches, at)) add(undefined, `the batch of the job cannot be read: ${messageOf(error)}`);
+      while (next < batchEndOffset(batches, at))
+        add(undefined, `the batch of the job cannot be read: ${messageOf(error)}`);
     }
   });
   while (next < Infinity) add(undefined, 'the batch of the job is incomplete');

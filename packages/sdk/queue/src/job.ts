@@ -2,7 +2,9 @@
 export interface Job<Data = unknown, Key = string | null> {
   /** Partition and offset, such as "0-42". It is the same in all attempts, so it serves as an idempotency key. */
   readonly id: string;
+  /** What was added. */
   readonly data: Data;
+  /** Null for a job without a key. */
   readonly key: Key;
   /** From 1. */
   readonly attempt: number;
@@ -14,7 +16,9 @@ export interface Job<Data = unknown, Key = string | null> {
   readonly headers: Readonly<Record<string, string>>;
   /** When the job was added, in milliseconds since 1970. */
   readonly timestamp: number;
+  /** The partition of the job's record. */
   readonly partition: number;
+  /** The offset of the job's record. */
   readonly offset: number;
 }
 

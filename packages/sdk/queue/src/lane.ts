@@ -15,7 +15,11 @@ export interface Outcome {
 export interface LaneEvents {
   received(lane: Lane, response: WorkResponse): void;
   /** A code of undefined: the stream has ended, and the outcome may be stored or not. */
-  answered(outcome: Outcome, code: number | undefined, answer: { readonly sentMs: number; readonly lockMs: number }): void;
+  answered(
+    outcome: Outcome,
+    code: number | undefined,
+    answer: { readonly sentMs: number; readonly lockMs: number },
+  ): void;
   ended(lane: Lane, error: RpcError | undefined): void;
 }
 
@@ -34,7 +38,12 @@ export class Lane {
   #recordsMax = 0;
   #state: 'open' | 'stopped' | 'ending' | 'over' = 'open';
 
-  constructor(connection: Connection, node: { nodeId: number; address: ServerAddress }, start: WorkStart, events: LaneEvents) {
+  constructor(
+    connection: Connection,
+    node: { nodeId: number; address: ServerAddress },
+    start: WorkStart,
+    events: LaneEvents,
+  ) {
     this.nodeId = node.nodeId;
     this.#events = events;
     this.#nowMs = () => connection.platform.clock.monotonicMs();
@@ -95,7 +104,8 @@ export class Lane {
     const { outcomes = [], sentMs = 0 } = (confirmation && this.#unconfirmed.shift()) ?? {};
     if (confirmation !== undefined) this.#clockOffsetMs = sentMs - nodeMs;
     else this.#clockOffsetMs ??= this.#openedMs - nodeMs;
-    for (const [index, outcome] of outcomes.entries()) this.#events.answered(outcome, confirmation?.codes[index], { sentMs, lockMs });
+    for (const [index, outcome] of outcomes.entries())
+      this.#events.answered(outcome, confirmation?.codes[index], { sentMs, lockMs });
     this.#events.received(this, response);
   }
 

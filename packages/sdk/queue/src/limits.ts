@@ -6,6 +6,7 @@ export const delayMsMax: number = 366 * 86_400_000;
 export const setUpMsMax = 30_000;
 /** Jobs that a worker holds beyond its concurrency. It holds about as many as it begins within `prefetchMs`. */
 export const prefetchedJobsMax = 1_000;
+/** Milliseconds of work that a worker holds in advance. */
 export const prefetchMs = 50;
 /** Milliseconds after which a job that no handler has begun goes back to the queue, without using an attempt. */
 export const unbegunMsMax = 250;

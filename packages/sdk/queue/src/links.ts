@@ -65,7 +65,8 @@ export class Links implements LaneEvents {
   say(job: HeldJob, verdict: WorkVerdict, reason = ''): void {
     const last = this.#outbox[this.#outbox.length - 1];
     const previous = last?.jobs[last.jobs.length - 1];
-    const follows = previous?.offset === job.offset - 1 && previous.partition === job.partition && previous.attempt === job.attempt;
+    const follows =
+      previous?.offset === job.offset - 1 && previous.partition === job.partition && previous.attempt === job.attempt;
     if (follows && last?.verdict === verdict && last.reason === reason && last.isAlone !== true) last.jobs.push(job);
     else this.#outbox.push({ jobs: [job], verdict, reason });
     this.flushSoon();
@@ -127,9 +128,13 @@ export class Links implements LaneEvents {
 
   ended(lane: Lane, error: RpcError | undefined): void {
     this.#lanes.delete(lane.nodeId);
-    if (this.#state === 'ending' || this.#state === 'closed') return this.#events.progressed();
+    if (this.#state === 'ending' || this.#state === 'closed') {
+      this.#events.progressed();
+      return;
+    }
     if (error !== undefined) {
-      const mayPass = error.kafkaCode === undefined ? error.code !== 'unimplemented' : errorByCode(error.kafkaCode)?.retriable;
+      const mayPass =
+        error.kafkaCode === undefined ? error.code !== 'unimplemented' : errorByCode(error.kafkaCode)?.retriable;
       this.#trouble(errorOfRpc(error, `work on queue ${this.#start.topic}`), mayPass === true);
     }
     this.#events.doubted((partition) => this.#leaders[partition] === lane.nodeId);
@@ -194,7 +199,8 @@ export class Links implements LaneEvents {
     const { view } = this.#metadata;
     const { topic: name } = this.#start;
     const topic = view.topics.get(name);
-    if (topic === undefined) throw new RequestFailedError(`topic ${name}: ${view.problems.get(name)?.message ?? 'it is unknown'}`);
+    if (topic === undefined)
+      throw new RequestFailedError(`topic ${name}: ${view.problems.get(name)?.message ?? 'it is unknown'}`);
     // The offsets of a deleted topic mean nothing in a new one of the same name.
     if (this.#topicId !== undefined && this.#topicId !== topic.topicId) this.#otherTopicMs = this.#nowMs;
     this.#topicId = topic.topicId;
@@ -221,7 +227,8 @@ export class Links implements LaneEvents {
       const ofLane = byLane.get(lane) ?? [];
       // A new leader keeps the lock for its whole time.
       if (nowMs > lock.untilMs + lock.lockMs || lock.receivedMs < this.#otherTopicMs) this.#lose(outcome);
-      else if (outcome.verdict !== WorkVerdict.renew || outcome.jobs.some((job) => !job.lock.isOver)) ofLane.push(outcome);
+      else if (outcome.verdict !== WorkVerdict.renew || outcome.jobs.some((job) => !job.lock.isOver))
+        ofLane.push(outcome);
       byLane.set(lane, ofLane);
     }
     for (const outcome of byLane.get(undefined) ?? []) this.answered(outcome, undefined, { sentMs: nowMs, lockMs: 0 });

@@ -56,6 +56,7 @@ export interface AddOptions<Key = string> {
   readonly delay?: Duration | undefined;
   /** The same as a point in time. */
   readonly at?: Date | number | undefined;
+  /** Headers of the job's record, as text. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** The job exists only if this transaction commits. Its producer must have the default serializers. Await `add`. */
   readonly transaction?: Transaction | undefined;
@@ -91,11 +92,24 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
   ...clientOptionNames,
   event,
   of: 'new Queue',
-  names: { ...clientOptionNames.names, group: true, partitions: true, attempts: true, backoff: true, lockDuration: true, orderByKey: true, deadLetterTopic: true },
+  names: {
+    ...clientOptionNames.names,
+    group: true,
+    partitions: true,
+    attempts: true,
+    backoff: true,
+    lockDuration: true,
+    orderByKey: true,
+    deadLetterTopic: true,
+  },
   renamed: { ...clientOptionNames.renamed, connection: 'bootstrapServers', groupId: 'group' },
 };
 
-export const workOptionNames: KnownOptions<WorkOptions> = { event, of: 'work', names: { concurrency: true, onError: true } };
+export const workOptionNames: KnownOptions<WorkOptions> = {
+  event,
+  of: 'work',
+  names: { concurrency: true, onError: true },
+};
 
 const jobOptionNames: ReadonlySet<string> = new Set(['data', 'key', 'delay', 'at', 'headers', 'transaction']);
 
@@ -103,14 +117,19 @@ const jobOptionNames: ReadonlySet<string> = new Set(['data', 'key', 'delay', 'at
 export function dueMsOf(options: AddOptions<unknown>, nowMs: number): number | undefined {
   for (const name in options) {
     if (jobOptionNames.has(name) || options[name as 'key'] === undefined) continue;
-    const advice = name === 'attempts' || name === 'backoff' ? 'set it in new Queue, for all jobs' : 'it has key, delay, at, headers and transaction';
+    const advice =
+      name === 'attempts' || name === 'backoff'
+        ? 'set it in new Queue, for all jobs'
+        : 'it has key, delay, at, headers and transaction';
     throw new InvalidOptionError(`a job has no option ${name}; ${advice}`);
   }
   const { delay, at } = options;
   if (at === undefined) return delay === undefined ? undefined : nowMs + msOf('delay', delay, 0, delayMsMax);
   const atMs = typeof at === 'string' ? Number.NaN : Math.ceil(Number(at));
   if (delay === undefined && atMs <= nowMs + delayMsMax) return Math.max(0, atMs);
-  throw new InvalidOptionError(`at is ${shown(at)}; it must be a Date or milliseconds since 1970, within 366 days, and without delay`);
+  throw new InvalidOptionError(
+    `at is ${shown(at)}; it must be a Date or milliseconds since 1970, within 366 days, and without delay`,
+  );
 }
 
 export function msOf(name: string, duration: Duration, least: number, most: number): number {
@@ -118,7 +137,9 @@ export function msOf(name: string, duration: Duration, least: number, most: numb
   const parsed = typeof duration === 'string' ? parseTypedSetting(declaration, duration) : undefined;
   const ms = parsed?.ok === true ? parsed.value : duration;
   if (typeof ms === 'number' && ms >= least && ms <= most) return Math.ceil(ms);
-  throw new InvalidOptionError(`${name} is ${shown(duration)}; it must be from ${least} to ${most} milliseconds, as a number or as text such as '15m'`);
+  throw new InvalidOptionError(
+    `${name} is ${shown(duration)}; it must be from ${least} to ${most} milliseconds, as a number or as text such as '15m'`,
+  );
 }
 
 export const deadLetterConfig = 'errors.deadletterqueue.topic.name';
@@ -142,10 +163,23 @@ export function defaultConfigs(group: string): Record<string, string> {
 }
 
 /** The configs that the options name. */
-export function chosenConfigs({ attempts, backoff = {}, lockDuration, orderByKey, deadLetterTopic }: QueueOptions): Record<string, string> {
-  const { type, delay, maxDelay, jitter } = objectArgument('backoff', backoff, "an object, for example { type: 'fixed', delay: '5s' }");
-  const given = <Value>(name: string, value: Value | undefined, check: (value: Value) => string | number | boolean): [string, string][] =>
-    value === undefined ? [] : [[name, String(check(value))]];
+export function chosenConfigs({
+  attempts,
+  backoff = {},
+  lockDuration,
+  orderByKey,
+  deadLetterTopic,
+}: QueueOptions): Record<string, string> {
+  const { type, delay, maxDelay, jitter } = objectArgument(
+    'backoff',
+    backoff,
+    "an object, for example { type: 'fixed', delay: '5s' }",
+  );
+  const given = <Value>(
+    name: string,
+    value: Value | undefined,
+    check: (value: Value) => string | number | boolean,
+  ): [string, string][] => (value === undefined ? [] : [[name, String(check(value))]]);
   return Object.fromEntries([
     ...given('share.delivery.count.limit', attempts, (count) => integerOption('attempts', count, 1, 255)),
     ...given('share.retry.backoff.type', type, (word) => wordArgument('backoff.type', word, ['fixed', 'exponential'])),
@@ -154,7 +188,9 @@ export function chosenConfigs({ attempts, backoff = {}, lockDuration, orderByKey
     ...given('share.retry.jitter.percent', jitter, percentOf),
     ...given('share.record.lock.duration.ms', lockDuration, (ms) => msOf('lockDuration', ms, 1_000, 3_600_000)),
     ...given('share.key.order.enable', orderByKey, (flag) => flagOption('orderByKey', flag)),
-    ...given(deadLetterConfig, deadLetterTopic, (topic) => (topic === false ? '' : textArgument('deadLetterTopic', topic))),
+    ...given(deadLetterConfig, deadLetterTopic, (topic) =>
+      topic === false ? '' : textArgument('deadLetterTopic', topic),
+    ),
   ]);
 }
 

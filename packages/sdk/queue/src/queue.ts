@@ -58,6 +58,7 @@ const encoder = new TextEncoder();
 export class Queue<Data = unknown, Key = string | null, Received = Data, ReceivedKey = Key> {
   /** The name of the topic. */
   readonly name: string;
+  /** The name of the share group. */
   readonly group: string;
   readonly #topic: QueueTopic<Data, Key, Received, ReceivedKey>;
   readonly #client: ClientOptions;
@@ -75,9 +76,15 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** With a name, jobs are JSON and keys are text. Throws an `InvalidOptionError`. Connects at the first use. */
   constructor(topic: string | QueueTopic<Data, Key, Received, ReceivedKey>, options: QueueOptions = {}) {
     const plain = { name: topic, key: serdes.string, value: serdes.json };
-    this.#topic = typeof topic === 'object' ? topic : (plain as QueueTopic<Data, Key, Received, ReceivedKey>);
-    this.name = textArgument('the name of the queue', this.#topic?.name);
-    const { group = this.name, partitions } = objectArgument('options', options, 'an object, for example { attempts: 3 }');
+    // JavaScript can pass anything.
+    const isTyped = typeof topic === 'object' && (topic as unknown) !== null;
+    this.#topic = isTyped ? topic : (plain as QueueTopic<Data, Key, Received, ReceivedKey>);
+    this.name = textArgument('the name of the queue', this.#topic.name);
+    const { group = this.name, partitions } = objectArgument(
+      'options',
+      options,
+      'an object, for example { attempts: 3 }',
+    );
     this.group = textArgument('group', group);
     if (partitions !== undefined) integerOption('partitions', partitions, 1);
     const chosen = chosenConfigs(options);
@@ -86,7 +93,15 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     warnOfUnknownOptions(this.#platform.logger, options, queueOptionNames);
     this.#admin = new Admin(this.#client);
     const isClosed = (): boolean => this.#isClosed;
-    this.#setUp = new SetUp({ admin: this.#admin, platform: this.#platform, topic: this.name, group, partitions, chosen, isClosed });
+    this.#setUp = new SetUp({
+      admin: this.#admin,
+      platform: this.#platform,
+      topic: this.name,
+      group,
+      partitions,
+      chosen,
+      isClosed,
+    });
   }
 
   /** Adds a job. Resolves with its id when it is replicated and on disk. */
@@ -102,7 +117,9 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   async addMany(jobs: readonly NewJob<Data, Key>[], options: Pick<AddOptions, 'transaction'> = {}): Promise<void> {
     for (const job of listArgument('jobs', jobs))
       if (!('data' in objectArgument('a job', job, 'an object with data')) || 'transaction' in job)
-        throw new InvalidOptionError('each job must be an object such as { data, key, delay }; transaction is an option of addMany');
+        throw new InvalidOptionError(
+          'each job must be an object such as { data, key, delay }; transaction is an option of addMany',
+        );
     await this.#send(jobs, (records) => (options.transaction ?? this.#sender).sendMany(records));
   }
 
@@ -110,7 +127,11 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   work(handler: JobHandler<Received, ReceivedKey>, options: WorkOptions<Received, ReceivedKey> = {}): Worker {
     this.#checkOpen();
     if (typeof handler !== 'function') throw new InvalidOptionError('work needs a function that takes a job');
-    const { concurrency = 1, onError } = objectArgument('options', options, 'an object, for example { concurrency: 10 }');
+    const { concurrency = 1, onError } = objectArgument(
+      'options',
+      options,
+      'an object, for example { concurrency: 10 }',
+    );
     warnOfUnknownOptions(this.#platform.logger, options, workOptionNames);
     const worker: Worker = new Worker({
       client: this.#client,
@@ -131,10 +152,15 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
    * name, so a program can call it at each start. Resolves with the time of the next run.
    */
   async schedule(name: string, times: ScheduleTimes<Key>, data: Data): Promise<Date> {
-    const { cron, timeZone, every, key } = objectArgument('times', times, "an object, for example { cron: '0 3 * * *' }");
+    const { cron, timeZone, every, key } = objectArgument(
+      'times',
+      times,
+      "an object, for example { cron: '0 3 * * *' }",
+    );
     const everyMs = every === undefined ? undefined : msOf('every', every, 1_000, 2 ** 40);
     return this.#send([{ data, key }], ([record]) => {
-      if ((record?.headers as readonly unknown[]).length > 0) throw new InvalidOptionError('a schedule cannot store the headers that the serializer adds');
+      if ((record?.headers as readonly unknown[]).length > 0)
+        throw new InvalidOptionError('a schedule cannot store the headers that the serializer adds');
       const content = { key: record?.key ?? undefined, value: record?.value ?? undefined };
       return this.#admin.schedules.put({ topic: this.name, name, cron, timeZone, everyMs, ...content });
     });
@@ -198,7 +224,10 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** Calls reach `send` in their order. */
-  #send<Result>(jobs: readonly NewJob<Data, Key>[], send: (records: readonly JobRecord[]) => Promise<Result>): Promise<Result> {
+  #send<Result>(
+    jobs: readonly NewJob<Data, Key>[],
+    send: (records: readonly JobRecord[]) => Promise<Result>,
+  ): Promise<Result> {
     this.#checkOpen();
     const nowMs = this.#platform.clock.wallMs();
     const dueTimes = jobs.map((job) => dueMsOf(job, nowMs));
@@ -238,17 +267,31 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   #recordOf({ data, key, headers: given }: NewJob<Data, Key>, dueMs: number | undefined, timestamp: number): JobRecord {
-    const headers: Header[] = given === undefined ? [] : Object.entries(given).map(([name, text]) => ({ key: name, value: encoder.encode(textOf(name, text)) }));
+    const headers: Header[] =
+      given === undefined
+        ? []
+        : Object.entries(given).map(([name, text]) => ({ key: name, value: encoder.encode(textOf(name, text)) }));
     if (dueMs !== undefined) headers.push({ key: 'ottla-deliver-at', value: encoder.encode(String(Math.ceil(dueMs))) });
     const topic = this.name;
     const bytesOf = <Value>(serializer: Serializer<Value>, value: Value, part: 'key' | 'value'): Uint8Array | null =>
-      serializer.serializeWith === undefined ? serializer.serialize(value, topic) : serializer.serializeWith(value, topic, { part, headers });
+      serializer.serializeWith === undefined
+        ? serializer.serialize(value, topic)
+        : serializer.serializeWith(value, topic, { part, headers });
     try {
       const keyBytes = key === undefined || key === null ? null : bytesOf(this.#topic.key, key, 'key');
       const value = bytesOf(this.#topic.value, data, 'value');
-      return { topic, key: keyBytes, value, headers: headers.map((one) => [one.key, one.value] as const), timestamp: Math.floor(timestamp) };
+      return {
+        topic,
+        key: keyBytes,
+        value,
+        headers: headers.map((one) => [one.key, one.value] as const),
+        timestamp: Math.floor(timestamp),
+      };
     } catch (cause) {
-      throw new SerializationError(`a job for ${topic} cannot be serialized: ${isError(cause) ? cause.message : String(cause)}`, { cause });
+      throw new SerializationError(
+        `a job for ${topic} cannot be serialized: ${isError(cause) ? cause.message : String(cause)}`,
+        { cause },
+      );
     }
   }
 }

@@ -1,5 +1,6 @@
 import type { Admin, ConfigDescription } from '@ottla/admin';
-import { ClosedError, type ClientPlatform, OttlaClientError, wait } from '@ottla/client-core';
+import { messageOf } from '@ottla/base';
+import { type ClientPlatform, ClosedError, OttlaClientError, wait } from '@ottla/client-core';
 import { setUpMsMax } from './limits.ts';
 import { baseConfigs, deadLetterConfig, defaultConfigs } from './options.ts';
 
@@ -16,7 +17,8 @@ interface SetUpParts {
 
 const hasError = (error: unknown, ...names: readonly string[]): boolean =>
   error instanceof OttlaClientError && names.includes(error.kafkaError ?? '');
-const isDenied = (error: unknown): boolean => hasError(error, 'TOPIC_AUTHORIZATION_FAILED', 'GROUP_AUTHORIZATION_FAILED');
+const isDenied = (error: unknown): boolean =>
+  hasError(error, 'TOPIC_AUTHORIZATION_FAILED', 'GROUP_AUTHORIZATION_FAILED');
 
 /** Creates the topic and the group of a queue if they are missing. If they are as they should be, it only reads. */
 export class SetUp {
@@ -33,8 +35,12 @@ export class SetUp {
       const { retentionMs, isNew } = await this.#ensureTopic();
       // The group makes the jobs visible to operators before the first worker runs.
       if (isNew) {
-        const creating = this.#repeat(() => this.#configure(baseConfigs, chosen).then(() => admin.queues.create(group, topic)));
-        await creating.catch((error: Error) => platform.logger.info('queue.group.not_created', { group, reason: error.message }));
+        const creating = this.#repeat(() =>
+          this.#configure(baseConfigs, chosen).then(() => admin.queues.create(group, topic)),
+        );
+        await creating.catch((error: unknown) =>
+          platform.logger.info('queue.group.not_created', { group, reason: messageOf(error) }),
+        );
       }
       return retentionMs;
     });
@@ -70,16 +76,25 @@ export class SetUp {
     return { retentionMs: Infinity, isNew: true };
   }
 
-  async #configure(defaults: Readonly<Record<string, string>>, chosen: Readonly<Record<string, string>>): Promise<void> {
+  async #configure(
+    defaults: Readonly<Record<string, string>>,
+    chosen: Readonly<Record<string, string>>,
+  ): Promise<void> {
     const { admin, group } = this.#parts;
     const resource = { type: 'group', name: group } as const;
     const described = await admin.describeConfigs(resource);
-    const own = new Map(described.filter(({ source }) => source === 'group').map(({ name, value = '' }) => [name, value]));
+    const own = new Map(
+      described.filter(({ source }) => source === 'group').map(({ name, value = '' }) => [name, value]),
+    );
     const wanted = { ...defaults, ...Object.fromEntries(own), ...chosen };
     const changed = Object.entries(wanted).filter(([name, value]) => own.get(name) !== value);
     const deadLetterTopic = changed.find(([name]) => name === deadLetterConfig)?.[1] ?? '';
     if (deadLetterTopic !== '') await this.#ensureDeadLetterTopic(deadLetterTopic);
-    if (changed.length > 0) await admin.alterConfigs(resource, changed.map(([name, value]) => ({ name, operation: 'set', value })));
+    if (changed.length > 0)
+      await admin.alterConfigs(
+        resource,
+        changed.map(([name, value]) => ({ name, operation: 'set', value })),
+      );
   }
 
   async #ensureDeadLetterTopic(name: string): Promise<void> {
@@ -98,7 +113,8 @@ export class SetUp {
       try {
         return await step();
       } catch (error) {
-        const mayPass = hasError(error, 'TOPIC_ALREADY_EXISTS') || (error instanceof OttlaClientError && error.retriable);
+        const mayPass =
+          hasError(error, 'TOPIC_ALREADY_EXISTS') || (error instanceof OttlaClientError && error.retriable);
         if (!mayPass || platform.clock.monotonicMs() >= untilMs) throw error;
       }
       if (isClosed()) throw new ClosedError(`queue ${topic} was closed`);

@@ -13,7 +13,16 @@ import {
 import { WorkVerdict } from '@ottla/rpc';
 import type { HeldJob } from './held-job.ts';
 import { type JobHandler, RejectJobError } from './job.ts';
-import { closeMs, leaderCheckMs, lockCheckMs, prefetchedJobsMax, prefetchMs, reasonCharsMax, renewalShare, unbegunMsMax } from './limits.ts';
+import {
+  closeMs,
+  leaderCheckMs,
+  lockCheckMs,
+  prefetchedJobsMax,
+  prefetchMs,
+  reasonCharsMax,
+  renewalShare,
+  unbegunMsMax,
+} from './limits.ts';
 import { Links } from './links.ts';
 import type { WorkOptions } from './options.ts';
 
@@ -200,7 +209,9 @@ export class Worker {
     const { topic } = this.#parts;
     const { key = null, value = null, headers = [] } = job.lock.record ?? {};
     const read = (reader: Deserializer<unknown>, bytes: Uint8Array | null, part: 'key' | 'value'): unknown =>
-      reader.deserializeWith === undefined ? reader.deserialize(bytes, topic.name) : reader.deserializeWith(bytes, topic.name, { part, headers });
+      reader.deserializeWith === undefined
+        ? reader.deserialize(bytes, topic.name)
+        : reader.deserializeWith(bytes, topic.name, { part, headers });
     try {
       job.key = read(topic.key, key, 'key');
       job.data = read(topic.value, value, 'value');
@@ -233,7 +244,8 @@ export class Worker {
       else if (renewal === 'none' && untilMs - nowMs < renewalShare * lockMs) this.#renew(job);
     }
     this.#proceed();
-    this.#timer = this.#heldCount === 0 ? undefined : this.#platform.timers.after(lockCheckMs, () => this.#checkLocks());
+    this.#timer =
+      this.#heldCount === 0 ? undefined : this.#platform.timers.after(lockCheckMs, () => this.#checkLocks());
   }
 
   #renew(job: HeldJob): void {
@@ -265,7 +277,11 @@ export class Worker {
   #report(error: unknown, job: HeldJob | undefined): void {
     const { onError, topic } = this.#parts;
     const log = (event: string, logged: unknown): void =>
-      this.#platform.logger.warn(event, { queue: topic.name, ...(job && { job: job.id, attempt: job.attempt }), reason: messageOf(logged) });
+      this.#platform.logger.warn(event, {
+        queue: topic.name,
+        ...(job && { job: job.id, attempt: job.attempt }),
+        reason: messageOf(logged),
+      });
     try {
       if (onError === undefined) log(job === undefined ? 'queue.worker.failed' : 'queue.job.failed', error);
       else onError(error, job);

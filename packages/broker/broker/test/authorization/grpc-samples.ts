@@ -110,7 +110,9 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(rpc.queuesService.work, { start: { ...queue, memberId: 'm', requiredConfigs: [] }, recordsMax: 1 }),
     sample(rpc.queuesService.describeQueues, { groupId: 's' }),
     sample(rpc.queuesService.redrive, queue),
-    sample(rpc.schedulesService.putSchedule, { schedule: { topic: 't', name: 'n', cron: '', timeZone: '', everyMs: 3_600_000 } }),
+    sample(rpc.schedulesService.putSchedule, {
+      schedule: { topic: 't', name: 'n', cron: '', timeZone: '', everyMs: 3_600_000 },
+    }),
     sample(rpc.schedulesService.listSchedules),
     sample(rpc.schedulesService.deleteSchedule, { topic: 't', name: 'n' }),
     sample(log.produce, produced(false)),

@@ -329,13 +329,27 @@ export const sampleRequests: ReadonlyMap<number, Make> = new Map<number, Make>([
     ApiKey.ShareAcknowledge,
     (_, { id }) => ({
       ...{ ...shareMember, shareSessionEpoch: 1 },
-      topics: [{ topicId: id, partitions: partitions({ acknowledgementBatches: [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }] }, 'partitionIndex') }],
+      topics: [
+        {
+          topicId: id,
+          partitions: partitions(
+            { acknowledgementBatches: [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }] },
+            'partitionIndex',
+          ),
+        },
+      ],
     }),
   ],
-  [ApiKey.DescribeShareGroupOffsets, (_, { name }) => ({ groups: [{ groupId: 's', topics: [{ topicName: name, partitions: [0, 9] }] }] })],
+  [
+    ApiKey.DescribeShareGroupOffsets,
+    (_, { name }) => ({ groups: [{ groupId: 's', topics: [{ topicName: name, partitions: [0, 9] }] }] }),
+  ],
   [
     ApiKey.AlterShareGroupOffsets,
-    (_, { name }) => ({ groupId: 'r', topics: [{ topicName: name, partitions: partitions({ startOffset: 0 }, 'partitionIndex') }] }),
+    (_, { name }) => ({
+      groupId: 'r',
+      topics: [{ topicName: name, partitions: partitions({ startOffset: 0 }, 'partitionIndex') }],
+    }),
   ],
   [ApiKey.DeleteShareGroupOffsets, (_, { name }) => ({ groupId: 'r', topics: [{ topicName: name }] })],
   [ApiKey.UnregisterBroker, () => ({ brokerId: 9 })],

@@ -257,7 +257,17 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
     turn: Turn,
     input: Exclude<
       GroupInput,
-      ShareInput | { kind: 'list' | 'listShares' | 'topicsDeleted' | 'topicsChanged' | 'join' | 'consumerHeartbeat' | 'commitOffsets' }
+      | ShareInput
+      | {
+          kind:
+            | 'list'
+            | 'listShares'
+            | 'topicsDeleted'
+            | 'topicsChanged'
+            | 'join'
+            | 'consumerHeartbeat'
+            | 'commitOffsets';
+        }
     >,
   ) {
     const groupId = 'request' in input ? input.request.groupId : input.groupId;

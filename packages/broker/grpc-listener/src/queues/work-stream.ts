@@ -27,7 +27,16 @@ import { costOfFetched, costOfRequest, fetchableBytes } from '../quota-costs.ts'
 import { ReadingGate } from '../reading-gate.ts';
 
 /** By the numbers of `WorkVerdict`. */
-const verdicts: readonly (Verdict | undefined)[] = [undefined, 'accept', 'retry', 'reject', 'renew', 'putBack', 'gap', 'release'];
+const verdicts: readonly (Verdict | undefined)[] = [
+  undefined,
+  'accept',
+  'retry',
+  'reject',
+  'renew',
+  'putBack',
+  'gap',
+  'release',
+];
 const encoder = new TextEncoder();
 
 export function workStream(parts: GrpcListenerParts): RpcServerHandler<WorkRequest, WorkResponse> {
@@ -109,18 +118,26 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     if (start === undefined) return outcome(ErrorCode.INVALID_REQUEST, 'The first message must have `start`.');
     const { groupId, topic: name, requiredConfigs } = start;
     const { services, metadata } = this.#parts;
-    const check = (): ProtocolOutcome | undefined => services.queues.groups.refusal(this.#caller, groupId, 'read', [name]);
+    const check = (): ProtocolOutcome | undefined =>
+      services.queues.groups.refusal(this.#caller, groupId, 'read', [name]);
     const refusal = check();
     if (refusal !== undefined) return refusal;
     const topic = topicByName(metadata.image(), name);
     if (topic === undefined) return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}.`);
     const configs = configOf(metadata.image(), { type: ConfigResourceType.group, name: groupId });
     const missing = requiredConfigs.find((config) => !configs.has(config));
-    if (missing !== undefined) return outcome(ErrorCode.COORDINATOR_NOT_AVAILABLE, `Group ${groupId} has no value for ${missing} yet.`);
+    if (missing !== undefined)
+      return outcome(ErrorCode.COORDINATOR_NOT_AVAILABLE, `Group ${groupId} has no value for ${missing} yet.`);
     this.#caller.openCall?.keepWhile('queue', check);
     const session = services.queues.openSession(groupId);
     session.changed = () => this.#take();
-    this.#started = { ...start, topicId: topic.id, atMs: this.#arrivedMs, session, unfollow: services.queues.onChange(() => this.#followLeaders()) };
+    this.#started = {
+      ...start,
+      topicId: topic.id,
+      atMs: this.#arrivedMs,
+      session,
+      unfollow: services.queues.onChange(() => this.#followLeaders()),
+    };
     this.#followLeaders();
     this.#run(this.#beat(this.#started));
     return undefined;
@@ -130,7 +147,10 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     if (this.#started === undefined || this.#isOver) return;
     const { topicId, topic: name } = this.#started;
     const { metadata } = this.#parts;
-    const leaders = metadata.image().topics.get(topicId)?.partitions.map(({ leader }) => leader);
+    const leaders = metadata
+      .image()
+      .topics.get(topicId)
+      ?.partitions.map(({ leader }) => leader);
     if (leaders === undefined) {
       this.#abort(outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${name} was deleted.`));
       return;
@@ -148,7 +168,10 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const result = await services.queues.groups.report(this.#caller, started, false);
     if (this.#isOver) return;
     const isGood = result.code === ErrorCode.NONE;
-    if (!isGood && !describeError(result.code).retriable) return this.#abort(result);
+    if (!isGood && !describeError(result.code).retriable) {
+      this.#abort(result);
+      return;
+    }
     if (isGood && !this.#isMember) {
       this.#isMember = true;
       this.#write({ nodeMs: started.atMs });
@@ -163,7 +186,13 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const codes = outcomes.map(async ({ partition, startOffset, endOffset, attempt, verdict: number, reason }) => {
       const verdict = verdicts[number];
       if (verdict === undefined || startOffset >= endOffset) return ErrorCode.INVALID_REQUEST;
-      const one = { startOffset, endOffset, verdict, deliveries: attempt, reason: reason === '' ? undefined : encoder.encode(reason) };
+      const one = {
+        startOffset,
+        endOffset,
+        verdict,
+        deliveries: attempt,
+        reason: reason === '' ? undefined : encoder.encode(reason),
+      };
       return (await session.acknowledge(this.#caller, { topicId, partition }, [one])).error;
     });
     const nodeMs = this.#arrivedMs;
@@ -183,7 +212,12 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       pauseMs = costOfFetched(this.#parts, this.#caller, bytes);
       return pauseMs === 0;
     };
-    const request = { partitions: this.#partitions, recordsMax, bytesMax: fetchableBytes(this.#parts, this.#caller), mayGive };
+    const request = {
+      partitions: this.#partitions,
+      recordsMax,
+      bytesMax: fetchableBytes(this.#parts, this.#caller),
+      mayGive,
+    };
     const taking = pauseMs > 0 ? Promise.resolve(undefined) : session.take(this.#caller, request);
     if (taking === undefined) return;
     this.#isTaking = true;
@@ -208,10 +242,18 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     }
     const bufferRefs = [...taken.bufferRefs];
     const deliveries = found.map(({ partition, batches, ranges }) => {
-      const { bytes, bufferRef } = joined(this.#parts.platform.buffers, batches, batches.reduce((sum, { length }) => sum + length, 0));
+      const { bytes, bufferRef } = joined(
+        this.#parts.platform.buffers,
+        batches,
+        batches.reduce((sum, { length }) => sum + length, 0),
+      );
       if (bufferRef !== undefined) bufferRefs.push(bufferRef);
       for (const { startOffset, endOffset } of ranges) this.#sent += endOffset - startOffset;
-      return { partition, batches: bytes, ranges: ranges.map(({ deliveries: attempt, ...range }) => ({ ...range, attempt })) };
+      return {
+        partition,
+        batches: bytes,
+        ranges: ranges.map(({ deliveries: attempt, ...range }) => ({ ...range, attempt })),
+      };
     });
     this.#parts.metrics.sent(taken.bytes);
     this.#write({ deliveries, nodeMs: Math.floor(taken.lockedAtMs) }, () => {
@@ -223,7 +265,10 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
 
   #write(response: Partial<WorkResponse>, released?: () => void): boolean {
     const { lockMs, deliveriesMax } = this.#parts.services.queues.rulesOf(this.#started?.groupId ?? '');
-    const isWritable = this.#stream.write({ lockMs, attemptsMax: deliveriesMax, deliveries: [], leadersChanged: false, nodeMs: 0, ...response }, released);
+    const isWritable = this.#stream.write(
+      { lockMs, attemptsMax: deliveriesMax, deliveries: [], leadersChanged: false, nodeMs: 0, ...response },
+      released,
+    );
     this.#gate.wrote(isWritable);
     return isWritable;
   }
@@ -242,7 +287,9 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const started = this.#started;
     started?.unfollow();
     started?.session.close(how);
-    return started !== undefined && how === 'closed' ? this.#parts.services.queues.groups.report(this.#caller, started, true) : undefined;
+    return started !== undefined && how === 'closed'
+      ? this.#parts.services.queues.groups.report(this.#caller, started, true)
+      : undefined;
   }
 
   #run(work: Promise<unknown>): void {

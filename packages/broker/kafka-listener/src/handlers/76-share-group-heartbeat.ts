@@ -9,7 +9,6 @@ import {
 } from '@ottla/kafka-protocol';
 import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
 
-
 const handler: ApiHandler<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponseInput> = {
   key: ApiKey.ShareGroupHeartbeat,
   minVersion: 1,
@@ -24,16 +23,29 @@ export const shareGroupHeartbeatHandler: AnyApiHandler = sealed(handler);
 
 async function serve(call: KafkaCall, request: ShareGroupHeartbeatRequest): Promise<ShareGroupHeartbeatResponseInput> {
   const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames: topics } = request;
-  const result = await call.listener.services.queues.groups.heartbeat(call.caller, { groupId, memberId, memberEpoch, rackId, topics });
+  const result = await call.listener.services.queues.groups.heartbeat(call.caller, {
+    groupId,
+    memberId,
+    memberEpoch,
+    rackId,
+    topics,
+  });
   const empty = { throttleTimeMs: 0, memberId: null, memberEpoch: 0, heartbeatIntervalMs: 0, assignment: null };
   if (!result.ok) {
     const { code, message } = result.outcome;
     // Kafka treats an empty group id as an invalid request here.
-    return { ...empty, errorCode: code === ErrorCode.INVALID_GROUP_ID ? ErrorCode.INVALID_REQUEST : code, errorMessage: message };
+    return {
+      ...empty,
+      errorCode: code === ErrorCode.INVALID_GROUP_ID ? ErrorCode.INVALID_REQUEST : code,
+      errorMessage: message,
+    };
   }
   const { error, message = null, assignment, ...reply } = result.reply;
   if (error !== ErrorCode.NONE) return { ...empty, errorCode: error, errorMessage: message };
-  const topicPartitions = assignment?.map(({ topicId, partitions }) => ({ topicId, partitions: [...Array(partitions).keys()] }));
+  const topicPartitions = assignment?.map(({ topicId, partitions }) => ({
+    topicId,
+    partitions: [...Array(partitions).keys()],
+  }));
   return {
     ...empty,
     errorCode: error,

@@ -9,7 +9,6 @@ import {
 } from '@ottla/kafka-protocol';
 import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
 
-
 const handler: ApiHandler<ShareGroupDescribeRequest, ShareGroupDescribeResponseInput> = {
   key: ApiKey.ShareGroupDescribe,
   minVersion: 1,
@@ -28,7 +27,16 @@ async function serve(call: KafkaCall, request: ShareGroupDescribeRequest): Promi
     const result = await queues.groups.describe(call.caller, groupId);
     if (!result.ok) {
       const { code: errorCode, message: errorMessage } = result.outcome;
-      return { errorCode, errorMessage, groupId, groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '', members: [] };
+      return {
+        errorCode,
+        errorMessage,
+        groupId,
+        groupState: '',
+        groupEpoch: 0,
+        assignmentEpoch: 0,
+        assignorName: '',
+        members: [],
+      };
     }
     const { state, epoch, members } = result.reply;
     return {
@@ -47,10 +55,16 @@ async function serve(call: KafkaCall, request: ShareGroupDescribeRequest): Promi
         clientHost,
         subscribedTopicNames: topics,
         assignment: {
-          topicPartitions: assigned.map(({ topicId, name, partitions }) => ({ topicId, topicName: name, partitions: [...Array(partitions).keys()] })),
+          topicPartitions: assigned.map(({ topicId, name, partitions }) => ({
+            topicId,
+            topicName: name,
+            partitions: [...Array(partitions).keys()],
+          })),
         },
       })),
-      ...(request.includeAuthorizedOperations ? { authorizedOperations: groups.authorizedOperations(call.caller, groupId) } : {}),
+      ...(request.includeAuthorizedOperations
+        ? { authorizedOperations: groups.authorizedOperations(call.caller, groupId) }
+        : {}),
     };
   });
   return { throttleTimeMs: 0, groups: await Promise.all(described) };

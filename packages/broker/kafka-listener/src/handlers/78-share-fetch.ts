@@ -2,7 +2,7 @@
  * ShareFetch (78), versions 1 and 2: acknowledges records of a share group, and acquires others. The response never has
  * more than `maxRecords`, in either mode, and is sent as soon as it has one record.
  */
-import { ErrorCode, outcome, type ProtocolOutcome, type TopicId } from '@ottla/base';
+import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import {
   ApiKey,
   decodeShareFetchRequest,
@@ -15,7 +15,15 @@ import { sharePartitionsPerSessionMax, shareWaitMsMax } from '../limits.ts';
 import type { ShareSession } from '../sessions/share-sessions.ts';
 import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
 import { nodeEndpoints } from './node-endpoints.ts';
-import { type Acknowledged, acknowledge, byTopic, hasAcknowledgements, leaderOf, sentenceOrNull, sessionOf } from './share-requests.ts';
+import {
+  type Acknowledged,
+  acknowledge,
+  byTopic,
+  hasAcknowledgements,
+  leaderOf,
+  sentenceOrNull,
+  sessionOf,
+} from './share-requests.ts';
 
 const handler: ApiHandler<ShareFetchRequest, ShareFetchResponseInput> = {
   key: ApiKey.ShareFetch,
@@ -47,34 +55,47 @@ function problemOf(request: ShareFetchRequest): ProtocolOutcome | undefined {
 }
 
 function refused({ code, message }: ProtocolOutcome): ShareFetchResponseInput {
-  return { throttleTimeMs: 0, errorCode: code, errorMessage: message, acquisitionLockTimeoutMs: 0, responses: [], nodeEndpoints: [] };
+  return {
+    throttleTimeMs: 0,
+    errorCode: code,
+    errorMessage: message,
+    acquisitionLockTimeoutMs: 0,
+    responses: [],
+    nodeEndpoints: [],
+  };
 }
 
-async function serve(call: KafkaCall, session: ShareSession, request: ShareFetchRequest): Promise<ShareFetchResponseInput> {
+async function serve(
+  call: KafkaCall,
+  session: ShareSession,
+  request: ShareFetchRequest,
+): Promise<ShareFetchResponseInput> {
   const { partitions, worker } = session;
   for (const { topicId, partitions: added } of request.topics)
     for (const { partitionIndex: partition } of added) {
-      const at = { topicId: topicId as TopicId, partition };
+      const at = { topicId, partition };
       partitions.set(keyOf(at), at);
     }
   for (const { topicId, partitions: forgotten } of request.forgottenTopicsData)
-    for (const partition of forgotten) partitions.delete(keyOf({ topicId: topicId as TopicId, partition }));
+    for (const partition of forgotten) partitions.delete(keyOf({ topicId, partition }));
   if (partitions.size > sharePartitionsPerSessionMax) {
     call.listener.shareSessions.close(session, 'closed');
-    return refused(outcome(ErrorCode.INVALID_REQUEST, `A share session has at most ${sharePartitionsPerSessionMax} partitions.`));
+    return refused(
+      outcome(ErrorCode.INVALID_REQUEST, `A share session has at most ${sharePartitionsPerSessionMax} partitions.`),
+    );
   }
-  let isGone = false;
+  const client = { isGone: false };
   call.whenGone(() => {
-    isGone = true;
+    client.isGone = true;
   });
   // The acknowledgements and the new locks share one write.
   const acknowledging = acknowledge(call, session, request);
   if (request.shareSessionEpoch === -1) call.listener.shareSessions.close(session, 'closed');
   const [acknowledged, taken] = await Promise.all([acknowledging, waitForRecords(call, session, request)]);
-  if (isGone) worker.putBack(taken);
+  if (client.isGone) worker.putBack(taken);
   else call.holdResponse(taken.bytes, taken.bufferRefs);
   const listed = request.shareSessionEpoch === 0 ? [...partitions.values()] : [];
-  return responseOf(call, worker.groupId, { listed, acknowledged, deliveries: isGone ? [] : taken.deliveries });
+  return responseOf(call, worker.groupId, { listed, acknowledged, deliveries: client.isGone ? [] : taken.deliveries });
 }
 
 function waitForRecords(call: KafkaCall, session: ShareSession, request: ShareFetchRequest): Promise<Taken> {
@@ -83,7 +104,12 @@ function waitForRecords(call: KafkaCall, session: ShareSession, request: ShareFe
   const bytesMax = Math.min(request.maxBytes, call.fetchableBytes());
   if (request.maxRecords <= 0 || bytesMax <= 0 || worker.isClosed) return Promise.resolve(nothing);
   const partitions = [...session.partitions.values()];
-  const wanted = { partitions, recordsMax: request.maxRecords, bytesMax, mayGive: (bytes: number) => call.mayTake(bytes) };
+  const wanted = {
+    partitions,
+    recordsMax: request.maxRecords,
+    bytesMax,
+    mayGive: (bytes: number) => call.mayTake(bytes),
+  };
   const taking = worker.take(call.caller, wanted);
   if (taking !== undefined || request.maxWaitMs <= 0 || queues.isStopping) return taking ?? Promise.resolve(nothing);
   return new Promise((resolve) => {
@@ -97,7 +123,10 @@ function waitForRecords(call: KafkaCall, session: ShareSession, request: ShareFe
     };
     const check = (): void => {
       if (isOver) return;
-      const mustEnd = worker.isClosed || queues.isStopping || queues.groups.refusal(call.caller, worker.groupId, 'read') !== undefined;
+      const mustEnd =
+        worker.isClosed ||
+        queues.isStopping ||
+        queues.groups.refusal(call.caller, worker.groupId, 'read') !== undefined;
       const taken = mustEnd ? nothing : worker.take(call.caller, wanted);
       if (taken !== undefined) end(taken);
     };
@@ -116,8 +145,13 @@ interface Results {
   readonly deliveries: readonly Delivery[];
 }
 
-function responseOf(call: KafkaCall, groupId: string, { listed, acknowledged, deliveries }: Results): ShareFetchResponseInput {
-  const keyed = <Item extends SessionPartition>(items: readonly Item[]): Map<string, Item> => new Map(items.map((item) => [keyOf(item), item]));
+function responseOf(
+  call: KafkaCall,
+  groupId: string,
+  { listed, acknowledged, deliveries }: Results,
+): ShareFetchResponseInput {
+  const keyed = <Item extends SessionPartition>(items: readonly Item[]): Map<string, Item> =>
+    new Map(items.map((item) => [keyOf(item), item]));
   const [acknowledgedAt, deliveredAt] = [keyed(acknowledged), keyed(deliveries)];
   const all = keyed([...listed, ...acknowledged, ...deliveries]).values();
   const responses = byTopic(all, ({ topicId }) => topicId).map(([topicId, partitions]) => ({
@@ -147,6 +181,9 @@ function responseOf(call: KafkaCall, groupId: string, { listed, acknowledged, de
     errorMessage: null,
     acquisitionLockTimeoutMs: call.listener.services.queues.rulesOf(groupId).lockMs,
     responses,
-    nodeEndpoints: nodeEndpoints(call, [...acknowledged, ...deliveries].map(({ currentLeader }) => currentLeader)),
+    nodeEndpoints: nodeEndpoints(
+      call,
+      [...acknowledged, ...deliveries].map(({ currentLeader }) => currentLeader),
+    ),
   };
 }

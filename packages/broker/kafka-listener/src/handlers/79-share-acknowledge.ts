@@ -41,7 +41,10 @@ const handler: ApiHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponseInput
           currentLeader: leaderOf(one),
         })),
       })),
-      nodeEndpoints: nodeEndpoints(call, results.map(({ currentLeader }) => currentLeader)),
+      nodeEndpoints: nodeEndpoints(
+        call,
+        results.map(({ currentLeader }) => currentLeader),
+      ),
     }));
     if (request.shareSessionEpoch === -1) shareSessions.close(session, 'closed');
     answerLater(call, response, answer);

@@ -2,10 +2,10 @@
 import { ErrorCode, noTopicId } from '@ottla/base';
 import {
   ApiKey,
-  decodeDescribeShareGroupOffsetsRequest,
-  encodeDescribeShareGroupOffsetsResponse,
   type DescribeShareGroupOffsetsRequest,
   type DescribeShareGroupOffsetsResponseInput,
+  decodeDescribeShareGroupOffsetsRequest,
+  encodeDescribeShareGroupOffsetsResponse,
 } from '@ottla/kafka-protocol';
 import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
 import { byTopic, sentenceOrNull } from './share-requests.ts';
@@ -22,11 +22,16 @@ const handler: ApiHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOf
 /** DescribeShareGroupOffsets. */
 export const describeShareGroupOffsetsHandler: AnyApiHandler = sealed(handler);
 
-async function serve(call: KafkaCall, request: DescribeShareGroupOffsetsRequest): Promise<DescribeShareGroupOffsetsResponseInput> {
+async function serve(
+  call: KafkaCall,
+  request: DescribeShareGroupOffsetsRequest,
+): Promise<DescribeShareGroupOffsetsResponseInput> {
   const groups = [];
   // One group after the other, because each can ask all brokers.
   for (const { groupId, topics } of request.groups) {
-    const wanted = topics?.flatMap(({ topicName: topic, partitions }) => partitions.map((partition) => ({ topic, partition })));
+    const wanted = topics?.flatMap(({ topicName: topic, partitions }) =>
+      partitions.map((partition) => ({ topic, partition })),
+    );
     const result = await call.listener.services.queues.groups.offsets(call.caller, groupId, wanted);
     groups.push({
       groupId,

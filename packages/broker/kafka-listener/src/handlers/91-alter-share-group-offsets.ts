@@ -1,11 +1,11 @@
 /** AlterShareGroupOffsets (91), version 0: makes a share group without members begin again at these offsets. */
 import { ErrorCode, noTopicId } from '@ottla/base';
 import {
+  type AlterShareGroupOffsetsRequest,
+  type AlterShareGroupOffsetsResponseInput,
   ApiKey,
   decodeAlterShareGroupOffsetsRequest,
   encodeAlterShareGroupOffsetsResponse,
-  type AlterShareGroupOffsetsRequest,
-  type AlterShareGroupOffsetsResponseInput,
 } from '@ottla/kafka-protocol';
 import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
 import { byTopic, sentenceOrNull } from './share-requests.ts';
@@ -23,16 +23,24 @@ const handler: ApiHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsR
 /** AlterShareGroupOffsets. */
 export const alterShareGroupOffsetsHandler: AnyApiHandler = sealed(handler);
 
-async function serve(call: KafkaCall, request: AlterShareGroupOffsetsRequest): Promise<AlterShareGroupOffsetsResponseInput> {
+async function serve(
+  call: KafkaCall,
+  request: AlterShareGroupOffsetsRequest,
+): Promise<AlterShareGroupOffsetsResponseInput> {
   const items = request.topics.flatMap(({ topicName: topic, partitions }) =>
     partitions.map(({ partitionIndex: partition, startOffset: offset }) => ({ topic, partition, offset })),
   );
   const result = await call.listener.services.queues.groups.setOffsets(call.caller, request.groupId, items);
-  if (!result.ok) return { throttleTimeMs: 0, errorCode: result.outcome.code, errorMessage: result.outcome.message, responses: [] };
+  if (!result.ok)
+    return { throttleTimeMs: 0, errorCode: result.outcome.code, errorMessage: result.outcome.message, responses: [] };
   const responses = byTopic(result.reply, ({ topic }) => topic).map(([topicName, results]) => ({
     topicName,
     topicId: results.find(({ topicId }) => topicId !== undefined)?.topicId ?? noTopicId,
-    partitions: results.map(({ partition, error }) => ({ partitionIndex: partition, errorCode: error, errorMessage: sentenceOrNull(error) })),
+    partitions: results.map(({ partition, error }) => ({
+      partitionIndex: partition,
+      errorCode: error,
+      errorMessage: sentenceOrNull(error),
+    })),
   }));
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: null, responses };
 }

@@ -2,10 +2,10 @@
 import { ErrorCode, noTopicId } from '@ottla/base';
 import {
   ApiKey,
-  decodeDeleteShareGroupOffsetsRequest,
-  encodeDeleteShareGroupOffsetsResponse,
   type DeleteShareGroupOffsetsRequest,
   type DeleteShareGroupOffsetsResponseInput,
+  decodeDeleteShareGroupOffsetsRequest,
+  encodeDeleteShareGroupOffsetsResponse,
 } from '@ottla/kafka-protocol';
 import { type AnyApiHandler, type ApiHandler, answerLater, type KafkaCall, sealed } from './handler.ts';
 import { sentenceOrNull } from './share-requests.ts';
@@ -23,10 +23,14 @@ const handler: ApiHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffset
 /** DeleteShareGroupOffsets. */
 export const deleteShareGroupOffsetsHandler: AnyApiHandler = sealed(handler);
 
-async function serve(call: KafkaCall, request: DeleteShareGroupOffsetsRequest): Promise<DeleteShareGroupOffsetsResponseInput> {
+async function serve(
+  call: KafkaCall,
+  request: DeleteShareGroupOffsetsRequest,
+): Promise<DeleteShareGroupOffsetsResponseInput> {
   const topics = request.topics.map(({ topicName }) => topicName);
   const result = await call.listener.services.queues.groups.deleteOffsets(call.caller, request.groupId, topics);
-  if (!result.ok) return { throttleTimeMs: 0, errorCode: result.outcome.code, errorMessage: result.outcome.message, responses: [] };
+  if (!result.ok)
+    return { throttleTimeMs: 0, errorCode: result.outcome.code, errorMessage: result.outcome.message, responses: [] };
   const responses = result.reply.map(({ topic, topicId = noTopicId, error }) => ({
     topicName: topic,
     topicId,

@@ -18,7 +18,10 @@ export interface ShareRequest {
   readonly isRenewAck: boolean;
   readonly topics: readonly {
     readonly topicId: string;
-    readonly partitions: readonly { readonly partitionIndex: number; readonly acknowledgementBatches: readonly AcknowledgementBatch[] }[];
+    readonly partitions: readonly {
+      readonly partitionIndex: number;
+      readonly acknowledgementBatches: readonly AcknowledgementBatch[];
+    }[];
   }[];
 }
 
@@ -32,7 +35,9 @@ export function sessionOf(call: KafkaCall, request: ShareRequest): ShareSession 
   if (!groupId || !memberId || memberId.length > shareMemberIdCharsMax)
     return outcome(ErrorCode.INVALID_REQUEST, 'The request needs the ids of a group and of a member.');
   const { services, shareSessions } = call.listener;
-  const session = services.queues.groups.refusal(call.caller, groupId, 'read') ?? shareSessions.enter({ groupId, memberId, epoch, connection: call.connection });
+  const session =
+    services.queues.groups.refusal(call.caller, groupId, 'read') ??
+    shareSessions.enter({ groupId, memberId, epoch, connection: call.connection });
   return typeof session === 'number' ? outcome(session, describeError(session).sentence) : session;
 }
 
@@ -48,18 +53,27 @@ export function acknowledge(call: KafkaCall, { worker }: ShareSession, request: 
       .map(async ({ partitionIndex: partition, acknowledgementBatches }) => {
         const at = { topicId: topicId as TopicId, partition };
         const all = acknowledgementsOf(acknowledgementBatches, request.isRenewAck);
-        return { ...at, ...(all === undefined ? { error: ErrorCode.INVALID_REQUEST } : await worker.acknowledge(call.caller, at, all)) };
+        return {
+          ...at,
+          ...(all === undefined
+            ? { error: ErrorCode.INVALID_REQUEST }
+            : await worker.acknowledge(call.caller, at, all)),
+        };
       }),
   );
   return Promise.all(results);
 }
 
 /** Undefined if the batches overlap or descend, or have the wrong number or kind of types. */
-function acknowledgementsOf(batches: readonly AcknowledgementBatch[], mayRenew: boolean): Acknowledgement[] | undefined {
+function acknowledgementsOf(
+  batches: readonly AcknowledgementBatch[],
+  mayRenew: boolean,
+): Acknowledgement[] | undefined {
   const all: { startOffset: number; endOffset: number; verdict: Verdict }[] = [];
   for (const { firstOffset, lastOffset, acknowledgeTypes: types } of batches) {
     const count = lastOffset - firstOffset + 1;
-    if (count < 1 || firstOffset < (all.at(-1)?.endOffset ?? 0) || (types.length !== 1 && types.length !== count)) return undefined;
+    if (count < 1 || firstOffset < (all.at(-1)?.endOffset ?? 0) || (types.length !== 1 && types.length !== count))
+      return undefined;
     for (const [index, type] of types.entries()) {
       const verdict = verdicts[type];
       if (verdict === undefined || (verdict === 'renew' && !mayRenew)) return undefined;
@@ -90,5 +104,8 @@ export function sentenceOrNull(error: ErrorCode): string | null {
 
 /** Kafka sends zeros where the leader does not matter. */
 export function leaderOf({ error, currentLeader }: PartitionFailure): { leaderId: number; leaderEpoch: number } {
-  return currentLeader ?? (error === ErrorCode.NOT_LEADER_OR_FOLLOWER ? { leaderId: -1, leaderEpoch: -1 } : { leaderId: 0, leaderEpoch: 0 });
+  return (
+    currentLeader ??
+    (error === ErrorCode.NOT_LEADER_OR_FOLLOWER ? { leaderId: -1, leaderEpoch: -1 } : { leaderId: 0, leaderEpoch: 0 })
+  );
 }

@@ -47,7 +47,15 @@ export class ShareSessions {
     if (epoch !== 0 && epoch !== -1 && epoch !== known?.epoch) return ErrorCode.INVALID_SHARE_SESSION_EPOCH;
     const nothing = (): void => undefined;
     // A member that opens its session again keeps its records.
-    const session = known ?? { key, worker: this.#openWorker(groupId), partitions: new Map(), epoch, connection: undefined, unbind: nothing, endWait: nothing };
+    const session = known ?? {
+      key,
+      worker: this.#openWorker(groupId),
+      partitions: new Map(),
+      epoch,
+      connection: undefined,
+      unbind: nothing,
+      endWait: nothing,
+    };
     this.#sessions.set(key, session);
     session.endWait();
     if (epoch === 0) session.partitions.clear();

@@ -110,7 +110,11 @@ export class GroupsService implements HostedCoordinator {
     const newId = (): string => randomUuid(context.randomness);
     this.#memory = { bytesMax: (context.heapBytesMax ?? Infinity) * groupHeapShare, usedBytes: 0 };
     this.#problems = new ThrottledLog(context.logger, context.clock);
-    const settings: GroupSettings = { ...context.groupSettings, timesOf: (groupId) => this.timesOf(groupId), shareTimesOf: (groupId) => shareRulesOf(context, groupId) };
+    const settings: GroupSettings = {
+      ...context.groupSettings,
+      timesOf: (groupId) => this.timesOf(groupId),
+      shareTimesOf: (groupId) => shareRulesOf(context, groupId),
+    };
     const create = (): GroupCoordinator =>
       new GroupCoordinator(settings, newId, topicsView(context.metadata), this.#memory);
     this.#runtime = new CoordinatorRuntime({ ...context, create, loads: new LoadQueue(), topic: offsetsTopicName });

@@ -2,8 +2,8 @@ import type { SettingDeclaration, SettingValueOf } from '@ottla/base';
 import type { ShareTimes } from '@ottla/coordinators';
 import {
   ConfigResourceType,
-  shareConfigs as configs,
   configOf,
+  shareConfigs as configs,
   effectiveGroupConfig,
   type MetadataAccess,
   type NodeDefaults,
@@ -37,7 +37,9 @@ export function shareRulesOf(
   return rules;
 }
 
-function resolve(value: <Declaration extends SettingDeclaration>(of: Declaration) => SettingValueOf<Declaration>): ShareRules {
+function resolve(
+  value: <Declaration extends SettingDeclaration>(of: Declaration) => SettingValueOf<Declaration>,
+): ShareRules {
   return {
     sessionTimeoutMs: value(configs.sessionTimeoutMs),
     heartbeatMs: value(configs.heartbeatMs),

@@ -10,7 +10,10 @@ import type { ProduceService } from '../produce/produce-service.ts';
 
 /** The parts of the broker that queues use. */
 export interface QueuesOptions
-  extends Pick<Platform, 'clock' | 'timers' | 'compression' | 'crc32c' | 'workerPool' | 'logger' | 'randomness' | 'metrics'> {
+  extends Pick<
+    Platform,
+    'clock' | 'timers' | 'compression' | 'crc32c' | 'workerPool' | 'logger' | 'randomness' | 'metrics'
+  > {
   readonly nodeId: BrokerId;
   readonly metadata: MetadataAccess;
   readonly defaults: NodeDefaults;

@@ -44,7 +44,10 @@ export async function writeDeadLetters(
   const { batch, offsets } = await lettersOf(context, source, intents, Math.min(allowedBytes, deadLetterBytesMax));
   const partition = source.partition.index % partitions.length;
   const leader = partitions[partition]?.leader;
-  const result = leader === undefined ? undefined : await context.peers.call(leader, peerSharesService.appendDeadLetters, { topic, partition, batch });
+  const result =
+    leader === undefined
+      ? undefined
+      : await context.peers.call(leader, peerSharesService.appendDeadLetters, { topic, partition, batch });
   if (result?.code === ErrorCode.NONE) return offsets;
   throw new Error(`partition ${partition} of ${topic}: ${result?.message ?? 'its leader does not answer'}`);
 }
@@ -72,7 +75,10 @@ async function lettersOf(
   const { log } = source.partition;
   const copied = source.rules.copiesDeadRecords ? intents.filter(({ offset }) => offset >= log.startOffset) : [];
   const ranges = copied.map(({ offset }) => ({ startOffset: offset, endOffset: offset + 1, deliveries: 0 }));
-  const read = await readRanges(context, log, ranges, { bytesMax: deliveryBytesMax, bytesPerOffset: source.bytesPerOffset });
+  const read = await readRanges(context, log, ranges, {
+    bytesMax: deliveryBytesMax,
+    bytesPerOffset: source.bytesPerOffset,
+  });
   try {
     const originals = await originalsOf(context, read.batches, new Set(copied.map(({ offset }) => offset)));
     const timestampMs = context.clock.wallMs();
@@ -131,8 +137,14 @@ function letterOf(
   };
   const headers = [
     ...(original?.headers ?? []),
-    ...Object.entries(facts).map(([name, fact]) => ({ key: `__dlq.errors.${name}`, value: encoder.encode(String(fact)) })),
-    { key: '__dlq.errors.message', value: cause.reason.length > 0 ? cause.reason : encoder.encode(sentences[cause.kind]) },
+    ...Object.entries(facts).map(([name, fact]) => ({
+      key: `__dlq.errors.${name}`,
+      value: encoder.encode(String(fact)),
+    })),
+    {
+      key: '__dlq.errors.message',
+      value: cause.reason.length > 0 ? cause.reason : encoder.encode(sentences[cause.kind]),
+    },
   ];
   return { key: original?.key ?? null, value: original?.value ?? null, headers };
 }

@@ -1,5 +1,11 @@
 import { type BrokerId, ErrorCode, type TopicId } from '@ottla/base';
-import { type ListedShare, peerSharesService, type QueueDescription, type QueuePartition, type ShareAddress } from '@ottla/rpc';
+import {
+  type ListedShare,
+  peerSharesService,
+  type QueueDescription,
+  type QueuePartition,
+  type ShareAddress,
+} from '@ottla/rpc';
 import { shareRulesOf } from '../groups/share-rules.ts';
 import { queuesMeasuredMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
@@ -8,7 +14,10 @@ import { unmeasured } from './measure-queue.ts';
 const tooMany = `One description measures at most ${queuesMeasuredMax} partitions; describe a single group.`;
 
 /** Asks the leaders of the partitions for their numbers. Topics that were deleted meanwhile are left out. */
-export async function describeQueues(context: QueuesContext, shares: readonly ListedShare[]): Promise<QueueDescription[]> {
+export async function describeQueues(
+  context: QueuesContext,
+  shares: readonly ListedShare[],
+): Promise<QueueDescription[]> {
   const { topics } = context.metadata.image();
   const byLeader = new Map<BrokerId, { address: ShareAddress; results: QueuePartition[] }[]>();
   let count = 0;
@@ -19,7 +28,11 @@ export async function describeQueues(context: QueuesContext, shares: readonly Li
     for (const [partition, { leader }] of topic.partitions.entries()) {
       count += 1;
       const isAsked = count <= queuesMeasuredMax;
-      results.push(isAsked ? unmeasured(partition, ErrorCode.LEADER_NOT_AVAILABLE) : unmeasured(partition, ErrorCode.POLICY_VIOLATION, tooMany));
+      results.push(
+        isAsked
+          ? unmeasured(partition, ErrorCode.LEADER_NOT_AVAILABLE)
+          : unmeasured(partition, ErrorCode.POLICY_VIOLATION, tooMany),
+      );
       if (!isAsked) continue;
       const asked = byLeader.get(leader) ?? [];
       asked.push({ address: { groupId, topicId, partition, owner: owners[partition] ?? '' }, results });
@@ -32,7 +45,8 @@ export async function describeQueues(context: QueuesContext, shares: readonly Li
     [...byLeader].map(async ([leader, asked]) => {
       const addresses = asked.map(({ address }) => address);
       const response = await context.peers.call(leader, peerSharesService.measureShares, { addresses });
-      for (const [index, measured] of response?.partitions.entries() ?? []) asked[index]?.results.splice(measured.partition, 1, measured);
+      for (const [index, measured] of response?.partitions.entries() ?? [])
+        asked[index]?.results.splice(measured.partition, 1, measured);
     }),
   );
   return described;

@@ -57,13 +57,22 @@ export class LedQueue implements ReadWaiter {
 
   constructor(host: QueueHost, groupId: string, partition: Partition) {
     this.#host = host;
-    this.address = { groupId, topicId: partition.topicId, partition: partition.index, owner: randomHex(host.randomness) };
+    this.address = {
+      groupId,
+      topicId: partition.topicId,
+      partition: partition.index,
+      owner: randomHex(host.randomness),
+    };
     this.partition = partition;
     this.rules = shareRulesOf(host, groupId);
     this.#epoch = partition.leaderEpoch;
     this.#usedMs = host.clock.monotonicMs();
     partition.watch(this);
-    this.#run('queue.load.failed', () => this.#load(), () => this.close(ErrorCode.KAFKA_STORAGE_ERROR));
+    this.#run(
+      'queue.load.failed',
+      () => this.#load(),
+      () => this.close(ErrorCode.KAFKA_STORAGE_ERROR),
+    );
   }
 
   /** Whether the queue has loaded its state, and has read what it needs of the log. */
@@ -157,9 +166,13 @@ export class LedQueue implements ReadWaiter {
     await pause(host.timers, 0);
     while (this.closedWith === undefined) {
       const state = this.partition.knowsCommitted ? await loadState(host, this.address, this.#epoch) : undefined;
-      if (typeof state === 'object') return this.#open(state, await this.#firstOffset(state));
-      const code = state && loadErrors.get(state);
-      if (code !== undefined && code !== ErrorCode.NONE) this.close(code);
+      // The configs decide where a group begins. With outdated ones it could skip records for good.
+      if (typeof state === 'object' && (state.progress.nextOffset >= 0 || (await host.metadata.caughtUp()))) {
+        this.#open(state, await this.#firstOffset(state));
+        return;
+      }
+      const code = typeof state === 'number' ? loadErrors.get(state) : undefined;
+      if (code !== undefined) this.close(code);
       else if (this.#isIdle) this.close(ErrorCode.NONE);
       else await pause(host.timers, queueRetryMs);
     }
@@ -179,14 +192,19 @@ export class LedQueue implements ReadWaiter {
     // After an unclean election, other records have the offsets of those that the last leader had alone.
     const { endOffset } = log.endOffsetForEpoch(writtenEpoch as LeaderEpoch);
     const commonEnd = endOffset < 0 ? log.endOffset : Math.max(endOffset, log.startOffset);
-    if (commonEnd < nextOffset) this.#host.logger.warn('queue.log.truncated', { ...this.#names, from: nextOffset, to: commonEnd });
+    if (commonEnd < nextOffset)
+      this.#host.logger.warn('queue.log.truncated', { ...this.#names, from: nextOffset, to: commonEnd });
     return Math.min(nextOffset, commonEnd);
   }
 
   #open({ pages, progress }: LoadedState, nextOffset: number): void {
     if (this.closedWith !== undefined) return;
     const host = this.#host;
-    const core = new Queue(nextOffset, { rules: this.rules, memory: host.memory, random: () => host.randomness.uint32() / 2 ** 32 });
+    const core = new Queue(nextOffset, {
+      rules: this.rules,
+      memory: host.memory,
+      random: () => host.randomness.uint32() / 2 ** 32,
+    });
     if (!core.restore(pages, momentOf(host)))
       throw new Error('the stored state cannot be read; set the offsets of the group to begin again');
     this.core = core;
@@ -248,7 +266,12 @@ export class LedQueue implements ReadWaiter {
   async #bury(core: Queue): Promise<void> {
     const intents = core.deadLetterIntents(deadLettersAtOnceMax);
     if ((await this.stored()) !== ErrorCode.NONE) return;
-    const source = { groupId: this.address.groupId, partition: this.partition, rules: this.rules, bytesPerOffset: this.bytesPerOffset };
+    const source = {
+      groupId: this.address.groupId,
+      partition: this.partition,
+      rules: this.rules,
+      bytesPerOffset: this.bytesPerOffset,
+    };
     core.deadLettersWritten(await writeDeadLetters(this.#host, source, intents), momentOf(this.#host));
     this.followLogStart(true);
     await this.stored();
@@ -261,7 +284,11 @@ export class LedQueue implements ReadWaiter {
       this.#busy[kind] = false;
       this.proceed();
     };
-    this.#run(event, () => work().then(done), () => this.#host.timers.after(4 * queueRetryMs, done));
+    this.#run(
+      event,
+      () => work().then(done),
+      () => this.#host.timers.after(4 * queueRetryMs, done),
+    );
   }
 
   #run(event: string, work: () => Promise<void>, failed: () => void): void {
@@ -285,12 +312,15 @@ export class LedQueue implements ReadWaiter {
       this.#counted[event] += records;
       this.#host.count(this, event, records);
       if (event === 'lost') this.#warn('queue.records.lost', { records, hint: lostHint });
-      if (event === 'failed' && !this.rules.hasDeadLetters) this.#warn('queue.records.dropped', { records, hint: droppedHint });
+      if (event === 'failed' && !this.rules.hasDeadLetters)
+        this.#warn('queue.records.dropped', { records, hint: droppedHint });
     }
     if (core.isFull) this.#warn('queue.memory.full', { usedBytes: this.#host.memory.usedBytes, hint: fullHint });
   }
 }
 
 const lostHint = 'unfinished records were deleted from the topic; set retention.keep.unfinished=true on it';
-const droppedHint = 'records have failed for good; to keep such records, set errors.deadletterqueue.topic.name on the group';
-const fullHint = 'newer records wait until delayed or blocked ones are finished; give the node a larger heap (NODE_OPTIONS=--max-old-space-size)';
+const droppedHint =
+  'records have failed for good; to keep such records, set errors.deadletterqueue.topic.name on the group';
+const fullHint =
+  'newer records wait until delayed or blocked ones are finished; give the node a larger heap (NODE_OPTIONS=--max-old-space-size)';

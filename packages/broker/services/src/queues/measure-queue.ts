@@ -12,7 +12,9 @@ import { dueMsOf, openBatch } from './scan-log.ts';
 export function serveMeasures(host: SessionHost): void {
   host.server.handle(peerSharesService.measureShares, async ({ addresses }) => ({
     partitions: await Promise.all(
-      addresses.map((address) => measure(host, address).catch(() => unmeasured(address.partition, ErrorCode.KAFKA_STORAGE_ERROR))),
+      addresses.map((address) =>
+        measure(host, address).catch(() => unmeasured(address.partition, ErrorCode.KAFKA_STORAGE_ERROR)),
+      ),
     ),
   }));
   host.server.handle(peerSharesService.redriveShare, async ({ address, startOffset, endOffset }) => {
@@ -24,7 +26,11 @@ export function serveMeasures(host: SessionHost): void {
   });
 }
 
-export function unmeasured(partition: number, code: ErrorCode, message: string = describeError(code).sentence): QueuePartition {
+export function unmeasured(
+  partition: number,
+  code: ErrorCode,
+  message: string = describeError(code).sentence,
+): QueuePartition {
   const counts = { ready: 0, active: 0, delayed: 0, blocked: 0, dying: 0, dead: 0, lost: 0 };
   return { ...counts, partition, error: { code, message }, startOffset: -1, oldestReadyMs: 0, full: false };
 }
@@ -84,7 +90,12 @@ function settled({ timers, clock }: SessionHost, queue: LedQueue, untilMs: numbe
 
 /** The time since the record was added or due. */
 async function ageOf(host: SessionHost, { partition: { log }, rules }: LedQueue, offset: Offset): Promise<number> {
-  const read = await log.read({ startOffset: offset, endOffsetMax: log.writtenEndOffset, bytesMax: 1, minOneBatch: true });
+  const read = await log.read({
+    startOffset: offset,
+    endOffsetMax: log.writtenEndOffset,
+    bytesMax: 1,
+    minOneBatch: true,
+  });
   if (read.kind !== 'batches' || read.chunks[0] === undefined) return 0;
   try {
     for (const cursor = await openBatch(host, read.chunks[0]); cursor.next(); ) {

@@ -2,7 +2,6 @@ import type { Counter } from '@ottla/base';
 import type { QueueTotals } from '@ottla/queue-core';
 import type { QueueDescription, QueuePartition } from '@ottla/rpc';
 import { queueMeasureMsMax } from '../limits.ts';
-import { pause } from './context.ts';
 import { describeQueues } from './describe-queues.ts';
 import type { LedQueue, QueueHost } from './led-queue.ts';
 import { listedShares } from './queue-store.ts';
@@ -52,7 +51,15 @@ export class QueueMetrics {
     this.#measuring ??= this.#measure().finally(() => {
       this.#measuring = undefined;
     });
-    return Promise.race([this.#measuring, pause(this.#host.timers, queueMeasureMsMax / 2)]);
+    const measuring = this.#measuring;
+    return new Promise((resolve) => {
+      const timer = this.#host.timers.after(queueMeasureMsMax / 2, resolve);
+      const end = (): void => {
+        timer.cancel();
+        resolve();
+      };
+      measuring.then(end, end);
+    });
   }
 
   async #measure(): Promise<void> {
@@ -64,6 +71,7 @@ export class QueueMetrics {
 
   #each(report: (partition: QueuePartition, names: readonly string[], paused: boolean) => void): void {
     for (const { groupId, topic, partitions, paused } of this.#measured)
-      for (const one of partitions) if (one.error === undefined) report(one, [groupId, topic, String(one.partition)], paused);
+      for (const one of partitions)
+        if (one.error === undefined) report(one, [groupId, topic, String(one.partition)], paused);
   }
 }

@@ -80,7 +80,8 @@ export class QueueSession {
     const queue = this.#find(caller, at);
     if ('error' in queue) return queue;
     // A worker of the last leader tries again.
-    if (queue.core === undefined && all.every(({ deliveries }) => deliveries !== undefined)) return { error: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS };
+    if (queue.core === undefined && all.every(({ deliveries }) => deliveries !== undefined))
+      return { error: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS };
     const isAllowed = queue.rules.allowsRenewal || all.every(({ verdict }) => verdict !== 'renew');
     if (!isAllowed || queue.core?.acknowledge(this.#holder, all, momentOf(this.#host)) !== true)
       return { error: ErrorCode.INVALID_RECORD_STATE };
@@ -110,7 +111,9 @@ export class QueueSession {
       if (ranges.length > 0) acquired.push({ queue, ranges, stored: queue.stored() });
       left -= countOf(ranges);
     }
-    return acquired.length + failures.length === 0 ? undefined : this.#deliver(request, acquired, failures, now.monotonicMs);
+    return acquired.length + failures.length === 0
+      ? undefined
+      : this.#deliver(request, acquired, failures, now.monotonicMs);
   }
 
   /** Returns records that have not reached the worker. */
@@ -139,7 +142,10 @@ export class QueueSession {
   }
 
   #find(caller: Caller, at: SessionPartition): LedQueue | PartitionFailure {
-    const found = findPermitted(this.#host, caller, 'read', { topic: topicWithId(at.topicId), partition: at.partition });
+    const found = findPermitted(this.#host, caller, 'read', {
+      topic: topicWithId(at.topicId),
+      partition: at.partition,
+    });
     const { partition } = found;
     if (partition === undefined) return { error: found.error, currentLeader: found.currentLeader };
     const known = this.#queues.get(partition);
@@ -156,7 +162,12 @@ export class QueueSession {
     return queue;
   }
 
-  async #deliver(request: TakeRequest, acquired: readonly Acquisition[], failures: readonly Delivery[], lockedAtMs: number): Promise<Taken> {
+  async #deliver(
+    request: TakeRequest,
+    acquired: readonly Acquisition[],
+    failures: readonly Delivery[],
+    lockedAtMs: number,
+  ): Promise<Taken> {
     const { clock, timers } = this.#host;
     for (const one of acquired) this.#unsent.add(one);
     const reads = await this.#read(request, acquired);
@@ -167,7 +178,11 @@ export class QueueSession {
     for (const [index, { queue }] of acquired.entries()) {
       const { batches = [], found = [], error = ErrorCode.NONE } = reads[index] ?? {};
       const at = { topicId: queue.partition.topicId, partition: queue.partition.index };
-      const isHeld = codes[index] === ErrorCode.NONE && queue.core !== undefined && !this.#isClosed && 2 * waitedMs < queue.rules.lockMs;
+      const isHeld =
+        codes[index] === ErrorCode.NONE &&
+        queue.core !== undefined &&
+        !this.#isClosed &&
+        2 * waitedMs < queue.rules.lockMs;
       if (!isHeld) this.#say(queue, 'putBack', found);
       if (isHeld && found.length > 0) deliveries.push({ ...at, error: ErrorCode.NONE, batches, ranges: found });
       else if (error !== ErrorCode.NONE) deliveries.push({ ...at, error, batches: [], ranges: [] });

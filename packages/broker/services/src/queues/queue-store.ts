@@ -6,9 +6,9 @@ import type { StoredPage } from '@ottla/queue-core';
 import {
   type ListedShare,
   type LoadShareResponse,
-  peerSharesService as service,
   type ShareAddress,
   type ShareOffsets,
+  peerSharesService as service,
 } from '@ottla/rpc';
 import { type GroupRequest, type GroupRequestKind, resultOf } from '../groups/groups-types.ts';
 import type { QueuesContext } from './context.ts';
@@ -60,7 +60,9 @@ export async function listShares(context: QueuesContext, groupId = ''): Promise<
     byLeader.set(leader, [...(byLeader.get(leader) ?? []), index]);
   }
   const responses = await Promise.all(
-    [...byLeader].map(([leader, coordinators]) => context.peers.call(leader, service.listShares, { coordinators, groupId })),
+    [...byLeader].map(([leader, coordinators]) =>
+      context.peers.call(leader, service.listShares, { coordinators, groupId }),
+    ),
   );
   if (responses.some((response) => response?.code !== ErrorCode.NONE)) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
   return responses.flatMap((response) => response?.shares ?? []);
@@ -93,8 +95,15 @@ export function serveStore({ server, groups }: QueuesContext): void {
     message: '',
   }));
   server.handle(service.reportWorker, async ({ topic, leaves, ...member }) => {
-    const reply = await ask('shareHeartbeat', { ...member, memberEpoch: leaves ? -1 : 0, rackId: null, topics: [topic] });
-    return typeof reply === 'number' ? { code: reply, message: '' } : { code: reply.error, message: reply.message ?? '' };
+    const reply = await ask('shareHeartbeat', {
+      ...member,
+      memberEpoch: leaves ? -1 : 0,
+      rackId: null,
+      topics: [topic],
+    });
+    return typeof reply === 'number'
+      ? { code: reply, message: '' }
+      : { code: reply.error, message: reply.message ?? '' };
   });
   server.handle(service.listShares, async ({ coordinators, groupId }) => {
     const results = await Promise.all(coordinators.map((index) => groups.listShares(index)));

@@ -80,7 +80,10 @@ export class Queues implements HostedCoordinator {
   topicChanged(topicId: TopicId): void {
     const { partitions, metadata, defaults } = this.#host;
     const name = partitions.topicWithId(topicId)?.name;
-    if (name !== undefined && topicConfigValue(metadata.image(), name, defaults, topicConfigDeclarations.retentionKeepUnfinished))
+    if (
+      name !== undefined &&
+      topicConfigValue(metadata.image(), name, defaults, topicConfigDeclarations.retentionKeepUnfinished)
+    )
       this.#retention.watch();
     this.#tellFollowers();
   }

@@ -2,7 +2,14 @@
 import { type BufferRef, CodecId, ErrorCode, type Offset, releaseAll } from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
 import type { AcquiredRange } from '@ottla/queue-core';
-import { batchBaseOffset, batchCodec, batchEndOffset, batchRecordCount, RecordBatchError, sliceBatch } from '@ottla/record-batch';
+import {
+  batchBaseOffset,
+  batchCodec,
+  batchEndOffset,
+  batchRecordCount,
+  RecordBatchError,
+  sliceBatch,
+} from '@ottla/record-batch';
 import { deliveryReadsMax, queueScanBytesMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
 import { batchesIn } from './scan-log.ts';
@@ -35,13 +42,31 @@ export async function readRanges(
   ranges: readonly AcquiredRange[],
   { bytesMax, bytesPerOffset }: ReadSize,
 ): Promise<RangeBatches> {
-  const result: RangeBatches = { batches: [], bufferRefs: [], bytes: 0, found: [], missing: [], left: [...ranges], error: ErrorCode.NONE };
-  for (let reads = 0, first = ranges[0]; first !== undefined && reads < deliveryReadsMax; reads += 1, first = result.left[0]) {
+  const result: RangeBatches = {
+    batches: [],
+    bufferRefs: [],
+    bytes: 0,
+    found: [],
+    missing: [],
+    left: [...ranges],
+    error: ErrorCode.NONE,
+  };
+  for (
+    let reads = 0, first = ranges[0];
+    first !== undefined && reads < deliveryReadsMax;
+    reads += 1, first = result.left[0]
+  ) {
     const startOffset = first.startOffset as Offset;
     const nearOffset = startOffset + queueScanBytesMax / bytesPerOffset;
     const { endOffset } = result.left.findLast((range) => range.startOffset <= nearOffset) ?? first;
     const wantedBytes = Math.min(bytesMax, Math.ceil(1.1 * (endOffset - startOffset) * bytesPerOffset));
-    const read = await log.read({ startOffset, endOffsetMax: log.writtenEndOffset, bytesMax: wantedBytes, minOneBatch: true, readAhead: false });
+    const read = await log.read({
+      startOffset,
+      endOffsetMax: log.writtenEndOffset,
+      bytesMax: wantedBytes,
+      minOneBatch: true,
+      readAhead: false,
+    });
     if (read.kind === 'damaged') result.error = read.errorCode as ErrorCode;
     if (read.kind !== 'batches') break;
     const taken = takeBatches(context, result, batchesIn(read.chunks), bytesMax);

@@ -108,7 +108,12 @@ function hashOf(key: Uint8Array): number {
 }
 
 /** A batch that cannot be read is delivered as it is, so that its records fail where users look. */
-async function runsOf(context: QueuesContext, partition: Partition, rules: ShareRules, batch: Uint8Array): Promise<RecordRun[]> {
+async function runsOf(
+  context: QueuesContext,
+  partition: Partition,
+  rules: ShareRules,
+  batch: Uint8Array,
+): Promise<RecordRun[]> {
   const { topicName: topic, index } = partition;
   const warn = (event: string, offset: number, reason: string): void =>
     context.problems.warn(`${event}:${topic}`, event, { topic, partition: index, offset, reason });
@@ -124,7 +129,8 @@ async function runsOf(context: QueuesContext, partition: Partition, rules: Share
         dueMs = Number.isNaN(dueMs) ? undefined : Math.min(dueMs, latestMs);
       }
       const last = runs[runs.length - 1];
-      if (key === undefined && last?.endOffset === offset && last.key === undefined && last.dueMs === dueMs) last.endOffset += 1;
+      if (key === undefined && last?.endOffset === offset && last.key === undefined && last.dueMs === dueMs)
+        last.endOffset += 1;
       else runs.push({ startOffset: offset, endOffset: offset + 1, key, dueMs });
     }
     return runs;

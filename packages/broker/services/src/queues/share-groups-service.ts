@@ -51,7 +51,13 @@ export class ShareGroupsService {
   }
 
   /** The reason why the caller may not do this with the group, or with one of the topics. */
-  refusal(caller: Caller, groupId: string, onGroup: Operation, topics: readonly string[] = [], onTopics: Operation = 'read'): ProtocolOutcome | undefined {
+  refusal(
+    caller: Caller,
+    groupId: string,
+    onGroup: Operation,
+    topics: readonly string[] = [],
+    onTopics: Operation = 'read',
+  ): ProtocolOutcome | undefined {
     const { admission, metadata } = this.#context;
     let refusal = admission.refusal(caller, onGroup, { kind: 'group', name: groupId });
     for (const name of topics) refusal ??= admission.refusal(caller, onTopics, { kind: 'topic', name });
@@ -61,7 +67,9 @@ export class ShareGroupsService {
   async heartbeat(caller: Caller, heartbeat: Heartbeat): Promise<Submitted<GroupReplies['shareHeartbeat']>> {
     const refusal = this.refusal(caller, heartbeat.groupId, 'read', heartbeat.topics ?? [], 'describe');
     if (refusal !== undefined) return refused(refusal);
-    return submitted(await this.#ask(caller, 'shareHeartbeat', { ...heartbeat, ...this.#memberOf(caller, heartbeat.groupId) }));
+    return submitted(
+      await this.#ask(caller, 'shareHeartbeat', { ...heartbeat, ...this.#memberOf(caller, heartbeat.groupId) }),
+    );
   }
 
   /** Makes the worker a member for a session timeout, or ends that. */
@@ -89,12 +97,17 @@ export class ShareGroupsService {
   }
 
   /** The positions in these partitions, or in all that the group has and the caller may see. */
-  async offsets(caller: Caller, groupId: string, wanted: readonly NamedPartition[] | undefined): Promise<Submitted<ShareOffset[]>> {
+  async offsets(
+    caller: Caller,
+    groupId: string,
+    wanted: readonly NamedPartition[] | undefined,
+  ): Promise<Submitted<ShareOffset[]>> {
     const { admission, metadata } = this.#context;
     const result = submitted(await this.#ask(caller, 'describeShare', { groupId }));
     if (!result.ok) return result;
     const group = result.reply;
-    const topics = group?.topics.filter(({ name }) => admission.permits(caller, 'describe', { kind: 'topic', name })) ?? [];
+    const topics =
+      group?.topics.filter(({ name }) => admission.permits(caller, 'describe', { kind: 'topic', name })) ?? [];
     const measured = await describeQueues(this.#context, group === undefined ? [] : listedShares({ ...group, topics }));
     const all = measured.flatMap(({ topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })));
     const reply = (wanted ?? all).map(({ topic, partition }): ShareOffset => {
@@ -108,17 +121,28 @@ export class ShareGroupsService {
       const leaderEpoch = state?.partitions[partition]?.leaderEpoch ?? -1;
       const stored = topics.find(({ name }) => name === topic)?.heads.get(partition)?.startOffset ?? -1;
       if (one.error !== undefined) return { ...known, leaderEpoch, startOffset: stored };
-      return { ...known, leaderEpoch, startOffset: one.startOffset, lag: one.ready + one.active + one.delayed + one.blocked + one.dying };
+      return {
+        ...known,
+        leaderEpoch,
+        startOffset: one.startOffset,
+        lag: one.ready + one.active + one.delayed + one.blocked + one.dying,
+      };
     });
     return { ok: true, reply };
   }
 
   /** Makes a group without members begin again at these offsets. */
-  async setOffsets(caller: Caller, groupId: string, items: readonly (NamedPartition & { readonly offset: number })[]): Promise<Submitted<ChangedOffset[]>> {
+  async setOffsets(
+    caller: Caller,
+    groupId: string,
+    items: readonly (NamedPartition & { readonly offset: number })[],
+  ): Promise<Submitted<ChangedOffset[]>> {
     const refusal = this.refusal(caller, groupId, 'read');
     if (refusal !== undefined) return refused(refusal);
     const found = items.map((item) => ({ ...this.#readable(caller, item), offset: Math.max(-1, item.offset) }));
-    const offsets = found.flatMap(({ topicId, partition, offset }) => (topicId === undefined ? [] : [{ topicId, partition, offset }]));
+    const offsets = found.flatMap(({ topicId, partition, offset }) =>
+      topicId === undefined ? [] : [{ topicId, partition, offset }],
+    );
     if (offsets.length === 0) return { ok: true, reply: found };
     const result = await this.#ask(caller, 'setShareOffsets', { groupId, offsets });
     const error = result.ok ? result.reply : result.error;
@@ -138,7 +162,9 @@ export class ShareGroupsService {
     if (typeof known === 'number') return refused(failed(known));
     this.#context.admission.audit.changed(caller, 'group.offsets.delete', { group: groupId });
     const unread = new Set<TopicId | undefined>(topicIds.filter((_, index) => known[index] !== true));
-    const reply = found.map((one) => (unread.has(one.topicId) ? { ...one, error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION } : one));
+    const reply = found.map((one) =>
+      unread.has(one.topicId) ? { ...one, error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION } : one,
+    );
     return { ok: true, reply };
   }
 
@@ -152,7 +178,10 @@ export class ShareGroupsService {
     if (!Array.isArray(shares)) return refused(typeof shares === 'number' ? failed(shares) : shares);
     const visible = shares.filter(({ groupId: name, topicId }) => {
       const topic = metadata.image().topics.get(topicId as TopicId)?.name ?? '';
-      return admission.permits(caller, 'describe', { kind: 'group', name }) && admission.permits(caller, 'describe', { kind: 'topic', name: topic });
+      return (
+        admission.permits(caller, 'describe', { kind: 'group', name }) &&
+        admission.permits(caller, 'describe', { kind: 'topic', name: topic })
+      );
     });
     return { ok: true, reply: await describeQueues(this.#context, visible) };
   }
@@ -163,7 +192,8 @@ export class ShareGroupsService {
     if (refusal !== undefined) return refused(refusal);
     const state = topicByName(this.#context.metadata.image(), topic);
     if (state?.partitions[partition ?? 0] === undefined) return refused(noTopic(topic, partition));
-    if (offset !== undefined && partition === undefined) return refused(outcome(ErrorCode.INVALID_REQUEST, 'An offset needs a partition.'));
+    if (offset !== undefined && partition === undefined)
+      return refused(outcome(ErrorCode.INVALID_REQUEST, 'An offset needs a partition.'));
     const shares = await listShares(this.#context, groupId);
     if (typeof shares === 'number') return refused(failed(shares));
     if (!shares.some(({ topicId }) => topicId === state.id)) return refused(noGroup(groupId, topic));
@@ -178,22 +208,39 @@ export class ShareGroupsService {
     const records = results.reduce((sum, result) => sum + (result?.records ?? 0), 0);
     this.#context.admission.audit.changed(caller, 'queue.redrive', { group: groupId, topic, records });
     if (results.every((result) => result?.code === ErrorCode.NONE)) return { ok: true, reply: records };
-    return refused(outcome(ErrorCode.LEADER_NOT_AVAILABLE, `Some partitions of ${topic} did not answer; repeat the redrive for their records.`));
+    return refused(
+      outcome(
+        ErrorCode.LEADER_NOT_AVAILABLE,
+        `Some partitions of ${topic} did not answer; repeat the redrive for their records.`,
+      ),
+    );
   }
 
-  #memberOf({ clientId = '', host }: Caller, groupId: string): { clientId: string; clientHost: string; readsFromStart: boolean } {
-    return { clientId, clientHost: `/${host}`, readsFromStart: shareRulesOf(this.#context, groupId).start === 'earliest' };
+  #memberOf(
+    { clientId = '', host }: Caller,
+    groupId: string,
+  ): { clientId: string; clientHost: string; readsFromStart: boolean } {
+    return {
+      clientId,
+      clientHost: `/${host}`,
+      readsFromStart: shareRulesOf(this.#context, groupId).start === 'earliest',
+    };
   }
 
   #readable(caller: Caller, { topic: name, partition }: NamedPartition): ChangedOffset {
     const item = { topic: name, partition, topicId: undefined };
-    if (!this.#context.admission.authorize(caller, 'read', { kind: 'topic', name })) return { ...item, error: ErrorCode.TOPIC_AUTHORIZATION_FAILED };
+    if (!this.#context.admission.authorize(caller, 'read', { kind: 'topic', name }))
+      return { ...item, error: ErrorCode.TOPIC_AUTHORIZATION_FAILED };
     const topic = topicByName(this.#context.metadata.image(), name);
     if (topic?.partitions[partition] === undefined) return { ...item, error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
     return { ...item, topicId: topic.id, error: ErrorCode.NONE };
   }
 
-  #ask<Kind extends GroupRequestKind>(caller: Caller, kind: Kind, request: GroupRequest<Kind>): Promise<GroupResult<GroupReplies[Kind]>> {
+  #ask<Kind extends GroupRequestKind>(
+    caller: Caller,
+    kind: Kind,
+    request: GroupRequest<Kind>,
+  ): Promise<GroupResult<GroupReplies[Kind]>> {
     return resultOf((answer) => this.#context.groups.ask(caller, kind, request, answer));
   }
 }
@@ -203,9 +250,15 @@ function submitted<Reply>(result: GroupResult<Reply>): Submitted<Reply> {
 }
 
 function noGroup(groupId: string, topic?: string): ProtocolOutcome {
-  return outcome(ErrorCode.GROUP_ID_NOT_FOUND, `There is no share group ${groupId}${topic === undefined ? '' : ` that reads topic ${topic}`}.`);
+  return outcome(
+    ErrorCode.GROUP_ID_NOT_FOUND,
+    `There is no share group ${groupId}${topic === undefined ? '' : ` that reads topic ${topic}`}.`,
+  );
 }
 
 function noTopic(topic: string, partition?: number): ProtocolOutcome {
-  return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no ${partition === undefined ? '' : `partition ${partition} of `}topic ${topic}.`);
+  return outcome(
+    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+    `There is no ${partition === undefined ? '' : `partition ${partition} of `}topic ${topic}.`,
+  );
 }

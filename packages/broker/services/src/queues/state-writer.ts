@@ -90,7 +90,12 @@ export class StateWriter {
     const { nextOffset, pages, isComplete } = write;
     // Until all pages are stored, the next leader may need any record that is still in the log.
     const keptOffset = isComplete ? core.keptOffset : 0;
-    const progress = { nextOffset, startOffset: core.startOffset, keptOffset, lostRecords: lostBefore + core.totals.lost };
+    const progress = {
+      nextOffset,
+      startOffset: core.startOffset,
+      keptOffset,
+      lostRecords: lostBefore + core.totals.lost,
+    };
     this.#sequence += 1;
     const request = { address, sequence: this.#sequence, progress, pages };
     const result = await callCoordinator(this.#context, address.groupId, peerSharesService.writeShare, request);

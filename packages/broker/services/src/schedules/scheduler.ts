@@ -38,7 +38,9 @@ export class Scheduler implements HostedCoordinator {
   }
 
   topicChanged(): void {
-    const paths = this.#hasListed ? [...this.#entries.keys()] : scheduleKeys(this.#context.metadata.image()).map(({ path }) => path);
+    const paths = this.#hasListed
+      ? [...this.#entries.keys()]
+      : scheduleKeys(this.#context.metadata.image()).map(({ path }) => path);
     this.#hasListed = true;
     for (const path of paths) this.#examine(path);
   }
@@ -53,7 +55,13 @@ export class Scheduler implements HostedCoordinator {
   }
 
   #examine(path: string): void {
-    const entry = this.#entries.get(path) ?? { path, timer: undefined, isBusy: false, isOutdated: false, writtenMs: undefined };
+    const entry = this.#entries.get(path) ?? {
+      path,
+      timer: undefined,
+      isBusy: false,
+      isOutdated: false,
+      writtenMs: undefined,
+    };
     this.#entries.set(path, entry);
     entry.isOutdated = true;
     if (!entry.isBusy) this.#stepIn(entry, 0);
@@ -69,13 +77,19 @@ export class Scheduler implements HostedCoordinator {
         const image = this.#context.metadata.image();
         const stored = readSchedule(keyAt(image, entry.path));
         const names = { topic: (stored && image.topics.get(stored.topicId)?.name) ?? '', schedule: stored?.name ?? '' };
-        this.#context.problems.warn(entry.path, 'schedule.run.failed', { ...names, reason: messageOf(error), retryMs: scheduleRetryMs });
+        this.#context.problems.warn(entry.path, 'schedule.run.failed', {
+          ...names,
+          reason: messageOf(error),
+          retryMs: scheduleRetryMs,
+        });
         return scheduleRetryMs;
       };
-      void this.#step(entry).catch(failed).then((nextMs) => {
-        entry.isBusy = false;
-        this.#stepIn(entry, entry.isOutdated ? 0 : nextMs);
-      });
+      void this.#step(entry)
+        .catch(failed)
+        .then((nextMs) => {
+          entry.isBusy = false;
+          this.#stepIn(entry, entry.isOutdated ? 0 : nextMs);
+        });
     });
   }
 
@@ -91,7 +105,8 @@ export class Scheduler implements HostedCoordinator {
       return Infinity;
     }
     const topic = image.topics.get(schedule.topicId);
-    if (topic === undefined) return (await storeSchedule(metadata, entry.path, key, undefined)) === true ? 0 : scheduleRetryMs;
+    if (topic === undefined)
+      return (await storeSchedule(metadata, entry.path, key, undefined)) === true ? 0 : scheduleRetryMs;
     if (topic.partitions[schedule.partition]?.leader !== nodeId) return Infinity;
     const partition = partitions.get(schedule.topicId, schedule.partition);
     if (partition?.isLeader !== true || !partition.knowsCommitted) return scheduleRetryMs;
@@ -105,9 +120,14 @@ export class Scheduler implements HostedCoordinator {
     if (nowMs < schedule.nextMs) return Math.min(schedule.nextMs - nowMs, wallClockCheckMs);
     const offset = partition.highWatermark;
     const { nextMs, plannedMs, missed } = await dueRun(schedule, schedule.nextMs, nowMs);
-    const stored = await storeSchedule(metadata, entry.path, key, { ...schedule, nextMs, last: { plannedMs, missed, offset } });
+    const stored = await storeSchedule(metadata, entry.path, key, {
+      ...schedule,
+      nextMs,
+      last: { plannedMs, missed, offset },
+    });
     if (typeof stored !== 'boolean') throw new Error(stored.message);
-    if (stored && missed > 0) context.logger.warn('schedule.runs.missed', { topic: topic.name, schedule: schedule.name, missed, plannedMs });
+    if (stored && missed > 0)
+      context.logger.warn('schedule.runs.missed', { topic: topic.name, schedule: schedule.name, missed, plannedMs });
     return stored ? 0 : scheduleRetryMs;
   }
 }

@@ -1,7 +1,14 @@
 import type { Admission } from '@ottla/admission';
 import { type Clock, ErrorCode, messageOf, outcome, type ProtocolOutcome, partitionOfKey } from '@ottla/base';
 import type { Caller } from '@ottla/login';
-import { isInternalTopic, keyAt, levelProblem, type MetadataAccess, type TopicState, topicByName } from '@ottla/metadata-core';
+import {
+  isInternalTopic,
+  keyAt,
+  levelProblem,
+  type MetadataAccess,
+  type TopicState,
+  topicByName,
+} from '@ottla/metadata-core';
 import type { Submitted } from '@ottla/partitions';
 import type { Schedule, ScheduleState } from '@ottla/rpc';
 import { scheduleIntervalMsMin, scheduleRecordBytesMax, schedulesMax } from '../limits.ts';
@@ -16,7 +23,10 @@ interface SchedulesContext {
 
 const refused = (problem: ProtocolOutcome): Submitted<never> => ({ ok: false, outcome: problem });
 const invalid = (sentence: string): ProtocolOutcome => outcome(ErrorCode.INVALID_REQUEST, sentence);
-const noLeader = outcome(ErrorCode.NOT_CONTROLLER, 'No metadata leader can be reached at the moment; try again shortly.');
+const noLeader = outcome(
+  ErrorCode.NOT_CONTROLLER,
+  'No metadata leader can be reached at the moment; try again shortly.',
+);
 const changedMeanwhile = outcome(ErrorCode.REQUEST_TIMED_OUT, 'The schedule was changed at the same time; try again.');
 
 /** Changes and lists schedules. Who may write to a topic may plan writes to it. */
@@ -40,14 +50,28 @@ export class SchedulesService {
     const path = schedulePath(topic.id, name);
     const key = keyAt(metadata.image(), path);
     if (key === undefined && scheduleKeys(metadata.image()).length >= schedulesMax)
-      return refused(outcome(ErrorCode.POLICY_VIOLATION, `A cluster has at most ${schedulesMax} schedules; delete unused ones.`));
+      return refused(
+        outcome(ErrorCode.POLICY_VIOLATION, `A cluster has at most ${schedulesMax} schedules; delete unused ones.`),
+      );
     const before = readSchedule(key);
     const record = { key: toBase64(schedule.key), value: toBase64(schedule.value) };
     const hasSameTimes = before?.cron === cron && before.timeZone === timeZone && before.everyMs === everyMs;
     const nextMs = hasSameTimes ? before.nextMs : firstMs;
     const byKey = partitionOfKey(schedule.key ?? new TextEncoder().encode(name), topic.partitions.length);
-    const place = before?.key === record.key ? { partition: before.partition, last: before.last } : { partition: byKey, last: null };
-    const stored = await storeSchedule(metadata, path, key, { name, cron, timeZone, everyMs, topicId: topic.id, ...record, ...place, nextMs });
+    const place =
+      before?.key === record.key
+        ? { partition: before.partition, last: before.last }
+        : { partition: byKey, last: null };
+    const stored = await storeSchedule(metadata, path, key, {
+      name,
+      cron,
+      timeZone,
+      everyMs,
+      topicId: topic.id,
+      ...record,
+      ...place,
+      nextMs,
+    });
     if (stored !== true) return refused(stored === false ? changedMeanwhile : stored);
     admission.audit.changed(caller, 'schedule.put', { topic: topic.name, schedule: name });
     return { ok: true, reply: nextMs };
@@ -78,7 +102,15 @@ export class SchedulesService {
       if (stored === undefined || topic === undefined || (topicName !== '' && topic !== topicName)) return [];
       if (!admission.permits(caller, 'read', { kind: 'topic', name: topic })) return [];
       const { name, cron, timeZone, everyMs } = stored;
-      const schedule = { topic, name, cron, timeZone, everyMs, key: fromBase64(stored.key), value: fromBase64(stored.value) };
+      const schedule = {
+        topic,
+        name,
+        cron,
+        timeZone,
+        everyMs,
+        key: fromBase64(stored.key),
+        value: fromBase64(stored.value),
+      };
       return [{ schedule, nextRunMs: stored.nextMs, lastRunMs: stored.last?.plannedMs ?? -1 }];
     });
     return { ok: true, reply };
@@ -86,23 +118,29 @@ export class SchedulesService {
 
   async #writable(caller: Caller, name: string): Promise<TopicState | ProtocolOutcome> {
     const { metadata, admission } = this.#context;
-    const refusal = admission.refusal(caller, 'write', { kind: 'topic', name }) ?? levelProblem(metadata.image(), 'shareGroups');
+    const refusal =
+      admission.refusal(caller, 'write', { kind: 'topic', name }) ?? levelProblem(metadata.image(), 'shareGroups');
     if (refusal !== undefined) return refusal;
     if (isInternalTopic(name)) return outcome(ErrorCode.INVALID_TOPIC_EXCEPTION, `Only brokers write to ${name}.`);
     if (!(await metadata.caughtUp())) return noLeader;
-    return topicByName(metadata.image(), name) ?? outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}; create it first.`);
+    return (
+      topicByName(metadata.image(), name) ??
+      outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}; create it first.`)
+    );
   }
 }
 
 function problemOf({ name, cron, timeZone, everyMs, key, value }: Schedule): string | undefined {
-  if (!/^\w[\w.-]{0,199}$/.test(name)) return 'The name of a schedule has 1 to 200 letters, digits, dots, hyphens and underscores.';
+  if (!/^\w[\w.-]{0,199}$/.test(name))
+    return 'The name of a schedule has 1 to 200 letters, digits, dots, hyphens and underscores.';
   if ((cron === '') === (everyMs === 0)) return 'A schedule needs either a cron expression or an interval.';
   if (cron === '' && (everyMs < scheduleIntervalMsMin || everyMs > 2 ** 40))
     return `The interval of a schedule is from ${scheduleIntervalMsMin} ms to 30 years.`;
   if (cron === '' && timeZone !== '') return 'A time zone applies only to a cron expression.';
   if (cron !== '' && (cron.length > 500 || !/^@\w+$|^\S+(\s+\S+){4,5}$/.test(cron.trim())))
     return 'A cron expression has five fields, such as "30 2 * * 1-5", or six that begin with the seconds.';
-  if (timeZone !== '' && !isTimeZone(timeZone)) return `There is no time zone "${timeZone.slice(0, 100)}"; use a name such as Europe/Berlin.`;
+  if (timeZone !== '' && !isTimeZone(timeZone))
+    return `There is no time zone "${timeZone.slice(0, 100)}"; use a name such as Europe/Berlin.`;
   if ((key?.length ?? 0) + (value?.length ?? 0) > scheduleRecordBytesMax)
     return `Key and value of a schedule have at most ${scheduleRecordBytesMax} bytes.`;
   return undefined;

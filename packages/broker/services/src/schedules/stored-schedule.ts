@@ -16,6 +16,8 @@ export interface ClaimedRun {
   /** The earlier runs that this one replaces. */
   readonly missed: number;
   readonly offset: number;
+  /** Set on compacted topics, where a later leader might not find the record. */
+  readonly isWritten?: true;
 }
 
 export interface StoredSchedule extends Times {
@@ -40,7 +42,7 @@ export function scheduleKeys(image: MetadataImage): readonly KeyState[] {
 export function readSchedule(key: KeyState | undefined): StoredSchedule | undefined {
   try {
     const stored = key && (JSON.parse(new TextDecoder().decode(key.value)) as StoredSchedule | null);
-    return stored && schedulePath(stored.topicId, stored.name) === key?.path ? stored : undefined;
+    return stored && schedulePath(stored.topicId, stored.name) === key.path ? stored : undefined;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;
@@ -58,7 +60,11 @@ export async function storeSchedule(
   const result = await submit(metadata, {
     kind: 'transact',
     conditions: [{ kind: 'number', path, of: 'modRevision', is: 'equal', number: before?.modRevision ?? 0 }],
-    operations: [value === undefined ? { kind: 'delete', path } : { kind: 'put', path, value, sequential: false, session: undefined }],
+    operations: [
+      value === undefined
+        ? { kind: 'delete', path }
+        : { kind: 'put', path, value, sequential: false, session: undefined },
+    ],
     otherwise: [],
   });
   if (!result.ok) return result.outcome;

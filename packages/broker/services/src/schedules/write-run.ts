@@ -9,12 +9,18 @@ import { batchesIn, openBatch } from '../queues/scan-log.ts';
 import { type ClaimedRun, fromBase64, type StoredSchedule } from './stored-schedule.ts';
 
 /** Resolves when the record is committed. Throws with the reason if that is not known. */
-export async function writeRun(context: QueuesContext, partition: Partition, schedule: StoredSchedule, run: ClaimedRun): Promise<void> {
+export async function writeRun(
+  context: QueuesContext,
+  partition: Partition,
+  schedule: StoredSchedule,
+  run: ClaimedRun,
+): Promise<void> {
   const { leaderEpoch } = partition;
   const identity = { 'ottla-schedule': schedule.name, 'ottla-planned-at': String(run.plannedMs) };
   const endOffset = await findRun(context, partition, run.offset, identity);
   if (!partition.isLeader || partition.leaderEpoch !== leaderEpoch) throw new Error('the partition has another leader');
-  if (endOffset === undefined) return append(context, schedule, { ...identity, 'ottla-missed-runs': String(run.missed) });
+  if (endOffset === undefined)
+    return append(context, schedule, { ...identity, 'ottla-missed-runs': String(run.missed) });
   if (partition.highWatermark < endOffset) throw new Error('the record of the run is not replicated yet');
 }
 
@@ -46,7 +52,11 @@ async function findRun(
   return undefined;
 }
 
-async function offsetOfRun(context: QueuesContext, batch: Uint8Array, identity: Readonly<Record<string, string>>): Promise<number | undefined> {
+async function offsetOfRun(
+  context: QueuesContext,
+  batch: Uint8Array,
+  identity: Readonly<Record<string, string>>,
+): Promise<number | undefined> {
   if (batchRecordCount(batch, 0) !== 1 || batchProducerId(batch, 0) >= 0) return undefined;
   try {
     const cursor = await openBatch(context, batch);
@@ -60,7 +70,11 @@ async function offsetOfRun(context: QueuesContext, batch: Uint8Array, identity: 
   }
 }
 
-function append(context: QueuesContext, schedule: StoredSchedule, texts: Readonly<Record<string, string>>): Promise<void> {
+function append(
+  context: QueuesContext,
+  schedule: StoredSchedule,
+  texts: Readonly<Record<string, string>>,
+): Promise<void> {
   const builder = new RecordBatchBuilder();
   builder.tryAppend({
     key: fromBase64(schedule.key) ?? null,

@@ -102,7 +102,9 @@ function planResources<Item extends NamedResource>(
     if (!named.ok) return { type, name, outcome: named.outcome };
     const worked = work.apply(named.resource, item);
     const conflict = worked.ok
-      ? (configConflict(named.resource.type, worked.values) ?? schemaConfigProblem(image, worked.values) ?? shareConfigProblem(image, worked.values))
+      ? (configConflict(named.resource.type, worked.values) ??
+        schemaConfigProblem(image, worked.values) ??
+        shareConfigProblem(image, worked.values))
       : worked.outcome;
     const isGroup = worked.ok && type === ConfigResourceType.group;
     const problem =

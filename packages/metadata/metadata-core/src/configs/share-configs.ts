@@ -40,11 +40,36 @@ type Flags = 'allowsRenewal' | 'ordersByKey' | 'readsDelays' | 'isPaused' | 'cop
 
 /** The configs whose default is the node's setting with `group.` before the name. */
 export const shareNodeConfigs: Readonly<Record<NodeNumbers, NumberSetting>> = {
-  sessionTimeoutMs: number('duration', 'share.session.timeout.ms', [1_000, 45_000, 3_600_000], 'How long a member of a share group may send no heartbeat, before it is removed.'),
-  heartbeatMs: number('duration', 'share.heartbeat.interval.ms', [100, 5_000, 600_000], 'The interval at which members of a share group send heartbeats.'),
-  lockMs: number('duration', 'share.record.lock.duration.ms', [1_000, 30_000, 3_600_000], 'How long a member of a share group holds a record without renewing its lock.'),
-  deliveriesMax: number('int', 'share.delivery.count.limit', [1, 5, 255], 'How often a record is delivered to a share group before it fails for good.'),
-  locksMax: number('int', 'share.partition.max.record.locks', [1, 2_000, 100_000], 'How many records of a partition the members of a share group hold at once. Waiting records do not count.'),
+  sessionTimeoutMs: number(
+    'duration',
+    'share.session.timeout.ms',
+    [1_000, 45_000, 3_600_000],
+    'How long a member of a share group may send no heartbeat, before it is removed.',
+  ),
+  heartbeatMs: number(
+    'duration',
+    'share.heartbeat.interval.ms',
+    [100, 5_000, 600_000],
+    'The interval at which members of a share group send heartbeats.',
+  ),
+  lockMs: number(
+    'duration',
+    'share.record.lock.duration.ms',
+    [1_000, 30_000, 3_600_000],
+    'How long a member of a share group holds a record without renewing its lock.',
+  ),
+  deliveriesMax: number(
+    'int',
+    'share.delivery.count.limit',
+    [1, 5, 255],
+    'How often a record is delivered to a share group before it fails for good.',
+  ),
+  locksMax: number(
+    'int',
+    'share.partition.max.record.locks',
+    [1, 2_000, 100_000],
+    'How many records of a partition the members of a share group hold at once. Waiting records do not count.',
+  ),
 };
 
 export const shareConfigs: typeof shareNodeConfigs &
@@ -55,27 +80,95 @@ export const shareConfigs: typeof shareNodeConfigs &
     readonly backoffType: EnumSetting<'fixed' | 'exponential'>;
   } = {
   ...shareNodeConfigs,
-  start: text('share.auto.offset.reset', 'latest', 'Where a share group begins in a topic that is new to it: "latest", "earliest", or a time ago such as "by_duration:PT1H".'),
-  isolation: word('share.isolation.level', ['read_uncommitted', 'read_committed'], 'Whether a share group gets records of transactions that are open or aborted.'),
-  allowsRenewal: flag('share.renew.acknowledge.enable', true, 'Whether members of a share group may renew their locks.'),
-  backoffType: word('share.retry.backoff.type', ['fixed', 'exponential'], 'Whether the wait between the deliveries of a record stays the same, or doubles.'),
-  backoffMs: number('duration', 'share.retry.backoff.ms', [0, 0, 366 * dayMs], 'The wait after the first failed delivery of a record.'),
-  backoffMsMax: number('duration', 'share.retry.backoff.max.ms', [0, 3_600_000, 366 * dayMs], 'The wait at which an exponential back-off stops growing.'),
-  jitterPercent: number('int', 'share.retry.jitter.percent', [0, 20, 100], 'Up to this share of each wait between deliveries is left out at random.'),
-  readsDelays: flag('share.delay.enable', false, 'Whether a share group gets a record only at the time in its header "ottla-deliver-at".'),
-  ordersByKey: flag('share.key.order.enable', false, 'Whether a share group gets a record only after the previous one with its key is finished.'),
-  isPaused: flag('share.paused', false, 'Whether a share group gets no records for now. Its members can still finish those that they hold.'),
-  deadLetterTopic: text('errors.deadletterqueue.topic.name', '', 'The topic for records that have failed for good in a share group. It needs errors.deadletterqueue.group.enable. Empty: they are only counted.'),
-  copiesDeadRecords: flag('errors.deadletterqueue.copy.record.enable', true, 'Whether a dead letter has the key, value and headers of its record, or only the cause.'),
-  redriveMs: number('duration', 'share.redrive.window.ms', [0, 7 * dayMs, 366 * dayMs], 'How long a record can be sent back to its share group after its dead letter was written.'),
+  start: text(
+    'share.auto.offset.reset',
+    'latest',
+    'Where a share group begins in a topic that is new to it: "latest", "earliest", or a time ago such as "by_duration:PT1H".',
+  ),
+  isolation: word(
+    'share.isolation.level',
+    ['read_uncommitted', 'read_committed'],
+    'Whether a share group gets records of transactions that are open or aborted.',
+  ),
+  allowsRenewal: flag(
+    'share.renew.acknowledge.enable',
+    true,
+    'Whether members of a share group may renew their locks.',
+  ),
+  backoffType: word(
+    'share.retry.backoff.type',
+    ['fixed', 'exponential'],
+    'Whether the wait between the deliveries of a record stays the same, or doubles.',
+  ),
+  backoffMs: number(
+    'duration',
+    'share.retry.backoff.ms',
+    [0, 0, 366 * dayMs],
+    'The wait after the first failed delivery of a record.',
+  ),
+  backoffMsMax: number(
+    'duration',
+    'share.retry.backoff.max.ms',
+    [0, 3_600_000, 366 * dayMs],
+    'The wait at which an exponential back-off stops growing.',
+  ),
+  jitterPercent: number(
+    'int',
+    'share.retry.jitter.percent',
+    [0, 20, 100],
+    'Up to this share of each wait between deliveries is left out at random.',
+  ),
+  readsDelays: flag(
+    'share.delay.enable',
+    false,
+    'Whether a share group gets a record only at the time in its header "ottla-deliver-at".',
+  ),
+  ordersByKey: flag(
+    'share.key.order.enable',
+    false,
+    'Whether a share group gets a record only after the previous one with its key is finished.',
+  ),
+  isPaused: flag(
+    'share.paused',
+    false,
+    'Whether a share group gets no records for now. Its members can still finish those that they hold.',
+  ),
+  deadLetterTopic: text(
+    'errors.deadletterqueue.topic.name',
+    '',
+    'The topic for records that have failed for good in a share group. It needs errors.deadletterqueue.group.enable. Empty: they are only counted.',
+  ),
+  copiesDeadRecords: flag(
+    'errors.deadletterqueue.copy.record.enable',
+    true,
+    'Whether a dead letter has the key, value and headers of its record, or only the cause.',
+  ),
+  redriveMs: number(
+    'duration',
+    'share.redrive.window.ms',
+    [0, 7 * dayMs, 366 * dayMs],
+    'How long a record can be sent back to its share group after its dead letter was written.',
+  ),
 };
 
-export const queueTopicConfigs: Readonly<Record<'retentionKeepUnfinished' | 'errorsDeadletterqueueGroupEnable', BooleanSetting>> = {
-  retentionKeepUnfinished: flag('retention.keep.unfinished', false, 'Whether retention keeps records until all share groups of the topic have finished them. Without a share group it then deletes nothing.'),
-  errorsDeadletterqueueGroupEnable: flag('errors.deadletterqueue.group.enable', false, 'Whether share groups may write their dead letters to this topic.'),
+export const queueTopicConfigs: Readonly<
+  Record<'retentionKeepUnfinished' | 'errorsDeadletterqueueGroupEnable', BooleanSetting>
+> = {
+  retentionKeepUnfinished: flag(
+    'retention.keep.unfinished',
+    false,
+    'Whether retention keeps records until all share groups of the topic have finished them. Without a share group it then deletes nothing.',
+  ),
+  errorsDeadletterqueueGroupEnable: flag(
+    'errors.deadletterqueue.group.enable',
+    false,
+    'Whether share groups may write their dead letters to this topic.',
+  ),
 };
 
-const names: readonly string[] = [...Object.values(shareConfigs), ...Object.values(queueTopicConfigs)].map(({ name }) => name);
+const names: readonly string[] = [...Object.values(shareConfigs), ...Object.values(queueTopicConfigs)].map(
+  ({ name }) => name,
+);
 
 /** The reason to refuse these configs of a group or topic: a node of an older version would ignore them, or a text is invalid. */
 export function shareConfigProblem(
@@ -86,7 +179,9 @@ export function shareConfigProblem(
   const { start, deadLetterTopic } = shareConfigs;
   const [startText, topic] = [values.get(start.name) ?? start.default, values.get(deadLetterTopic.name) ?? ''];
   if (shareStartOf(startText) === undefined)
-    return invalid(`${start.name} is "${startText}"; it must be latest, earliest, or a duration such as by_duration:PT1H.`);
+    return invalid(
+      `${start.name} is "${startText}"; it must be latest, earliest, or a duration such as by_duration:PT1H.`,
+    );
   if (!/^[\w.-]*$/.test(topic) || topic.startsWith('__'))
     return invalid(`${deadLetterTopic.name} is "${topic}"; it must be the name of a topic, and not begin with "__".`);
   return levelProblem(image, 'shareGroups');

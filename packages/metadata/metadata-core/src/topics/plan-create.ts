@@ -83,7 +83,10 @@ function itemProblem(topic: NewTopic, index: number, repeated: ReadonlySet<strin
 
 function planTopic(image: MetadataImage, topic: NewTopic, context: PlanContext): Assigned {
   const problem =
-    nameTaken(image, topic.name) ?? configsProblem(topic.configs) ?? schemaConfigProblem(image, topic.configs) ?? shareConfigProblem(image, topic.configs);
+    nameTaken(image, topic.name) ??
+    configsProblem(topic.configs) ??
+    schemaConfigProblem(image, topic.configs) ??
+    shareConfigProblem(image, topic.configs);
   if (problem !== undefined) return { ok: false, outcome: problem };
   return topic.assignments.length > 0 ? byHand(image, topic) : byPlacement(image, topic, context);
 }

@@ -22,13 +22,16 @@ const counts: Columns<QueueCounts> = {
 /** Adds the commands. */
 export function addQueueCommands(program: Command): void {
   const queue = program.command('queue').description('queues, which are share groups on topics');
-  const command = (name: string, description: string): Command => clientCommand(queue.command(name).description(description));
+  const command = (name: string, description: string): Command =>
+    clientCommand(queue.command(name).description(description));
   command('list', 'list all queues with their numbers of records').action(list);
   command('describe <group>', 'show the partitions of a queue').action(describe);
   command('pause <group>', 'deliver no further records to a group; its workers finish those that they hold').action(
     (group: string, flags: ClientFlags) => setPaused(group, flags, true),
   );
-  command('resume <group>', 'end a pause').action((group: string, flags: ClientFlags) => setPaused(group, flags, false));
+  command('resume <group>', 'end a pause').action((group: string, flags: ClientFlags) =>
+    setPaused(group, flags, false),
+  );
   command('redrive <group>', 'give dead records to their group again, with all attempts')
     .option('--topic <name>', 'only those of this topic')
     .option('--job <partition-offset>', 'only this record, such as 0-42')
@@ -39,8 +42,17 @@ const stateOf = ({ paused, full }: QueueDescription): string => (paused ? 'pause
 
 async function list(flags: ClientFlags): Promise<void> {
   const queues = await withAdmin(flags, (admin) => admin.queues.list());
-  if (queues.length === 0 && flags.json !== true) return printLines('there are no queues');
-  print<QueueDescription>(flags, queues, { group: ({ group }) => group, topic: ({ topic }) => topic, state: stateOf, workers: ({ workers }) => workers, ...counts });
+  if (queues.length === 0 && flags.json !== true) {
+    printLines('there are no queues');
+    return;
+  }
+  print<QueueDescription>(flags, queues, {
+    group: ({ group }) => group,
+    topic: ({ topic }) => topic,
+    state: stateOf,
+    workers: ({ workers }) => workers,
+    ...counts,
+  });
   reportUnknown(queues, flags);
 }
 
@@ -48,10 +60,17 @@ async function describe(group: string, flags: ClientFlags): Promise<void> {
   const queues = await withAdmin(flags, (admin) => admin.queues.describe(group));
   if (flags.json === true) printJson(queues);
   for (const queue of flags.json === true ? [] : queues) {
-    const letters = queue.deadLetterTopic === undefined ? 'no dead letters' : `dead letters in ${queue.deadLetterTopic}`;
-    printLines(`group ${group} on topic ${queue.topic}: ${stateOf(queue)}, ${counted(queue.workers, 'worker')}, ${letters}`);
+    const letters =
+      queue.deadLetterTopic === undefined ? 'no dead letters' : `dead letters in ${queue.deadLetterTopic}`;
+    printLines(
+      `group ${group} on topic ${queue.topic}: ${stateOf(queue)}, ${counted(queue.workers, 'worker')}, ${letters}`,
+    );
     const known = queue.partitions.filter(({ error }) => error === undefined);
-    print<QueuePartition>(flags, known, { partition: ({ partition }) => partition, start: ({ startOffset }) => startOffset, ...counts });
+    print<QueuePartition>(flags, known, {
+      partition: ({ partition }) => partition,
+      start: ({ startOffset }) => startOffset,
+      ...counts,
+    });
   }
   reportUnknown(queues, flags);
 }
@@ -60,7 +79,12 @@ function reportUnknown(queues: readonly QueueDescription[], flags: ClientFlags):
   for (const { group, topic, partitions } of queues) {
     const unknown = partitions.filter(({ error }) => error !== undefined);
     if (unknown.length > 0)
-      reportFailure(new Error(`the numbers of group ${group} lack ${counted(unknown.length, 'partition')} of ${topic}: ${unknown[0]?.error}`), flags);
+      reportFailure(
+        new Error(
+          `the numbers of group ${group} lack ${counted(unknown.length, 'partition')} of ${topic}: ${unknown[0]?.error}`,
+        ),
+        flags,
+      );
   }
 }
 
@@ -73,10 +97,15 @@ async function setPaused(group: string, flags: ClientFlags, paused: boolean): Pr
   say(flags, `${paused ? 'paused' : 'resumed'} ${group}`, { group, paused });
 }
 
-async function redrive(group: string, flags: ClientFlags & { readonly topic?: string; readonly job?: string }): Promise<void> {
+async function redrive(
+  group: string,
+  flags: ClientFlags & { readonly topic?: string; readonly job?: string },
+): Promise<void> {
   const records = await withAdmin(flags, async (admin) => {
-    const topics = flags.topic === undefined ? (await admin.queues.describe(group)).map(({ topic }) => topic) : [flags.topic];
-    if (flags.job !== undefined && topics.length > 1) throw new UsageError(`group ${group} reads several topics; name one with --topic`);
+    const topics =
+      flags.topic === undefined ? (await admin.queues.describe(group)).map(({ topic }) => topic) : [flags.topic];
+    if (flags.job !== undefined && topics.length > 1)
+      throw new UsageError(`group ${group} reads several topics; name one with --topic`);
     let sum = 0;
     for (const topic of topics) sum += await admin.queues.redrive(group, topic, flags.job);
     return sum;

@@ -32,20 +32,25 @@ export function addScheduleCommands(program: Command): void {
 async function set(topic: string, name: string, flags: SetFlags): Promise<void> {
   const { cron, timeZone, every: everyMs, key, value } = flags;
   if ((cron === undefined) === (everyMs === undefined)) throw new UsageError('give either --cron or --every');
-  const nextRun = await withAdmin(flags, (admin) => admin.schedules.put({ topic, name, cron, timeZone, everyMs, key, value }));
+  const nextRun = await withAdmin(flags, (admin) =>
+    admin.schedules.put({ topic, name, cron, timeZone, everyMs, key, value }),
+  );
   say(flags, `schedule ${name} of ${topic} runs next at ${nextRun.toISOString()}`, { topic, name, nextRun });
 }
 
 async function list(topic: string | undefined, flags: ClientFlags): Promise<void> {
   const schedules = await withAdmin(flags, (admin) => admin.schedules.list(topic));
-  const textOf = (bytes: Uint8Array | undefined): string | null => (bytes === undefined ? null : new TextDecoder().decode(bytes));
-  if (flags.json === true) printJson(schedules.map((one) => ({ ...one, key: textOf(one.key), value: textOf(one.value) })));
+  const textOf = (bytes: Uint8Array | undefined): string | null =>
+    bytes === undefined ? null : new TextDecoder().decode(bytes);
+  if (flags.json === true)
+    printJson(schedules.map((one) => ({ ...one, key: textOf(one.key), value: textOf(one.value) })));
   else if (schedules.length === 0) printLines('there are no schedules');
   else
     print<ScheduleDescription>(flags, schedules, {
       topic: (one) => one.topic,
       name: ({ name }) => name,
-      times: ({ cron, timeZone, everyMs = 0 }) => (cron === undefined ? `every ${durationText(everyMs)}` : `${cron} (${timeZone})`),
+      times: ({ cron, timeZone, everyMs = 0 }) =>
+        cron === undefined ? `every ${durationText(everyMs)}` : `${cron} (${timeZone})`,
       'next run': ({ nextRun }) => nextRun.toISOString(),
       'last run': ({ lastRun }) => lastRun?.toISOString() ?? '-',
     });

@@ -25,20 +25,36 @@ test('a queue is listed, described, paused, redriven and deleted', async () => {
   expect((await run('queue', 'list')).out).toMatch(/^mails +mails +paused +0 +0 +0 +1 +1 +1 +0 +-$/m);
   expect((await run('queue', 'redrive', 'mails', '--job', '0-0')).out).toBe('gave 1 dead record back to mails\n');
   expect((await run('queue', 'resume', 'mails')).code).toBe(0);
-  expect((await run('queue', 'describe', 'mails')).out).toContain('group mails on topic mails: running, 0 workers, dead letters in dlq.mails');
+  expect((await run('queue', 'describe', 'mails')).out).toContain(
+    'group mails on topic mails: running, 0 workers, dead letters in dlq.mails',
+  );
   expect(JSON.parse((await run('queue', 'describe', 'mails', '--json')).out)).toMatchObject([{ ready: 1, dead: 0 }]);
   const metrics = await (await fetch(`http://127.0.0.1:${node.ports.http}/metrics`)).text();
   expect(metrics).toContain('ottla_queue_records{group="mails",topic="mails",partition="0",state="delayed"} 1');
   expect(metrics).toMatch(/^ottla_queue_oldest_ready_seconds\{group="mails",topic="mails",partition="0"\} (?!0$)/m);
   expect((await run('group', 'list')).out).toMatch(/^mails +/m);
   expect((await run('group', 'delete', 'mails')).code).toBe(0);
-  expect(await run('queue', 'pause', 'mails')).toMatchObject({ code: 1, err: expect.stringContaining('there is no share group mails') });
+  expect(await run('queue', 'pause', 'mails')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('there is no share group mails'),
+  });
 });
 
 test('a schedule is set, listed and deleted, and is no key that clients can write', async () => {
   await run('topic', 'create', 'reports');
 
-  const set = await run('schedule', 'set', 'reports', 'nightly', '--cron', '30 2 * * *', '--time-zone', 'Asia/Tokyo', '--value', '{}');
+  const set = await run(
+    'schedule',
+    'set',
+    'reports',
+    'nightly',
+    '--cron',
+    '30 2 * * *',
+    '--time-zone',
+    'Asia/Tokyo',
+    '--value',
+    '{}',
+  );
 
   expect(set.out).toMatch(/^schedule nightly of reports runs next at \S+T17:30:00.000Z\n$/);
   expect((await run('schedule', 'list')).out).toContain('30 2 * * * (Asia/Tokyo)');

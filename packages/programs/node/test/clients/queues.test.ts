@@ -22,12 +22,18 @@ async function start(brokers = 1, settings: Readonly<Record<string, string>> = {
   admin = kept(new Admin(connection()));
 }
 
-const connection = () => ({ bootstrapServers: cluster.grpcBootstrap, platform: cluster.clientPlatform, logger: silentLogger });
+const connection = () => ({
+  bootstrapServers: cluster.grpcBootstrap,
+  platform: cluster.clientPlatform,
+  logger: silentLogger,
+});
 const settle = <Result>(promise: Promise<Result>): Promise<Result> => cluster.clock.settle(promise);
 const advance = (ms: number): Promise<void> => cluster.clock.advance(ms);
 const nowMs = (): number => cluster.clientPlatform.clock.wallMs();
-const sleep = (ms: number): Promise<void> => new Promise((resolve) => void cluster.clientPlatform.timers.after(ms, resolve));
-const queueOf = (options: QueueOptions = {}, name = 'jobs'): Queue<string> => kept(new Queue<string>(name, { ...connection(), ...options }));
+const sleep = (ms: number): Promise<void> =>
+  new Promise((resolve) => void cluster.clientPlatform.timers.after(ms, resolve));
+const queueOf = (options: QueueOptions = {}, name = 'jobs'): Queue<string> =>
+  kept(new Queue<string>(name, { ...connection(), ...options }));
 
 function kept<Client extends (typeof clients)[number]>(client: Client): Client {
   clients.push(client);
@@ -35,7 +41,11 @@ function kept<Client extends (typeof clients)[number]>(client: Client): Client {
 }
 
 /** Works on the queue, and returns the list of what the handler has seen. */
-function collect(queue: Queue<string>, handle: (job: Job<string>) => unknown = () => undefined, concurrency = 1): string[] {
+function collect(
+  queue: Queue<string>,
+  handle: (job: Job<string>) => unknown = () => undefined,
+  concurrency = 1,
+): string[] {
   const seen: string[] = [];
   const handler = (job: Job<string>): unknown => {
     seen.push(`${job.data}#${job.attempt}`);
@@ -68,7 +78,13 @@ test('jobs from before the first worker are delivered, once each, to several wor
 test('a failing job backs off, holds back its key only, becomes a dead letter, and is redriven to its group alone', async () => {
   await start();
   const queue = queueOf({ attempts: 3, backoff: { delay: '1s', jitter: 0 } });
-  for (const [data, key] of [['bad', 'a'], ['next', 'a'], ['free', 'b'], ['invalid', 'c']]) await settle(queue.add(data!, { key }));
+  for (const [data, key] of [
+    ['bad', 'a'],
+    ['next', 'a'],
+    ['free', 'b'],
+    ['invalid', 'c'],
+  ])
+    await settle(queue.add(data!, { key }));
   const times: number[] = [];
   let isBroken = true;
   const other = collect(queueOf({ group: 'audit' }));
@@ -81,9 +97,14 @@ test('a failing job backs off, holds back its key only, becomes a dead letter, a
   expect(seen).toEqual(['bad#1', 'free#1', 'invalid#1', 'bad#2', 'bad#3', 'next#1']);
   expect([times[1]! - times[0]!, times[2]! - times[1]!].map((ms) => Math.floor(ms / 100))).toEqual([10, 20]);
   const letters: unknown[] = [];
-  collect(queueOf({}, 'dlq.jobs'), ({ data, key, headers }) => letters.push([data, key, headers['__dlq.errors.cause'], headers['__dlq.errors.message']]));
+  collect(queueOf({}, 'dlq.jobs'), ({ data, key, headers }) =>
+    letters.push([data, key, headers['__dlq.errors.cause'], headers['__dlq.errors.message']]),
+  );
   await advance(1_000);
-  expect(letters).toEqual([['invalid', 'c', 'rejected', 'no such address'], ['bad', 'a', 'failed', 'attempt 3 failed']]);
+  expect(letters).toEqual([
+    ['invalid', 'c', 'rejected', 'no such address'],
+    ['bad', 'a', 'failed', 'attempt 3 failed'],
+  ]);
 
   isBroken = false;
   expect([await settle(queue.redrive('0-3')), await settle(queue.redrive())]).toEqual([1, 1]);
@@ -97,7 +118,9 @@ test('a delayed job comes at its time after a failover, while ordinary consumers
   const queue = queueOf({ partitions: 3 });
   const lateMs: number[] = [];
   collect(queue, ({ data }) => lateMs.push(nowMs() - Number(data)));
-  await settle(queue.addMany(['a', 'b', 'c', 'd', 'e', 'f'].map((key) => ({ key, data: String(nowMs() + 30_000), delay: '30s' }))));
+  await settle(
+    queue.addMany(['a', 'b', 'c', 'd', 'e', 'f'].map((key) => ({ key, data: String(nowMs() + 30_000), delay: '30s' }))),
+  );
   const consumer = kept(new Consumer({ ...connection(), groupId: 'plain', autoOffsetReset: 'earliest' }));
   consumer.subscribe(['jobs']);
   expect((await settle(consumer.poll(5_000))).length).toBeGreaterThan(0);
@@ -113,10 +136,14 @@ test('a long job keeps its lock, also while the nodes restart one by one', async
   const queue = queueOf({ lockDuration: '10s', orderByKey: false });
   await settle(queue.add('long'));
   let signal: AbortSignal | undefined;
-  const seen = collect(queue, (job) => {
-    ({ signal } = job);
-    return sleep(60_000);
-  }, 2);
+  const seen = collect(
+    queue,
+    (job) => {
+      ({ signal } = job);
+      return sleep(60_000);
+    },
+    2,
+  );
   await advance(15_000);
 
   for (const [index, node] of cluster.nodes.entries()) {
@@ -135,7 +162,10 @@ test('the signal is aborted when the lock cannot be renewed', async () => {
   const queue = queueOf({ lockDuration: '5s' });
   await settle(queue.add('long'));
   const ends: number[] = [];
-  const seen = collect(queue, ({ signal }) => new Promise((resolve) => signal.addEventListener('abort', () => resolve(ends.push(nowMs())))));
+  const seen = collect(
+    queue,
+    ({ signal }) => new Promise((resolve) => signal.addEventListener('abort', () => resolve(ends.push(nowMs())))),
+  );
   await advance(1_000);
   const pausedMs = nowMs();
 
@@ -223,7 +253,9 @@ test('a paused queue delivers nothing, and doctor names a job that waits long', 
   await cluster.clock.jump(16 * 60_000);
 
   const findings = await settle(admin.diagnose());
-  expect(findings.filter(({ check }) => check === 'queues')).toMatchObject([{ level: 'warning', remedy: expect.stringContaining('queue resume jobs') }]);
+  expect(findings.filter(({ check }) => check === 'queues')).toMatchObject([
+    { level: 'warning', remedy: expect.stringContaining('queue resume jobs') },
+  ]);
   expect(seen).toEqual([]);
   await settle(queue.resume());
   await advance(100);
@@ -233,7 +265,8 @@ test('a paused queue delivers nothing, and doctor names a job that waits long', 
 test('a job with a delay of 30 days outlasts the default retention, which deletes it when it is done', async () => {
   await start();
   const queue = queueOf();
-  const startOffset = async (): Promise<number | undefined> => (await settle(admin.listOffsets([{ topic: 'jobs', partition: 0 }], 'earliest')))[0]?.offset;
+  const startOffset = async (): Promise<number | undefined> =>
+    (await settle(admin.listOffsets([{ topic: 'jobs', partition: 0 }], 'earliest')))[0]?.offset;
   await settle(queue.add('later', { delay: '30d' }));
   const seen = collect(queue);
   await advance(1_000);
@@ -255,7 +288,11 @@ test('a delay beyond the retention of another topic is refused, until the topic 
   await expect(settle(queue.add('x', { delay: '8d' }))).rejects.toThrow('set retention.keep.unfinished=true');
   await expect(queue.add('x', { delay: '400d' })).rejects.toThrow('delay is');
   await expect(queue.add('x', { priority: 1 } as never)).rejects.toThrow('no option priority');
-  await settle(admin.alterConfigs({ type: 'topic', name: 'jobs' }, [{ name: 'retention.keep.unfinished', operation: 'set', value: 'true' }]));
+  await settle(
+    admin.alterConfigs({ type: 'topic', name: 'jobs' }, [
+      { name: 'retention.keep.unfinished', operation: 'set', value: 'true' },
+    ]),
+  );
 
   expect(await settle(queue.add('x', { delay: '8d' }))).toBe('0-0');
 });
@@ -264,7 +301,9 @@ test('each run of a schedule is written once while leaders die, and missed runs 
   await start(3);
   const queue = queueOf();
   const runs: number[][] = [];
-  collect(queue, ({ headers }) => runs.push([Number(headers['ottla-planned-at']), Number(headers['ottla-missed-runs'])]));
+  collect(queue, ({ headers }) =>
+    runs.push([Number(headers['ottla-planned-at']), Number(headers['ottla-missed-runs'])]),
+  );
   const firstMs = (await settle(queue.schedule('tick', { every: '2s' }, 'tick'))).getTime();
   await advance(500);
   expect((await settle(queue.schedule('tick', { every: '2s' }, 'tock'))).getTime()).toBe(firstMs);
@@ -284,5 +323,7 @@ test('each run of a schedule is written once while leaders die, and missed runs 
   expect(nowMs() - plannedMs).toBeLessThan(3_000);
   expect(runs.some(([, missed = 0]) => missed >= 29)).toBe(true);
   await expect(settle(queue.schedule('bad', { cron: '61 * * * *' }, ''))).rejects.toThrow('cron expression');
-  await expect(settle(queue.schedule('bad', { cron: '0 * * * *', timeZone: 'Berlin' }, ''))).rejects.toThrow('time zone');
+  await expect(settle(queue.schedule('bad', { cron: '0 * * * *', timeZone: 'Berlin' }, ''))).rejects.toThrow(
+    'time zone',
+  );
 });

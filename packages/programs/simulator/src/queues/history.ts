@@ -43,13 +43,16 @@ export class QueueHistory {
       byName.set(data.name, [...earlier, one]);
       if (one.beganMs < data.dueMs) violate('early-job', `${textOf(one)}, and was due at ${data.dueMs}`);
       if (attempt > limits.attemptsMax) violate('too-many-attempts', textOf(one));
-      if (earlier.some((other) => other.attempt === attempt)) violate('repeated-attempt', `${textOf(one)}, for the second time`);
+      if (earlier.some((other) => other.attempt === attempt))
+        violate('repeated-attempt', `${textOf(one)}, for the second time`);
       const accepted = earlier.find((other) => other.result === 'returned' && other.attempt < attempt);
-      if (accepted !== undefined) violate('accepted-job-returned', `${textOf(one)}, after the acceptance by ${accepted.worker}`);
+      if (accepted !== undefined)
+        violate('accepted-job-returned', `${textOf(one)}, after the acceptance by ${accepted.worker}`);
       if (key === null) continue;
       const last = lastOfKey.get(key);
       lastOfKey.set(key, one);
-      if (last !== undefined && last.endedMs > one.beganMs) violate('two-holders', `${textOf(one)}, while ${textOf(last)}`);
+      if (last !== undefined && last.endedMs > one.beganMs)
+        violate('two-holders', `${textOf(one)}, while ${textOf(last)}`);
       if (last !== undefined && last.offset > one.offset) violate('key-order', `${textOf(one)}, after ${textOf(last)}`);
     }
     for (const name of this.added) {
@@ -57,7 +60,8 @@ export class QueueHistory {
       if (!isDone && !this.dead.has(name)) violate('lost-job', `job ${name} is neither accepted nor dead`);
     }
     for (const name of this.dead)
-      if (byName.get(name)?.some(({ result }) => result === 'returned')) violate('accepted-job-dead', `job ${name} has a dead letter`);
+      if (byName.get(name)?.some(({ result }) => result === 'returned'))
+        violate('accepted-job-dead', `job ${name} has a dead letter`);
     const runs = [...this.runs.values()].sort((one, other) => one.plannedMs - other.plannedMs);
     for (const [index, { plannedMs, missed }] of runs.entries()) {
       const beforeMs = runs[index - 1]?.plannedMs;

@@ -20,16 +20,38 @@ const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 
 function queueOf<Data>(name: string, client: string, context: Context, options: QueueOptions = {}): Queue<Data> {
   const { clock, timers, tools, brokers, randomness } = context;
-  const platform = { clock, timers, rpc: context.rpcOf(client), randomness: randomness.stream(`${client} ${name}`), ...tools, logger: silentLogger };
-  return new Queue<Data>(name, { bootstrapServers: brokers.bootstrapServers, clientId: client, platform, requestTimeoutMs: 2_000, lockDuration: 3_000, ...options });
+  const platform = {
+    clock,
+    timers,
+    rpc: context.rpcOf(client),
+    randomness: randomness.stream(`${client} ${name}`),
+    ...tools,
+    logger: silentLogger,
+  };
+  return new Queue<Data>(name, {
+    bootstrapServers: brokers.bootstrapServers,
+    clientId: client,
+    platform,
+    requestTimeoutMs: 2_000,
+    lockDuration: 3_000,
+    ...options,
+  });
 }
 
 const jobOptions = { attempts: attemptsMax, backoff: { delay: 50 } };
-const pause = ({ timers }: Context, ms: number): Promise<void> => new Promise((resolve) => void timers.after(ms, resolve));
+const pause = ({ timers }: Context, ms: number): Promise<void> =>
+  new Promise((resolve) => void timers.after(ms, resolve));
 
 export class QueueWorkload implements ClusterExtension {
-  readonly topics: ReadonlyMap<string, number> = new Map([[topic, partitions], [runsTopic, 1]]);
-  readonly keys: ClusterExtension['keys'] = [partitionKey(topic, 0), partitionKey(topic, 1), partitionKey(runsTopic, 0)];
+  readonly topics: ReadonlyMap<string, number> = new Map([
+    [topic, partitions],
+    [runsTopic, 1],
+  ]);
+  readonly keys: ClusterExtension['keys'] = [
+    partitionKey(topic, 0),
+    partitionKey(topic, 1),
+    partitionKey(runsTopic, 0),
+  ];
   readonly #history = new QueueHistory();
   #reads = 0;
 
@@ -78,7 +100,12 @@ export class QueueWorkload implements ClusterExtension {
     await drain(letters, context);
     const runs = queueOf<string>(runsTopic, client, context, { deadLetterTopic: false });
     while ((await runs.unschedule('tick').catch(() => undefined)) === undefined) await pause(context, recoveryLookMs);
-    runs.work(({ id, headers }) => history.runs.set(id, { plannedMs: Number(headers['ottla-planned-at']), missed: Number(headers['ottla-missed-runs']) }));
+    runs.work(({ id, headers }) =>
+      history.runs.set(id, {
+        plannedMs: Number(headers['ottla-planned-at']),
+        missed: Number(headers['ottla-missed-runs']),
+      }),
+    );
     await drain(runs, context);
     const { tally } = context.history;
     if (this.#reads > 1) return;
@@ -98,17 +125,35 @@ async function drain(queue: Pick<Queue, 'describe' | 'close'>, context: Context)
   for (let isDone = false; !isDone; ) {
     await pause(context, recoveryLookMs);
     const described = await queue.describe().catch(() => undefined);
-    isDone = described?.partitions.every((one) => one.error === undefined && one.ready + one.active + one.delayed + one.blocked + one.dying === 0) === true;
+    isDone =
+      described?.partitions.every(
+        (one) => one.error === undefined && one.ready + one.active + one.delayed + one.blocked + one.dying === 0,
+      ) === true;
   }
   await queue.close();
 }
 
-function work(queue: Queue<JobData>, worker: string, context: Context, history: QueueHistory, handle: () => Promise<void>): void {
+function work(
+  queue: Queue<JobData>,
+  worker: string,
+  context: Context,
+  history: QueueHistory,
+  handle: () => Promise<void>,
+): void {
   const { clock, timeline } = context;
   const attempts = new WeakMap<Job<JobData>, Attempt>();
   const handler = async (job: Job<JobData>): Promise<void> => {
     const { data, key, offset, attempt, signal } = job;
-    const one: Attempt = { worker, data, key, offset, attempt, beganMs: clock.wallMs(), endedMs: Infinity, result: 'running' };
+    const one: Attempt = {
+      worker,
+      data,
+      key,
+      offset,
+      attempt,
+      beganMs: clock.wallMs(),
+      endedMs: Infinity,
+      result: 'running',
+    };
     const end = (result: Attempt['result']): void => {
       one.endedMs = Math.min(one.endedMs, clock.wallMs());
       if (one.result === 'running') one.result = result;
@@ -164,7 +209,11 @@ class Adder extends BaseActor {
     const { random, context } = this;
     const jobs = Array.from({ length: random.between(1, 8) }, () => {
       const at = random.chance(0.2) ? Math.ceil(context.clock.wallMs()) + random.between(1, 3_000) : undefined;
-      return { data: { name: `${this.name}:${this.#serial++}`, dueMs: at ?? 0 }, at, key: random.chance(0.5) ? random.pick(keys) : undefined };
+      return {
+        data: { name: `${this.name}:${this.#serial++}`, dueMs: at ?? 0 },
+        at,
+        key: random.chance(0.5) ? random.pick(keys) : undefined,
+      };
     });
     await this.#jobs.addMany(jobs);
     for (const { data } of jobs) this.#history.added.add(data.name);

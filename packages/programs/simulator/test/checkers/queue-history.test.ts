@@ -1,7 +1,16 @@
 import { expect, test } from 'vitest';
 import { type Attempt, QueueHistory } from '../../src/queues/history.ts';
 
-const first: Attempt = { worker: 'w', data: { name: 'a', dueMs: 0 }, key: 'k', offset: 5, attempt: 1, beganMs: 10, endedMs: 20, result: 'returned' };
+const first: Attempt = {
+  worker: 'w',
+  data: { name: 'a', dueMs: 0 },
+  key: 'k',
+  offset: 5,
+  attempt: 1,
+  beganMs: 10,
+  endedMs: 20,
+  result: 'returned',
+};
 const next: Attempt = { ...first, data: { name: 'b', dueMs: 0 }, offset: 6, beganMs: 20, endedMs: 30 };
 
 test.each<[string, (history: QueueHistory) => unknown]>([
@@ -14,7 +23,10 @@ test.each<[string, (history: QueueHistory) => unknown]>([
   ['key-order', ({ attempts }) => attempts.push({ ...next, offset: 4 })],
   ['lost-job', ({ added }) => added.add('b')],
   ['accepted-job-dead', ({ dead }) => dead.add('a')],
-  ['schedule-runs', ({ runs }) => runs.set('0-0', { plannedMs: 1_000, missed: 0 }).set('0-1', { plannedMs: 1_000, missed: 0 })],
+  [
+    'schedule-runs',
+    ({ runs }) => runs.set('0-0', { plannedMs: 1_000, missed: 0 }).set('0-1', { plannedMs: 1_000, missed: 0 }),
+  ],
 ])('a history breaks exactly the rule "%s"', (invariant, change) => {
   const history = new QueueHistory();
   history.added.add('a');
@@ -22,5 +34,10 @@ test.each<[string, (history: QueueHistory) => unknown]>([
 
   change(history);
 
-  expect(history.check({ attemptsMax: 3, everyMs: 1_000 }).map((one) => one.invariant).join()).toBe(invariant);
+  expect(
+    history
+      .check({ attemptsMax: 3, everyMs: 1_000 })
+      .map((one) => one.invariant)
+      .join(),
+  ).toBe(invariant);
 });

@@ -9,7 +9,9 @@ const check = 'queues';
 /** A cluster without queues has no finding. */
 export function checkQueues(queues: readonly QueueDescription[]): readonly Finding[] {
   const findings = queues.flatMap(findingsOf);
-  return findings.length > 0 || queues.length === 0 ? findings : [fine(check, undefined, `${counted(queues.length, 'queue')}, none is stuck`)];
+  return findings.length > 0 || queues.length === 0
+    ? findings
+    : [fine(check, undefined, `${counted(queues.length, 'queue')}, none is stuck`)];
 }
 
 function findingsOf(queue: QueueDescription): Finding[] {
@@ -18,14 +20,34 @@ function findingsOf(queue: QueueDescription): Finding[] {
   const add = (level: Finding['level'], found: string, remedy: string): void =>
     void findings.push({ level, check, node: undefined, found: `group ${group} ${found}`, remedy });
   if (lost > 0)
-    add('warning', `has lost ${counted(lost, 'unfinished record')} that topic ${topic} has deleted`, `set retention.keep.unfinished=true on the topic, so that it keeps such records`);
+    add(
+      'warning',
+      `has lost ${counted(lost, 'unfinished record')} that topic ${topic} has deleted`,
+      `set retention.keep.unfinished=true on the topic, so that it keeps such records`,
+    );
   if (full)
-    add('problem', `gets no newer records of ${topic}, because delayed and blocked ones fill the memory of a node`, 'give the nodes a larger heap (NODE_OPTIONS=--max-old-space-size)');
+    add(
+      'problem',
+      `gets no newer records of ${topic}, because delayed and blocked ones fill the memory of a node`,
+      'give the nodes a larger heap (NODE_OPTIONS=--max-old-space-size)',
+    );
   if (dying > 0)
-    add('warning', `has ${counted(dying, 'record')} of ${topic} whose dead letter is not written yet`, `if this lasts, check that topic ${deadLetterTopic} exists and has errors.deadletterqueue.group.enable=true`);
+    add(
+      'warning',
+      `has ${counted(dying, 'record')} of ${topic} whose dead letter is not written yet`,
+      `if this lasts, check that topic ${deadLetterTopic} exists and has errors.deadletterqueue.group.enable=true`,
+    );
   if (oldestReadyMs >= queueWaitWarningMs) {
-    const remedy = paused ? `end the pause with "ottla queue resume ${group}"` : workers === 0 ? 'start a worker' : 'start more workers, or raise their concurrency';
-    add('warning', `has a record of ${topic} that has been ready for ${counted(Math.floor(oldestReadyMs / 60_000), 'minute')}`, remedy);
+    const remedy = paused
+      ? `end the pause with "ottla queue resume ${group}"`
+      : workers === 0
+        ? `start a worker; if nobody uses the group, delete it with "ottla group delete ${group}"`
+        : 'start more workers, or raise their concurrency';
+    add(
+      'warning',
+      `has a record of ${topic} that has been ready for ${counted(Math.floor(oldestReadyMs / 60_000), 'minute')}`,
+      remedy,
+    );
   }
   return findings;
 }

@@ -29,7 +29,9 @@ async function clientOf(node: TestNode) {
     describe: async (resourceName: string) => {
       const resources = [{ resourceType: 32, resourceName, configurationKeys: null }];
       const { results } = await send<DescribeConfigsResponse>(ApiKey.DescribeConfigs, 4, { resources });
-      return results[0]?.configs.filter(({ name }) => name.startsWith('consumer.')).map(({ name, value, configSource }) => [name, value, configSource]);
+      return results[0]?.configs
+        .filter(({ name }) => name.startsWith('consumer.'))
+        .map(({ name, value, configSource }) => [name, value, configSource]);
     },
     beat: (groupId: string, memberEpoch: number) => {
       const joining =

@@ -23,30 +23,45 @@ afterEach(async () => {
   expect(node.broker.admission.responseMemory.usedBytes).toBe(0);
 });
 
-const send = <Response>(key: number, version: number, request: object): Promise<Response> => node.settle(admin.send<Response>(key, version, request));
+const send = <Response>(key: number, version: number, request: object): Promise<Response> =>
+  node.settle(admin.send<Response>(key, version, request));
 
 async function configure(values: Readonly<Record<string, string>>): Promise<number | undefined> {
   const configs = Object.entries(values).map(([name, value]) => ({ name, value, configOperation: 0 }));
   const resources = [{ resourceType: 32, resourceName: 'g', configs }];
-  return (await send<protocol.IncrementalAlterConfigsResponse>(ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly: false })).responses[0]?.errorCode;
+  return (
+    await send<protocol.IncrementalAlterConfigsResponse>(ApiKey.IncrementalAlterConfigs, 1, {
+      resources,
+      validateOnly: false,
+    })
+  ).responses[0]?.errorCode;
 }
 
 async function start(configs: Readonly<Record<string, string>> = {}): Promise<void> {
-  node = await startTestNode({ settings: { 'offsets.topic.num.partitions': '2', 'transaction.state.log.num.partitions': '1' } });
+  node = await startTestNode({
+    settings: { 'offsets.topic.num.partitions': '2', 'transaction.state.log.num.partitions': '1' },
+  });
   topicId = await node.createTopic('t');
   admin = await node.connect();
   await send(ApiKey.FindCoordinator, 2, { key: 'g', keyType: 0 });
   expect(await configure({ 'share.auto.offset.reset': 'earliest', ...configs })).toBe(0);
 }
 
-const produce = (batch: Parameters<typeof batchOf>[0], partition = 0): Promise<unknown> => node.settle(admin.produce('t', batchOf(batch), { partition }));
+const produce = (batch: Parameters<typeof batchOf>[0], partition = 0): Promise<unknown> =>
+  node.settle(admin.produce('t', batchOf(batch), { partition }));
 
-function recordsOf(bytes: Uint8Array | null): { offset: number; value: string | null; headers: Record<string, string> }[] {
+function recordsOf(
+  bytes: Uint8Array | null,
+): { offset: number; value: string | null; headers: Record<string, string> }[] {
   const text = (value: Uint8Array | null): string => Buffer.from(value ?? []).toString();
   const records: ReturnType<typeof recordsOf> = [];
   forEachBatch(bytes ?? new Uint8Array(0), (at) => {
     for (const { offset, value, headers } of readRecords(bytes!, at, { compression }))
-      records.push({ offset, value: value && text(value), headers: Object.fromEntries(headers.map((one) => [one.key, text(one.value)])) });
+      records.push({
+        offset,
+        value: value && text(value),
+        headers: Object.fromEntries(headers.map((one) => [one.key, text(one.value)])),
+      });
   });
   return records;
 }
@@ -68,7 +83,10 @@ class Member {
     return member;
   }
 
-  async beat(memberEpoch = this.memberEpoch, subscribedTopicNames: string[] | null = null): Promise<protocol.ShareGroupHeartbeatResponse> {
+  async beat(
+    memberEpoch = this.memberEpoch,
+    subscribedTopicNames: string[] | null = null,
+  ): Promise<protocol.ShareGroupHeartbeatResponse> {
     const request = { groupId: 'g', memberId: this.id, memberEpoch, subscribedTopicNames };
     const response = await send<protocol.ShareGroupHeartbeatResponse>(ApiKey.ShareGroupHeartbeat, 1, request);
     this.memberEpoch = response.memberEpoch;
@@ -78,21 +96,36 @@ class Member {
   request(more: object = {}, partitionIndex = 0): Promise<protocol.ShareFetchResponse> {
     const topics = [{ topicId, partitions: [{ partitionIndex, acknowledgementBatches: [] }] }];
     const bounds = { maxWaitMs: 500, minBytes: 1, maxRecords: 500, batchSize: 500 };
-    return this.client.send(ApiKey.ShareFetch, 2, { ...this.#session(), ...bounds, topics, forgottenTopicsData: [], ...more });
+    return this.client.send(ApiKey.ShareFetch, 2, {
+      ...this.#session(),
+      ...bounds,
+      topics,
+      forgottenTopicsData: [],
+      ...more,
+    });
   }
 
   /** First offset, last offset and delivery count of each range. */
   async fetch(more: object = {}, partition = 0): Promise<number[][]> {
     const { errorCode, responses } = await node.settle(this.request(more, partition));
     expect(errorCode).toBe(0);
-    const acquired = responses.flatMap(({ partitions }) => partitions.flatMap(({ acquiredRecords }) => acquiredRecords));
+    const acquired = responses.flatMap(({ partitions }) =>
+      partitions.flatMap(({ acquiredRecords }) => acquiredRecords),
+    );
     return acquired.map(({ firstOffset, lastOffset, deliveryCount }) => [firstOffset, lastOffset, deliveryCount]);
   }
 
   async say(firstOffset: number, lastOffset: number, ...acknowledgeTypes: number[]): Promise<number | undefined> {
-    const topics = [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [{ firstOffset, lastOffset, acknowledgeTypes }] }] }];
+    const topics = [
+      {
+        topicId,
+        partitions: [{ partitionIndex: 0, acknowledgementBatches: [{ firstOffset, lastOffset, acknowledgeTypes }] }],
+      },
+    ];
     const request = { ...this.#session(), isRenewAck: acknowledgeTypes.includes(renew), topics };
-    const { errorCode, responses } = await node.settle(this.client.send<protocol.ShareAcknowledgeResponse>(ApiKey.ShareAcknowledge, 2, request));
+    const { errorCode, responses } = await node.settle(
+      this.client.send<protocol.ShareAcknowledgeResponse>(ApiKey.ShareAcknowledge, 2, request),
+    );
     return errorCode || responses[0]?.partitions[0]?.errorCode;
   }
 
@@ -102,7 +135,9 @@ class Member {
 }
 
 async function positions(): Promise<number[][]> {
-  const { groups } = await send<protocol.DescribeShareGroupOffsetsResponse>(ApiKey.DescribeShareGroupOffsets, 1, { groups: [{ groupId: 'g', topics: null }] });
+  const { groups } = await send<protocol.DescribeShareGroupOffsetsResponse>(ApiKey.DescribeShareGroupOffsets, 1, {
+    groups: [{ groupId: 'g', topics: null }],
+  });
   return groups[0]!.topics.flatMap(({ partitions }) => partitions.map(({ startOffset, lag }) => [startOffset, lag]));
 }
 
@@ -123,7 +158,10 @@ test('members get exact numbers of records from one batch, and outcomes survive 
 
   expect((await first.beat()).errorCode).toBe(0);
   expect(await positions()).toEqual([[1, 4]]);
-  expect(await (await Member.join('c')).fetch()).toEqual([[1, 1, 2], [7, 9, 1]]);
+  expect(await (await Member.join('c')).fetch()).toEqual([
+    [1, 1, 2],
+    [7, 9, 1],
+  ]);
 });
 
 test('a group begins at the end by default, but at the start of partitions that are added later (FAULT-201)', async () => {
@@ -132,7 +170,11 @@ test('a group begins at the end by default, but at the start of partitions that 
   const member = await Member.join('a');
   expect(await member.fetch()).toEqual([]);
 
-  await send(ApiKey.CreatePartitions, 3, { topics: [{ name: 't', count: 2, assignments: null }], timeoutMs: 1_000, validateOnly: false });
+  await send(ApiKey.CreatePartitions, 3, {
+    topics: [{ name: 't', count: 2, assignments: null }],
+    timeoutMs: 1_000,
+    validateOnly: false,
+  });
   await produce(['new'], 1);
 
   expect((await member.beat()).assignment?.topicPartitions).toEqual([{ topicId, partitions: [0, 1] }]);
@@ -181,7 +223,9 @@ test('sessions and acknowledgements are checked', async () => {
   expect(await codeOf({ shareSessionEpoch: 1 })).toBe(ErrorCode.SHARE_SESSION_NOT_FOUND);
   member.epoch = 0;
   await member.fetch();
-  expect([await member.say(0, 2, accept, accept), await member.say(2, 0, accept), await member.say(0, 0, 9)]).toEqual(Array(3).fill(ErrorCode.INVALID_REQUEST));
+  expect([await member.say(0, 2, accept, accept), await member.say(2, 0, accept), await member.say(0, 0, 9)]).toEqual(
+    Array(3).fill(ErrorCode.INVALID_REQUEST),
+  );
   expect(await codeOf({ shareSessionEpoch: 99 })).toBe(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
   expect(await codeOf({ isRenewAck: true })).toBe(ErrorCode.INVALID_REQUEST);
   expect(await configure({ 'share.auto.offset.reset': 'by_duration:1h' })).toBe(ErrorCode.INVALID_CONFIG);
@@ -207,11 +251,16 @@ test('records that are deleted unfinished are counted, and a held one can still 
   const member = await Member.join('a');
   await member.fetch({ maxRecords: 1 });
 
-  await send(ApiKey.DeleteRecords, 2, { topics: [{ name: 't', partitions: [{ partitionIndex: 0, offset: 4 }] }], timeoutMs: 1_000 });
+  await send(ApiKey.DeleteRecords, 2, {
+    topics: [{ name: 't', partitions: [{ partitionIndex: 0, offset: 4 }] }],
+    timeoutMs: 1_000,
+  });
 
   expect(await member.say(0, 0, accept)).toBe(0);
   expect(await member.fetch()).toEqual([[4, 5, 1]]);
-  expect(await node.settle(node.broker.services.queues.groups.queues(testCaller, 'g'))).toMatchObject({ reply: [{ partitions: [{ lost: 3, startOffset: 4 }] }] });
+  expect(await node.settle(node.broker.services.queues.groups.queues(testCaller, 'g'))).toMatchObject({
+    reply: [{ partitions: [{ lost: 3, startOffset: 4 }] }],
+  });
   expect(node.logger.events.filter(({ event }) => event === 'queue.records.lost')).toHaveLength(1);
 });
 
@@ -230,7 +279,9 @@ test('dead letters wait for their topic across a restart, are split by size, and
   await node.createTopic('dlq.t', 1, { 'errors.deadletterqueue.group.enable': 'true', 'max.message.bytes': '1500' });
   await node.time.advance(2_000);
 
-  const letters = recordsOf((await node.settle(admin.fetch([{ topic: 'dlq.t', offset: 0 }]))).responses[0]!.partitions[0]!.records);
+  const letters = recordsOf(
+    (await node.settle(admin.fetch([{ topic: 'dlq.t', offset: 0 }]))).responses[0]!.partitions[0]!.records,
+  );
   expect(letters.map(({ value }) => value)).toEqual([values[0], values[1], null, 'd']);
   expect(letters[2]?.headers).toMatchObject({
     '__dlq.errors.topic': 't',
@@ -250,13 +301,26 @@ test('offsets are set and the group is deleted only without members, and other k
   await member.fetch();
   await member.say(0, 3, accept);
   const topics = [{ topicName: 't', partitions: [{ partitionIndex: 0, startOffset: 2 }] }];
-  const reset = async (): Promise<number> => (await send<protocol.AlterShareGroupOffsetsResponse>(ApiKey.AlterShareGroupOffsets, 0, { groupId: 'g', topics })).errorCode;
-  const joinAsConsumer = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 1_000, subscribedTopicNames: ['t'], topicPartitions: [] };
+  const reset = async (): Promise<number> =>
+    (await send<protocol.AlterShareGroupOffsetsResponse>(ApiKey.AlterShareGroupOffsets, 0, { groupId: 'g', topics }))
+      .errorCode;
+  const joinAsConsumer = {
+    groupId: 'g',
+    memberId: 'm',
+    memberEpoch: 0,
+    rebalanceTimeoutMs: 1_000,
+    subscribedTopicNames: ['t'],
+    topicPartitions: [],
+  };
 
   expect(await reset()).toBe(ErrorCode.NON_EMPTY_GROUP);
   await node.time.advance(50_000);
-  expect(await send(ApiKey.ConsumerGroupHeartbeat, 1, joinAsConsumer)).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND });
-  expect(await send(ApiKey.ListGroups, 5, { typesFilter: ['share'] })).toMatchObject({ groups: [{ groupId: 'g', groupState: 'Empty' }] });
+  expect(await send(ApiKey.ConsumerGroupHeartbeat, 1, joinAsConsumer)).toMatchObject({
+    errorCode: ErrorCode.GROUP_ID_NOT_FOUND,
+  });
+  expect(await send(ApiKey.ListGroups, 5, { typesFilter: ['share'] })).toMatchObject({
+    groups: [{ groupId: 'g', groupState: 'Empty' }],
+  });
   expect(await reset()).toBe(0);
   const next = await Member.join('b');
   expect(await next.fetch()).toEqual([[2, 3, 1]]);
@@ -273,7 +337,12 @@ test('offsets are set and the group is deleted only without members, and other k
 test('a member over its quota gets no records, and uses no deliveries', async () => {
   await start({ 'share.delivery.count.limit': '1' });
   for (let count = 0; count < 20; count += 1) await produce(['x'.repeat(5_000)]);
-  const entries = [{ entity: [{ entityType: 'client-id', entityName: 'test' }], ops: [{ key: 'consumer_byte_rate', value: 2_000, remove: false }] }];
+  const entries = [
+    {
+      entity: [{ entityType: 'client-id', entityName: 'test' }],
+      ops: [{ key: 'consumer_byte_rate', value: 2_000, remove: false }],
+    },
+  ];
   await send(ApiKey.AlterClientQuotas, 1, { entries, validateOnly: false });
   const member = await Member.join('a');
   const sinceMs = node.time.clock.monotonicMs();

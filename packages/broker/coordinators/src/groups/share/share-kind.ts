@@ -1,5 +1,6 @@
 import { ErrorCode } from '@ottla/base';
 import type { GroupKind } from '../group-kind.ts';
+import type { ShareGroupDescription, ShareInput } from '../share-messages.ts';
 import type { TopicsView } from '../topics-view.ts';
 import type { Turn } from '../turn.ts';
 import { ShareGroup } from './share-group.ts';
@@ -11,7 +12,6 @@ import {
   refuseHeartbeat,
   shareHeartbeat,
 } from './share-members.ts';
-import type { ShareGroupDescription, ShareInput } from '../share-messages.ts';
 import { deleteGroup, deleteTopic, readShareRecord } from './share-records.ts';
 import { deleteShareOffsets, loadShare, setShareOffsets, writeShare } from './share-state.ts';
 
@@ -39,7 +39,11 @@ export const shareKind: GroupKind<ShareGroup> = {
   sync: (turn, _group, { to }) => turn.refuseSync(to, ErrorCode.UNKNOWN_MEMBER_ID),
   leave: (turn, _group, { to, members }) => {
     const errorCode = ErrorCode.UNKNOWN_MEMBER_ID;
-    turn.reply('leave', to, members.map(({ memberId, groupInstanceId }) => ({ memberId, groupInstanceId, errorCode })));
+    turn.reply(
+      'leave',
+      to,
+      members.map(({ memberId, groupInstanceId }) => ({ memberId, groupInstanceId, errorCode })),
+    );
   },
   admitCommit: () => () => ErrorCode.GROUP_ID_NOT_FOUND,
   reasonAgainstOffsetDelete: () => ErrorCode.GROUP_ID_NOT_FOUND,
@@ -68,7 +72,8 @@ export function handleShare(
       else if (group !== undefined) shareHeartbeat(turn, group, input);
       else if (absent !== ErrorCode.GROUP_ID_NOT_FOUND) refuseHeartbeat(turn, input, noShareMemory);
       else if (obstacle !== 'otherKind') refuseHeartbeat(turn, input, [absent, `There is no share group ${groupId}.`]);
-      else refuseHeartbeat(turn, input, [absent, `Group ${groupId} is a consumer group. Use another id, or delete it.`]);
+      else
+        refuseHeartbeat(turn, input, [absent, `Group ${groupId} is a consumer group. Use another id, or delete it.`]);
       break;
     }
     case 'loadShare':
@@ -81,7 +86,11 @@ export function handleShare(
       turn.replyCommitted('setShareOffsets', to, group === undefined ? absent : setShareOffsets(turn, group, input));
       break;
     case 'deleteShareOffsets':
-      turn.replyCommitted('deleteShareOffsets', to, group === undefined ? absent : deleteShareOffsets(turn, group, input));
+      turn.replyCommitted(
+        'deleteShareOffsets',
+        to,
+        group === undefined ? absent : deleteShareOffsets(turn, group, input),
+      );
       break;
     case 'describeShare':
       turn.replyCommitted('describeShare', to, group && describeShare(group, turn.topics));

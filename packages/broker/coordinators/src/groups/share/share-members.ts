@@ -2,10 +2,10 @@
 import { ErrorCode } from '@ottla/base';
 import { shareMemberCharsMax, shareTopicsMax } from '../../limits.ts';
 import type { CoordinatorRecord } from '../../machine.ts';
+import type { AssignedTopic, ShareHeartbeatInput } from '../share-messages.ts';
 import type { TopicsView } from '../topics-view.ts';
 import type { Turn } from '../turn.ts';
 import type { ShareGroup, ShareMember } from './share-group.ts';
-import type { AssignedTopic, ShareHeartbeatInput } from '../share-messages.ts';
 import { raiseEpoch, storeMember, storeTopic } from './share-records.ts';
 
 type Refusal = readonly [ErrorCode, string];
@@ -21,7 +21,8 @@ export function invalidHeartbeat(input: ShareHeartbeatInput): Refusal | undefine
   if (memberEpoch < -1) return invalid('The epoch of a member is at least -1.');
   if (rackId?.trim() === '') return invalid('The rack must not be empty.');
   if (memberEpoch === 0 && (topics ?? []).length === 0) return invalid('A member that joins must name its topics.');
-  if ((topics?.length ?? 0) > shareTopicsMax) return invalid(`A member subscribes to at most ${shareTopicsMax} topics.`);
+  if ((topics?.length ?? 0) > shareTopicsMax)
+    return invalid(`A member subscribes to at most ${shareTopicsMax} topics.`);
   if ([memberId, clientId, rackId ?? '', ...(topics ?? [])].some(({ length }) => length > shareMemberCharsMax))
     return invalid(`Ids, racks and topics of a member have at most ${shareMemberCharsMax} characters.`);
   return undefined;
@@ -45,21 +46,32 @@ export function shareHeartbeat(turn: Turn, group: ShareGroup, input: ShareHeartb
   const assigned = assignedTopics(topics, turn.topics);
   const text = assigned.map(({ topicId, partitions }) => `${topicId}:${partitions}`).join();
   const records: CoordinatorRecord[] = [];
-  if (hasNewTopics || (known?.sent !== undefined && known.sent !== text)) records.push(raiseEpoch(group));
+  if (hasNewTopics || (known?.sent ?? text) !== text) records.push(raiseEpoch(group));
   for (const { topicId, name, partitions } of assigned) {
     // A topic that was created while a member waited for it has no records from before the group.
     const isWhole = input.readsFromStart || known?.details.topics.includes(name) === true;
     if (!group.topics.has(topicId)) records.push(storeTopic(group, topicId, isWhole ? 0 : partitions));
   }
   const { sessionTimeoutMs, heartbeatMs } = turn.shareTimesOf(group.id);
-  const details = { epoch: group.epoch, rackId: input.rackId ?? known?.details.rackId ?? null, clientId, clientHost, topics };
+  const details = {
+    epoch: group.epoch,
+    rackId: input.rackId ?? known?.details.rackId ?? null,
+    clientId,
+    clientHost,
+    topics,
+  };
   const member: ShareMember = { id, details, expiresAtMs: turn.after(sessionTimeoutMs), sent: text };
   if (known?.details.epoch === group.epoch) group.setMember(id, member);
   else records.push(storeMember(group, id, member));
   turn.append(records);
   const knowsAssignment = input.topics === null && known?.sent === text && memberEpoch === known.details.epoch;
   const assignment = knowsAssignment ? undefined : assigned;
-  turn.replyCommitted('shareHeartbeat', to, { error: ErrorCode.NONE, memberEpoch: group.epoch, heartbeatMs, assignment });
+  turn.replyCommitted('shareHeartbeat', to, {
+    error: ErrorCode.NONE,
+    memberEpoch: group.epoch,
+    heartbeatMs,
+    assignment,
+  });
 }
 
 export function assignedTopics(names: readonly string[], topics: TopicsView): AssignedTopic[] {
@@ -71,7 +83,8 @@ export function assignedTopics(names: readonly string[], topics: TopicsView): As
 
 export function expireShareMembers(turn: Turn, group: ShareGroup): void {
   const expired = [...group.members.values()].filter(({ expiresAtMs }) => expiresAtMs <= turn.now.monotonicMs);
-  if (expired.length > 0) turn.append([...expired.map(({ id }) => storeMember(group, id, undefined)), raiseEpoch(group)]);
+  if (expired.length > 0)
+    turn.append([...expired.map(({ id }) => storeMember(group, id, undefined)), raiseEpoch(group)]);
 }
 
 function reasonAgainst(turn: Turn, group: ShareGroup, input: ShareHeartbeatInput, grows: boolean): Refusal | undefined {

@@ -7,15 +7,20 @@ import type { TopicId } from '@ottla/base';
 import { Reader, type Writer } from '@ottla/kafka-protocol';
 import type { CoordinatorRecord } from '../../machine.ts';
 import type { MembersRecord } from '../group-kind.ts';
+import type { ShareHead, ShareMemberDetails, SharePage } from '../share-messages.ts';
 import { written } from '../written.ts';
 import { ShareGroup, type ShareMember } from './share-group.ts';
-import type { ShareHead, ShareMemberDetails, SharePage } from '../share-messages.ts';
 
 const RecordType = { group: 1000, member: 1001, topic: 1002, head: 1003, page: 1004 } as const;
 
 type Encode = (writer: Writer) => void;
 
-function record(type: number, { id }: ShareGroup, key: Encode | undefined, value: Encode | undefined): CoordinatorRecord {
+function record(
+  type: number,
+  { id }: ShareGroup,
+  key: Encode | undefined,
+  value: Encode | undefined,
+): CoordinatorRecord {
   return {
     key: written(type, (writer) => {
       writer.string(true, id);
@@ -38,7 +43,12 @@ export function storeMember(group: ShareGroup, id: string, member: ShareMember |
 
 export function storeTopic(group: ShareGroup, topicId: TopicId, addedFrom: number): CoordinatorRecord {
   group.setTopic(topicId, addedFrom);
-  return record(RecordType.topic, group, (writer) => writer.uuid(topicId), (writer) => writer.int32(addedFrom));
+  return record(
+    RecordType.topic,
+    group,
+    (writer) => writer.uuid(topicId),
+    (writer) => writer.int32(addedFrom),
+  );
 }
 
 export interface PartitionId {

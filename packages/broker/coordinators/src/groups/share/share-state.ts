@@ -4,8 +4,6 @@
  */
 import { ErrorCode } from '@ottla/base';
 import { shareEntryBytes, shareLoadBytesMax } from '../../limits.ts';
-import type { Turn } from '../turn.ts';
-import type { ShareGroup } from './share-group.ts';
 import type {
   DeleteShareOffsetsInput,
   LoadShareInput,
@@ -15,6 +13,8 @@ import type {
   ShareReplies,
   WriteShareInput,
 } from '../share-messages.ts';
+import type { Turn } from '../turn.ts';
+import type { ShareGroup } from './share-group.ts';
 import { deletePartition, deleteTopic, raiseEpoch, storeHead, storePage, storeTopic } from './share-records.ts';
 
 const noHead: ShareHead = {
