@@ -58,6 +58,7 @@ export const shortParts = [
   suites('definitions', 'kafka-definitions', { needs: 'kafka' }),
   suites('logins', 'logins', { needs: 'kcat python kafka' }),
   suites('schemas', 'schemas python-grpc', { needs: 'python go' }),
+  small('small-queues', 'share-java queue-crashes', { needs: 'kafka' }),
   small('small-streams', 'stream-operators', { needs: 'kafka-streams' }),
   small('small-console', 'console', { needs: 'browser' }),
 ];
@@ -74,6 +75,7 @@ export const furtherParts = [
   simulation('cluster', '1-16'),
   simulation('transactions', '1-4'),
   simulation('schemas', '1-4'),
+  part('simulate-queues', 'nice npm run -s simulate -- --scenario queues --seeds 1-16', { uses: computing }),
   part('model', 'nice npm run -s model', { uses: computing }),
   // The tests of the packages that call Node, with its newest long-term version.
   part(
@@ -107,6 +109,8 @@ export const furtherParts = [
   suites('stops', 'stops'),
   suites('secure', 'secure secure-compose tls-scan', { needs: 'testssl' }),
   suites('transactions', 'transactions', { needs: 'kcat python kafka' }),
+  suites('shares', 'share-java share-failover share-go', { needs: 'kafka go' }),
+  suites('queues', 'queue-crashes queue-delays'),
   suites('streams', 'stream-operators stream-crashes', { needs: 'kafka-streams' }),
   suites('connect', 'connect connect-files'),
   suites('connect-s3', 'connect-s3', { needs: 'python seaweedfs' }),

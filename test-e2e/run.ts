@@ -12,7 +12,7 @@ import { firstSeed, scale, settingProblems, sized, takeFilterProblems } from './
 import { summaryOf, type Verdict } from './lib/verdict.ts';
 import { runCrashes as runQueueCrashes } from './queues/crashes.ts';
 import { runDelays } from './queues/delays.ts';
-import { runFranzGo, runJava } from './queues/kafka-clients.ts';
+import { runFranzGo, runJava, runJavaFailover } from './queues/kafka-clients.ts';
 import { aclToolFlags, runAclTool } from './suites/acl-tool.ts';
 import { runAvroVerdicts } from './suites/avro-verdicts.ts';
 import { runBesideDebezium } from './suites/beside-debezium.ts';
@@ -90,6 +90,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   schemas: runSchemas,
   'group-tool': () => onNode(runGroupTool),
   'share-java': () => onNode(runJava),
+  'share-failover': () => runJavaFailover(sized(40_000)),
   'share-go': () => onNode((listeners) => runFranzGo(listeners, sized(100_000, 5_000))),
   'queue-crashes': () => runQueueCrashes(sized(6, 1)),
   'queue-delays': () => runDelays(sized(5_000_000, 100_000)),

@@ -1,6 +1,6 @@
 import { Queue } from 'ottla/queue';
 
-const emails = new Queue<{ to: string }>('emails');
+const emails = new Queue<{ to: string }>('emails', { bootstrapServers: '127.0.0.1:9093' });
 await emails.add({ to: 'ada@example.com' }, { key: 'ada', delay: '1s' });
 
 emails.work(

@@ -210,7 +210,8 @@ async function story(broker: Peer['name'], port: number, name: string, version: 
     renew: () => (version < 2 ? Promise.resolve() : first.say(3, 3, [renew], { isRenewAck: true })),
     'fetch the released record': () => until(() => second.fetch(), hasRecords),
     'accept it': () => second.say(0, 0, [accept]),
-    offsets,
+    // Kafka's start offset is that of an earlier write.
+    lag: async () => JSON.stringify(await offsets()).replace(/\d+,(\d+\]+)$/, '$1'),
     'reset with members': reset,
     'forget with members': forget,
     'close the session': () => first.say(3, 3, [accept], { shareSessionEpoch: -1 }),

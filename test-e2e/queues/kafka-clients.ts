@@ -1,9 +1,10 @@
 /** Unmodified share consumers of Kafka: Java's with `kafka-share-groups.sh`, and the tests of franz-go. */
 import { mkdirSync } from 'node:fs';
 import { Admin } from '@ottla/admin';
+import { RealCluster } from '../cluster/real-cluster.ts';
 import { compileJava, lightJava } from '../lib/java.ts';
 import { findKafka } from '../lib/kafka-distribution.ts';
-import { hasProgram, root, runToEnd } from '../lib/processes.ts';
+import { hasProgram, root, runToEnd, waitUntil } from '../lib/processes.ts';
 import { skip } from '../lib/requirements.ts';
 
 interface Listeners {
@@ -19,37 +20,51 @@ const printedByJava: readonly RegExp[] = [
   // The consumer returns a renewed record again.
   /^explicit: \[accept#1, last#1, reject#1, release#1, release#2, renew#1, renew#1\]$/m,
   /^implicit: 3000 deliveries$/m,
+  /^ordered: \[delayed#1, after-delayed#1\] \[failing#1, failing#2, after-failing#1\]$/m,
   /^implicit +Empty\s*$/m,
   /^explicit +verdicts +0 +5 +0\s*$[^]*^explicit +verdicts +0 +0 +5\s*$/m,
   /^verdicts +Successful/m,
   /was successful/,
 ];
 
-export async function runJava({ kafka, grpc }: Listeners): Promise<string[]> {
+/** The command of `ShareConsumers.java`; undefined if it is skipped. */
+async function findJava(): Promise<string[] | undefined> {
   const jars = await findKafka(console.log);
   const classPath = 'missing' in jars ? jars : await compileJava('test-e2e/queues/ShareConsumers.java', jars.found);
-  if ('missing' in classPath) {
-    skip(`Java's share consumer: ${classPath.missing}`);
-    return [];
-  }
+  if ('found' in classPath) return [...lightJava, '-cp', classPath.found, 'ShareConsumers'];
+  skip(`Java's share consumer: ${classPath.missing}`);
+  return undefined;
+}
+
+function configure(admin: Admin, group: string, configs: Readonly<Record<string, string>> = {}): Promise<void> {
+  const all = Object.entries({ 'share.auto.offset.reset': 'earliest', ...configs });
+  return admin.alterConfigs(
+    { type: 'group', name: group },
+    all.map(([name, value]) => ({ name, operation: 'set', value })),
+  );
+}
+
+export async function runJava({ kafka, grpc }: Listeners): Promise<string[]> {
+  const java = await findJava();
+  if (java === undefined) return [];
   const admin = new Admin({ bootstrapServers: grpc });
   try {
-    const takesLetters = { 'errors.deadletterqueue.group.enable': 'true' };
     await admin.createTopics([
       { name: 'verdicts', partitions: 1 },
+      { name: 'ordered', partitions: 1 },
       { name: 'many', partitions: 3 },
-      { name: 'dlq.verdicts', partitions: 1, configs: takesLetters },
+      { name: 'dlq.verdicts', partitions: 1, configs: { 'errors.deadletterqueue.group.enable': 'true' } },
     ]);
-    const configs = Object.entries({
-      'share.auto.offset.reset': 'earliest',
-      'errors.deadletterqueue.topic.name': 'dlq.verdicts',
+    await configure(admin, 'explicit', { 'errors.deadletterqueue.topic.name': 'dlq.verdicts' });
+    await configure(admin, 'implicit');
+    await configure(admin, 'ordered', {
+      'share.isolation.level': 'read_committed',
+      'share.key.order.enable': 'true',
+      'share.delay.enable': 'true',
+      'share.retry.backoff.ms': '1000',
+      'share.retry.jitter.percent': '0',
     });
-    for (const name of ['explicit', 'implicit'])
-      await admin.alterConfigs(
-        { type: 'group', name },
-        configs.map(([config, value]) => ({ name: config, operation: 'set', value })),
-      );
-    const { code, stdout, stderr } = await runToEnd([...lightJava, '-cp', classPath.found, 'ShareConsumers', kafka], {
+    const { code, stdout, stderr } = await runToEnd([...java, kafka], {
       timeoutMs: 180_000,
     });
     const [letters] = await admin.listOffsets([{ topic: 'dlq.verdicts', partition: 0 }], 'latest');
@@ -60,6 +75,39 @@ export async function runJava({ kafka, grpc }: Listeners): Promise<string[]> {
     ];
   } finally {
     await admin.close();
+  }
+}
+
+/** Java's consumer gets all records, and none after its confirmed acceptance, while each of three nodes is killed. */
+export async function runJavaFailover(records: number): Promise<string[]> {
+  const java = await findJava();
+  if (java === undefined) return [];
+  const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true });
+  const admin = new Admin({ bootstrapServers: cluster.bootstrap() });
+  try {
+    await admin.createTopics([{ name: 'work', partitions: 3 }]);
+    await configure(admin, 'work');
+    const progress = { seen: 0, isOver: false };
+    const onLine = (line: string): void => {
+      progress.seen = Number(line) || progress.seen;
+    };
+    const kafka = cluster.members.map(({ ports }) => `127.0.0.1:${ports.kafka}`).join();
+    const running = runToEnd([...java, kafka, String(records)], { onLine }).finally(() => {
+      progress.isOver = true;
+    });
+    const untilMore = (wanted = progress.seen + records / 10): Promise<void> =>
+      waitUntil(`Java has ${wanted} records`, 180_000, () => progress.isOver || progress.seen >= wanted);
+    for (const member of cluster.members) {
+      await untilMore();
+      console.log(`node ${member.id} is killed after ${progress.seen} records`);
+      await cluster.kill(member);
+      await cluster.start(member);
+    }
+    const { code, stderr } = await running;
+    return code === 0 ? [] : [`Java ended with ${code} after ${progress.seen} records:\n${stderr.slice(-4_000)}`];
+  } finally {
+    await admin.close();
+    await cluster.close();
   }
 }
 

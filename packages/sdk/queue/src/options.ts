@@ -142,6 +142,7 @@ export function msOf(name: string, duration: Duration, least: number, most: numb
   );
 }
 
+export const orderConfig = 'share.key.order.enable';
 export const deadLetterConfig = 'errors.deadletterqueue.topic.name';
 
 /** The configs that every queue needs. */
@@ -155,7 +156,7 @@ export const baseConfigs: Readonly<Record<string, string>> = {
 export function defaultConfigs(group: string): Record<string, string> {
   return {
     ...baseConfigs,
-    'share.key.order.enable': 'true',
+    [orderConfig]: 'true',
     'share.retry.backoff.type': 'exponential',
     'share.retry.backoff.ms': '1000',
     [deadLetterConfig]: `dlq.${group.replace(/[^\w.-]/g, '-')}`.slice(0, 249),
@@ -187,7 +188,7 @@ export function chosenConfigs({
     ...given('share.retry.backoff.max.ms', maxDelay, (ms) => msOf('backoff.maxDelay', ms, 0, delayMsMax)),
     ...given('share.retry.jitter.percent', jitter, percentOf),
     ...given('share.record.lock.duration.ms', lockDuration, (ms) => msOf('lockDuration', ms, 1_000, 3_600_000)),
-    ...given('share.key.order.enable', orderByKey, (flag) => flagOption('orderByKey', flag)),
+    ...given(orderConfig, orderByKey, (flag) => flagOption('orderByKey', flag)),
     ...given(deadLetterConfig, deadLetterTopic, (topic) =>
       topic === false ? '' : textArgument('deadLetterTopic', topic),
     ),

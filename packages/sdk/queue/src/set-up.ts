@@ -2,7 +2,7 @@ import type { Admin, ConfigDescription } from '@ottla/admin';
 import { messageOf } from '@ottla/base';
 import { type ClientPlatform, ClosedError, OttlaClientError, wait } from '@ottla/client-core';
 import { setUpMsMax } from './limits.ts';
-import { baseConfigs, deadLetterConfig, defaultConfigs } from './options.ts';
+import { baseConfigs, deadLetterConfig, defaultConfigs, orderConfig } from './options.ts';
 
 interface SetUpParts {
   readonly admin: Admin;
@@ -57,8 +57,8 @@ export class SetUp {
         return Object.keys({ ...defaults, ...chosen });
       } catch (error) {
         if (!isDenied(error) || Object.keys(chosen).length > 0) throw error;
-        // An administrator has the configs in hand. Without these, jobs would come early or not at all.
-        return Object.keys(baseConfigs);
+        // An administrator has the configs in hand. Without these, jobs could come early or out of order, or be dropped.
+        return [...Object.keys(baseConfigs), orderConfig, deadLetterConfig];
       }
     });
   }

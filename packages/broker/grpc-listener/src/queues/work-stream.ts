@@ -125,9 +125,8 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const topic = topicByName(metadata.image(), name);
     if (topic === undefined) return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}.`);
     const configs = configOf(metadata.image(), { type: ConfigResourceType.group, name: groupId });
-    const missing = requiredConfigs.find((config) => !configs.has(config));
-    if (missing !== undefined)
-      return outcome(ErrorCode.COORDINATOR_NOT_AVAILABLE, `Group ${groupId} has no value for ${missing} yet.`);
+    const missing = requiredConfigs.filter((config) => !configs.has(config));
+    if (missing.length > 0) return unconfigured(groupId, missing);
     this.#caller.openCall?.keepWhile('queue', check);
     const session = services.queues.openSession(groupId);
     session.changed = () => this.#take();
@@ -298,4 +297,12 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       giveUpCall(this.#parts.platform.logger, { path: queuesService.work.path, stream: this.#stream }, thrown);
     });
   }
+}
+
+/** The error is retriable, because this node may not have the newest configs yet. */
+function unconfigured(groupId: string, missing: readonly string[]): ProtocolOutcome {
+  return outcome(
+    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+    `Group ${groupId} has no value for ${missing.join(', ')}. Set them with "ottla config set group", or start a worker once as a user with the rights describeConfigs and alterConfigs on the group.`,
+  );
 }

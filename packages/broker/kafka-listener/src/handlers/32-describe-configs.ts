@@ -61,6 +61,7 @@ const configTypes: Readonly<Record<SettingKind, number>> = {
 
 /** Kafka reports no default for these, because the broker config in the same unit has none. */
 const withoutDefault: ReadonlySet<string> = new Set([
+  'errors.deadletterqueue.group.enable',
   'flush.ms',
   'follower.replication.throttled.replicas',
   'leader.replication.throttled.replicas',

@@ -111,10 +111,19 @@ export class Scheduler implements HostedCoordinator {
     const partition = partitions.get(schedule.topicId, schedule.partition);
     if (partition?.isLeader !== true || !partition.knowsCommitted) return scheduleRetryMs;
     const { last } = schedule;
-    if (last !== null && entry.writtenMs !== last.plannedMs) {
-      await writeRun(context, partition, schedule, last);
-      entry.writtenMs = last.plannedMs;
-      return 0;
+    if (last !== null && last.isWritten !== true) {
+      if (entry.writtenMs !== last.plannedMs) {
+        await writeRun(context, partition, schedule, last);
+        entry.writtenMs = last.plannedMs;
+        return 0;
+      }
+      if (partition.log.settings.compacted) {
+        const noted = await storeSchedule(metadata, entry.path, key, {
+          ...schedule,
+          last: { ...last, isWritten: true },
+        });
+        return noted === true ? 0 : scheduleRetryMs;
+      }
     }
     const nowMs = clock.wallMs();
     if (nowMs < schedule.nextMs) return Math.min(schedule.nextMs - nowMs, wallClockCheckMs);

@@ -49,9 +49,14 @@ async function describe(names: readonly string[], flags: ClientFlags): Promise<v
   else for (const group of found) describeOne(flags, group);
 }
 
-function describeOne(flags: ClientFlags, { groupId, state, protocol, members, offsets }: GroupDescription): void {
+function describeOne(flags: ClientFlags, group: GroupDescription): void {
+  const { groupId, state, protocol, protocolType, members, offsets } = group;
   const assignor = protocol === '' ? '' : `  assignor ${protocol}`;
   say(flags, `group ${groupId}  state ${state}  ${counted(members.length, 'member')}${assignor}`, {});
+  if (protocolType === 'share') {
+    notice(`a share group has no committed offsets; "ottla queue describe ${groupId}" shows its records`);
+    return;
+  }
   const owners = new Map(
     members.flatMap(({ partitions, instanceId, clientId, clientHost }) =>
       partitions.map(({ topic, partition }) => [`${topic}/${partition}`, `${instanceId ?? clientId} ${clientHost}`]),

@@ -327,3 +327,39 @@ test('each run of a schedule is written once while leaders die, and missed runs 
     'time zone',
   );
 });
+
+test('doctor names jobs that another topic has deleted unfinished', async () => {
+  await start();
+  await settle(admin.createTopics([{ name: 'jobs' }]));
+  const queue = queueOf();
+  await settle(queue.add('never', { delay: '6d' }));
+  const worker = queue.work(() => undefined);
+  await advance(1_000);
+  await settle(worker.close());
+
+  await cluster.clock.jump(8 * dayMs);
+  await advance(11 * 60_000);
+
+  const findings = (await settle(admin.diagnose())).filter(({ check }) => check === 'queues');
+  expect(findings).toMatchObject([{ found: expect.stringContaining('has lost 1 unfinished record') }]);
+});
+
+test('a run that compaction has removed is not written again after a restart (FAULT-214)', async () => {
+  await start(1, { 'log.cleaner.backoff.ms': '1000' });
+  const configs = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' };
+  await settle(admin.createTopics([{ name: 'jobs', configs }]));
+  const queue = queueOf();
+  await settle(queue.schedule('daily', { cron: '@daily', key: 'state' }, 'planned'));
+  await cluster.clock.jump(dayMs);
+  for (const key of ['state', 'other']) {
+    await settle(queue.add('manual', { key }));
+    await advance(5_000);
+  }
+
+  await cluster.restart(0);
+  const seen = collect(queue);
+  await advance(5_000);
+
+  expect(seen).toEqual(['manual#1', 'manual#1']);
+  expect(await settle(queue.schedules())).toMatchObject([{ lastRun: expect.any(Date) }]);
+});

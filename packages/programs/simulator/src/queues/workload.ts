@@ -79,7 +79,7 @@ export class QueueWorkload implements ClusterExtension {
 
   start(clients: Clients, { catalog }: Context): void {
     catalog.hide(`dlq.${topic}`);
-    clients.add(1, 'adder', (name, context) => new Adder(name, context, this.#history));
+    clients.add(2, 'adder', (name, context) => new Adder(name, context, this.#history));
     clients.add(3, 'worker', (name, context) => new JobWorker(name, context, this.#history));
   }
 
