@@ -57,8 +57,8 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Queues and schedules': {
     'broker/services':
       'queueHeapShare deliveryBytesMax delayMsMax deadLetterBytesMax queueStoreWaitMsMax queuesMeasuredMax schedulesMax scheduleRecordBytesMax scheduleIntervalMsMin missedRunsCountedMax',
-    'broker/queue-core': 'unfinishedRecordsMin reasonBytesMax reclaimMs',
-    'broker/coordinators': 'shareTopicsMax shareMemberCharsMax',
+    'broker/queue-core': 'unfinishedRecordsMin keysMax dyingRecordsMax reasonBytesMax reclaimMs',
+    'broker/coordinators': 'shareTopicsMax shareMemberCharsMax sharePagesShare',
     'broker/kafka-listener': 'shareSessionsMax sharePartitionsPerSessionMax',
     'sdk/queue': 'prefetchedJobsMax unbegunMsMax',
   },

@@ -5,6 +5,7 @@ import { Admin } from 'ottla/admin';
 import { OttlaClientError as OfConsumer } from 'ottla/consumer';
 import { Coordination, textOf } from 'ottla/coordination';
 import { OttlaClientError as OfProducer } from 'ottla/producer';
+import { Queue } from 'ottla/queue';
 import { consume } from './consume.js';
 import { produce } from './produce.js';
 
@@ -33,6 +34,11 @@ export async function serve(): Promise<Record<string, unknown>> {
   await reader.close();
   const overHttp = await fetch(`http://127.0.0.1:${second.ports.http}/api/v1/topics/codecs/records`);
   const { records } = (await overHttp.json()) as { readonly records: readonly unknown[] };
+  // The node loads the parser of cron expressions only now.
+  const queue = new Queue<string>('jobs', { bootstrapServers: second.grpcBootstrap });
+  await queue.schedule('each-second', { cron: '* * * * * *' }, 'planned');
+  const job = await new Promise((resolve) => queue.work(({ data }) => resolve(data)));
+  await queue.close();
   await second.stop();
 
   const cluster = await startCluster({ brokers: 3, dataDir: mkdtempSync('data-') });
@@ -42,6 +48,7 @@ export async function serve(): Promise<Record<string, unknown>> {
     words,
     overHttp: records.length,
     greeting: key && textOf(key),
+    job,
     refusals,
     nodes: cluster.nodes.length,
     sharesClasses,

@@ -11,6 +11,7 @@ const served = {
   words: ['none', 'gzip', 'snappy', 'lz4', 'zstd'],
   overHttp: 5,
   greeting: 'hello',
+  job: 'planned',
   refusals: ['dataDirectoryInUse', 'portInUse'],
   nodes: 3,
   sharesClasses: true,

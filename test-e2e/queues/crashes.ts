@@ -101,7 +101,7 @@ export async function runCrashes(rounds: number): Promise<string[]> {
     }
     state.isOver = true;
     await adding;
-    await runs.unschedule('tick');
+    const healedMs = Date.now();
     await untilEmpty(jobs);
     await Promise.all(workers.map((worker) => worker.stop()));
     letters.work(({ data }) => history.dead.add(data.name));
@@ -111,6 +111,8 @@ export async function runCrashes(rounds: number): Promise<string[]> {
         missed: Number(headers['ottla-missed-runs']),
       }),
     );
+    await waitUntil('the schedule still runs', 120_000, () => history.hasRunSince(healedMs));
+    await runs.unschedule('tick');
     await Promise.all([untilEmpty(letters), untilEmpty(runs)]);
     console.log(
       `${history.added.size} jobs, ${history.attempts.length} attempts, ${history.dead.size} dead, ${history.runs.size} runs`,

@@ -3,11 +3,12 @@ import { Admin } from '@ottla/admin';
 import { Queue } from '@ottla/queue';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
+import { isSmall } from '../lib/settings.ts';
 import { ifSlower } from '../lib/verdict.ts';
 
 const jobsPerCall = 5_000;
-const probes = 500;
-const readyJobs = 100_000;
+const probes = isSmall ? 100 : 500;
+const readyJobs = isSmall ? 5_000 : 100_000;
 const waitMsMax = 600_000;
 const dayMs = 86_400_000;
 
@@ -53,6 +54,14 @@ class Jobs {
     return performance.now() - beganMs;
   }
 
+  /** A job with a key waits until a new leader has read the unfinished ones. */
+  async keyedMs(): Promise<number> {
+    this.#lateMs = [];
+    await this.queue.add(Date.now(), { key: 'a' });
+    await waitUntil('the job with a key has come', waitMsMax, () => this.#lateMs.length > 0);
+    return this.#lateMs[0] ?? 0;
+  }
+
   untilDelayed(count: number): Promise<void> {
     return waitUntil(`${count} jobs are delayed`, waitMsMax, async () => {
       const described = await this.queue.describe().catch(() => undefined);
@@ -76,7 +85,7 @@ export async function runDelays(count: number): Promise<string[]> {
 
     await cluster.kill(leader);
     const killedMs = performance.now();
-    await jobs.queue.add(0);
+    console.log(`a new job with a key begins ${await jobs.keyedMs()} ms after the kill`);
     await jobs.untilDelayed(count);
     const seconds = ((performance.now() - killedMs) / 1_000).toFixed(1);
     console.log(

@@ -16,8 +16,8 @@ const now = { monotonicMs: 0, wallMs: 0 };
 const progress = { nextOffset: 600, startOffset: 3, keptOffset: 3, lostRecords: 0 };
 const page = (index: number, ...bytes: number[]) => ({ index, bytes: Uint8Array.from(bytes) });
 
-function coordinatorOf(log: CoordinatorRecord[]) {
-  const memory: GroupMemory = { bytesMax: Infinity, usedBytes: 0 };
+function coordinatorOf(log: CoordinatorRecord[], bytesMax = Infinity) {
+  const memory: GroupMemory = { bytesMax, usedBytes: 0 };
   const coordinator = new GroupCoordinator(groupSettingsDefault, () => 'id', topics, memory);
   for (const record of log) expect(coordinator.replay(record)).toBe(true);
   coordinator.started(now);
@@ -93,4 +93,14 @@ test('a large state is loaded in parts', () => {
   const second = load('b', 2, first.pages.length) as typeof first;
 
   expect([first.hasMore, second.hasMore, first.pages.length + second.pages.length]).toEqual([true, false, 10_000]);
+});
+
+test('the owner is asked to stop before pages take the memory of other groups', () => {
+  const { beat, load, write } = coordinatorOf([], 100_000);
+  beat(0);
+  load('owner', 1);
+
+  expect(write('owner', 1, { index: 0, bytes: new Uint8Array(50_000) })).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+  expect(load('owner', 1)).toMatchObject({ pages: [{ index: 0 }] });
+  expect(write('owner', 2, page(0))).toBe(ErrorCode.NONE);
 });

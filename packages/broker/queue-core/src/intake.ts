@@ -1,3 +1,4 @@
+import { rereadOffsets } from './limits.ts';
 import { Flag, Phase } from './record-table.ts';
 import type { Records } from './records.ts';
 import type { FinishedRead, RecordRun, WantedRead } from './types.ts';
@@ -41,7 +42,7 @@ export class Intake {
   nextRead(wantsNew: boolean): WantedRead | undefined {
     const reread = this.#reread();
     return wantsNew && (this.#prefersNew || reread === undefined)
-      ? { pass: 'new', startOffset: this.nextOffset }
+      ? { pass: 'new', startOffset: this.nextOffset, length: Infinity }
       : reread;
   }
 
@@ -57,9 +58,20 @@ export class Intake {
     const { table } = this.#records;
     const from = this.#from;
     from.begun = table.first(from.begun, isBegun);
-    if (from.begun < Infinity) return { pass: 'begun', startOffset: from.begun };
+    if (from.begun < Infinity) return this.#near('begun');
     from.again = table.first(from.again, isUnread);
-    return from.again < Infinity ? { pass: 'again', startOffset: from.again } : undefined;
+    return from.again < Infinity ? this.#near('again') : undefined;
+  }
+
+  /** The finished records between distant unfinished ones are not read. */
+  #near(pass: 'begun' | 'again'): WantedRead {
+    const { table } = this.#records;
+    const { gap, length } = rereadOffsets;
+    const startOffset = this.#from[pass];
+    let endOffset = startOffset + 1;
+    const test = pass === 'begun' ? isBegun : isUnread;
+    while (endOffset - startOffset < length && table.first(endOffset, test, endOffset + gap) < endOffset + gap) endOffset += gap;
+    return { pass, startOffset, length: endOffset - startOffset };
   }
 
   #admitNew({ startOffset, endOffset, runs }: FinishedRead, wallMs: number): void {
@@ -89,7 +101,7 @@ export class Intake {
       table.setState(offset, table.state(offset) & ~Flag.unread);
       if (run !== undefined && run.startOffset <= offset) this.#place(offset, run, wallMs);
       // Compaction has removed the record.
-      else if (table.phase(offset) <= Phase.waiting) records.finish(offset);
+      else if (table.phase(offset) <= Phase.waiting) records.lose(offset);
     }
     this.#from[pass] = offset;
   }

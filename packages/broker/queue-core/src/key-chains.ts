@@ -14,6 +14,11 @@ export class KeyChains {
     this.#table = table;
   }
 
+  /** The number of keys. */
+  get size(): number {
+    return this.#tails.size;
+  }
+
   get bytes(): number {
     return this.#tails.size * estimatedBytes.key;
   }

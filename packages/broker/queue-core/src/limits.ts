@@ -15,6 +15,15 @@ export const dueRecordsPerStepMax = 10_000;
 /** A queue may have this many unfinished records although the node's memory for queues is used up. */
 export const unfinishedRecordsMin = 10_000;
 
+/** The number of keys with unfinished records in a queue, well below the size limit of a `Map`. Above it, newer records wait. */
+export const keysMax = 10_000_000;
+
+/** Records of a partition that wait for their dead letter. At this number, it delivers nothing until letters are written. */
+export const dyingRecordsMax = 2_000;
+
+/** Unfinished records are read again together if they are at most `gap` offsets apart, up to `length` offsets at once. */
+export const rereadOffsets = { gap: 64, length: 16_384 } as const;
+
 /** The length of the reason that a worker gives for a failure. A longer one is cut. */
 export const reasonBytesMax = 1_000;
 

@@ -8,7 +8,7 @@
  *    and no dead letter (INV-QUEUE-1). So a deposed leader delivers nothing, and no delivery has the number of an earlier one.
  */
 import { Intake } from './intake.ts';
-import { pageOffsets, pagesPerWriteMax, reclaimMs, unfinishedRecordsMin, writeBytesMax } from './limits.ts';
+import { dyingRecordsMax, keysMax, pageOffsets, pagesPerWriteMax, reclaimMs, unfinishedRecordsMin, writeBytesMax } from './limits.ts';
 import { type Lock, Locks, newLock, nobody } from './locks.ts';
 import { decodePage, encodePage, type StoredRun } from './page-codec.ts';
 import type { PairHeap } from './pair-heap.ts';
@@ -44,7 +44,11 @@ const isUnfinished = (state: number): boolean => (state & phaseMask) > 0 && (sta
 const isDead = (state: number): boolean => (state & phaseMask) === Phase.dead;
 const isKept = (state: number): boolean => (state & phaseMask) > 0;
 
+const keepsLocks = (rules: QueueRules): boolean => rules.keepsLocks || rules.ordersByKey;
+
 export class Queue {
+  /** Set by the shell while the store has no memory for more pages. */
+  isStoreFull = false;
   readonly #records: Records;
   readonly #intake: Intake;
   readonly #locks = new Locks();
@@ -66,8 +70,8 @@ export class Queue {
   /** Adds stored pages, before any other input. False if one of them cannot be read. */
   restore(pages: StoredQueue['pages'], now: Moment): boolean {
     const { table, rules } = this.#records;
-    // Workers of the last leader may still work on their records, so their keys stay taken for the time of a lock.
-    const lock = newLock(nobody, now.monotonicMs + Math.min(rules.lockMs, rules.ordersByKey ? Infinity : reclaimMs));
+    // Workers of the last leader may still work on their records.
+    const lock = newLock(nobody, now.monotonicMs + Math.min(rules.lockMs, keepsLocks(rules) ? Infinity : reclaimMs));
     for (const page of pages) {
       const runs = decodePage(page);
       if (runs === undefined) return false;
@@ -125,15 +129,17 @@ export class Queue {
     return { ready: inPhase(Phase.available) - blocked, blocked, held, delayed, dying, dead } as QueueCounts;
   }
 
-  /** Whether new records are not read, because the node has no memory for more unfinished ones. */
+  /** Whether new records are not read, because this node or the store has no memory for more unfinished ones. */
   get isFull(): boolean {
     const { usedBytes, bytesMax } = this.#memory;
-    return usedBytes >= bytesMax && this.#records.table.count(isKept) >= unfinishedRecordsMin;
+    const isShort = usedBytes >= bytesMax || this.isStoreFull || this.#records.chains.size >= keysMax;
+    return isShort && this.#records.table.count(isKept) >= unfinishedRecordsMin;
   }
 
   /** Whether `acquire` may return records. */
   get mayDeliver(): boolean {
-    return !this.rules.isPaused && this.#locks.size < this.rules.locksMax && this.firstReadyOffset < Infinity;
+    if (this.rules.isPaused || this.#records.causes.size >= dyingRecordsMax) return false;
+    return this.#locks.size < this.rules.locksMax && this.firstReadyOffset < Infinity;
   }
 
   /** The next read below `endOffset`, which is the end of what the group may see. */
@@ -188,12 +194,12 @@ export class Queue {
   }
 
   /**
-   * The holder is gone, and its deliveries count. If it has not said so, it may still work on the records. So with
-   * order by key, they stay locked until their time.
+   * The holder is gone, and its deliveries count. If it has not said so, it may still work on the records. So the
+   * rules can keep them locked until their time.
    */
   abandon(holder: Holder, how: 'closed' | 'lost', now: Moment): void {
     const locks = this.#locks.heldBy(holder);
-    if (how === 'lost' && this.rules.ordersByKey) {
+    if (how === 'lost' && keepsLocks(this.rules)) {
       for (const lock of locks) lock.holder = nobody;
       return;
     }
@@ -226,8 +232,8 @@ export class Queue {
     for (let offset = table.first(0, isKept); offset < logStartOffset; offset = table.first(offset + 1, isKept)) {
       const phase = table.phase(offset);
       if (phase === Phase.held || phase === Phase.dying) continue;
-      if (phase !== Phase.dead) totals.lost += 1;
-      records.finish(offset);
+      if (phase === Phase.dead) records.finish(offset);
+      else records.lose(offset);
     }
     totals.lost += Math.max(0, logStartOffset - this.nextOffset);
     this.#intake.nextOffset = Math.max(this.nextOffset, logStartOffset);
@@ -347,12 +353,15 @@ export class Queue {
     if (verdict === 'accept') records.totals.accepted += endOffset - startOffset;
     for (let offset = startOffset; offset < endOffset; offset += 1) {
       this.#locks.remove(offset);
-      if (verdict === 'accept' || verdict === 'gap') records.finish(offset);
+      if (verdict === 'accept') records.finish(offset);
+      else if (verdict === 'gap') records.lose(offset);
       else if (renewed !== undefined) this.#locks.add(offset, renewed);
       else if (verdict === 'reject') records.fail(offset, cause);
       else if (verdict === 'putBack') {
         table.setPhase(offset, Phase.available);
         table.setDeliveries(offset, table.deliveries(offset) - 1);
+        // Without a delivery, the record belongs to another pass of reads.
+        if ((table.state(offset) & Flag.unread) !== 0) this.#intake.markUnread(offset);
         records.offer(offset);
       } else records.retry(offset, { cause, isSuspect: verdict === 'release', backsOff: true }, now.wallMs);
     }

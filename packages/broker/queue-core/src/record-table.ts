@@ -137,10 +137,11 @@ export class RecordTable {
     page.links[offset - page.startOffset] = link;
   }
 
-  /** The first offset from `fromOffset` on that has a state and passes the test; Infinity if there is none. */
-  first(fromOffset: number, test: (state: number, deliveries: number) => boolean): number {
+  /** The first offset from `fromOffset` on that has a state and passes the test; Infinity if there is none. The search may end at `untilOffset`. */
+  first(fromOffset: number, test: (state: number, deliveries: number) => boolean, untilOffset: number = Infinity): number {
     for (let place = this.#placeOf(fromOffset); place < this.#sorted.length; place += 1) {
       const { startOffset, bytes } = this.#sorted[place] as Page;
+      if (startOffset >= untilOffset) break;
       for (let at = Math.max(0, fromOffset - startOffset); at < pageOffsets; at += 1) {
         const state = bytes[at] as number;
         if (state !== 0 && test(state, bytes[pageOffsets + at] as number)) return startOffset + at;

@@ -80,6 +80,12 @@ export class Records {
     this.#end(offset, Phase.finished);
   }
 
+  /** The log does not have the record any more. */
+  lose(offset: number): void {
+    this.totals.lost += 1;
+    this.finish(offset);
+  }
+
   /** A delivery has failed. The record comes again, unless that was its last delivery. */
   retry(offset: number, how: { cause: Cause; isSuspect: boolean; backsOff: boolean }, wallMs: number): void {
     const { table, rules } = this;

@@ -26,6 +26,8 @@ export interface QueueRules {
   readonly backoff: Backoff;
   readonly ordersByKey: boolean;
   readonly readsDelays: boolean;
+  /** Whether locks last their time when their connection or leader is lost. With order by key they always do. */
+  readonly keepsLocks: boolean;
   readonly isPaused: boolean;
   /** Without dead letters, a record that has failed for good is finished. */
   readonly hasDeadLetters: boolean;
@@ -92,6 +94,8 @@ export interface DeadLetterIntent {
 export interface WantedRead {
   readonly pass: 'new' | 'begun' | 'again';
   readonly startOffset: number;
+  /** The number of offsets from there that are worth reading at once. A read may have more or fewer. */
+  readonly length: number;
 }
 
 /** Successive records of the log. A record with a key is a run of its own. */
@@ -105,7 +109,7 @@ export interface RecordRun {
 }
 
 /** The result of a read. Offsets below `endOffset` that are in no run have no record for this group. */
-export interface FinishedRead extends WantedRead {
+export interface FinishedRead extends Omit<WantedRead, 'length'> {
   readonly endOffset: number;
   readonly runs: readonly RecordRun[];
 }
@@ -149,6 +153,6 @@ export interface QueueTotals {
   retried: number;
   expired: number;
   failed: number;
-  /** Unfinished records that retention or DeleteRecords has removed. */
+  /** Unfinished records that retention, DeleteRecords or compaction has removed. */
   lost: number;
 }

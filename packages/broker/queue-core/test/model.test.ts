@@ -96,6 +96,7 @@ function play(seed: number): void {
     locksMax: 1_000,
     backoff: { type: 'fixed', firstMs: 40 * draw(2), maxMs: 0, jitter: 0 },
     ordersByKey: draw(2) === 0,
+    keepsLocks: draw(2) === 0,
     hasDeadLetters: draw(2) === 0,
     deadMs: 1e9,
   });
@@ -154,11 +155,25 @@ function play(seed: number): void {
     ).toBe(holds);
     if (holds) for (const record of chosen) model.apply(record, verdict, rig.nowMs);
   };
+  /** A worker names its delivery, so the record may be that of a lost connection or of the last leader. */
+  const answerByNumber = (): void => {
+    const [holder, held] = [draw(3), model.in('held')];
+    const record = held[draw(held.length + 1)];
+    if (record === undefined) return;
+    const { offset, deliveries } = record;
+    for (const verdict of ['renew', verdicts[draw(verdicts.length)] as Verdict] as const) {
+      const one = { startOffset: offset, endOffset: offset + 1, verdict, deliveries };
+      expect(rig.queue.acknowledge(holder, [{ ...one, deliveries: deliveries + 1 }], rig.now)).toBe(false);
+      expect(rig.queue.acknowledge(holder, [one], rig.now)).toBe(true);
+      record.holder = holder;
+      model.apply(record, verdict, rig.nowMs);
+    }
+  };
   const leave = (): void => {
     const [holder, isLost] = [draw(3), draw(2) === 0];
     rig.queue.abandon(holder, isLost ? 'lost' : 'closed', rig.now);
     for (const record of model.in('held').filter((one) => one.holder === holder)) {
-      if (isLost && rules.ordersByKey) record.holder = -1;
+      if (isLost && (rules.ordersByKey || rules.keepsLocks)) record.holder = -1;
       else model.retry(record, rig.nowMs, isLost);
     }
   };
@@ -192,7 +207,7 @@ function play(seed: number): void {
   const read = (): void => rig.read(1 + draw(3));
   const fetch = (): void => void take(draw(3), 1 + draw(6));
   const loseWrite = (): void => rig.queue.writeFailed(rig.queue.takeWrite());
-  const often = [append, read, read, fetch, fetch, fetch, answer, answer, answer, wait, store];
+  const often = [append, read, read, fetch, fetch, fetch, answer, answer, answer, answerByNumber, wait, store];
   const steps = [...often, ...often, leave, failOver, redrive, writeLetters, compare, loseWrite];
 
   for (let step = 0; step < 300; step += 1) {

@@ -106,7 +106,7 @@ describe('a log that loses records', () => {
     rig.log[0] = undefined;
     rig.failOver();
 
-    expect(rig.take(1)).toEqual([1]);
+    expect([rig.take(1), rig.queue.totals.lost]).toEqual([[1], 1]);
   });
 });
 
@@ -204,5 +204,61 @@ describe('order by key', () => {
     rig.memory.bytesMax = 10_000_000;
 
     expect([rig.take(1), rig.queue.isFull]).toEqual([[200_000], false]);
+  });
+});
+
+describe('a new leader', () => {
+  it('keeps the place of a record that is put back before its key is read (FAULT-211)', () => {
+    const rig = new Rig({ ordersByKey: true });
+    rig.append(2, { key: 1 });
+    rig.take(1);
+    rig.store();
+    rig.failOver();
+
+    for (const verdict of ['renew', 'putBack'] as const)
+      expect(rig.queue.acknowledge(2, [{ startOffset: 0, endOffset: 1, verdict, deliveries: 1 }], rig.now)).toBe(true);
+
+    expect(rig.take(3)).toEqual([0]);
+  });
+
+  it('does not read the finished records between distant delayed ones', () => {
+    const rig = new Rig();
+    for (let round = 0; round < 20; round += 1) {
+      rig.append(1, { dueMs: 1_000 });
+      rig.append(999);
+      rig.say(1, 'accept', rig.take(1));
+    }
+    rig.store();
+    rig.failOver();
+    rig.offsetsRead = 0;
+
+    rig.read();
+
+    expect([rig.offsetsRead, rig.queue.counts.delayed]).toEqual([20, 20]);
+  });
+});
+
+describe('bounds', () => {
+  it('nothing is delivered while thousands of dead letters are not written', () => {
+    const rig = new Rig({ hasDeadLetters: true });
+    rig.append(2_001);
+
+    rig.say(1, 'reject', rig.take(1));
+
+    expect(rig.take(1)).toEqual([]);
+    rig.queue.deadLettersWritten([0], rig.now);
+    expect(rig.take(1)).toEqual([2_000]);
+  });
+
+  it('no further records are read while the store is full', () => {
+    const rig = new Rig();
+    rig.append(10_000, { dueMs: 1_000 });
+    rig.append(1);
+
+    rig.queue.isStoreFull = true;
+    expect([rig.take(1), rig.queue.isFull]).toEqual([[], true]);
+    rig.queue.isStoreFull = false;
+
+    expect(rig.take(1)).toEqual([10_000]);
   });
 });

@@ -15,6 +15,7 @@ export const plainRules: QueueRules = {
   backoff: { type: 'fixed', firstMs: 0, maxMs: 0, jitter: 0 },
   ordersByKey: false,
   readsDelays: true,
+  keepsLocks: false,
   isPaused: false,
   hasDeadLetters: false,
   deadMs: 1_000_000,
@@ -38,6 +39,7 @@ export class Rig {
   storedOffset = 0;
   nowMs = 0;
   readOffsets = 100;
+  offsetsRead = 0;
   random = (): number => 0.5;
   queue: Queue;
 
@@ -58,7 +60,8 @@ export class Rig {
     for (let reads = 0; reads < readsMax; reads += 1) {
       const wanted = this.queue.nextRead(this.log.length);
       if (wanted === undefined) return;
-      const endOffset = Math.min(this.log.length, wanted.startOffset + this.readOffsets);
+      const endOffset = Math.min(this.log.length, wanted.startOffset + Math.min(wanted.length, this.readOffsets));
+      this.offsetsRead += endOffset - wanted.startOffset;
       const runs = this.log.slice(wanted.startOffset, endOffset).flatMap((record, index) => {
         const startOffset = wanted.startOffset + index;
         return record === undefined ? [] : [{ ...record, startOffset, endOffset: startOffset + 1 }];

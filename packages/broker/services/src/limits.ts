@@ -119,6 +119,8 @@ export const blockedReadersCheckMs = 5000;
 export const queueHeapShare = 0.5;
 /** Bytes of the log that a queue examines before other work gets its turn, unless a batch is larger. */
 export const queueScanBytesMax: number = 256 * 1024;
+/** Stored pages of 256 records that a queue loads before other work gets its turn. */
+export const queuePagesPerTurnMax = 100;
 /** Bytes of batches in one delivery, unless its first batch is larger. The other records stay available. */
 export const deliveryBytesMax: number = 4 * 1024 * 1024;
 /** Reads of the log for one partition of a delivery. The other records stay available. */
@@ -137,7 +139,7 @@ export const queueIdleMsMax = 600_000;
 export const queueMeasureMsMax = 2_000;
 /** Partitions of share groups in one description, or in the metrics of a node. Further ones have no numbers. */
 export const queuesMeasuredMax = 5_000;
-/** Milliseconds from the timestamp of a record to its delivery. A later time in its header is lowered, and logged. */
+/** Milliseconds by which a record can be delayed. A later time in its header is lowered, and logged. */
 export const delayMsMax: number = 366 * 86_400_000;
 /** Dead letters that a queue writes at once. */
 export const deadLettersAtOnceMax = 500;

@@ -1,6 +1,6 @@
 /** One attempt at a job, as its handler sees it. */
 export interface Job<Data = unknown, Key = string | null> {
-  /** Partition and offset, such as "0-42". It is the same in all attempts, so it serves as an idempotency key. */
+  /** Partition and offset, such as "0-42". It is the same in all attempts, and unique only within this topic. */
   readonly id: string;
   /** What was added. */
   readonly data: Data;

@@ -150,6 +150,8 @@ export const baseConfigs: Readonly<Record<string, string>> = {
   'share.auto.offset.reset': 'earliest',
   'share.isolation.level': 'read_committed',
   'share.delay.enable': 'true',
+  // A worker that is cut off trusts its lock.
+  'share.record.lock.keep.enable': 'true',
 };
 
 /** The configs that a worker sets if the group has no value for them. */

@@ -72,6 +72,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   #prepared: Promise<number> | undefined;
   #closing: Promise<void> | undefined;
   #isClosed = false;
+  /** False until serializers have loaded their schemas. */
+  #canSerialize: boolean;
 
   /** With a name, jobs are JSON and keys are text. Throws an `InvalidOptionError`. Connects at the first use. */
   constructor(topic: string | QueueTopic<Data, Key, Received, ReceivedKey>, options: QueueOptions = {}) {
@@ -86,6 +88,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       'an object, for example { attempts: 3 }',
     );
     this.group = textArgument('group', group);
+    const { key, value } = this.#topic;
+    this.#canSerialize = key.loadToSerialize === undefined && value.loadToSerialize === undefined;
     if (partitions !== undefined) integerOption('partitions', partitions, 1);
     const chosen = chosenConfigs(options);
     this.#client = Object.fromEntries(Object.entries(options).filter(([name]) => name in clientOptionNames.names));
@@ -232,33 +236,36 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     const nowMs = this.#platform.clock.wallMs();
     const dueTimes = jobs.map((job) => dueMsOf(job, nowMs));
     const delayMs = dueTimes.reduce<number>((most, dueMs = nowMs) => Math.max(most, dueMs - nowMs), 0);
+    const given = [...jobs];
+    const serialize = (): JobRecord[] => given.map((job, index) => this.#recordOf(job, dueTimes[index], nowMs));
+    // The caller may change its objects as soon as this call returns.
+    const records = this.#canSerialize ? serialize() : undefined;
     this.#prepared ??= this.#prepare();
-    const sending = this.#prepared.then((retentionMs) => {
+    const prepared = this.#prepared;
+    const sending = prepared.then((retentionMs) => {
       if (delayMs > 0) this.#checkDelay(delayMs, retentionMs);
-      return send(jobs.map((job, index) => this.#recordOf(job, dueTimes[index], nowMs)));
+      return send(records ?? serialize());
     });
     const forget = (): void => void this.#adding.delete(sending);
     this.#adding.add(sending);
-    sending.then(forget, forget);
+    sending.then(forget, () => {
+      forget();
+      // The topic may be deleted or changed, so the next call looks at it again.
+      if (this.#prepared === prepared) this.#prepared = undefined;
+    });
     return sending;
   }
 
   async #prepare(): Promise<number> {
     const { name, key, value } = this.#topic;
-    try {
-      const retentionMs = await this.#setUp.forAdding();
-      await Promise.all([key.loadToSerialize?.(name, 'key'), value.loadToSerialize?.(name, 'value')]);
-      return retentionMs;
-    } catch (error) {
-      this.#prepared = undefined;
-      throw error;
-    }
+    const retentionMs = await this.#setUp.forAdding();
+    await Promise.all([key.loadToSerialize?.(name, 'key'), value.loadToSerialize?.(name, 'value')]);
+    this.#canSerialize = true;
+    return retentionMs;
   }
 
   #checkDelay(delayMs: number, retentionMs: number): void {
     if (delayMs < retentionMs) return;
-    // The next call reads the configs again.
-    this.#prepared = undefined;
     throw new InvalidOptionError(
       Number.isNaN(retentionMs)
         ? `a delay needs the right describeConfigs on topic ${this.name}, to check that the topic keeps the job so long`

@@ -1,6 +1,6 @@
 import type { Admin, ConfigDescription } from '@ottla/admin';
 import { messageOf } from '@ottla/base';
-import { type ClientPlatform, ClosedError, OttlaClientError, wait } from '@ottla/client-core';
+import { type ClientPlatform, ClosedError, InvalidOptionError, OttlaClientError, wait } from '@ottla/client-core';
 import { setUpMsMax } from './limits.ts';
 import { baseConfigs, deadLetterConfig, defaultConfigs, orderConfig } from './options.ts';
 
@@ -13,6 +13,12 @@ interface SetUpParts {
   /** The configs of the group that the options name. */
   readonly chosen: Readonly<Record<string, string>>;
   readonly isClosed: () => boolean;
+}
+
+/** How a topic treats unfinished jobs. */
+interface Keeping {
+  readonly retentionMs: number;
+  readonly isCompacted?: boolean;
 }
 
 const hasError = (error: unknown, ...names: readonly string[]): boolean =>
@@ -32,7 +38,9 @@ export class SetUp {
   forAdding(): Promise<number> {
     const { admin, topic, group, chosen, platform } = this.#parts;
     return this.#repeat(async () => {
-      const { retentionMs, isNew } = await this.#ensureTopic();
+      const { retentionMs, isNew, isCompacted } = await this.#ensureTopic();
+      if (isCompacted === true)
+        throw new InvalidOptionError(`topic ${topic} is compacted, so a job would replace earlier ones with its key; set cleanup.policy=delete on the topic`);
       // The group makes the jobs visible to operators before the first worker runs.
       if (isNew) {
         const creating = this.#repeat(() =>
@@ -63,10 +71,10 @@ export class SetUp {
     });
   }
 
-  async #ensureTopic(): Promise<{ retentionMs: number; isNew: boolean }> {
+  async #ensureTopic(): Promise<Keeping & { readonly isNew: boolean }> {
     const { admin, topic, partitions } = this.#parts;
     try {
-      return { retentionMs: retentionOf(await admin.describeConfigs({ type: 'topic', name: topic })), isNew: false };
+      return { ...keepingOf(await admin.describeConfigs({ type: 'topic', name: topic })), isNew: false };
     } catch (error) {
       if (isDenied(error)) return { retentionMs: Number.NaN, isNew: false };
       if (!hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
@@ -123,9 +131,9 @@ export class SetUp {
   }
 }
 
-function retentionOf(configs: readonly ConfigDescription[]): number {
+function keepingOf(configs: readonly ConfigDescription[]): Keeping {
   const valueOf = (config: string): string => configs.find(({ name }) => name === config)?.value ?? '';
   const retentionMs = Number(valueOf('retention.ms'));
-  const isKept = valueOf('retention.keep.unfinished') === 'true' || !valueOf('cleanup.policy').includes('delete');
-  return isKept || retentionMs < 0 ? Infinity : retentionMs;
+  const isKept = valueOf('retention.keep.unfinished') === 'true' || retentionMs < 0;
+  return { retentionMs: isKept ? Infinity : retentionMs, isCompacted: valueOf('cleanup.policy').includes('compact') };
 }

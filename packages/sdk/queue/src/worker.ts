@@ -189,7 +189,9 @@ export class Worker {
     this.#running.delete(job);
     this.#handlerMs += (this.#platform.clock.monotonicMs() - beganMs - this.#handlerMs) / 4;
     const soonBegun = (this.#parts.concurrency * prefetchMs) / this.#handlerMs;
-    this.#prefetch = Math.floor(Math.min(this.#prefetch + 2, prefetchedJobsMax, soonBegun));
+    // A crash uses an attempt of each held job, also of those that have not begun.
+    const jobsMax = job.attempt === 1 && job.isLastAttempt ? 0 : prefetchedJobsMax;
+    this.#prefetch = Math.floor(Math.min(this.#prefetch + 2, jobsMax, soonBegun));
     this.#links?.flushSoon();
     this.#proceed();
   }

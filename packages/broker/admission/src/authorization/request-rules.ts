@@ -109,7 +109,7 @@ export const kafkaRules: RequestRules = {
   ConsumerGroupDescribe: { ...needs('describe group', 'describe topic'), note: 'On all topics of its assignments.' },
   ListConfigResources: needs('describeConfigs cluster'),
   DescribeTopicPartitions: needs('describe topic'),
-  ShareGroupHeartbeat: needs('read group', 'describe topic'),
+  ShareGroupHeartbeat: commits,
   ShareGroupDescribe: { ...needs('describe group', 'describe topic'), note: 'On all topics of its members.' },
   ShareFetch: commits,
   ShareAcknowledge: commits,

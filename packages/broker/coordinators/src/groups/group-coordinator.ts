@@ -372,8 +372,8 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
   }
 
   #turn(now: Moment): Turn {
-    const { mayGrow } = this.#groups;
-    return new Turn(now, { settings: this.#settings, newId: this.#newId, topics: this.#topics, mayGrow });
+    const { mayGrow, mayStorePages } = this.#groups;
+    return new Turn(now, { settings: this.#settings, newId: this.#newId, topics: this.#topics, mayGrow, mayStorePages });
   }
 }
 

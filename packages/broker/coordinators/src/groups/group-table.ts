@@ -1,4 +1,4 @@
-import { groupBytes, groupGrowthFactorMax, groupLoadFactorMax } from '../limits.ts';
+import { groupBytes, groupGrowthFactorMax, sharePagesShare, groupLoadFactorMax } from '../limits.ts';
 import type { Group } from './group.ts';
 
 /** The memory of the groups that all coordinators of a node have. They change `usedBytes`. */
@@ -28,6 +28,11 @@ export class GroupTable {
   /** Whether existing groups may get more members, partitions and offsets. */
   get mayGrow(): boolean {
     return this.#memory.usedBytes < this.#memory.bytesMax * groupGrowthFactorMax;
+  }
+
+  /** Whether share groups may store more pages. The rest of the memory remains for the other groups. */
+  get mayStorePages(): boolean {
+    return this.#memory.usedBytes < this.#memory.bytesMax * sharePagesShare;
   }
 
   /** A log can contain more than the limits allow: it may come from a node with a larger heap, or with fewer groups. */

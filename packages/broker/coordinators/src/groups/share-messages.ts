@@ -132,6 +132,7 @@ export interface ShareReplies {
         readonly pages: readonly SharePage[];
         readonly hasMore: boolean;
       };
+  /** THROTTLING_QUOTA_EXCEEDED is a success too, and asks the owner to add no further records. */
   readonly writeShare: ErrorCode;
   readonly setShareOffsets: ErrorCode;
   /** An error of the whole request, or whether the group knew each topic. */

@@ -11,6 +11,8 @@ interface TurnContext {
   readonly topics: TopicsView;
   /** Default: true. */
   readonly mayGrow?: boolean;
+  /** Default: true. */
+  readonly mayStorePages?: boolean;
 }
 
 /** One step of the coordinator: its moment, and the effects so far. */
@@ -23,13 +25,16 @@ export class Turn {
   readonly topics: TopicsView;
   /** Whether the node has memory for more members, partitions and offsets in existing groups. */
   readonly mayGrow: boolean;
+  /** Whether it has memory for more unfinished records of share groups. */
+  readonly mayStorePages: boolean;
 
-  constructor(now: Moment, { settings, newId, topics, mayGrow = true }: TurnContext) {
+  constructor(now: Moment, { settings, newId, topics, mayGrow = true, mayStorePages = true }: TurnContext) {
     this.now = now;
     this.settings = settings;
     this.newId = newId;
     this.topics = topics;
     this.mayGrow = mayGrow;
+    this.mayStorePages = mayStorePages;
   }
 
   /** The monotonic time after this many milliseconds. */

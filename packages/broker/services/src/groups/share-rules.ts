@@ -54,6 +54,7 @@ function resolve(
     },
     ordersByKey: value(configs.ordersByKey),
     readsDelays: value(configs.readsDelays),
+    keepsLocks: value(configs.keepsLocks),
     isPaused: value(configs.isPaused),
     hasDeadLetters: value(configs.deadLetterTopic) !== '',
     deadMs: value(configs.redriveMs),

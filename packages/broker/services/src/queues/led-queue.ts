@@ -3,7 +3,7 @@ import type { Partition, ReadWaiter } from '@ottla/partitions';
 import { Queue, type QueueMemory, type QueueTotals } from '@ottla/queue-core';
 import type { ShareAddress } from '@ottla/rpc';
 import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
-import { deadLettersAtOnceMax, queueIdleMsMax, queueRetryMs, wallClockCheckMs } from '../limits.ts';
+import { deadLettersAtOnceMax, queueIdleMsMax, queuePagesPerTurnMax, queueRetryMs, wallClockCheckMs } from '../limits.ts';
 import { momentOf, pause, type QueuesContext } from './context.ts';
 import { writeDeadLetters } from './dead-letters.ts';
 import { type LoadedState, loadState } from './queue-store.ts';
@@ -168,7 +168,7 @@ export class LedQueue implements ReadWaiter {
       const state = this.partition.knowsCommitted ? await loadState(host, this.address, this.#epoch) : undefined;
       // The configs decide where a group begins. With outdated ones it could skip records for good.
       if (typeof state === 'object' && (state.progress.nextOffset >= 0 || (await host.metadata.caughtUp()))) {
-        this.#open(state, await this.#firstOffset(state));
+        await this.#open(state, await this.#firstOffset(state));
         return;
       }
       const code = typeof state === 'number' ? loadErrors.get(state) : undefined;
@@ -197,21 +197,32 @@ export class LedQueue implements ReadWaiter {
     return Math.min(nextOffset, commonEnd);
   }
 
-  #open({ pages, progress }: LoadedState, nextOffset: number): void {
-    if (this.closedWith !== undefined) return;
+  async #open({ pages, progress }: LoadedState, nextOffset: number): Promise<void> {
     const host = this.#host;
+    const { rules } = this;
     const core = new Queue(nextOffset, {
-      rules: this.rules,
+      rules,
       memory: host.memory,
       random: () => host.randomness.uint32() / 2 ** 32,
     });
-    if (!core.restore(pages, momentOf(host)))
+    for (let from = 0; from < pages.length && this.closedWith === undefined; from += queuePagesPerTurnMax) {
+      if (from > 0) await pause(host.timers, 0);
+      if (core.restore(pages.slice(from, from + queuePagesPerTurnMax), momentOf(host))) continue;
+      core.close();
       throw new Error('the stored state cannot be read; set the offsets of the group to begin again');
+    }
+    if (this.closedWith !== undefined) {
+      core.close();
+      return;
+    }
     this.core = core;
     this.lostBefore = progress.lostRecords;
     const fenced = (): void => this.close(ErrorCode.NONE);
     this.#writer = new StateWriter(host, { address: this.address, core, lostBefore: this.lostBefore, fenced });
     void this.stored();
+    // The configs may have changed between two turns.
+    this.rules = rules;
+    this.configure();
   }
 
   get #isIdle(): boolean {
@@ -254,10 +265,10 @@ export class LedQueue implements ReadWaiter {
 
   async #read(core: Queue): Promise<void> {
     const wanted = core.nextRead(this.#readEnd);
-    const scan = wanted && (await scanLog(this.#host, this.partition, this.rules, wanted));
+    const scan = wanted && (await scanLog(this.#host, this.partition, this.rules, { ...wanted, bytesPerOffset: this.bytesPerOffset }));
     if (this.core !== core) return;
     if (scan === undefined) return pause(this.#host.timers, queueRetryMs);
-    if (scan.bytes > 0) this.bytesPerOffset = Math.max(1, scan.bytes / (scan.endOffset - scan.startOffset));
+    this.bytesPerOffset = scan.bytesPerOffset;
     this.followLogStart();
     core.admit(scan, momentOf(this.#host));
   }
@@ -319,8 +330,8 @@ export class LedQueue implements ReadWaiter {
   }
 }
 
-const lostHint = 'unfinished records were deleted from the topic; set retention.keep.unfinished=true on it';
+const lostHint = 'unfinished records were deleted from the topic; set retention.keep.unfinished=true on it, and do not compact it';
 const droppedHint =
   'records have failed for good; to keep such records, set errors.deadletterqueue.topic.name on the group';
 const fullHint =
-  'newer records wait until delayed or blocked ones are finished; give the node a larger heap (NODE_OPTIONS=--max-old-space-size)';
+  'newer records wait until delayed or blocked ones are finished; give the nodes a larger heap (NODE_OPTIONS=--max-old-space-size)';

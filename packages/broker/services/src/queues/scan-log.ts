@@ -27,9 +27,9 @@ import type { QueuesContext } from './context.ts';
 /** The header with the time of a record's first delivery: milliseconds since the epoch, in decimal digits. */
 const delayHeader = 'ottla-deliver-at';
 
-/** The result of a scan, and the size of its batches. */
+/** The result of a scan, and the average size of its records. */
 export interface Scan extends FinishedRead {
-  readonly bytes: number;
+  readonly bytesPerOffset: number;
 }
 
 /** Undefined if the log has changed, or has nothing to read yet. Throws if it is damaged. */
@@ -37,7 +37,7 @@ export async function scanLog(
   context: QueuesContext,
   partition: Partition,
   rules: ShareRules,
-  wanted: WantedRead,
+  wanted: WantedRead & { readonly bytesPerOffset: number },
 ): Promise<Scan | undefined> {
   const { log } = partition;
   const { abortRemovals } = log;
@@ -45,7 +45,9 @@ export async function scanLog(
   const startOffset = Math.max(wanted.startOffset, log.startOffset) as Offset;
   // Known records are committed, also if a new leader does not know that yet.
   const endOffsetMax = isNew ? partition.readEnd(rules.isolation) : log.writtenEndOffset;
-  const read = await log.read({ startOffset, endOffsetMax, bytesMax: queueScanBytesMax, minOneBatch: true });
+  const bytesMax = Math.min(queueScanBytesMax, Math.ceil(wanted.length * wanted.bytesPerOffset));
+  const readAhead = bytesMax === queueScanBytesMax;
+  const read = await log.read({ startOffset, endOffsetMax, bytesMax, minOneBatch: true, readAhead });
   if (read.kind === 'damaged') throw new Error(read.message);
   if (read.kind === 'outOfRange') return undefined;
   try {
@@ -66,7 +68,11 @@ export async function scanLog(
     if (hidesAborted && log.abortRemovals !== abortRemovals) return undefined;
     // The start of the log may have passed new records, which must be counted as lost first.
     if (read.nextOffset <= wanted.startOffset || (isNew && startOffset > wanted.startOffset)) return undefined;
-    return { ...wanted, endOffset: read.nextOffset, runs, bytes: read.bytes };
+    // The first batch may begin before the wanted offset.
+    const [first] = read.chunks;
+    const offsets = first === undefined ? 0 : read.nextOffset - batchBaseOffset(first, 0);
+    const bytesPerOffset = offsets > 0 ? Math.max(1, read.bytes / offsets) : wanted.bytesPerOffset;
+    return { ...wanted, endOffset: read.nextOffset, runs, bytesPerOffset };
   } finally {
     releaseAll(read.bufferRefs);
   }
@@ -124,7 +130,7 @@ async function runsOf(
       const key = rules.ordersByKey && cursor.hasKey ? hashOf(cursor.key() as Uint8Array) : undefined;
       let dueMs = rules.readsDelays ? dueMsOf(cursor) : undefined;
       if (dueMs !== undefined && !(dueMs <= timestampMs + delayMsMax)) {
-        const latestMs = (timestampMs < 0 ? context.clock.wallMs() : timestampMs) + delayMsMax;
+        const latestMs = Math.max(timestampMs, context.clock.wallMs()) + delayMsMax;
         if (!(dueMs <= latestMs)) warn('queue.delay.invalid', offset, Number.isNaN(dueMs) ? noNumber : tooLate);
         dueMs = Number.isNaN(dueMs) ? undefined : Math.min(dueMs, latestMs);
       }
@@ -143,4 +149,4 @@ async function runsOf(
 }
 
 const noNumber = `the header ${delayHeader} must have milliseconds since the epoch in decimal digits; the record is delivered at once`;
-const tooLate = `the header ${delayHeader} is more than 366 days after the record's timestamp; the record is delivered after 366 days`;
+const tooLate = `the header ${delayHeader} is more than 366 days ahead; the record waits for at least 366 days`;

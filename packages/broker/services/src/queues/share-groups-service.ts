@@ -65,7 +65,8 @@ export class ShareGroupsService {
   }
 
   async heartbeat(caller: Caller, heartbeat: Heartbeat): Promise<Submitted<GroupReplies['shareHeartbeat']>> {
-    const refusal = this.refusal(caller, heartbeat.groupId, 'read', heartbeat.topics ?? [], 'describe');
+    // A group can hold back the retention of its topics, so Kafka's right to describe them is not enough.
+    const refusal = this.refusal(caller, heartbeat.groupId, 'read', heartbeat.topics ?? []);
     if (refusal !== undefined) return refused(refusal);
     return submitted(
       await this.#ask(caller, 'shareHeartbeat', { ...heartbeat, ...this.#memberOf(caller, heartbeat.groupId) }),

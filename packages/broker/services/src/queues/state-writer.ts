@@ -54,10 +54,10 @@ export class StateWriter {
 
   /** Stores changes for which nobody waits. */
   storeSoon(): void {
-    if (this.#lazy !== undefined || this.#closedWith !== undefined || !this.#queue.core.isDirty) return;
+    if (this.#lazy !== undefined || this.#closedWith !== undefined || !this.#needsWrite) return;
     this.#lazy = this.#context.timers.after(queueLazyWriteMs, () => {
       this.#lazy = undefined;
-      if (this.#queue.core.isDirty) void this.stored();
+      if (this.#needsWrite) void this.stored();
     });
   }
 
@@ -66,6 +66,12 @@ export class StateWriter {
     this.#lazy?.cancel();
     for (const wait of [...this.#taken.splice(0), this.#next]) wait?.resolve(code);
     this.#next = undefined;
+  }
+
+  /** Only a write shows that the coordinator has memory again. */
+  get #needsWrite(): boolean {
+    const { isDirty, isStoreFull, isFull } = this.#queue.core;
+    return isDirty || (isStoreFull && isFull);
   }
 
   async #write(): Promise<void> {
@@ -99,7 +105,8 @@ export class StateWriter {
     this.#sequence += 1;
     const request = { address, sequence: this.#sequence, progress, pages };
     const result = await callCoordinator(this.#context, address.groupId, peerSharesService.writeShare, request);
-    if (result?.code === ErrorCode.NONE) {
+    if (result?.code === ErrorCode.NONE || result?.code === ErrorCode.THROTTLING_QUOTA_EXCEEDED) {
+      core.isStoreFull = result.code !== ErrorCode.NONE;
       core.written(write);
       return isComplete ? 'complete' : 'partial';
     }

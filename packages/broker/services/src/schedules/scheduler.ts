@@ -5,7 +5,7 @@ import { scheduleRetryMs, wallClockCheckMs } from '../limits.ts';
 import type { QueuesContext, QueuesOptions } from '../queues/context.ts';
 import { dueRun } from './planned-times.ts';
 import { readSchedule, scheduleKeys, schedulesPrefix, storeSchedule } from './stored-schedule.ts';
-import { writeRun } from './write-run.ts';
+import { type RunSearch, writeRun } from './write-run.ts';
 
 interface Entry {
   readonly path: string;
@@ -15,6 +15,7 @@ interface Entry {
   isOutdated: boolean;
   /** The planned time of the last run that this node knows to be committed. */
   writtenMs: number | undefined;
+  search?: RunSearch;
 }
 
 /**
@@ -113,7 +114,8 @@ export class Scheduler implements HostedCoordinator {
     const { last } = schedule;
     if (last !== null && last.isWritten !== true) {
       if (entry.writtenMs !== last.plannedMs) {
-        await writeRun(context, partition, schedule, last);
+        if (entry.search?.plannedMs !== last.plannedMs) entry.search = { ...last };
+        await writeRun(context, partition, schedule, entry.search);
         entry.writtenMs = last.plannedMs;
         return 0;
       }

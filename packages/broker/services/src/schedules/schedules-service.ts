@@ -5,7 +5,7 @@ import {
   isInternalTopic,
   keyAt,
   levelProblem,
-  type MetadataAccess,
+  type MetadataAccess, type NodeDefaults, topicConfigDeclarations, topicConfigValue,
   type TopicState,
   topicByName,
 } from '@ottla/metadata-core';
@@ -17,6 +17,7 @@ import { fromBase64, readSchedule, scheduleKeys, schedulePath, storeSchedule, to
 
 interface SchedulesContext {
   readonly metadata: MetadataAccess;
+  readonly defaults: NodeDefaults;
   readonly admission: Admission;
   readonly clock: Clock;
 }
@@ -39,11 +40,14 @@ export class SchedulesService {
 
   /** Returns the time of the next run. */
   async put(caller: Caller, schedule: Schedule): Promise<Submitted<number>> {
-    const { metadata, clock, admission } = this.#context;
+    const { metadata, clock, admission, defaults } = this.#context;
     const topic = await this.#writable(caller, schedule.topic);
     if ('code' in topic) return refused(topic);
     const problem = problemOf(schedule);
     if (problem !== undefined) return refused(invalid(problem));
+    const policy = topicConfigValue(metadata.image(), topic.name, defaults, topicConfigDeclarations.cleanupPolicy);
+    if (schedule.key === undefined && policy.includes('compact'))
+      return refused(invalid(`Topic ${topic.name} is compacted, so the schedule needs a key.`));
     const { name, cron, timeZone, everyMs } = schedule;
     const firstMs = await nextRunMs(schedule, clock.wallMs()).catch(messageOf);
     if (typeof firstMs === 'string') return refused(invalid(`The cron expression "${cron}" is invalid: ${firstMs}`));
@@ -57,6 +61,8 @@ export class SchedulesService {
     const record = { key: toBase64(schedule.key), value: toBase64(schedule.value) };
     const hasSameTimes = before?.cron === cron && before.timeZone === timeZone && before.everyMs === everyMs;
     const nextMs = hasSameTimes ? before.nextMs : firstMs;
+    // All processes of a program may set it at their start.
+    if (hasSameTimes && before.key === record.key && before.value === record.value) return { ok: true, reply: nextMs };
     const byKey = partitionOfKey(schedule.key ?? new TextEncoder().encode(name), topic.partitions.length);
     const place =
       before?.key === record.key

@@ -8,19 +8,28 @@ import { pause, type QueuesContext } from '../queues/context.ts';
 import { batchesIn, openBatch } from '../queues/scan-log.ts';
 import { type ClaimedRun, fromBase64, type StoredSchedule } from './stored-schedule.ts';
 
+/** A claimed run, and how far this node has searched for it. So a repeated attempt reads only newer records. */
+export interface RunSearch extends ClaimedRun {
+  searched?: { readonly leaderEpoch: number; readonly endOffset: number };
+}
+
 /** Resolves when the record is committed. Throws with the reason if that is not known. */
 export async function writeRun(
   context: QueuesContext,
   partition: Partition,
   schedule: StoredSchedule,
-  run: ClaimedRun,
+  run: RunSearch,
 ): Promise<void> {
   const { leaderEpoch } = partition;
   const identity = { 'ottla-schedule': schedule.name, 'ottla-planned-at': String(run.plannedMs) };
-  const endOffset = await findRun(context, partition, run.offset, identity);
+  const fromOffset = run.searched?.leaderEpoch === leaderEpoch ? run.searched.endOffset : run.offset;
+  const searched = { leaderEpoch, endOffset: partition.log.endOffset };
+  const endOffset = await findRun(context, partition, fromOffset, identity);
   if (!partition.isLeader || partition.leaderEpoch !== leaderEpoch) throw new Error('the partition has another leader');
-  if (endOffset === undefined)
+  if (endOffset === undefined) {
+    run.searched = searched;
     return append(context, schedule, { ...identity, 'ottla-missed-runs': String(run.missed) });
+  }
   if (partition.highWatermark < endOffset) throw new Error('the record of the run is not replicated yet');
 }
 

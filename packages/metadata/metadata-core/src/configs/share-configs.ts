@@ -36,7 +36,7 @@ function text(name: string, value: string, documentation: string): StringSetting
 
 type NodeNumbers = 'sessionTimeoutMs' | 'heartbeatMs' | 'lockMs' | 'deliveriesMax' | 'locksMax';
 type Numbers = 'backoffMs' | 'backoffMsMax' | 'jitterPercent' | 'redriveMs';
-type Flags = 'allowsRenewal' | 'ordersByKey' | 'readsDelays' | 'isPaused' | 'copiesDeadRecords';
+type Flags = 'allowsRenewal' | 'ordersByKey' | 'readsDelays' | 'keepsLocks' | 'isPaused' | 'copiesDeadRecords';
 
 /** The configs whose default is the node's setting with `group.` before the name. */
 export const shareNodeConfigs: Readonly<Record<NodeNumbers, NumberSetting>> = {
@@ -128,6 +128,7 @@ export const shareConfigs: typeof shareNodeConfigs &
     false,
     'Whether a share group gets a record only after the previous one with its key is finished.',
   ),
+  keepsLocks: flag('share.record.lock.keep.enable', false, 'Whether a record stays locked for the whole duration when its member\'s connection or its leader is lost. With order by key it always does.'),
   isPaused: flag(
     'share.paused',
     false,

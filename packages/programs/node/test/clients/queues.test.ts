@@ -131,6 +131,21 @@ test('a delayed job comes at its time after a failover, while ordinary consumers
   expect(lateMs.map((ms) => ms >= 0 && ms < 100)).toEqual(Array(6).fill(true));
 });
 
+test('a backlog of delayed jobs is loaded in parts after a restart, and none comes early', async () => {
+  await start();
+  const queue = queueOf();
+  await settle(queue.addMany(Array.from({ length: 30_000 }, (_, index) => ({ data: '', delay: index < 29_999 ? '2h' : '1h' }))));
+  const seen = collect(queue);
+  await advance(1_000);
+
+  await cluster.restart(0);
+  await advance(2_000);
+  expect(await settle(queue.describe())).toMatchObject({ delayed: 30_000, ready: 0 });
+  await cluster.clock.jump(3_600_000);
+
+  expect(seen).toEqual(['#1']);
+});
+
 test('a long job keeps its lock, also while the nodes restart one by one', async () => {
   await start(3);
   const queue = queueOf({ lockDuration: '10s', orderByKey: false });
@@ -348,11 +363,14 @@ test('a run that compaction has removed is not written again after a restart (FA
   await start(1, { 'log.cleaner.backoff.ms': '1000' });
   const configs = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' };
   await settle(admin.createTopics([{ name: 'jobs', configs }]));
-  const queue = queueOf();
-  await settle(queue.schedule('daily', { cron: '@daily', key: 'state' }, 'planned'));
+  const [queue, producer] = [queueOf(), kept(new Producer(connection()))];
+  const schedule = { topic: 'jobs', name: 'daily', cron: '@daily', value: '"planned"' };
+  await expect(settle(queue.add('x', { key: 'state' }))).rejects.toThrow('is compacted');
+  await expect(settle(admin.schedules.put(schedule))).rejects.toThrow('needs a key');
+  await settle(admin.schedules.put({ ...schedule, key: 'state' }));
   await cluster.clock.jump(dayMs);
   for (const key of ['state', 'other']) {
-    await settle(queue.add('manual', { key }));
+    await settle(producer.send({ topic: 'jobs', key, value: '"manual"' }));
     await advance(5_000);
   }
 
@@ -362,4 +380,52 @@ test('a run that compaction has removed is not written again after a restart (FA
 
   expect(seen).toEqual(['manual#1', 'manual#1']);
   expect(await settle(queue.schedules())).toMatchObject([{ lastRun: expect.any(Date) }]);
+});
+
+test('a job has the data of the moment of its call', async () => {
+  await start();
+  const queue = kept(new Queue<{ to: string }>('jobs', connection()));
+  const data = { to: 'ada' };
+  const jobs = [{ data }];
+
+  const adding = queue.addMany(jobs);
+  jobs.length = 0;
+  data.to = 'bob';
+  await settle(adding);
+
+  expect(await settle(new Promise((resolve) => queue.work((job) => resolve(job.data))))).toEqual({ to: 'ada' });
+});
+
+test('also without order, the job of a silent worker stays locked for the whole time after a restart', async () => {
+  await start();
+  const queue = queueOf({ orderByKey: false, lockDuration: '20s' });
+  await settle(queue.add('long'));
+  collect(queue, () => new Promise(() => undefined));
+  await advance(1_000);
+  await cluster.kill(0);
+  await settle(queue.close(0));
+
+  await cluster.restart(0);
+  const seen = collect(queueOf());
+  await advance(18_000);
+  expect(seen).toEqual([]);
+  await advance(10_000);
+
+  expect(seen).toEqual(['long#2']);
+});
+
+test('a deleted topic is created again with its configs', async () => {
+  await start();
+  const queue = queueOf();
+  const seen = collect(queue);
+  await settle(queue.add('first'));
+  await advance(1_000);
+
+  await settle(admin.deleteTopics(['jobs']));
+  await expect(settle(queue.add('refused'))).rejects.toThrow('jobs');
+  await settle(queue.add('second', { delay: '8d' }));
+  await advance(15_000);
+  await cluster.clock.jump(8 * dayMs);
+
+  expect(seen).toEqual(['first#1', 'second#1']);
 });

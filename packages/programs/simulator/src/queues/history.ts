@@ -31,6 +31,11 @@ export class QueueHistory {
   /** The planned times of a schedule's records, by their ids, with the number of runs that each replaces. */
   readonly runs: Map<string, { readonly plannedMs: number; readonly missed: number }> = new Map();
 
+  /** Whether the schedule has a run at or after this time. */
+  hasRunSince(wallMs: number): boolean {
+    return [...this.runs.values()].some(({ plannedMs }) => plannedMs >= wallMs);
+  }
+
   /** `everyMs` is the interval of the schedule. */
   check(limits: { readonly attemptsMax: number; readonly everyMs: number }): Violation[] {
     const violations: Violation[] = [];
@@ -48,6 +53,8 @@ export class QueueHistory {
       const accepted = earlier.find((other) => other.result === 'returned' && other.attempt < attempt);
       if (accepted !== undefined)
         violate('accepted-job-returned', `${textOf(one)}, after the acceptance by ${accepted.worker}`);
+      const running = earlier.find((other) => other.endedMs > one.beganMs);
+      if (running !== undefined) violate('two-holders', `${textOf(one)}, while ${textOf(running)}`);
       if (key === null) continue;
       const last = lastOfKey.get(key);
       lastOfKey.set(key, one);

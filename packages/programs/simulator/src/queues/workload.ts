@@ -99,13 +99,16 @@ export class QueueWorkload implements ClusterExtension {
     letters.work(({ data }) => history.dead.add(data.name));
     await drain(letters, context);
     const runs = queueOf<string>(runsTopic, client, context, { deadLetterTopic: false });
-    while ((await runs.unschedule('tick').catch(() => undefined)) === undefined) await pause(context, recoveryLookMs);
     runs.work(({ id, headers }) =>
       history.runs.set(id, {
         plannedMs: Number(headers['ottla-planned-at']),
         missed: Number(headers['ottla-missed-runs']),
       }),
     );
+    // A schedule that has stopped keeps the cluster from recovering.
+    const sinceMs = context.clock.wallMs();
+    while (!history.hasRunSince(sinceMs) && (await runs.schedules().catch(() => undefined))?.length !== 0) await pause(context, recoveryLookMs);
+    while ((await runs.unschedule('tick').catch(() => undefined)) === undefined) await pause(context, recoveryLookMs);
     await drain(runs, context);
     const { tally } = context.history;
     if (this.#reads > 1) return;

@@ -23,7 +23,7 @@ function findingsOf(queue: QueueDescription): Finding[] {
     add(
       'warning',
       `has lost ${counted(lost, 'unfinished record')} that topic ${topic} has deleted`,
-      `set retention.keep.unfinished=true on the topic, so that it keeps such records`,
+      `set retention.keep.unfinished=true on the topic, and do not compact it; the count stays until the offsets of the group are reset`,
     );
   if (full)
     add(
@@ -35,7 +35,7 @@ function findingsOf(queue: QueueDescription): Finding[] {
     add(
       'warning',
       `has ${counted(dying, 'record')} of ${topic} whose dead letter is not written yet`,
-      `if this lasts, check that topic ${deadLetterTopic} exists and has errors.deadletterqueue.group.enable=true`,
+      `deliveries stop if this lasts; check that topic ${deadLetterTopic} exists and has errors.deadletterqueue.group.enable=true`,
     );
   if (oldestReadyMs >= queueWaitWarningMs) {
     const remedy = paused

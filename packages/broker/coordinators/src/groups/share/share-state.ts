@@ -62,7 +62,7 @@ export function writeShare(turn: Turn, group: ShareGroup, input: WriteShareInput
   const changed = input.pages.filter(({ index, bytes }) => bytes.length > 0 || known.pages.has(index));
   const next = { ...head, ...input.progress, sequence: input.sequence, writtenEpoch: head.leaderEpoch };
   turn.append([...changed.map((page) => storePage(group, input, page)), storeHead(group, input, next)]);
-  return ErrorCode.NONE;
+  return turn.mayStorePages ? ErrorCode.NONE : ErrorCode.THROTTLING_QUOTA_EXCEEDED;
 }
 
 /** All records from each offset on are unfinished again. */
