@@ -1,6 +1,10 @@
 import { Queue, RejectJobError } from 'ottla/queue';
 
-const charges = new Queue<{ cents: number }>('charges', { bootstrapServers: '127.0.0.1:9093', attempts: 3, backoff: { delay: '100ms' } });
+const charges = new Queue<{ cents: number }>('charges', {
+  bootstrapServers: '127.0.0.1:9093',
+  attempts: 3,
+  backoff: { delay: '100ms' },
+});
 await charges.add({ cents: 500 }, { key: 'alice' });
 await charges.add({ cents: -1 }, { key: 'alice' });
 await charges.add({ cents: 900 }, { key: 'alice' });

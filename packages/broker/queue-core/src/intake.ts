@@ -70,7 +70,8 @@ export class Intake {
     const startOffset = this.#from[pass];
     let endOffset = startOffset + 1;
     const test = pass === 'begun' ? isBegun : isUnread;
-    while (endOffset - startOffset < length && table.first(endOffset, test, endOffset + gap) < endOffset + gap) endOffset += gap;
+    while (endOffset - startOffset < length && table.first(endOffset, test, endOffset + gap) < endOffset + gap)
+      endOffset += gap;
     return { pass, startOffset, length: endOffset - startOffset };
   }
 

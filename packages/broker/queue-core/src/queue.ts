@@ -8,7 +8,15 @@
  *    and no dead letter (INV-QUEUE-1). So a deposed leader delivers nothing, and no delivery has the number of an earlier one.
  */
 import { Intake } from './intake.ts';
-import { dyingRecordsMax, keysMax, pageOffsets, pagesPerWriteMax, reclaimMs, unfinishedRecordsMin, writeBytesMax } from './limits.ts';
+import {
+  dyingRecordsMax,
+  keysMax,
+  pageOffsets,
+  pagesPerWriteMax,
+  reclaimMs,
+  unfinishedRecordsMin,
+  writeBytesMax,
+} from './limits.ts';
 import { type Lock, Locks, newLock, nobody } from './locks.ts';
 import { decodePage, encodePage, type StoredRun } from './page-codec.ts';
 import type { PairHeap } from './pair-heap.ts';

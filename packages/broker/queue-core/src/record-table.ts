@@ -138,7 +138,11 @@ export class RecordTable {
   }
 
   /** The first offset from `fromOffset` on that has a state and passes the test; Infinity if there is none. The search may end at `untilOffset`. */
-  first(fromOffset: number, test: (state: number, deliveries: number) => boolean, untilOffset: number = Infinity): number {
+  first(
+    fromOffset: number,
+    test: (state: number, deliveries: number) => boolean,
+    untilOffset: number = Infinity,
+  ): number {
     for (let place = this.#placeOf(fromOffset); place < this.#sorted.length; place += 1) {
       const { startOffset, bytes } = this.#sorted[place] as Page;
       if (startOffset >= untilOffset) break;

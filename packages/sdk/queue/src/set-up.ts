@@ -40,7 +40,9 @@ export class SetUp {
     return this.#repeat(async () => {
       const { retentionMs, isNew, isCompacted } = await this.#ensureTopic();
       if (isCompacted === true)
-        throw new InvalidOptionError(`topic ${topic} is compacted, so a job would replace earlier ones with its key; set cleanup.policy=delete on the topic`);
+        throw new InvalidOptionError(
+          `topic ${topic} is compacted, so a job would replace earlier ones with its key; set cleanup.policy=delete on the topic`,
+        );
       // The group makes the jobs visible to operators before the first worker runs.
       if (isNew) {
         const creating = this.#repeat(() =>

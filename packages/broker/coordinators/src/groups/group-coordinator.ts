@@ -373,7 +373,13 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
 
   #turn(now: Moment): Turn {
     const { mayGrow, mayStorePages } = this.#groups;
-    return new Turn(now, { settings: this.#settings, newId: this.#newId, topics: this.#topics, mayGrow, mayStorePages });
+    return new Turn(now, {
+      settings: this.#settings,
+      newId: this.#newId,
+      topics: this.#topics,
+      mayGrow,
+      mayStorePages,
+    });
   }
 }
 

@@ -1,4 +1,4 @@
-import { groupBytes, groupGrowthFactorMax, sharePagesShare, groupLoadFactorMax } from '../limits.ts';
+import { groupBytes, groupGrowthFactorMax, groupLoadFactorMax, sharePagesShare } from '../limits.ts';
 import type { Group } from './group.ts';
 
 /** The memory of the groups that all coordinators of a node have. They change `usedBytes`. */

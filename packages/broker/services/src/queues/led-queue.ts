@@ -3,7 +3,13 @@ import type { Partition, ReadWaiter } from '@ottla/partitions';
 import { Queue, type QueueMemory, type QueueTotals } from '@ottla/queue-core';
 import type { ShareAddress } from '@ottla/rpc';
 import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
-import { deadLettersAtOnceMax, queueIdleMsMax, queuePagesPerTurnMax, queueRetryMs, wallClockCheckMs } from '../limits.ts';
+import {
+  deadLettersAtOnceMax,
+  queueIdleMsMax,
+  queuePagesPerTurnMax,
+  queueRetryMs,
+  wallClockCheckMs,
+} from '../limits.ts';
 import { momentOf, pause, type QueuesContext } from './context.ts';
 import { writeDeadLetters } from './dead-letters.ts';
 import { type LoadedState, loadState } from './queue-store.ts';
@@ -265,7 +271,9 @@ export class LedQueue implements ReadWaiter {
 
   async #read(core: Queue): Promise<void> {
     const wanted = core.nextRead(this.#readEnd);
-    const scan = wanted && (await scanLog(this.#host, this.partition, this.rules, { ...wanted, bytesPerOffset: this.bytesPerOffset }));
+    const scan =
+      wanted &&
+      (await scanLog(this.#host, this.partition, this.rules, { ...wanted, bytesPerOffset: this.bytesPerOffset }));
     if (this.core !== core) return;
     if (scan === undefined) return pause(this.#host.timers, queueRetryMs);
     this.bytesPerOffset = scan.bytesPerOffset;
@@ -330,7 +338,8 @@ export class LedQueue implements ReadWaiter {
   }
 }
 
-const lostHint = 'unfinished records were deleted from the topic; set retention.keep.unfinished=true on it, and do not compact it';
+const lostHint =
+  'unfinished records were deleted from the topic; set retention.keep.unfinished=true on it, and do not compact it';
 const droppedHint =
   'records have failed for good; to keep such records, set errors.deadletterqueue.topic.name on the group';
 const fullHint =

@@ -5,9 +5,12 @@ import {
   isInternalTopic,
   keyAt,
   levelProblem,
-  type MetadataAccess, type NodeDefaults, topicConfigDeclarations, topicConfigValue,
+  type MetadataAccess,
+  type NodeDefaults,
   type TopicState,
   topicByName,
+  topicConfigDeclarations,
+  topicConfigValue,
 } from '@ottla/metadata-core';
 import type { Submitted } from '@ottla/partitions';
 import type { Schedule, ScheduleState } from '@ottla/rpc';

@@ -128,7 +128,11 @@ export const shareConfigs: typeof shareNodeConfigs &
     false,
     'Whether a share group gets a record only after the previous one with its key is finished.',
   ),
-  keepsLocks: flag('share.record.lock.keep.enable', false, 'Whether a record stays locked for the whole duration when its member\'s connection or its leader is lost. With order by key it always does.'),
+  keepsLocks: flag(
+    'share.record.lock.keep.enable',
+    false,
+    "Whether a record stays locked for the whole duration when its member's connection or its leader is lost. With order by key it always does.",
+  ),
   isPaused: flag(
     'share.paused',
     false,

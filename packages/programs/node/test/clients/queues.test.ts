@@ -134,7 +134,9 @@ test('a delayed job comes at its time after a failover, while ordinary consumers
 test('a backlog of delayed jobs is loaded in parts after a restart, and none comes early', async () => {
   await start();
   const queue = queueOf();
-  await settle(queue.addMany(Array.from({ length: 30_000 }, (_, index) => ({ data: '', delay: index < 29_999 ? '2h' : '1h' }))));
+  await settle(
+    queue.addMany(Array.from({ length: 30_000 }, (_, index) => ({ data: '', delay: index < 29_999 ? '2h' : '1h' }))),
+  );
   const seen = collect(queue);
   await advance(1_000);
 

@@ -107,7 +107,8 @@ export class QueueWorkload implements ClusterExtension {
     );
     // A schedule that has stopped keeps the cluster from recovering.
     const sinceMs = context.clock.wallMs();
-    while (!history.hasRunSince(sinceMs) && (await runs.schedules().catch(() => undefined))?.length !== 0) await pause(context, recoveryLookMs);
+    while (!history.hasRunSince(sinceMs) && (await runs.schedules().catch(() => undefined))?.length !== 0)
+      await pause(context, recoveryLookMs);
     while ((await runs.unschedule('tick').catch(() => undefined)) === undefined) await pause(context, recoveryLookMs);
     await drain(runs, context);
     const { tally } = context.history;
