@@ -100,7 +100,9 @@ test('the owner is asked to stop before pages take the memory of other groups', 
   beat(0);
   load('owner', 1);
 
-  expect(write('owner', 1, { index: 0, bytes: new Uint8Array(50_000) })).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
-  expect(load('owner', 1)).toMatchObject({ pages: [{ index: 0 }] });
-  expect(write('owner', 2, page(0))).toBe(ErrorCode.NONE);
+  write('owner', 1, { index: 0, bytes: new Uint8Array(50_000) });
+
+  expect(write('owner', 2, page(0), page(1, 7))).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+  expect(load('owner', 1)).toMatchObject({ pages: [page(1, 7)] });
+  expect(write('owner', 3)).toBe(ErrorCode.NONE);
 });
