@@ -25,8 +25,8 @@ export async function measureShares(
   // The first round warms everything up.
   for (let round = 0; round <= pairs; round += 1) {
     progress(`round ${round} of ${pairs}`);
-    for (const server of [kafka, ottla])
-      rates[server.name][Math.max(0, round - 1)] = await consume(server, java, `group-${round}`, records);
+    rates.Kafka[Math.max(0, round - 1)] = await consume(kafka, java, `group-${round}`, records);
+    rates.Ottla[Math.max(0, round - 1)] = await consume(ottla, java, `group-${round}`, records);
   }
   const measures = [
     ...(['Ottla', 'Kafka'] as const).map((name) => ({
@@ -46,7 +46,7 @@ async function consume(
   group: string,
   records: number,
 ): Promise<number> {
-  const peer = new Peer(name, port);
+  const peer = new Peer(name === 'Kafka' ? name : 'Ottla', port);
   const configs = [{ name: 'share.auto.offset.reset', configOperation: 0, value: 'earliest' }];
   await peer.need(ApiKey.IncrementalAlterConfigs, 1, {
     resources: [{ resourceType: 32, resourceName: group, configs }],

@@ -46,7 +46,7 @@ export function shareHeartbeat(turn: Turn, group: ShareGroup, input: ShareHeartb
   const assigned = assignedTopics(topics, turn.topics);
   const text = assigned.map(({ topicId, partitions }) => `${topicId}:${partitions}`).join();
   const records: CoordinatorRecord[] = [];
-  if (hasNewTopics || (known?.sent ?? text) !== text) records.push(raiseEpoch(group));
+  if (hasNewTopics || (known.sent ?? text) !== text) records.push(raiseEpoch(group));
   for (const { topicId, name, partitions } of assigned) {
     // A topic that was created while a member waited for it has no records from before the group.
     const isWhole = input.readsFromStart || known?.details.topics.includes(name) === true;
