@@ -33,7 +33,7 @@ const capabilities = {
   sharedMessages: { level: 6, words: 'Replication messages with several partitions' },
   schemaValidationConfig: { level: 7, words: 'Registry configs with validateNewSchemas' },
   replicaRepairs: { level: 7, words: 'Automatic copies of damaged replicas' },
-  shareGroups: { level: 7, words: 'Share groups, queues and schedules' },
+  shareGroups: { level: 8, words: 'Share groups, queues and schedules' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -106,11 +106,11 @@ test('a broker that names no features does not count as one with the version of 
 });
 
 test('configs of queues are refused until no node can ignore them', () => {
-  const atLevel6: MetadataImage = { ...withSessions(1), cluster: { clusterId: 'tests', metadataLevel: 6 } };
+  const atLevel7: MetadataImage = { ...withSessions(1), cluster: { clusterId: 'tests', metadataLevel: 7 } };
   const configs = new Map([['retention.keep.unfinished', 'true']]);
   const topics = [{ name: 'jobs', partitions: 1, replicationFactor: 1, assignments: [], configs }];
 
-  const { reply } = run(atLevel6, { kind: 'createTopics', topics, validateOnly: false });
+  const { reply } = run(atLevel7, { kind: 'createTopics', topics, validateOnly: false });
 
-  expect(reply.topics[0]?.outcome.message).toContain('need level 7');
+  expect(reply.topics[0]?.outcome.message).toContain('need level 8');
 });
