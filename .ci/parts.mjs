@@ -75,7 +75,7 @@ export const furtherParts = [
   simulation('cluster', '1-16'),
   simulation('transactions', '1-4'),
   simulation('schemas', '1-4'),
-  part('simulate-queues', 'nice npm run -s simulate -- --scenario queues --seeds 1-16', { uses: computing }),
+  simulation('queues', '1-16'),
   part('model', 'nice npm run -s model', { uses: computing }),
   // The tests of the packages that call Node, with its newest long-term version.
   part(

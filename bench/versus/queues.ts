@@ -57,6 +57,7 @@ export const queuesScenario: Scenario = {
     const bullmq = await loadBullMq();
     const jobs = options.quick ? 2_000 : 100_000;
     const runs: Record<'Ottla' | 'Redis' | 'synced Redis', Rates[]> = { Ottla: [], Redis: [], 'synced Redis': [] };
+    const lateMs: number[] = [];
     await withNode(({ process: { ports } }) =>
       withRedis([], (usual) =>
         withRedis(['--appendonly', 'yes', '--appendfsync', 'always'], async (synced) => {
@@ -70,6 +71,8 @@ export const queuesScenario: Scenario = {
             runs.Redis[Math.max(0, round - 1)] = await measure(bullQueue(bullmq, usual), jobs);
             runs['synced Redis'][Math.max(0, round - 1)] = await measure(bullQueue(bullmq, synced), jobs);
           }
+          for (let round = 0; round < options.pairs; round += 1)
+            lateMs.push(await latenessMs(`127.0.0.1:${ports.grpc}`, `delayed-${round}`, options.quick ? 100 : 500));
         }),
       ),
     );
@@ -88,6 +91,12 @@ export const queuesScenario: Scenario = {
           ...(what === 'single adds' ? {} : { wanted: '>= 3' }),
         },
       ];
+    });
+    measures.push({
+      name: 'delayed jobs on an idle node, p99 of lateness',
+      unit: 'ms',
+      value: spreadOf(lateMs),
+      wanted: '<= 100',
     });
     return { ...nothing, measures };
   },
@@ -109,6 +118,20 @@ async function measure(queue: Contender, jobs: number): Promise<Rates> {
   };
   await queue.close();
   return rates;
+}
+
+/** The jobs are due 5 ms apart, after all are added. */
+async function latenessMs(bootstrapServers: string, name: string, jobs: number): Promise<number> {
+  await using queue = new Queue<number>(name, { bootstrapServers });
+  const lateMs: number[] = [];
+  queue.work(({ data: dueMs }) => lateMs.push(Date.now() - dueMs), { concurrency });
+  await queue.add(0);
+  await waitUntil('the worker runs', 30_000, () => lateMs.splice(0).length > 0);
+  const times = Array.from({ length: jobs }, (_, index) => Date.now() + 500 + 5 * index);
+  await queue.addMany(times.map((at) => ({ data: at, at })));
+  await waitUntil('all delayed jobs have come', 60_000, () => lateMs.length >= jobs);
+  if (Math.min(...lateMs) < 0) throw new Error('a delayed job came early');
+  return lateMs.sort((one, other) => one - other)[Math.ceil(0.99 * jobs) - 1] as number;
 }
 
 function ottlaQueue(bootstrapServers: string, name: string): Contender {

@@ -13,12 +13,12 @@ import {
 const topicId = '1'.repeat(32) as TopicId;
 const topics: TopicsView = { find: () => ({ id: topicId, partitions: 1 }), nameOf: () => 't', names: () => ['t'] };
 const now = { monotonicMs: 0, wallMs: 0 };
-const progress = { nextOffset: 600, startOffset: 3, keptOffset: 3, lostRecords: 0 };
+const progress = { nextOffset: 600, startOffset: 3, keptOffset: 3, lostRecords: 2, lostAtMs: 7, isBusy: true };
 const page = (index: number, ...bytes: number[]) => ({ index, bytes: Uint8Array.from(bytes) });
 
-function coordinatorOf(log: CoordinatorRecord[], bytesMax = Infinity) {
+function coordinatorOf(log: CoordinatorRecord[], bytesMax = Infinity, view = topics) {
   const memory: GroupMemory = { bytesMax, usedBytes: 0 };
-  const coordinator = new GroupCoordinator(groupSettingsDefault, () => 'id', topics, memory);
+  const coordinator = new GroupCoordinator(groupSettingsDefault, () => 'id', view, memory);
   for (const record of log) expect(coordinator.replay(record)).toBe(true);
   coordinator.started(now);
   const ask = (kind: GroupInput['kind'], fields: object = {}): unknown => {
@@ -32,6 +32,7 @@ function coordinatorOf(log: CoordinatorRecord[], bytesMax = Infinity) {
   return {
     memory,
     ask,
+    expire: () => coordinator.expired('', now).flatMap((effect) => (effect.kind === 'append' ? effect.records : [])),
     beat: (memberEpoch: number) =>
       ask('shareHeartbeat', {
         memberId: 'm',
@@ -81,6 +82,21 @@ test('a later coordinator has the same state from the compacted log, and none af
   expect(later.memory.usedBytes).toBe(first.memory.usedBytes);
   expect(first.ask('delete')).toBe(ErrorCode.NONE);
   expect([compacted(log), first.memory.usedBytes, coordinatorOf(log).ask('list')]).toEqual([[], 0, []]);
+});
+
+test('the state of a topic that was deleted while no coordinator was loaded expires', () => {
+  const log: CoordinatorRecord[] = [];
+  const first = coordinatorOf(log);
+  first.beat(0);
+  first.load('a', 1);
+  first.write('a', 1, { index: 0, bytes: new Uint8Array(50_000) });
+  expect(first.expire()).toEqual([]);
+
+  const later = coordinatorOf(log, Infinity, { ...topics, nameOf: () => undefined });
+  log.push(...later.expire());
+
+  expect(later.memory.usedBytes).toBeLessThan(5_000);
+  expect(coordinatorOf(compacted(log)).load('b', 2)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 });
 
 test('a large state is loaded in parts', () => {

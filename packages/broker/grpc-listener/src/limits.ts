@@ -91,3 +91,5 @@ export const heldAnswerMsMax = 10_000;
 export const workOutcomesMax = 10_000;
 /** Milliseconds until the stream of a worker tries a failed delivery or heartbeat again. */
 export const workRetryMs = 100;
+/** Milliseconds between two reports to a worker that partitions cannot be read. */
+export const workProblemMs = 5_000;

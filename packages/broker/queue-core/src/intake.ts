@@ -1,24 +1,33 @@
 import { rereadOffsets } from './limits.ts';
-import { Flag, Phase } from './record-table.ts';
+import { Flag, hasUnknownKey, Phase } from './record-table.ts';
 import type { Records } from './records.ts';
 import type { FinishedRead, RecordRun, WantedRead } from './types.ts';
 
-const isUnread = (state: number): boolean => (state & Flag.unread) !== 0;
-const isBegun = (state: number, deliveries: number): boolean => deliveries > 0 && isUnread(state);
+type Pass = Exclude<WantedRead['pass'], 'new'>;
+
+/** The records of each pass. */
+const tests: Readonly<Record<Pass, (state: number, deliveries: number) => boolean>> = {
+  begun: (state, deliveries) => deliveries > 0 && hasUnknownKey(state),
+  again: hasUnknownKey,
+  keyless: (state) => (state & Flag.keyless) !== 0,
+};
+
+/** A record that was delivered before is the first of its key, also if an earlier one was redriven. So these come first. */
+const passes: readonly Pass[] = ['begun', 'again', 'keyless'];
 
 /**
  * Decides which part of the log is read next, and adds its records to the queue.
  *
  * After a load, keys and delays of the unfinished records are read again. Those reads alternate with reads of new
  * records, so millions of delayed records do not hold back a new one. Only a new record with a key waits for them,
- * because an earlier record may have that key.
+ * because an earlier record may have that key. It does not wait for pages that are stored as having no keys.
  */
 export class Intake {
   /** The offset behind the last known record. */
   nextOffset: number;
   readonly #records: Records;
-  /** No unread record is below these offsets: none that was delivered before, and none at all. */
-  readonly #from = { begun: Infinity, again: Infinity };
+  /** No record of a pass is below its offset. */
+  readonly #from: Record<Pass, number> = { begun: Infinity, again: Infinity, keyless: Infinity };
   #prefersNew = false;
 
   constructor(records: Records, nextOffset: number) {
@@ -26,24 +35,19 @@ export class Intake {
     this.nextOffset = nextOffset;
   }
 
-  /** Whether keys or delays must be read again. */
-  get isRereading(): boolean {
-    return this.#reread() !== undefined;
-  }
-
   /** The record is not delivered before its key and delay are read. */
-  markUnread(offset: number): void {
+  markUnread(offset: number, isKeyless = false): void {
     const { table } = this.#records;
-    table.setState(offset, table.state(offset) | Flag.unread);
-    const pass = table.deliveries(offset) > 0 ? 'begun' : 'again';
+    table.setState(offset, table.state(offset) | Flag.unread | (isKeyless ? Flag.keyless : 0));
+    const pass = isKeyless ? 'keyless' : table.deliveries(offset) > 0 ? 'begun' : 'again';
     this.#from[pass] = Math.min(this.#from[pass], offset);
   }
 
   nextRead(wantsNew: boolean): WantedRead | undefined {
-    const reread = this.#reread();
-    return wantsNew && (this.#prefersNew || reread === undefined)
+    const pass = this.#pass();
+    return wantsNew && (this.#prefersNew || pass === undefined)
       ? { pass: 'new', startOffset: this.nextOffset, length: Infinity }
-      : reread;
+      : pass && this.#near(pass);
   }
 
   /** A read that the queue does not need any more has no effect. */
@@ -53,32 +57,31 @@ export class Intake {
     else this.#admitAgain(read, read.pass, wallMs);
   }
 
-  /** A record that was delivered before is the first of its key, also if an earlier one was redriven. So these come first. */
-  #reread(): WantedRead | undefined {
-    const { table } = this.#records;
-    const from = this.#from;
-    from.begun = table.first(from.begun, isBegun);
-    if (from.begun < Infinity) return this.#near('begun');
-    from.again = table.first(from.again, isUnread);
-    return from.again < Infinity ? this.#near('again') : undefined;
+  /** The first pass that has records. */
+  #pass(): Pass | undefined {
+    return passes.find((pass) => {
+      this.#from[pass] = this.#records.table.first(this.#from[pass], tests[pass]);
+      return this.#from[pass] < Infinity;
+    });
   }
 
   /** The finished records between distant unfinished ones are not read. */
-  #near(pass: 'begun' | 'again'): WantedRead {
+  #near(pass: Pass): WantedRead {
     const { table } = this.#records;
     const { gap, length } = rereadOffsets;
     const startOffset = this.#from[pass];
     let endOffset = startOffset + 1;
-    const test = pass === 'begun' ? isBegun : isUnread;
+    const test = tests[pass];
     while (endOffset - startOffset < length && table.first(endOffset, test, endOffset + gap) < endOffset + gap)
       endOffset += gap;
     return { pass, startOffset, length: endOffset - startOffset };
   }
 
-  #admitNew({ startOffset, endOffset, runs }: FinishedRead, wallMs: number): void {
+  #admitNew({ startOffset, endOffset, runs, removed = 0 }: FinishedRead, wallMs: number): void {
     if (startOffset > this.nextOffset) return;
-    const { table, rules } = this.#records;
-    const defersKeys = rules.ordersByKey && this.isRereading;
+    const { table, rules, totals } = this.#records;
+    const defersKeys = rules.ordersByKey && (this.#pass() ?? 'keyless') !== 'keyless';
+    if (startOffset === this.nextOffset) totals.lost += removed;
     for (const run of runs) {
       for (let offset = Math.max(run.startOffset, this.nextOffset); offset < run.endOffset; offset += 1) {
         table.setState(offset, Phase.available);
@@ -89,17 +92,17 @@ export class Intake {
     this.nextOffset = Math.max(this.nextOffset, endOffset);
   }
 
-  #admitAgain({ startOffset, endOffset, runs }: FinishedRead, pass: 'begun' | 'again', wallMs: number): void {
+  #admitAgain({ startOffset, endOffset, runs }: FinishedRead, pass: Pass, wallMs: number): void {
     if (this.#from[pass] < startOffset) return;
     const records = this.#records;
     const { table } = records;
-    const test = pass === 'begun' ? isBegun : isUnread;
+    const test = tests[pass];
     let place = 0;
     let offset = table.first(startOffset, test);
     for (; offset < endOffset; offset = table.first(offset + 1, test)) {
       while ((runs[place]?.endOffset ?? Infinity) <= offset) place += 1;
       const run = runs[place];
-      table.setState(offset, table.state(offset) & ~Flag.unread);
+      table.setState(offset, table.state(offset) & ~(Flag.unread | Flag.keyless));
       if (run !== undefined && run.startOffset <= offset) this.#place(offset, run, wallMs);
       // Compaction has removed the record.
       else if (table.phase(offset) <= Phase.waiting) records.lose(offset);

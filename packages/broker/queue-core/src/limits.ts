@@ -9,11 +9,17 @@ export const pagesPerWriteMax = 2_000;
 /** The size above which a write takes no further page. */
 export const writeBytesMax = 524_288;
 
-/** The number of records whose wait ends in one step. The others follow in the next turn. */
-export const dueRecordsPerStepMax = 10_000;
+/** The number of records that one step makes ready, redrives or drops. The others follow in the next turn. */
+export const recordsPerStepMax = 10_000;
 
 /** A queue may have this many unfinished records although the node's memory for queues is used up. */
 export const unfinishedRecordsMin = 10_000;
+
+/** While that memory is used up, a queue forgets its oldest dead records, down to this number. Their letters stay. */
+export const deadRecordsMin = 1_000;
+
+/** The number of dead records that are forgotten between two writes. It is higher than that of new ones. */
+export const forgottenPerWriteMax = 2_000;
 
 /** The number of keys with unfinished records in a queue, well below the size limit of a `Map`. Above it, newer records wait. */
 export const keysMax = 10_000_000;

@@ -1,15 +1,18 @@
 /**
- * The stored form of a page: a version byte (0), then runs of equal records. All numbers are unsigned varints.
+ * The stored form of a page: a byte with its kind, then runs of equal records. All numbers are unsigned varints.
  *
  *   run: offsets skipped since the last run, length, phase | suspect, deliveries,
  *        waiting and dead: the wall time
  *        dying: the kind of the cause, the length of the reason, its bytes
  *
+ * Kind 1 says that no unfinished record of the page has a key, and kind 0 says nothing.
+ *
  * A record that waits for its first delivery is stored as available, because its time is in the log. So a page of
  * delayed records has 6 bytes.
  */
 import { pageOffsets } from './limits.ts';
-import { Flag, Phase, phaseMask, type RecordTable } from './record-table.ts';
+import { Flag, hasUnknownKey, Phase, phaseMask, type RecordTable } from './record-table.ts';
+import type { Records } from './records.ts';
 import { type Cause, causeKinds, type StoredPage } from './types.ts';
 
 export interface StoredRun {
@@ -21,11 +24,21 @@ export interface StoredRun {
   readonly cause: Cause | undefined;
 }
 
-const version = 0;
+const Kind = { any: 0, keyless: 1 } as const;
 
-export function encodePage(table: RecordTable, causes: ReadonlyMap<number, Cause>, index: number): Uint8Array {
-  const runs = runsOf(table, causes, index * pageOffsets);
-  const bytes: number[] = runs.length === 0 ? [] : [version];
+const mayHaveKey = (state: number): boolean => (state & Flag.linked) !== 0 || hasUnknownKey(state);
+
+export function isKeyless({ bytes }: StoredPage): boolean {
+  return bytes[0] === Kind.keyless;
+}
+
+export function encodePage({ table, causes, rules }: Records, index: number): Uint8Array {
+  const [pageStart, pageEnd] = [index * pageOffsets, (index + 1) * pageOffsets];
+  if (table.first(pageStart, () => true, pageEnd) >= pageEnd) return new Uint8Array(0);
+  const runs = runsOf(table, causes, pageStart);
+  // Without order, keys are not read.
+  const kind = rules.ordersByKey && table.first(pageStart, mayHaveKey, pageEnd) >= pageEnd ? Kind.keyless : Kind.any;
+  const bytes: number[] = runs.length === 0 ? [] : [kind];
   let endOffset = index * pageOffsets;
   for (const { startOffset, length, state, deliveries, wallMs, cause } of runs) {
     for (const value of [startOffset - endOffset, length, state, deliveries]) writeNumber(bytes, value);
@@ -40,9 +53,9 @@ export function encodePage(table: RecordTable, causes: ReadonlyMap<number, Cause
   return Uint8Array.from(bytes);
 }
 
-/** Undefined if the bytes are not a page of this version. */
+/** Undefined if the bytes are not a page of a known kind. */
 export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefined {
-  if (bytes.length > 0 && bytes[0] !== version) return undefined;
+  if ((bytes[0] ?? Kind.any) > Kind.keyless) return undefined;
   let at = 1;
   const read = (): number => {
     let value = 0;

@@ -7,18 +7,22 @@
  * 4. Let no result out before a complete write that was taken after it is stored: no acquired record, no confirmation
  *    and no dead letter (INV-QUEUE-1). So a deposed leader delivers nothing, and no delivery has the number of an earlier one.
  */
+import { apply, holds, type QueueParts, restorePage } from './changes.ts';
 import { Intake } from './intake.ts';
 import {
+  deadRecordsMin,
   dyingRecordsMax,
+  forgottenPerWriteMax,
   keysMax,
   pageOffsets,
   pagesPerWriteMax,
   reclaimMs,
+  recordsPerStepMax,
   unfinishedRecordsMin,
   writeBytesMax,
 } from './limits.ts';
-import { type Lock, Locks, newLock, nobody } from './locks.ts';
-import { decodePage, encodePage, type StoredRun } from './page-codec.ts';
+import { Locks, newLock, nobody } from './locks.ts';
+import { encodePage } from './page-codec.ts';
 import type { PairHeap } from './pair-heap.ts';
 import { Flag, Phase, phaseMask } from './record-table.ts';
 import { causeOf, Records } from './records.ts';
@@ -51,6 +55,7 @@ const lost = { cause: unanswered, isSuspect: true, backsOff: true };
 const isUnfinished = (state: number): boolean => (state & phaseMask) > 0 && (state & phaseMask) < Phase.dead;
 const isDead = (state: number): boolean => (state & phaseMask) === Phase.dead;
 const isKept = (state: number): boolean => (state & phaseMask) > 0;
+const isDroppable = (state: number): boolean => isKept(state) && ((state & phaseMask) < Phase.held || isDead(state));
 
 const keepsLocks = (rules: QueueRules): boolean => rules.keepsLocks || rules.ordersByKey;
 
@@ -60,8 +65,11 @@ export class Queue {
   readonly #records: Records;
   readonly #intake: Intake;
   readonly #locks = new Locks();
+  readonly #parts: QueueParts;
   readonly #memory: QueueMemory;
   #countedBytes = 0;
+  /** Only a write shows whether the store has gained enough memory from forgotten records. */
+  #mayForget = true;
   /** No unfinished record is below this offset. */
   #startOffset = 0;
   /** The pages below this offset are stored, though maybe in an earlier form. */
@@ -71,28 +79,19 @@ export class Queue {
   constructor(nextOffset: number, { rules, memory, random }: QueueOptions) {
     this.#records = new Records(rules, random);
     this.#intake = new Intake(this.#records, nextOffset);
+    this.#parts = { records: this.#records, intake: this.#intake, locks: this.#locks };
     this.#memory = memory;
     this.#storedOffset = nextOffset;
   }
 
   /** Adds stored pages, before any other input. False if one of them cannot be read. */
   restore(pages: StoredQueue['pages'], now: Moment): boolean {
-    const { table, rules } = this.#records;
+    const { rules } = this;
     // Workers of the last leader may still work on their records.
     const lock = newLock(nobody, now.monotonicMs + Math.min(rules.lockMs, keepsLocks(rules) ? Infinity : reclaimMs));
-    for (const page of pages) {
-      const runs = decodePage(page);
-      if (runs === undefined) return false;
-      for (const run of runs) {
-        const endOffset = Math.min(run.startOffset + run.length, this.nextOffset);
-        for (let offset = run.startOffset; offset < endOffset; offset += 1) this.#restore(offset, run, lock);
-      }
-      // The page may list records behind `nextOffset`, from a write that was interrupted.
-      if ((page.index + 1) * pageOffsets <= this.nextOffset) table.markClean(page.index);
-      else table.markDirty(page.index);
-    }
+    const isRead = pages.every((page) => restorePage(this.#parts, page, lock));
     this.#measure();
-    return true;
+    return isRead;
   }
 
   get rules(): QueueRules {
@@ -126,7 +125,7 @@ export class Queue {
 
   /** The first record that could be delivered now; Infinity if there is none. */
   get firstReadyOffset(): number {
-    return Math.min(this.#first(this.#records.ready), this.#first(this.#records.suspects));
+    return this.#firstOffset(true);
   }
 
   get counts(): QueueCounts {
@@ -139,20 +138,31 @@ export class Queue {
 
   /** Whether new records are not read, because this node or the store has no memory for more unfinished ones. */
   get isFull(): boolean {
-    const { usedBytes, bytesMax } = this.#memory;
-    const isShort = usedBytes >= bytesMax || this.isStoreFull || this.#records.chains.size >= keysMax;
-    return isShort && this.#records.table.count(isKept) >= unfinishedRecordsMin;
+    const isShort = this.#isShort || this.#records.chains.size >= keysMax;
+    return isShort && this.#records.table.count(isUnfinished) >= unfinishedRecordsMin;
+  }
+
+  /** Whether first deliveries are allowed. Each may end in a back-off, whose time needs memory in the store. */
+  get mayBegin(): boolean {
+    const { table } = this.#records;
+    return !this.isStoreFull || table.begun - table.count(isDead) < unfinishedRecordsMin;
+  }
+
+  /** Whether records are held or wait for their dead letter. Then the queue has work also without workers. */
+  get isBusy(): boolean {
+    return this.#locks.size + this.#records.causes.size > 0;
   }
 
   /** Whether `acquire` may return records. */
   get mayDeliver(): boolean {
     if (this.rules.isPaused || this.#records.causes.size >= dyingRecordsMax) return false;
-    return this.#locks.size < this.rules.locksMax && this.firstReadyOffset < Infinity;
+    return this.#locks.size < this.rules.locksMax && this.#firstOffset(this.mayBegin) < Infinity;
   }
 
   /** The next read below `endOffset`, which is the end of what the group may see. */
   nextRead(endOffset: number): WantedRead | undefined {
-    const wantsNew = this.nextOffset < endOffset && this.#records.ready.size < this.rules.locksMax && !this.isFull;
+    const { ready, retries } = this.#records;
+    const wantsNew = this.nextOffset < endOffset && ready.size + retries.size < this.rules.locksMax && !this.isFull;
     return this.#intake.nextRead(wantsNew);
   }
 
@@ -168,12 +178,14 @@ export class Queue {
     const records = this.#records;
     const { table, rules, suspects } = records;
     const takesSuspects =
-      this.#first(suspects) < Infinity && !this.#locks.heldBy(holder).some(({ hasSuspects }) => hasSuspects);
-    const heap = takesSuspects ? suspects : records.ready;
+      records.first(suspects) < Infinity && !this.#locks.heldBy(holder).some(({ hasSuspects }) => hasSuspects);
+    const { mayBegin } = this;
     const lock = newLock(holder, now.monotonicMs + rules.lockMs, takesSuspects);
     const room = Math.min(recordsMax, rules.locksMax - this.#locks.size);
     const ranges: { startOffset: number; endOffset: number; deliveries: number }[] = [];
-    for (let sizeMax = room; lock.size < sizeMax && this.#first(heap) < Infinity; ) {
+    for (let sizeMax = room; lock.size < sizeMax; ) {
+      const heap = takesSuspects ? suspects : this.#lowest(mayBegin);
+      if (records.first(heap) === Infinity) break;
       const deliveries = table.deliveries(heap.firstRank) + 1;
       if (takesSuspects) sizeMax = Math.min(sizeMax, suspectsMax(room, deliveries, rules.deliveriesMax));
       if (lock.size >= sizeMax) break;
@@ -196,8 +208,8 @@ export class Queue {
   /** Applies all acknowledgements, or none if the holder does not hold one of the records. They must not overlap. */
   acknowledge(holder: Holder, acknowledgements: readonly Acknowledgement[], now: Moment): boolean {
     this.advance(now);
-    if (!acknowledgements.every((one) => this.#holds(holder, one))) return false;
-    for (const one of acknowledgements) this.#apply(holder, one, now);
+    if (!acknowledgements.every((one) => holds(this.#parts, holder, one))) return false;
+    for (const one of acknowledgements) apply(this.#parts, holder, one, now);
     return true;
   }
 
@@ -225,6 +237,11 @@ export class Queue {
       this.#records.retry(offset, lost, now.wallMs);
     }
     this.#records.advance(now.wallMs);
+    const excess = this.#mayForget && this.#isShort ? this.#records.table.count(isDead) - deadRecordsMin : 0;
+    if (excess > 0) {
+      this.#records.forgetDead(Math.min(excess, forgottenPerWriteMax));
+      this.#mayForget = false;
+    }
     this.#measure();
   }
 
@@ -233,18 +250,22 @@ export class Queue {
     return Math.max(0, Math.min(this.#locks.firstEndMs - now.monotonicMs, this.#records.nextDueMs - now.wallMs));
   }
 
-  /** The log begins at this offset. Earlier records end, except held ones, whose workers have their bytes. */
-  dropBelow(logStartOffset: number): void {
+  /**
+   * The log begins at this offset. Earlier records end, except held ones, whose workers have their bytes. False if there
+   * are too many for one step; no read may be admitted until a further call has returned true.
+   */
+  dropBelow(logStartOffset: number): boolean {
     const records = this.#records;
     const { table, totals } = records;
-    for (let offset = table.first(0, isKept); offset < logStartOffset; offset = table.first(offset + 1, isKept)) {
-      const phase = table.phase(offset);
-      if (phase === Phase.held || phase === Phase.dying) continue;
-      if (phase === Phase.dead) records.finish(offset);
-      else records.lose(offset);
-    }
     totals.lost += Math.max(0, logStartOffset - this.nextOffset);
     this.#intake.nextOffset = Math.max(this.nextOffset, logStartOffset);
+    for (let left = recordsPerStepMax, offset = -1; left > 0; left -= 1) {
+      offset = table.first(offset + 1, isDroppable, logStartOffset);
+      if (offset >= logStartOffset) return true;
+      if (table.phase(offset) === Phase.dead) records.finish(offset);
+      else records.lose(offset);
+    }
+    return false;
   }
 
   /** Some dead letters that must be written, ascending. */
@@ -262,12 +283,13 @@ export class Queue {
     for (const offset of offsets) if (this.#records.causes.has(offset)) this.#records.bury(offset, untilMs);
   }
 
-  /** Gives the dead records in the range all their deliveries again. Returns their number. */
-  redrive(startOffset: number, endOffset: number): number {
+  /** Gives dead records in the range all their deliveries again. A further step continues at `nextOffset`. */
+  redrive(startOffset: number, endOffset: number): { readonly count: number; readonly nextOffset: number } {
     const records = this.#records;
     const { table } = records;
     let count = 0;
-    for (let offset = table.first(startOffset, isDead); offset < endOffset; offset = table.first(offset, isDead)) {
+    let offset = table.first(startOffset, isDead);
+    for (; offset < endOffset && count < recordsPerStepMax; offset = table.first(offset, isDead)) {
       table.setPhase(offset, Phase.available);
       table.setDeliveries(offset, 0);
       if (this.rules.ordersByKey) this.#intake.markUnread(offset);
@@ -275,7 +297,7 @@ export class Queue {
       this.#startOffset = Math.min(this.#startOffset, offset);
       count += 1;
     }
-    return count;
+    return { count, nextOffset: offset };
   }
 
   /** Whether the stored state differs. */
@@ -285,13 +307,13 @@ export class Queue {
 
   /** The changed pages, or the first ones of many. */
   takeWrite(): QueueWrite {
-    const { table, causes } = this.#records;
+    const { table } = this.#records;
     const pages: StoredPage[] = [];
     let size = 0;
     for (const index of table.dirtyPages()) {
       if (pages.length === pagesPerWriteMax || size >= writeBytesMax)
         return { pages, nextOffset: this.#storedBelow(index * pageOffsets), isComplete: false };
-      const bytes = encodePage(table, causes, index);
+      const bytes = encodePage(this.#records, index);
       pages.push({ index, bytes });
       size += bytes.length;
       table.markClean(index);
@@ -301,6 +323,7 @@ export class Queue {
 
   written({ nextOffset }: QueueWrite): void {
     this.#storedOffset = nextOffset;
+    this.#mayForget = true;
   }
 
   /** The write may be stored or not. Its pages are part of the next one. */
@@ -318,61 +341,19 @@ export class Queue {
     return Math.max(this.#storedOffset, Math.min(offset, this.nextOffset));
   }
 
-  #restore(offset: number, { state, deliveries, wallMs, cause }: StoredRun, lock: Lock): void {
+  get #isShort(): boolean {
+    return this.#memory.usedBytes >= this.#memory.bytesMax || this.isStoreFull;
+  }
+
+  /** The heap with the lowest record that is no suspect. */
+  #lowest(mayBegin: boolean): PairHeap {
     const records = this.#records;
-    const { table, rules } = records;
-    const phase = state & phaseMask;
-    table.setState(offset, state);
-    table.setDeliveries(offset, deliveries);
-    if (phase === Phase.dead) {
-      records.bury(offset, wallMs);
-      return;
-    }
-    if (rules.ordersByKey || (rules.readsDelays && deliveries === 0)) this.#intake.markUnread(offset);
-    if (cause !== undefined) records.die(offset, cause);
-    else if (phase === Phase.waiting) records.wait(offset, wallMs);
-    else if (phase === Phase.held) this.#locks.add(offset, lock);
-    else records.offer(offset);
+    return mayBegin && records.first(records.ready) < records.first(records.retries) ? records.ready : records.retries;
   }
 
-  /** Drops outdated entries, and returns the first offset. */
-  #first(heap: PairHeap): number {
-    while (heap.size > 0 && !this.#records.isReady(heap.firstRank)) heap.pop();
-    return heap.firstRank;
-  }
-
-  #holds(holder: Holder, { startOffset, endOffset, deliveries, verdict }: Acknowledgement): boolean {
-    // After `putBack` the next holder gets the same number.
-    const needsHolder = deliveries === undefined || verdict === 'putBack';
-    for (let offset = startOffset; offset < endOffset; offset += 1) {
-      const lock = this.#locks.of(offset);
-      if (lock === undefined || (needsHolder && lock.holder !== holder)) return false;
-      if (deliveries !== undefined && this.#records.table.deliveries(offset) !== deliveries) return false;
-    }
-    return true;
-  }
-
-  #apply(holder: Holder, { startOffset, endOffset, verdict, reason }: Acknowledgement, now: Moment): void {
+  #firstOffset(mayBegin: boolean): number {
     const records = this.#records;
-    const { table, rules } = records;
-    const cause = causeOf(verdict === 'reject' ? 'rejected' : 'failed', reason);
-    const hasSuspects = this.#locks.of(startOffset)?.hasSuspects;
-    const renewed = verdict === 'renew' ? newLock(holder, now.monotonicMs + rules.lockMs, hasSuspects) : undefined;
-    if (verdict === 'accept') records.totals.accepted += endOffset - startOffset;
-    for (let offset = startOffset; offset < endOffset; offset += 1) {
-      this.#locks.remove(offset);
-      if (verdict === 'accept') records.finish(offset);
-      else if (verdict === 'gap') records.lose(offset);
-      else if (renewed !== undefined) this.#locks.add(offset, renewed);
-      else if (verdict === 'reject') records.fail(offset, cause);
-      else if (verdict === 'putBack') {
-        table.setPhase(offset, Phase.available);
-        table.setDeliveries(offset, table.deliveries(offset) - 1);
-        // Without a delivery, the record belongs to another pass of reads.
-        if ((table.state(offset) & Flag.unread) !== 0) this.#intake.markUnread(offset);
-        records.offer(offset);
-      } else records.retry(offset, { cause, isSuspect: verdict === 'release', backsOff: true }, now.wallMs);
-    }
+    return Math.min(records.first(this.#lowest(mayBegin)), records.first(records.suspects));
   }
 
   #measure(): void {

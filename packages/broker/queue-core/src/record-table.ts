@@ -22,9 +22,14 @@ export const Flag = {
   linked: 32,
   /** The record is not the first in that chain. */
   blocked: 64,
+  /** The record is unread, but known to have no key. */
+  keyless: 128,
 } as const;
 
 export const phaseMask = 7;
+
+/** Whether the record is unread, and may have a key. */
+export const hasUnknownKey = (state: number): boolean => (state & (Flag.unread | Flag.keyless)) === Flag.unread;
 
 /** The index of the page with this offset. */
 export const pageOf = (offset: number): number => Math.floor(offset / pageOffsets);
@@ -53,8 +58,9 @@ export class RecordTable {
   /** The same pages, ascending. */
   readonly #sorted: Page[] = [];
   /** The number of offsets with each state. */
-  readonly #counts = new Int32Array(2 * Flag.blocked);
+  readonly #counts = new Int32Array(2 * Flag.keyless);
   #columns = 0;
+  #begun = 0;
   #last: Page | undefined;
 
   get bytes(): number {
@@ -63,6 +69,11 @@ export class RecordTable {
 
   get isDirty(): boolean {
     return this.#dirty.size > 0;
+  }
+
+  /** The number of records that have had a delivery, with the dead ones. */
+  get begun(): number {
+    return this.#begun;
   }
 
   /** The number of offsets whose state passes the test. State 0 is not counted. */
@@ -91,7 +102,7 @@ export class RecordTable {
     const at = offset - page.startOffset;
     const before = page.bytes[at] as number;
     page.bytes[at] = state;
-    if (state === 0) page.bytes[pageOffsets + at] = 0;
+    if (state === 0) this.setDeliveries(offset, 0);
     if (before !== 0) (this.#counts[before] as number) -= 1;
     if (state !== 0) (this.#counts[state] as number) += 1;
     page.used += Number(state !== 0) - Number(before !== 0);
@@ -112,7 +123,9 @@ export class RecordTable {
   /** This and the following setters are for offsets that have a state. They accompany a change of the phase. */
   setDeliveries(offset: number, deliveries: number): void {
     const page = this.#find(offset) as Page;
-    page.bytes[pageOffsets + offset - page.startOffset] = deliveries;
+    const at = pageOffsets + offset - page.startOffset;
+    this.#begun += Number(deliveries > 0) - Number(page.bytes[at] !== 0);
+    page.bytes[at] = deliveries;
   }
 
   /** The end of a back-off, or of the time in which a dead record can be redriven. */

@@ -1,5 +1,5 @@
 import { KeyChains } from './key-chains.ts';
-import { dueRecordsPerStepMax, estimatedBytes, reasonBytesMax } from './limits.ts';
+import { estimatedBytes, reasonBytesMax, recordsPerStepMax } from './limits.ts';
 import { PairHeap } from './pair-heap.ts';
 import { Flag, Phase, phaseMask, RecordTable } from './record-table.ts';
 import type { Backoff, Cause, QueueRules, QueueTotals } from './types.ts';
@@ -13,13 +13,15 @@ const chainFlags = Flag.linked | Flag.blocked;
 export class Records {
   readonly table: RecordTable = new RecordTable();
   readonly chains: KeyChains = new KeyChains(this.table);
-  /** Records that may be delivered, by offset. */
+  /** Records that may have their first delivery, by offset. */
   readonly ready: PairHeap = new PairHeap();
+  /** The same for further deliveries. */
+  readonly retries: PairHeap = new PairHeap();
   /** The same for suspects that have used half of their deliveries. They are delivered apart from the others. */
   readonly suspects: PairHeap = new PairHeap();
   /** The causes of the dying records. */
   readonly causes: Map<number, Cause> = new Map();
-  readonly totals: QueueTotals = { accepted: 0, retried: 0, expired: 0, failed: 0, lost: 0 };
+  readonly totals: QueueTotals = { accepted: 0, retried: 0, expired: 0, failed: 0, lost: 0, forgotten: 0 };
   rules: QueueRules;
   readonly #waiting = new PairHeap();
   readonly #dead = new PairHeap();
@@ -33,7 +35,7 @@ export class Records {
   }
 
   get bytes(): number {
-    const heaps = this.ready.bytes + this.suspects.bytes + this.#waiting.bytes + this.#dead.bytes;
+    const heaps = this.ready.bytes + this.retries.bytes + this.suspects.bytes + this.#waiting.bytes + this.#dead.bytes;
     return this.table.bytes + this.chains.bytes + heaps + this.#causeBytes;
   }
 
@@ -50,8 +52,15 @@ export class Records {
   offer(offset: number): void {
     if (!this.isReady(offset)) return;
     const isSuspect = (this.table.state(offset) & Flag.suspect) !== 0;
-    const isApart = isSuspect && 2 * this.table.deliveries(offset) >= this.rules.deliveriesMax;
-    (isApart ? this.suspects : this.ready).push(offset, offset);
+    const deliveries = this.table.deliveries(offset);
+    const isApart = isSuspect && 2 * deliveries >= this.rules.deliveriesMax;
+    (isApart ? this.suspects : deliveries > 0 ? this.retries : this.ready).push(offset, offset);
+  }
+
+  /** Drops the outdated entries at the top of a heap, and returns its first offset. */
+  first(heap: PairHeap): number {
+    while (heap.size > 0 && !this.isReady(heap.firstRank)) heap.pop();
+    return heap.firstRank;
   }
 
   wait(offset: number, untilMs: number): void {
@@ -63,7 +72,7 @@ export class Records {
   /** Ends the waits that are over, and forgets dead records that are too old. */
   advance(wallMs: number): void {
     const { table } = this;
-    let left = dueRecordsPerStepMax;
+    let left = recordsPerStepMax;
     for (; left > 0 && this.#waiting.firstRank <= wallMs; left -= 1) {
       const offset = this.#waiting.pop();
       if (table.phase(offset) !== Phase.waiting) continue;
@@ -73,6 +82,18 @@ export class Records {
     for (; left > 0 && this.#dead.firstRank <= wallMs; left -= 1) {
       const offset = this.#dead.pop();
       if (table.phase(offset) === Phase.dead && table.time(offset) <= wallMs) this.finish(offset);
+    }
+  }
+
+  /** Forgets the oldest dead records before their time. */
+  forgetDead(count: number): void {
+    for (let left = count; left > 0 && this.#dead.size > 0; ) {
+      const untilMs = this.#dead.firstRank;
+      const offset = this.#dead.pop();
+      if (this.table.phase(offset) !== Phase.dead || this.table.time(offset) !== untilMs) continue;
+      this.finish(offset);
+      this.totals.forgotten += 1;
+      left -= 1;
     }
   }
 

@@ -88,11 +88,12 @@ export interface DeadLetterIntent {
 }
 
 /**
- * A read of the log that the queue needs. `new` continues behind the known records. The other two read keys and delays
- * again, which are not stored: `begun` for records that were delivered before, then `again` for the others.
+ * A read of the log that the queue needs. `new` continues behind the known records. The others read keys and delays
+ * again, which are not stored: `begun` for records that were delivered before, then `again` for the others that may have
+ * a key, and `keyless` for the rest.
  */
 export interface WantedRead {
-  readonly pass: 'new' | 'begun' | 'again';
+  readonly pass: 'new' | 'begun' | 'again' | 'keyless';
   readonly startOffset: number;
   /** The number of offsets from there that are worth reading at once. A read may have more or fewer. */
   readonly length: number;
@@ -112,6 +113,8 @@ export interface RecordRun {
 export interface FinishedRead extends Omit<WantedRead, 'length'> {
   readonly endOffset: number;
   readonly runs: readonly RecordRun[];
+  /** The number of offsets from `startOffset` on whose records compaction has removed. */
+  readonly removed?: number;
 }
 
 /** The unfinished records among `pageOffsets` offsets. Empty bytes: there are none. */
@@ -155,4 +158,6 @@ export interface QueueTotals {
   failed: number;
   /** Unfinished records that retention, DeleteRecords or compaction has removed. */
   lost: number;
+  /** Dead records that cannot be redriven for their whole time, because the memory was used up. */
+  forgotten: number;
 }

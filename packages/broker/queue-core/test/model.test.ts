@@ -103,6 +103,8 @@ function play(seed: number): void {
   rig.readOffsets = 1 + draw(400);
   const { rules } = rig.queue;
   const model = new Model(rules);
+  // With few keys, whole pages have none.
+  const keyedShare = draw(3) === 0 ? 1 : 6;
   let stored: Modelled[] = [];
   const advance = (): void => {
     rig.queue.advance(rig.now);
@@ -135,7 +137,7 @@ function play(seed: number): void {
     for (let gap = draw(4) === 0 ? draw(600) : 0; gap > 0; gap -= 1) rig.log.push(undefined);
     for (let count = draw(8); count > 0; count -= 1) {
       const dueMs = draw(4) === 0 ? rig.nowMs + draw(300) : undefined;
-      const record = { key: draw(4) === 0 ? undefined : draw(6), dueMs };
+      const record = { key: draw(8) < keyedShare ? draw(6) : undefined, dueMs };
       model.add(rig.log.length, record);
       rig.log.push(record);
     }
@@ -186,7 +188,7 @@ function play(seed: number): void {
     rig.failOver();
   };
   const redrive = (): void => {
-    expect(rig.queue.redrive(0, Infinity)).toBe(model.in('dead').length);
+    expect(rig.queue.redrive(0, Infinity).count).toBe(model.in('dead').length);
     for (const record of model.in('dead'))
       Object.assign(record, { phase: 'open', deliveries: 0, notBeforeMs: 0, wasRedriven: true });
   };

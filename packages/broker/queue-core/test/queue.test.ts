@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Rig } from './rig.ts';
+import { offsetsOf, Rig } from './rig.ts';
 
 const range = (start: number, end: number): number[] => Array.from({ length: end - start }, (_, at) => start + at);
 
@@ -166,7 +166,7 @@ describe('stored state', () => {
     expect(rig.queue.deadLetterIntents(10)).toEqual([{ offset: 0, deliveries: 1, cause }]);
   });
 
-  it.each([[[1, 0, 1, 1, 0]], [[0, 0, 1]], [[0, 255, 1, 2, 1, 0]], [[0, 0, 1, 7, 0]], [[0, 0, 1, 4, 1, 0, 9]]])(
+  it.each([[[2, 0, 1, 1, 0]], [[0, 0, 1]], [[0, 255, 1, 2, 1, 0]], [[0, 0, 1, 7, 0]], [[0, 0, 1, 4, 1, 0, 9]]])(
     'the page %j is refused',
     (bytes) => {
       const rig = new Rig();
@@ -182,7 +182,7 @@ describe('order by key', () => {
     rig.say(1, 'reject', rig.take(1));
     rig.queue.deadLettersWritten([0], rig.now);
     expect(rig.take(1)).toEqual([1]);
-    expect(rig.queue.redrive(0, Infinity)).toBe(1);
+    expect(rig.queue.redrive(0, Infinity).count).toBe(1);
     rig.store();
 
     rig.failOver();
@@ -221,6 +221,22 @@ describe('a new leader', () => {
     expect(rig.take(3)).toEqual([0]);
   });
 
+  it('delivers a new record with a key before it has read the delayed ones without a key', () => {
+    const rig = new Rig({ ordersByKey: true });
+    rig.append(20_000, { dueMs: 1_000 });
+    rig.append(1, { key: 1, dueMs: 1_000 });
+    rig.read();
+    rig.store();
+    rig.failOver();
+    rig.append(1, { key: 1 });
+    rig.append(1, { key: 2 });
+
+    rig.read(4);
+
+    expect(offsetsOf(rig.queue.acquire(1, 10, rig.now))).toEqual([20_002]);
+    expect([rig.take(1), rig.queue.counts.delayed]).toEqual([[], 20_001]);
+  });
+
   it('does not read the finished records between distant delayed ones', () => {
     const rig = new Rig();
     for (let round = 0; round < 20; round += 1) {
@@ -248,6 +264,54 @@ describe('bounds', () => {
     expect(rig.take(1)).toEqual([]);
     rig.queue.deadLettersWritten([0], rig.now);
     expect(rig.take(1)).toEqual([2_000]);
+  });
+
+  it('only retries are delivered while the store is full, and many records back off', () => {
+    const rig = new Rig({ locksMax: 100_000, backoff: { type: 'fixed', firstMs: 1_000, maxMs: 0, jitter: 0 } });
+    rig.append(1, { dueMs: 500 });
+    rig.append(10_000);
+    rig.say(1, 'retry', rig.take(1));
+
+    rig.queue.isStoreFull = true;
+    rig.nowMs += 1_000;
+    rig.queue.advance(rig.now);
+
+    expect(rig.take(1, 1)).toEqual([1]);
+    rig.say(1, 'accept', [1]);
+    expect(rig.take(1, 2)).toEqual([0, 2]);
+  });
+
+  it('the oldest dead records are forgotten before they stop the queue', () => {
+    const rig = new Rig({ hasDeadLetters: true });
+    rig.memory.bytesMax = 1_000_000;
+    rig.append(60_000);
+
+    for (let taken = rig.take(1); taken.length > 0; taken = rig.take(1)) {
+      rig.say(1, 'reject', taken);
+      rig.queue.deadLettersWritten(taken, rig.now);
+      rig.store();
+      rig.nowMs += 1;
+    }
+
+    const { totals, counts, keptOffset } = rig.queue;
+    expect([totals.failed, totals.forgotten + counts.dead, keptOffset]).toEqual([60_000, 60_000, totals.forgotten]);
+    expect(counts.dead).toBeGreaterThan(20_000);
+    expect(rig.memory.usedBytes).toBeLessThan(1_100_000);
+  });
+
+  it('many records are redriven and dropped in several steps', () => {
+    const rig = new Rig({ hasDeadLetters: true, locksMax: 100_000 });
+    rig.append(15_000);
+    const taken = rig.take(1);
+    rig.say(1, 'reject', taken);
+    rig.queue.deadLettersWritten(taken, rig.now);
+
+    expect([0, 10_000].map((from) => rig.queue.redrive(from, Infinity))).toEqual([
+      { count: 10_000, nextOffset: 10_000 },
+      { count: 5_000, nextOffset: Infinity },
+    ]);
+    expect([rig.queue.dropBelow(14_999), rig.queue.dropBelow(14_999)]).toEqual([false, true]);
+    expect([rig.queue.totals.lost, rig.take(1)]).toEqual([14_999, [14_999]]);
   });
 
   it('no further records are read while the store is full', () => {

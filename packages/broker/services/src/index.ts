@@ -45,6 +45,7 @@ export { PeerCalls } from './peers/peer-calls.ts';
 export { ProduceService } from './produce/produce-service.ts';
 export type { ProducePartition, ProduceResult } from './produce/produce-types.ts';
 export type { Delivery, PartitionFailure, QueueSession, SessionPartition, Taken } from './queues/queue-session.ts';
+export { isUnreadable } from './queues/queue-session.ts';
 export { Queues } from './queues/queues.ts';
 export { Scheduler } from './schedules/scheduler.ts';
 export { SchedulesService } from './schedules/schedules-service.ts';

@@ -135,6 +135,8 @@ export const queueRetryMs = 250;
 export const wallClockCheckMs = 1_000;
 /** Milliseconds after which a queue without workers and requests leaves the memory. It is loaded again when it is needed. */
 export const queueIdleMsMax = 600_000;
+/** Milliseconds after a change of leaders until queues without workers are loaded to write their dead letters. */
+export const queueResumeMs = 5_000;
 /** Milliseconds that a description waits for a queue to load and examine its log. Then it has the numbers so far. */
 export const queueMeasureMsMax = 2_000;
 /** Partitions of share groups in one description, or in the metrics of a node. Further ones have no numbers. */
@@ -148,6 +150,10 @@ export const deadLetterBytesMax: number = 8 * 1024 * 1024;
 
 /** Schedules in a cluster. Above: POLICY_VIOLATION. */
 export const schedulesMax = 10_000;
+/** Runs per second of all schedules together, because each run is a change of the metadata. Above: POLICY_VIOLATION. */
+export const scheduleRunsPerSecondMax = 100;
+/** The share of these two limits that the schedules of one topic may use. Above: POLICY_VIOLATION. */
+export const schedulesOfTopicShare = 0.5;
 /** Bytes of the key and the value of a schedule. Above: INVALID_REQUEST. */
 export const scheduleRecordBytesMax: number = 8 * 1024;
 /** The shortest interval of a schedule in milliseconds, because each run is a change of the metadata. Below: INVALID_REQUEST. */

@@ -49,3 +49,5 @@ export const aclFiltersPerCallMax = 100;
 export const findingUsersMax = 50;
 /** Milliseconds for which a record of a queue may be ready before `diagnose` warns. */
 export const queueWaitWarningMs = 900_000;
+/** Milliseconds for which `diagnose` warns after a queue has lost records. */
+export const queueLossWarningMs: number = 7 * 86_400_000;

@@ -30,6 +30,8 @@ export interface QueuePartition extends QueueCounts {
   readonly partition: number;
   /** The first unfinished record. */
   readonly startOffset: number;
+  /** The time since the last of the `lost` records was counted; 0 if there is none. */
+  readonly lostAgoMs: number;
   /** Why the numbers of this partition are unknown. */
   readonly error: string | undefined;
 }

@@ -1,5 +1,12 @@
 import { ErrorCode, errorByCode, type RpcError, type Timer } from '@ottla/base';
-import { type Connection, errorOfRpc, leaderOf, MetadataView, RequestFailedError } from '@ottla/client-core';
+import {
+  type Connection,
+  errorOfItem,
+  errorOfRpc,
+  leaderOf,
+  MetadataView,
+  RequestFailedError,
+} from '@ottla/client-core';
 import { type WorkResponse, type WorkStart, WorkVerdict } from '@ottla/rpc';
 import { type HeldJob, jobsOf, lockEndMs } from './held-job.ts';
 import { Lane, type LaneEvents, type Outcome } from './lane.ts';
@@ -102,6 +109,7 @@ export class Links implements LaneEvents {
   received(lane: Lane, response: WorkResponse): void {
     this.#troubledSinceMs = Infinity;
     if (response.leadersChanged) this.#lookSoon();
+    for (const problem of response.problems) this.#events.problem(errorOfItem(problem, `queue ${this.#start.topic}`));
     for (const delivery of response.deliveries) {
       const jobs = jobsOf(response, delivery, lane.lockedAtMs(response), this.#connection.platform);
       lane.received += jobs.length;

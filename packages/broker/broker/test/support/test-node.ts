@@ -42,6 +42,8 @@ export interface TestNodeOptions {
   /** The size of the tail cache in bytes. 0: all reads are from files. */
   readonly tailCacheBytesMax?: number;
   readonly verifyToken?: VerifyToken;
+  /** The limit of the heap that the node assumes. Default: none. */
+  readonly heapBytesMax?: number | undefined;
 }
 
 const nodeId = 1 as BrokerId;
@@ -137,7 +139,7 @@ export class TestNode {
       ...(this.#options.tailCacheBytesMax === undefined ? {} : { tailCacheBytesMax: this.#options.tailCacheBytesMax }),
     });
     this.#broker = createBroker({
-      platform: { ...platform, buffers },
+      platform: { ...platform, buffers, heapBytesMax: this.#options.heapBytesMax ?? Infinity },
       nodeId,
       login: { hashing: this.#hashing(), verifyToken: this.#options.verifyToken, isSecured: true },
       directoryId: 'directory-1',

@@ -330,10 +330,10 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
     for (let next = this.#unexamined.next(); next.done !== true; next = this.#unexamined.next()) {
       const group = next.value;
       examined += 1 + group.offsets.size;
-      const records = expireOffsets(turn, group);
-      this.#groups.measure(group.id);
       const { membership } = group;
       const kind = kindOf(membership);
+      const records = expireOffsets(turn, group).concat(kind.expireTopics?.(turn, membership) ?? []);
+      this.#groups.measure(group.id);
       if (group.offsets.size === 0 && membership.size === 0 && kind.awaitsMembers?.(membership) !== true) {
         if (kind.isStored(membership)) records.push(...kind.tombstones(membership));
         this.#groups.delete(group.id);

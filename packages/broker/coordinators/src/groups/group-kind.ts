@@ -53,6 +53,8 @@ export interface GroupKind<State extends Members> {
   topicsChanged?(state: State): void;
   /** Forgets a deleted topic. Returns the records of that change. */
   topicDeleted?(state: State, topicId: TopicId): CoordinatorRecord[];
+  /** Forgets the topics that were deleted while no coordinator was loaded. Returns the records of that change. */
+  expireTopics?(turn: Turn, state: State): CoordinatorRecord[];
 
   /** Heartbeat of the classic protocol. Returns whether a deadline may be earlier now. */
   heartbeat(turn: Turn, state: State, input: HeartbeatInput): boolean;

@@ -12,6 +12,10 @@ export interface ShareProgress {
   readonly keptOffset: number;
   /** The number of unfinished records that the log has lost. */
   readonly lostRecords: number;
+  /** The wall time at which the last loss was counted. */
+  readonly lostAtMs: number;
+  /** Whether records are held, or wait for their dead letter. */
+  readonly isBusy: boolean;
 }
 
 /** The stored state of a partition, without its pages. */

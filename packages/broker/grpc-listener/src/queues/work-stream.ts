@@ -17,10 +17,10 @@ import {
 import type { Caller } from '@ottla/login';
 import { ConfigResourceType, configOf, topicByName } from '@ottla/metadata-core';
 import { queuesService, type WorkOutcome, type WorkRequest, type WorkResponse, type WorkStart } from '@ottla/rpc';
-import type { QueueSession, SessionPartition, Taken, Verdict } from '@ottla/services';
+import { isUnreadable, type QueueSession, type SessionPartition, type Taken, type Verdict } from '@ottla/services';
 import { joined } from '../bytes.ts';
 import { giveUpCall } from '../guarded.ts';
-import { workOutcomesMax, workRetryMs } from '../limits.ts';
+import { workOutcomesMax, workProblemMs, workRetryMs } from '../limits.ts';
 import { callerOf, type GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf } from '../proto-values.ts';
 import { costOfFetched, costOfRequest, fetchableBytes } from '../quota-costs.ts';
@@ -61,6 +61,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   #leaders: string | undefined;
   #recordsMax = 0;
   #sent = 0;
+  #problemMs = -Infinity;
   /** Resolves when the confirmations so far are sent. */
   #confirmed: Promise<void> = Promise.resolve();
   #heartbeat: Timer | undefined;
@@ -234,6 +235,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
 
   /** Whether the partitions had records. Partitions with errors are tried again, or have moved to another node. */
   #deliver(session: QueueSession, taken: Taken): boolean {
+    this.#reportProblems(taken);
     const found = taken.deliveries.filter(({ ranges }) => ranges.length > 0);
     if (this.#isOver || found.length === 0 || this.#sent >= this.#recordsMax) {
       session.putBack(taken);
@@ -262,10 +264,30 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     return true;
   }
 
+  #reportProblems({ deliveries }: Taken): void {
+    const failed = deliveries.filter(({ error }) => isUnreadable(error));
+    if (failed.length === 0 || this.#isOver || this.#arrivedMs < this.#problemMs + workProblemMs) return;
+    this.#problemMs = this.#arrivedMs;
+    const { nodeId } = this.#parts.metadata.quorum.local();
+    const problems = failed.map(({ partition, error: code }) => ({
+      code,
+      message: `Node ${nodeId} cannot read partition ${partition}, so its jobs wait. The log of that node has the cause.`,
+    }));
+    this.#write({ problems });
+  }
+
   #write(response: Partial<WorkResponse>, released?: () => void): boolean {
     const { lockMs, deliveriesMax } = this.#parts.services.queues.rulesOf(this.#started?.groupId ?? '');
     const isWritable = this.#stream.write(
-      { lockMs, attemptsMax: deliveriesMax, deliveries: [], leadersChanged: false, nodeMs: 0, ...response },
+      {
+        lockMs,
+        attemptsMax: deliveriesMax,
+        deliveries: [],
+        problems: [],
+        leadersChanged: false,
+        nodeMs: 0,
+        ...response,
+      },
       released,
     );
     this.#gate.wrote(isWritable);

@@ -1,6 +1,6 @@
 import { ErrorCode, type LeaderEpoch, messageOf, type Offset, randomHex, type Timer } from '@ottla/base';
 import type { Partition, ReadWaiter } from '@ottla/partitions';
-import { Queue, type QueueMemory, type QueueTotals } from '@ottla/queue-core';
+import { Queue } from '@ottla/queue-core';
 import type { ShareAddress } from '@ottla/rpc';
 import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
 import {
@@ -10,17 +10,15 @@ import {
   queueRetryMs,
   wallClockCheckMs,
 } from '../limits.ts';
-import { momentOf, pause, type QueuesContext } from './context.ts';
+import { momentOf, pause } from './context.ts';
 import { writeDeadLetters } from './dead-letters.ts';
+import { QueueReport, type ReportHost } from './queue-report.ts';
 import { type LoadedState, loadState } from './queue-store.ts';
 import { scanLog } from './scan-log.ts';
-import { StateWriter } from './state-writer.ts';
+import { type Loss, StateWriter } from './state-writer.ts';
 
 /** What the queues of a node share. */
-export interface QueueHost extends QueuesContext {
-  readonly memory: QueueMemory;
-  /** Counts events of a queue. */
-  readonly count: (queue: LedQueue, event: keyof QueueTotals, records: number) => void;
+export interface QueueHost extends ReportHost {
   readonly closed: (queue: LedQueue) => void;
 }
 
@@ -46,20 +44,23 @@ export class LedQueue implements ReadWaiter {
   core: Queue | undefined;
   /** Why the queue was closed. NONE: another one may be opened at once. */
   closedWith: ErrorCode | undefined;
-  /** The lost records of earlier loads. */
-  lostBefore = 0;
+  /** Why the last read of the log has failed. */
+  readError: ErrorCode = ErrorCode.NONE;
   /** The average size of the records in the last read. */
   bytesPerOffset = 1_024;
   readonly #host: QueueHost;
   readonly #epoch: LeaderEpoch;
   readonly #watchers = new Set<() => void>();
-  readonly #counted: QueueTotals = { accepted: 0, retried: 0, expired: 0, failed: 0, lost: 0 };
+  readonly #report: QueueReport;
   readonly #busy = { turn: false, reads: false, letters: false };
   #writer: StateWriter | undefined;
   #timer: Timer | undefined;
   #timerMs = Infinity;
   #usedMs: number;
   #logStart = 0;
+  /** The lost records of earlier loads. */
+  #lostBefore = 0;
+  #loss: Loss = { lostRecords: 0, lostAtMs: 0 };
 
   constructor(host: QueueHost, groupId: string, partition: Partition) {
     this.#host = host;
@@ -71,6 +72,7 @@ export class LedQueue implements ReadWaiter {
     };
     this.partition = partition;
     this.rules = shareRulesOf(host, groupId);
+    this.#report = new QueueReport(host, { group: groupId, topic: partition.topicName, partition: partition.index });
     this.#epoch = partition.leaderEpoch;
     this.#usedMs = host.clock.monotonicMs();
     partition.watch(this);
@@ -86,7 +88,15 @@ export class LedQueue implements ReadWaiter {
     return this.core !== undefined && this.core.nextRead(this.#readEnd) === undefined;
   }
 
-  /** Calls the watcher when records can be acquired, when the queue has settled, and at its end. */
+  /** The lost records so far, with those of earlier loads. */
+  get loss(): Loss {
+    const lostRecords = this.#lostBefore + (this.core?.totals.lost ?? 0);
+    if (lostRecords > this.#loss.lostRecords)
+      this.#loss = { lostRecords, lostAtMs: Math.floor(this.#host.clock.wallMs()) };
+    return this.#loss;
+  }
+
+  /** Calls the watcher when records can be acquired, when the queue has settled or cannot read, and at its end. */
   watch(watcher: () => void): void {
     this.#watchers.add(watcher);
   }
@@ -112,12 +122,17 @@ export class LedQueue implements ReadWaiter {
     });
   }
 
-  /** Ends the records that retention has removed. After `always`, also those that were held at the last call. */
-  followLogStart(always = false): void {
+  /**
+   * Ends the records that retention has removed. After `always`, also those that were held at the last call. False if
+   * later turns continue with that.
+   */
+  followLogStart(always = false): boolean {
     const { startOffset } = this.partition.log;
-    if (this.core === undefined || (!always && startOffset === this.#logStart)) return;
-    this.#logStart = startOffset;
-    this.core.dropBelow(startOffset);
+    if (this.core === undefined || (!always && startOffset === this.#logStart)) return true;
+    const isDone = this.core.dropBelow(startOffset);
+    this.#logStart = isDone ? startOffset : -1;
+    if (!isDone) this.proceed();
+    return isDone;
   }
 
   /** The configs of the group may have changed. Keys and delays are read only by a new load. */
@@ -147,7 +162,7 @@ export class LedQueue implements ReadWaiter {
   close(code: ErrorCode): void {
     if (this.closedWith !== undefined) return;
     this.closedWith = code;
-    this.#report();
+    if (this.core !== undefined) this.#report.update(this.core);
     this.core?.close();
     this.core = undefined;
     this.#writer?.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -160,10 +175,6 @@ export class LedQueue implements ReadWaiter {
 
   get #readEnd(): Offset {
     return this.partition.readEnd(this.rules.isolation);
-  }
-
-  get #names(): { group: string; topic: string; partition: number } {
-    return { group: this.address.groupId, topic: this.partition.topicName, partition: this.partition.index };
   }
 
   async #load(): Promise<void> {
@@ -199,7 +210,7 @@ export class LedQueue implements ReadWaiter {
     const { endOffset } = log.endOffsetForEpoch(writtenEpoch as LeaderEpoch);
     const commonEnd = endOffset < 0 ? log.endOffset : Math.max(endOffset, log.startOffset);
     if (commonEnd < nextOffset)
-      this.#host.logger.warn('queue.log.truncated', { ...this.#names, from: nextOffset, to: commonEnd });
+      this.#host.logger.warn('queue.log.truncated', { ...this.#report.names, from: nextOffset, to: commonEnd });
     return Math.min(nextOffset, commonEnd);
   }
 
@@ -222,9 +233,10 @@ export class LedQueue implements ReadWaiter {
       return;
     }
     this.core = core;
-    this.lostBefore = progress.lostRecords;
+    this.#lostBefore = progress.lostRecords;
+    this.#loss = { lostRecords: progress.lostRecords, lostAtMs: progress.lostAtMs };
     const fenced = (): void => this.close(ErrorCode.NONE);
-    this.#writer = new StateWriter(host, { address: this.address, core, lostBefore: this.lostBefore, fenced });
+    this.#writer = new StateWriter(host, { address: this.address, core, loss: () => this.loss, fenced });
     void this.stored();
     // The configs may have changed between two turns.
     this.rules = rules;
@@ -239,20 +251,21 @@ export class LedQueue implements ReadWaiter {
     const { core } = this;
     if (core === undefined) return;
     const now = momentOf(this.#host);
-    this.followLogStart();
+    const mayRead = this.followLogStart();
     core.advance(now);
     const isDying = core.deadLetterIntents(1).length > 0;
-    if (this.#isIdle && !core.isDirty && !isDying) {
+    if (this.#isIdle && !core.isDirty && !core.isBusy) {
       this.close(ErrorCode.NONE);
       return;
     }
     const { isSettled } = this;
-    if (!isSettled) this.#runAlone('reads', 'queue.read.failed', () => this.#read(core));
+    if (isSettled) this.readError = ErrorCode.NONE;
+    else if (mayRead) this.#runAlone('reads', 'queue.read.failed', () => this.#read(core));
     if (isDying) this.#runAlone('letters', 'queue.dead_letters.failed', () => this.#bury(core));
     this.#writer?.storeSoon();
-    this.#report();
+    this.#report.update(core);
     this.#setTimer(now.monotonicMs, Math.min(core.wakeInMs(now), wallClockCheckMs));
-    if (isSettled || core.mayDeliver) this.#wake();
+    if (isSettled || core.mayDeliver || this.readError !== ErrorCode.NONE) this.#wake();
   }
 
   #wake(): void {
@@ -276,9 +289,10 @@ export class LedQueue implements ReadWaiter {
       (await scanLog(this.#host, this.partition, this.rules, { ...wanted, bytesPerOffset: this.bytesPerOffset }));
     if (this.core !== core) return;
     if (scan === undefined) return pause(this.#host.timers, queueRetryMs);
+    this.readError = 'errorCode' in scan ? (scan.errorCode as ErrorCode) : ErrorCode.NONE;
+    if ('errorCode' in scan) throw new Error(scan.message);
     this.bytesPerOffset = scan.bytesPerOffset;
-    this.followLogStart();
-    core.admit(scan, momentOf(this.#host));
+    if (this.followLogStart()) core.admit(scan, momentOf(this.#host));
   }
 
   /** The intent is stored first, so a record with a dead letter is never delivered again by itself. */
@@ -312,35 +326,8 @@ export class LedQueue implements ReadWaiter {
 
   #run(event: string, work: () => Promise<void>, failed: () => void): void {
     work().catch((error: unknown) => {
-      if (this.closedWith === undefined) this.#warn(event, { reason: messageOf(error) });
+      if (this.closedWith === undefined) this.#report.warn(event, { reason: messageOf(error) });
       failed();
     });
   }
-
-  #warn(event: string, fields: Readonly<Record<string, string | number>>): void {
-    const names = this.#names;
-    this.#host.problems.warn(`${event}:${names.group}:${names.topic}`, event, { ...names, ...fields });
-  }
-
-  #report(): void {
-    const { core } = this;
-    if (core === undefined) return;
-    for (const event of Object.keys(this.#counted) as (keyof QueueTotals)[]) {
-      const records = core.totals[event] - this.#counted[event];
-      if (records === 0) continue;
-      this.#counted[event] += records;
-      this.#host.count(this, event, records);
-      if (event === 'lost') this.#warn('queue.records.lost', { records, hint: lostHint });
-      if (event === 'failed' && !this.rules.hasDeadLetters)
-        this.#warn('queue.records.dropped', { records, hint: droppedHint });
-    }
-    if (core.isFull) this.#warn('queue.memory.full', { usedBytes: this.#host.memory.usedBytes, hint: fullHint });
-  }
 }
-
-const lostHint =
-  'unfinished records were deleted from the topic; set retention.keep.unfinished=true on it, and do not compact it';
-const droppedHint =
-  'records have failed for good; to keep such records, set errors.deadletterqueue.topic.name on the group';
-const fullHint =
-  'newer records wait until delayed or blocked ones are finished; give the nodes a larger heap (NODE_OPTIONS=--max-old-space-size)';

@@ -4,6 +4,7 @@ import { findPartition, topicWithId } from '@ottla/partitions';
 import { RecordBatchError } from '@ottla/record-batch';
 import { peerSharesService, type QueuePartition, type ShareAddress } from '@ottla/rpc';
 import { queueMeasureMsMax } from '../limits.ts';
+import { pause } from './context.ts';
 import type { LedQueue } from './led-queue.ts';
 import type { SessionHost } from './queue-session.ts';
 import { addressOf } from './queue-store.ts';
@@ -20,8 +21,15 @@ export function serveMeasures(host: SessionHost): void {
   host.server.handle(peerSharesService.redriveShare, async ({ address, startOffset, endOffset }) => {
     const queue = await currentQueue(host, addressOf(address));
     if (typeof queue === 'number') return { code: queue, records: 0 };
-    queue.followLogStart(true);
-    const records = queue.core?.redrive(startOffset, endOffset) ?? 0;
+    let records = 0;
+    for (let from = startOffset; from < endOffset; ) {
+      await pause(host.timers, 0);
+      if (queue.core === undefined) break;
+      if (!queue.followLogStart(true)) continue;
+      const { count, nextOffset } = queue.core.redrive(from, endOffset);
+      records += count;
+      from = nextOffset;
+    }
     return { code: await queue.stored(), records };
   });
 }
@@ -31,7 +39,7 @@ export function unmeasured(
   code: ErrorCode,
   message: string = describeError(code).sentence,
 ): QueuePartition {
-  const counts = { ready: 0, active: 0, delayed: 0, blocked: 0, dying: 0, dead: 0, lost: 0 };
+  const counts = { ready: 0, active: 0, delayed: 0, blocked: 0, dying: 0, dead: 0, lost: 0, lostAgoMs: 0 };
   return { ...counts, partition, error: { code, message }, startOffset: -1, oldestReadyMs: 0, full: false };
 }
 
@@ -45,14 +53,16 @@ async function measure(host: SessionHost, address: ShareAddress): Promise<QueueP
   const { ready, held: active, ...counts } = core.counts;
   const backlog = Math.max(0, partition.readEnd(rules.isolation) - core.nextOffset);
   const firstOffset = Math.min(core.firstReadyOffset, backlog > 0 ? core.nextOffset : Infinity);
+  const { lostRecords: lost, lostAtMs } = queue.loss;
   return {
     ...counts,
     partition: partition.index,
     startOffset: core.startOffset,
     ready: ready + backlog,
     active,
-    lost: queue.lostBefore + core.totals.lost,
-    full: core.isFull && backlog > 0,
+    lost,
+    lostAgoMs: lost === 0 ? 0 : Math.max(0, Math.floor(host.clock.wallMs()) - lostAtMs),
+    full: (core.isFull && backlog > 0) || (!core.mayBegin && ready > 0),
     oldestReadyMs: firstOffset === Infinity ? 0 : await ageOf(host, queue, firstOffset as Offset),
   };
 }

@@ -3,7 +3,8 @@ import type { QueueTotals } from '@ottla/queue-core';
 import type { QueueDescription, QueuePartition } from '@ottla/rpc';
 import { queueMeasureMsMax } from '../limits.ts';
 import { describeQueues } from './describe-queues.ts';
-import type { LedQueue, QueueHost } from './led-queue.ts';
+import type { QueueHost } from './led-queue.ts';
+import type { QueueNames } from './queue-report.ts';
 import { listedShares } from './queue-store.ts';
 
 const states = ['ready', 'active', 'delayed', 'blocked', 'dying', 'dead'] as const;
@@ -25,7 +26,7 @@ export class QueueMetrics {
     const of = 'of a share group that this node coordinates';
     this.#events = metrics.counter({
       name: 'ottla_queue_events_total',
-      help: 'Records of share groups on partitions that this node leads, by event: accepted, retried, expired (the lock), failed (for good), lost (deleted unfinished).',
+      help: 'Records of share groups on partitions that this node leads, by event: accepted, retried, expired (the lock), failed (for good), lost (deleted unfinished), forgotten (dead, and without memory for a redrive).',
       labels: ['group', 'topic', 'event'],
     });
     const stateHelp = `Records ${of}, by state: ${states.join(', ')}.`;
@@ -42,8 +43,8 @@ export class QueueMetrics {
     metrics.reading({ name: 'ottla_queue_memory_bytes', help: memoryHelp }, (report) => report(host.memory.usedBytes));
   }
 
-  count({ address, partition }: LedQueue, event: keyof QueueTotals, records: number): void {
-    this.#events.add(records, { group: address.groupId, topic: partition.topicName, event });
+  count({ group, topic }: QueueNames, event: keyof QueueTotals, records: number): void {
+    this.#events.add(records, { group, topic, event });
   }
 
   /** Never rejects. If leaders are slow, it resolves early, and the earlier numbers remain. */

@@ -109,6 +109,8 @@ export class QueueSession {
       queue.followLogStart();
       const ranges = queue.core?.acquire(this.#holder, left, now) ?? [];
       if (ranges.length > 0) acquired.push({ queue, ranges, stored: queue.stored() });
+      else if (queue.readError !== ErrorCode.NONE)
+        failures.push({ ...at, error: queue.readError, batches: [], ranges: [] });
       left -= countOf(ranges);
     }
     return acquired.length + failures.length === 0
@@ -193,7 +195,7 @@ export class QueueSession {
       this.putBack(taken);
       return { deliveries: failures, lockedAtMs, bytes: 0, bufferRefs: [] };
     }
-    if (bytes === 0 && reads.some(({ error }) => error !== ErrorCode.NONE)) await pause(timers, queueRetryMs);
+    if (bytes === 0 && deliveries.some(({ error }) => isUnreadable(error))) await pause(timers, queueRetryMs);
     return taken;
   }
 
@@ -223,6 +225,11 @@ export class QueueSession {
     const all = ranges.map((range) => ({ ...range, verdict }));
     queue.core?.acknowledge(this.#holder, all, momentOf(this.#host));
   }
+}
+
+/** Whether the log or the stored state cannot be read. Clients cannot mend that by asking another node. */
+export function isUnreadable(error: ErrorCode): boolean {
+  return error === ErrorCode.CORRUPT_MESSAGE || error === ErrorCode.KAFKA_STORAGE_ERROR;
 }
 
 function failureOf({ partition }: LedQueue, error: ErrorCode): PartitionFailure {

@@ -21,7 +21,14 @@ export interface LoadedState {
   readonly pages: readonly StoredPage[];
 }
 
-const noProgress: ShareOffsets = { nextOffset: -1, startOffset: -1, keptOffset: 0, lostRecords: 0 };
+const noProgress: ShareOffsets = {
+  nextOffset: -1,
+  startOffset: -1,
+  keptOffset: 0,
+  lostRecords: 0,
+  lostAtMs: 0,
+  isBusy: false,
+};
 const noState = { writtenEpoch: -1, beginsAtStart: false, pages: [], hasMore: false };
 
 /** Undefined if there is no coordinator, or no response in time. */
@@ -72,7 +79,8 @@ export function listedShares({ groupId, members, topics }: ShareGroupDescription
   return topics.map(({ topicId, partitions, heads }) => {
     const all = Array.from({ length: partitions }, (_, index) => heads.get(index));
     const [owners, keptOffsets] = [all.map((head) => head?.owner ?? ''), all.map((head) => head?.keptOffset ?? 0)];
-    return { groupId, topicId, members: members.length, owners, keptOffsets };
+    const busyPartitions = all.flatMap((head, index) => (head?.isBusy === true ? [index] : []));
+    return { groupId, topicId, members: members.length, owners, keptOffsets, busyPartitions };
   });
 }
 

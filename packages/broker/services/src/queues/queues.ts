@@ -4,6 +4,7 @@ import type { Partition } from '@ottla/partitions';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
 import { queueHeapShare } from '../limits.ts';
+import { BusyQueues } from './busy-queues.ts';
 import type { QueuesOptions } from './context.ts';
 import { serveDeadLetters } from './dead-letters.ts';
 import { LedQueue, type QueueHost } from './led-queue.ts';
@@ -15,7 +16,7 @@ import { serveStore } from './queue-store.ts';
 import { ShareGroupsService } from './share-groups-service.ts';
 
 /**
- * The queues of the partitions that this broker leads. A queue is loaded by the first request for it, so a broker
+ * The queues of the partitions that this broker leads. A queue is loaded by the first request for it, or for its dead letters. So a broker
  * without share groups has no state, timer or call for them.
  */
 export class Queues implements HostedCoordinator {
@@ -24,6 +25,7 @@ export class Queues implements HostedCoordinator {
   readonly #host: QueueHost & SessionHost;
   readonly #queues = new Map<Partition, Map<string, LedQueue>>();
   readonly #retention: QueueRetention;
+  readonly #busy: BusyQueues;
   readonly #followers = new Set<() => void>();
   #holders = 0;
   #isStopping = false;
@@ -33,7 +35,7 @@ export class Queues implements HostedCoordinator {
       ...options,
       problems: new ThrottledLog(options.logger, options.clock),
       memory: { bytesMax: (options.heapBytesMax ?? Infinity) * queueHeapShare, usedBytes: 0 },
-      count: (queue, event, records) => this.metrics.count(queue, event, records),
+      count: (names, event, records) => this.metrics.count(names, event, records),
       queueOf: (groupId, partition) => this.#queueOf(groupId, partition),
       closed: ({ partition, address }) => {
         const ofPartition = this.#queues.get(partition);
@@ -44,6 +46,7 @@ export class Queues implements HostedCoordinator {
     this.groups = new ShareGroupsService(this.#host);
     this.metrics = new QueueMetrics(this.#host);
     this.#retention = new QueueRetention(this.#host);
+    this.#busy = new BusyQueues(this.#host);
     serveStore(this.#host);
     serveDeadLetters(this.#host);
     serveMeasures(this.#host);
@@ -72,6 +75,7 @@ export class Queues implements HostedCoordinator {
 
   follow({ configs, partitions, topicsDeleted }: MetadataDelta): void {
     if (partitions.length > 0 || topicsDeleted.length > 0) this.#tellFollowers();
+    if (partitions.length > 0 || configs.length > 0) this.#busy.watch();
     if (configs.length === 0) return;
     for (const queue of this.#all()) queue.configure();
     this.#retention.watch();
@@ -85,6 +89,7 @@ export class Queues implements HostedCoordinator {
       topicConfigValue(metadata.image(), name, defaults, topicConfigDeclarations.retentionKeepUnfinished)
     )
       this.#retention.watch();
+    this.#busy.watch();
     this.#tellFollowers();
   }
 
@@ -95,6 +100,7 @@ export class Queues implements HostedCoordinator {
 
   close(): void {
     this.#retention.close();
+    this.#busy.close();
     for (const queue of this.#all()) queue.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 

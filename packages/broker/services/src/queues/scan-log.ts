@@ -1,5 +1,6 @@
 /** Finds the records of a group in the log. It opens batches only for groups that ask for keys or delays. */
 import { CodecId, type Offset, releaseAll } from '@ottla/base';
+import type { ReadDamaged } from '@ottla/log';
 import type { Partition } from '@ottla/partitions';
 import type { FinishedRead, RecordRun, WantedRead } from '@ottla/queue-core';
 import {
@@ -32,13 +33,13 @@ export interface Scan extends FinishedRead {
   readonly bytesPerOffset: number;
 }
 
-/** Undefined if the log has changed, or has nothing to read yet. Throws if it is damaged. */
+/** Undefined if the log has changed, or has nothing to read yet. */
 export async function scanLog(
   context: QueuesContext,
   partition: Partition,
   rules: ShareRules,
   wanted: WantedRead & { readonly bytesPerOffset: number },
-): Promise<Scan | undefined> {
+): Promise<Scan | ReadDamaged | undefined> {
   const { log } = partition;
   const { abortRemovals } = log;
   const isNew = wanted.pass === 'new';
@@ -48,22 +49,27 @@ export async function scanLog(
   const bytesMax = Math.min(queueScanBytesMax, Math.ceil(wanted.length * wanted.bytesPerOffset));
   const readAhead = bytesMax === queueScanBytesMax;
   const read = await log.read({ startOffset, endOffsetMax, bytesMax, minOneBatch: true, readAhead });
-  if (read.kind === 'damaged') throw new Error(read.message);
+  if (read.kind === 'damaged') return read;
   if (read.kind === 'outOfRange') return undefined;
   try {
     const hidesAborted = isNew && rules.isolation === 'readCommitted';
     const aborted = hidesAborted ? await log.abortedTransactions(startOffset, read.nextOffset) : [];
     const runs: RecordRun[] = [];
+    let removed = read.nextOffset - startOffset;
     for (const batch of batchesIn(read.chunks)) {
       const [baseOffset, endOffset] = [batchBaseOffset(batch, 0), batchEndOffset(batch, 0)];
       const producerId = batchIsTransactional(batch, 0) ? batchProducerId(batch, 0) : -1;
       const isAborted = aborted.some(
         (one) => one.producerId === producerId && one.startOffset <= baseOffset && baseOffset < one.markerOffset,
       );
-      if (isAborted || batchIsControl(batch, 0) || batchRecordCount(batch, 0) === 0) continue;
+      const isHidden = isAborted || batchIsControl(batch, 0);
       const isDense = batchRecordCount(batch, 0) === endOffset - baseOffset;
-      if (isDense && !rules.ordersByKey && !rules.readsDelays) runs.push({ startOffset: baseOffset, endOffset });
-      else for (const run of await runsOf(context, partition, rules, batch)) runs.push(run);
+      const isWhole = isHidden || (isDense && !rules.ordersByKey && !rules.readsDelays);
+      const found = isWhole ? [{ startOffset: baseOffset, endOffset }] : await runsOf(context, partition, rules, batch);
+      for (const run of found) {
+        removed -= Math.max(0, run.endOffset - Math.max(run.startOffset, startOffset));
+        if (!isHidden) runs.push(run);
+      }
     }
     if (hidesAborted && log.abortRemovals !== abortRemovals) return undefined;
     // The start of the log may have passed new records, which must be counted as lost first.
@@ -72,7 +78,7 @@ export async function scanLog(
     const [first] = read.chunks;
     const offsets = first === undefined ? 0 : read.nextOffset - batchBaseOffset(first, 0);
     const bytesPerOffset = offsets > 0 ? Math.max(1, read.bytes / offsets) : wanted.bytesPerOffset;
-    return { ...wanted, endOffset: read.nextOffset, runs, bytesPerOffset };
+    return { ...wanted, endOffset: read.nextOffset, runs, removed, bytesPerOffset };
   } finally {
     releaseAll(read.bufferRefs);
   }
@@ -124,6 +130,7 @@ async function runsOf(
   const warn = (event: string, offset: number, reason: string): void =>
     context.problems.warn(`${event}:${topic}`, event, { topic, partition: index, offset, reason });
   const runs: { startOffset: number; endOffset: number; key: number | undefined; dueMs: number | undefined }[] = [];
+  if (batchRecordCount(batch, 0) === 0) return runs;
   try {
     for (const cursor = await openBatch(context, batch); cursor.next(); ) {
       const { offset, timestampMs } = cursor;

@@ -1,6 +1,6 @@
 import { ErrorCode, type Timer } from '@ottla/base';
 import type { Queue } from '@ottla/queue-core';
-import { peerSharesService, type ShareAddress } from '@ottla/rpc';
+import { peerSharesService, type ShareAddress, type ShareOffsets } from '@ottla/rpc';
 import { queueLazyWriteMs, queueRetryMs, queueStoreWaitMsMax } from '../limits.ts';
 import { pause, type QueuesContext } from './context.ts';
 import { callCoordinator } from './queue-store.ts';
@@ -12,11 +12,13 @@ interface Wait {
   readonly resolve: (code: ErrorCode) => void;
 }
 
+export type Loss = Pick<ShareOffsets, 'lostRecords' | 'lostAtMs'>;
+
 export interface WrittenQueue {
   readonly address: ShareAddress;
   readonly core: Queue;
-  /** The lost records of earlier loads. */
-  readonly lostBefore: number;
+  /** The lost records so far, with those of earlier loads. */
+  readonly loss: () => Loss;
   /** Another load, a reset or a deletion has ended the right to write. */
   readonly fenced: () => void;
 }
@@ -91,17 +93,12 @@ export class StateWriter {
   }
 
   async #writeOnce(): Promise<'complete' | 'partial' | 'failed'> {
-    const { address, core, lostBefore, fenced } = this.#queue;
+    const { address, core, loss, fenced } = this.#queue;
     const write = core.takeWrite();
     const { nextOffset, pages, isComplete } = write;
     // Until all pages are stored, the next leader may need any record that is still in the log.
     const keptOffset = isComplete ? core.keptOffset : 0;
-    const progress = {
-      nextOffset,
-      startOffset: core.startOffset,
-      keptOffset,
-      lostRecords: lostBefore + core.totals.lost,
-    };
+    const progress = { nextOffset, startOffset: core.startOffset, keptOffset, isBusy: core.isBusy, ...loss() };
     this.#sequence += 1;
     const request = { address, sequence: this.#sequence, progress, pages };
     const result = await callCoordinator(this.#context, address.groupId, peerSharesService.writeShare, request);

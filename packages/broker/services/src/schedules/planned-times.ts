@@ -22,6 +22,14 @@ export async function nextRunMs(times: Times, afterMs: number): Promise<number> 
   return times.cron === '' ? afterMs + times.everyMs : (await cronFrom(times, afterMs)).next().getTime();
 }
 
+/** The average over the ten runs after `firstMs`. */
+export async function runsPerSecondOf(times: Times, firstMs: number): Promise<number> {
+  if (times.cron === '') return 1_000 / times.everyMs;
+  const runs = await cronFrom(times, firstMs);
+  const lastMs = Math.max(...Array.from({ length: 10 }, () => runs.next().getTime()));
+  return 10_000 / (lastMs - firstMs);
+}
+
 /** `plannedMs` is the first run that is not written, and at most `nowMs`. */
 export async function dueRun(times: Times, plannedMs: number, nowMs: number): Promise<DueRun> {
   if (times.cron === '') {

@@ -4,7 +4,7 @@ import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import { scheduleRetryMs, wallClockCheckMs } from '../limits.ts';
 import type { QueuesContext, QueuesOptions } from '../queues/context.ts';
 import { dueRun } from './planned-times.ts';
-import { readSchedule, scheduleKeys, schedulesPrefix, storeSchedule } from './stored-schedule.ts';
+import { placeOf, readSchedule, scheduleKeys, schedulesPrefix, storeSchedule } from './stored-schedule.ts';
 import { type RunSearch, writeRun } from './write-run.ts';
 
 interface Entry {
@@ -108,8 +108,9 @@ export class Scheduler implements HostedCoordinator {
     const topic = image.topics.get(schedule.topicId);
     if (topic === undefined)
       return (await storeSchedule(metadata, entry.path, key, undefined)) === true ? 0 : scheduleRetryMs;
-    if (topic.partitions[schedule.partition]?.leader !== nodeId) return Infinity;
-    const partition = partitions.get(schedule.topicId, schedule.partition);
+    const { partition: index } = placeOf(schedule);
+    if (topic.partitions[index]?.leader !== nodeId) return Infinity;
+    const partition = partitions.get(schedule.topicId, index);
     if (partition?.isLeader !== true || !partition.knowsCommitted) return scheduleRetryMs;
     const { last } = schedule;
     if (last !== null && last.isWritten !== true) {
@@ -119,7 +120,7 @@ export class Scheduler implements HostedCoordinator {
         entry.writtenMs = last.plannedMs;
         return 0;
       }
-      if (partition.log.settings.compacted) {
+      if (partition.log.settings.compacted || index !== schedule.partition) {
         const noted = await storeSchedule(metadata, entry.path, key, {
           ...schedule,
           last: { ...last, isWritten: true },

@@ -9,14 +9,21 @@ import {
   type NodeDefaults,
   type TopicState,
   topicByName,
-  topicConfigDeclarations,
-  topicConfigValue,
 } from '@ottla/metadata-core';
 import type { Submitted } from '@ottla/partitions';
 import type { Schedule, ScheduleState } from '@ottla/rpc';
-import { scheduleIntervalMsMin, scheduleRecordBytesMax, schedulesMax } from '../limits.ts';
-import { nextRunMs } from './planned-times.ts';
-import { fromBase64, readSchedule, scheduleKeys, schedulePath, storeSchedule, toBase64 } from './stored-schedule.ts';
+import { scheduleIntervalMsMin, scheduleRecordBytesMax } from '../limits.ts';
+import { nextRunMs, runsPerSecondOf } from './planned-times.ts';
+import { limitProblem, recordProblem } from './schedule-problems.ts';
+import {
+  fromBase64,
+  readSchedule,
+  type StoredSchedule,
+  scheduleKeys,
+  schedulePath,
+  storeSchedule,
+  toBase64,
+} from './stored-schedule.ts';
 
 interface SchedulesContext {
   readonly metadata: MetadataAccess;
@@ -48,39 +55,24 @@ export class SchedulesService {
     if ('code' in topic) return refused(topic);
     const problem = problemOf(schedule);
     if (problem !== undefined) return refused(invalid(problem));
-    const policy = topicConfigValue(metadata.image(), topic.name, defaults, topicConfigDeclarations.cleanupPolicy);
-    if (schedule.key === undefined && policy.includes('compact'))
-      return refused(invalid(`Topic ${topic.name} is compacted, so the schedule needs a key.`));
     const { name, cron, timeZone, everyMs } = schedule;
-    const firstMs = await nextRunMs(schedule, clock.wallMs()).catch(messageOf);
-    if (typeof firstMs === 'string') return refused(invalid(`The cron expression "${cron}" is invalid: ${firstMs}`));
+    const plan = await planOf(schedule, clock.wallMs()).catch(messageOf);
+    if (typeof plan === 'string') return refused(invalid(`The cron expression "${cron}" is invalid: ${plan}`));
+    const image = metadata.image();
     const path = schedulePath(topic.id, name);
-    const key = keyAt(metadata.image(), path);
-    if (key === undefined && scheduleKeys(metadata.image()).length >= schedulesMax)
-      return refused(
-        outcome(ErrorCode.POLICY_VIOLATION, `A cluster has at most ${schedulesMax} schedules; delete unused ones.`),
-      );
+    const key = keyAt(image, path);
     const before = readSchedule(key);
-    const record = { key: toBase64(schedule.key), value: toBase64(schedule.value) };
     const hasSameTimes = before?.cron === cron && before.timeZone === timeZone && before.everyMs === everyMs;
-    const nextMs = hasSameTimes ? before.nextMs : firstMs;
+    const { nextMs, runsPerSecond } = hasSameTimes ? before : plan;
+    const record = { key: toBase64(schedule.key), value: toBase64(schedule.value) };
+    const times = { name, cron, timeZone, everyMs, nextMs, runsPerSecond };
+    const after = { ...times, topicId: topic.id, ...record, ...placeAfter(before, schedule, topic) };
+    const refusal =
+      recordProblem(image, defaults, topic.name, after) ?? (hasSameTimes ? undefined : limitProblem(image, after));
+    if (refusal !== undefined) return refused(refusal);
     // All processes of a program may set it at their start.
     if (hasSameTimes && before.key === record.key && before.value === record.value) return { ok: true, reply: nextMs };
-    const byKey = partitionOfKey(schedule.key ?? new TextEncoder().encode(name), topic.partitions.length);
-    const place =
-      before?.key === record.key
-        ? { partition: before.partition, last: before.last }
-        : { partition: byKey, last: null };
-    const stored = await storeSchedule(metadata, path, key, {
-      name,
-      cron,
-      timeZone,
-      everyMs,
-      topicId: topic.id,
-      ...record,
-      ...place,
-      nextMs,
-    });
+    const stored = await storeSchedule(metadata, path, key, after);
     if (stored !== true) return refused(stored === false ? changedMeanwhile : stored);
     admission.audit.changed(caller, 'schedule.put', { topic: topic.name, schedule: name });
     return { ok: true, reply: nextMs };
@@ -137,6 +129,25 @@ export class SchedulesService {
       outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}; create it first.`)
     );
   }
+}
+
+async function planOf(schedule: Schedule, nowMs: number): Promise<Pick<StoredSchedule, 'nextMs' | 'runsPerSecond'>> {
+  const nextMs = await nextRunMs(schedule, nowMs);
+  return { nextMs, runsPerSecond: await runsPerSecondOf(schedule, nextMs) };
+}
+
+/** The last run may be claimed and not written yet, so it keeps its place when the key changes. */
+function placeAfter(
+  before: StoredSchedule | undefined,
+  { key, name }: Schedule,
+  topic: TopicState,
+): Pick<StoredSchedule, 'partition' | 'last'> {
+  if (before?.key === toBase64(key)) return { partition: before.partition, last: before.last };
+  const last = before?.last && { before: { partition: before.partition, key: before.key }, ...before.last };
+  return {
+    partition: partitionOfKey(key ?? new TextEncoder().encode(name), topic.partitions.length),
+    last: last ?? null,
+  };
 }
 
 function problemOf({ name, cron, timeZone, everyMs, key, value }: Schedule): string | undefined {

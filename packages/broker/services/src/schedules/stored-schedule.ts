@@ -16,8 +16,10 @@ export interface ClaimedRun {
   /** The earlier runs that this one replaces. */
   readonly missed: number;
   readonly offset: number;
-  /** Set on compacted topics, where a later leader might not find the record. */
+  /** Set where a later leader might not find the record: on compacted topics, and before a change of the partition. */
   readonly isWritten?: true;
+  /** The place of the run, if the schedule has got another key since the claim. */
+  readonly before?: Pick<StoredSchedule, 'partition' | 'key'>;
 }
 
 export interface StoredSchedule extends Times {
@@ -27,7 +29,15 @@ export interface StoredSchedule extends Times {
   readonly key: string | null;
   readonly value: string | null;
   readonly nextMs: number;
+  readonly runsPerSecond: number;
   readonly last: ClaimedRun | null;
+}
+
+/** The partition and the key of the next record, which may be that of the last claim. */
+export function placeOf(schedule: StoredSchedule): Pick<StoredSchedule, 'partition' | 'key'> {
+  const before = schedule.last?.isWritten === true ? undefined : schedule.last?.before;
+  // The topic may have begun to demand a key.
+  return { partition: (before ?? schedule).partition, key: before?.key ?? schedule.key };
 }
 
 export function schedulePath(topicId: TopicId, name: string): string {

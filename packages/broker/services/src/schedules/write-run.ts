@@ -6,7 +6,7 @@ import { batchProducerId, batchRecordCount, RecordBatchBuilder, RecordBatchError
 import { coordinatorCommitMsMax, queueScanBytesMax } from '../limits.ts';
 import { pause, type QueuesContext } from '../queues/context.ts';
 import { batchesIn, openBatch } from '../queues/scan-log.ts';
-import { type ClaimedRun, fromBase64, type StoredSchedule } from './stored-schedule.ts';
+import { type ClaimedRun, fromBase64, placeOf, type StoredSchedule } from './stored-schedule.ts';
 
 /** A claimed run, and how far this node has searched for it. So a repeated attempt reads only newer records. */
 export interface RunSearch extends ClaimedRun {
@@ -21,16 +21,37 @@ export async function writeRun(
   run: RunSearch,
 ): Promise<void> {
   const { leaderEpoch } = partition;
-  const identity = { 'ottla-schedule': schedule.name, 'ottla-planned-at': String(run.plannedMs) };
+  const identity = identityOf(schedule.name, run);
   const fromOffset = run.searched?.leaderEpoch === leaderEpoch ? run.searched.endOffset : run.offset;
   const searched = { leaderEpoch, endOffset: partition.log.endOffset };
   const endOffset = await findRun(context, partition, fromOffset, identity);
   if (!partition.isLeader || partition.leaderEpoch !== leaderEpoch) throw new Error('the partition has another leader');
   if (endOffset === undefined) {
     run.searched = searched;
-    return append(context, schedule, { ...identity, 'ottla-missed-runs': String(run.missed) });
+    return append(context, { ...schedule, ...placeOf(schedule) }, run);
   }
   if (partition.highWatermark < endOffset) throw new Error('the record of the run is not replicated yet');
+}
+
+/** The batch with the record of a run. */
+export function batchOfRun(
+  { name, key, value }: Pick<StoredSchedule, 'name' | 'key' | 'value'>,
+  run: Pick<ClaimedRun, 'plannedMs' | 'missed'>,
+  timestampMs: number,
+): RecordBatchBuilder {
+  const texts = { ...identityOf(name, run), 'ottla-missed-runs': String(run.missed) };
+  const builder = new RecordBatchBuilder();
+  builder.tryAppend({
+    key: fromBase64(key) ?? null,
+    value: fromBase64(value) ?? null,
+    headers: Object.entries(texts).map(([header, text]) => ({ key: header, value: new TextEncoder().encode(text) })),
+    timestampMs,
+  });
+  return builder;
+}
+
+function identityOf(name: string, { plannedMs }: Pick<ClaimedRun, 'plannedMs'>): Record<string, string> {
+  return { 'ottla-schedule': name, 'ottla-planned-at': String(plannedMs) };
 }
 
 /** The offset behind the record. One that retention may have removed counts as written. */
@@ -79,19 +100,8 @@ async function offsetOfRun(
   }
 }
 
-function append(
-  context: QueuesContext,
-  schedule: StoredSchedule,
-  texts: Readonly<Record<string, string>>,
-): Promise<void> {
-  const builder = new RecordBatchBuilder();
-  builder.tryAppend({
-    key: fromBase64(schedule.key) ?? null,
-    value: fromBase64(schedule.value) ?? null,
-    headers: Object.entries(texts).map(([key, text]) => ({ key, value: new TextEncoder().encode(text) })),
-    timestampMs: context.clock.wallMs(),
-  });
-  const batches = builder.build(context.compression, context.crc32c);
+function append(context: QueuesContext, schedule: StoredSchedule, run: ClaimedRun): Promise<void> {
+  const batches = batchOfRun(schedule, run, context.clock.wallMs()).build(context.compression, context.crc32c);
   const partitions = [{ topic: topicWithId(schedule.topicId), partition: schedule.partition, batches }];
   const request = { acks: 'all', timeoutMs: coordinatorCommitMsMax, transactionalId: undefined, partitions } as const;
   return new Promise((resolve, reject) => {

@@ -269,6 +269,11 @@ export interface WorkResponse {
    * confirmation: when the request arrived. So a worker can tell how long a delivery was on its way.
    */
   readonly nodeMs: number;
+  /**
+   * Why the node cannot deliver records of some partitions, for example because of a damaged batch. It tries again, and
+   * repeats this every few seconds.
+   */
+  readonly problems: readonly ItemError[];
 }
 
 /** Encodes and decodes {@link WorkResponse}. */
@@ -279,6 +284,12 @@ export const WorkResponse: MessageCodec<WorkResponse> = {
 };
 
 export function writeWorkResponse(writer: ProtoWriter, message: WorkResponse): void {
+  for (let index = message.problems.length - 1; index >= 0; index -= 1) {
+    const mark7 = writer.written;
+    writeItemError(writer, message.problems[index] as ItemError);
+    writer.lengthSince(mark7);
+    writer.tag(58);
+  }
   if (message.nodeMs !== 0) {
     writer.int64(message.nodeMs);
     writer.tag(48);
@@ -322,6 +333,7 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
   let confirmation: WorkConfirmation | undefined;
   let leadersChanged: boolean = false;
   let nodeMs: number = 0;
+  const problems: ItemError[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -350,11 +362,18 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
       case 48:
         nodeMs = reader.int64();
         break;
+      case 58: {
+        const outer = reader.enter();
+        reader.element();
+        problems.push(readItemError(reader));
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs };
+  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems };
 }
 
 /** The message WorkDelivery. */
@@ -767,12 +786,14 @@ export interface QueuePartition {
   readonly dying: number;
   /** Records with a dead letter that can be redriven. */
   readonly dead: number;
-  /** Unfinished records that retention or a deletion has removed from the topic. */
+  /** Unfinished records that retention, compaction or a deletion has removed from the topic. */
   readonly lost: number;
   /** The time since the first ready record was added or due; 0 if none is ready. */
   readonly oldestReadyMs: number;
   /** The node has no memory for more unfinished records, so newer ones are not delivered. */
   readonly full: boolean;
+  /** The time since the last of the `lost` records was counted; 0 if there is none. */
+  readonly lostAgoMs: number;
 }
 
 /** Encodes and decodes {@link QueuePartition}. */
@@ -782,6 +803,10 @@ export const QueuePartition: MessageCodec<QueuePartition> = {
 };
 
 export function writeQueuePartition(writer: ProtoWriter, message: QueuePartition): void {
+  if (message.lostAgoMs !== 0) {
+    writer.int64(message.lostAgoMs);
+    writer.tag(104);
+  }
   if (message.full) {
     writer.bool(message.full);
     writer.tag(96);
@@ -847,6 +872,7 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
   let lost: number = 0;
   let oldestReadyMs: number = 0;
   let full: boolean = false;
+  let lostAgoMs: number = 0;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -889,11 +915,14 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
       case 96:
         full = reader.bool();
         break;
+      case 104:
+        lostAgoMs = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full };
+  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full, lostAgoMs };
 }
 
 /** The message RedriveRequest. */

@@ -115,6 +115,10 @@ export interface ShareOffsets {
   readonly startOffset: number;
   readonly keptOffset: number;
   readonly lostRecords: number;
+  /** The wall time at which the last loss was counted. */
+  readonly lostAtMs: number;
+  /** Records are held, or wait for their dead letter. */
+  readonly isBusy: boolean;
 }
 
 /** Encodes and decodes {@link ShareOffsets}. */
@@ -124,6 +128,14 @@ export const ShareOffsets: MessageCodec<ShareOffsets> = {
 };
 
 export function writeShareOffsets(writer: ProtoWriter, message: ShareOffsets): void {
+  if (message.isBusy) {
+    writer.bool(message.isBusy);
+    writer.tag(48);
+  }
+  if (message.lostAtMs !== 0) {
+    writer.int64(message.lostAtMs);
+    writer.tag(40);
+  }
   if (message.lostRecords !== 0) {
     writer.int64(message.lostRecords);
     writer.tag(32);
@@ -147,6 +159,8 @@ export function readShareOffsets(reader: ProtoReader): ShareOffsets {
   let startOffset: number = 0;
   let keptOffset: number = 0;
   let lostRecords: number = 0;
+  let lostAtMs: number = 0;
+  let isBusy: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -162,11 +176,17 @@ export function readShareOffsets(reader: ProtoReader): ShareOffsets {
       case 32:
         lostRecords = reader.int64();
         break;
+      case 40:
+        lostAtMs = reader.int64();
+        break;
+      case 48:
+        isBusy = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { nextOffset, startOffset, keptOffset, lostRecords };
+  return { nextOffset, startOffset, keptOffset, lostRecords, lostAtMs, isBusy };
 }
 
 /** The message ShareStatePage. */
@@ -654,6 +674,8 @@ export interface ListedShare {
   /** For each partition. */
   readonly owners: readonly string[];
   readonly keptOffsets: readonly number[];
+  /** The partitions with `is_busy`. */
+  readonly busyPartitions: readonly number[];
 }
 
 /** Encodes and decodes {@link ListedShare}. */
@@ -663,6 +685,13 @@ export const ListedShare: MessageCodec<ListedShare> = {
 };
 
 export function writeListedShare(writer: ProtoWriter, message: ListedShare): void {
+  if (message.busyPartitions.length > 0) {
+    const mark6 = writer.written;
+    for (let index = message.busyPartitions.length - 1; index >= 0; index -= 1)
+      writer.int32(message.busyPartitions[index] as number);
+    writer.lengthSince(mark6);
+    writer.tag(50);
+  }
   if (message.keptOffsets.length > 0) {
     const mark5 = writer.written;
     for (let index = message.keptOffsets.length - 1; index >= 0; index -= 1)
@@ -694,6 +723,7 @@ export function readListedShare(reader: ProtoReader): ListedShare {
   let members: number = 0;
   const owners: string[] = [];
   const keptOffsets: number[] = [];
+  const busyPartitions: number[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -723,11 +753,24 @@ export function readListedShare(reader: ProtoReader): ListedShare {
         reader.leave(outer);
         break;
       }
+      case 48:
+        reader.element();
+        busyPartitions.push(reader.int32());
+        break;
+      case 50: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          busyPartitions.push(reader.int32());
+        }
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, topicId, members, owners, keptOffsets };
+  return { groupId, topicId, members, owners, keptOffsets, busyPartitions };
 }
 
 /** The message MeasureSharesRequest. */

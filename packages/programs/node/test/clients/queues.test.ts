@@ -29,6 +29,10 @@ const connection = () => ({
 });
 const settle = <Result>(promise: Promise<Result>): Promise<Result> => cluster.clock.settle(promise);
 const advance = (ms: number): Promise<void> => cluster.clock.advance(ms);
+const setConfig = (topic: string, name: string, value: string): Promise<void> =>
+  settle(admin.alterConfigs({ type: 'topic', name: topic }, [{ name, operation: 'set', value }]));
+const endOffset = async (topic: string, partition = 0): Promise<number | undefined> =>
+  (await settle(admin.listOffsets([{ topic, partition }], 'latest')))[0]?.offset;
 const nowMs = (): number => cluster.clientPlatform.clock.wallMs();
 const sleep = (ms: number): Promise<void> =>
   new Promise((resolve) => void cluster.clientPlatform.timers.after(ms, resolve));
@@ -227,6 +231,7 @@ test('a job of a transaction exists only after the commit', async () => {
   await advance(500);
 
   expect(seen).toEqual(['commit#1']);
+  expect(await settle(queue.describe())).toMatchObject({ lost: 0 });
 });
 
 test('a typed topic gives jobs their types, and a job that breaks them becomes a dead letter at once', async () => {
@@ -305,11 +310,7 @@ test('a delay beyond the retention of another topic is refused, until the topic 
   await expect(settle(queue.add('x', { delay: '8d' }))).rejects.toThrow('set retention.keep.unfinished=true');
   await expect(queue.add('x', { delay: '400d' })).rejects.toThrow('delay is');
   await expect(queue.add('x', { priority: 1 } as never)).rejects.toThrow('no option priority');
-  await settle(
-    admin.alterConfigs({ type: 'topic', name: 'jobs' }, [
-      { name: 'retention.keep.unfinished', operation: 'set', value: 'true' },
-    ]),
-  );
+  await setConfig('jobs', 'retention.keep.unfinished', 'true');
 
   expect(await settle(queue.add('x', { delay: '8d' }))).toBe('0-0');
 });
@@ -359,6 +360,11 @@ test('doctor names jobs that another topic has deleted unfinished', async () => 
 
   const findings = (await settle(admin.diagnose())).filter(({ check }) => check === 'queues');
   expect(findings).toMatchObject([{ found: expect.stringContaining('has lost 1 unfinished record') }]);
+  await cluster.clock.jump(7 * dayMs);
+  await cluster.restart(0);
+  await advance(5_000);
+  expect((await settle(admin.diagnose())).filter(({ check }) => check === 'queues')).toMatchObject([{ level: 'ok' }]);
+  expect(await settle(queue.describe())).toMatchObject({ lost: 1 });
 });
 
 test('a run that compaction has removed is not written again after a restart (FAULT-214)', async () => {
@@ -381,6 +387,7 @@ test('a run that compaction has removed is not written again after a restart (FA
   await advance(5_000);
 
   expect(seen).toEqual(['manual#1', 'manual#1']);
+  expect(await settle(queue.describe())).toMatchObject({ lost: 1 });
   expect(await settle(queue.schedules())).toMatchObject([{ lastRun: expect.any(Date) }]);
 });
 
@@ -430,4 +437,61 @@ test('a deleted topic is created again with its configs', async () => {
   await cluster.clock.jump(8 * dayMs);
 
   expect(seen).toEqual(['first#1', 'second#1']);
+});
+
+test('the next leader writes the dead letters of the last one, also if no worker comes (FAULT-209)', async () => {
+  await start(3);
+  const queue = queueOf({ partitions: 1 });
+  const worker = queue.work(() => Promise.reject(new RejectJobError('no')));
+  await advance(1_000);
+  await setConfig('dlq.jobs', 'errors.deadletterqueue.group.enable', 'false');
+  await settle(queue.add('bad'));
+  await advance(1_000);
+  await settle(worker.close());
+  const [topic] = await settle(admin.describeTopics(['jobs']));
+
+  await cluster.kill(cluster.nodes.findIndex(({ nodeId }) => nodeId === topic?.partitions[0]?.leaderId));
+  await advance(15_000);
+  expect(await endOffset('dlq.jobs')).toBe(0);
+  await setConfig('dlq.jobs', 'errors.deadletterqueue.group.enable', 'true');
+  await advance(2_000);
+
+  expect(await endOffset('dlq.jobs')).toBe(1);
+});
+
+test('a run that is not written yet survives a change of the key, and a run that cannot fit is refused', async () => {
+  await start();
+  const queue = queueOf({ partitions: 2 });
+  const runs: unknown[] = [];
+  collect(queue, ({ key, partition, headers }) => runs.push([key, partition, Number(headers['ottla-planned-at'])]));
+  const plan = (key: string, data: string) => settle(queue.schedule('hourly', { every: '1h', key }, data));
+  const firstMs = (await plan('a', 'x'.repeat(2_000))).getTime();
+  await setConfig('jobs', 'max.message.bytes', '1000');
+  await cluster.clock.jump(3_600_000);
+  await advance(2_000);
+  expect(runs).toEqual([]);
+
+  await expect(plan('d', 'x'.repeat(2_000))).rejects.toThrow('raise its max.message.bytes');
+  await plan('d', 'small');
+  await advance(2_000);
+  await cluster.clock.jump(3_600_000);
+  await advance(2_000);
+
+  expect(runs).toEqual([
+    ['a', 0, firstMs],
+    ['d', 1, firstMs + 3_600_000],
+  ]);
+});
+
+test('schedules have a limit of runs per second, and one topic gets half of it', async () => {
+  await start();
+  await settle(admin.createTopics(['a', 'b', 'c'].map((name) => ({ name }))));
+  const put = (topic: string, name: string, cron = '* * * * * *') => settle(admin.schedules.put({ topic, name, cron }));
+  for (let count = 0; count < 50; count += 1) await put('a', `s${count}`);
+
+  await expect(put('a', 'more')).rejects.toThrow('A topic has at most 50 runs of schedules per second');
+  for (let count = 0; count < 50; count += 1) await put('b', `s${count}`);
+  await expect(put('c', 'more')).rejects.toThrow('A cluster has at most 100 runs');
+  await put('a', 's0', '0 0 29 2 *');
+  await put('c', 'more', '*/2 * * * * *');
 });

@@ -37,7 +37,11 @@ export class QueueHistory {
   }
 
   /** `everyMs` is the interval of the schedule. */
-  check(limits: { readonly attemptsMax: number; readonly everyMs: number }): Violation[] {
+  check(limits: {
+    readonly attemptsMax: number;
+    readonly everyMs: number;
+    readonly orderByKey?: boolean;
+  }): Violation[] {
     const violations: Violation[] = [];
     const violate = (invariant: string, message: string): void => void violations.push({ invariant, message });
     const byName = new Map<string, Attempt[]>();
@@ -55,7 +59,7 @@ export class QueueHistory {
         violate('accepted-job-returned', `${textOf(one)}, after the acceptance by ${accepted.worker}`);
       const running = earlier.find((other) => other.endedMs > one.beganMs);
       if (running !== undefined) violate('two-holders', `${textOf(one)}, while ${textOf(running)}`);
-      if (key === null) continue;
+      if (key === null || limits.orderByKey === false) continue;
       const last = lastOfKey.get(key);
       lastOfKey.set(key, one);
       if (last !== undefined && last.endedMs > one.beganMs)

@@ -38,7 +38,6 @@ function queueOf<Data>(name: string, client: string, context: Context, options: 
   });
 }
 
-const jobOptions = { attempts: attemptsMax, backoff: { delay: 50 } };
 const pause = ({ timers }: Context, ms: number): Promise<void> =>
   new Promise((resolve) => void timers.after(ms, resolve));
 
@@ -53,7 +52,12 @@ export class QueueWorkload implements ClusterExtension {
     partitionKey(runsTopic, 0),
   ];
   readonly #history = new QueueHistory();
+  readonly #jobOptions: QueueOptions;
   #reads = 0;
+
+  constructor({ orderByKey }: { readonly orderByKey: boolean }) {
+    this.#jobOptions = { attempts: attemptsMax, backoff: { delay: 50 }, orderByKey };
+  }
 
   /** Of the other clients, only one producer and one consumer remain. */
   swarm({ safetyMs, faults }: ClusterSwarm): Partial<ClusterSwarm> {
@@ -80,7 +84,7 @@ export class QueueWorkload implements ClusterExtension {
   start(clients: Clients, { catalog }: Context): void {
     catalog.hide(`dlq.${topic}`);
     clients.add(2, 'adder', (name, context) => new Adder(name, context, this.#history));
-    clients.add(3, 'worker', (name, context) => new JobWorker(name, context, this.#history));
+    clients.add(3, 'worker', (name, context) => new JobWorker(name, context, this.#history, this.#jobOptions));
   }
 
   healed(): void {
@@ -92,7 +96,7 @@ export class QueueWorkload implements ClusterExtension {
     const history = this.#history;
     this.#reads += 1;
     const client = `drainer-${this.#reads}`;
-    const jobs = queueOf<JobData>(topic, client, context, jobOptions);
+    const jobs = queueOf<JobData>(topic, client, context, this.#jobOptions);
     work(jobs, client, context, history, () => Promise.resolve());
     await drain(jobs, context);
     const letters = queueOf<JobData>(`dlq.${topic}`, client, context, { deadLetterTopic: false, orderByKey: false });
@@ -121,7 +125,7 @@ export class QueueWorkload implements ClusterExtension {
 
   check(): readonly Violation[] {
     if (this.#history.attempts.length === 0) return [{ invariant: 'queue-traffic', message: 'no job was attempted' }];
-    return this.#history.check({ attemptsMax, everyMs }).slice(0, 10);
+    return this.#history.check({ ...this.#jobOptions, attemptsMax, everyMs }).slice(0, 10);
   }
 }
 
@@ -229,9 +233,9 @@ class Adder extends BaseActor {
 class JobWorker extends BaseActor {
   readonly #queue: Queue<JobData>;
 
-  constructor(name: string, context: Context, history: QueueHistory) {
+  constructor(name: string, context: Context, history: QueueHistory, options: QueueOptions) {
     super(name, context);
-    this.#queue = queueOf(topic, name, context, jobOptions);
+    this.#queue = queueOf(topic, name, context, options);
     work(this.#queue, name, context, history, async () => {
       const { random } = this;
       await this.pause(random.chance(0.02) ? random.between(1_000, 5_000) : random.between(0, 20));

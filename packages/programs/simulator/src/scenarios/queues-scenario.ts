@@ -1,5 +1,6 @@
 import { simulateCluster } from '../cluster/simulate-cluster.ts';
 import { clusterSeedsToFindPlant } from '../limits.ts';
+import { findingSeeds, queuePlants } from '../queues/plants.ts';
 import { QueueWorkload } from '../queues/workload.ts';
 import { clusterRun } from './cluster-scenario.ts';
 import type { Scenario } from './scenario.ts';
@@ -7,9 +8,12 @@ import type { Scenario } from './scenario.ts';
 /** The cluster and its faults, with a queue and a schedule. */
 export const queuesScenario: Scenario = {
   name: 'queues',
-  plants: [],
+  plants: queuePlants.map(({ name }) => name),
   seedsToFindPlant: clusterSeedsToFindPlant,
-  findingSeeds: new Map(),
-  run: async (seed, { stopAtFirst = false, keepAll = false }) =>
-    clusterRun(seed, await simulateCluster({ seed, stopAtFirst, keepAll, extension: new QueueWorkload() })),
+  findingSeeds,
+  run: async (seed, { plant: name, stopAtFirst = false, keepAll = false }) => {
+    const plant = queuePlants.find((one) => one.name === name);
+    const extension = new QueueWorkload({ orderByKey: seed % 4 !== 0 });
+    return clusterRun(seed, await simulateCluster({ seed, plant, stopAtFirst, keepAll, extension }));
+  },
 };

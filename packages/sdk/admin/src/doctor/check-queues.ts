@@ -1,6 +1,6 @@
 /** Share groups that have lost records, or cannot continue. */
 import { counted } from '@ottla/base';
-import { queueWaitWarningMs } from '../limits.ts';
+import { queueLossWarningMs, queueWaitWarningMs } from '../limits.ts';
 import type { QueueDescription } from '../queue-admin.ts';
 import { type Finding, fine } from './finding.ts';
 
@@ -19,11 +19,11 @@ function findingsOf(queue: QueueDescription): Finding[] {
   const findings: Finding[] = [];
   const add = (level: Finding['level'], found: string, remedy: string): void =>
     void findings.push({ level, check, node: undefined, found: `group ${group} ${found}`, remedy });
-  if (lost > 0)
+  if (queue.partitions.some((one) => one.lost > 0 && one.lostAgoMs < queueLossWarningMs))
     add(
       'warning',
       `has lost ${counted(lost, 'unfinished record')} that topic ${topic} has deleted`,
-      `set retention.keep.unfinished=true on the topic, and do not compact it; the count stays until the offsets of the group are reset`,
+      'set retention.keep.unfinished=true on the topic, and do not compact it; this warning ends a week after the last loss',
     );
   if (full)
     add(

@@ -37,8 +37,9 @@ async function configure(values: Readonly<Record<string, string>>): Promise<numb
   ).responses[0]?.errorCode;
 }
 
-async function start(configs: Readonly<Record<string, string>> = {}): Promise<void> {
+async function start(configs: Readonly<Record<string, string>> = {}, heapBytesMax?: number): Promise<void> {
   node = await startTestNode({
+    heapBytesMax,
     settings: { 'offsets.topic.num.partitions': '2', 'transaction.state.log.num.partitions': '1' },
   });
   topicId = await node.createTopic('t');
@@ -356,4 +357,28 @@ test('a member over its quota gets no records, and uses no deliveries', async ()
 
   expect(received).toBe(20);
   expect(node.time.clock.monotonicMs() - sinceMs).toBeGreaterThan(30_000);
+});
+
+test('records in back-off stop before they take the memory of consumer groups, and continue when they are due', async () => {
+  await start({ 'share.retry.backoff.ms': '20000', 'share.retry.jitter.percent': '20' }, 2_000_000);
+  for (let count = 0; count < 4; count += 1) await produce(numbers(10_000));
+  const member = await Member.join('a');
+  const work = async (verdict: number): Promise<number> => {
+    const ranges = await member.fetch({ maxRecords: 2_000 });
+    for (const [first = 0, last = 0] of ranges) await member.say(first, last, verdict);
+    const count = ranges.reduce((sum, [first = 0, last = 0]) => sum + last - first + 1, 0);
+    return count === 0 ? 0 : count + (await work(verdict));
+  };
+
+  expect(await work(release)).toBeLessThan(30_000);
+
+  expect(await node.settle(node.broker.services.queues.groups.queues(testCaller, 'g'))).toMatchObject({
+    reply: [{ partitions: [{ full: true }] }],
+  });
+  const consumer = { groupId: 'plain', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 1_000, topicPartitions: [] };
+  expect(await send(ApiKey.ConsumerGroupHeartbeat, 1, { ...consumer, subscribedTopicNames: ['t'] })).toMatchObject({
+    errorCode: 0,
+  });
+  await node.time.advance(20_000);
+  expect(await work(accept)).toBe(40_000);
 });

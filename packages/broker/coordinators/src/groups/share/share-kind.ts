@@ -32,6 +32,9 @@ export const shareKind: GroupKind<ShareGroup> = {
   },
   awaitsMembers: () => true,
   topicDeleted: deleteTopic,
+  // As with committed offsets, this node knows every topic that an earlier coordinator has stored.
+  expireTopics: ({ topics }, group) =>
+    [...group.topics.keys()].flatMap((id) => (topics.nameOf(id) === undefined ? deleteTopic(group, id) : [])),
   heartbeat: (turn, _group, { to }) => {
     turn.reply('heartbeat', to, ErrorCode.UNKNOWN_MEMBER_ID);
     return false;

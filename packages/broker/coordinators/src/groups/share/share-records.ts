@@ -171,6 +171,8 @@ function writeHead(writer: Writer, head: ShareHead): void {
   writer.int64(head.startOffset);
   writer.int64(head.keptOffset);
   writer.int64(head.lostRecords);
+  writer.int64(head.lostAtMs);
+  writer.int8(Number(head.isBusy));
 }
 
 function readHead(reader: Reader): ShareHead {
@@ -183,5 +185,7 @@ function readHead(reader: Reader): ShareHead {
     startOffset: reader.int64(),
     keptOffset: reader.int64(),
     lostRecords: reader.int64(),
+    lostAtMs: reader.int64(),
+    isBusy: reader.int8() !== 0,
   };
 }

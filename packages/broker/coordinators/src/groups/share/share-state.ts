@@ -26,6 +26,8 @@ const noHead: ShareHead = {
   startOffset: -1,
   keptOffset: 0,
   lostRecords: 0,
+  lostAtMs: 0,
+  isBusy: false,
 };
 
 export function loadShare(turn: Turn, group: ShareGroup, input: LoadShareInput): ShareReplies['loadShare'] {

@@ -1,0 +1,77 @@
+/** The changes of single records that come from outside of a queue: stored pages and acknowledgements. */
+import type { Intake } from './intake.ts';
+import { pageOffsets } from './limits.ts';
+import { type Lock, type Locks, newLock } from './locks.ts';
+import { decodePage, isKeyless } from './page-codec.ts';
+import { Flag, Phase, phaseMask } from './record-table.ts';
+import { causeOf, type Records } from './records.ts';
+import type { Acknowledgement, Holder, Moment, StoredPage } from './types.ts';
+
+export interface QueueParts {
+  readonly records: Records;
+  readonly intake: Intake;
+  readonly locks: Locks;
+}
+
+/** The held records of the page get this lock. False if the page cannot be read. */
+export function restorePage({ records, intake, locks }: QueueParts, page: StoredPage, lock: Lock): boolean {
+  const { table, rules } = records;
+  const runs = decodePage(page);
+  if (runs === undefined) return false;
+  const needsKeys = rules.ordersByKey && !isKeyless(page);
+  for (const { startOffset, length, state, deliveries, wallMs, cause } of runs) {
+    const phase = state & phaseMask;
+    const isUnread = phase !== Phase.dead && (needsKeys || (rules.readsDelays && deliveries === 0));
+    const endOffset = Math.min(startOffset + length, intake.nextOffset);
+    for (let offset = startOffset; offset < endOffset; offset += 1) {
+      table.setState(offset, state);
+      table.setDeliveries(offset, deliveries);
+      if (isUnread) intake.markUnread(offset, !needsKeys);
+      if (phase === Phase.dead) records.bury(offset, wallMs);
+      else if (cause !== undefined) records.die(offset, cause);
+      else if (phase === Phase.waiting) records.wait(offset, wallMs);
+      else if (phase === Phase.held) locks.add(offset, lock);
+      else records.offer(offset);
+    }
+  }
+  // The page may list records behind `nextOffset`, from a write that was interrupted.
+  if ((page.index + 1) * pageOffsets <= intake.nextOffset) table.markClean(page.index);
+  else table.markDirty(page.index);
+  return true;
+}
+
+export function holds({ records, locks }: QueueParts, holder: Holder, one: Acknowledgement): boolean {
+  const { startOffset, endOffset, deliveries, verdict } = one;
+  // After `putBack` the next holder gets the same number.
+  const needsHolder = deliveries === undefined || verdict === 'putBack';
+  for (let offset = startOffset; offset < endOffset; offset += 1) {
+    const lock = locks.of(offset);
+    if (lock === undefined || (needsHolder && lock.holder !== holder)) return false;
+    if (deliveries !== undefined && records.table.deliveries(offset) !== deliveries) return false;
+  }
+  return true;
+}
+
+/** The holder must hold the records. */
+export function apply({ records, intake, locks }: QueueParts, holder: Holder, one: Acknowledgement, now: Moment): void {
+  const { startOffset, endOffset, verdict, reason } = one;
+  const { table, rules } = records;
+  const cause = causeOf(verdict === 'reject' ? 'rejected' : 'failed', reason);
+  const hasSuspects = locks.of(startOffset)?.hasSuspects;
+  const renewed = verdict === 'renew' ? newLock(holder, now.monotonicMs + rules.lockMs, hasSuspects) : undefined;
+  if (verdict === 'accept') records.totals.accepted += endOffset - startOffset;
+  for (let offset = startOffset; offset < endOffset; offset += 1) {
+    locks.remove(offset);
+    if (verdict === 'accept') records.finish(offset);
+    else if (verdict === 'gap') records.lose(offset);
+    else if (renewed !== undefined) locks.add(offset, renewed);
+    else if (verdict === 'reject') records.fail(offset, cause);
+    else if (verdict === 'putBack') {
+      table.setPhase(offset, Phase.available);
+      table.setDeliveries(offset, table.deliveries(offset) - 1);
+      // Without a delivery, the record belongs to another pass of reads.
+      if ((table.state(offset) & Flag.unread) !== 0) intake.markUnread(offset);
+      records.offer(offset);
+    } else records.retry(offset, { cause, isSuspect: verdict === 'release', backsOff: true }, now.wallMs);
+  }
+}

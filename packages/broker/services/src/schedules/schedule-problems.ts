@@ -1,0 +1,56 @@
+/** The reasons why a cluster has no place for a schedule that is valid in itself. */
+import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import {
+  type KeyState,
+  type MetadataImage,
+  type NodeDefaults,
+  topicConfigDeclarations,
+  topicConfigValue,
+} from '@ottla/metadata-core';
+import { scheduleRunsPerSecondMax, schedulesMax, schedulesOfTopicShare } from '../limits.ts';
+import { readSchedule, type StoredSchedule, scheduleKeys, schedulePath } from './stored-schedule.ts';
+import { batchOfRun } from './write-run.ts';
+
+/** The reason why the topic would refuse each run. */
+export function recordProblem(
+  image: MetadataImage,
+  defaults: NodeDefaults,
+  topic: string,
+  schedule: StoredSchedule,
+): ProtocolOutcome | undefined {
+  const { cleanupPolicy, maxMessageBytes } = topicConfigDeclarations;
+  if (schedule.key === null && topicConfigValue(image, topic, defaults, cleanupPolicy).includes('compact'))
+    return outcome(ErrorCode.INVALID_REQUEST, `Topic ${topic} is compacted, so the schedule needs a key.`);
+  const { nextMs } = schedule;
+  const bytes = batchOfRun(schedule, { plannedMs: nextMs, missed: 2 ** 32 }, nextMs).estimatedSizeBytes;
+  const bytesMax = topicConfigValue(image, topic, defaults, maxMessageBytes);
+  if (bytes <= bytesMax) return undefined;
+  return outcome(
+    ErrorCode.MESSAGE_TOO_LARGE,
+    `A run of the schedule has up to ${bytes} bytes, and topic ${topic} takes ${bytesMax}; raise its max.message.bytes.`,
+  );
+}
+
+/** A key changes with each run, so most of them are parsed once. */
+const rates = new WeakMap<KeyState, number>();
+
+function rateOf(key: KeyState): number {
+  const rate = rates.get(key) ?? readSchedule(key)?.runsPerSecond ?? 0;
+  rates.set(key, rate);
+  return rate;
+}
+
+/** Schedules that are set at the same moment can pass a limit together. */
+export function limitProblem(image: MetadataImage, schedule: StoredSchedule): ProtocolOutcome | undefined {
+  const [own, prefix] = [schedule.name, ''].map((name) => schedulePath(schedule.topicId, name)) as [string, string];
+  const others = scheduleKeys(image).filter(({ path }) => path !== own);
+  const problemOf = (whose: string, keys: readonly KeyState[], share: number): string | undefined => {
+    const [countMax, rateMax] = [share * schedulesMax, share * scheduleRunsPerSecondMax];
+    if (keys.length >= countMax) return `${whose} has at most ${countMax} schedules; delete unused ones.`;
+    if (keys.reduce((sum, key) => sum + rateOf(key), schedule.runsPerSecond) <= rateMax) return undefined;
+    return `${whose} has at most ${rateMax} runs of schedules per second; let them run less often, or delete some.`;
+  };
+  const ofTopic = others.filter(({ path }) => path.startsWith(prefix));
+  const problem = problemOf('A topic', ofTopic, schedulesOfTopicShare) ?? problemOf('A cluster', others, 1);
+  return problem === undefined ? undefined : outcome(ErrorCode.POLICY_VIOLATION, problem);
+}
