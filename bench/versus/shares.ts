@@ -15,11 +15,13 @@ export async function measureShares(
   records: number,
 ): Promise<ScenarioResult> {
   const rates = { Kafka: [] as number[], Ottla: [] as number[] };
+  // With idempotence, the producer can stall for two minutes if Kafka refuses its first batch.
   for (const server of [kafka, ottla]) {
+    progress(`writing the records to ${server.name}`);
     await makeTopic(server, topic, {});
     await lastLineOf(
       java,
-      `produce --bootstrap-server ${server.bootstrap} --topic ${topic} --num-records ${records} --record-size 200 --throughput -1`,
+      `produce --bootstrap-server ${server.bootstrap} --topic ${topic} --num-records ${records} --record-size 200 --throughput -1 --command-property enable.idempotence=false`,
     );
   }
   // The first round warms everything up.

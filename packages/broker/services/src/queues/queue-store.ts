@@ -100,7 +100,6 @@ export function serveStore({ server, groups }: QueuesContext): void {
   });
   server.handle(service.writeShare, async ({ address, sequence, progress = noProgress, pages }) => ({
     code: await ask('writeShare', { ...addressOf(address), sequence, progress, pages }),
-    message: '',
   }));
   server.handle(service.reportWorker, async ({ topic, leaves, ...member }) => {
     const reply = await ask('shareHeartbeat', {

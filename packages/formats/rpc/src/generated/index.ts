@@ -87,6 +87,7 @@ export {
 } from './replication.ts';
 export {
   AppendDeadLettersRequest,
+  AppendDeadLettersResponse,
   ListSharesRequest,
   ListSharesResponse,
   ListedShare,
@@ -97,11 +98,12 @@ export {
   RedriveShareRequest,
   RedriveShareResponse,
   ReportWorkerRequest,
+  ReportWorkerResponse,
   ShareAddress,
   ShareOffsets,
-  ShareResult,
   ShareStatePage,
   WriteShareRequest,
+  WriteShareResponse,
   peerSharesService,
 } from './shares.ts';
 export {

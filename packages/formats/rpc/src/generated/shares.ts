@@ -6,48 +6,6 @@ import { readQueuePartition, writeQueuePartition, type QueuePartition } from './
 
 const noBytes = new Uint8Array(0);
 
-/** The message ShareResult. */
-export interface ShareResult {
-  readonly code: number;
-  readonly message: string;
-}
-
-/** Encodes and decodes {@link ShareResult}. */
-export const ShareResult: MessageCodec<ShareResult> = {
-  encode: (message) => encodeWith(message, writeShareResult, 0),
-  decode: (bytes) => readShareResult(new ProtoReader(bytes)),
-};
-
-export function writeShareResult(writer: ProtoWriter, message: ShareResult): void {
-  if (message.message !== '') {
-    writer.string(message.message);
-    writer.tag(18);
-  }
-  if (message.code !== 0) {
-    writer.int32(message.code);
-    writer.tag(8);
-  }
-}
-
-export function readShareResult(reader: ProtoReader): ShareResult {
-  let code: number = 0;
-  let message: string = '';
-  while (reader.more()) {
-    const tag = reader.tag();
-    switch (tag) {
-      case 8:
-        code = reader.int32();
-        break;
-      case 18:
-        message = reader.string();
-        break;
-      default:
-        reader.skip(tag);
-    }
-  }
-  return { code, message };
-}
-
 /** A partition as one group sees it. */
 export interface ShareAddress {
   readonly groupId: string;
@@ -474,6 +432,39 @@ export function readWriteShareRequest(reader: ProtoReader): WriteShareRequest {
   return { address, sequence, progress, pages };
 }
 
+/** The message WriteShareResponse. */
+export interface WriteShareResponse {
+  readonly code: number;
+}
+
+/** Encodes and decodes {@link WriteShareResponse}. */
+export const WriteShareResponse: MessageCodec<WriteShareResponse> = {
+  encode: (message) => encodeWith(message, writeWriteShareResponse, 0),
+  decode: (bytes) => readWriteShareResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeWriteShareResponse(writer: ProtoWriter, message: WriteShareResponse): void {
+  if (message.code !== 0) {
+    writer.int32(message.code);
+    writer.tag(8);
+  }
+}
+
+export function readWriteShareResponse(reader: ProtoReader): WriteShareResponse {
+  let code: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        code = reader.int32();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { code };
+}
+
 /** The message ReportWorkerRequest. */
 export interface ReportWorkerRequest {
   readonly groupId: string;
@@ -559,6 +550,48 @@ export function readReportWorkerRequest(reader: ProtoReader): ReportWorkerReques
     }
   }
   return { groupId, memberId, topic, clientId, clientHost, readsFromStart, leaves };
+}
+
+/** The message ReportWorkerResponse. */
+export interface ReportWorkerResponse {
+  readonly code: number;
+  readonly message: string;
+}
+
+/** Encodes and decodes {@link ReportWorkerResponse}. */
+export const ReportWorkerResponse: MessageCodec<ReportWorkerResponse> = {
+  encode: (message) => encodeWith(message, writeReportWorkerResponse, 0),
+  decode: (bytes) => readReportWorkerResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeReportWorkerResponse(writer: ProtoWriter, message: ReportWorkerResponse): void {
+  if (message.message !== '') {
+    writer.string(message.message);
+    writer.tag(18);
+  }
+  if (message.code !== 0) {
+    writer.int32(message.code);
+    writer.tag(8);
+  }
+}
+
+export function readReportWorkerResponse(reader: ProtoReader): ReportWorkerResponse {
+  let code: number = 0;
+  let message: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        code = reader.int32();
+        break;
+      case 18:
+        message = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { code, message };
 }
 
 /** The message ListSharesRequest. */
@@ -1008,14 +1041,56 @@ export function readAppendDeadLettersRequest(reader: ProtoReader): AppendDeadLet
   return { topic, partition, batch };
 }
 
+/** The message AppendDeadLettersResponse. */
+export interface AppendDeadLettersResponse {
+  readonly code: number;
+  readonly message: string;
+}
+
+/** Encodes and decodes {@link AppendDeadLettersResponse}. */
+export const AppendDeadLettersResponse: MessageCodec<AppendDeadLettersResponse> = {
+  encode: (message) => encodeWith(message, writeAppendDeadLettersResponse, 0),
+  decode: (bytes) => readAppendDeadLettersResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeAppendDeadLettersResponse(writer: ProtoWriter, message: AppendDeadLettersResponse): void {
+  if (message.message !== '') {
+    writer.string(message.message);
+    writer.tag(18);
+  }
+  if (message.code !== 0) {
+    writer.int32(message.code);
+    writer.tag(8);
+  }
+}
+
+export function readAppendDeadLettersResponse(reader: ProtoReader): AppendDeadLettersResponse {
+  let code: number = 0;
+  let message: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        code = reader.int32();
+        break;
+      case 18:
+        message = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { code, message };
+}
+
 /** The methods of the service ottla.peer.v1.PeerShares. */
 export const peerSharesService: {
   /** From the leader of a partition to the coordinator of the group. The first part makes the sender the only writer. */
   readonly loadShare: RpcMethod<LoadShareRequest, LoadShareResponse>;
   /** The same way. The response is sent when the write is committed. */
-  readonly writeShare: RpcMethod<WriteShareRequest, ShareResult>;
+  readonly writeShare: RpcMethod<WriteShareRequest, WriteShareResponse>;
   /** To the coordinator of the group, for a worker that is connected to the sender. */
-  readonly reportWorker: RpcMethod<ReportWorkerRequest, ShareResult>;
+  readonly reportWorker: RpcMethod<ReportWorkerRequest, ReportWorkerResponse>;
   /** To a broker that coordinates groups. */
   readonly listShares: RpcMethod<ListSharesRequest, ListSharesResponse>;
   /** To the leader of the partitions. */
@@ -1023,7 +1098,7 @@ export const peerSharesService: {
   /** To the leader of the partition. The response is sent when the change is stored. */
   readonly redriveShare: RpcMethod<RedriveShareRequest, RedriveShareResponse>;
   /** To the leader of a partition of the topic for dead letters. The response is sent when they are committed. */
-  readonly appendDeadLetters: RpcMethod<AppendDeadLettersRequest, ShareResult>;
+  readonly appendDeadLetters: RpcMethod<AppendDeadLettersRequest, AppendDeadLettersResponse>;
 } = {
   loadShare: {
     path: '/ottla.peer.v1.PeerShares/LoadShare',
@@ -1035,13 +1110,13 @@ export const peerSharesService: {
     path: '/ottla.peer.v1.PeerShares/WriteShare',
     kind: 'unary',
     request: WriteShareRequest,
-    response: ShareResult,
+    response: WriteShareResponse,
   },
   reportWorker: {
     path: '/ottla.peer.v1.PeerShares/ReportWorker',
     kind: 'unary',
     request: ReportWorkerRequest,
-    response: ShareResult,
+    response: ReportWorkerResponse,
   },
   listShares: {
     path: '/ottla.peer.v1.PeerShares/ListShares',
@@ -1065,6 +1140,6 @@ export const peerSharesService: {
     path: '/ottla.peer.v1.PeerShares/AppendDeadLetters',
     kind: 'unary',
     request: AppendDeadLettersRequest,
-    response: ShareResult,
+    response: AppendDeadLettersResponse,
   },
 };
