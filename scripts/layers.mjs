@@ -189,6 +189,7 @@ export const layers = [
       'coordination',
       'schema-formats',
       'schemas',
+      'queue',
       'streams',
       'connect-worker',
     ],

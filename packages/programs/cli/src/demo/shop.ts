@@ -1,4 +1,4 @@
-/** The programs of the demo's shop: a checkout that writes orders, a stream application, and a group that is too slow. */
+/** The programs of the demo's shop: a checkout that writes orders, a stream application, a queue of emails, and a group that is too slow. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin } from '@ottla/admin';
 import { messageOf, silentLogger } from '@ottla/base';
@@ -7,6 +7,7 @@ import { Coordination } from '@ottla/coordination';
 import { avro, defineTopic, SchemaRegistry } from '@ottla/schemas';
 import { jsonTopic, Streams, Topology } from '@ottla/streams';
 import { notice } from '../output/print.ts';
+import { createEmails, type Emails } from './emails.ts';
 
 /** Registers what ends a part. */
 export type Defer = (undo: () => Promise<unknown>) => void;
@@ -57,21 +58,24 @@ export async function openShop(client: Client, registry: string, defer: Defer): 
     type: 'AVRO',
     schema: JSON.stringify(firstSchema),
   });
-  await startCheckout(client, registry, defer);
-  await Promise.all([startRevenue(client, registry, defer), startInvoices(client, defer)]);
+  const emails = createEmails(client);
+  defer(() => emails.close());
+  await startCheckout(client, registry, emails, defer);
+  await Promise.all([startRevenue(client, registry, defer), startInvoices(client, defer), emails.start()]);
 }
 
 /** About twenty orders a second, in waves. */
-async function startCheckout(client: Client, registry: string, defer: Defer): Promise<void> {
+async function startCheckout(client: Client, registry: string, emails: Emails, defer: Defer): Promise<void> {
   const producer = ordersIn(registry).producer({ ...client, clientId: 'checkout' });
   let id = 1000;
-  const write = (count: number): Promise<unknown> =>
-    Promise.all(
-      Array.from({ length: count }, () => {
-        const value = orderOf(++id);
-        return producer.send({ key: value.customer, value, headers: { source: pick(['web', 'app']) } });
-      }),
+  const write = (count: number): Promise<unknown> => {
+    const orders = Array.from({ length: count }, () => orderOf(++id));
+    const sent = orders.map((value) =>
+      producer.send({ key: value.customer, value, headers: { source: pick(['web', 'app']) } }),
     );
+    // The orders go on if the user deletes the topic of the queue. The next call creates it again.
+    return Promise.all([...sent, emails.confirm(orders).catch(() => undefined)]);
+  };
   const stop = new AbortController();
   defer(() => {
     stop.abort();
