@@ -28,7 +28,7 @@ const runMsMax = 60_000;
 let node: Node;
 
 beforeAll(async () => {
-  node = await startNode({ memory: true });
+  node = await startNode({ memory: true, settings: { 'http.trace.propagation.enable': true } });
   mkdirSync(copies, { recursive: true });
 });
 

@@ -33,7 +33,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   HTTP: {
     'sdk/http-guards': 'httpBodyBytesMax httpBodiesBytesMax httpTurnMsMax',
     'programs/http':
-      'httpParsedBytesMax httpPagesAtOnceMax httpRecordsMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpReadersPerCallerMax httpPartitionsMax httpBatchBytesMax browseRecordsMax browseDecodedCharsMax configsPerRequestMax filterConditionsMax coordinationListMax lagGroupsMax loginSessionMsMax loginSessionsMax loginSessionsPerUserMax',
+      'httpParsedBytesMax httpPagesAtOnceMax httpRecordsMax traceBytesPerRequestMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpReadersPerCallerMax httpPartitionsMax httpBatchBytesMax browseRecordsMax browseDecodedCharsMax configsPerRequestMax filterConditionsMax coordinationListMax lagGroupsMax loginSessionMsMax loginSessionsMax loginSessionsPerUserMax',
     'programs/node':
       'httpRequestsMax httpHeapShare httpHeapBytesMin httpHeapBytesMax httpUnsentShare httpSilenceMsMax registryChecksAtOnceMax',
   },
@@ -97,6 +97,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'connect/connectors': 'fileRecordBytesMax s3SilenceMsMax httpSinkBodyBytesMax retryAfterMsMax',
   },
   'SDKs and tests': {
+    'sdk/client-core': 'spanLinksMax',
     'sdk/producer': 'idempotentInFlightMax closeTimeoutMsDefault',
     'sdk/streams':
       'eventTimeMsMax windowKeyBytesMax windowsPerRecordMax uncommittedEntriesMax deletionsKeptMs leadRecordsMax repartitionLagMax',

@@ -1,5 +1,5 @@
 /** The package `ottla` in an empty directory, from a git URL and from a tarball: types, embedding, SDKs, the command, and users' tools. */
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -16,6 +16,8 @@ const resolutions = {
   nodenext: ['--module', 'nodenext'],
   bundler: ['--module', 'esnext', '--moduleResolution', 'bundler'],
 };
+
+const sdks = ['producer', 'consumer', 'admin', 'coordination', 'schemas', 'queue', 'streams'];
 
 const expected = { value: 'hello', greeting: 'hello', nodes: 3, hasConsole: true };
 
@@ -46,12 +48,18 @@ async function tryInstallation(project: string, source: string): Promise<string[
   writeFileSync(join(project, 'package.json'), JSON.stringify({ name: 'user', private: true, type: 'module' }));
   copyFileSync(`${root}test-e2e/install/job.ts`, join(project, 'job.ts'));
   await run(project, ['npm', 'install', '--no-audit', '--no-fund', source, '@types/node@20']);
+  // prom-client brings the API of OpenTelemetry. Our types and the SDKs must not need it.
+  const telemetry = join(project, 'node_modules/@opentelemetry');
+  renameSync(telemetry, join(project, 'opentelemetry'));
+  const imports = sdks.map((name) => `import 'ottla/${name}';`).join('');
+  await run(project, [process.execPath, '--input-type=module', '--eval', imports]);
   for (const options of Object.values(resolutions))
     await run(project, [
       process.execPath,
       compiler,
       ...['--strict', '--target', 'es2023', '--types', 'node', '--skipLibCheck', 'false', ...options, 'job.ts'],
     ]);
+  renameSync(join(project, 'opentelemetry'), telemetry);
   const { topics, ...found } = JSON.parse(await run(project, [process.execPath, 'job.js'])) as Record<string, unknown>;
   const problems: string[] = [];
   if (JSON.stringify(found) !== JSON.stringify(expected)) problems.push(`the job answered ${JSON.stringify(found)}`);
@@ -61,12 +69,17 @@ async function tryInstallation(project: string, source: string): Promise<string[
   return [...problems, ...(await tryPackageIndex(project, 'copy'))];
 }
 
-/** The demo needs the console, the threads for schemas, streams and Connect of the installed package. */
+/** The demo needs the console, the threads for schemas, queues, streams and Connect of the installed package. */
 async function tryDemo(project: string): Promise<string[]> {
   const demo = await startDemo(join(project, 'node_modules/.bin/ottla'));
   const answer = async (path: string): Promise<string> =>
     (await fetch(demo.url + path, { headers: { connection: 'close' } })).text();
   await until('a decoded order', async () => (await answer('api/v1/topics/orders/browse')).includes('product'), true);
+  await until(
+    'a dead job',
+    async () => (await answer('api/v1/topics/dlq.emails/records')).includes('no address'),
+    true,
+  );
   const connector = await answer('connect/connectors');
   return [
     ...(connector.includes('orders-archive') ? [] : [`the demo has no connector: ${connector}`]),

@@ -16,6 +16,8 @@ export const decodingJobBytesMax: number = 4 * 1024 * 1024;
 export const browseDecodedCharsMax: number = 8 * 1024 * 1024;
 /** Records that one HTTP request writes or reads. Above: the answer is 400. */
 export const httpRecordsMax = 10_000;
+/** Bytes of trace headers that one HTTP request adds to all its records. Above: `baggage` or `tracestate` is left out, and the answer says so. */
+export const traceBytesPerRequestMax: number = 4 * 1024 * 1024;
 /** Bytes of records after which an HTTP answer ends. Its cursor leads to the rest. */
 export const httpReadBytesMax: number = 4 * 1024 * 1024;
 /** Milliseconds in which an HTTP request must have written or read its records. Then the answer is 504. */

@@ -36,6 +36,8 @@ export interface NodeFacts {
   readonly requiresLogin: boolean;
   /** The Connect workers behind `/connect`. */
   readonly connectUrls: readonly string[];
+  /** Whether written records get the trace context of their request. */
+  readonly propagatesTraces: boolean;
 }
 
 /** The node behind the routes. */

@@ -4,6 +4,7 @@ import { parseAddress, type ServerAddress } from './address.ts';
 import { objectArgument, objectOption, shown, textArgument } from './arguments.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import { type Credentials, credentialsOf, type SaslOptions } from './login/sasl-options.ts';
+import { checkOpenTelemetry, type OpenTelemetryApi } from './open-telemetry.ts';
 import type { ClientPlatform } from './platform.ts';
 import { type TlsOptions, tlsClientOf } from './tls-options.ts';
 
@@ -30,6 +31,11 @@ export interface ClientOptions {
   readonly retryBackoffMaxMs?: number;
   /** Receives the client's log events. Default: warnings and errors are printed on standard error. */
   readonly logger?: Logger;
+  /**
+   * The module `@opentelemetry/api`. With it, producers, consumers, queues and streams make spans, and pass their context on in the
+   * headers of records. Default: no traces.
+   */
+  readonly openTelemetry?: OpenTelemetryApi | undefined;
   /** The ports of the client. Default: the real ones. */
   readonly platform?: ClientPlatform;
 }
@@ -49,6 +55,9 @@ export interface ClientSettings {
 /** The gRPC address of a node with the default settings on this machine. */
 export const bootstrapServerDefault = '127.0.0.1:9093';
 
+/** The name of a client without the option `clientId`. */
+export const clientIdDefault = 'ottla-client';
+
 /** Sets the defaults and checks all options. Throws an `InvalidOptionError`. */
 export function resolveClientOptions(options: ClientOptions): ClientSettings {
   // A string has no property `bootstrapServers`, so without this check the client would connect to the default server.
@@ -58,10 +67,11 @@ export function resolveClientOptions(options: ClientOptions): ClientSettings {
     .filter((text) => text !== '');
   if (texts.length === 0) throw new InvalidOptionError('bootstrapServers names no server; give at least one host:port');
   objectOption('logger', options.logger, ['debug', 'info', 'warn', 'error']);
+  checkOpenTelemetry(options.openTelemetry);
   return {
     bootstrapServers: texts.map((text) => parseAddress(text)),
     ...(options.tls === undefined || options.tls === false ? {} : { tls: tlsClientOf(options.tls) }),
-    clientId: textArgument('clientId', options.clientId ?? 'ottla-client'),
+    clientId: textArgument('clientId', options.clientId ?? clientIdDefault),
     credentials: credentialsOf(options.sasl),
     requestTimeoutMs: integerOption('requestTimeoutMs', options.requestTimeoutMs ?? 30_000, 1),
     metadataMaxAgeMs: integerOption('metadataMaxAgeMs', options.metadataMaxAgeMs ?? 300_000, 1),

@@ -33,6 +33,7 @@ export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'name
     retryBackoffMs: true,
     retryBackoffMaxMs: true,
     logger: true,
+    openTelemetry: true,
     platform: true,
   },
   renamed: {
@@ -47,6 +48,8 @@ export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'name
     retry: 'retryBackoffMs and retryBackoffMaxMs',
     logLevel: 'logger',
     logCreator: 'logger',
+    tracing: 'openTelemetry',
+    telemetry: 'openTelemetry',
   },
   advice: {},
 };

@@ -5,6 +5,7 @@ import {
   type OttlaClientError,
   platformOf,
   serdes,
+  Tracing,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Conditions } from './conditions.ts';
@@ -32,6 +33,8 @@ export interface ConsumerParts<Key, Value> {
   readonly source: RecordSource<Key, Value>;
   /** Undefined without a `groupId`. */
   readonly group: ConsumerGroup | undefined;
+  /** Undefined without the option `openTelemetry`. */
+  readonly tracing: Tracing | undefined;
   /** An ownership has changed: everything that waits looks again. */
   readonly changed: () => void;
   /** The position of an assigned partition was looked up. It is committed at once, because the next member would find another one. */
@@ -77,6 +80,7 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value>):
   const failed = (error: OttlaClientError): void => source.fail(error);
   const shared = { connection, assignment, offsets, conditions, settings, changed };
   const group = settings.group === undefined ? undefined : new ConsumerGroup({ ...shared, failed }, settings.group);
+  const tracing = Tracing.of(options, settings.group?.groupId);
   // V8 gives each object that begins with a spread a hidden class of its own, which discards the compiled code of `poll`.
-  return { metadata, ...shared, delivery: new Delivery(), fetcher, source, group, lookedUp };
+  return { metadata, ...shared, delivery: new Delivery(), fetcher, source, group, tracing, lookedUp };
 }

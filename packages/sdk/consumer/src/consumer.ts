@@ -27,6 +27,7 @@ import type {
 } from './record.ts';
 import { iterateRecords, pollRecords, runHandlers } from './running/read-calls.ts';
 import { type RunOptions, resolveRunOptions } from './running/run-options.ts';
+import { pollTraced, withTracedHandlers } from './running/traced-reads.ts';
 import { transactionalReader } from './transactional.ts';
 
 /**
@@ -135,7 +136,9 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    */
   async poll(timeoutMs: number): Promise<ConsumerRecord<Key, Value>[]> {
     this.#assertOpen();
-    return pollRecords(this.#parts, timeoutMs);
+    const { tracing, connection } = this.#parts;
+    if (tracing === undefined) return pollRecords(this.#parts, timeoutMs);
+    return pollTraced(tracing, connection.platform.clock, () => pollRecords(this.#parts, timeoutMs));
   }
 
   /**
@@ -153,8 +156,19 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    */
   async run(options: RunOptions<Key, Value>): Promise<void> {
     this.#assertOpen();
-    const settings = resolveRunOptions(options, this.#parts.connection.platform.logger);
+    const { tracing, connection } = this.#parts;
+    const given = resolveRunOptions(options, connection.platform.logger);
+    const settings = tracing === undefined ? given : withTracedHandlers(tracing, given);
     await runHandlers(this.#parts, settings, () => this.#closing);
+  }
+
+  /**
+   * Calls `work` in a span that continues the trace of a record from `poll`, a loop or `eachBatch`, and returns its result. Without the
+   * option `openTelemetry` it only calls `work`.
+   */
+  traceRecord<Result>(record: ConsumerRecord<Key, Value>, work: () => Result): Result {
+    const { tracing } = this.#parts;
+    return tracing === undefined ? work() : tracing.startProcessing(record, {}, tracing.active).run(work);
   }
 
   /** The offset of the next record that `poll` will return, if it is already known. */

@@ -120,7 +120,8 @@ function serialized<Data>(
   );
 }
 
-function headersOf(input: HeadersInput | null | undefined, topic: string): readonly RecordHeader[] {
+/** Throws a `SerializationError`. */
+export function headersOf(input: HeadersInput | null | undefined, topic: string): readonly RecordHeader[] {
   if (input === undefined || input === null) return noHeaders;
   return pairsOf(input, topic).map((pair) => headerOf(pair, topic));
 }

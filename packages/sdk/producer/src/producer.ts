@@ -13,6 +13,7 @@ import {
   platformOf,
   RequestFailedError,
   TimedOutError,
+  Tracing,
   timeoutArgument,
   type UnreachablePartition,
   warnOfUnknownOptions,
@@ -29,6 +30,7 @@ import type { ProducerRecord, RecordMetadata, SentMany, SentRange } from './reco
 import { Sender } from './sending/sender.ts';
 import { unreachableOf } from './sending/unreachable.ts';
 import { SerializerLoads } from './serializer-loads.ts';
+import { sendManyTraced, sendTraced } from './traced-sends.ts';
 import type { Transaction } from './transactions/transaction.ts';
 import { Transactions } from './transactions/transactions.ts';
 
@@ -53,6 +55,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   /** Undefined unless a serializer loads something. */
   readonly #loads: SerializerLoads | undefined;
   readonly #transactions: Transactions<Key, Value> | undefined;
+  readonly #tracing: Tracing | undefined;
   /** Records for a partition that was missing in this view of the cluster. */
   readonly #misplaced = new WeakMap<PreparedRecord, MetadataView['view']>();
   #settled: (() => void)[] = [];
@@ -64,6 +67,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     const platform = platformOf(options);
     warnOfUnknownOptions(platform.logger, options, producerOptionNames);
     this.#settings = settings;
+    this.#tracing = Tracing.of(options);
     this.#connection = new Connection(settings, platform);
     this.#metadata = new MetadataView(this.#connection, {
       allowAutoCreate: settings.allowAutoTopicCreation,
@@ -117,7 +121,13 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * `OttlaClientError`.
    */
   send(record: ProducerRecord<Key, Value>): Promise<RecordMetadata> {
-    const sent = new Promise<RecordMetadata>((resolve, reject) => {
+    const sent =
+      this.#tracing === undefined ? this.#offer(record) : sendTraced(this.#tracing, record, this.#offer.bind(this));
+    return this.#transactions?.track(sent) ?? sent;
+  }
+
+  #offer(record: ProducerRecord<Key, Value>): Promise<RecordMetadata> {
+    return new Promise((resolve, reject) => {
       const nowMs = this.#beginWrite();
       const offer = (one: ProducerRecord<Key, Value>): void => {
         const prepared = prepare(one, nowMs, this.#preparing);
@@ -126,7 +136,6 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       if (this.#loads?.mustWait([record]) === true) this.#loads.hold([record], (held) => held.forEach(offer), reject);
       else offer(record);
     });
-    return this.#transactions?.track(sent) ?? sent;
   }
 
   /**
@@ -136,7 +145,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * sent.
    */
   sendMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentRange[]> {
-    const sent = this.#offerMany(records).then(allStored);
+    const sent = this.#sendMany(records).then(allStored);
     return this.#transactions?.track(sent) ?? sent;
   }
 
@@ -144,7 +153,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * Like `sendMany`, but resolves even if records failed. The result contains the stored records and the first error.
    */
   settleMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentMany> {
-    const settled = this.#offerMany(records);
+    const settled = this.#sendMany(records);
     // Outside of a transaction, `settled` reports the refusal.
     this.#transactions?.track(settled.then(allStored)).catch(() => undefined);
     return settled;
@@ -157,7 +166,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   async transaction<Result>(work: (transaction: Transaction<Key, Value>) => Result | Promise<Result>): Promise<Result> {
     if (typeof work !== 'function')
       throw new InvalidStateError('transaction needs a function; beginTransaction returns an open transaction');
-    return this.#transactional().run(work);
+    const run = (): Promise<Result> => this.#transactional().run(work);
+    return this.#tracing?.startInternal('transaction', this.#tracing.active).run(run) ?? run();
   }
 
   /** Begins a transaction that you end with `commit` or `abort`. Until then, `send` of this producer belongs to it. */
@@ -176,6 +186,11 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   #transactional(): Transactions<Key, Value> {
     if (this.#transactions !== undefined) return this.#transactions;
     throw new InvalidStateError('the producer has no transactionalId; create it with one to use transactions');
+  }
+
+  #sendMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentMany> {
+    if (this.#tracing === undefined) return this.#offerMany(records);
+    return sendManyTraced(this.#tracing, records, this.#offerMany.bind(this));
   }
 
   #offerMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentMany> {

@@ -25,6 +25,7 @@ import {
 } from './limits.ts';
 import { Links } from './links.ts';
 import type { WorkOptions } from './options.ts';
+import { tracedHandler } from './traced-handler.ts';
 
 interface WorkerParts {
   readonly client: ClientOptions;
@@ -44,6 +45,7 @@ interface WorkerParts {
  */
 export class Worker {
   readonly #parts: WorkerParts;
+  readonly #handler: (job: HeldJob) => unknown;
   readonly #platform: ClientPlatform;
   readonly #connection: Connection;
   readonly #running = new Set<HeldJob>();
@@ -63,6 +65,7 @@ export class Worker {
   /** Use `work` of a queue. */
   constructor(parts: WorkerParts) {
     this.#parts = parts;
+    this.#handler = tracedHandler(parts);
     this.#platform = platformOf(parts.client);
     this.#connection = new Connection(resolveClientOptions(parts.client), this.#platform);
     this.#start();
@@ -179,7 +182,7 @@ export class Worker {
       // A handler that throws at once must not deepen the stack.
       await this.#load(job);
       this.#decode(job);
-      await this.#parts.handler(job);
+      await this.#handler(job);
       this.#finish(job, WorkVerdict.accept);
     } catch (error) {
       if (!job.lock.isOver) this.#report(error, job);

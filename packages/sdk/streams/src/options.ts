@@ -7,6 +7,7 @@ import {
   type KnownOptions,
   resolveClientOptions,
   shown,
+  Tracing,
   textArgument,
   wordArgument,
 } from '@ottla/client-core';
@@ -70,8 +71,9 @@ type OptionalNames = 'stateDirectory' | 'address' | 'groupInstanceId' | 'replica
 
 /** All options with their effective values. */
 export interface StreamsSettings extends Defaulted, Pick<StreamsOptions, OptionalNames> {
-  /** For each client of the instance. */
+  /** For each client of the instance. They make no spans, because the tasks do. */
   readonly client: ClientOptions;
+  readonly tracing: Tracing | undefined;
   /** Replaces `commitIntervalMs` while the instance catches up. */
   readonly backlogCommitIntervalMs: number;
 }
@@ -112,7 +114,8 @@ export function resolveStreamsOptions(options: StreamsOptions): StreamsSettings 
   const transactionTimeoutMs = integerOption('transactionTimeoutMs', options.transactionTimeoutMs ?? 10_000, 2);
   return {
     ...options,
-    client: clientOptionsOf(options),
+    client: { ...clientOptionsOf(options), openTelemetry: undefined },
+    tracing: Tracing.of(options, applicationId),
     guarantee: wordArgument('guarantee', options.guarantee ?? 'exactlyOnce', ['exactlyOnce', 'atLeastOnce']),
     stateCleanupDelayMs: integerOption('stateCleanupDelayMs', options.stateCleanupDelayMs ?? 600_000, 0),
     cacheBytes: integerOption('cacheBytes', options.cacheBytes ?? 33_554_432, 0, Number.MAX_SAFE_INTEGER),

@@ -5,8 +5,9 @@ import type { Producer, ProducerRecord } from '@ottla/producer';
 import { httpRecordsMax } from '../limits.ts';
 import { routeRefusalOf } from '../refusal.ts';
 import { partsOf } from './json-text.ts';
-import { integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
+import { type Call, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
 import { type Encoding, encoding, headerList, textOrNull } from './record-shape.ts';
+import { type HeaderPair, traceOfRequest, withTrace } from './trace-headers.ts';
 
 interface GivenHeader {
   readonly key: string;
@@ -54,9 +55,10 @@ export const writeRecords: Operation<GivenRecord | GivenRecord[]> = {
     const topic = param('topic');
     const { clients, node } = c.var;
     const texts = Array.isArray(input) ? [...partsOf(json).values()] : [];
+    const common = { topic, trace: node.propagatesTraces ? traceHeadersOf(c, texts.length || 1) : [] };
     const records = Array.isArray(input)
-      ? input.map((given, index) => recordOf(topic, given, texts[index] ?? '', `${index}/`))
-      : recordOf(topic, input, json, '');
+      ? input.map((given, index) => recordOf(common, given, texts[index] ?? '', `${index}/`))
+      : recordOf(common, input, json, '');
     const write = (producer: Producer): Promise<unknown> =>
       Array.isArray(records) ? writeAll(producer, records) : producer.send(records);
     // An invalid record fails its whole batch, and must not fail other requests.
@@ -68,6 +70,12 @@ export const writeRecords: Operation<GivenRecord | GivenRecord[]> = {
     return mayBeInvalid ? clients.alone(topic, write) : write(clients.producer);
   },
 };
+
+function traceHeadersOf(c: Call<unknown>['c'], recordCount: number): readonly HeaderPair[] {
+  const { headers, omitted } = traceOfRequest((name) => c.req.header(name), recordCount);
+  if (omitted.length > 0) c.header('ottla-trace-omitted', omitted.join(', '));
+  return headers;
+}
 
 async function writeAll(producer: Producer, records: readonly ProducerRecord<Buffer, Buffer>[]): Promise<unknown> {
   const settled = await Promise.allSettled(records.map((record) => producer.send(record)));
@@ -87,7 +95,12 @@ function failureOf(error: unknown): HttpError {
 }
 
 /** `json` is the text of the record, and `at` its place in the body. */
-function recordOf(topic: string, given: GivenRecord, json: string, at: string): ProducerRecord<Buffer, Buffer> {
+function recordOf(
+  { topic, trace }: { readonly topic: string; readonly trace: readonly HeaderPair[] },
+  given: GivenRecord,
+  json: string,
+  at: string,
+): ProducerRecord<Buffer, Buffer> {
   const { headers = [], partition, timestamp = -1 } = given;
   const field = (name: 'key' | 'value'): Buffer | null => {
     const [content = null, how] = [given[name], given[`${name}Encoding`]];
@@ -102,7 +115,10 @@ function recordOf(topic: string, given: GivenRecord, json: string, at: string): 
     topic,
     key: field('key'),
     value: field('value'),
-    headers: listed.map(({ key, value, valueEncoding }) => [key, bytesFrom(value, valueEncoding, `${at}headers`)]),
+    headers: withTrace(
+      listed.map(({ key, value, valueEncoding }) => [key, bytesFrom(value, valueEncoding, `${at}headers`)]),
+      trace,
+    ),
     ...(partition === undefined ? {} : { partition }),
     ...(timestamp < 0 ? {} : { timestamp }),
   };

@@ -109,6 +109,7 @@ export class HttpApi {
       isOnLoopback: isLoopback(settings.host),
       requiresLogin: requiresLogin(settings, settings.security.http),
       connectUrls: settingValue(settings.resolved, httpSettings.httpConnectUrls),
+      propagatesTraces: settingValue(settings.resolved, httpSettings.httpTracePropagation),
     };
   }
 

@@ -1,10 +1,11 @@
 /** The settings of the routes on the HTTP port. */
-import type { EnumSetting, ListSetting } from '@ottla/base';
+import type { BooleanSetting, EnumSetting, ListSetting } from '@ottla/base';
 
 export interface HttpSettingDeclarations {
   readonly httpApi: EnumSetting<'auto' | 'on' | 'off'>;
   readonly httpAllowedHosts: ListSetting;
   readonly httpConnectUrls: ListSetting;
+  readonly httpTracePropagation: BooleanSetting;
 }
 
 export const httpSettings: HttpSettingDeclarations = {
@@ -31,6 +32,14 @@ export const httpSettings: HttpSettingDeclarations = {
       "The addresses of Connect workers, such as `http://127.0.0.1:8083`. The node forwards `/connect/…` to the first one that answers, with the caller's own login, so that the web console can show connectors.",
     kind: 'list',
     default: [],
+    applies: 'restart',
+  },
+  httpTracePropagation: {
+    name: 'http.trace.propagation.enable',
+    documentation:
+      'Whether records that are written through the REST API get the headers `traceparent`, `tracestate` and `baggage` of their request, so that their consumers continue its trace.',
+    kind: 'boolean',
+    default: false,
     applies: 'restart',
   },
 };

@@ -49,6 +49,14 @@ describe('records over HTTP', () => {
     expect(await read('copy', 'encoding=base64&limit=1')).toMatchObject([{ key: 'MWUz', keyEncoding: 'base64' }]);
   });
 
+  it('adds no trace context to records unless the node is told to', async () => {
+    const headers = { traceparent: `00-${'ab'.repeat(16)}-${'cd'.repeat(8)}-01` };
+
+    await send('POST', '/api/v1/topics/untraced/records', { body: { value: 1 }, headers });
+
+    expect((await ok('GET', '/topics/untraced/records'))['records']).toMatchObject([{ headers: [] }]);
+  });
+
   it('accepts a body as Windows saves it', async () => {
     const text = '\uFEFF{\r\n"value": "größe"\r\n}\r\n';
     for (const body of [Buffer.from(text), Buffer.from(text, 'utf16le'), Buffer.from(text, 'utf16le').swap16()])

@@ -10,6 +10,7 @@ import { memoryStorage } from '../state/storage.ts';
 import { Notices } from '../task/notices.ts';
 import type { TopicRules } from '../task/records.ts';
 import type { TaskSetup } from '../task/task.ts';
+import { TaskTracing } from '../task/task-tracing.ts';
 import { repeat, startChores } from './chores.ts';
 import { GlobalTables } from './global-tables.ts';
 import { LocalState } from './local-state.ts';
@@ -63,6 +64,7 @@ export class Instance {
       ...{ plan, counts, onError: settings.onError, recordBytesMax: settings.maxRequestSize - recordReserveBytes },
       shelfOf: ({ name }, partition) => storage.shelf(`${name}/${partition}`),
       skipped: ({ message }) => platform.logger.warn('streams.record.skipped', { reason: message }),
+      tracing: settings.tracing && new TaskTracing(settings.tracing),
     };
     this.parts = {
       storage,

@@ -102,6 +102,7 @@ export class Member {
       for (const { restore } of this.assigned) restore.release();
       this.assigned = [];
       this.#hasEnded = true;
+      this.#parts.setup.tracing?.discarded();
       for (const resolve of this.#waiting) resolve();
       await this.#writer.close(settings.transactionTimeoutMs);
       await this.consumer.close();

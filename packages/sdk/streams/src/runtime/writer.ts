@@ -54,7 +54,7 @@ export class Writer {
 
   /** The tasks must have no calls, and must not run until this resolves. After a failure, they cannot be used. */
   async commit(running: readonly AssignedTask[], state: LocalState, layout: Layout): Promise<void> {
-    const { storage, platform, counts, settings } = this.#parts;
+    const { storage, platform, counts, settings, setup } = this.#parts;
     const tasks = running.flatMap(({ task }) => task ?? []);
     const stores = tasks.flatMap(({ stores: own, partition }) =>
       [...own].map(([spec, store]) => ({ spec, store, partition })),
@@ -79,6 +79,7 @@ export class Writer {
     );
     // Offsets that have not moved are included too. They make the commit fail if the task belongs to another member now.
     await this.#end(running.flatMap((assigned) => assigned.positions()));
+    setup.tracing?.committed();
     const ranges = await Promise.all(logging);
     const wallMs = platform.clock.wallMs();
     if (changed.length > 0)

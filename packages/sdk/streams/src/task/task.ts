@@ -23,6 +23,7 @@ import { InputChecks } from './input-checks.ts';
 import { entryName, type NoticeCounts, type Notices } from './notices.ts';
 import { checkRules, deadLetter, type OutputRecord, pairsOf, type TopicRules } from './records.ts';
 import { TaskTime } from './task-time.ts';
+import type { RecordStep, ResultWriter, TaskTracing } from './task-tracing.ts';
 
 /** What happens to a record that fails: the application stops, the record is skipped, or it goes to a topic. */
 export type ErrorPolicy = 'stop' | 'skip' | { readonly deadLetterTopic: string };
@@ -53,6 +54,7 @@ export interface TaskSetup {
   readonly shelfOf: (spec: StoreSpec, partition: number) => Shelf;
   /** A record has failed, and the task goes on. */
   readonly skipped: (error: StreamsError) => void;
+  readonly tracing?: TaskTracing | undefined;
 }
 
 /** A call with the record that has caused it. */
@@ -93,6 +95,7 @@ export class Task implements TaskContext, Journal {
   readonly #timings = new Map<Node, Timing>();
   readonly #times: TimePlan;
   readonly #checks: InputChecks;
+  readonly #process: RecordStep;
   #building: Node | undefined;
   #record: InputRecord | undefined;
   #hasResults = false;
@@ -116,6 +119,12 @@ export class Task implements TaskContext, Journal {
       .map((source) => new Input(source, setup.plan.topicOf(source.topic), this.receiverOf(source.node)))
       .filter(({ topic }) => partition < partitionsOf(topic));
     this.#checks = new InputChecks(setup, times, { stage, partition }, partitionsOf);
+    const step: RecordStep = (input, record) => {
+      if (input.failure !== undefined) throw input.failure.thrown;
+      this.#checks.check(input, record);
+      input.receiver(input.key, input.value, input.timestamp);
+    };
+    this.#process = setup.tracing?.processing(partition, step) ?? step;
     this.time = new TaskTime(times, this.inputs);
     this.time.connect(stage, this.#timings, this.stores);
   }
@@ -151,14 +160,11 @@ export class Task implements TaskContext, Journal {
       const earliest = this.#earliest();
       const input = earliest && this.#checks.choose(earliest, this.inputs);
       if (input === undefined || (this.calls.length > 0 && this.stage.overtaking.includes(input.source))) break;
-      const { key, value, timestamp } = input;
       this.#record = input.take();
       const outputs = this.outputs.length;
       const calls = this.calls.length;
       try {
-        if (input.failure !== undefined) throw input.failure.thrown;
-        this.#checks.check(input, this.#record);
-        input.receiver(key, value, timestamp);
+        this.#process(input, this.#record);
       } catch (thrown) {
         this.#fail(thrown, { undo: 0, outputs, calls });
       }
@@ -253,11 +259,11 @@ export class Task implements TaskContext, Journal {
     const topic = this.#setup.plan.topicOf(ref);
     const writesHeaders = keys.writesHeaders || values.writesHeaders;
     const onLoss = (loss: string): void => this.#setup.notices.lossy(`topic ${topic}`, loss, this.#origin);
-    return (key, value, timestamp, partition) => {
-      const own = writesHeaders ? [...this.headers] : undefined;
+    const write: ResultWriter = (key, value, timestamp, partition, given = this.headers) => {
+      const own = writesHeaders ? [...given] : undefined;
       const keyBytes = key === null ? null : keys.encode(key, own, onLoss);
       const valueBytes = value === null ? null : values.encode(value, own, onLoss);
-      const headers = own ?? this.headers;
+      const headers = own ?? given;
       let bytes = (keyBytes?.length ?? 0) + (valueBytes?.length ?? 0);
       for (const header of headers) bytes += header.key.length * 3 + (header.value?.length ?? 0);
       if (bytes > this.recordBytesMax)
@@ -276,6 +282,7 @@ export class Task implements TaskContext, Journal {
       }
       this.outputs.push(record);
     };
+    return this.#setup.tracing?.writing(this, topic, write) ?? write;
   }
 
   emitDue(receiver: Receiver, key: unknown, value: unknown, timestamp: number, old?: unknown): void {
@@ -283,7 +290,7 @@ export class Task implements TaskContext, Journal {
     const record = this.#record;
     this.#record = undefined;
     try {
-      receiver(key, value, timestamp, old);
+      (this.#setup.tracing?.detached(receiver) ?? receiver)(key, value, timestamp, old);
     } catch (thrown) {
       this.#fail(thrown, mark, { key, value });
     } finally {
@@ -318,7 +325,7 @@ export class Task implements TaskContext, Journal {
 
   defer(call: AsyncCall): void {
     this.callsMax = Math.max(this.callsMax, call.concurrency * waitingCallsFactorMax);
-    this.calls.push({ record: this.#record, ...call });
+    this.calls.push({ record: this.#record, ...(this.#setup.tracing?.deferred(call) ?? call) });
   }
 
   #readClock(): number {

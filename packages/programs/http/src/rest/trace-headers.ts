@@ -1,0 +1,43 @@
+/** Carries the W3C trace context of a request into its records. The node makes no spans, so the context stays as it is. */
+import { traceBytesPerRequestMax } from '../limits.ts';
+
+export type HeaderPair = readonly [name: string, value: Buffer | null];
+
+export interface RequestTrace {
+  /** For each record. */
+  readonly headers: readonly HeaderPair[];
+  /** The names of the request's headers that its records do not get. */
+  readonly omitted: readonly string[];
+}
+
+/** A later version may have further fields. Node joins repeated headers with a comma, and the standard calls those invalid. */
+const traceparentPattern =
+  /^(?!ff)(?!00.{53}-)[\da-f]{2}-(?!0{32})[\da-f]{32}-(?!0{16})[\da-f]{16}-[\da-f]{2}(-[^,]*)?$/;
+
+/** In the order in which they get room. */
+const names = ['traceparent', 'tracestate', 'baggage'];
+
+/** A problem with a trace must not fail a write, so the headers that cannot be used are only named. */
+export function traceOfRequest(header: (name: string) => string | undefined, recordCount: number): RequestTrace {
+  const headers: HeaderPair[] = [];
+  const omitted: string[] = [];
+  let room = traceBytesPerRequestMax / recordCount;
+  for (const name of names) {
+    const text = header(name) ?? '';
+    if (text === '') continue;
+    const isUsable = name === 'traceparent' ? traceparentPattern.test(text) : headers.length > 0;
+    const bytes = name.length + text.length;
+    if (isUsable && bytes <= room) {
+      headers.push([name, Buffer.from(text, 'latin1')]);
+      room -= bytes;
+    } else omitted.push(name);
+  }
+  return { headers, omitted };
+}
+
+/** A record with its own `traceparent` belongs to that trace. No header of a record is replaced. */
+export function withTrace(own: readonly HeaderPair[], trace: readonly HeaderPair[]): readonly HeaderPair[] {
+  if (trace.length === 0) return own;
+  const taken = new Set(own.map(([name]) => name.toLowerCase()));
+  return taken.has('traceparent') ? own : [...own, ...trace.filter(([name]) => !taken.has(name))];
+}
