@@ -46,7 +46,7 @@ const loads: readonly Load[] = [
 const recordBytes = 1024;
 const diskBytesPerSync = 4 * 1024 * 1024;
 /** Runs of the first load that do not count, until Java has compiled its code. Later loads have two such runs. */
-const warmRuns = { oneNode: 30, cluster: 40 };
+const warmRuns = { oneNode: 30, cluster: 200 };
 
 export function measureWrites(match: Match, { options }: BenchContext): Promise<ScenarioResult> {
   const measure = async (writer: Program, bare: Candidate): Promise<ScenarioResult> => {
