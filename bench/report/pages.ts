@@ -52,6 +52,9 @@ export function mainPage(sections: readonly Section[]): string {
     'Ottla and Apache Kafka run in turn on one machine, both warm, with the same clients (kcat, librdkafka, Java, and readers and writers of our own). Ottla syncs every ' +
       'acknowledged record, and Kafka keeps its default and does not sync, unless a row says otherwise: "both synced" is Kafka with `flush.messages=1`, and "neither synced" is Ottla with `flush.policy=os`. A figure is the median of ' +
       'the pairs, with the minimum and the maximum. Latency is compared only at rates that both sustain. A target is an aim of the project, not a test. A machine is named with its number of cores.',
+    'Clients that "cost almost nothing" repeat prepared requests or skip the records, so the broker is their limit; a size in their rows is that of a batch. ' +
+      'The "bare server" only writes what it receives to one file and syncs it. For processor time, memory and latency, lower is better. ' +
+      'A wide range means that the shared processors or the disk were unsteady. A median of ratios can differ from the ratio of two medians in tables.md.',
     ...shown.flatMap(({ heading, section }) => [
       `## ${heading}`,
       originOf(section),
