@@ -55,7 +55,7 @@ export const queuesScenario: Scenario = {
   run: async ({ options, progress }) => {
     if (!hasProgram('redis-server')) return { ...nothing, skipped: ['there is no redis-server on the path'] };
     const bullmq = await loadBullMq();
-    const jobs = options.quick ? 2_000 : 100_000;
+    const jobs = options.quick ? 2_000 : 40_000;
     const runs: Record<'Ottla' | 'Redis' | 'synced Redis', Rates[]> = { Ottla: [], Redis: [], 'synced Redis': [] };
     const lateMs: number[] = [];
     await withNode(({ process: { ports } }) =>

@@ -57,7 +57,8 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Queues and schedules': {
     'broker/services':
       'queueHeapShare deliveryBytesMax delayMsMax deadLetterBytesMax queueStoreWaitMsMax queuesMeasuredMax schedulesMax scheduleRunsPerSecondMax schedulesOfTopicShare scheduleRecordBytesMax scheduleIntervalMsMin missedRunsCountedMax',
-    'broker/queue-core': 'unfinishedRecordsMin deadRecordsMin keysMax dyingRecordsMax reasonBytesMax reclaimMs',
+    'broker/queue-core':
+      'unfinishedRecordsMin deadMemoryShare deadRecordsMin keysMax dyingRecordsMax reasonBytesMax reclaimMs',
     'broker/coordinators': 'shareTopicsMax shareMemberCharsMax sharePagesShare',
     'broker/kafka-listener': 'shareSessionsMax sharePartitionsPerSessionMax',
     'sdk/queue': 'prefetchedJobsMax unbegunMsMax',

@@ -54,7 +54,7 @@ class Jobs {
     return performance.now() - beganMs;
   }
 
-  /** A job with a key waits until a new leader has read the unfinished ones. */
+  /** A job with a key waits until a new leader has read the unfinished ones with keys. Here there are none. */
   async keyedMs(): Promise<number> {
     this.#lateMs = [];
     await this.queue.add(Date.now(), { key: 'a' });
@@ -106,7 +106,7 @@ async function compareSpeed(jobs: Jobs, others: Jobs): Promise<string[]> {
     besideMs = Math.min(besideMs, Math.round(await jobs.readyMs()));
   }
   console.log(`${readyJobs} ready jobs take ${besideMs} ms beside them, and ${aloneMs} ms in an empty queue`);
-  return ifSlower('ready jobs beside delayed ones', besideMs, 1.5 * aloneMs);
+  return ifSlower('ready jobs beside delayed ones', besideMs, 1.2 * aloneMs);
 }
 
 async function leaderOf(cluster: RealCluster): Promise<Member> {

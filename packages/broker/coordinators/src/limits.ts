@@ -159,5 +159,5 @@ export const shareEntryBytes = 300;
 /** The estimated memory of the pages in one reply to a load. The leader asks again for the others. */
 export const shareLoadBytesMax: number = 2 * 1024 * 1024;
 
-/** Above this share of the memory for groups, large queues of their coordinator begin no further records, and report that. */
+/** The share of the memory for groups that the stored records of queues may use. Above it, large queues of this coordinator begin no further records, and report that. */
 export const sharePagesShare = 0.5;

@@ -122,3 +122,13 @@ test('the owner is asked to stop before pages take the memory of other groups', 
   expect(load('owner', 1)).toMatchObject({ pages: [page(1, 7)] });
   expect(write('owner', 3)).toBe(ErrorCode.NONE);
 });
+
+test('the memory of other groups does not stop a queue', () => {
+  const { beat, load, write, memory } = coordinatorOf([], 100_000);
+  beat(0);
+  load('owner', 1);
+
+  memory.usedBytes += 80_000;
+
+  expect(write('owner', 1, page(0, 1))).toBe(ErrorCode.NONE);
+});

@@ -5,15 +5,18 @@ import type { FinishedRead, RecordRun, WantedRead } from './types.ts';
 
 type Pass = Exclude<WantedRead['pass'], 'new'>;
 
+const isKeyless = (state: number): boolean => (state & Flag.keyless) !== 0;
+
 /** The records of each pass. */
 const tests: Readonly<Record<Pass, (state: number, deliveries: number) => boolean>> = {
   begun: (state, deliveries) => deliveries > 0 && hasUnknownKey(state),
   again: hasUnknownKey,
-  keyless: (state) => (state & Flag.keyless) !== 0,
+  recent: isKeyless,
+  keyless: isKeyless,
 };
 
 /** A record that was delivered before is the first of its key, also if an earlier one was redriven. So these come first. */
-const passes: readonly Pass[] = ['begun', 'again', 'keyless'];
+const passes: readonly Pass[] = ['begun', 'again', 'recent', 'keyless'];
 
 /**
  * Decides which part of the log is read next, and adds its records to the queue.
@@ -27,7 +30,7 @@ export class Intake {
   nextOffset: number;
   readonly #records: Records;
   /** No record of a pass is below its offset. */
-  readonly #from: Record<Pass, number> = { begun: Infinity, again: Infinity, keyless: Infinity };
+  readonly #from: Record<Pass, number> = { begun: Infinity, again: Infinity, recent: Infinity, keyless: Infinity };
   #prefersNew = false;
 
   constructor(records: Records, nextOffset: number) {
@@ -36,10 +39,11 @@ export class Intake {
   }
 
   /** The record is not delivered before its key and delay are read. */
-  markUnread(offset: number, isKeyless = false): void {
+  markUnread(offset: number, hasNoKey = false): void {
     const { table } = this.#records;
-    table.setState(offset, table.state(offset) | Flag.unread | (isKeyless ? Flag.keyless : 0));
-    const pass = isKeyless ? 'keyless' : table.deliveries(offset) > 0 ? 'begun' : 'again';
+    table.setState(offset, table.state(offset) | Flag.unread | (hasNoKey ? Flag.keyless : 0));
+    const byAge = offset >= this.nextOffset - rereadOffsets.length ? 'recent' : 'keyless';
+    const pass = hasNoKey ? byAge : table.deliveries(offset) > 0 ? 'begun' : 'again';
     this.#from[pass] = Math.min(this.#from[pass], offset);
   }
 
@@ -48,6 +52,11 @@ export class Intake {
     return wantsNew && (this.#prefersNew || pass === undefined)
       ? { pass: 'new', startOffset: this.nextOffset, length: Infinity }
       : pass && this.#near(pass);
+  }
+
+  /** The other kind of read comes next, so that one damaged batch does not stop both. */
+  failed({ pass }: WantedRead): void {
+    this.#prefersNew = pass !== 'new';
   }
 
   /** A read that the queue does not need any more has no effect. */
@@ -80,7 +89,7 @@ export class Intake {
   #admitNew({ startOffset, endOffset, runs, removed = 0 }: FinishedRead, wallMs: number): void {
     if (startOffset > this.nextOffset) return;
     const { table, rules, totals } = this.#records;
-    const defersKeys = rules.ordersByKey && (this.#pass() ?? 'keyless') !== 'keyless';
+    const defersKeys = rules.ordersByKey && tests[this.#pass() ?? 'keyless'] !== isKeyless;
     if (startOffset === this.nextOffset) totals.lost += removed;
     for (const run of runs) {
       for (let offset = Math.max(run.startOffset, this.nextOffset); offset < run.endOffset; offset += 1) {

@@ -15,7 +15,10 @@ export const recordsPerStepMax = 10_000;
 /** A queue may have this many unfinished records although the node's memory for queues is used up. */
 export const unfinishedRecordsMin = 10_000;
 
-/** While that memory is used up, a queue forgets its oldest dead records, down to this number. Their letters stay. */
+/** The share of that memory that dead records keep, also if unfinished ones need it. */
+export const deadMemoryShare = 0.25;
+
+/** While memory is used up and dead records have more than their share, a queue forgets its oldest ones, down to this number. Their letters stay. */
 export const deadRecordsMin = 1_000;
 
 /** The number of dead records that are forgotten between two writes. It is higher than that of new ones. */

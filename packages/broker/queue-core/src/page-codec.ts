@@ -32,7 +32,8 @@ export function isKeyless({ bytes }: StoredPage): boolean {
   return bytes[0] === Kind.keyless;
 }
 
-export function encodePage({ table, causes, rules }: Records, index: number): Uint8Array {
+/** Without `hasRoom`, the reasons of dying records are left out. The next leader then writes a general one. */
+export function encodePage({ table, causes, rules }: Records, index: number, hasRoom: boolean): Uint8Array {
   const [pageStart, pageEnd] = [index * pageOffsets, (index + 1) * pageOffsets];
   if (table.first(pageStart, () => true, pageEnd) >= pageEnd) return new Uint8Array(0);
   const runs = runsOf(table, causes, pageStart);
@@ -45,8 +46,8 @@ export function encodePage({ table, causes, rules }: Records, index: number): Ui
     if (hasTime(state)) writeNumber(bytes, wallMs);
     if (cause !== undefined) {
       writeNumber(bytes, causeKinds.indexOf(cause.kind));
-      writeNumber(bytes, cause.reason.length);
-      bytes.push(...cause.reason);
+      writeNumber(bytes, hasRoom ? cause.reason.length : 0);
+      if (hasRoom) bytes.push(...cause.reason);
     }
     endOffset = startOffset + length;
   }

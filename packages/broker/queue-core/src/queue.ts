@@ -10,6 +10,7 @@
 import { apply, holds, type QueueParts, restorePage } from './changes.ts';
 import { Intake } from './intake.ts';
 import {
+  deadMemoryShare,
   deadRecordsMin,
   dyingRecordsMax,
   forgottenPerWriteMax,
@@ -67,7 +68,7 @@ export class Queue {
   readonly #locks = new Locks();
   readonly #parts: QueueParts;
   readonly #memory: QueueMemory;
-  #countedBytes = 0;
+  #counted = { bytes: 0, deadBytes: 0 };
   /** Only a write shows whether the store has gained enough memory from forgotten records. */
   #mayForget = true;
   /** No unfinished record is below this offset. */
@@ -171,6 +172,10 @@ export class Queue {
     this.#measure();
   }
 
+  readFailed(read: WantedRead): void {
+    this.#intake.failed(read);
+  }
+
   /** Locks up to `recordsMax` records for the holder, the lowest offsets first. */
   acquire(holder: Holder, recordsMax: number, now: Moment): AcquiredRange[] {
     this.advance(now);
@@ -183,7 +188,7 @@ export class Queue {
     const lock = newLock(holder, now.monotonicMs + rules.lockMs, takesSuspects);
     const room = Math.min(recordsMax, rules.locksMax - this.#locks.size);
     const ranges: { startOffset: number; endOffset: number; deliveries: number }[] = [];
-    for (let sizeMax = room; lock.size < sizeMax; ) {
+    for (let sizeMax = room, failed = 0; lock.size < sizeMax && failed < dyingRecordsMax; ) {
       const heap = takesSuspects ? suspects : this.#lowest(mayBegin);
       if (records.first(heap) === Infinity) break;
       const deliveries = table.deliveries(heap.firstRank) + 1;
@@ -193,6 +198,7 @@ export class Queue {
       // The limit was lowered after the last delivery.
       if (deliveries > rules.deliveriesMax) {
         records.fail(offset, causeOf('failed'));
+        failed += 1;
         continue;
       }
       table.setPhase(offset, Phase.held);
@@ -237,7 +243,9 @@ export class Queue {
       this.#records.retry(offset, lost, now.wallMs);
     }
     this.#records.advance(now.wallMs);
-    const excess = this.#mayForget && this.#isShort ? this.#records.table.count(isDead) - deadRecordsMin : 0;
+    const { bytesMax, deadBytes } = this.#memory;
+    const mustForget = this.isStoreFull || (this.#isShort && deadBytes > deadMemoryShare * bytesMax);
+    const excess = this.#mayForget && mustForget ? this.#records.table.count(isDead) - deadRecordsMin : 0;
     if (excess > 0) {
       this.#records.forgetDead(Math.min(excess, forgottenPerWriteMax));
       this.#mayForget = false;
@@ -313,7 +321,7 @@ export class Queue {
     for (const index of table.dirtyPages()) {
       if (pages.length === pagesPerWriteMax || size >= writeBytesMax)
         return { pages, nextOffset: this.#storedBelow(index * pageOffsets), isComplete: false };
-      const bytes = encodePage(this.#records, index);
+      const bytes = encodePage(this.#records, index, !this.isStoreFull);
       pages.push({ index, bytes });
       size += bytes.length;
       table.markClean(index);
@@ -333,8 +341,7 @@ export class Queue {
 
   /** Returns the queue's share of the memory. No input may follow. */
   close(): void {
-    this.#memory.usedBytes -= this.#countedBytes;
-    this.#countedBytes = 0;
+    this.#measure({ bytes: 0, deadBytes: 0 });
   }
 
   #storedBelow(offset: number): number {
@@ -356,10 +363,10 @@ export class Queue {
     return Math.min(records.first(this.#lowest(mayBegin)), records.first(records.suspects));
   }
 
-  #measure(): void {
-    const { bytes } = this.#records;
-    this.#memory.usedBytes += bytes - this.#countedBytes;
-    this.#countedBytes = bytes;
+  #measure({ bytes, deadBytes }: Pick<Records, 'bytes' | 'deadBytes'> = this.#records): void {
+    this.#memory.usedBytes += bytes - this.#counted.bytes;
+    this.#memory.deadBytes += deadBytes - this.#counted.deadBytes;
+    this.#counted = { bytes, deadBytes };
   }
 }
 

@@ -60,11 +60,17 @@ export class RecordTable {
   /** The number of offsets with each state. */
   readonly #counts = new Int32Array(2 * Flag.keyless);
   #columns = 0;
+  #timedPages = 0;
   #begun = 0;
   #last: Page | undefined;
 
   get bytes(): number {
     return this.#pages.size * estimatedBytes.page + this.#columns * estimatedBytes.column;
+  }
+
+  /** The memory of the pages with times. */
+  get timedBytes(): number {
+    return this.#timedPages * (estimatedBytes.page + estimatedBytes.column);
   }
 
   get isDirty(): boolean {
@@ -135,6 +141,7 @@ export class RecordTable {
 
   setTime(offset: number, wallMs: number): void {
     const page = this.#find(offset) as Page;
+    this.#timedPages += Number(page.times === undefined);
     page.times ??= this.#column();
     page.times[offset - page.startOffset] = wallMs;
   }
@@ -215,6 +222,7 @@ export class RecordTable {
     this.#pages.delete(pageOf(page.startOffset));
     this.#sorted.splice(this.#placeOf(page.startOffset), 1);
     this.#columns -= Number(page.times !== undefined) + Number(page.links !== undefined);
+    this.#timedPages -= Number(page.times !== undefined);
     this.#last = undefined;
   }
 

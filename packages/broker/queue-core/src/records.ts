@@ -39,6 +39,14 @@ export class Records {
     return this.table.bytes + this.chains.bytes + heaps + this.#causeBytes;
   }
 
+  /** The most that the dead records can need: each may have a page of its own. */
+  get deadBytes(): number {
+    const pageBytes = estimatedBytes.page + estimatedBytes.column;
+    return (
+      Math.min(this.#dead.size * pageBytes, this.table.timedBytes) + (this.#dead.size === 0 ? 0 : this.#dead.bytes)
+    );
+  }
+
   /** The wall time of the next change that needs no input. */
   get nextDueMs(): number {
     return Math.min(this.#waiting.firstRank, this.#dead.firstRank);

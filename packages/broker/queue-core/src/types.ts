@@ -35,10 +35,12 @@ export interface QueueRules {
   readonly deadMs: number;
 }
 
-/** The memory of all queues of a node. They change `usedBytes`. */
+/** The memory of all queues of a node. They change the numbers. */
 export interface QueueMemory {
   readonly bytesMax: number;
   usedBytes: number;
+  /** The part of it that dead records may need. */
+  deadBytes: number;
 }
 
 /** A connection or stream that holds records. The shell assigns the number. */
@@ -90,10 +92,10 @@ export interface DeadLetterIntent {
 /**
  * A read of the log that the queue needs. `new` continues behind the known records. The others read keys and delays
  * again, which are not stored: `begun` for records that were delivered before, then `again` for the others that may have
- * a key, and `keyless` for the rest.
+ * a key, then `recent` for the newest of the rest, which are the most likely to be ready, and `keyless` for the older ones.
  */
 export interface WantedRead {
-  readonly pass: 'new' | 'begun' | 'again' | 'keyless';
+  readonly pass: 'new' | 'begun' | 'again' | 'recent' | 'keyless';
   readonly startOffset: number;
   /** The number of offsets from there that are worth reading at once. A read may have more or fewer. */
   readonly length: number;

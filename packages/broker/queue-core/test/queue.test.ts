@@ -237,6 +237,36 @@ describe('a new leader', () => {
     expect([rig.take(1), rig.queue.counts.delayed]).toEqual([[], 20_001]);
   });
 
+  it('reads the newest records first, because they may be ready', () => {
+    const rig = new Rig();
+    rig.append(50_000, { dueMs: 1_000 });
+    rig.append(1);
+    rig.read();
+    rig.store();
+    rig.failOver();
+    rig.readOffsets = 5_000;
+
+    rig.read(4);
+
+    expect(offsetsOf(rig.queue.acquire(1, 10, rig.now))).toEqual([50_000]);
+  });
+
+  it('reads its waiting records although the new ones cannot be read', () => {
+    const rig = new Rig();
+    rig.append(200, { dueMs: 1_000 });
+    rig.read();
+    rig.store();
+    rig.failOver();
+    rig.append(1);
+    rig.read(1);
+    const wanted = rig.queue.nextRead(201)!;
+    expect(wanted.pass).toBe('new');
+
+    rig.queue.readFailed(wanted);
+
+    expect(rig.queue.nextRead(201)).toMatchObject({ startOffset: 100 });
+  });
+
   it('does not read the finished records between distant delayed ones', () => {
     const rig = new Rig();
     for (let round = 0; round < 20; round += 1) {
@@ -297,6 +327,34 @@ describe('bounds', () => {
     expect([totals.failed, totals.forgotten + counts.dead, keptOffset]).toEqual([60_000, 60_000, totals.forgotten]);
     expect(counts.dead).toBeGreaterThan(20_000);
     expect(rig.memory.usedBytes).toBeLessThan(1_100_000);
+  });
+
+  it('the backlog of another queue makes no queue forget its dead records', () => {
+    const rig = new Rig({ hasDeadLetters: true });
+    rig.append(2_000);
+    const taken = rig.take(1);
+    rig.say(1, 'reject', taken);
+    rig.queue.deadLettersWritten(taken, rig.now);
+
+    Object.assign(rig.memory, { bytesMax: 1_000_000, usedBytes: 1_100_000 });
+    for (const _ of range(0, 2)) rig.queue.advance(rig.now);
+
+    expect(rig.queue.counts.dead).toBe(2_000);
+  });
+
+  it('a full store gets no reasons, and a lowered limit fails the records in steps', () => {
+    const rig = new Rig({ hasDeadLetters: true, locksMax: 5_000 });
+    rig.append(5_000);
+    rig.say(1, 'retry', rig.take(1).slice(1));
+    const reason = new Uint8Array(1_000).fill(97);
+    rig.queue.acknowledge(1, [{ startOffset: 0, endOffset: 1, verdict: 'reject', reason }], rig.now);
+    rig.queue.isStoreFull = true;
+    rig.store();
+    expect(rig.pages.get(0)?.length).toBeLessThan(50);
+
+    rig.queue.configure({ ...rig.queue.rules, deliveriesMax: 1 });
+
+    expect([rig.take(1), rig.queue.counts.dying]).toEqual([[], 2_001]);
   });
 
   it('many records are redriven and dropped in several steps', () => {

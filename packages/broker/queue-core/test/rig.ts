@@ -35,7 +35,7 @@ export class Rig {
   /** By offset; undefined where the log has no record. */
   readonly log: (LoggedRecord | undefined)[] = [];
   readonly pages = new Map<number, Uint8Array>();
-  readonly memory = { bytesMax: Infinity, usedBytes: 0 };
+  readonly memory = { bytesMax: Infinity, usedBytes: 0, deadBytes: 0 };
   storedOffset = 0;
   nowMs = 0;
   readOffsets = 100;

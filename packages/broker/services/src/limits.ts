@@ -119,6 +119,12 @@ export const blockedReadersCheckMs = 5000;
 export const queueHeapShare = 0.5;
 /** Bytes of the log that a queue examines before other work gets its turn, unless a batch is larger. */
 export const queueScanBytesMax: number = 256 * 1024;
+/** Scanned batches are kept for their delivery: so many reads for a queue, so many bytes on a node, and for so long. Others are read again. */
+export const scannedBatches: { readonly readsMax: number; readonly bytesMax: number; readonly ms: number } = {
+  readsMax: 6,
+  bytesMax: 16 * 1024 * 1024,
+  ms: 1_000,
+};
 /** Stored pages of 256 records that a queue loads before other work gets its turn. */
 export const queuePagesPerTurnMax = 100;
 /** Bytes of batches in one delivery, unless its first batch is larger. The other records stay available. */
@@ -150,7 +156,7 @@ export const deadLetterBytesMax: number = 8 * 1024 * 1024;
 
 /** Schedules in a cluster. Above: POLICY_VIOLATION. */
 export const schedulesMax = 10_000;
-/** Runs per second of all schedules together, because each run is a change of the metadata. Above: POLICY_VIOLATION. */
+/** Runs per second of all schedules together, each averaged over its next ten, because each run is a change of the metadata. Above: POLICY_VIOLATION. */
 export const scheduleRunsPerSecondMax = 100;
 /** The share of these two limits that the schedules of one topic may use. Above: POLICY_VIOLATION. */
 export const schedulesOfTopicShare = 0.5;

@@ -5,6 +5,8 @@ import type { Group } from './group.ts';
 export interface GroupMemory {
   readonly bytesMax: number;
   usedBytes: number;
+  /** The part of it for the pages of share groups. */
+  pageBytes?: number;
 }
 
 /** The groups of a coordinator by id. It estimates their memory. */
@@ -32,7 +34,7 @@ export class GroupTable {
 
   /** Whether share groups may store more pages. The rest of the memory remains for the other groups. */
   get mayStorePages(): boolean {
-    return this.#memory.usedBytes < this.#memory.bytesMax * sharePagesShare;
+    return (this.#memory.pageBytes ?? 0) < this.#memory.bytesMax * sharePagesShare;
   }
 
   /** A log can contain more than the limits allow: it may come from a node with a larger heap, or with fewer groups. */
@@ -76,6 +78,10 @@ export class GroupTable {
   #count(group: Group, bytes: number): void {
     this.#memory.usedBytes += bytes - group.countedBytes;
     group.countedBytes = bytes;
+    const pageBytes = bytes > 0 && group.membership.type === 'share' ? group.membership.pageBytes : 0;
+    if (pageBytes === group.countedPageBytes) return;
+    this.#memory.pageBytes = (this.#memory.pageBytes ?? 0) + pageBytes - group.countedPageBytes;
+    group.countedPageBytes = pageBytes;
   }
 }
 

@@ -16,12 +16,13 @@ export interface Group {
   timerMs: number;
   /** The bytes that the node counts for the group. */
   countedBytes: number;
+  countedPageBytes: number;
 }
 
 /** A group without members and offsets. */
 export function newGroup(id: string, nowWallMs: number): Group {
   const membership = new ClassicGroup(id, nowWallMs);
-  return { id, membership, offsets: new CommittedOffsets(), timerMs: Infinity, countedBytes: 0 };
+  return { id, membership, offsets: new CommittedOffsets(), timerMs: Infinity, countedBytes: 0, countedPageBytes: 0 };
 }
 
 /** Whether the log has no record of this group: no client has joined, and no offset is committed. */

@@ -84,8 +84,10 @@ async function lettersOf(
     const timestampMs = context.clock.wallMs();
     let builder = new RecordBatchBuilder({ batchBytesMax });
     const offsets: number[] = [];
+    // A record in a damaged batch gets a letter without its bytes.
+    const endOffset = (read.left[0]?.startOffset ?? Infinity) + Number(read.error === ErrorCode.CORRUPT_MESSAGE);
     for (const intent of intents) {
-      if (intent.offset >= (read.left[0]?.startOffset ?? Infinity)) break;
+      if (intent.offset >= endOffset) break;
       const original = originals.get(intent.offset);
       const omitted = original === undefined && source.rules.copiesDeadRecords ? 'unreadable' : undefined;
       if (!builder.tryAppend({ ...letterOf(source, intent, original, omitted), timestampMs })) break;

@@ -15,10 +15,12 @@ import { writeDeadLetters } from './dead-letters.ts';
 import { QueueReport, type ReportHost } from './queue-report.ts';
 import { type LoadedState, loadState } from './queue-store.ts';
 import { scanLog } from './scan-log.ts';
+import { ScannedBatches, type ScannedMemory } from './scanned-batches.ts';
 import { type Loss, StateWriter } from './state-writer.ts';
 
 /** What the queues of a node share. */
 export interface QueueHost extends ReportHost {
+  readonly scannedMemory: ScannedMemory;
   readonly closed: (queue: LedQueue) => void;
 }
 
@@ -39,6 +41,7 @@ const loadErrors = new Map<ErrorCode, ErrorCode>([
 export class LedQueue implements ReadWaiter {
   readonly address: ShareAddress;
   readonly partition: Partition;
+  readonly scanned: ScannedBatches;
   rules: ShareRules;
   /** Undefined while the state is loaded, and after the end. */
   core: Queue | undefined;
@@ -71,6 +74,7 @@ export class LedQueue implements ReadWaiter {
       owner: randomHex(host.randomness),
     };
     this.partition = partition;
+    this.scanned = new ScannedBatches(partition.log, host.clock, host.scannedMemory);
     this.rules = shareRulesOf(host, groupId);
     this.#report = new QueueReport(host, { group: groupId, topic: partition.topicName, partition: partition.index });
     this.#epoch = partition.leaderEpoch;
@@ -165,6 +169,7 @@ export class LedQueue implements ReadWaiter {
     if (this.core !== undefined) this.#report.update(this.core);
     this.core?.close();
     this.core = undefined;
+    this.scanned.close();
     this.#writer?.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.#timer?.cancel();
     this.partition.unwatch(this);
@@ -253,6 +258,7 @@ export class LedQueue implements ReadWaiter {
     const now = momentOf(this.#host);
     const mayRead = this.followLogStart();
     core.advance(now);
+    this.scanned.expire();
     const isDying = core.deadLetterIntents(1).length > 0;
     if (this.#isIdle && !core.isDirty && !core.isBusy) {
       this.close(ErrorCode.NONE);
@@ -286,11 +292,18 @@ export class LedQueue implements ReadWaiter {
     const wanted = core.nextRead(this.#readEnd);
     const scan =
       wanted &&
-      (await scanLog(this.#host, this.partition, this.rules, { ...wanted, bytesPerOffset: this.bytesPerOffset }));
+      (await scanLog(this.#host, this.partition, this.rules, {
+        ...wanted,
+        bytesPerOffset: this.bytesPerOffset,
+        scanned: this.scanned,
+      }));
     if (this.core !== core) return;
-    if (scan === undefined) return pause(this.#host.timers, queueRetryMs);
+    if (wanted === undefined || scan === undefined) return pause(this.#host.timers, queueRetryMs);
     this.readError = 'errorCode' in scan ? (scan.errorCode as ErrorCode) : ErrorCode.NONE;
-    if ('errorCode' in scan) throw new Error(scan.message);
+    if ('errorCode' in scan) {
+      core.readFailed(wanted);
+      throw new Error(scan.message);
+    }
     this.bytesPerOffset = scan.bytesPerOffset;
     if (this.followLogStart()) core.admit(scan, momentOf(this.#host));
   }

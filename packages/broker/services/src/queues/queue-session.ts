@@ -206,7 +206,7 @@ export class QueueSession {
     const reads: RangeBatches[] = [];
     for (const one of acquired) {
       const { queue, ranges } = one;
-      const size = { bytesMax, bytesPerOffset: queue.bytesPerOffset };
+      const size = { bytesMax, bytesPerOffset: queue.bytesPerOffset, scanned: queue.scanned };
       const read = await readRanges(this.#host, queue.partition.log, bytesMax > 0 ? ranges : [], size);
       this.#say(queue, 'gap', read.missing);
       this.#say(queue, 'putBack', bytesMax > 0 ? read.left : ranges);

@@ -34,7 +34,8 @@ export class Queues implements HostedCoordinator {
     this.#host = {
       ...options,
       problems: new ThrottledLog(options.logger, options.clock),
-      memory: { bytesMax: (options.heapBytesMax ?? Infinity) * queueHeapShare, usedBytes: 0 },
+      memory: { bytesMax: (options.heapBytesMax ?? Infinity) * queueHeapShare, usedBytes: 0, deadBytes: 0 },
+      scannedMemory: { bytes: 0 },
       count: (names, event, records) => this.metrics.count(names, event, records),
       queueOf: (groupId, partition) => this.#queueOf(groupId, partition),
       closed: ({ partition, address }) => {

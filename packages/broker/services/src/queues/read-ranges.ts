@@ -13,6 +13,7 @@ import {
 import { deliveryReadsMax, queueScanBytesMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
 import { batchesIn } from './scan-log.ts';
+import type { ScannedBatches } from './scanned-batches.ts';
 
 export interface RangeBatches {
   readonly batches: Uint8Array[];
@@ -33,6 +34,8 @@ export interface ReadSize {
   readonly bytesMax: number;
   /** An estimate, which keeps reads small. */
   readonly bytesPerOffset: number;
+  /** Asked before the log. */
+  readonly scanned?: ScannedBatches;
 }
 
 /** The ranges are ascending. */
@@ -40,7 +43,7 @@ export async function readRanges(
   context: QueuesContext,
   log: PartitionLog,
   ranges: readonly AcquiredRange[],
-  { bytesMax, bytesPerOffset }: ReadSize,
+  { bytesMax, bytesPerOffset, scanned }: ReadSize,
 ): Promise<RangeBatches> {
   const result: RangeBatches = {
     batches: [],
@@ -60,7 +63,7 @@ export async function readRanges(
     const nearOffset = startOffset + queueScanBytesMax / bytesPerOffset;
     const { endOffset } = result.left.findLast((range) => range.startOffset <= nearOffset) ?? first;
     const wantedBytes = Math.min(bytesMax, Math.ceil(1.1 * (endOffset - startOffset) * bytesPerOffset));
-    const read = await log.read({
+    const read = await (scanned ?? log).read({
       startOffset,
       endOffsetMax: log.writtenEndOffset,
       bytesMax: wantedBytes,

@@ -24,6 +24,7 @@ import {
 import type { ShareRules } from '../groups/share-rules.ts';
 import { delayMsMax, queueScanBytesMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
+import type { ScannedBatches } from './scanned-batches.ts';
 
 /** The header with the time of a record's first delivery: milliseconds since the epoch, in decimal digits. */
 const delayHeader = 'ottla-deliver-at';
@@ -38,7 +39,7 @@ export async function scanLog(
   context: QueuesContext,
   partition: Partition,
   rules: ShareRules,
-  wanted: WantedRead & { readonly bytesPerOffset: number },
+  wanted: WantedRead & { readonly bytesPerOffset: number; readonly scanned: ScannedBatches },
 ): Promise<Scan | ReadDamaged | undefined> {
   const { log } = partition;
   const { abortRemovals } = log;
@@ -78,6 +79,8 @@ export async function scanLog(
     const [first] = read.chunks;
     const offsets = first === undefined ? 0 : read.nextOffset - batchBaseOffset(first, 0);
     const bytesPerOffset = offsets > 0 ? Math.max(1, read.bytes / offsets) : wanted.bytesPerOffset;
+    // A smaller read has reached the end of the log, which is in memory.
+    if (isNew && 2 * read.bytes > queueScanBytesMax) wanted.scanned.keep(startOffset, read);
     return { ...wanted, endOffset: read.nextOffset, runs, removed, bytesPerOffset };
   } finally {
     releaseAll(read.bufferRefs);

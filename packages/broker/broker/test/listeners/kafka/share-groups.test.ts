@@ -382,3 +382,28 @@ test('records in back-off stop before they take the memory of consumer groups, a
   await node.time.advance(20_000);
   expect(await work(accept)).toBe(40_000);
 });
+
+test('a backlog on disk is delivered with its own bytes, also after a release and a pause', async () => {
+  await start();
+  const valueOf = (offset: number): string => String(offset).padEnd(1_000, '.');
+  for (let first = 0; first < 1_200; first += 50) await produce(numbers(50).map((_, index) => valueOf(first + index)));
+  await node.restart();
+  admin = await node.connect();
+  await node.time.advance(100);
+  const member = await Member.join('a');
+  const accepted = new Map<number, string | null | undefined>();
+
+  for (let round = 0; accepted.size < 1_200 && round < 50; round += 1) {
+    const { records = null, acquiredRecords = [] } =
+      (await node.settle(member.request({ maxRecords: 110 }))).responses[0]?.partitions[0] ?? {};
+    const values = new Map(recordsOf(records).map(({ offset, value }) => [offset, value]));
+    for (const { firstOffset, lastOffset } of acquiredRecords) {
+      await member.say(firstOffset, lastOffset, round === 2 ? release : accept);
+      for (let offset = firstOffset; round !== 2 && offset <= lastOffset; offset += 1)
+        accepted.set(offset, values.get(offset));
+    }
+    if (round === 7) await node.time.advance(3_000);
+  }
+
+  expect([...accepted]).toEqual(numbers(1_200).map((_, offset) => [offset, valueOf(offset)]));
+});

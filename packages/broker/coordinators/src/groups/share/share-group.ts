@@ -33,6 +33,7 @@ export class ShareGroup implements Members {
   readonly #members = new Map<string, ShareMember>();
   readonly #topics = new Map<TopicId, ShareTopic>();
   #bytes = 0;
+  #pageBytes = 0;
 
   constructor(id: string) {
     this.id = id;
@@ -43,7 +44,11 @@ export class ShareGroup implements Members {
   }
 
   get bytes(): number {
-    return this.#bytes;
+    return this.#bytes + this.#pageBytes;
+  }
+
+  get pageBytes(): number {
+    return this.#pageBytes;
   }
 
   get state(): 'Empty' | 'Stable' {
@@ -91,7 +96,7 @@ export class ShareGroup implements Members {
   /** The bytes are copied. */
   setPage(topicId: TopicId, index: number, page: number, bytes: Uint8Array | undefined): void {
     this.#change(topicId, index, bytes === undefined, ({ pages }) => {
-      this.#bytes += pageBytes(bytes) - pageBytes(pages.get(page));
+      this.#pageBytes += pageBytes(bytes) - pageBytes(pages.get(page));
       if (bytes === undefined) pages.delete(page);
       else pages.set(page, new Uint8Array(bytes));
     });

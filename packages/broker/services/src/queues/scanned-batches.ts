@@ -1,0 +1,68 @@
+import { type Clock, releaseAll } from '@ottla/base';
+import type { PartitionLog, ReadBatches, ReadOutcome, ReadRequest } from '@ottla/log';
+import { scannedBatches } from '../limits.ts';
+
+interface Kept {
+  readonly startOffset: number;
+  readonly read: ReadBatches;
+  readonly untilMs: number;
+}
+
+/** What all queues of a node keep. */
+export interface ScannedMemory {
+  bytes: number;
+}
+
+/**
+ * The batches that a queue has just scanned. A worker on a backlog gets them a moment later, so they are not read and
+ * verified a second time. They are committed, and therefore do not change while the queue lives.
+ */
+export class ScannedBatches {
+  readonly #log: PartitionLog;
+  readonly #clock: Clock;
+  readonly #memory: ScannedMemory;
+  /** Ascending. */
+  readonly #kept: Kept[] = [];
+  #isClosed = false;
+
+  constructor(log: PartitionLog, clock: Clock, memory: ScannedMemory) {
+    this.#log = log;
+    this.#clock = clock;
+    this.#memory = memory;
+  }
+
+  keep(startOffset: number, read: ReadBatches): void {
+    const { readsMax, bytesMax, ms } = scannedBatches;
+    if (this.#isClosed || this.#kept.length >= readsMax || this.#memory.bytes + read.bytes > bytesMax) return;
+    for (const bufferRef of read.bufferRefs) bufferRef.retain();
+    this.#memory.bytes += read.bytes;
+    this.#kept.push({ startOffset, read, untilMs: this.#clock.monotonicMs() + ms });
+  }
+
+  /** As the log's, but the result may also have batches before the offset, and beyond the size. */
+  read(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
+    this.#dropWhile(({ read }) => read.nextOffset <= request.startOffset);
+    const [first] = this.#kept;
+    if (first === undefined || request.startOffset < Math.max(first.startOffset, this.#log.startOffset))
+      return this.#log.read(request);
+    for (const bufferRef of first.read.bufferRefs) bufferRef.retain();
+    return first.read;
+  }
+
+  expire(): void {
+    this.#dropWhile(({ untilMs }) => untilMs <= this.#clock.monotonicMs());
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#dropWhile(() => true);
+  }
+
+  #dropWhile(isDropped: (kept: Kept) => boolean): void {
+    for (let first = this.#kept[0]; first !== undefined && isDropped(first); first = this.#kept[0]) {
+      this.#kept.shift();
+      this.#memory.bytes -= first.read.bytes;
+      releaseAll(first.read.bufferRefs);
+    }
+  }
+}
