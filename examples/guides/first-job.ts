@@ -6,7 +6,7 @@ await emails.add({ to: 'ada@example.com' }, { key: 'ada', delay: '1s' });
 emails.work(
   (job) => {
     console.log(`sent to ${job.data.to} in attempt ${job.attempt}`);
-    void emails.close(); // a real worker goes on
+    void emails.close(); // ends this sample; no await, because close waits for this handler
   },
   { concurrency: 10 },
 );

@@ -65,7 +65,7 @@ export class QueueAdmin {
   /** The queues of a group, one for each of its topics. Rejects if it has none. */
   async describe(group: string): Promise<QueueDescription[]> {
     const queues = await this.#describe(textArgument('group', group), `describe queue ${group}`);
-    if (queues.length === 0) throw notFound(`there is no share group ${group} with a topic`);
+    if (queues.length === 0) throw notFound(`there is no queue with the group ${group}; "ottla queue list" shows all`);
     return queues;
   }
 

@@ -111,25 +111,46 @@ export const workOptionNames: KnownOptions<WorkOptions> = {
   names: { concurrency: true, onError: true },
 };
 
-const jobOptionNames: ReadonlySet<string> = new Set(['data', 'key', 'delay', 'at', 'headers', 'transaction']);
+const jobOptionNames = ['data', 'key', 'delay', 'at', 'headers', 'transaction'];
 
-/** The time of the job's first attempt; undefined if it need not wait. An option that would be ignored is refused. */
-export function dueMsOf(options: AddOptions<unknown>, nowMs: number): number | undefined {
+const jobAdvice: Readonly<Record<string, string>> = {
+  attempts: 'set it in new Queue, for all jobs',
+  backoff: 'set it in new Queue, for all jobs',
+  repeat: 'use the method schedule',
+};
+
+/** An option that would be ignored is refused. */
+export function checkNames(
+  options: object,
+  known: readonly string[],
+  of: string,
+  adviceOf?: (name: string) => string,
+): void {
   for (const name in options) {
-    if (jobOptionNames.has(name) || options[name as 'key'] === undefined) continue;
-    const advice =
-      name === 'attempts' || name === 'backoff'
-        ? 'set it in new Queue, for all jobs'
-        : 'it has key, delay, at, headers and transaction';
-    throw new InvalidOptionError(`a job has no option ${name}; ${advice}`);
+    if (known.includes(name) || options[name as keyof object] === undefined) continue;
+    throw new InvalidOptionError(`${of} has no option "${name}"; ${adviceOf?.(name) ?? `it has ${known.join(', ')}`}`);
   }
+}
+
+const adviceForJob = (name: string): string =>
+  jobAdvice[name] ?? 'the call is add(data, { key, delay, at, headers, transaction }), and jobs have no name';
+
+/** Below it, a time in milliseconds is in early 1970, and most likely one in seconds. */
+const atMsMin = 1e11;
+
+/** The time of the job's first attempt; undefined if it need not wait. */
+export function dueMsOf(options: AddOptions<unknown>, nowMs: number): number | undefined {
+  checkNames(options, jobOptionNames, 'a job', adviceForJob);
   const { delay, at } = options;
   if (at === undefined) return delay === undefined ? undefined : nowMs + msOf('delay', delay, 0, delayMsMax);
+  if (delay !== undefined) throw new InvalidOptionError('a job has either delay or at');
   const atMs = typeof at === 'string' ? Number.NaN : Math.ceil(Number(at));
-  if (delay === undefined && atMs <= nowMs + delayMsMax) return Math.max(0, atMs);
-  throw new InvalidOptionError(
-    `at is ${shown(at)}; it must be a Date or milliseconds since 1970, within 366 days, and without delay`,
-  );
+  if (Number.isNaN(atMs))
+    throw new InvalidOptionError(`at is ${shown(at)}; it must be a valid Date, or milliseconds since 1970`);
+  if (atMs > 0 && atMs < atMsMin && nowMs > 10 * atMsMin)
+    throw new InvalidOptionError(`at is ${atMs} ms after 1970, which looks like seconds; multiply it by 1000`);
+  if (atMs > nowMs + delayMsMax) throw new InvalidOptionError('at is more than 366 days ahead');
+  return Math.max(0, atMs);
 }
 
 export function msOf(name: string, duration: Duration, least: number, most: number): number {
@@ -138,7 +159,7 @@ export function msOf(name: string, duration: Duration, least: number, most: numb
   const ms = parsed?.ok === true ? parsed.value : duration;
   if (typeof ms === 'number' && ms >= least && ms <= most) return Math.ceil(ms);
   throw new InvalidOptionError(
-    `${name} is ${shown(duration)}; it must be from ${least} to ${most} milliseconds, as a number or as text such as '15m'`,
+    `${name} is ${shown(duration)}; it must be from ${least} to ${most} milliseconds${most === delayMsMax ? ' (366 days)' : ''}, as a number or as text such as '15m'`,
   );
 }
 
@@ -178,6 +199,7 @@ export function chosenConfigs({
     backoff,
     "an object, for example { type: 'fixed', delay: '5s' }",
   );
+  checkNames(backoff, ['type', 'delay', 'maxDelay', 'jitter'], 'backoff');
   const given = <Value>(
     name: string,
     value: Value | undefined,

@@ -21,6 +21,7 @@ import { Producer, type ProducerRecord } from '@ottla/producer';
 import type { JobHandler } from './job.ts';
 import {
   type AddOptions,
+  checkNames,
   chosenConfigs,
   dueMsOf,
   msOf,
@@ -161,6 +162,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       times,
       "an object, for example { cron: '0 3 * * *' }",
     );
+    checkNames(times, ['cron', 'timeZone', 'every', 'key'], 'a schedule');
     const everyMs = every === undefined ? undefined : msOf('every', every, 1_000, 2 ** 40);
     return this.#send([{ data, key }], ([record]) => {
       if ((record?.headers as readonly unknown[]).length > 0)
@@ -185,13 +187,16 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return this.#admin.queues.describeTopic(this.group, this.name);
   }
 
-  /** No worker of the group gets further jobs until `resume`. Those that workers hold continue. */
-  pause(): Promise<void> {
+  /** No worker of the group gets further jobs until `resume`. Those that workers hold continue. Rejects before the queue exists. */
+  async pause(): Promise<void> {
+    // A misspelled name must not look like a success.
+    await this.describe();
     return this.#admin.queues.pause(this.group);
   }
 
   /** Ends a pause. */
-  resume(): Promise<void> {
+  async resume(): Promise<void> {
+    await this.describe();
     return this.#admin.queues.resume(this.group);
   }
 
@@ -274,6 +279,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   #recordOf({ data, key, headers: given }: NewJob<Data, Key>, dueMs: number | undefined, timestamp: number): JobRecord {
+    if (typeof (data as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function')
+      throw new InvalidOptionError('the data of a job is a promise; await it first');
     const headers: Header[] =
       given === undefined
         ? []

@@ -61,7 +61,9 @@ async function describe(group: string, flags: ClientFlags): Promise<void> {
   if (flags.json === true) printJson(queues);
   for (const queue of flags.json === true ? [] : queues) {
     const letters =
-      queue.deadLetterTopic === undefined ? 'no dead letters' : `dead letters in ${queue.deadLetterTopic}`;
+      queue.deadLetterTopic === undefined
+        ? 'no topic for dead letters is set'
+        : `dead letters in ${queue.deadLetterTopic}`;
     printLines(
       `group ${group} on topic ${queue.topic}: ${stateOf(queue)}, ${counted(queue.workers, 'worker')}, ${letters}`,
     );
@@ -101,6 +103,8 @@ async function redrive(
   group: string,
   flags: ClientFlags & { readonly topic?: string; readonly job?: string },
 ): Promise<void> {
+  if (flags.job !== undefined && !/^\d+-\d+$/.test(flags.job))
+    throw new UsageError('--job is a partition and an offset, such as 0-42');
   const records = await withAdmin(flags, async (admin) => {
     const topics =
       flags.topic === undefined ? (await admin.queues.describe(group)).map(({ topic }) => topic) : [flags.topic];
@@ -110,5 +114,7 @@ async function redrive(
     for (const topic of topics) sum += await admin.queues.redrive(group, topic, flags.job);
     return sum;
   });
+  if (records === 0 && flags.job !== undefined)
+    throw new Error(`job ${flags.job} is not dead in group ${group}, or its time for a redrive is over`);
   say(flags, `gave ${counted(records, 'dead record')} back to ${group}`, { group, records });
 }

@@ -39,7 +39,12 @@ async function set(topic: string, name: string, flags: SetFlags): Promise<void> 
 }
 
 async function list(topic: string | undefined, flags: ClientFlags): Promise<void> {
-  const schedules = await withAdmin(flags, (admin) => admin.schedules.list(topic));
+  const schedules = await withAdmin(flags, async (admin) => {
+    const found = await admin.schedules.list(topic);
+    // A misspelled topic must not look like one without schedules.
+    if (found.length === 0 && topic !== undefined) await admin.describeTopics([topic]);
+    return found;
+  });
   const textOf = (bytes: Uint8Array | undefined): string | null =>
     bytes === undefined ? null : new TextDecoder().decode(bytes);
   if (flags.json === true)

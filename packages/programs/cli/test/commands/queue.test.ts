@@ -24,6 +24,8 @@ test('a queue is listed, described, paused, redriven and deleted', async () => {
   expect((await run('queue', 'pause', 'mails')).out).toBe('paused mails\n');
   expect((await run('queue', 'list')).out).toMatch(/^mails +mails +paused +0 +0 +0 +1 +1 +1 +0 +-$/m);
   expect((await run('queue', 'redrive', 'mails', '--job', '0-0')).out).toBe('gave 1 dead record back to mails\n');
+  expect((await run('queue', 'redrive', 'mails', '--job', '0-0')).err).toContain('job 0-0 is not dead');
+  expect((await run('queue', 'redrive', 'mails', '--job', '1')).code).toBe(2);
   expect((await run('queue', 'resume', 'mails')).code).toBe(0);
   expect((await run('queue', 'describe', 'mails')).out).toContain(
     'group mails on topic mails: running, 0 workers, dead letters in dlq.mails',
@@ -36,7 +38,7 @@ test('a queue is listed, described, paused, redriven and deleted', async () => {
   expect((await run('group', 'delete', 'mails')).code).toBe(0);
   expect(await run('queue', 'pause', 'mails')).toMatchObject({
     code: 1,
-    err: expect.stringContaining('there is no share group mails'),
+    err: expect.stringContaining('there is no queue with the group mails'),
   });
 });
 
@@ -57,6 +59,7 @@ test('a schedule is set, listed and deleted, and is no key that clients can writ
   );
 
   expect(set.out).toMatch(/^schedule nightly of reports runs next at \S+T17:30:00.000Z\n$/);
+  expect((await run('schedule', 'list', 'reprots')).code).toBe(1);
   expect((await run('schedule', 'list')).out).toContain('30 2 * * * (Asia/Tokyo)');
   expect((await run('schedule', 'set', 'reports', 'x', '--cron', '30 2')).err).toContain('five fields');
   expect((await run('key', 'put', '/__schedules/x', '{}')).err).toContain('are schedules');
