@@ -80,7 +80,7 @@ export const besideOneNode: readonly Scenario[] = [
   besideKafka({ name: 'kafka-shares', part: 'shares', findClient: findTools }, (context, kafka, tools) =>
     withServers(kafka, context, (match) =>
       withJavaClient(tools, 'PerformanceTools', (java) =>
-        measureShares(match, java, context.options.quick ? 20_000 : 1_000_000),
+        measureShares(match, java, context.options.quick ? 20_000 : 3_000_000),
       ),
     ),
   ),
