@@ -127,7 +127,7 @@ export function checkNames(
   adviceOf?: (name: string) => string,
 ): void {
   for (const name in options) {
-    if (known.includes(name) || options[name as keyof object] === undefined) continue;
+    if (known.includes(name) || (options as Record<string, unknown>)[name] === undefined) continue;
     throw new InvalidOptionError(`${of} has no option "${name}"; ${adviceOf?.(name) ?? `it has ${known.join(', ')}`}`);
   }
 }
