@@ -34,21 +34,28 @@ def commit(*values):
     sys.exit(f'{values} was aborted five times')
 
 
+def read_to(last):
+    """The committed values of the topic, up to this one."""
+    consumer = Consumer({**common, 'group.id': TOPIC, 'isolation.level': 'read_committed', 'enable.auto.commit': False})
+    consumer.assign([TopicPartition(TOPIC, 0, 0)])
+    values, deadline = [], time.monotonic() + TIMEOUT
+    while last not in values and time.monotonic() < deadline:
+        message = consumer.poll(1)
+        if message is not None and message.error() is None:
+            values.append(message.value().decode())
+    consumer.close()
+    return values
+
+
 create()
 producer.init_transactions(TIMEOUT)
 commit('old 1', 'old 2')
 commit('old 3')
+# A marker follows its commit. If it reached the new topic, the producer would be known there, and would have to begin with sequence 0.
+if 'old 3' not in read_to('old 3'):
+    sys.exit('the last commit to the old topic did not become visible')
 admin.delete_topics([TOPIC])[TOPIC].result(TIMEOUT)
 create()
 commit('new 1', 'new 2')
 commit('new 3', 'end')
-
-consumer = Consumer({**common, 'group.id': TOPIC, 'isolation.level': 'read_committed', 'enable.auto.commit': False})
-consumer.assign([TopicPartition(TOPIC, 0, 0)])
-value, deadline = None, time.monotonic() + TIMEOUT
-while value != 'end' and time.monotonic() < deadline:
-    message = consumer.poll(1)
-    if message is not None and message.error() is None:
-        value = message.value().decode()
-        print(value)
-consumer.close()
+print('\n'.join(read_to('end')))
