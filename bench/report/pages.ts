@@ -55,6 +55,7 @@ export function mainPage(sections: readonly Section[]): string {
     'Clients that "cost almost nothing" repeat prepared requests or skip the records, so the broker is their limit; a size in their rows is that of a batch. ' +
       'The "bare server" only writes what it receives to one file and syncs it. For processor time, memory and latency, lower is better. ' +
       'A wide range means that the shared processors or the disk were unsteady. A median of ratios can differ from the ratio of two medians in tables.md.',
+    'Three Kafka brokers on two cores are overloaded by small batches of such writers, so do not expect those ratios on separate machines.',
     ...shown.flatMap(({ heading, section }) => [
       `## ${heading}`,
       originOf(section),
