@@ -20,6 +20,7 @@ export * from './memory/buffer-ref.ts';
 export * from './message-text.ts';
 export * from './murmur2.ts';
 export * from './name-of-value.ts';
+export * from './pace.ts';
 export * from './parse-time.ts';
 export * from './partition-numbers.ts';
 export * from './ports/byte-network.ts';

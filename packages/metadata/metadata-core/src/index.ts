@@ -1,5 +1,9 @@
 export * from './acls/commands.ts';
 export * from './acls/filter.ts';
+export * from './balancer/balancer-access.ts';
+export type { BalancerInput, Steps } from './balancer/layout.ts';
+export { Observations } from './balancer/observations.ts';
+export * from './balancer/plan-round.ts';
 export * from './brokers/commands.ts';
 export {
   featureLevel,
@@ -10,6 +14,7 @@ export * from './collections/ordered-map.ts';
 export * from './collections/persistent-map.ts';
 export * from './command.ts';
 export * from './config-changes/commands.ts';
+export * from './configs/balancer-settings.ts';
 export * from './configs/broker-configs.ts';
 export { unknownConfigAdvice } from './configs/check-config.ts';
 export { groupNameProblem } from './configs/check-group-config.ts';

@@ -176,3 +176,42 @@ export const requestReplyBytesMax: number = 64 * 1024;
 export const leaderEpochsPerGeneration = 1_000_000;
 /** Bytes of an encoding buffer that is kept for reuse. Above: the buffer is released. */
 export const encodingMemoryKeptBytesMax: number = 64 * 1024;
+
+/** Moves that a plan of the balancer lists. The others follow in later plans. */
+export const plannedMovesMax = 100;
+/** Obstacles in the status of the balancer, those of repairs first. */
+export const obstaclesShownMax = 50;
+/** Partitions that an obstacle names. The others are counted. */
+export const obstaclePartitionsNamedMax = 6;
+/** Topics with manual placement that the status names. The partitions of all are counted. */
+export const manualTopicsNamedMax = 100;
+/** Logs in the report of a broker about its disk. Above: the smallest count like other files on the volume. */
+export const reportedLogsMax = 20_000;
+/** Intervals of the balancer after which a report is not used any more. */
+export const reportIntervalsMax = 3;
+/** Intervals after a broker has come or gone in which only urgent moves begin, because others may follow it. */
+export const settleIntervals = 2;
+/** Intervals in which a copy has not grown. Then its move is cancelled, unless it is a repair that has no other target. */
+export const stuckIntervals = 10;
+/** Intervals after that in which its target gets only replicas that no other broker can take. Its restart ends them. */
+export const avoidedIntervals = 120;
+/** Brokers are compared by the largest size that each partition has had within one to two times this many milliseconds. */
+export const peakWindowMs: number = 6 * 60 * 60 * 1000;
+/** Percent of a volume by which a broker stays below `balancer.disk.max.percent` when it gets a replica. */
+export const diskMarginPercent = 5;
+/** Percent of a volume up to which a broker gets the replicas of a lost one, if none has room below the limit. */
+export const repairDiskPercent = 90;
+/** A broker gets a replica only if this many times `log.min.free.bytes` stay free. */
+export const reservesKept = 1.5;
+/** The share of a full volume that its movable replicas must have, unless they bring it below the limit. Otherwise they stay. */
+export const reliefVolumeShareMin = 0.01;
+/** Bytes that the balancer adds to the size of each replica when it compares brokers. */
+export const replicaWeightBytesMax: number = 16 * 1024 * 1024;
+/** The same as a share of the smallest volume, if that is less. */
+export const replicaWeightVolumeShare = 0.001;
+/** The share of the average by which the bytes of two brokers may differ. Above: replicas move. */
+export const loadGapShareMax = 0.1;
+/** The share of that difference which one move may shift. A larger one would only reverse the difference. */
+export const loadGapShareMoved: number = 2 / 3;
+/** The share of that difference which an exchange of two replicas must shift, because it copies both. */
+export const swapGapShareMin = 0.1;

@@ -2,6 +2,7 @@
  * The interface between a broker and the metadata. `MetadataService` implements it. A broker does not use the Raft log.
  */
 import type { MetadataOffset, ProtocolOutcome } from '@ottla/base';
+import type { BalancerAccess } from './balancer/balancer-access.ts';
 import type { MetadataCommand, ReplyTo } from './command.ts';
 import type { Watch, WatchFilter } from './coordination/watch.ts';
 import type { MetadataDelta } from './delta.ts';
@@ -13,6 +14,7 @@ import type { KeepAliveResult, SessionId } from './state/session.ts';
 export interface MetadataAccess {
   /** The Raft quorum that stores the metadata. */
   readonly quorum: QuorumAccess;
+  readonly balancer: BalancerAccess;
   /** The newest committed image. */
   image(): MetadataImage;
   /** The position of the image: the first log position that it does not contain. */

@@ -44,6 +44,7 @@ export interface ClusterInitialised {
   readonly kind: 'clusterInitialised';
   readonly clusterId: string;
   readonly metadataLevel: number;
+  readonly balancesByDefault?: true;
 }
 
 /** Adds or replaces a broker registration. */

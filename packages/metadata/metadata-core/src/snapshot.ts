@@ -19,8 +19,9 @@ import { requestRecords } from './state/request-names.ts';
  * in parts.
  */
 export function* snapshotRecords(image: MetadataImage): IterableIterator<MetadataRecord> {
-  const { clusterId, metadataLevel } = image.cluster;
-  if (clusterId !== '') yield { kind: 'clusterInitialised', clusterId, metadataLevel };
+  const { clusterId, metadataLevel, balancesByDefault } = image.cluster;
+  if (clusterId !== '')
+    yield { kind: 'clusterInitialised', clusterId, metadataLevel, ...(balancesByDefault && { balancesByDefault }) };
   yield* brokerRecords(image);
   // Earlier versions ignore the deletion of an unknown topic, so these records need no level.
   for (const topicId of deletedIds(image.deletedTopics)) yield { kind: 'topicDeleted', topicId };

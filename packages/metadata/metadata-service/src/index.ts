@@ -4,6 +4,7 @@ export * from './log/quorum-of-one.ts';
 export * from './log/replicated-log.ts';
 export * from './log/restored-log.ts';
 export * from './log/stored-metadata.ts';
+export * from './measuring/balancer-metrics.ts';
 export * from './measuring/coordination-metrics.ts';
 export * from './measuring/quorum-metrics.ts';
 export * from './measuring/timed-stores.ts';

@@ -196,3 +196,10 @@ export const keepAliveGatherMs = 10;
 export const keepAlivesPerMessageMax = 10_000;
 /** Milliseconds that a stopping node waits for commands in progress. Above: their results are unknown. */
 export const stopGraceMs = 3_000;
+
+/** Replicas that a plan of the balancer looks at in one turn of the event loop. Then other work gets its turn. */
+export const balancerStepsPerTurn = 5_000;
+/** Milliseconds from the end of a move until the next plan, so that one plan follows many ends. */
+export const balancerFollowUpMs = 500;
+/** Milliseconds for which the status of the balancer is reused while the metadata stays the same. */
+export const balancerStatusMs = 1_000;

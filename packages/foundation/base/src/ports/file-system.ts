@@ -37,6 +37,8 @@ export interface FileSystem {
   freeBytes(path: string): Promise<number>;
   /** The size of the volume of `path` in bytes. */
   volumeBytes(path: string): Promise<number>;
+  /** The used bytes of that volume, without blocks that are only reserved. Without this function, all that is not free is used. */
+  occupiedBytes?(path: string): Promise<number>;
   /**
    * Locks the directory for this process until `release` or the end of the process, for whatever reason it ends. Throws
    * `locked`; the error's `holder` names the process with the lock, if it is known.

@@ -146,6 +146,11 @@ class NodeFileSystem implements FileSystem {
     return volume.blocks * volume.bsize;
   }
 
+  async occupiedBytes(path: string): Promise<number> {
+    const volume = await fsPromises.statfs(path).catch(explainFileError('read the used space at', path));
+    return (volume.blocks - volume.bfree) * volume.bsize;
+  }
+
   async lock(path: string): Promise<DirectoryLock> {
     const found = await this.stat(path);
     if (found?.kind !== 'directory') {

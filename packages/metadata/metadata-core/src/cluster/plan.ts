@@ -16,7 +16,8 @@ export function planInitialiseCluster(image: MetadataImage, command: InitialiseC
       ErrorCode.INCONSISTENT_CLUSTER_ID,
       `This is the metadata of cluster ${present}, not of ${clusterId}; start the node on the directory of its own cluster.`,
     );
-  return { records: [{ kind: 'clusterInitialised', clusterId, metadataLevel }], reply: { outcome: success } };
+  const record = { kind: 'clusterInitialised', clusterId, metadataLevel, balancesByDefault: true } as const;
+  return { records: [record], reply: { outcome: success } };
 }
 
 function refuse(code: ErrorCode, sentence: string): Plan<InitialiseClusterReply> {

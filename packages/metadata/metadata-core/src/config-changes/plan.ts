@@ -10,6 +10,7 @@ import {
   type SettingDeclaration,
   success,
 } from '@ottla/base';
+import { balancerConfigProblem } from '../configs/balancer-configs.ts';
 import { configConflict, configValueProblem, declarationsFor } from '../configs/check-config.ts';
 import { groupConfigConflict, groupNameProblem } from '../configs/check-group-config.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
@@ -103,6 +104,7 @@ function planResources<Item extends NamedResource>(
     const worked = work.apply(named.resource, item);
     const conflict = worked.ok
       ? (configConflict(named.resource.type, worked.values) ??
+        balancerConfigProblem(image, named.resource, worked.values) ??
         schemaConfigProblem(image, worked.values) ??
         shareConfigProblem(image, worked.values))
       : worked.outcome;

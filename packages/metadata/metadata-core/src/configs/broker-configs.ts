@@ -3,6 +3,7 @@
  * a node itself, such as ports and directories, are not included.
  */
 import type { BooleanSetting, NumberSetting, SettingDeclaration } from '@ottla/base';
+import { balancerConfigs } from './balancer-configs.ts';
 import { cordonedLogDirs } from './cordon-config.ts';
 import { throttledRates } from './throttle-configs.ts';
 import { topicConfigDeclarations } from './topic-configs.ts';
@@ -130,6 +131,7 @@ export const brokerConfigsOfNodes: readonly SettingDeclaration[] = [
   ...synonymDeclarations(),
   ...(Object.values(clusterConfigDeclarations) as SettingDeclaration[]),
   ...Object.values(throttledRates),
+  ...(Object.values(balancerConfigs) as SettingDeclaration[]),
 ];
 
 /** All broker configs by name. */

@@ -12,6 +12,7 @@ import {
 } from '@ottla/base';
 import { configOf, type MetadataImage } from '../image.ts';
 import { allBrokers, ConfigResourceType, type ResourceConfig } from '../state/config-resource.ts';
+import { inCluster } from './balancer-configs.ts';
 import { brokerConfigsByName, type ConfigSynonym, topicConfigSynonyms } from './broker-configs.ts';
 import { topicConfigsByName } from './topic-configs.ts';
 
@@ -88,7 +89,7 @@ export function effectiveBrokerConfig(image: MetadataImage, node: NodeDefaults):
   return new Map(
     [...brokerConfigsByName].map(([name, declaration]) => [
       name,
-      effective(declaration, found(layers, [{ name, factor: 1 }], declaration)),
+      effective(inCluster(declaration, image.cluster), found(layers, [{ name, factor: 1 }], declaration)),
     ]),
   );
 }

@@ -3,7 +3,7 @@ import type { BrokerEpoch, BrokerId, LeaderEpoch, PartitionIndex, ProducerId, To
 import type { FeatureRange } from '../features/feature.ts';
 import type { BrokerEndpoint } from '../state/broker.ts';
 import { type ConfigResource, ConfigResourceType } from '../state/config-resource.ts';
-import type { PartitionState } from '../state/partition.ts';
+import { moveReasons, type PartitionState, type Reassignment } from '../state/partition.ts';
 import type { QuotaEntity, QuotaPart } from '../state/quota-entity.ts';
 import { coordinationFormats, readSession } from './coordination-kinds.ts';
 import { type FieldReader, FieldWriter } from './fields.ts';
@@ -15,6 +15,8 @@ import { securityFormats } from './security-kinds.ts';
 
 const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 
+const origins = [undefined, 'hand', ...moveReasons] as const;
+
 export const recordFormats: RecordFormats<RecordKind> = {
   ...coordinationFormats,
   ...securityFormats,
@@ -22,8 +24,15 @@ export const recordFormats: RecordFormats<RecordKind> = {
   ...registryFormats,
   clusterInitialised: {
     number: 1,
-    write: (record, fields) => void fields.text(1, record.clusterId).number(2, record.metadataLevel),
-    read: (fields) => ({ kind: 'clusterInitialised', clusterId: fields.text(1), metadataLevel: fields.number(2) }),
+    write({ clusterId, metadataLevel, balancesByDefault = false }, fields) {
+      fields.text(1, clusterId).number(2, metadataLevel).flag(3, balancesByDefault);
+    },
+    read: (fields) => ({
+      kind: 'clusterInitialised',
+      clusterId: fields.text(1),
+      metadataLevel: fields.number(2),
+      ...(fields.flag(3) ? { balancesByDefault: true } : {}),
+    }),
   },
   brokerRegistered: {
     number: 2,
@@ -103,6 +112,7 @@ export const recordFormats: RecordFormats<RecordKind> = {
     write({ topicId, index, state }, fields) {
       writePartition(fields.text(1, topicId).number(2, index), state);
       fields.numbers(10, state.reassignment?.adding ?? []).numbers(11, state.reassignment?.removing ?? []);
+      fields.number(13, origins.indexOf(state.reassignment?.origin));
     },
     read: (fields) => ({
       kind: 'partitionReassigning',
@@ -110,7 +120,7 @@ export const recordFormats: RecordFormats<RecordKind> = {
       index: fields.number(2) as PartitionIndex,
       state: {
         ...readPartition(fields),
-        reassignment: { adding: fields.numbers(10) as BrokerId[], removing: fields.numbers(11) as BrokerId[] },
+        reassignment: readReassignment(fields),
       },
     }),
   },
@@ -207,6 +217,7 @@ function readFeature(fields: FieldReader): FeatureRange {
 function writePartition(fields: FieldWriter, state: PartitionState): void {
   fields.numbers(3, state.replicas).numbers(4, state.isr).numbers(5, state.eligibleLeaders).orNone(6, state.leader);
   fields.number(7, state.leaderEpoch).number(8, state.partitionEpoch).flag(9, state.recovering);
+  fields.flag(12, state.placedByHand === true);
 }
 
 function readPartition(fields: FieldReader): PartitionState {
@@ -223,7 +234,14 @@ function readPartition(fields: FieldReader): PartitionState {
     leaderEpoch: fields.number(7) as LeaderEpoch,
     partitionEpoch: fields.number(8),
     recovering: fields.flag(9),
+    ...(fields.flag(12) ? { placedByHand: true } : {}),
   };
+}
+
+function readReassignment(fields: FieldReader): Reassignment {
+  const origin = origins[fields.number(13)];
+  const [adding, removing] = [fields.numbers(10) as BrokerId[], fields.numbers(11) as BrokerId[]];
+  return { adding, removing, ...(origin && { origin }) };
 }
 
 function readResource(fields: FieldReader): ConfigResource {

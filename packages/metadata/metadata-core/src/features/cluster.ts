@@ -9,6 +9,8 @@ export interface ClusterState {
   readonly metadataLevel: number;
   /** Set once a credential of the user `admin` was deleted. No node creates this user again. */
   readonly wasFirstUserDeleted?: true;
+  /** Set if a version with the balancer has created the cluster. */
+  readonly balancesByDefault?: true;
 }
 
 /** The state before the initialisation. */

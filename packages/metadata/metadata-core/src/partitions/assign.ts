@@ -69,7 +69,8 @@ export function assignByHand(image: MetadataImage, request: AssignmentRequest): 
     const problem = replicasProblem(image, replicas, replicationFactor);
     if (problem !== undefined) return refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem);
     const isr = replicas.filter((id) => isActive(image.brokers.get(id)));
-    partitions.push(newPartition(replicas, isr));
+    const state = newPartition(replicas, isr);
+    partitions.push(hasCapability(image, 'balancer') ? { ...state, placedByHand: true } : state);
   }
   return { ok: true, partitions };
 }

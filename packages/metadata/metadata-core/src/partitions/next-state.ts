@@ -20,6 +20,7 @@ export interface PartitionChangeWanted {
   /** Not empty. */
   readonly isr?: readonly BrokerId[];
   readonly recovering?: boolean;
+  readonly placedByHand?: boolean;
   readonly election?: Election;
   /** A replica that may have lost acknowledged records. It does not become or remain an eligible leader. */
   readonly lost?: BrokerId | undefined;
@@ -36,15 +37,18 @@ export interface PartitionRules {
 
 /** Returns the same object if nothing changes. */
 export function nextState(state: PartitionState, wanted: PartitionChangeWanted, rules: PartitionRules): PartitionState {
+  const reassignment = wanted.reassignment === undefined ? state.reassignment : (wanted.reassignment ?? undefined);
   const placed = withoutFinishedReassignment({
     replicas: wanted.replicas ?? state.replicas,
     isr: wanted.isr ?? state.isr,
-    reassignment: wanted.reassignment === undefined ? state.reassignment : (wanted.reassignment ?? undefined),
+    reassignment,
   });
+  const hasMovedByHand = reassignment?.origin === 'hand' && placed.reassignment === undefined;
+  const placedByHand = hasMovedByHand || (wanted.placedByHand ?? state.placedByHand === true);
   const eligibleLeaders = eligibleAfter(state, placed, { ...rules, lost: wanted.lost });
   const elected = elect({ ...placed, eligibleLeaders, leader: state.leader }, wanted.election ?? 'online', rules);
   const recovering = elected.isUnclean || (wanted.recovering ?? state.recovering);
-  return numbered(state, { ...placed, ...elected, recovering });
+  return numbered(state, { ...placed, ...elected, recovering, placedByHand });
 }
 
 interface Placement {
@@ -128,12 +132,14 @@ function electComplete(
  */
 function numbered(
   state: PartitionState,
-  next: Placement & Omit<Elected, 'isUnclean'> & { readonly recovering: boolean },
+  next: Placement & Omit<Elected, 'isUnclean'> & { readonly recovering: boolean; readonly placedByHand: boolean },
 ): PartitionState {
-  const { replicas, isr, eligibleLeaders, leader, recovering, reassignment } = next;
+  const { replicas, isr, eligibleLeaders, leader, recovering, reassignment, placedByHand } = next;
   const isSame =
     leader === state.leader &&
     recovering === state.recovering &&
+    placedByHand === (state.placedByHand === true) &&
+    reassignment?.origin === state.reassignment?.origin &&
     isSameList(replicas, state.replicas) &&
     isSameList(isr, state.isr) &&
     isSameList(eligibleLeaders, state.eligibleLeaders) &&
@@ -150,6 +156,7 @@ function numbered(
     partitionEpoch: state.partitionEpoch + 1,
     recovering,
     ...(reassignment === undefined ? {} : { reassignment }),
+    ...(placedByHand ? { placedByHand } : {}),
   };
 }
 

@@ -3,16 +3,20 @@
  * old and the new replicas. `nextState` ends the reassignment.
  */
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
-import { levelProblem } from '../features/levels.ts';
+import { balancerSettings } from '../configs/balancer-settings.ts';
+import { hasCapability, levelProblem } from '../features/levels.ts';
 import { type MetadataImage, topicByName } from '../image.ts';
 import { itemsPerCommandMax, replicasPerPartitionMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
+import { isActive } from '../state/broker.ts';
 import type { PartitionState, Reassignment } from '../state/partition.ts';
+import type { TopicState } from '../state/topic.ts';
 import { ElectionRules } from './election-rules.ts';
 import { nextState, type PartitionChangeWanted } from './next-state.ts';
 import { partitionRecord } from './partition-records.ts';
 import type { ReassignedPartition, ReassignPartitions, ReassignPartitionsReply } from './reassignment-commands.ts';
+import { replicaBrokers } from './replica-brokers.ts';
 
 export function planReassignPartitions(
   image: MetadataImage,
@@ -22,6 +26,7 @@ export function planReassignPartitions(
   const rules = new ElectionRules(image, context);
   const records: MetadataRecord[] = [];
   const seen = new Set<string>();
+  const placement = hasCapability(image, 'balancer') ? command.placement : undefined;
   const partitions = command.partitions.map((item, index) => {
     const { topic, partition } = item;
     const key = `${partition}:${topic}`;
@@ -32,7 +37,10 @@ export function planReassignPartitions(
     if (problem !== undefined) return { topic, partition, outcome: problem };
     if (found === undefined || state === undefined)
       return { topic, partition, outcome: outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) };
-    const wanted = wantedChange(image, state, { item, mayResize: command.allowReplicationFactorChange });
+    const wanted =
+      outdated(item, found, state) ??
+      balancerProblem(image, context, item, state) ??
+      wantedChange(image, state, { item, mayResize: command.allowReplicationFactorChange, placement });
     if ('code' in wanted) return { topic, partition, outcome: wanted };
     const next = nextState(state, wanted, rules.of(topic));
     if (next !== state) records.push(partitionRecord(found.id, partition, next));
@@ -48,7 +56,34 @@ function itemProblem(image: MetadataImage, index: number, isRepeated: boolean): 
   return levelProblem(image, 'reassignments');
 }
 
+function outdated(
+  { basedOn }: ReassignedPartition,
+  { id }: TopicState,
+  { partitionEpoch }: PartitionState,
+): ProtocolOutcome | undefined {
+  if (basedOn === undefined || (basedOn.topicId === id && basedOn.partitionEpoch === partitionEpoch)) return undefined;
+  return outcome(ErrorCode.INVALID_UPDATE_VERSION, 'The partition has changed meanwhile; try again.');
+}
+
+/** A plan of the balancer takes several turns, in which the operator may have paused it or cordoned a broker. */
+function balancerProblem(
+  image: MetadataImage,
+  { node }: PlanContext,
+  { reason, replicas = [] }: ReassignedPartition,
+  state: PartitionState,
+): ProtocolOutcome | undefined {
+  if (reason === undefined) return undefined;
+  const { mode, isPaused } = balancerSettings(image, node);
+  if (mode === 'off' || isPaused) return outcome(ErrorCode.POLICY_VIOLATION, 'The balancer is off or paused.');
+  const receivers = replicaBrokers(image).filter(isActive);
+  const unfit = replicas.find((id) => !state.replicas.includes(id) && !receivers.some((broker) => broker.id === id));
+  return unfit === undefined
+    ? levelProblem(image, 'balancer')
+    : outcome(ErrorCode.INVALID_REPLICA_ASSIGNMENT, `Broker ${unfit} is cordoned or out of service.`);
+}
+
 interface Request {
+  readonly placement: ReassignPartitions['placement'];
   readonly item: ReassignedPartition;
   readonly mayResize: boolean;
 }
@@ -56,7 +91,7 @@ interface Request {
 function wantedChange(
   image: MetadataImage,
   state: PartitionState,
-  { item, mayResize }: Request,
+  { item, mayResize, placement }: Request,
 ): PartitionChangeWanted | ProtocolOutcome {
   const original = originalReplicas(state);
   if (item.replicas === undefined) {
@@ -73,19 +108,30 @@ function wantedChange(
   const target = item.replicas;
   const removing = original.filter((id) => !target.includes(id));
   const adding = target.filter((id) => !original.includes(id));
-  const reassignment = adding.length + removing.length === 0 ? null : { adding, removing };
-  return reduced(state, { replicas: [...target, ...removing], reassignment });
+  // A command such as a decommission changes a move by hand, which stays one.
+  const isManual = placement === 'manual' || (placement === undefined && state.reassignment?.origin === 'hand');
+  const origin = isManual ? 'hand' : item.reason;
+  const reassignment: Reassignment | null =
+    adding.length + removing.length === 0 ? null : { adding, removing, ...(origin && { origin }) };
+  // A move by hand marks the partition at its end, so that a cancelled one leaves no mark.
+  const isByHand = isManual && reassignment === null;
+  const placedByHand = isByHand || (placement !== 'automatic' && state.placedByHand === true);
+  return reduced(state, { replicas: [...target, ...removing], reassignment, placedByHand });
 }
 
 /** The replicas from before the current reassignment. */
 function originalReplicas({ replicas, reassignment }: PartitionState): readonly BrokerId[] {
-  return reassignment === undefined ? replicas : replicas.filter((id) => !reassignment.adding.includes(id));
+  if (reassignment === undefined) return replicas;
+  const { adding, removing, origin } = reassignment;
+  if (origin === undefined || origin === 'hand') return replicas.filter((id) => !adding.includes(id));
+  // The balancer has put the new replica at the position of the old one, which may be the preferred leader.
+  return replicas.filter((id) => !removing.includes(id)).map((id) => removing[adding.indexOf(id)] ?? id);
 }
 
 /** Removes replicas of an earlier reassignment from the ISR. Refused if no other replica has all records. */
 function reduced(
   state: PartitionState,
-  wanted: { readonly replicas: readonly BrokerId[]; readonly reassignment: Reassignment | null },
+  wanted: PartitionChangeWanted & { readonly replicas: readonly BrokerId[] },
 ): PartitionChangeWanted | ProtocolOutcome {
   const remain = (id: BrokerId): boolean => wanted.replicas.includes(id);
   const isr = state.isr.some(remain) ? state.isr.filter(remain) : state.eligibleLeaders.filter(remain);

@@ -1,7 +1,7 @@
 /** The command that moves replicas to other brokers, and the partitions that are being moved. */
-import type { BrokerId, ProtocolOutcome } from '@ottla/base';
+import type { BrokerId, ProtocolOutcome, TopicId } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
-import type { PartitionState } from '../state/partition.ts';
+import type { MoveReason, PartitionState } from '../state/partition.ts';
 import type { PartitionName } from './election-commands.ts';
 
 /**
@@ -13,11 +13,17 @@ export interface ReassignPartitions {
   readonly partitions: readonly ReassignedPartition[];
   /** If false, a different number of replicas is refused (KIP-860). */
   readonly allowReplicationFactorChange: boolean;
+  /** Whether the partitions count as `placedByHand` afterwards. Undefined: as before, because a program has chosen the replicas. */
+  readonly placement?: 'manual' | 'automatic' | undefined;
 }
 
 export interface ReassignedPartition extends PartitionName {
   /** In order of preference. Undefined cancels the reassignment, and the partition has its earlier replicas again. */
   readonly replicas: readonly BrokerId[] | undefined;
+  /** The state from which the change was computed. If the partition has another one, the change is refused. */
+  readonly basedOn?: { readonly topicId: TopicId; readonly partitionEpoch: number } | undefined;
+  /** Set by the balancer. The change is refused if the balancer was halted, or the new broker cordoned or fenced meanwhile. */
+  readonly reason?: MoveReason | undefined;
 }
 
 export interface ReassignPartitionsReply {

@@ -7,7 +7,8 @@ import type { MetadataImage } from '../image.ts';
 import type { ClusterInitialised, ProducerIdsReserved } from '../record.ts';
 
 export function replayCluster(image: MetadataImage, record: ClusterInitialised): MetadataImage {
-  return { ...image, cluster: { clusterId: record.clusterId, metadataLevel: record.metadataLevel } };
+  const { clusterId, metadataLevel, balancesByDefault } = record;
+  return { ...image, cluster: { clusterId, metadataLevel, ...(balancesByDefault && { balancesByDefault }) } };
 }
 
 /**

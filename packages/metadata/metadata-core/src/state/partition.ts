@@ -25,7 +25,13 @@ export interface PartitionState {
   readonly recovering: boolean;
   /** Missing if the replicas are not being reassigned. */
   readonly reassignment?: Reassignment;
+  /** An operator has chosen the replicas. The balancer then only replaces those of lost brokers. */
+  readonly placedByHand?: true;
 }
+
+/** Why the balancer moves a replica, the most urgent first. The position of a reason is stored in records. */
+export const moveReasons = ['repair', 'disk', 'rack', 'topic', 'bytes'] as const;
+export type MoveReason = (typeof moveReasons)[number];
 
 /** A change of a partition's replicas that ends when the new ones are in the ISR, see `nextState`. */
 export interface Reassignment {
@@ -33,6 +39,8 @@ export interface Reassignment {
   readonly adding: readonly BrokerId[];
   /** The replicas that are removed at the end. */
   readonly removing: readonly BrokerId[];
+  /** `hand`: the partition is `placedByHand` at the end. A reason: the balancer has begun it. Missing: another command. */
+  readonly origin?: 'hand' | MoveReason;
 }
 
 /**

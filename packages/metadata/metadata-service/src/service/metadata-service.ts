@@ -15,7 +15,6 @@ import {
   outcome,
   type ProtocolOutcome,
   type RpcRegistration,
-  type TopicId,
 } from '@ottla/base';
 import type {
   KeepAliveResult,
@@ -33,11 +32,12 @@ import type {
   WatchFilter,
 } from '@ottla/metadata-core';
 import { membersOf } from '@ottla/raft-core';
+import { Balancer } from '../balancer/balancer.ts';
 import { entryBytesWanted, handOverMsMax, snapshotAfterBytes, stopGraceMs } from '../limits.ts';
 import type { Leadership, LogFollower } from '../log/replicated-log.ts';
 import { forwardServer } from '../peers/forward-server.ts';
 import { Forwarder } from '../peers/forwarder.ts';
-import { isQuorumCommand, type LeaderCommand } from '../peers/wire/leader-command.ts';
+import { isBalancerCommand, isQuorumCommand, type LeaderCommand } from '../peers/wire/leader-command.ts';
 import { introductionServer } from '../probes/introduction-server.ts';
 import { learnersServer } from '../probes/learners-server.ts';
 import { ForwardedQuorum, runQuorumCommand } from '../quorum/forwarded-quorum.ts';
@@ -53,6 +53,7 @@ import { CommandGate } from './command-gate.ts';
 import { CommittedState } from './committed-state.ts';
 import { GenerationKeeper } from './generation-keeper.ts';
 import { LeaderElector } from './leader-elector.ts';
+import { randomTopicId } from './random-topic-id.ts';
 import type { MetadataPeers, MetadataServiceOptions } from './service-options.ts';
 import { Snapshots } from './snapshots.ts';
 
@@ -62,6 +63,7 @@ export class MetadataService implements MetadataAccess {
   /** The services for the peer port; empty for a single node. */
   readonly registrations: readonly RpcRegistration[];
   readonly quorum: QuorumAccess;
+  readonly balancer: Balancer;
   readonly #options: MetadataServiceOptions;
   readonly #logger: Logger;
   readonly #committed = new CommittedState();
@@ -91,7 +93,7 @@ export class MetadataService implements MetadataAccess {
       closed: () => this.#closed(),
       entryBytesWanted: options.entryBytesWanted ?? entryBytesWanted,
       context: {
-        randomTopicId: () => this.#randomTopicId(),
+        randomTopicId: () => randomTopicId(platform.randomness),
         placementStart: () => platform.randomness.uint32(),
         node,
         heapBytesMax: platform.heapBytesMax,
@@ -112,6 +114,13 @@ export class MetadataService implements MetadataAccess {
       node,
       log,
       submit: (command) => this.#gate.submit(command, undefined) as Promise<SubmitResult<ReplyTo<typeof command>>>,
+    });
+    this.balancer = new Balancer({
+      ...options,
+      logger: this.#logger,
+      committed,
+      submit: (command) => this.#gate.submit(command, undefined) as Promise<SubmitResult<ReplyTo<typeof command>>>,
+      askLeader: (command) => this.#forwarder?.run(command, undefined) ?? this.balancer.answer(command),
     });
     this.#generations = new GenerationKeeper({
       ...options,
@@ -138,6 +147,7 @@ export class MetadataService implements MetadataAccess {
     });
     const runAsLeader = (command: LeaderCommand, requestId: string | undefined): Promise<Result> => {
       if (command.kind === 'timeLeft') return Promise.resolve(answerTimeLeft(this.#sessions, command));
+      if (isBalancerCommand(command)) return this.balancer.answer(command);
       return isQuorumCommand(command) ? runQuorumCommand(own, command) : this.#gate.submit(command, requestId);
     };
     this.#forwarder = peers === undefined ? undefined : this.#makeForwarder(peers, runAsLeader);
@@ -162,6 +172,7 @@ export class MetadataService implements MetadataAccess {
     this.#gate.refreshSpeculation();
     this.#phase = 'running';
     this.#generations.start();
+    this.balancer.start();
     const hub = new WatchHub(this.image(), this.#options.watchHistoryBytesMax);
     this.#hub = hub;
     this.#committed.follow((delta, image) => hub.follow(delta, image));
@@ -347,6 +358,7 @@ export class MetadataService implements MetadataAccess {
   #beginLeading(): void {
     this.#sessions.begin();
     this.#elector.begin();
+    this.balancer.begin();
     this.#unfollow = this.#committed.follow((delta) => {
       this.#sessions.follow(delta);
       this.#elector.follow(delta);
@@ -357,6 +369,7 @@ export class MetadataService implements MetadataAccess {
     this.#unfollow();
     this.#sessions.end();
     this.#elector.end();
+    this.balancer.end();
   }
 
   #fail(error: unknown): void {
@@ -379,13 +392,6 @@ export class MetadataService implements MetadataAccess {
         resolve();
       });
     });
-  }
-
-  #randomTopicId(): TopicId {
-    const bytes = new Uint8Array(16);
-    this.#options.platform.randomness.fill(bytes);
-    bytes[0] = (bytes[0] ?? 0) | 1;
-    return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('') as TopicId;
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Platform, RpcNetwork } from '@ottla/base';
-import type { NodeDefaults } from '@ottla/metadata-core';
+import type { BalancerPlanner, NodeDefaults } from '@ottla/metadata-core';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
 import type { Removal } from '../probes/removal-check.ts';
 
@@ -18,6 +18,8 @@ export interface MetadataServiceOptions {
   readonly watchHistoryBytesMax?: number;
   /** Default: `snapshotAfterBytes` in `limits.ts`. */
   readonly snapshotAfterBytes?: number;
+  /** For simulations with planted bugs. Default: `planRound`. */
+  readonly balancerPlanner?: BalancerPlanner | undefined;
   /** Called once when the service cannot go on; the node should stop. */
   readonly onFailure: (error: Error) => void;
 }

@@ -49,6 +49,7 @@ import type {
   UpdateFeatures,
   WithdrawReplica,
 } from '@ottla/metadata-core';
+import { moveReasons } from '@ottla/metadata-core';
 import {
   bytes,
   type Check,
@@ -222,9 +223,16 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
   reassignPartitions: fields<ReassignPartitions>({
     kind: one('reassignPartitions'),
     partitions: list(
-      fields<ReassignedPartition>({ topic: text, partition: integer, replicas: maybe(list(integer<BrokerId>)) }),
+      fields<ReassignedPartition>({
+        topic: text,
+        partition: integer,
+        replicas: maybe(list(integer<BrokerId>)),
+        basedOn: maybe(fields({ topicId: named<TopicId>, partitionEpoch: integer })),
+        reason: maybe(one(...moveReasons)),
+      }),
     ),
     allowReplicationFactorChange: flag,
+    placement: maybe(one('manual', 'automatic')),
   }),
   incrementalAlterConfigs: fields<IncrementalAlterConfigs>({
     kind: one('incrementalAlterConfigs'),

@@ -1,11 +1,12 @@
 /**
- * The content of a leader request: a metadata command, an operation on the quorum, or a query about sessions. Received
+ * The content of a leader request: a metadata command, an operation on the quorum, a query about sessions, or a
+ * message for the balancer. Received
  * bytes are checked completely, because any program can connect to the peer port.
  */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
-import type { MemberChange, MetadataCommand, SessionId } from '@ottla/metadata-core';
+import type { DiskReport, MemberChange, MetadataCommand, ReportedTopic, SessionId } from '@ottla/metadata-core';
 import type { JoiningNode } from '../../probes/learners-server.ts';
-import { type Check, fields, flag, integer, list, one, text } from './check.ts';
+import { type Check, fields, flag, integer, list, named, one, text } from './check.ts';
 import { commandChecks } from './command-checks.ts';
 import { decodeValue, encodeValue, UnreadableError, type WireValue } from './wire-value.ts';
 
@@ -27,7 +28,10 @@ export interface TimeLeftReply {
   readonly leftMs: readonly number[];
 }
 
-export type LeaderCommand = MetadataCommand | QuorumCommand | TimeLeftQuery;
+export type BalancerCommand =
+  { readonly kind: 'reportDisk'; readonly report: DiskReport } | { readonly kind: 'describeBalancer' };
+
+export type LeaderCommand = MetadataCommand | QuorumCommand | TimeLeftQuery | BalancerCommand;
 
 const member = fields<MemberChange['add'][number]>({ id: integer, address: text });
 
@@ -48,12 +52,38 @@ const quorumChecks: {
 
 const timeLeft = fields<TimeLeftQuery>({ kind: one('timeLeft'), sessionIds: list(integer<SessionId>) });
 
+const numbers = list(integer<number>);
+
+const balancerChecks: {
+  readonly [Kind in BalancerCommand['kind']]: Check<Extract<BalancerCommand, { readonly kind: Kind }>>;
+} = {
+  describeBalancer: fields({ kind: one('describeBalancer') }),
+  reportDisk: fields({
+    kind: one('reportDisk'),
+    report: fields<DiskReport>({
+      brokerId: integer,
+      version: text,
+      usedBytes: integer,
+      freeBytes: integer,
+      reserveBytes: integer,
+      topics: list(fields<ReportedTopic>({ topicId: named, partitions: numbers, bytes: numbers, damaged: numbers })),
+    }),
+  }),
+};
+
 const checks = new Map<string, Check<LeaderCommand>>(
-  Object.entries({ ...commandChecks, ...quorumChecks, timeLeft }) as [string, Check<LeaderCommand>][],
+  Object.entries({ ...commandChecks, ...quorumChecks, ...balancerChecks, timeLeft }) as [
+    string,
+    Check<LeaderCommand>,
+  ][],
 );
 
 export function isQuorumCommand(command: LeaderCommand): command is QuorumCommand {
   return command.kind in quorumChecks;
+}
+
+export function isBalancerCommand(command: LeaderCommand): command is BalancerCommand {
+  return command.kind in balancerChecks;
 }
 
 export function encodeLeaderCommand(command: LeaderCommand): WireValue {

@@ -1,0 +1,86 @@
+/** What brokers tell the balancer, and what it tells operators. */
+import type { BrokerId, ProtocolOutcome, TopicId } from '@ottla/base';
+import type { BalancerMode } from '../configs/balancer-configs.ts';
+import type { MoveReason } from '../state/partition.ts';
+
+/** The balancer of the metadata leader, from any node. The promises never reject. */
+export interface BalancerAccess {
+  /** A report that reaches no leader is dropped, because the next one replaces it. */
+  report(report: DiskReport): Promise<void>;
+  /** An error if no leader answers. */
+  status(): Promise<BalancerStatus | ProtocolOutcome>;
+}
+
+/** The volume of a broker and the logs on it, at one moment. */
+export interface DiskReport {
+  readonly brokerId: BrokerId;
+  /** The version of the program. */
+  readonly version: string;
+  /** Both are -1 if they are unknown. Blocks that only the super user may write are in neither. */
+  readonly usedBytes: number;
+  readonly freeBytes: number;
+  /** Clients cannot write with less free space. */
+  readonly reserveBytes: number;
+  /** Empty logs are left out. So are the smallest ones of very many, which then count like other files on the volume. */
+  readonly topics: readonly ReportedTopic[];
+}
+
+export interface ReportedTopic {
+  readonly topicId: TopicId;
+  readonly partitions: readonly number[];
+  /** The size of each of these logs. */
+  readonly bytes: readonly number[];
+  /** The partitions whose logs are damaged, or still have the files of a damaged log beside them. */
+  readonly damaged: readonly number[];
+}
+
+/** See `DescribeBalancerResponse` in `balancer.proto`. */
+export interface BalancerStatus {
+  readonly mode: BalancerMode;
+  readonly modeChosen: boolean;
+  readonly paused: boolean;
+  readonly state: BalancerState;
+  readonly summary: string;
+  readonly leaderId: number;
+  readonly moves: readonly BalancerMove[];
+  readonly morePlanned: boolean;
+  readonly obstacles: readonly BalancerObstacle[];
+  readonly brokers: readonly BalancedBroker[];
+  readonly lostReplicas: number;
+  readonly blockedRepairs: number;
+  readonly manualPartitions: number;
+  readonly manualTopics: readonly string[];
+}
+
+export const balancerStates = ['off', 'paused', 'stopped', 'moving', 'blocked', 'waiting', 'idle'] as const;
+export type BalancerState = (typeof balancerStates)[number];
+
+export interface BalancerMove {
+  readonly topic: string;
+  readonly partition: number;
+  readonly fromId: number;
+  readonly toId: number;
+  readonly reason: MoveReason;
+  readonly why: string;
+  readonly state: 'copying' | 'stalled' | 'planned';
+  readonly sizeBytes: number;
+  readonly copiedBytes: number;
+}
+
+export interface BalancerObstacle {
+  readonly reason: MoveReason;
+  readonly nodeId: number;
+  readonly partitions: number;
+  readonly found: string;
+  readonly remedy: string;
+}
+
+export interface BalancedBroker {
+  readonly id: number;
+  readonly state: 'active' | 'cordoned' | 'away' | 'lost';
+  readonly rack: string | undefined;
+  readonly replicas: number;
+  readonly logBytes: number;
+  readonly diskPercent: number | undefined;
+  readonly awayMs: number | undefined;
+}

@@ -1,0 +1,72 @@
+/** A plan while the goals add to it. */
+import { obstaclePartitionsNamedMax, plannedMovesMax } from '../limits.ts';
+import type { PartitionName } from '../partitions/election-commands.ts';
+import type { MoveReason } from '../state/partition.ts';
+import type { Host, Layout, Placed } from './layout.ts';
+
+/** One replica goes to another broker. */
+export interface Move {
+  readonly placed: Placed;
+  readonly from: Host;
+  readonly to: Host;
+  readonly reason: MoveReason;
+}
+
+export type Cause =
+  | 'noSource'
+  | 'damagedSource'
+  | 'noBroker'
+  | 'noRoom'
+  | 'targetAway'
+  | 'stuck'
+  | 'suspect'
+  | 'operatorMove'
+  | 'nothingToMove';
+
+/** Why the replicas of one broker do not move, or do not arrive there. */
+export interface Obstacle {
+  readonly cause: Cause;
+  readonly reason: MoveReason;
+  readonly host: Host;
+  count: number;
+  readonly named: PartitionName[];
+}
+
+export class Draft {
+  readonly layout: Layout;
+  /** In the order of their urgency. The moves of one group begin together. */
+  readonly groups: (readonly Move[])[] = [];
+  readonly #obstacles = new Map<string, Obstacle>();
+  #count = 0;
+
+  constructor(layout: Layout) {
+    this.layout = layout;
+  }
+
+  get obstacles(): readonly Obstacle[] {
+    return [...this.#obstacles.values()];
+  }
+
+  /** Whether the plan has more moves than `groups` lists. */
+  get isFull(): boolean {
+    return this.#count > plannedMovesMax;
+  }
+
+  add(...group: readonly Move[]): void {
+    for (const { placed, from, to } of group) this.layout.move(placed, from, to);
+    this.#count += group.length;
+    if (!this.isFull) this.groups.push(group);
+  }
+
+  block(given: Cause, { reason, host }: Pick<Obstacle, 'reason' | 'host'>, placed?: Placed): void {
+    const isOfTarget = given === 'noRoom' && (reason === 'rack' || reason === 'topic');
+    const cause = isOfTarget && host.isSuspect ? 'suspect' : given;
+    const key = `${cause} ${reason} ${host.id}`;
+    const obstacle = this.#obstacles.get(key) ?? { cause, reason, host, count: 0, named: [] };
+    this.#obstacles.set(key, obstacle);
+    if (placed === undefined) return;
+    obstacle.count += 1;
+    if (obstacle.named.length < obstaclePartitionsNamedMax)
+      obstacle.named.push({ topic: placed.spread.topic.name, partition: placed.index });
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * The last goal: the brokers have about the same bytes. No move makes a topic less even, and each one narrows the gap between two
+ * brokers by a good part of what it copies. So the moves end, and sizes that vary a little cause none.
+ */
+import { loadGapShareMax, loadGapShareMoved, swapGapShareMin } from '../limits.ts';
+import type { Draft, Move } from './draft.ts';
+import { countIn, type Host, type Layout, type Placed, type Spread, type Steps } from './layout.ts';
+import { cheapest, hasRoom, isAtRest, keepsRacks } from './rules.ts';
+
+interface Pair {
+  readonly heavy: Host;
+  readonly light: Host;
+  readonly gap: number;
+}
+
+export function* evenBytes(draft: Draft): Steps {
+  const { layout } = draft;
+  const failed = new Set<string>();
+  while (!draft.isFull) {
+    const pair = widestPair(layout, failed);
+    if (pair === undefined) return;
+    const { heavy, light } = pair;
+    const group = singleMove(layout, pair) ?? swap(layout, pair);
+    if (group === undefined) failed.add(`${heavy.id} ${light.id}`);
+    else draft.add(...group);
+    yield heavy.partitions.length + light.partitions.length + layout.receivers.length;
+  }
+}
+
+function widestPair({ receivers }: Layout, failed: ReadonlySet<string>): Pair | undefined {
+  const rising = receivers.toSorted((one, other) => one.load - other.load);
+  const tolerated = (loadGapShareMax * rising.reduce((sum, { load }) => sum + load, 0)) / rising.length;
+  for (const light of rising) {
+    const heavy = rising.findLast(({ id, load }) => load - light.load > tolerated && !failed.has(`${id} ${light.id}`));
+    if (heavy !== undefined) return { heavy, light, gap: heavy.load - light.load };
+  }
+  return undefined;
+}
+
+function mayMove(layout: Layout, placed: Placed, from: Host, to: Host): boolean {
+  return keepsRacks(placed, from, to) && isAtRest(layout, placed) && hasRoom(layout, to, placed);
+}
+
+/** Small replicas move only to a broker with fewer. Otherwise one huge partition would drive all others from its broker. */
+function singleMove(layout: Layout, { heavy, light, gap }: Pair): readonly Move[] | undefined {
+  const weightMin = heavy.count > light.count + 1 ? 0 : Math.floor(heavy.load / heavy.count);
+  const isLeaderWanted = heavy.leaders - light.leaders > 1;
+  const placed = cheapest(heavy.partitions, (one) => {
+    const weight = layout.weightOf(one);
+    if (weight < weightMin || weight > gap * loadGapShareMoved) return undefined;
+    if (countIn(one.spread, heavy) <= countIn(one.spread, light) || !mayMove(layout, one, heavy, light))
+      return undefined;
+    return [Math.abs(weight - gap / 2), Number((one.hosts[0] === heavy) !== isLeaderWanted)];
+  });
+  return placed === undefined ? undefined : [{ placed, from: heavy, to: light, reason: 'bytes' }];
+}
+
+/** Exchanges a large and a small replica of one topic. Both are preferred leaders or neither is, so the leaders stay even. */
+function swap(layout: Layout, { heavy, light, gap }: Pair): readonly Move[] | undefined {
+  if (layout.input.settings.movesMax < 3) return undefined;
+  const smallest = { leaders: new Map<Spread, Placed>(), followers: new Map<Spread, Placed>() };
+  const alike = ({ hosts }: Placed, host: Host): Map<Spread, Placed> =>
+    hosts[0] === host ? smallest.leaders : smallest.followers;
+  for (const one of light.partitions) {
+    const known = alike(one, light).get(one.spread);
+    if ((known === undefined || one.usualBytes < known.usualBytes) && mayMove(layout, one, light, heavy))
+      alike(one, light).set(one.spread, one);
+  }
+  const large = cheapest(heavy.partitions, (one) => {
+    const { usualBytes: bytes = Number.POSITIVE_INFINITY } = alike(one, heavy).get(one.spread) ?? {};
+    const shifted = one.usualBytes - bytes;
+    const isWorthIt = shifted >= Math.max(bytes, gap * swapGapShareMin) && shifted <= gap * loadGapShareMoved;
+    return isWorthIt && mayMove(layout, one, heavy, light) ? [Math.abs(shifted - gap / 2)] : undefined;
+  });
+  const small = large === undefined ? undefined : alike(large, heavy).get(large.spread);
+  if (large === undefined || small === undefined) return undefined;
+  return [
+    { placed: large, from: heavy, to: light, reason: 'bytes' },
+    { placed: small, from: light, to: heavy, reason: 'bytes' },
+  ];
+}

@@ -1,0 +1,77 @@
+/**
+ * The fourth goal: the brokers differ by at most one replica of each topic, because topics differ in their load. Each move lowers
+ * the sum of the squares of these numbers, so the moves end.
+ */
+import type { Draft } from './draft.ts';
+import { countIn, type Host, type Layout, type Placed, type Spread, type Steps } from './layout.ts';
+import { cheapest, hasRoom, isAtRest, keepsRacks } from './rules.ts';
+
+export function* evenTopics(draft: Draft): Steps {
+  const { receivers, spreads } = draft.layout;
+  for (const spread of spreads) {
+    if (draft.isFull) return;
+    const counts = spread.partitions.length > 1 ? receivers.map((host) => countIn(spread, host)) : [0];
+    if (Math.max(...counts) - Math.min(...counts) > 1) yield* evenTopic(draft, spread);
+    yield counts.length;
+  }
+}
+
+function* evenTopic(draft: Draft, spread: Spread): Steps {
+  const { layout } = draft;
+  const byHost = new Map<Host, Placed[]>(layout.receivers.map((host) => [host, []]));
+  for (const placed of spread.partitions) for (const host of placed.hosts) byHost.get(host)?.push(placed);
+  yield spread.partitions.length;
+  const failed = new Set<string>();
+  while (!draft.isFull) {
+    const pair = widestPair(layout, spread, failed);
+    if (pair === undefined) return;
+    const { from, to } = pair;
+    const [ofSource = [], ofTarget = []] = [byHost.get(from), byHost.get(to)];
+    const candidates = ofSource.filter((placed) => isAtRest(layout, placed) && keepsRacks(placed, from, to));
+    // Moves of this size also even out the bytes of the topic.
+    const wantedBytes =
+      (bytesOf(ofSource, from) - bytesOf(ofTarget, to)) / (countIn(spread, from) - countIn(spread, to));
+    const isLeaderWanted = wantsLeader(spread, from, to);
+    const placed = cheapest(candidates, (one) =>
+      hasRoom(layout, to, one)
+        ? [Number((one.hosts[0] === from) !== isLeaderWanted), Math.abs(one.usualBytes - wantedBytes)]
+        : undefined,
+    );
+    if (placed === undefined) {
+      failed.add(`${from.id} ${to.id}`);
+      if (candidates.length > 0 && to.disk !== undefined) draft.block('noRoom', { reason: 'topic', host: to });
+    } else {
+      draft.add({ placed, from, to, reason: 'topic' });
+      ofTarget.push(placed);
+    }
+    yield ofSource.length + ofTarget.length + layout.receivers.length;
+  }
+}
+
+/** The broker with the fewest replicas that can still get one, and that with the most. */
+function widestPair(
+  { receivers }: Layout,
+  spread: Spread,
+  failed: ReadonlySet<string>,
+): { readonly from: Host; readonly to: Host } | undefined {
+  const rising = receivers.toSorted(
+    (one, other) => countIn(spread, one) - countIn(spread, other) || one.load - other.load,
+  );
+  for (const to of rising) {
+    const from = rising.findLast(
+      (host) => countIn(spread, host) - countIn(spread, to) > 1 && !failed.has(`${host.id} ${to.id}`),
+    );
+    if (from !== undefined) return { from, to };
+  }
+  return undefined;
+}
+
+function bytesOf(partitions: readonly Placed[], host: Host): number {
+  return partitions.reduce((sum, { hosts, usualBytes }) => (hosts.includes(host) ? sum + usualBytes : sum), 0);
+}
+
+/** Whether the moved replica should be a preferred leader. A new broker gets its share of the leaders in this way. */
+function wantsLeader({ leaders }: Spread, from: Host, to: Host): boolean {
+  const more = (leaders.get(from) ?? 0) - (leaders.get(to) ?? 0);
+  return more > 1 || (more === 1 && from.leaders - to.leaders > 1);
+}

@@ -1,0 +1,132 @@
+/**
+ * What one node has seen of the brokers over time: their absences, their last reports, and the progress of moves. None of it is
+ * stored. A node that starts has seen nothing, so it takes no broker for lost until it has watched for the whole time.
+ */
+import type { BrokerId, TopicId } from '@ottla/base';
+import type { BrokerChange } from '../delta.ts';
+import { avoidedIntervals, peakWindowMs, reportIntervalsMax, settleIntervals, stuckIntervals } from '../limits.ts';
+import { isActive } from '../state/broker.ts';
+import type { BalancerMove, DiskReport } from './balancer-access.ts';
+
+/** A report, prepared for look-ups. */
+export interface KnownDisk extends Omit<DiskReport, 'topics'> {
+  readonly receivedMs: number;
+  /** The sum of `sizes`. */
+  readonly logBytes: number;
+  readonly sizes: ReadonlyMap<TopicId, ReadonlyMap<number, number>>;
+  readonly damaged: ReadonlyMap<TopicId, readonly number[]>;
+}
+
+/** The observations at one moment. */
+export interface Observed {
+  /** For a broker that is not active: since when, in milliseconds. */
+  readonly awayMsOf: (id: BrokerId) => number;
+  /** Whether no broker has come or gone for some time. */
+  readonly isSettled: boolean;
+  /** Without old reports. */
+  readonly disks: ReadonlyMap<BrokerId, KnownDisk>;
+  /** Whether a move has copied nothing for a long time. */
+  readonly isStuck: (move: MoveName) => boolean;
+  /** Whether a copy to this broker was stuck a while ago. */
+  readonly wasStuck: (id: BrokerId) => boolean;
+  /** The largest reported size of a partition in the last hours. Unlike its size, it does not swing with retention and compaction. */
+  readonly peakBytesOf: (topicId: TopicId, partition: number) => number;
+}
+
+/** A move for which nothing is known to be missing. */
+export interface Copy extends MoveName {
+  readonly copiedBytes: number;
+  readonly isStuck: boolean;
+}
+
+type Peaks = Map<TopicId, Map<number, number>>;
+
+type MoveName = Pick<BalancerMove, 'topic' | 'partition' | 'toId'>;
+
+export class Observations {
+  readonly #startMs: number;
+  readonly #awaySinceMs = new Map<BrokerId, number>();
+  readonly #disks = new Map<BrokerId, KnownDisk>();
+  #progress: ReadonlyMap<string, { readonly copiedBytes: number; readonly sinceMs: number }> = new Map();
+  readonly #stuckMs = new Map<BrokerId, number>();
+  #peaks: { readonly sinceMs: number; readonly current: Peaks; readonly previous: Peaks };
+  #changedMs: number;
+
+  /** All times are monotonic. */
+  constructor(nowMs: number) {
+    this.#startMs = nowMs;
+    this.#changedMs = nowMs;
+    this.#peaks = { sinceMs: nowMs, current: new Map(), previous: new Map() };
+  }
+
+  /** An absence ends only when the broker is active. So one that registers again and again, and never serves, becomes lost. */
+  brokersChanged(changes: readonly BrokerChange[], nowMs: number): void {
+    for (const { id, before, after } of changes) {
+      if (isActive(before) !== isActive(after)) this.#changedMs = nowMs;
+      const hasRegistered = after !== undefined && after.epoch !== before?.epoch;
+      if (hasRegistered || after === undefined) for (const known of [this.#disks, this.#stuckMs]) known.delete(id);
+      if (isActive(after)) this.#awaySinceMs.delete(id);
+      else if (!this.#awaySinceMs.has(id)) this.#awaySinceMs.set(id, nowMs);
+    }
+  }
+
+  reported({ topics, ...report }: DiskReport, nowMs: number): void {
+    const sizes = new Map<TopicId, Map<number, number>>();
+    const damaged = new Map<TopicId, readonly number[]>();
+    let logBytes = 0;
+    for (const topic of topics) {
+      sizes.set(topic.topicId, new Map(topic.partitions.map((partition, at) => [partition, topic.bytes[at] ?? 0])));
+      if (topic.damaged.length > 0) damaged.set(topic.topicId, topic.damaged);
+      for (const bytes of topic.bytes) logBytes += bytes;
+    }
+    this.#disks.set(report.brokerId, { ...report, receivedMs: nowMs, logBytes, sizes, damaged });
+    this.#notePeaks(sizes, nowMs);
+  }
+
+  #notePeaks(sizes: KnownDisk['sizes'], nowMs: number): void {
+    if (nowMs - this.#peaks.sinceMs >= peakWindowMs)
+      this.#peaks = { sinceMs: nowMs, current: new Map(), previous: this.#peaks.current };
+    for (const [topicId, ofTopic] of sizes) {
+      const peaks = this.#peaks.current.get(topicId) ?? new Map<number, number>();
+      this.#peaks.current.set(topicId, peaks);
+      for (const [partition, bytes] of ofTopic) peaks.set(partition, Math.max(bytes, peaks.get(partition) ?? 0));
+    }
+  }
+
+  /** Gets the copies of the last plan. The time of a move begins anew after it has had to wait for a broker. */
+  copiesSeen(copies: readonly Copy[], nowMs: number): void {
+    const entries = copies.map((copy) => {
+      const { copiedBytes } = copy;
+      const known = this.#progress.get(keyOf(copy));
+      return [keyOf(copy), known?.copiedBytes === copiedBytes ? known : { copiedBytes, sinceMs: nowMs }] as const;
+    });
+    this.#progress = new Map(entries);
+    for (const { toId, isStuck } of copies) if (isStuck) this.#stuckMs.set(toId as BrokerId, nowMs);
+  }
+
+  /** Only the metadata leader gets reports and sees moves. */
+  leadershipEnded(): void {
+    this.#disks.clear();
+    this.#peaks = { ...this.#peaks, current: new Map(), previous: new Map() };
+    this.#progress = new Map();
+  }
+
+  at(nowMs: number, intervalMs: number): Observed {
+    const [awaySinceMs, progress, startMs] = [new Map(this.#awaySinceMs), this.#progress, this.#startMs];
+    const [stuckMs, { current, previous }] = [new Map(this.#stuckMs), this.#peaks];
+    const isFresh = ({ receivedMs }: KnownDisk): boolean => nowMs - receivedMs <= reportIntervalsMax * intervalMs;
+    return {
+      awayMsOf: (id) => nowMs - (awaySinceMs.get(id) ?? startMs),
+      isSettled: nowMs - this.#changedMs >= settleIntervals * intervalMs,
+      disks: new Map([...this.#disks].filter(([, disk]) => isFresh(disk))),
+      isStuck: (move) => nowMs - (progress.get(keyOf(move))?.sinceMs ?? nowMs) >= stuckIntervals * intervalMs,
+      wasStuck: (id) => nowMs - (stuckMs.get(id) ?? Number.NEGATIVE_INFINITY) < avoidedIntervals * intervalMs,
+      peakBytesOf: (topicId, partition) =>
+        Math.max(current.get(topicId)?.get(partition) ?? 0, previous.get(topicId)?.get(partition) ?? 0),
+    };
+  }
+}
+
+function keyOf({ topic, partition, toId }: MoveName): string {
+  return `${partition} ${toId} ${topic}`;
+}

@@ -1,0 +1,64 @@
+/** Judges the moves that have begun. The metadata says which of them are the balancer's, so a new leader continues them. */
+import type { MoveReason } from '../state/partition.ts';
+import type { Cause, Draft, Move } from './draft.ts';
+import type { Layout, Placed, Steps } from './layout.ts';
+import { isDamagedOn, isInService, leaderOf } from './rules.ts';
+
+export interface RunningMove extends Move {
+  /** Undefined if it is copying. */
+  readonly stalledBy: Cause | undefined;
+  /** Whether its target cannot or must not get the replica, so that the next plan should choose another one. */
+  readonly isFutile: boolean;
+}
+
+/** Returns the moves of the balancer. Those of operators are never changed. */
+export function* runningMoves(draft: Draft): Steps<readonly RunningMove[]> {
+  const moves: RunningMove[] = [];
+  for (const placed of draft.layout.moving) {
+    const reason = placed.state.reassignment?.origin;
+    if (reason === undefined || reason === 'hand') noteBlockingMove(draft, placed);
+    else moves.push(...judged(draft, placed, reason));
+    yield placed.hosts.length;
+  }
+  return moves;
+}
+
+/** An operator's move that waits for a lost broker keeps the partition from being repaired. */
+function noteBlockingMove(draft: Draft, placed: Placed): void {
+  const { adding = [], removing = [] } = placed.state.reassignment ?? {};
+  const awaited = placed.hosts.filter(({ id }) => adding.includes(id) || adding.length < removing.length);
+  const host = awaited.find((one) => one.state === 'lost');
+  if (host !== undefined) draft.block('operatorMove', { reason: 'repair', host }, placed);
+}
+
+function judged(draft: Draft, placed: Placed, reason: MoveReason): readonly RunningMove[] {
+  const { layout } = draft;
+  const [[toId], [fromId]] = [placed.state.reassignment?.adding ?? [], placed.state.reassignment?.removing ?? []];
+  if (toId === undefined || fromId === undefined) return [];
+  const move = { placed, from: layout.host(fromId), to: layout.host(toId), reason };
+  const { to, from } = move;
+  const isFull = to.disk !== undefined && to.disk.freeBytes >= 0 && to.disk.freeBytes < to.disk.reserveBytes;
+  const cause = causeOfStall(layout, move);
+  const hasOtherTarget = layout.receivers.some(
+    (host) => !host.isSuspect && host !== from && !placed.hosts.includes(host),
+  );
+  const isGivenUp = cause === 'stuck' && (reason !== 'repair' || hasOtherTarget);
+  const isUnwanted = to.state === 'lost' || to.state === 'cordoned' || isFull || isGivenUp;
+  // After a cancellation, the earlier replicas must be able to serve.
+  const isFutile = isUnwanted && leaderOf(layout, placed) !== undefined;
+  const stalledBy = isFutile && !isGivenUp ? undefined : cause;
+  // Any move keeps its partition from being repaired.
+  const delaysRepair = [from, ...placed.hosts].some((host) => host !== to && host.state === 'lost');
+  const host = stalledBy === 'targetAway' || stalledBy === 'stuck' ? to : from;
+  if (stalledBy !== undefined) draft.block(stalledBy, { reason: delaysRepair ? 'repair' : reason, host }, placed);
+  return [{ ...move, stalledBy, isFutile }];
+}
+
+function causeOfStall(layout: Layout, { placed, to }: Move): Cause | undefined {
+  const leader = leaderOf(layout, placed);
+  if (leader === undefined) return 'noSource';
+  if (isDamagedOn(leader, placed)) return 'damagedSource';
+  if (!isInService(to)) return 'targetAway';
+  const name = { topic: placed.spread.topic.name, partition: placed.index, toId: to.id };
+  return layout.input.observed.isStuck(name) ? 'stuck' : undefined;
+}

@@ -1,0 +1,131 @@
+/** The declarations of the balancer's configs. They apply to the whole cluster. */
+import {
+  type BooleanSetting,
+  type EnumSetting,
+  ErrorCode,
+  type NumberSetting,
+  outcome,
+  type ProtocolOutcome,
+  type SettingDeclaration,
+} from '@ottla/base';
+import type { ClusterState } from '../features/cluster.ts';
+import { levelProblem } from '../features/levels.ts';
+import { type ConfigResource, ConfigResourceType } from '../state/config-resource.ts';
+
+export type BalancerMode = 'off' | 'repair' | 'balance';
+
+interface BalancerConfigs {
+  readonly mode: EnumSetting<BalancerMode>;
+  readonly paused: BooleanSetting;
+  readonly awayMs: NumberSetting;
+  readonly awayPercentMax: NumberSetting;
+  readonly diskPercentMax: NumberSetting;
+  readonly movesMax: NumberSetting;
+  readonly bytesPerSecond: NumberSetting;
+  readonly intervalMs: NumberSetting;
+}
+
+export const balancerConfigs: BalancerConfigs = {
+  mode: {
+    kind: 'enum',
+    name: 'balancer.mode',
+    documentation:
+      'Which replicas the cluster moves by itself. repair: those of lost brokers, of full disks, and those that share a rack. balance: also those that make brokers uneven. In a cluster that was created before version 0.4.0, the default is off.',
+    default: 'balance',
+    allowed: ['off', 'repair', 'balance'],
+    applies: 'dynamic',
+  },
+  paused: {
+    kind: 'boolean',
+    name: 'balancer.paused',
+    documentation: 'Whether the balancer begins no moves. `ottla cluster balancer pause` sets it.',
+    default: false,
+    applies: 'dynamic',
+  },
+  awayMs: {
+    kind: 'duration',
+    name: 'balancer.broker.away.ms',
+    documentation: 'A broker that is out of service for this time counts as lost, and its replicas are replaced.',
+    default: 900_000,
+    min: 1000,
+    applies: 'dynamic',
+  },
+  awayPercentMax: {
+    kind: 'int',
+    name: 'balancer.brokers.away.max.percent',
+    documentation:
+      'The balancer stops if more than this share of the brokers is out of service, and at least two. So many have probably not lost their disks.',
+    default: 40,
+    min: 0,
+    max: 100,
+    applies: 'dynamic',
+  },
+  diskPercentMax: {
+    kind: 'int',
+    name: 'balancer.disk.max.percent',
+    documentation: 'The balancer moves replicas from a broker whose volume is fuller than this.',
+    default: 80,
+    min: 10,
+    max: 100,
+    applies: 'dynamic',
+  },
+  movesMax: {
+    kind: 'int',
+    name: 'balancer.moves.max',
+    documentation:
+      'The number of replicas that the balancer copies at a time. Half of them are kept for the replicas of lost brokers.',
+    default: 20,
+    min: 1,
+    max: 100,
+    boundReason: 'a plan has at most 100 moves',
+    applies: 'dynamic',
+  },
+  bytesPerSecond: {
+    kind: 'size',
+    name: 'balancer.bytes.per.second',
+    documentation:
+      'The rate at which each broker sends, and receives, the stored records of the replicas that the balancer moves. Records that clients write meanwhile do not count.',
+    default: 25_165_824,
+    min: 1024,
+    applies: 'dynamic',
+  },
+  intervalMs: {
+    kind: 'duration',
+    name: 'balancer.interval.ms',
+    documentation: 'The time between two plans of the balancer, and between two reports of a broker about its disk.',
+    default: 30_000,
+    min: 100,
+    max: 3_600_000,
+    boundReason: 'each report is a message to the metadata leader, and old ones are of no use',
+    applies: 'dynamic',
+  },
+};
+
+/** The declaration with its default in this cluster. An upgrade must not begin to move replicas. */
+export function inCluster<Declaration extends SettingDeclaration>(
+  declaration: Declaration,
+  { balancesByDefault }: ClusterState,
+): Declaration {
+  const isOff = declaration.name === balancerConfigs.mode.name && balancesByDefault !== true;
+  return isOff ? { ...declaration, default: 'off' } : declaration;
+}
+
+/**
+ * A value for one broker would apply only while that broker leads the metadata. Below its level the balancer cannot be switched on,
+ * because no placement by hand can be recorded before it would begin.
+ */
+export function balancerConfigProblem(
+  image: { readonly cluster: ClusterState },
+  resource: ConfigResource,
+  values: ReadonlyMap<string, string>,
+): ProtocolOutcome | undefined {
+  if (resource.type !== ConfigResourceType.broker) return undefined;
+  if (resource.name === '')
+    return (values.get(balancerConfigs.mode.name) ?? 'off') === 'off' ? undefined : levelProblem(image, 'balancer');
+  const name = [...values.keys()].find((key) => key.startsWith('balancer.'));
+  if (name === undefined) return undefined;
+  return outcome(
+    ErrorCode.INVALID_CONFIG,
+    `${name} applies to the whole cluster; set it with "ottla config set broker all ${name}=${values.get(name)}".`,
+  );
+}

@@ -1,0 +1,34 @@
+/** The values of the balancer's configs in effect. */
+import type { NumberSetting } from '@ottla/base';
+import type { MetadataImage } from '../image.ts';
+import { type BalancerMode, balancerConfigs, inCluster } from './balancer-configs.ts';
+import { brokerConfigValue, isBrokerConfigSet, type NodeDefaults } from './effective-config.ts';
+
+/** See `balancerConfigs`. */
+export interface BalancerSettings {
+  readonly mode: BalancerMode;
+  /** False if the mode is the default of this cluster. */
+  readonly isModeChosen: boolean;
+  readonly isPaused: boolean;
+  readonly awayMs: number;
+  readonly awayPercentMax: number;
+  readonly diskPercentMax: number;
+  readonly movesMax: number;
+  readonly bytesPerSecond: number;
+  readonly intervalMs: number;
+}
+
+export function balancerSettings(image: MetadataImage, node: NodeDefaults): BalancerSettings {
+  const number = (declaration: NumberSetting): number => brokerConfigValue(image, node, declaration);
+  return {
+    mode: brokerConfigValue(image, node, inCluster(balancerConfigs.mode, image.cluster)),
+    isModeChosen: isBrokerConfigSet(image, node, balancerConfigs.mode),
+    isPaused: brokerConfigValue(image, node, balancerConfigs.paused),
+    awayMs: number(balancerConfigs.awayMs),
+    awayPercentMax: number(balancerConfigs.awayPercentMax),
+    diskPercentMax: number(balancerConfigs.diskPercentMax),
+    movesMax: number(balancerConfigs.movesMax),
+    bytesPerSecond: number(balancerConfigs.bytesPerSecond),
+    intervalMs: number(balancerConfigs.intervalMs),
+  };
+}

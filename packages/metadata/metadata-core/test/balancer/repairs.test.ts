@@ -1,0 +1,410 @@
+/** The replacement of lost replicas, and what restrains the balancer. */
+import { type BrokerId, ErrorCode } from '@ottla/base';
+import { expect, test } from 'vitest';
+import {
+  balancerSettings,
+  decodeRecords,
+  effectiveBrokerConfig,
+  emptyImage,
+  encodeRecords,
+  replayAll,
+  snapshotRecords,
+} from '../../src/index.ts';
+import { incarnation, node } from '../cluster-of-tests.ts';
+import { gigabyte, minute, World } from './world.ts';
+
+function fourBrokers(): World {
+  const world = new World(4);
+  world.place('t', [[1, 2, 3]], { bytes: [gigabyte] });
+  return world;
+}
+
+test('the replicas of a broker are replaced after 15 minutes, and not before', () => {
+  const world = fourBrokers();
+  world.fence(3);
+
+  world.pass(15 * minute - 1);
+  const early = world.round();
+  world.pass(1);
+  const due = world.round();
+
+  expect(early).toMatchObject({ state: 'waiting', moves: [], lostReplicas: 0 });
+  expect(due.moves).toMatchObject([{ fromId: 3, toId: 4, why: 'node 3 was out of service for 15 min' }]);
+  expect(world.rest()).toMatchObject({ state: 'idle', lostReplicas: 0 });
+  expect(world.statesOf('t')).toMatchObject([{ replicas: [1, 2, 4], isr: [1, 2, 4] }]);
+});
+
+test('a broker that returns in between begins its time anew', () => {
+  const world = fourBrokers();
+  world.fence(3);
+  world.pass(14 * minute);
+  world.fence(3, false);
+  world.fence(3);
+
+  world.pass(14 * minute);
+
+  expect(world.round().summary).toBe('node 3 is out of service; its replicas are replaced in 60 s unless it returns');
+});
+
+test('a move ends although another replica is lost, and the ISR does not shrink (FAULT-301)', () => {
+  const world = new World(5);
+  world.place('t', [[1, 2, 3]]);
+  world.lose(2, 3);
+
+  world.round();
+  world.catchUp();
+
+  expect(world.statesOf('t')).toMatchObject([{ replicas: [1, 4, 3], isr: [1, 4] }]);
+  world.rest();
+  expect(world.statesOf('t')[0]?.isr.toSorted()).toEqual([1, 4, 5]);
+});
+
+test('a node that has just started takes no broker for lost (FAULT-303), and repairs later without an event (FAULT-312)', () => {
+  const world = fourBrokers();
+  world.lose(3);
+  world.restartLeader();
+
+  world.pass();
+  const early = world.round();
+  world.pass(14 * minute);
+  world.round();
+
+  expect(early.brokers.map(({ state }) => state)).toEqual(['active', 'active', 'away', 'active']);
+  expect(early.moves).toEqual([]);
+  expect(world.moving).toEqual(['t-0: 3 to 4 (repair)']);
+});
+
+test('a repair needs no report, and also replaces a broker that is not registered (FAULT-307)', () => {
+  const world = fourBrokers();
+  world.fence(3);
+  world.run({ kind: 'unregisterBroker', brokerId: 3 as BrokerId });
+  world.restartLeader();
+
+  world.nowMs += 15 * minute;
+  world.round();
+
+  expect(world.moving).toEqual(['t-0: 3 to 4 (repair)']);
+});
+
+test('partitions with the fewest in-sync replicas come first, and only a few move at a time', () => {
+  const world = new World(6);
+  world.configure('balancer.moves.max', '2');
+  world.place('t', [
+    [1, 2, 5],
+    [1, 2, 5],
+    [1, 5, 6],
+    [1, 2, 5],
+    [2, 5, 6],
+  ]);
+  world.lose(5, 6);
+
+  const status = world.round();
+  world.round();
+
+  expect(world.moving.map((move) => move.slice(0, 3))).toEqual(['t-2', 't-4']);
+  expect([status.moves.length, status.lostReplicas]).toEqual([5, 7]);
+});
+
+test('a cordoned broker gets nothing, and the drain of a command is left alone (FAULT-304)', () => {
+  const world = new World(6);
+  world.configure('balancer.mode', 'repair');
+  world.place('t', [
+    [1, 2, 3],
+    [1, 2, 4],
+  ]);
+  world.lose(3);
+  const planned = world.plan();
+  const [{ toId = 0 } = {}] = planned.status.moves;
+  world.configure('cordoned.log.dirs', '*', String(toId));
+  expect(world.submit(planned)).toEqual([ErrorCode.INVALID_REPLICA_ASSIGNMENT]);
+  world.configure('cordoned.log.dirs', '', String(toId));
+  world.submit(planned);
+  const drain = [{ topic: 't', partition: 1, replicas: [1, 2, 6] as BrokerId[] }];
+  world.run({ kind: 'reassignPartitions', partitions: drain, allowReplicationFactorChange: false });
+
+  for (const id of ['4', '5']) world.configure('cordoned.log.dirs', '*', id);
+  world.round();
+  world.round();
+
+  expect(toId).toBe(5);
+  expect(world.moving).toEqual(['t-0: 3 to 6 (repair)', 't-1: 4 to 6 (undefined)']);
+});
+
+test('a move to a lost broker is cancelled, but only while the earlier replicas can serve (FAULT-305)', () => {
+  const world = new World(8);
+  world.place('t', [[1, 2]]);
+  world.lose(2);
+  world.round();
+  world.lose(1, 3);
+
+  const withoutLeader = world.round();
+  const kept = world.moving;
+  world.fence(1, false);
+  world.round();
+  world.round();
+
+  expect(kept).toEqual(['t-0: 2 to 3 (repair)']);
+  expect(withoutLeader.obstacles[0]?.found).toContain('because no replica with all records is in service');
+  expect(world.moving).toEqual(['t-0: 2 to 4 (repair)']);
+});
+
+test('the deletion of a topic drops only its moves, also if its name is used again (FAULT-306)', () => {
+  const world = new World(4);
+  for (const name of ['a', 'b', 'c']) world.place(name, [[1, 2, 3]]);
+  world.lose(3);
+  const planned = world.plan();
+  for (const name of ['a', 'b']) world.run({ kind: 'deleteTopics', topics: [{ name, topicId: undefined }] });
+  world.place('b', [[1, 2, 3]]);
+
+  world.submit(planned);
+
+  expect(planned.changes).toHaveLength(3);
+  expect(world.moving).toEqual(['c-0: 3 to 4 (repair)']);
+});
+
+test('preferred leaders are elected during moves, and never a replica that is being copied (FAULT-311)', () => {
+  const world = new World(4);
+  world.place('moved', [[3, 1, 2]]);
+  world.place('other', [[2, 1, 4]]);
+  world.fence(2);
+  world.fence(2, false);
+  world.catchUp();
+  world.lose(3);
+  world.round();
+
+  world.run({ kind: 'balanceLeaders' });
+
+  expect(world.statesOf('moved')).toMatchObject([{ replicas: [4, 1, 2, 3], leader: 1 }]);
+  expect(world.statesOf('other')).toMatchObject([{ leader: 2 }]);
+});
+
+test.each([
+  ['each other broker has a replica already', (world: World) => world.configure('cordoned.log.dirs', '*', '4')],
+  ['no other broker has room', (world: World) => world.disks.set(4, { other: 899.5 * gigabyte })],
+  ['the replica of the leader is damaged', (world: World) => world.damaged.add('t-0@1')],
+  [
+    'a move of a command waits for that node',
+    (world: World) => {
+      world.moveByHand('t', 0, [1, 2]);
+      world.fence(3);
+      world.moveByHand('t', 0, [1, 3]);
+    },
+  ],
+])('an impossible repair moves nothing and names its obstacle: %s (FAULT-313)', (cause, arrange) => {
+  const world = fourBrokers();
+  arrange(world);
+  world.lose(3);
+
+  const status = world.round();
+
+  expect(status).toMatchObject({ state: 'blocked', moves: [], blockedRepairs: 1 });
+  expect(status.summary).toContain(`the replicas of partition 0 of t on node 3 cannot be replaced, because ${cause}`);
+});
+
+test('a copy that does not grow is named if no other broker can take it', () => {
+  const world = fourBrokers();
+  world.lose(3);
+
+  const states = Array.from({ length: 8 }, () => {
+    world.pass();
+    return world.round().moves[0]?.state;
+  });
+
+  expect(states).toEqual(['planned', 'copying', 'copying', 'copying', 'copying', 'copying', 'stalled', 'stalled']);
+  expect(world.round()).toMatchObject({ state: 'blocked', blockedRepairs: 1 });
+});
+
+test('a copy that does not grow is cancelled, and its target is avoided', () => {
+  const world = new World(5);
+  world.configure('balancer.mode', 'repair');
+  world.place('t', [[1, 2, 3]], { bytes: [gigabyte] });
+  world.lose(3);
+  world.round();
+  const first = world.moving;
+
+  for (let minutes = 0; minutes < 7; minutes += 1) {
+    world.pass();
+    world.round();
+  }
+
+  expect([first, world.moving]).toEqual([['t-0: 3 to 4 (repair)'], ['t-0: 3 to 5 (repair)']]);
+});
+
+test('a cancelled move gives the old replica its position back', () => {
+  const world = new World(4);
+  world.place('t', [[3, 1, 2]]);
+  world.lose(3);
+  world.round();
+
+  world.configure('cordoned.log.dirs', '*', '4');
+  world.round();
+
+  expect(world.statesOf('t')[0]?.replicas).toEqual([3, 1, 2]);
+});
+
+test('a broker that registers again and again without serving becomes lost', () => {
+  const world = fourBrokers();
+  world.fence(3);
+
+  for (let start = 10; start < 15; start += 1) {
+    world.run({
+      kind: 'registerBroker',
+      brokerId: 3 as BrokerId,
+      incarnationId: incarnation(start),
+      endpoints: [],
+      rack: undefined,
+      fenced: true,
+    });
+    world.pass(3 * minute);
+  }
+  world.round();
+
+  expect(world.moving).toEqual(['t-0: 3 to 4 (repair)']);
+});
+
+test('a volume that compresses its files takes replicas as long as df shows room', () => {
+  const world = fourBrokers();
+  world.configure('balancer.mode', 'repair');
+  world.place('large', [[4]], { bytes: [960 * gigabyte] });
+  world.disks.set(4, { compression: 3 });
+  world.lose(3);
+
+  const { brokers, obstacles } = world.round();
+
+  expect([world.moving, obstacles, brokers[3]?.diskPercent]).toEqual([['t-0: 3 to 4 (repair)'], [], 32]);
+});
+
+test('it stops while many brokers are away, until the operator gives one up', () => {
+  const world = new World(6);
+  world.place('t', [
+    [1, 2, 4],
+    [1, 2, 5],
+    [1, 2, 6],
+  ]);
+  world.lose(4, 5, 6);
+
+  const stopped = world.round();
+  const moving = world.moving;
+  world.configure('cordoned.log.dirs', '*', '6');
+  world.round();
+
+  expect(stopped).toMatchObject({ state: 'stopped', blockedRepairs: 3 });
+  expect(stopped.summary).toContain('3 of 6 brokers are out of service (nodes 4, 5, 6), which is more than 40 %');
+  expect([moving.length, world.moving.length]).toEqual([0, 3]);
+});
+
+test('it stops while brokers run different versions, and below its feature level', () => {
+  const world = fourBrokers();
+  world.disks.set(2, { version: 'next' });
+  world.lose(3);
+
+  const mixed = world.round();
+  world.disks.clear();
+  world.pass();
+  world.image = { ...world.image, cluster: { ...world.image.cluster, metadataLevel: 7 } };
+  const low = world.round();
+
+  expect(world.configure('balancer.mode', 'balance')).toBe(ErrorCode.UNSUPPORTED_VERSION);
+  expect([mixed.state, low.state, world.moving]).toEqual(['stopped', 'stopped', []]);
+  expect(mixed.summary).toContain('an upgrade is running: the metadata leader has version this, unlike node 2');
+  expect(low.summary).toContain('run "ottla cluster upgrade --execute"');
+});
+
+test('a pause also refuses the moves that were planned before it', () => {
+  const world = fourBrokers();
+  world.lose(3);
+  const planned = world.plan();
+
+  world.configure('balancer.paused', 'true');
+
+  expect(world.submit(planned)).toEqual([ErrorCode.POLICY_VIOLATION]);
+  expect(world.plan()).toMatchObject({
+    changes: [],
+    status: { state: 'paused', moves: [{ state: 'planned' }], blockedRepairs: 1 },
+  });
+});
+
+test('a cluster of an earlier version stays off until the operator decides', () => {
+  const world = fourBrokers();
+  const isNew = balancerSettings(world.image, node).mode;
+  world.image = replayAll(world.image, [{ kind: 'clusterInitialised', clusterId: 'tests', metadataLevel: 8 }]);
+  world.lose(3);
+
+  const undecided = world.round();
+  const described = effectiveBrokerConfig(world.image, node).get('balancer.mode')?.text;
+  expect([isNew, described, world.moving]).toEqual(['balance', 'off', []]);
+  expect(undecided).toMatchObject({
+    state: 'off',
+    modeChosen: false,
+    moves: [{ state: 'planned' }],
+    blockedRepairs: 0,
+  });
+  expect(world.configure('balancer.mode', 'repair', '1')).toBe(ErrorCode.INVALID_CONFIG);
+  world.configure('balancer.mode', 'repair');
+  world.round();
+
+  expect(world.moving).toHaveLength(1);
+});
+
+test('a snapshot has the default of the mode, the manual placement and the reasons of moves', () => {
+  const world = fourBrokers();
+  world.place(
+    'manual',
+    [
+      [1, 2],
+      [1, 2],
+    ],
+    { byHand: true },
+  );
+  world.moveByHand('manual', 1, [1, 4]);
+  world.lose(3);
+  world.round();
+  const before = { moving: world.moving.toSorted(), manual: world.statesOf('manual') };
+
+  world.image = replayAll(emptyImage, decodeRecords(encodeRecords([...snapshotRecords(world.image)])));
+
+  expect(before.moving).toEqual(['manual-1: 2 to 4 (hand)', 't-0: 3 to 4 (repair)']);
+  expect({ moving: world.moving.toSorted(), manual: world.statesOf('manual') }).toEqual(before);
+  expect(world.plan().status).toMatchObject({ mode: 'balance', manualPartitions: 2, manualTopics: ['manual'] });
+});
+
+test('a move by hand marks its partition when it ends, and a cancelled one does not', () => {
+  const world = new World(4);
+  world.place('t', [
+    [1, 2],
+    [1, 2],
+    [1, 2],
+  ]);
+
+  for (const partition of [0, 1]) world.moveByHand('t', partition, [1, 3]);
+  world.moveByHand('t', 1, undefined);
+  world.moveByHand('t', 2, [2, 1]);
+  world.catchUp();
+
+  expect(world.statesOf('t').map(({ placedByHand }) => placedByHand)).toEqual([true, undefined, true]);
+});
+
+test('only the lost replicas of a manual placement move, and it stays manual', () => {
+  const world = new World(['a', 'a', 'b', 'c']);
+  world.place(
+    't',
+    [
+      [1, 2],
+      [1, 2],
+      [1, 3],
+      [1, 2],
+    ],
+    { byHand: true, bytes: [900 * gigabyte] },
+  );
+
+  const untouched = world.rest();
+  world.lose(3);
+  world.rest();
+
+  expect(untouched.obstacles.map(({ reason, nodeId }) => [reason, nodeId])).toEqual([
+    ['disk', 1],
+    ['disk', 2],
+  ]);
+  expect(world.begun).toBe(1);
+  expect(world.statesOf('t')[2]).toMatchObject({ replicas: [1, 4], placedByHand: true });
+});
