@@ -20,6 +20,7 @@ import { TailBudget } from './caches/tail-cache.ts';
 import { TrustedBytes } from './caches/trusted-bytes.ts';
 import { fileNameOf } from './damage/damage-file.ts';
 import { lastReadableBatch } from './damage/last-committed.ts';
+import { Scrubber } from './damage/scrubber.ts';
 import { DiskPartitionLog } from './disk-partition-log.ts';
 import { withDirectorySyncs } from './files/directory-syncs.ts';
 import { FilePool } from './files/file-pool.ts';
@@ -79,6 +80,7 @@ class DiskLogManager implements LogManager {
   readonly #shared: LogShared;
   readonly #directories: LogDirectories;
   readonly #compactor: Compactor;
+  readonly #scrubber: Scrubber | undefined;
   readonly #journal: Journal | undefined;
   /** Opening and deleting the same partition happen one after another. */
   readonly #queues = new SerialQueues<string>();
@@ -121,6 +123,8 @@ class DiskLogManager implements LogManager {
     };
     const keysMax = options.compactionKeysMax ?? COMPACTION_KEYS_MAX;
     this.#compactor = new Compactor(clock, () => this.logs.values(), keysMax);
+    const cores = () => [...this.logs.values()].map(({ core }) => core);
+    this.#scrubber = options.scrub && new Scrubber({ ...options.scrub, ports, metrics: options.metrics, cores });
     if (options.metrics !== undefined) declareCaches(options.metrics, this.#shared, tailBytesMax);
   }
 
@@ -177,6 +181,7 @@ class DiskLogManager implements LogManager {
     });
     for (const name of shortSegments) await this.logs.get(parentOf(name))?.noteShortSegment(fileNameOf(name));
     this.#arm();
+    void this.#scrubber?.run();
   }
 
   get(topicId: TopicId, partition: PartitionIndex): PartitionLog | undefined {
@@ -262,6 +267,7 @@ class DiskLogManager implements LogManager {
   async #close(): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
+    this.#scrubber?.stop();
     await this.#compactor.stop();
     await this.#upkeep;
     await this.#journal?.close();

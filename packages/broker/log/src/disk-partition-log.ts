@@ -266,6 +266,11 @@ export class DiskPartitionLog implements PartitionLog {
     return committedEpoch < 0 ? nothingCommitted : { committedEnd, committedEpoch };
   }
 
+  /** For the scrubber. */
+  get core(): LogCore {
+    return this.#core;
+  }
+
   get segmentPaths(): readonly string[] {
     return this.#core.segments.all.map((segment) => this.#core.pathOf(segment));
   }

@@ -1,3 +1,4 @@
+export type { ScrubOptions } from './damage/scrubber.ts';
 export * from './disk-log-manager.ts';
 export { JournalError } from './journal/replay.ts';
 export * from './limits.ts';

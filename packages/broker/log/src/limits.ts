@@ -198,6 +198,14 @@ export const TRUSTED_SPAN_SHARE: number = 1 / 16;
 
 /** Bytes of one read when a file is scanned. A larger batch is read whole. */
 export const SCAN_CHUNK_BYTES: number = 1024 * 1024;
+/** Milliseconds from the start until scrubbing begins, so that the node first catches up. */
+export const SCRUB_FIRST_PASS_MS = 600_000;
+/** A smaller batch counts with this many bytes for the rate of scrubbing, because its check takes as long. */
+export const SCRUB_BATCH_BYTES_MIN = 1024;
+/** Bytes that the opening of a segment counts for that rate. */
+export const SCRUB_SEGMENT_BYTES_MIN: number = 64 * 1024;
+/** Milliseconds of delay that scrubbing makes up for. */
+export const SCRUB_SLACK_MS = 20;
 
 /** The largest valid batch in a file. A larger length field is treated as damage. */
 export const STORED_BATCH_BYTES_MAX: number = 256 * 1024 * 1024;

@@ -1,4 +1,5 @@
 import type { Metrics, PartitionIndex, Randomness, TopicId } from '@ottla/base';
+import type { ScrubOptions } from './damage/scrubber.ts';
 import type { CopyVerdict, OldFiles } from './outcomes/log-damage.ts';
 import type { PartitionLog } from './partition-log.ts';
 import type { LogPorts, LogSettings } from './settings.ts';
@@ -43,6 +44,8 @@ export interface LogManagerOptions {
   readonly rangeBytesMin?: number | undefined;
   /** Without it, each log syncs its own groups. The journal of an earlier process is replayed in both cases. */
   readonly journal?: JournalOptions | undefined;
+  /** Without it, damage is found only by reads. */
+  readonly scrub?: ScrubOptions;
 }
 
 /** The journal, in which small groups of all logs share one sync. */

@@ -19,6 +19,9 @@ export type CheckResult = 'whole' | 'damaged' | 'interrupted';
 /** Gets each valid batch. Returns a fault, if it finds one. */
 type Visit = (batch: ScannedBatch) => string | undefined;
 
+/** Is awaited between two reads. Returns whether to continue. */
+type Pause = () => Promise<boolean>;
+
 /** Checks all records that are written now. A segment that compaction writes meanwhile is checked in place of the old ones. */
 export async function checkLog(core: LogCore, visit?: (batch: ScannedBatch) => void): Promise<CheckResult> {
   const { writtenEnd } = core.offsets;
@@ -26,11 +29,7 @@ export async function checkLog(core: LogCore, visit?: (batch: ScannedBatch) => v
   const checked = new Set<Segment>();
   const checkEpoch: Visit = (batch) => {
     visit?.(batch);
-    const known = core.epochs.epochAt(batchBaseOffset(batch.bytes, batch.at));
-    const stated = batchLeaderEpoch(batch.bytes, batch.at);
-    return known >= 0 && known !== stated
-      ? `a batch states leader epoch ${stated} where ${known} should be`
-      : undefined;
+    return epochFault(core, batch);
   };
   for (;;) {
     if (core.state === 'closed' || core.status.rewindsBegun > rewindsEnded) return 'interrupted';
@@ -41,10 +40,17 @@ export async function checkLog(core: LogCore, visit?: (batch: ScannedBatch) => v
   }
 }
 
+/** The checksum does not cover the leader epoch. */
+export function epochFault(core: LogCore, { bytes, at }: ScannedBatch): string | undefined {
+  const known = core.epochs.epochAt(batchBaseOffset(bytes, at));
+  const stated = batchLeaderEpoch(bytes, at);
+  return known >= 0 && known !== stated ? `a batch states leader epoch ${stated} where ${known} should be` : undefined;
+}
+
 /** Checks the length, the checksum and the offsets of each written batch. */
-export async function checkSegment(core: LogCore, segment: Segment, visit: Visit): Promise<CheckResult> {
+export async function checkSegment(core: LogCore, segment: Segment, visit: Visit, pause?: Pause): Promise<CheckResult> {
   const { rewindsEnded } = core.status;
-  const fault = await faultOf(core, segment, visit);
+  const fault = await faultOf(core, segment, visit, pause);
   if (core.state === 'closed') return 'interrupted';
   if (fault === undefined) return 'whole';
   if (core.status.rewindsBegun > rewindsEnded || !core.segments.has(segment)) return 'interrupted';
@@ -53,7 +59,13 @@ export async function checkSegment(core: LogCore, segment: Segment, visit: Visit
   return 'damaged';
 }
 
-async function faultOf(core: LogCore, segment: Segment, visit: Visit): Promise<string | undefined> {
+/** Reports nothing. A check that `pause` has ended has found no fault. */
+export async function faultOf(
+  core: LogCore,
+  segment: Segment,
+  visit: Visit,
+  pause?: Pause,
+): Promise<string | undefined> {
   const range = { from: 0, to: segment.writtenBytes };
   if (range.to === 0 || core.state === 'closed') return undefined;
   const rules = storedBatchRules(core.shared.ports.crc32c);
@@ -72,7 +84,8 @@ async function faultOf(core: LogCore, segment: Segment, visit: Visit): Promise<s
     return fault === undefined && core.state !== 'closed';
   };
   try {
-    const end = await core.shared.filePool.use(core.pathOf(segment), (file) => scanBatches(file, range, check));
+    const end = await core.shared.filePool.use(core.pathOf(segment), (file) => scanBatches(file, range, check, pause));
+    if (end.reason === 'stopped' && fault === undefined) return undefined;
     return end.reason === 'end' ? undefined : `position ${end.position}: ${fault ?? 'there is no complete batch'}`;
   } catch (error) {
     if (!isGone(error) && !(error instanceof FileSystemError && error.code === 'io')) throw error;

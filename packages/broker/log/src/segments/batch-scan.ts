@@ -30,16 +30,18 @@ export interface ScanEnd {
 
 /**
  * Visits complete batches from `from` until `to`. The visitor returns whether to continue. The batch at which it stops
- * does not count as visited.
+ * does not count as visited. `pause` is awaited between two reads, and returns whether to continue.
  */
 export async function scanBatches(
   file: FileHandle,
   range: { readonly from: number; readonly to: number },
   visit: (batch: ScannedBatch) => boolean,
+  pause?: () => Promise<boolean>,
 ): Promise<ScanEnd> {
   let position = range.from;
   let buffer = new Uint8Array(Math.min(SCAN_CHUNK_BYTES, Math.max(0, range.to - range.from)));
   while (position < range.to) {
+    if (pause !== undefined && position > range.from && !(await pause())) return { position, reason: 'stopped' };
     const want = Math.min(buffer.length, range.to - position);
     const got = await file.read(buffer.subarray(0, want), position);
     const walked = walk(buffer.subarray(0, got), position, visit);

@@ -1,0 +1,120 @@
+/**
+ * Reads the closed segments of all logs in the background, so that damage is found while other replicas are still whole. It only
+ * reports damage, as a read does, and changes no file.
+ *
+ * No position is stored. Each pass begins at a random log and segment instead, so that a node which restarts more often than a pass
+ * takes still reads everything in time.
+ */
+import { type Count, type Metrics, messageOf, Pace, type Randomness, silentMetrics, type Timer } from '@ottla/base';
+import { SCRUB_BATCH_BYTES_MIN, SCRUB_FIRST_PASS_MS, SCRUB_SEGMENT_BYTES_MIN, SCRUB_SLACK_MS } from '../limits.ts';
+import type { LogCore } from '../log-core.ts';
+import type { Segment } from '../segments/segment.ts';
+import type { LogPorts } from '../settings.ts';
+import { checkSegment, epochFault, faultOf } from './check-batches.ts';
+import { damageOf } from './damage-file.ts';
+
+export interface ScrubOptions {
+  readonly bytesPerSecond: number;
+  /** The least time between the beginnings of two passes. */
+  readonly intervalMs: number;
+  readonly randomness: Randomness;
+  /** Whether a damaged replica can be copied again. Otherwise finding it would only take it out of the ISR. Default: always. */
+  readonly isAllowed?: () => boolean;
+}
+
+interface ScrubberParts extends ScrubOptions {
+  readonly ports: Pick<LogPorts, 'clock' | 'timers' | 'logger'>;
+  readonly metrics: Metrics | undefined;
+  readonly cores: () => readonly LogCore[];
+}
+
+export class Scrubber {
+  readonly #parts: ScrubberParts;
+  readonly #pace = new Pace(SCRUB_SLACK_MS);
+  readonly #readBytes: Count;
+  readonly #damaged: Count;
+  readonly #passes: Count;
+  #timer: Timer | undefined;
+  #wake: () => void = () => undefined;
+  #isStopped = false;
+
+  constructor(parts: ScrubberParts) {
+    this.#parts = parts;
+    const counter = (name: string, help: string): Count => (parts.metrics ?? silentMetrics).counter({ name, help });
+    this.#readBytes = counter('ottla_log_scrub_bytes_total', 'Bytes of closed segments that scrubbing has checked.');
+    this.#damaged = counter('ottla_log_scrub_damaged_segments_total', 'Segments in which scrubbing has found damage.');
+    this.#passes = counter('ottla_log_scrub_passes_total', 'Completed passes of scrubbing over all closed segments.');
+  }
+
+  /** Resolves after `stop`. */
+  async run(): Promise<void> {
+    const { intervalMs, bytesPerSecond, ports, isAllowed } = this.#parts;
+    if (bytesPerSecond === 0) return;
+    for (let waitMs = Math.min(intervalMs, SCRUB_FIRST_PASS_MS); await this.#sleep(waitMs); ) {
+      waitMs = Math.min(intervalMs, SCRUB_FIRST_PASS_MS);
+      if (isAllowed?.() === false) continue;
+      const beganMs = ports.clock.monotonicMs();
+      await this.#pass();
+      waitMs = Math.max(1, beganMs + intervalMs - ports.clock.monotonicMs());
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+    this.#wake();
+  }
+
+  async #pass(): Promise<void> {
+    const { cores, ports } = this.#parts;
+    for (const core of this.#rotated(cores().filter(({ segments }) => segments.all.length > 1))) {
+      try {
+        for (const segment of this.#rotated(core.segments.all.slice(0, -1))) await this.#scrub(core, segment);
+      } catch (error) {
+        const { topicId, partition } = core.place;
+        ports.logger.warn('log.scrub_failed', { topicId, partition, reason: messageOf(error) });
+      }
+      if (this.#isStopped) return;
+    }
+    this.#passes.add(1);
+  }
+
+  /** A fault is confirmed by a second read, because an error of the disk may pass, and a whole copy is expensive. */
+  async #scrub(core: LogCore, segment: Segment): Promise<void> {
+    const isWanted = (): boolean =>
+      !this.#isStopped && core.state !== 'closed' && core.segments.has(segment) && damageOf(core) === undefined;
+    if (!isWanted()) return;
+    let [readBytes, costBytes] = [0, SCRUB_SEGMENT_BYTES_MIN];
+    const pause = async (): Promise<boolean> => {
+      this.#readBytes.add(readBytes);
+      const nowMs = this.#parts.ports.clock.monotonicMs();
+      this.#pace.record(costBytes, this.#parts.bytesPerSecond, nowMs);
+      [readBytes, costBytes] = [0, 0];
+      return (await this.#sleep(this.#pace.delayMs(nowMs))) && isWanted();
+    };
+    const visit: Parameters<typeof faultOf>[2] = (batch) => {
+      readBytes += batch.sizeBytes;
+      costBytes += Math.max(batch.sizeBytes, SCRUB_BATCH_BYTES_MIN);
+      return epochFault(core, batch);
+    };
+    const fault = await faultOf(core, segment, visit, pause);
+    if (!(await pause()) || fault === undefined) return;
+    if ((await checkSegment(core, segment, visit, pause)) === 'damaged') this.#damaged.add(1);
+  }
+
+  #rotated<Item>(items: readonly Item[]): readonly Item[] {
+    const first = items.length > 1 ? this.#parts.randomness.uint32() % items.length : 0;
+    return [...items.slice(first), ...items.slice(0, first)];
+  }
+
+  /** Resolves with false if scrubbing was stopped. */
+  async #sleep(delayMs: number): Promise<boolean> {
+    if (delayMs > 0 && !this.#isStopped) {
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+        this.#timer = this.#parts.ports.timers.after(delayMs, resolve);
+      });
+    }
+    return !this.#isStopped;
+  }
+}
