@@ -57,6 +57,8 @@ export interface BrokerOptions {
   readonly handlesMax?: number | undefined;
   /** The size of that volume, for DescribeLogDirs. */
   readonly volumeBytes: () => Promise<number>;
+  /** Its used bytes, for the balancer. Default: all that is not free. */
+  readonly usedBytes?: (() => Promise<number>) | undefined;
   /** Measures some syncs in the log directory, in milliseconds. Undefined if the logs are in memory. */
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
   /** The ports that other machines can use without a login, for `ottla doctor`. */

@@ -11,6 +11,7 @@ import {
 import type { BrokerEndpoint } from '@ottla/metadata-core';
 import {
   countWithoutLeader,
+  DiskReporter,
   MetadataPublisher,
   PartitionTable,
   Purgatory,
@@ -42,6 +43,7 @@ class AssembledBroker implements Broker {
   readonly #incarnationId: string;
   readonly #partitions = new PartitionTable();
   readonly #diskSpace: DiskSpace;
+  readonly #diskReporter: DiskReporter;
   readonly #waiting: Purgatory;
   readonly #publisher: MetadataPublisher;
   readonly #readiness: Readiness;
@@ -64,6 +66,13 @@ class AssembledBroker implements Broker {
       ...options.platform,
       minFreeBytes: settings.minFreeBytes,
       changed: () => this.#spaceChanged(),
+    });
+    this.#diskReporter = new DiskReporter({
+      ...options,
+      timers: options.platform.timers,
+      defaults: nodeDefaults(options.settings, options.nodeId),
+      reserveBytes: () => this.#diskSpace.minBytes,
+      logsSettled: () => this.#publisher.settled(),
     });
     this.metrics = new BrokerMetrics(options.platform.metrics, options.platform.clock);
     this.#waiting = new Purgatory(options.platform, settings.memory.parkedRequests);
@@ -137,6 +146,7 @@ class AssembledBroker implements Broker {
       this.#publisher.publish(delta, image);
       this.#registration.follow(delta);
       this.#replication?.follow(delta);
+      this.#diskReporter.follow(delta);
       for (const coordinator of this.#coordinators) coordinator.follow?.(delta);
     });
     await this.#publisher.settled();
@@ -181,6 +191,7 @@ class AssembledBroker implements Broker {
     await this.prepareStop();
     await this.#listener.close(graceMs);
     this.#diskSpace.close();
+    this.#diskReporter.close();
     this.#waiting.close();
     await this.#registration.leave(leaveMsMax);
     this.#unsubscribe?.();

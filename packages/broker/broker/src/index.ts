@@ -34,4 +34,5 @@ export { createBroker } from './broker.ts';
 export type { Broker, BrokerOptions } from './broker-options.ts';
 export { memoryShares } from './memory-shares.ts';
 export { logSettingsOf, nodeDefaults } from './node-defaults.ts';
+export { scrubSettings } from './scrub-settings.ts';
 export { type BrokerSettings, brokerSettingDeclarations, brokerSettings, memoryBytesMax } from './settings.ts';

@@ -3,6 +3,7 @@ import { Deadlines, type PartitionTable, type Purgatory, type Readiness, type Re
 import { SchemasService } from '@ottla/registry';
 import {
   AclsService,
+  BalancerService,
   type BrokerMetrics,
   type BrokerServices,
   ClusterService,
@@ -116,6 +117,7 @@ export function servicesOf(
     offsets: new OffsetsService(context),
     topics: new TopicsService(context),
     replicas: new ReplicasService(context),
+    balancer: new BalancerService(context),
     configs: new ConfigsService(context),
     quotas: new QuotasService(context),
     users: new UsersService(context),

@@ -13,6 +13,7 @@ import { heartbeatsPerTimeoutMin } from '@ottla/partitions';
 import { groupSettingDeclarations, transactionSettingDeclarations } from '@ottla/services';
 import { queuedBytesMin } from './limits.ts';
 import { type MemoryShares, memoryShares } from './memory-shares.ts';
+import { scrubSettingDeclarations } from './scrub-settings.ts';
 
 /**
  * The broker's settings, one declaration each, with Kafka's names where they exist. They are resolved once at start.
@@ -248,6 +249,7 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   minFreeBytes,
   journalBytes,
   readTrustMs,
+  ...scrubSettingDeclarations,
   queuedBytesMax,
   connectionsMax,
   connectionsPerIpMax,

@@ -17,6 +17,7 @@ import {
 import type { BrokerMetrics } from '@ottla/services';
 import { aclRegistrations } from './acl-calls.ts';
 import { authenticated } from './authenticated.ts';
+import { balancerRegistrations } from './balancer-calls.ts';
 import { CallMetrics } from './call-metrics.ts';
 import { describeCluster, getMetadata } from './cluster-calls.ts';
 import { alterConfigs, describeConfigs } from './config-calls.ts';
@@ -85,6 +86,7 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
     ...coordinationRegistrations(parts),
     ...quorumRegistrations(parts),
     ...replicaRegistrations(parts),
+    ...balancerRegistrations(parts),
     ...diagnosisRegistrations(parts),
     ...groupRegistrations(parts),
     ...membershipRegistrations(parts),

@@ -74,6 +74,7 @@ export async function reassignPartitions(
       replicas: replicaIds.length === 0 ? undefined : (replicaIds as readonly BrokerId[]),
     })),
     allowReplicationFactorChange: true,
+    placement: request.proposed === true ? undefined : 'manual',
   });
   return { partitions: resultsOf(results) };
 }

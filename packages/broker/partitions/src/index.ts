@@ -1,3 +1,4 @@
+export { DiskReporter } from './cluster/disk-reporter.ts';
 export { type ClientProtocol, endpointFor, endpointName } from './cluster/listener-endpoints.ts';
 export { MetadataPublisher } from './cluster/metadata-publisher.ts';
 export { Readiness } from './cluster/readiness.ts';

@@ -60,6 +60,10 @@ export const replicaThrottleSamples = 11;
 export const replicaThrottleSampleMs = 1_000;
 /** The longest delay of throttled records, in milliseconds. Then the rates are checked again, because they may have changed. */
 export const replicaThrottleMsMax = 1_000;
+/** The reads for a move of the balancer are so small that its rate allows this many in a second. */
+export const moveReadsPerSecondMin = 10;
+/** Milliseconds of delay that a move of the balancer makes up for. */
+export const moveThrottleSlackMs = 50;
 /** Milliseconds between two checks of the in-sync replicas. */
 export const isrCheckMs = 500;
 /** Milliseconds without a connection after which a follower leaves the in-sync replicas. */

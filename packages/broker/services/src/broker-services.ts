@@ -1,5 +1,6 @@
 import type { SchemasService } from '@ottla/registry';
 import type { AclsService } from './admin/acls-service.ts';
+import type { BalancerService } from './admin/balancer-service.ts';
 import type { ClusterService } from './admin/cluster-service.ts';
 import type { ConfigsService } from './admin/configs-service.ts';
 import type { DiagnosisService } from './admin/diagnosis-service.ts';
@@ -34,6 +35,7 @@ export interface BrokerServices {
   readonly schedules: SchedulesService;
   readonly topics: TopicsService;
   readonly replicas: ReplicasService;
+  readonly balancer: BalancerService;
   readonly configs: ConfigsService;
   readonly quotas: QuotasService;
   readonly users: UsersService;

@@ -1,5 +1,6 @@
 export type { Acknowledgement, Verdict } from '@ottla/queue-core';
 export { AclsService } from './admin/acls-service.ts';
+export { BalancerService } from './admin/balancer-service.ts';
 export { ClusterService, type NodeDescription } from './admin/cluster-service.ts';
 export {
   type AlteredResource,

@@ -218,5 +218,7 @@ export const grpcRules: RequestRules = {
   'Replicas/ProposeMoves': needs('describe cluster'),
   'Replicas/ReassignPartitions': needs('alter cluster'),
   'Replicas/ListReassignments': needs('describe cluster'),
+  'Balancer/DescribeBalancer': needs('describe cluster'),
+  'Balancer/AdoptTopic': needs('alter cluster'),
   'Diagnosis/ExamineNode': needs('describe cluster'),
 };

@@ -185,6 +185,8 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(replicas.proposeMoves, { aim: { kind: 'rebalance' } }),
     sample(replicas.reassignPartitions, { partitions: [{ partition: place, replicaIds: [1] }] }),
     sample(replicas.listReassignments),
+    sample(rpc.balancerService.describeBalancer),
+    sample(rpc.balancerService.adoptTopic, { topic: 't' }),
     sample(rpc.diagnosisService.examineNode),
     sample(admin.deleteTopics, { topics }),
   ];

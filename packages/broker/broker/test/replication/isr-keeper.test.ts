@@ -130,6 +130,7 @@ function withLateCommand(metadata: MetadataAccess): {
   const access: MetadataAccess = {
     image: () => metadata.image(),
     quorum: metadata.quorum,
+    balancer: metadata.balancer,
     position: () => metadata.position(),
     subscribe: (publisher) => metadata.subscribe(publisher),
     watch: (filter, after, ready) => metadata.watch(filter, after, ready),

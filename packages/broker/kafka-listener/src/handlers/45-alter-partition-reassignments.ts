@@ -39,7 +39,7 @@ async function reassign(
       replicas: (replicas ?? undefined) as readonly BrokerId[] | undefined,
     })),
   );
-  const request = { partitions, allowReplicationFactorChange };
+  const request = { partitions, allowReplicationFactorChange, placement: 'manual' } as const;
   const results = await call.listener.services.replicas.reassign(call.caller, request);
   const base = { throttleTimeMs: 0, allowReplicationFactorChange };
   if ('code' in results)

@@ -100,7 +100,8 @@ export class Leading {
     if (leader === undefined) return undefined;
     const wait = acks === 'none' ? undefined : this.#park(waiter, slot);
     const { endOffset } = outcome;
-    const awaited = acks === 'none' ? undefined : acks;
+    const wanted = acks === 'none' ? undefined : acks;
+    const awaited = wanted === 'leader' && this.#replicas?.isHandingOver === true ? 'all' : wanted;
     if (outcome.kind === 'appended')
       this.#run(this.#rules.stepLeader(leader, { kind: 'appended', endOffset, wait, acks: awaited }));
     else if (wait !== undefined && awaited !== undefined)

@@ -46,6 +46,8 @@ export class ReplicaTracker {
   readonly #rules: ReplicationRules;
   readonly #isr: IsrState;
   readonly #readers = new Map<BrokerId, ReplicaReader>();
+  /** The end of the log when the hand-over began. */
+  #handOverEnd: number | undefined;
   /** A client could not write because the volume of this leader has too little free space. */
   hasRefusedWrites = false;
   /** Followers that need a batch which this leader cannot read. They can catch up only with another leader. */
@@ -87,6 +89,23 @@ export class ReplicaTracker {
   hasCommitted(follower: BrokerId): boolean {
     const { followerDurable, highWatermark } = this.#leader;
     return this.#readers.has(follower) && (followerDurable.get(follower) ?? -1) >= highWatermark;
+  }
+
+  /** Whether this leader is about to lose its replica. Requests with acks=1 then wait like those with acks=all. */
+  get isHandingOver(): boolean {
+    return this.#handOverEnd !== undefined;
+  }
+
+  /**
+   * Called before each proposal. `last` is the ISR if it would remove this replica by ending a move, and undefined for any other
+   * proposal. Records that only this replica has acknowledged would be deleted with it. So no further ones are acknowledged in that
+   * way, and the proposal waits until all members have the earlier ones.
+   */
+  mayPropose(last: readonly BrokerId[] | undefined): boolean {
+    const { self, logEnd, followerDurable } = this.#leader;
+    const endOffset = Math.min(this.#handOverEnd ?? logEnd, logEnd);
+    this.#handOverEnd = last === undefined ? undefined : endOffset;
+    return (last ?? []).every((id) => id === self || (followerDurable.get(id) ?? -1) >= endOffset);
   }
 
   /** The members of an ISR that have space for records. Undefined if they are too few to commit any. */

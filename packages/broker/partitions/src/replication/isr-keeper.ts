@@ -11,6 +11,7 @@ import { type ChangePartition, hasCapability, isActive, type MetadataAccess } fr
 import { isrCheckMs, replicaAbsenceMsMax } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
+import { endsMoveFrom } from './balancer-moves.ts';
 import { OfflineLeaders } from './offline-leaders.ts';
 import type { ReplicationTimers } from './replication-types.ts';
 
@@ -79,7 +80,11 @@ export class IsrKeeper {
       limits: { lagMsMax, absenceMsMax: replicaAbsenceMsMax },
       isActive: (broker) => isActive(brokers.get(broker)),
     });
-    const isr = this.#successors(partition, next) ?? next;
+    const successors = this.#successors(partition, next);
+    const isMovedAway =
+      successors === undefined && next !== undefined && endsMoveFrom(this.#options.nodeId, state, next);
+    if (!replicas.mayPropose(isMovedAway ? next : undefined)) return;
+    const isr = successors ?? next;
     if (isr !== undefined) void this.#propose(partition, isr);
     else if (state.recovering) void this.#propose(partition, state.isr);
   }

@@ -8,13 +8,7 @@ import type {
   ReplicateRequest,
   ReplicateResponse,
 } from '@ottla/rpc';
-import {
-  replicaGatheredBytesMax,
-  replicaPieceBytes,
-  replicaProgressMs,
-  replicaReadBytes,
-  replicaReadsMax,
-} from '../limits.ts';
+import { replicaGatheredBytesMax, replicaPieceBytes, replicaProgressMs, replicaReadsMax } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
 import type { ReplicaReader, ReplicaTracker } from '../partition/replica-tracker.ts';
@@ -200,7 +194,7 @@ export class ReplicaFeed {
     const outcome = log.read({
       startOffset: subscription.nextOffset,
       endOffsetMax: subscription.readEnd,
-      bytesMax: replicaReadBytes,
+      bytesMax: this.#context.throttle.readBytes(subscription.partition, subscription.follower),
       minOneBatch: true,
       readAhead: false,
     });

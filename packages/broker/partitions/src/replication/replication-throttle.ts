@@ -1,6 +1,7 @@
 import { RateWindow } from '@ottla/admission';
 import type { BrokerId } from '@ottla/base';
 import {
+  balancerSettings,
   isThrottled,
   type MetadataDelta,
   type MetadataImage,
@@ -9,9 +10,11 @@ import {
   throttledRateOf,
   throttledReplicasOf,
 } from '@ottla/metadata-core';
-import { replicaThrottleMsMax, replicaThrottleSampleMs, replicaThrottleSamples } from '../limits.ts';
+import { replicaReadBytes, replicaThrottleMsMax, replicaThrottleSampleMs, replicaThrottleSamples } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
+import { isMovedTo } from './balancer-moves.ts';
 import { CopiedLeaders } from './copied-leaders.ts';
+import { type MovedPartition, MoveThrottle, moveReadBytes } from './move-throttle.ts';
 
 export interface ReplicationThrottleOptions {
   readonly nodeId: BrokerId;
@@ -21,7 +24,7 @@ export interface ReplicationThrottleOptions {
 }
 
 /** The partition whose records are sent. */
-export type ThrottledPartition = Pick<Partition, 'topicName' | 'index' | 'state'>;
+export type ThrottledPartition = Pick<Partition, 'topicName' | 'index'> & MovedPartition;
 
 /** A limit that applies to a replica, and the bytes that count for it. */
 interface Limit {
@@ -39,6 +42,7 @@ export class ReplicationThrottle {
   readonly #own = new RateWindow(shape);
   readonly #followers = new Map<BrokerId, RateWindow>();
   readonly #leaders = new CopiedLeaders();
+  readonly #moves = new MoveThrottle();
   /** Rates by side and broker. */
   readonly #rates = new Map<string, number>();
   /** Throttled replicas by side and topic. */
@@ -59,7 +63,9 @@ export class ReplicationThrottle {
   /** Milliseconds until the next records of the partition may be sent to this follower. */
   delayMs(partition: ThrottledPartition, follower: BrokerId): number {
     const nowMs = this.#options.nowMs();
-    let delayMs = 0;
+    let delayMs = isMovedTo(partition.state, follower)
+      ? this.#moves.delayMs(partition, follower, this.#moveRate(), nowMs)
+      : 0;
     for (const { bytesPerSecond, sent } of this.#limitsOf(partition, follower))
       delayMs = Math.max(delayMs, sent.throttleMs(bytesPerSecond, nowMs));
     return Math.min(delayMs, replicaThrottleMsMax);
@@ -68,6 +74,19 @@ export class ReplicationThrottle {
   sent(partition: ThrottledPartition, follower: BrokerId, bytes: number): void {
     const nowMs = this.#options.nowMs();
     for (const { sent } of this.#limitsOf(partition, follower)) sent.record(bytes, nowMs);
+    if (!isMovedTo(partition.state, follower)) return;
+    const leaders = this.#leaders.countFor(follower, this.#options.nodeId);
+    this.#moves.sent(partition, follower, { bytes, bytesPerSecond: this.#moveRate(), leaders, nowMs });
+  }
+
+  /** The size of the next read for this follower, unless a batch is larger. */
+  readBytes(partition: ThrottledPartition, follower: BrokerId): number {
+    return isMovedTo(partition.state, follower) ? moveReadBytes(this.#moveRate()) : replicaReadBytes;
+  }
+
+  #moveRate(): number {
+    const { image, defaults } = this.#options;
+    return known(this.#rates, 'balancer', () => balancerSettings(image(), defaults).bytesPerSecond);
   }
 
   #limitsOf(partition: ThrottledPartition, follower: BrokerId): readonly Limit[] {

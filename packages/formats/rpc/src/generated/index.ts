@@ -175,6 +175,16 @@ export {
   adminService,
 } from './admin.ts';
 export {
+  AdoptTopicRequest,
+  AdoptTopicResponse,
+  BalancedBroker,
+  BalancerMove,
+  BalancerObstacle,
+  DescribeBalancerRequest,
+  DescribeBalancerResponse,
+  balancerService,
+} from './balancer.ts';
+export {
   DescribeClusterRequest,
   DescribeClusterResponse,
   GetMetadataRequest,

@@ -464,6 +464,8 @@ export function readProposedMove(reader: ProtoReader): ProposedMove {
 /** The message ReassignPartitionsRequest. */
 export interface ReassignPartitionsRequest {
   readonly partitions: readonly Reassignment[];
+  /** True if the replicas are from ProposeMoves. Otherwise the partitions count as placed by hand, and the balancer leaves them alone. */
+  readonly proposed?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link ReassignPartitionsRequest}. */
@@ -473,6 +475,10 @@ export const ReassignPartitionsRequest: MessageCodec<ReassignPartitionsRequest> 
 };
 
 export function writeReassignPartitionsRequest(writer: ProtoWriter, message: ReassignPartitionsRequest): void {
+  if (message.proposed !== undefined) {
+    writer.bool(message.proposed);
+    writer.tag(16);
+  }
   for (let index = message.partitions.length - 1; index >= 0; index -= 1) {
     const mark1 = writer.written;
     writeReassignment(writer, message.partitions[index] as Reassignment);
@@ -483,6 +489,7 @@ export function writeReassignPartitionsRequest(writer: ProtoWriter, message: Rea
 
 export function readReassignPartitionsRequest(reader: ProtoReader): ReassignPartitionsRequest {
   const partitions: Reassignment[] = [];
+  let proposed: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -493,11 +500,14 @@ export function readReassignPartitionsRequest(reader: ProtoReader): ReassignPart
         reader.leave(outer);
         break;
       }
+      case 16:
+        proposed = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { partitions };
+  return { partitions, proposed };
 }
 
 /** The message Reassignment. */

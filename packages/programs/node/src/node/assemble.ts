@@ -13,7 +13,7 @@ import {
 } from '@ottla/base';
 import { type Broker, type BrokerOptions, createBroker, PeerCallServer, ReplicationServer } from '@ottla/broker';
 import type { LogManager } from '@ottla/log';
-import type { BrokerEndpoint, MetadataImage } from '@ottla/metadata-core';
+import type { BalancerPlanner, BrokerEndpoint, MetadataImage } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
 import { BehalfServer } from '../http/calls-on-behalf.ts';
@@ -79,6 +79,7 @@ export interface AssembleOptions {
   readonly schemaWorkers?: SchemaThreads | undefined;
   /** For simulations with planted bugs. */
   readonly replicationRules?: BrokerOptions['replicationRules'];
+  readonly balancerPlanner?: BalancerPlanner | undefined;
   /** The smallest read that is sent as a range of its file, in bytes. The batches of a simulation are small. */
   readonly rangeBytesMin?: number;
 }
@@ -105,7 +106,7 @@ export async function assembleNode(platform: Platform, options: AssembleOptions)
 }
 
 async function assemble(platform: Platform, options: AssembleOptions, undo: Undo): Promise<AssembledNode> {
-  const { settings, directory, onFailure } = options;
+  const { settings, directory } = options;
   const watch = options.watch ?? new StartWatch(platform);
   const lock = options.lock ?? (await takeDataDirectory(platform.files, directory));
   undo.add(() => lock.release());
@@ -123,7 +124,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     const reason = removedReason(made);
     if (identity.initialised && reason !== undefined) watch.giveUp(new NodeError('removed', reason));
   };
-  const made: NodeMetadata = makeMetadata(platform, { directory, identity, settings, memory, onFailure, onRemoved });
+  const made: NodeMetadata = makeMetadata(platform, { ...options, identity, memory, onRemoved });
   const replicationServer = new ReplicationServer();
   const peerCallServer = new PeerCallServer();
   const behalf = new BehalfServer();
@@ -175,6 +176,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     freeBytes: () => platform.files.freeBytes(directory),
     handlesMax: platform.files.handlesMax,
     volumeBytes: () => platform.files.volumeBytes(directory),
+    usedBytes: platform.files.occupiedBytes?.bind(platform.files, directory),
     measureSyncs: () => syncTimes(platform.files, platform.clock, directory),
     openPorts: openPorts(settings),
     readPath: { usesSendfile, reason: reason ?? '' },

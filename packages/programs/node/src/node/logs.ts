@@ -1,6 +1,6 @@
 /** Opens the partition logs of a node. */
 import type { BrokerId, Platform, ResolvedSettings } from '@ottla/base';
-import { brokerSettings, logSettingsOf } from '@ottla/broker';
+import { brokerSettings, logSettingsOf, scrubSettings } from '@ottla/broker';
 import { JournalError, type LogManager, openLogManager } from '@ottla/log';
 import { hasCapability, type MetadataAccess } from '@ottla/metadata-core';
 import { NodeError } from '../node-error.ts';
@@ -53,6 +53,11 @@ export function openLogs(
     readBuffersBytes: shares.responseBytes,
     trustMs: usesSendfile ? readTrustMs : 0,
     rangeBytesMin,
+    scrub: {
+      ...scrubSettings(resolved),
+      randomness: platform.randomness.stream('scrub'),
+      isAllowed: () => hasCapability(metadata.image(), 'replicaRepairs'),
+    },
     journal: journalBytes === 0 || platform.files.isVolatile === true ? undefined : journal,
   }).catch((error: unknown) => {
     throw error instanceof JournalError ? new NodeError('dataDirectory', error.message, { cause: error }) : error;

@@ -1,7 +1,9 @@
 /** Opens the metadata of a node, and waits until the node has joined the cluster and has all acknowledged metadata. */
 import { type BrokerId, ErrorCode, messageOf, type Platform, type RpcRegistration } from '@ottla/base';
 import { brokerSettings, nodeDefaults } from '@ottla/broker';
+import type { BalancerPlanner } from '@ottla/metadata-core';
 import {
+  declareBalancerMetrics,
   declareCoordinationMetrics,
   MetadataLogError,
   MetadataService,
@@ -48,6 +50,7 @@ export interface MetadataOptions {
   readonly onFailure: (error: Error) => void;
   /** Called when other members report that this node is no longer a member. */
   readonly onRemoved: () => void;
+  readonly balancerPlanner?: BalancerPlanner | undefined;
 }
 
 /** A metadata service before its start. */
@@ -87,9 +90,11 @@ export function makeMetadata(platform: Platform, options: MetadataOptions): Node
     ...(quorum.peers === undefined ? {} : { peers: quorum.peers }),
     snapshotAfterBytes: metadataLogBytes / 2,
     watchHistoryBytesMax: watchHistoryBytes,
+    balancerPlanner: options.balancerPlanner,
     onFailure,
   });
   declareCoordinationMetrics(platform.metrics, service);
+  declareBalancerMetrics(platform.metrics, service.balancer);
   const { log, bootstrap, wipedDiskCheck, removalCheck, join, peers } = quorum;
   const initialVoters = [...settings.initialVoters].map(
     ([id, address]): InitialVoter => ({ id: id as NodeId, address }),

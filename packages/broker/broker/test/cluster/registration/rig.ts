@@ -116,6 +116,7 @@ export class RegistrationRig {
     return {
       image: () => metadata.image(),
       quorum: metadata.quorum,
+      balancer: metadata.balancer,
       position: () => metadata.position(),
       subscribe: (publisher) => metadata.subscribe(publisher),
       watch: (filter, after, ready) => metadata.watch(filter, after, ready),

@@ -1,0 +1,124 @@
+/** Tells the balancer on the metadata leader how full the volume of this broker is, and how large its logs are. */
+import type { BrokerId, Timer, Timers, TopicId } from '@ottla/base';
+import type { LogManager } from '@ottla/log';
+import {
+  balancerSettings,
+  type DiskReport,
+  hasCapability,
+  isActive,
+  type MetadataAccess,
+  type MetadataDelta,
+  type NodeDefaults,
+  partitionOf,
+  type ReportedTopic,
+  reportedLogsMax,
+} from '@ottla/metadata-core';
+
+export interface DiskReporterOptions {
+  readonly nodeId: BrokerId;
+  readonly version: string;
+  readonly metadata: Pick<MetadataAccess, 'image' | 'balancer'>;
+  readonly logManager: Pick<LogManager, 'logs' | 'offline' | 'setAsideLogs'>;
+  readonly defaults: NodeDefaults;
+  readonly timers: Pick<Timers, 'after'>;
+  readonly freeBytes: () => Promise<number>;
+  readonly volumeBytes: () => Promise<number>;
+  /** Default: all of the volume that is not free. */
+  readonly usedBytes?: (() => Promise<number>) | undefined;
+  readonly reserveBytes: () => number;
+  /** Resolves when no log is being opened or removed. */
+  readonly logsSettled: () => Promise<void>;
+}
+
+export class DiskReporter {
+  readonly #options: DiskReporterOptions;
+  #timer: Timer | undefined;
+  #intervalMs = 0;
+  #isReporting = false;
+  #isClosed = false;
+
+  constructor(options: DiskReporterOptions) {
+    this.#options = options;
+  }
+
+  /** The first change contains everything, and begins the reports. */
+  follow({ configs, brokers }: MetadataDelta): void {
+    const { metadata, defaults, nodeId } = this.#options;
+    const hasReturned = brokers.some(({ id, before, after }) => id === nodeId && isActive(after) && !isActive(before));
+    if (this.#isClosed || (this.#timer !== undefined && configs.length === 0 && !hasReturned)) return;
+    const { intervalMs, mode } = balancerSettings(metadata.image(), defaults);
+    // The balancer must learn at once if this broker runs another version now.
+    if (hasReturned && mode !== 'off') this.#reportOnce();
+    if (intervalMs === this.#intervalMs) return;
+    this.#intervalMs = intervalMs;
+    this.#arm();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  #arm(): void {
+    this.#timer?.cancel();
+    this.#timer = this.#options.timers.after(this.#intervalMs, () => {
+      this.#arm();
+      this.#reportOnce();
+    });
+  }
+
+  #reportOnce(): void {
+    if (this.#isReporting) return;
+    this.#isReporting = true;
+    void this.#report().finally(() => (this.#isReporting = false));
+  }
+
+  /** The files of a removed replica must be gone first. Otherwise they would count as other files, and another replica would move. */
+  async #report(): Promise<void> {
+    const { metadata, nodeId, version, logsSettled, reserveBytes } = this.#options;
+    const image = metadata.image();
+    // A single broker has no other for its replicas, and may have a million partitions.
+    if (image.brokers.size < 2 || !hasCapability(image, 'balancer') || !isActive(image.brokers.get(nodeId))) return;
+    await logsSettled();
+    const topics = this.#topics();
+    const volume = await this.#volume().catch(() => ({ usedBytes: -1, freeBytes: -1 }));
+    if (this.#isClosed) return;
+    await metadata.balancer.report({ brokerId: nodeId, version, ...volume, reserveBytes: reserveBytes(), topics });
+  }
+
+  async #volume(): Promise<Pick<DiskReport, 'usedBytes' | 'freeBytes'>> {
+    const { usedBytes, volumeBytes } = this.#options;
+    const freeBytes = await this.#options.freeBytes();
+    return { freeBytes, usedBytes: (await usedBytes?.()) ?? (await volumeBytes()) - freeBytes };
+  }
+
+  #topics(): readonly ReportedTopic[] {
+    const { logManager, metadata, nodeId } = this.#options;
+    const image = metadata.image();
+    const logs = [...logManager.logs]
+      .map(([key, { topicId, partition, sizeBytes, damage }]) => {
+        return { topicId, partition, sizeBytes, isDamaged: damage !== undefined || logManager.setAsideLogs.has(key) };
+      })
+      .concat(
+        logManager.offline.map(({ topicId, partition, isDamaged }) => ({
+          topicId,
+          partition,
+          sizeBytes: 0,
+          isDamaged,
+        })),
+      )
+      .filter(({ sizeBytes, isDamaged }) => sizeBytes > 0 || isDamaged)
+      .filter(({ topicId, partition }) => partitionOf(image, topicId, partition)?.replicas.includes(nodeId));
+    if (logs.length > reportedLogsMax)
+      logs.sort((one, other) => Number(other.isDamaged) - Number(one.isDamaged) || other.sizeBytes - one.sizeBytes);
+    const topics = new Map<TopicId, { topicId: TopicId; partitions: number[]; bytes: number[]; damaged: number[] }>();
+    for (const { topicId, partition, sizeBytes, isDamaged } of logs.slice(0, reportedLogsMax)) {
+      const topic = topics.get(topicId) ?? { topicId, partitions: [], bytes: [], damaged: [] };
+      topics.set(topicId, topic);
+      topic.partitions.push(partition);
+      topic.bytes.push(sizeBytes);
+      if (isDamaged) topic.damaged.push(partition);
+    }
+    return [...topics.values()];
+  }
+}

@@ -1,0 +1,54 @@
+import type { Admission } from '@ottla/admission';
+import { ErrorCode, outcome, type ProtocolOutcome, succeeded, success } from '@ottla/base';
+import { type Caller, clusterResource } from '@ottla/login';
+import { type BalancerStatus, type MetadataAccess, topicByName } from '@ottla/metadata-core';
+import { submit } from '../submit.ts';
+import { audited } from './audited.ts';
+
+/** The collaborators of the service. */
+export interface BalancerContext {
+  readonly metadata: MetadataAccess;
+  readonly admission: Admission;
+}
+
+/** Describes the balancer, and gives it topics that were placed by hand. */
+export class BalancerService {
+  readonly #context: BalancerContext;
+
+  constructor(context: BalancerContext) {
+    this.#context = context;
+  }
+
+  async describe(caller: Caller): Promise<BalancerStatus | ProtocolOutcome> {
+    const { admission, metadata } = this.#context;
+    return admission.refusal(caller, 'describe', clusterResource) ?? (await metadata.balancer.status());
+  }
+
+  /** Returns the number of partitions that were placed by hand. Moves that are running continue. */
+  async adopt(caller: Caller, name: string): Promise<number | ProtocolOutcome> {
+    const { admission, metadata } = this.#context;
+    const refusal = admission.refusal(caller, 'alter', clusterResource);
+    if (refusal !== undefined) return refusal;
+    if (!(await metadata.caughtUp())) return outcome(ErrorCode.NOT_CONTROLLER);
+    const topic = topicByName(metadata.image(), name);
+    if (topic === undefined)
+      return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name.slice(0, 249)}.`);
+    const manual = [...topic.partitions.entries()].filter(
+      ([, { placedByHand, reassignment }]) => placedByHand === true || reassignment?.origin === 'hand',
+    );
+    if (manual.some(([, { reassignment }]) => reassignment !== undefined))
+      return outcome(
+        ErrorCode.REASSIGNMENT_IN_PROGRESS,
+        `Replicas of ${name} are being moved. Nothing was changed; try again when "ottla cluster moves" shows none.`,
+      );
+    const partitions = manual.map(([partition, { replicas, partitionEpoch }]) => {
+      return { topic: name, partition, replicas, basedOn: { topicId: topic.id, partitionEpoch } };
+    });
+    const command = { partitions, allowReplicationFactorChange: false, placement: 'automatic' } as const;
+    const result = await submit(metadata, { kind: 'reassignPartitions', ...command });
+    if (!result.ok) return result.outcome;
+    const ended = result.reply.partitions.find((one) => !succeeded(one.outcome))?.outcome ?? success;
+    audited(this.#context, caller, { action: 'balancer.adopt', outcome: ended, fields: { topic: name } });
+    return succeeded(ended) ? partitions.length : ended;
+  }
+}
