@@ -35,3 +35,7 @@ export const passwordFileBytesMax = 8192;
 export const smallFileBytesMax = 65_536;
 /** Deleted rules for which `acl revoke` checks whether another rule still allows the same. */
 export const revokedCheckedMax = 20;
+/** Milliseconds for which `cluster remove` repeats the change of the members, and waits until the broker is fenced. */
+export const removalMsMax = 60_000;
+/** Milliseconds between two looks at that broker. */
+export const removalPollMs = 100;

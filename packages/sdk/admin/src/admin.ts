@@ -20,7 +20,8 @@ import { Coordination } from '@ottla/coordination';
 import { adminService, clusterService, quorumService, replicasService } from '@ottla/rpc';
 import { type AbortOptions, abortable } from './abortable.ts';
 import { AclAdmin } from './acl-admin.ts';
-import type { Call } from './call.ts';
+import { BalancerAdmin } from './balancer-admin.ts';
+import { callOfBroker } from './call.ts';
 import { ConfigAdmin } from './config-admin.ts';
 import { diagnose } from './doctor/diagnose.ts';
 import type { Finding } from './doctor/finding.ts';
@@ -83,6 +84,8 @@ import { UserAdmin } from './user-admin.ts';
 export class Admin {
   /** Moves of replicas with throttle and progress: rebalance, decommission, replacement, replication factor. */
   readonly moves: ReplicaMoves;
+  /** The automatic moves of replicas: status, pause and mode. */
+  readonly balancer: BalancerAdmin;
   /** Lists, describes and aborts transactions. */
   readonly transactions: TransactionAdmin;
   /** Creates, lists and deletes users, and changes their passwords. */
@@ -113,7 +116,12 @@ export class Admin {
     const metadata = new MetadataView(this.#connection, { allowAutoCreate: false, maxAgeMs: metadataMaxAgeMs });
     const leaders = new LeaderCalls(this.#connection, metadata);
     this.#topics = new TopicAdmin(call, adminService, new PartitionSizes(this.#connection, leaders));
-    this.#configs = new ConfigAdmin(call, (brokerId) => this.#callOf(brokerId), adminService);
+    this.#configs = new ConfigAdmin(
+      call,
+      async (id) => callOfBroker(this.#connection, await this.describeCluster(), id),
+      adminService,
+    );
+    this.balancer = new BalancerAdmin(call, this.#configs);
     this.acls = new AclAdmin(call);
     this.queues = new QueueAdmin(call, this.#configs);
     this.schedules = new ScheduleAdmin(call);
@@ -291,7 +299,10 @@ export class Admin {
     return this.#replicas.propose(aim);
   }
 
-  /** Begins to move replicas, or cancels it. Resolves before the replicas are copied; see `listReassignments`. */
+  /**
+   * Begins to move replicas, or cancels it. Resolves before the replicas are copied; see `listReassignments`. The partitions
+   * then count as placed by hand, and the balancer leaves them alone.
+   */
   reassignPartitions(partitions: readonly Reassignment[]): Promise<void> {
     return this.#replicas.reassign(partitions);
   }
@@ -311,14 +322,6 @@ export class Admin {
       rack: rack === '' ? undefined : rack,
     }));
     return { clusterId: answer.clusterId, controllerId: answer.controllerId, nodes, version: answer.version };
-  }
-
-  /** Calls this broker, or any node if its address is not known. */
-  async #callOf(brokerId: string): Promise<Call> {
-    const { nodes } = await this.describeCluster();
-    const node = nodes.find(({ id, host }) => String(id) === brokerId && host !== '');
-    if (node === undefined) return this.#connection.callAny.bind(this.#connection);
-    return (method, request, about) => this.#connection.callAt({ ...node, nodeId: node.id }, method, request, about);
   }
 
   /** Describes the quorum of the metadata service, as its leader and the asked node see it, and the brokers. */

@@ -3,6 +3,7 @@ export type { AbortOptions } from './abortable.ts';
 export type { AclAdmin } from './acl-admin.ts';
 export type * from './acl-types.ts';
 export * from './admin.ts';
+export type * from './balancer-admin.ts';
 export type { Finding } from './doctor/finding.ts';
 export { isTransient } from './error-kinds.ts';
 export * from './group-types.ts';

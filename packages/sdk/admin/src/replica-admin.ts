@@ -56,9 +56,13 @@ export class ReplicaAdmin {
     }));
   }
 
-  /** Rejects with the first error of a partition, unless that is the Kafka error `tolerated`. */
-  async reassign(partitions: readonly Reassignment[], tolerated?: string): Promise<void> {
+  /** Rejects with the first error of a partition, unless that is the Kafka error `tolerated`. `proposed` moves are no placement by hand. */
+  async reassign(
+    partitions: readonly Reassignment[],
+    { tolerated, proposed }: { readonly tolerated?: string; readonly proposed?: true } = {},
+  ): Promise<void> {
     const request = {
+      proposed,
       partitions: listArgument('partitions', partitions).map((partition) => ({
         partition: wireName(partition),
         replicaIds: (partition.replicaIds ?? []).map((id) => integerOption('the id of a node', id, 0)),

@@ -1,4 +1,4 @@
-/** `ottla cluster status | members | transfer-leader | decommission | rebalance | moves | upgrade | snapshot`. */
+/** `ottla cluster status | members | transfer-leader | decommission | rebalance | moves | balancer | remove | upgrade | snapshot`. */
 
 import type { BrokerHealth, ClusterDescription, ClusterHealth } from '@ottla/admin';
 import { hostAndPort } from '@ottla/base';
@@ -6,11 +6,13 @@ import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { distributionText } from '../output/distribution-text.ts';
 import { notice, printLines } from '../output/print.ts';
+import { addBalancerCommands } from './balancer.ts';
 import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
 import { addMemberCommands, printMembers } from './cluster-members.ts';
 import { addUpgradeCommand } from './cluster-upgrade.ts';
 import { addThrottle, type MoveFlags, planOrMove, showMoves, uncordonCommand } from './moves.ts';
 import { queryServers } from './query-servers.ts';
+import { addRemoveCommand } from './remove-node.ts';
 
 /** Adds the commands. */
 export function addClusterCommands(program: Command): void {
@@ -39,6 +41,8 @@ export function addClusterCommands(program: Command): void {
   clientCommand(cluster.command('moves').description('show which replicas are being moved'))
     .option('--cancel', 'cancel all moves; the partitions keep their earlier replicas')
     .action(showMoves);
+  addBalancerCommands(cluster);
+  addRemoveCommand(cluster);
   addUpgradeCommand(cluster);
   clientCommand(
     cluster.command('snapshot').description('write a snapshot of the metadata now, on the node that is connected to'),

@@ -9,11 +9,15 @@ const suspectSilentMsMax = 1_000;
 /** Larger differences mix up the times of records and their retention. */
 const clockDifferenceMsMax = 1_000;
 
-/** `nodes` are the active brokers, and other nodes that were examined. */
-export function checkCluster(health: ClusterHealth, nodes: readonly ExaminedNode[]): readonly Finding[] {
+/** `nodes` are the active brokers, and other nodes that were examined. `replaced` are lost brokers without replicas. */
+export function checkCluster(
+  health: ClusterHealth,
+  nodes: readonly ExaminedNode[],
+  replaced: readonly number[] = [],
+): readonly Finding[] {
   return [
     checkQuorum(health, nodes),
-    ...checkBrokers(health),
+    ...checkBrokers(health, replaced),
     checkClocks(nodes),
     checkVersions(nodes),
     ...checkSharedAddresses(nodes),
@@ -47,22 +51,28 @@ function checkQuorum({ quorum, noQuorumBecause, brokers }: ClusterHealth, nodes:
   return { level: 'warning', check, node: undefined, found, remedy };
 }
 
-function checkBrokers({ brokers, quorum }: ClusterHealth): readonly Finding[] {
+function checkBrokers({ brokers, quorum }: ClusterHealth, replaced: readonly number[]): readonly Finding[] {
   const check = 'brokers';
   const fenced = brokers.filter((broker) => broker.fenced).map(({ id }) => id);
   if (fenced.length === 0) return [fine(check, undefined, `${brokers.length} active`)];
   // Every node of the cluster is a member, also one that is only a broker.
   const isMember = (id: number): boolean => quorum === undefined || quorum.members.some((member) => member.id === id);
-  const down = fenced.filter(isMember);
+  const down = fenced.filter((id) => isMember(id) && !replaced.includes(id));
+  const spare = fenced.filter((id) => isMember(id) && replaced.includes(id));
   const removed = fenced.filter((id) => !isMember(id));
   return [
     ...problemOf(`out of service: ${down.join(', ')}`, down, startThem),
     ...problemOf(`registered, but no members of this cluster: ${removed.join(', ')}`, removed, unregisterThem),
+    ...problemOf(`out of service, and without replicas: ${spare.join(', ')}`, spare, removeThem).map(
+      (finding): Finding => ({ ...finding, level: 'warning' }),
+    ),
   ];
 }
 
 const startThem = (id: string): string =>
   `start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
+const removeThem = (id: string): string =>
+  `no partition depends on them. Start them, or if one is gone for good, run "ottla cluster remove ${id} --execute"`;
 const unregisterThem = (id: string): string =>
   `do not start them again. Run "ottla cluster decommission ${id} --execute" for each if partitions have replicas there, then "ottla cluster unregister ${id}"`;
 

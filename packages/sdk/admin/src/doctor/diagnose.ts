@@ -1,8 +1,10 @@
 /** `admin.diagnose`: collects the state of the cluster and runs all checks. */
+import type { BalancerAdmin } from '../balancer-admin.ts';
 import type { QueueAdmin } from '../queue-admin.ts';
 import type { TransactionAdmin } from '../transaction-admin.ts';
 import type { ClusterHealth, ConfigDescription, ConfigResource, ExaminedNode, TopicDescription } from '../types.ts';
 import type { UserAdmin } from '../user-admin.ts';
+import { checkBalancer, replacedBrokers } from './check-balancer.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkLeaders } from './check-leaders.ts';
 import { checkNode, type TryAddress } from './check-node.ts';
@@ -16,6 +18,7 @@ import type { Finding } from './finding.ts';
 interface Source {
   readonly transactions: Pick<TransactionAdmin, 'listBlocking'>;
   readonly queues: Pick<QueueAdmin, 'list'>;
+  readonly balancer: Pick<BalancerAdmin, 'status'>;
   readonly users: Pick<UserAdmin, 'listUnpaired'>;
   describeQuorum(): Promise<ClusterHealth>;
   describeConfigs(resource: ConfigResource): Promise<readonly ConfigDescription[]>;
@@ -37,13 +40,17 @@ export async function diagnose(
   const replication = checkReplication(health.brokers.length, topics, await configsOf(admin, health, nodes));
   const users = await admin.users.listUnpaired().then(checkUsers, () => []);
   const queues = await admin.queues.list().then(checkQueues, () => []);
+  // A metadata leader of an earlier version has no balancer.
+  const hasBalancer = health.quorum !== undefined && health.brokers.length > 1;
+  const balancer = hasBalancer ? await admin.balancer.status().catch(() => undefined) : undefined;
   // Last, because its metadata refresh closes the connections to nodes that are no brokers.
   // The other checks report a cluster that does not answer.
   const transactions = await admin.transactions.listBlocking().then(checkTransactions, () => []);
   return [
-    ...checkCluster(health, nodes),
+    ...checkCluster(health, nodes, replacedBrokers(balancer)),
     ...checkLeaders(health, topics),
     ...replication,
+    ...(balancer === undefined ? [] : checkBalancer(balancer)),
     ...transactions,
     ...queues,
     ...users,

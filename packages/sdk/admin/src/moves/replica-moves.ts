@@ -128,7 +128,7 @@ export class ReplicaMoves {
     if (chosen.length === 0) return 0;
     const cancellations = chosen.map(({ topic, partition }) => ({ topic, partition, replicaIds: undefined }));
     // A move may have ended meanwhile.
-    await replicas.reassign(cancellations, 'NO_REASSIGNMENT_IN_PROGRESS');
+    await replicas.reassign(cancellations, { tolerated: 'NO_REASSIGNMENT_IN_PROGRESS' });
     return partitions === undefined ? chosen.length : chosen.filter(isMoving).length;
   }
 

@@ -38,7 +38,7 @@ export async function runMoves(parts: MoveParts, aims: readonly MoveAim[], optio
     const next = moves.slice(0, Math.max(0, movesInFlightMax - copying));
     await throttle.claim([...ongoing, ...next].map(({ topic }) => topic));
     signal?.throwIfAborted();
-    if (next.length > 0) await parts.replicas.reassign(next);
+    if (next.length > 0) await parts.replicas.reassign(next, { proposed: true });
     plan?.begun(next.length);
     return false;
   };

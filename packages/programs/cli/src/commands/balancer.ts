@@ -1,0 +1,111 @@
+/** `ottla cluster balancer status | pause | resume | mode | adopt`. */
+import type { Admin, BalancerMode, BalancerMove, BalancerStatus } from '@ottla/admin';
+import { topicsText } from '@ottla/base';
+import { Argument, type Command } from 'commander';
+import { durationText } from '../output/duration-text.ts';
+import { printJson, printLines } from '../output/print.ts';
+import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
+import { queryServers } from './query-servers.ts';
+
+/** Adds the commands. */
+export function addBalancerCommands(cluster: Command): void {
+  const balancer = cluster.command('balancer').description('the automatic moves of replicas');
+  clientCommand(
+    balancer
+      .command('status', { isDefault: true })
+      .description('show its moves, its plan and its obstacles (the default)'),
+  ).action(showStatus);
+  clientCommand(balancer.command('pause').description('begin no moves; those that have begun continue')).action(pause);
+  clientCommand(balancer.command('resume').description('end a pause')).action(resume);
+  const modes = 'repair: lost replicas, full disks and racks; balance: also even brokers';
+  clientCommand(balancer.command('mode').description('choose which replicas it moves'))
+    .addArgument(new Argument('<mode>', modes).choices(['off', 'repair', 'balance']))
+    .action(setMode);
+  clientCommand(
+    balancer.command('adopt <topic>').description('let it move the partitions of a topic that were placed by hand'),
+  ).action(adopt);
+}
+
+async function showStatus(flags: ClientFlags): Promise<void> {
+  const { result: status } = await queryServers(flags, (admin) => admin.balancer.status());
+  if (flags.json === true) {
+    printJson(status);
+    return;
+  }
+  printLines(headline(status), '');
+  print(flags, status.brokers, {
+    node: ({ id }) => id,
+    state: ({ state, awayMs }) => (awayMs === undefined ? state : `${state.toUpperCase()} ${durationText(awayMs)}`),
+    rack: ({ rack }) => rack ?? '-',
+    replicas: ({ replicas }) => replicas,
+    logs: ({ logBytes, diskPercent }) => (diskPercent === undefined && logBytes === 0 ? '-' : sizeText(logBytes)),
+    volume: ({ diskPercent }) => (diskPercent === undefined ? '-' : `${diskPercent} %`),
+  });
+  if (status.moves.length > 0) printMoves(flags, status);
+  for (const { found, remedy } of status.obstacles) printLines('', `BLOCKED: ${found}`, `  ${remedy}`);
+  const { manualPartitions, manualTopics } = status;
+  if (manualPartitions > 0)
+    printLines(
+      '',
+      `placed by hand, and moved only from lost nodes: ${counted(manualPartitions, 'partition')} of ${topicsText(manualTopics)}`,
+    );
+}
+
+function headline({ mode, state, summary }: BalancerStatus): string {
+  return state === 'off' ? summary : `mode ${mode}, ${state}: ${summary}`;
+}
+
+function printMoves(flags: ClientFlags, { moves, morePlanned, state }: BalancerStatus): void {
+  const planned = state === 'off' || state === 'paused' || state === 'stopped' ? 'would move' : 'planned';
+  printLines('');
+  print(flags, moves, {
+    topic: ({ topic }) => topic,
+    partition: ({ partition }) => partition,
+    from: ({ fromId }) => fromId,
+    to: ({ toId }) => toId,
+    size: ({ sizeBytes }) => sizeText(sizeBytes),
+    state: (move) => (move.state === 'planned' ? planned : progressText(move)),
+    why: ({ why }) => why,
+  });
+  if (morePlanned) printLines('more moves follow');
+}
+
+function progressText({ state, copiedBytes, sizeBytes }: BalancerMove): string {
+  const percent = sizeBytes === 0 ? '' : ` ${Math.min(99, Math.floor((100 * copiedBytes) / sizeBytes))} %`;
+  return `${state === 'stalled' ? 'STALLED' : state}${percent}`;
+}
+
+function sizeText(bytes: number): string {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return power === 0 ? `${bytes} B` : `${(bytes / 1024 ** power).toFixed(1)} ${'KMGT'.charAt(power - 1)}iB`;
+}
+
+function pause(flags: ClientFlags): Promise<void> {
+  return change(flags, (admin) => admin.balancer.pause());
+}
+
+function resume(flags: ClientFlags): Promise<void> {
+  return change(flags, (admin) => admin.balancer.resume());
+}
+
+function setMode(mode: BalancerMode, flags: ClientFlags): Promise<void> {
+  return change(flags, (admin) => admin.balancer.setMode(mode));
+}
+
+/** Prints the state afterwards, because it may differ from what the operator expects: a balancer that is resumed can be off. */
+async function change(flags: ClientFlags, task: (admin: Admin) => Promise<void>): Promise<void> {
+  const status = await withAdmin(flags, (admin) => task(admin).then(() => admin.balancer.status()));
+  const running = status.moves.filter(({ state }) => state !== 'planned').length;
+  const goOn = `the copies of ${counted(running, 'replica')} continue; "ottla cluster moves --cancel" cancels them`;
+  const isHalted = status.state === 'off' || status.state === 'paused';
+  say(flags, [headline(status), ...(isHalted && running > 0 ? [goOn] : [])], status);
+}
+
+async function adopt(topic: string, flags: ClientFlags): Promise<void> {
+  const partitions = await withAdmin(flags, (admin) => admin.balancer.adopt(topic));
+  const text =
+    partitions === 0
+      ? `no partition of ${topic} was placed by hand`
+      : `the balancer may now move ${counted(partitions, 'more partition')} of ${topic}`;
+  say(flags, text, { topic, partitions });
+}

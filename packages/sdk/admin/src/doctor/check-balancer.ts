@@ -1,0 +1,45 @@
+/** Whether the cluster repairs itself, and what keeps it from that. Pure. */
+import { counted } from '@ottla/base';
+import type { BalancerStatus } from '../balancer-admin.ts';
+import { type Finding, fine } from './finding.ts';
+
+const check = 'balancer';
+
+export function checkBalancer(status: BalancerStatus): readonly Finding[] {
+  // A single broker has no other for its replicas.
+  if (status.brokers.length < 2) return [];
+  if (status.state === 'off') return [offFinding(status)];
+  if (status.state === 'paused' || status.state === 'stopped') return [haltFinding(status)];
+  const obstacles = status.obstacles.map(({ reason, nodeId, found, remedy }): Finding => {
+    return { level: reason === 'repair' ? 'problem' : 'warning', check, node: nodeId, found, remedy };
+  });
+  return status.state === 'blocked'
+    ? obstacles
+    : [fine(check, undefined, `mode ${status.mode}: ${status.summary}`), ...obstacles];
+}
+
+function offFinding({ modeChosen }: BalancerStatus): Finding {
+  if (modeChosen) return fine(check, undefined, 'mode off: only commands move replicas');
+  const found = 'off, because an earlier version has created the cluster: the replicas of a lost node are not replaced';
+  const remedy =
+    '"ottla cluster balancer status" shows what it would move; decide with "ottla cluster balancer mode balance", or repair, or off';
+  return { level: 'warning', check, node: undefined, found, remedy };
+}
+
+function haltFinding({ state, summary, blockedRepairs }: BalancerStatus): Finding {
+  const waiting = blockedRepairs > 0 ? `; it does not replace ${counted(blockedRepairs, 'lost replica')}` : '';
+  return {
+    level: blockedRepairs > 0 ? 'problem' : 'warning',
+    check,
+    node: undefined,
+    found: state + waiting,
+    remedy: summary,
+  };
+}
+
+/** The lost brokers on which no partition depends any more. */
+export function replacedBrokers(status: BalancerStatus | undefined): readonly number[] {
+  return (status?.brokers ?? [])
+    .filter(({ state, replicas }) => state === 'lost' && replicas === 0)
+    .map(({ id }) => id);
+}
