@@ -47,6 +47,8 @@ export class Cluster {
   readonly links: RpcLinks;
   /** A machine that joins the cluster later. */
   readonly newcomer: Member | undefined;
+  /** See `ClusterSwarm.spares`. */
+  readonly spares: readonly Member[];
   /** All machines, including one that has not joined yet or has left. */
   readonly all: readonly Member[];
   /** The id of a node that is being removed. Nobody moves replicas to it. */
@@ -74,7 +76,13 @@ export class Cluster {
     });
     this.#members = Array.from({ length: foundersCount }, (_, index) => this.#member(index + 1, options));
     this.newcomer = swarm.newcomer === 'none' ? undefined : this.#member(foundersCount + 1, options);
-    this.all = this.newcomer === undefined ? this.#members : [...this.#members, this.newcomer];
+    const others = this.newcomer === undefined ? this.#members : [...this.#members, this.newcomer];
+    const { running = 0, later = 0 } = swarm.spares ?? {};
+    this.spares = Array.from({ length: running + later }, (_, index) =>
+      this.#member(others.length + 1 + index, options),
+    );
+    this.all = [...others, ...this.spares];
+    this.#members = [...this.#members, ...this.spares.slice(0, running)];
   }
 
   /** The machines that should run. */
@@ -191,7 +199,10 @@ function settingsOf(id: number, swarm: ClusterSwarm): ReadonlyMap<string, string
   const founders = Array.from({ length: foundersCount }, (_, index) => `${index + 1}@${hostOf(index + 1)}:${peerPort}`);
   return new Map([
     ['node.id', String(id)],
-    ['roles', id > foundersCount && swarm.newcomer === 'broker' ? 'broker' : 'metadata,broker'],
+    ['roles', id <= foundersCount + Number(swarm.newcomer === 'voter') ? 'metadata,broker' : 'broker'],
+    ['broker.rack', swarm.racks ? `rack-${id % swarm.racks}` : ''],
+    // The runs move replicas themselves, and compare the replicas at their end.
+    ['balancer.mode', 'off'],
     ['cluster.id', 'simulated-cluster'],
     ['metadata.nodes', founders.join()],
     ['host', hostOf(id)],

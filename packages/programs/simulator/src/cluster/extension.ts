@@ -1,8 +1,11 @@
 import type { Violation } from '../checkers/violation.ts';
 import type { PartitionKey } from '../history/operations.ts';
+import type { RunControl } from '../run-control.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
 import type { Member } from './cluster.ts';
+import type { ClusterView } from './invariants/cluster-invariant.ts';
+import type { MembershipOptions } from './membership.ts';
 import type { ClusterSwarm } from './swarm.ts';
 
 /** Further clients in one run of the cluster, with their own topics and rules. */
@@ -14,8 +17,14 @@ export interface ClusterExtension {
   /** Changes of the parameters that the seed has selected. */
   swarm(drawn: ClusterSwarm): Partial<ClusterSwarm>;
   start(clients: Clients, context: Context, members: () => readonly Member[]): void;
+  /** Changes the machines during the faults, in place of `changeMembership`. */
+  operate?(options: MembershipOptions, nowMs: () => number): Promise<void>;
+  /** Called with each check of the invariants. */
+  look?(view: ClusterView): void;
   /** All faults have ended. */
   healed(context: Context): void;
+  /** All clients have ended. The final reads follow. */
+  settle?(control: RunControl, view: ClusterView): Promise<void>;
   /** A final read. All clients have ended. */
   readAll(context: Context): Promise<void>;
   check(): readonly Violation[];

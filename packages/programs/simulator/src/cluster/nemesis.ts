@@ -4,6 +4,7 @@ import type { History } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import type { Cluster, Link, Member } from './cluster.ts';
 import { Crashes } from './crashes.ts';
+import type { ClusterExtension } from './extension.ts';
 import { changeToLateSuccessor } from './late-successor.ts';
 import { changeMembership } from './membership.ts';
 import type { NewestStates } from './replicas.ts';
@@ -24,6 +25,7 @@ export interface ClusterNemesisOptions {
   readonly clients: () => readonly string[];
   /** Kills one client and starts a new one. */
   readonly killClient: (name: string) => void;
+  readonly extension: ClusterExtension | undefined;
 }
 
 export class ClusterNemesis {
@@ -41,8 +43,9 @@ export class ClusterNemesis {
   }
 
   async run(): Promise<void> {
-    const { swarm, chance, pause } = this.#options;
-    this.#membership = changeMembership({ ...this.#options, crashes: this.#crashes });
+    const { swarm, chance, pause, extension, time } = this.#options;
+    const options = { ...this.#options, crashes: this.#crashes };
+    this.#membership = extension?.operate?.(options, () => time.elapsedMs) ?? changeMembership(options);
     if (swarm.faults.length === 0) return;
     for (;;) {
       await pause(chance.between(1, 2 * swarm.faultEveryMs));

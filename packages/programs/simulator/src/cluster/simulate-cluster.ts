@@ -129,6 +129,7 @@ class ClusterSimulation {
       keys: () => [...keys(), ...(extension?.keys ?? [])],
       clients: () => this.#clients.hosts,
       killClient: (name) => this.#clients.replace(name),
+      extension,
     });
   }
 
@@ -174,6 +175,7 @@ class ClusterSimulation {
     await control.pass(drainMs);
     this.#phase = 'over';
     await control.within(clusterRecoverWithinMs, 'clients', this.#clients.ended());
+    await this.#extension?.settle?.(control, this.#view);
     await this.#readAll();
     for (const { machine } of this.#cluster.members) machine.powerLossOrKill(this.#swarm.flushPolicy === 'group');
     await control.within(startWithinMs, 'start', this.#cluster.up());
@@ -209,6 +211,7 @@ class ClusterSimulation {
     this.#control.time.timers.after(clusterSampleEveryMs, () => {
       for (const invariant of this.#invariants) invariant.look(this.#view);
       this.#changes.look(this.#view);
+      this.#extension?.look?.(this.#view);
       this.#samples += 1;
       if (this.#samples % logStartEverySamples === 0) for (const key of this.#view.keys()) this.#logStartOf(key);
       if (this.#phase !== 'over') this.#sample();

@@ -48,6 +48,10 @@ export interface ClusterSwarm extends WorkloadSwarm {
   readonly newcomer: 'none' | 'voter' | 'broker';
   /** Whether one of the four nodes is removed afterwards. */
   readonly shrinks: boolean;
+  /** Further nodes that are only brokers: some run from the start, and an extension may start the others. */
+  readonly spares?: { readonly running: number; readonly later: number };
+  /** The number of racks. Default: none. */
+  readonly racks?: number;
   /** Further settings of all nodes. */
   readonly settings?: Readonly<Record<string, string>>;
 }

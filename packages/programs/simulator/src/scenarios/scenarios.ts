@@ -1,4 +1,5 @@
 /** All scenarios. The first one is the default. */
+import { balancerScenario } from './balancer-scenario.ts';
 import { clusterScenario } from './cluster-scenario.ts';
 import { metadataScenario } from './metadata-scenario.ts';
 import { nodeScenario } from './node-scenario.ts';
@@ -16,6 +17,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   transactionsScenario,
   schemasScenario,
   queuesScenario,
+  balancerScenario,
 ];
 
 /** The scenario of this name. */

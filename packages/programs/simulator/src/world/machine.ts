@@ -223,6 +223,7 @@ export class Machine {
         settings: resolveNodeSettings([{ name: 'simulation', texts: new Map(settings) }]),
         directory,
         replicationRules: this.#options.rules ?? this.#options.plant?.rules,
+        balancerPlanner: this.#options.plant?.planner,
         // Most reads of Kafka clients are then ranges of files, and some are copies.
         rangeBytesMin: 200,
         onFailure: life.call((error: Error) => {

@@ -208,6 +208,56 @@ test('the old files stay while the only source has damage too', async () => {
   expect(await cluster.list(1, `${topicId}/${old}`)).toEqual(expect.arrayContaining([...story.segments]));
 });
 
+/** Without a journal, all records are in the segment files. */
+const scrubbing = { journalBytes: 0, settings: { 'log.scrub.interval.ms': '2000' } };
+
+test.each([1, 3])('scrubbing has a cold segment of node %i copied again, although nobody reads it', async (id) => {
+  const story = await withRecords([1, 2, 3], 1, scrubbing);
+  const { cluster } = story;
+
+  cluster.machine(id).disk.flipBit(story.path(story.segments[0]!), 3000);
+  await cluster.until(() => cluster.events('replica.repaired').length > 0);
+
+  expect(cluster.events('replica.repaired')).toEqual([`n${id} info replica.repaired `]);
+  expect(await readOn(story, id)).toBe(true);
+  await expectRepaired(story);
+});
+
+test.each([1, 2, 3])(
+  'if all replicas are damaged in different places, scrubbing deletes nothing (seed %i)',
+  async (seed) => {
+    const story = await withRecords([1, 2, 3], seed, scrubbing);
+    const { cluster, topicId } = story;
+    const places = createSeededRandomness(seed);
+    const first = places.below(3);
+    const whole = await Promise.all(
+      story.segments.map((name) => cluster.settle(cluster.machine(1).disk.readFile(story.path(name)))),
+    );
+
+    for (const id of [1, 2, 3]) {
+      const place = (first + id) % 3;
+      cluster.machine(id).disk.flipBit(story.path(story.segments[place >> 1]!), place === 1 ? 9000 : 3000);
+    }
+    await cluster.control.pass(30_000);
+    await cluster.stop(2);
+    await cluster.start(2);
+    await cluster.control.pass(70_000);
+
+    // Each node still has its damaged files in full, or a whole copy.
+    for (const id of [1, 2, 3]) {
+      const directory = (await cluster.list(id, topicId))!.find((name) => name.startsWith('0.damaged-1')) ?? '0';
+      const { disk } = cluster.machine(id);
+      const files = await cluster.settle(
+        Promise.all(story.segments.map((name) => disk.readFile(`/data/logs/${topicId}/${directory}/${name}`))),
+      );
+      expect(files.map(({ length }) => length)).toEqual(whole.map(({ length }) => length));
+      const changed = files.flatMap((file, at) => [...file].filter((byte, position) => byte !== whole[at]?.[position]));
+      expect(changed.length).toBeLessThanOrEqual(1);
+    }
+    expect(cluster.events('log.damage_found').length).toBeGreaterThanOrEqual(3);
+  },
+);
+
 test('the old files stay if an unclean election makes the incomplete copy the leader', async () => {
   const story = await withRecords([1, 2]);
   const { cluster, topicId } = story;

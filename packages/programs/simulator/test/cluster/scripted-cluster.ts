@@ -149,6 +149,10 @@ export class ScriptedCluster {
     await this.settle(producer.close());
   }
 
+  producer(options: { readonly acks: 1 }): Producer<string, string> {
+    return new Producer<string, string>({ ...this.#clientOptions(), lingerMs: 0, ...options });
+  }
+
   /** The values of partition 0 from its beginning, until `count` were read. */
   async consume(topic: string, count: number): Promise<readonly (string | null)[]> {
     const options = { autoOffsetReset: 'earliest', valueDeserializer: serdes.string } as const;

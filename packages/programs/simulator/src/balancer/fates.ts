@@ -1,0 +1,161 @@
+/** What happens to the machines of a cluster that repairs itself: they die, stay away, join and fill up. Nobody moves a replica. */
+import type { BrokerId, PartitionIndex } from '@ottla/base';
+import type { MetadataCommand, MetadataImage } from '@ottla/metadata-core';
+import { foundersCount, type Member } from '../cluster/cluster.ts';
+import type { MembershipOptions } from '../cluster/membership.ts';
+import { minInsyncReplicas } from '../workload/topic-configs.ts';
+
+/** `balancer.broker.away.ms` of the runs. */
+export const awayMs = 1500;
+
+const fates = ['dies', 'dies', 'stays away', 'stays away', 'joins', 'fills up', 'is cordoned'] as const;
+const repeatMs = 200;
+/** A node that was killed never answers. */
+const answerWithinMs = 5000;
+
+export class Fates {
+  readonly #options: MembershipOptions;
+  readonly #dead: Member[] = [];
+  /** Absences, full disks and cordons that have not ended. */
+  readonly #pending: Promise<void>[] = [];
+  readonly #joined = new Set<Member>();
+
+  constructor(options: MembershipOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves when all machines that are not dead run again. */
+  async run(): Promise<void> {
+    const { chance, swarm, pause, history, cluster } = this.#options;
+    history.disturbed = true;
+    history.leadersChange = true;
+    for (const member of cluster.members) this.#joined.add(member);
+    this.#pending.push(this.#placeByHand());
+    const count = chance.between(3, 5);
+    for (let number = 0; number < count; number += 1) {
+      await pause(chance.between(1, swarm.safetyMs / count));
+      await this.#strike(chance.pick(fates), chance.pick(cluster.members));
+    }
+    await Promise.all(this.#pending);
+  }
+
+  async #strike(fate: (typeof fates)[number], member: Member): Promise<void> {
+    const { cluster, note, history } = this.#options;
+    const spare = cluster.spares.find((one) => !this.#joined.has(one));
+    const isPossible = fate === 'joins' ? spare !== undefined : fate !== 'dies' || this.#mayDie(member);
+    if (!isPossible) return;
+    note(`${fate === 'joins' ? spare?.host : member.host} ${fate}`);
+    history.tally.add(`node ${fate}`);
+    if (fate === 'dies') await this.#die(member);
+    else if (fate === 'stays away') await this.#stayAway(member);
+    else if (fate === 'fills up') this.#pending.push(this.#fill(member));
+    else if (fate === 'is cordoned') this.#pending.push(this.#cordon(member));
+    else if (spare !== undefined) this.#pending.push(this.#start(spare));
+  }
+
+  /** Enough brokers must remain for all replicas, and a majority of the voters. */
+  #mayDie({ id }: Member): boolean {
+    const isVoterLost = this.#dead.some((dead) => dead.id <= foundersCount);
+    return this.#joined.size - this.#dead.length > foundersCount && (id > foundersCount || !isVoterLost);
+  }
+
+  /** No system survives the loss of the only complete replica, so the machine lives until it has none. */
+  async #die(member: Member): Promise<void> {
+    this.#dead.push(member);
+    await this.#withdraw(member);
+    while (!this.#isDispensable(member)) await this.#options.pause(repeatMs);
+    member.machine.powerLoss();
+  }
+
+  #isDispensable(member: Member): boolean {
+    const image = newestImage(this.#options.cluster.all);
+    const isOther = (id: number): boolean => id !== member.id && this.#dead.every((dead) => dead.id !== id);
+    return [...(image?.topics.values() ?? [])].every(({ partitions }) =>
+      partitions.every(({ isr, eligibleLeaders }) => [...isr, ...eligibleLeaders].some(isOther)),
+    );
+  }
+
+  /** It may return before, during or after the replacement of its replicas. */
+  async #stayAway(member: Member): Promise<void> {
+    const { chance, pause } = this.#options;
+    await this.#withdraw(member);
+    member.machine.powerLoss();
+    this.#pending.push(pause(chance.between(awayMs / 2, 3 * awayMs)).then(() => this.#start(member)));
+  }
+
+  /** Other faults no longer stop or start the machine. */
+  async #withdraw(member: Member): Promise<void> {
+    const { cluster, crashes } = this.#options;
+    cluster.retire(member);
+    await crashes.restarted(member);
+    await member.supervisor.up();
+    member.machine.resume();
+  }
+
+  async #start(member: Member): Promise<void> {
+    this.#joined.add(member);
+    await member.supervisor.up();
+    this.#options.cluster.join(member);
+  }
+
+  /** The volume may become completely full before its replicas have moved. */
+  async #fill(member: Member): Promise<void> {
+    const { chance, pause, crashes } = this.#options;
+    member.machine.disk.capacityBytes = Math.ceil(member.machine.disk.usedBytes / 0.75);
+    await pause(chance.between(1000, 2 * awayMs));
+    member.machine.disk.capacityBytes = Number.POSITIVE_INFINITY;
+    if (member.supervisor.isWell || crashes.isDown(member)) return;
+    crashes.kill(member);
+    await crashes.restarted(member);
+  }
+
+  async #cordon({ id }: Member): Promise<void> {
+    const { chance, pause } = this.#options;
+    await submitted(this.#options, brokerConfig(String(id), 'cordoned.log.dirs', '*'));
+    await pause(chance.between(1000, 2 * awayMs));
+    await submitted(this.#options, brokerConfig(String(id), 'cordoned.log.dirs', ''));
+  }
+
+  /** A topic that is as uneven as it can be. */
+  #placeByHand(): Promise<void> {
+    const replicas = [1, 2, 3] as BrokerId[];
+    const assignments = [0, 1, 2].map((partition) => ({ partition: partition as PartitionIndex, replicas }));
+    const configs = new Map([['min.insync.replicas', String(minInsyncReplicas)]]);
+    const topics = [{ name: 'by-hand', partitions: -1, replicationFactor: -1, assignments, configs }];
+    return submitted(this.#options, { kind: 'createTopics', topics, validateOnly: false });
+  }
+}
+
+export function brokerConfig(broker: string, name: string, value: string): MetadataCommand {
+  const resources = [{ type: 4, name: broker, changes: [{ name, operation: 'set', value } as const] }];
+  return { kind: 'incrementalAlterConfigs', resources, validateOnly: false };
+}
+
+/** Sends a command to random nodes until it is committed. */
+export async function submitted(
+  { cluster, chance, pause }: MembershipOptions,
+  command: MetadataCommand,
+): Promise<void> {
+  for (;;) {
+    const { node } = chance.pick(cluster.all).machine;
+    const result = node && (await Promise.race([node.metadata.submit(command), pause(answerWithinMs)]));
+    if (result?.kind === 'committed') return;
+    await pause(repeatMs);
+  }
+}
+
+/** Of the running nodes. */
+export function newestMetadata(
+  members: readonly Member[],
+): NonNullable<Member['machine']['node']>['metadata'] | undefined {
+  let newest: ReturnType<typeof newestMetadata>;
+  for (const { machine } of members) {
+    const metadata = machine.node?.metadata;
+    if (metadata !== undefined && metadata.position() > (newest?.position() ?? -1)) newest = metadata;
+  }
+  return newest;
+}
+
+function newestImage(members: readonly Member[]): MetadataImage | undefined {
+  return newestMetadata(members)?.image();
+}

@@ -1,0 +1,91 @@
+/** The rules for each move of the balancer, checked against the history of the metadata and not against the planner. */
+import type { BrokerId } from '@ottla/base';
+import {
+  ConfigResourceType,
+  configOf,
+  deltaBetween,
+  emptyImage,
+  isActive,
+  type MetadataImage,
+  type PartitionChange,
+  type PartitionState,
+} from '@ottla/metadata-core';
+import type { ClusterInvariant, ClusterView } from '../cluster/invariants/cluster-invariant.ts';
+import { clusterSampleEveryMs } from '../limits.ts';
+import { awayMs, newestMetadata } from './fates.ts';
+
+export class NoHarm implements ClusterInvariant {
+  /** The number of moves that have begun. */
+  begun = 0;
+  readonly #movesMax: number;
+  readonly #nowMs: () => number;
+  #image = emptyImage;
+  #position = -1;
+  readonly #awaySinceMs = new Map<BrokerId, number>();
+  /** Brokers that have been out of service for the whole time once. A plan may reach the log long after it was made. */
+  readonly #lost = new Set<BrokerId>();
+  /** The moves that have never had to wait for a broker. The others do not count for the limit. */
+  readonly #copying = new Map<string, PartitionState>();
+
+  constructor(movesMax: number, nowMs: () => number) {
+    this.#movesMax = movesMax;
+    this.#nowMs = nowMs;
+  }
+
+  look(view: ClusterView): void {
+    const nowMs = this.#nowMs();
+    for (const [id, sinceMs] of this.#awaySinceMs)
+      if (nowMs - sinceMs >= awayMs - 2 * clusterSampleEveryMs) this.#lost.add(id);
+    const metadata = newestMetadata(view.members);
+    if (metadata === undefined || metadata.position() <= this.#position) return;
+    const [before, image] = [this.#image, metadata.image()];
+    this.#image = image;
+    this.#position = metadata.position();
+    const { brokers, partitions } = deltaBetween(before, image);
+    for (const { id, after } of brokers) {
+      if (isActive(after)) this.#awaySinceMs.delete(id);
+      else if (!this.#awaySinceMs.has(id)) this.#awaySinceMs.set(id, nowMs);
+    }
+    for (const change of partitions) this.#check(change, before, view);
+    for (const [key, { leader, reassignment }] of this.#copying)
+      if (![leader, ...(reassignment?.adding ?? [])].every((id) => isActive(image.brokers.get(id))))
+        this.#copying.delete(key);
+    if (this.#copying.size > this.#movesMax)
+      view.report({
+        invariant: 'few-moves',
+        message: `${this.#copying.size} moves run: ${[...this.#copying.keys()].join(', ')}`,
+      });
+  }
+
+  #check({ topicName, index, before, after }: PartitionChange, earlier: MetadataImage, view: ClusterView): void {
+    const key = `${topicName}-${index}`;
+    const violate = (invariant: string, what: string): void => view.report({ invariant, message: `${key}: ${what}` });
+    if (after?.reassignment === undefined) this.#copying.delete(key);
+    else if (this.#copying.has(key)) this.#copying.set(key, after);
+    if (before === undefined || after === undefined) return;
+    const hasEnded = before.reassignment !== undefined && after.reassignment === undefined;
+    const isOneStep = after.partitionEpoch === before.partitionEpoch + 1;
+    if (hasEnded && isOneStep && after.isr.length < before.isr.length)
+      violate('INV-BALANCE-1', `the end of a move has reduced the ISR ${before.isr.join()} to ${after.isr.join()}`);
+    if (countOf(after) !== countOf(before)) violate('INV-BALANCE-1', `the replicas are ${after.replicas.join()} now`);
+    const { origin, adding = [], removing = [] } = after.reassignment ?? {};
+    if (origin === undefined || origin === 'hand' || before.reassignment !== undefined) return;
+    this.begun += 1;
+    this.#copying.set(key, after);
+    view.history.tally.add(`move for ${origin}`);
+    if (origin === 'repair' && !removing.every((id) => this.#lost.has(id)))
+      violate('no-hasty-repair', `broker ${removing.join()} is replaced, and was never away for ${awayMs} ms`);
+    if (origin !== 'repair' && before.placedByHand === true)
+      violate('manual-placement-stays', `it is moved for ${origin}`);
+    if (adding.some((id) => isCordoned(earlier, id) && isCordoned(this.#image, id)))
+      violate('cordons-hold', `it is moved to the cordoned broker ${adding.join()}`);
+  }
+}
+
+function countOf({ replicas, reassignment }: PartitionState): number {
+  return replicas.length - (reassignment?.removing.length ?? 0);
+}
+
+function isCordoned(image: MetadataImage, id: BrokerId): boolean {
+  return configOf(image, { type: ConfigResourceType.broker, name: String(id) }).get('cordoned.log.dirs') === '*';
+}

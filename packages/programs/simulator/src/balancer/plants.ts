@@ -1,0 +1,85 @@
+/** Planted bugs of the balancer. Each changes what the planner sees or what it returns. */
+import type { BrokerId } from '@ottla/base';
+import {
+  type BalancerInput,
+  type BalancerPlanner,
+  type MetadataImage,
+  planRound,
+  type ReassignedPartition,
+} from '@ottla/metadata-core';
+import type { ClusterPlant } from '../cluster/plants/cluster-plant.ts';
+
+function seeing(change: (input: BalancerInput) => Partial<BalancerInput>): BalancerPlanner {
+  return (input) => planRound({ ...input, ...change(input) });
+}
+
+export const balancerPlants: readonly ClusterPlant[] = [
+  {
+    name: 'hasty-repair',
+    mistake: 'A broker counts as lost as soon as it is out of service (FAULT-303).',
+    swarm: {},
+    planner: seeing(({ observed }) => ({ observed: { ...observed, awayMsOf: () => Number.MAX_SAFE_INTEGER } })),
+  },
+  {
+    name: 'missed-loss',
+    mistake: 'The loss of a broker is never noticed (FAULT-312).',
+    swarm: {},
+    planner: seeing(({ observed }) => ({ observed: { ...observed, awayMsOf: () => 0 } })),
+  },
+  {
+    name: 'unlimited-moves',
+    mistake: 'All moves of a plan begin at once.',
+    swarm: {},
+    planner: seeing(({ settings }) => ({ settings: { ...settings, movesMax: 100 } })),
+  },
+  {
+    name: 'manual-placement-ignored',
+    mistake: 'Partitions that were placed by hand are moved like all others.',
+    swarm: {},
+    planner: seeing(({ image }) => ({ image: withoutManualPlacement(image) })),
+  },
+  {
+    name: 'disks-ignored',
+    mistake: 'A full volume is neither relieved nor named.',
+    swarm: {},
+    planner: seeing(({ settings }) => ({ settings: { ...settings, diskPercentMax: 100 } })),
+  },
+  {
+    name: 'restless-balancer',
+    mistake: 'Any difference between two brokers causes a move (FAULT-302).',
+    swarm: {},
+    *planner(input) {
+      const round = yield* planRound(input);
+      return round.status.moves.length > 0 ? round : { ...round, changes: needlessMove(input.image) };
+    },
+  },
+];
+
+function withoutManualPlacement(image: MetadataImage): MetadataImage {
+  let { topics } = image;
+  for (const topic of image.topics.values())
+    topics = topics.set(topic.id, {
+      ...topic,
+      partitions: topic.partitions.map(({ placedByHand: _, ...state }) => state),
+    });
+  return { ...image, topics };
+}
+
+function needlessMove({ topics, topicIds, brokers }: MetadataImage): readonly ReassignedPartition[] {
+  const topicId = topicIds.get('topic-1');
+  const [state] = (topicId && topics.get(topicId)?.partitions) ?? [];
+  const other = [...brokers.values()].find(({ id, fenced }) => !fenced && state?.replicas.includes(id) === false);
+  if (state === undefined || other === undefined) return [];
+  const replicas: BrokerId[] = [...state.replicas.slice(1), other.id];
+  return [{ topic: 'topic-1', partition: 0, replicas, reason: 'bytes' }];
+}
+
+/** A seed that finds each planted bug. */
+export const balancerFindingSeeds: ReadonlyMap<string, number> = new Map([
+  ['hasty-repair', 1],
+  ['missed-loss', 1],
+  ['unlimited-moves', 1],
+  ['manual-placement-ignored', 1],
+  ['disks-ignored', 1],
+  ['restless-balancer', 1],
+]);

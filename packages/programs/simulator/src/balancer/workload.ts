@@ -1,0 +1,185 @@
+/**
+ * The cluster and its faults, with a balancer that is quick enough to act within a run. When the faults and the clients have ended:
+ *
+ *     all replicas are on living nodes and in sync ─▶ one volume becomes 86 % full ─▶ the balancer comes to rest ─▶ it begins no move
+ */
+import type { BalancerStatus } from '@ottla/metadata-core';
+import type { SeededRandomness } from '@ottla/testing';
+import type { Violation } from '../checkers/violation.ts';
+import type { Member } from '../cluster/cluster.ts';
+import type { ClusterExtension } from '../cluster/extension.ts';
+import type { ClusterView } from '../cluster/invariants/cluster-invariant.ts';
+import type { MembershipOptions } from '../cluster/membership.ts';
+import type { ClusterSwarm } from '../cluster/swarm.ts';
+import type { PartitionKey } from '../history/operations.ts';
+import { clusterRecoverWithinMs, clusterSampleEveryMs, recoveryLookMs } from '../limits.ts';
+import type { RunControl } from '../run-control.ts';
+import { awayMs, brokerConfig, Fates, newestMetadata, submitted } from './fates.ts';
+import { NoHarm } from './no-harm.ts';
+
+const intervalMs = 400;
+/** Longer than a broker may be away, so that no late repair can follow. */
+const restMs = awayMs + intervalMs;
+
+export class BalancerWorkload implements ClusterExtension {
+  readonly topics: ReadonlyMap<string, number> = new Map();
+  readonly keys: readonly PartitionKey[] = [];
+  readonly #chance: SeededRandomness;
+  readonly #movesMax: number;
+  #options: MembershipOptions | undefined;
+  #noHarm: NoHarm | undefined;
+
+  constructor(chance: SeededRandomness) {
+    this.#chance = chance;
+    this.#movesMax = chance.pick([1, 3, 6]);
+  }
+
+  /** Errors of disks are left out: together with a machine that dies, they can destroy all copies of a record. */
+  swarm(drawn: ClusterSwarm): Partial<ClusterSwarm> {
+    const chance = this.#chance;
+    const faults = drawn.faults.filter((fault) => fault !== 'disk-error' && fault !== 'full-disk');
+    return {
+      faults: [...new Set([...faults, 'metadata-leader'] as const)],
+      faultEveryMs: chance.pick([1000, 2000]),
+      safetyMs: 6000,
+      sessionTimeoutMs: 1500,
+      flushPolicy: 'group',
+      journalBytes: Math.min(drawn.journalBytes, 16_384),
+      newcomer: 'none',
+      spares: { running: chance.between(1, 2), later: 1 },
+      racks: chance.pick([0, 0, 3]),
+      partitions: chance.between(3, 5),
+      valueBytesMax: 2000,
+      batchRecordsMax: 2,
+      idempotentProducers: 1,
+      sdkConsumers: 0,
+      groupConsumers: 0,
+      compressed: false,
+      thinkMs: 200,
+      replicaAdministrators: 0,
+      classicMembers: 0,
+      assignedMembers: 0,
+      settings: {
+        'balancer.mode': 'balance',
+        'balancer.broker.away.ms': String(awayMs),
+        'balancer.interval.ms': String(intervalMs),
+        'balancer.moves.max': String(this.#movesMax),
+        'balancer.bytes.per.second': String(chance.pick([30_000, 1_000_000])),
+        'log.scrub.interval.ms': '3000',
+      },
+    };
+  }
+
+  start(): void {}
+
+  operate(options: MembershipOptions, nowMs: () => number): Promise<void> {
+    this.#options = options;
+    this.#noHarm = new NoHarm(this.#movesMax, nowMs);
+    return new Fates(options).run();
+  }
+
+  look(view: ClusterView): void {
+    this.#noHarm?.look(view);
+  }
+
+  healed(): void {}
+
+  async settle(control: RunControl, view: ClusterView): Promise<void> {
+    const [options, noHarm] = [this.#options, this.#noHarm];
+    if (options === undefined || noHarm === undefined) return;
+    const { members } = options.cluster;
+    // The run samples the nodes only while its clients work.
+    const sample = (): void => {
+      noHarm.look(view);
+      timer = control.time.timers.after(clusterSampleEveryMs, sample);
+    };
+    let timer = control.time.timers.after(0, sample);
+    const reach = async (invariant: string, problemOf: () => string | undefined): Promise<void> => {
+      const isReached = (): boolean => problemOf() === undefined;
+      if (!(await control.until(clusterRecoverWithinMs, recoveryLookMs, isReached)))
+        control.report({ invariant, message: `${problemOf()}; the balancer says: ${statusOf(members)?.summary}` });
+    };
+    await reach('fully-replicated', () => incomplete(members));
+    const { machine, host } = options.chance.pick(members);
+    machine.disk.capacityBytes = Math.ceil(machine.disk.usedBytes / 0.86);
+    const calm = new Calm(members, noHarm, () => control.time.elapsedMs);
+    await reach('INV-BALANCE-2', () => calm.problem(control) ?? incomplete(members));
+    timer.cancel();
+    const isNamed = statusOf(members)?.obstacles.some(({ reason }) => reason === 'disk') === true;
+    const percent = (100 * machine.disk.usedBytes) / machine.disk.capacityBytes;
+    view.history.tally.add(isNamed ? 'full disk named' : 'full disk relieved');
+    if (percent > 80 && !isNamed)
+      control.report({ invariant: 'disks-relieved', message: `${host} is ${percent} % full` });
+    // The power losses that follow would begin new moves during the comparison of the replicas.
+    await control.within(
+      clusterRecoverWithinMs,
+      'pause',
+      submitted(options, brokerConfig('', 'balancer.paused', 'true')),
+    );
+  }
+
+  readAll(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  check(): readonly Violation[] {
+    return [];
+  }
+}
+
+/** The first partition of any topic whose replicas are not all in sync on living nodes. */
+function incomplete(members: readonly Member[]): string | undefined {
+  for (const { name, partitions } of newestMetadata(members)?.image().topics.values() ?? []) {
+    for (const [index, { replicas, isr, reassignment }] of partitions.entries()) {
+      const isWhole = replicas.every((id) => isr.includes(id) && members.some((member) => member.id === id));
+      if (!isWhole || reassignment !== undefined)
+        return `${name}-${index} has the ISR ${isr.join()} of ${replicas.join()}`;
+    }
+  }
+  return undefined;
+}
+
+function statusOf(members: readonly Member[]): BalancerStatus | undefined {
+  return members
+    .map(({ machine }) => machine.node?.metadata.balancer.lastStatus)
+    .find((status) => status !== undefined);
+}
+
+/**
+ * Watches the cluster come to rest. Files change without any client, for example by checkpoints, and may be a reason for a move. So the
+ * rest begins when no disk has changed for as long as a report and a plan take, and that plan has no move.
+ */
+class Calm {
+  readonly #members: readonly Member[];
+  readonly #noHarm: NoHarm;
+  readonly #nowMs: () => number;
+  #disks = '';
+  #begun = 0;
+  #changedMs = 0;
+  #isResting = false;
+
+  constructor(members: readonly Member[], noHarm: NoHarm, nowMs: () => number) {
+    this.#members = members;
+    this.#noHarm = noHarm;
+    this.#nowMs = nowMs;
+  }
+
+  /** Undefined when the rest has lasted long enough. */
+  problem(control: RunControl): string | undefined {
+    const disks = this.#members.map(({ machine }) => machine.disk.usedBytes).join();
+    const hasMoved = this.#noHarm.begun > this.#begun;
+    if (hasMoved && this.#isResting)
+      control.report({ invariant: 'INV-BALANCE-2', message: 'a move has begun at rest' });
+    if (hasMoved || disks !== this.#disks) this.#changedMs = this.#nowMs();
+    [this.#disks, this.#begun] = [disks, this.#noHarm.begun];
+    const calmMs = this.#nowMs() - this.#changedMs;
+    this.#isResting = calmMs >= 3 * intervalMs && isAtRest(statusOf(this.#members));
+    return this.#isResting && calmMs >= 3 * intervalMs + restMs ? undefined : 'the balancer does not come to rest';
+  }
+}
+
+/** A plan without the reports of all brokers is not complete. */
+function isAtRest(status: BalancerStatus | undefined): boolean {
+  const isInformed = status?.brokers.every(({ state, diskPercent }) => state === 'lost' || diskPercent !== undefined);
+  return isInformed === true && status?.moves.length === 0;
+}

@@ -1,0 +1,103 @@
+/** The balancer on whole nodes. The long test over many seeds is `npm run simulate -- --scenario balancer`. */
+import type { BrokerId } from '@ottla/base';
+import { expect, test } from 'vitest';
+import { balancerFindingSeeds } from '../../src/balancer/plants.ts';
+import { balancerScenario } from '../../src/scenarios/balancer-scenario.ts';
+import { startScripted } from './scripted-cluster.ts';
+
+const values = Array.from({ length: 20 }, (_, index) => `${index} `.padEnd(2000, '.'));
+
+/** Nodes 1, 2 and 4 have the topic, and node 4 is down. The copy of its 40 kB takes more than ten seconds. */
+async function withLostNode() {
+  const settings = {
+    'balancer.mode': 'repair',
+    'balancer.broker.away.ms': '5000',
+    'balancer.interval.ms': '500',
+    'balancer.bytes.per.second': '2048',
+  };
+  const cluster = await startScripted(1, { spares: { running: 2, later: 0 }, settings });
+  await cluster.start(4, 5);
+  const topicId = await cluster.createTopic('t', { replicas: [1, 2, 4] });
+  await cluster.produce('t', values);
+  const changes = [{ name: 'cordoned.log.dirs', operation: 'set', value: '*' } as const];
+  const cordon = (id: number, value: string) => {
+    const resources = [{ type: 4, name: String(id), changes: changes.map((change) => ({ ...change, value })) }];
+    return cluster.submit({ kind: 'incrementalAlterConfigs', resources, validateOnly: false });
+  };
+  await cordon(3, '*');
+  cluster.machine(4).powerLoss();
+  return { cluster, topicId, cordon, nowMs: () => cluster.control.time.elapsedMs };
+}
+
+test('a change of the metadata leader neither delays a repair nor ends its throttle (FAULT-303, FAULT-308)', async () => {
+  const { cluster, topicId, nowMs } = await withLostNode();
+  const transfer = async (): Promise<void> => {
+    const { quorum } = cluster.node(1).metadata;
+    await cluster.settle(quorum.transferLeadership((quorum.local().leaderId % 3) + 1));
+  };
+  await cluster.until(() => !cluster.state(topicId).isr.includes(4 as BrokerId));
+  const awayMs = nowMs();
+
+  await cluster.control.pass(4000);
+  await transfer();
+  await cluster.until(() => cluster.state(topicId).reassignment !== undefined);
+  const begunMs = nowMs();
+  await transfer();
+  await cluster.until(() => cluster.state(topicId).reassignment === undefined);
+
+  expect(Math.floor((begunMs - awayMs) / 1000)).toBe(5);
+  expect(nowMs() - begunMs).toBeGreaterThan(10_000);
+  expect([cluster.state(topicId).isr.toSorted(), cluster.events('balancer.move_begun').length]).toEqual([[1, 2, 5], 1]);
+  expect(await cluster.consume('t', values.length)).toEqual(values);
+});
+
+test('the files of a cancelled move and of a replaced replica go when their nodes return (FAULT-310)', async () => {
+  const { cluster, topicId, cordon } = await withLostNode();
+  await cluster.until(() => cluster.node(5).logs.sizeBytes > 0);
+
+  cluster.machine(5).kill();
+  await cordon(3, '');
+  await cluster.until(() => cluster.state(topicId).replicas.join() === '1,2,3');
+  const before = [await cluster.list(4, topicId), await cluster.list(5, topicId)];
+  await cluster.start(4, 5);
+  await cluster.control.pass(1000);
+
+  expect([before, cluster.events('balancer.move_cancelled').length]).toEqual([[['0'], ['0']], 1]);
+  expect([await cluster.list(4, topicId), await cluster.list(5, topicId)]).toEqual([[], []]);
+});
+
+test.each([
+  { replicas: [1], to: [2] },
+  { replicas: [1, 3], to: [2, 3] },
+])('a move of the leader of $replicas loses no record that was acknowledged with acks=1', async ({ replicas, to }) => {
+  const cluster = await startScripted(1, { syncMs: [2, 20], wireMs: [1, 10], settings: { 'balancer.mode': 'repair' } });
+  const topicId = await cluster.createTopic('t', { replicas });
+  const producers = Array.from({ length: 4 }, () => cluster.producer({ acks: 1 }));
+  const acknowledged: string[] = [];
+  const writing = producers.map(async (producer, number) => {
+    for (let count = 0; count < 40; count += 1) {
+      await producer.send({ topic: 't', partition: 0, value: `${number}-${count}` });
+      acknowledged.push(`${number}-${count}`);
+    }
+    await producer.close();
+  });
+  await cluster.until(() => acknowledged.length > 10);
+
+  const partitions = [{ topic: 't', partition: 0, replicas: to as BrokerId[], reason: 'disk' as const }];
+  await cluster.submit({ kind: 'reassignPartitions', partitions, allowReplicationFactorChange: false });
+  await cluster.until(() => cluster.state(topicId).leader === 2);
+  const duringMove = acknowledged.length;
+  await cluster.settle(Promise.all(writing));
+
+  const stored = await cluster.consume('t', 200);
+  expect(duringMove).toBeLessThan(160);
+  expect(acknowledged.filter((value) => !stored.includes(value))).toEqual([]);
+});
+
+test('a run of the scenario repairs, and finds nothing wrong', async () => {
+  const { violations, summary } = await balancerScenario.run(1, {});
+
+  expect(violations).toEqual([]);
+  expect(summary).toContain('move for repair');
+  expect([...balancerFindingSeeds.keys()]).toEqual(balancerScenario.plants);
+}, 120_000);
