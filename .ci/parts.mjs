@@ -76,6 +76,7 @@ export const furtherParts = [
   simulation('transactions', '1-4'),
   simulation('schemas', '1-4'),
   simulation('queues', '1-16'),
+  simulation('balancer', '1-16'),
   part('model', 'nice npm run -s model', { uses: computing }),
   // The tests of the packages that call Node, with its newest long-term version.
   part(
@@ -92,6 +93,7 @@ export const furtherParts = [
   suites('groups', 'groups group-tool mirror-maker', { needs: 'kcat python kafka' }),
   suites('beside-kafka', 'beside-kafka', { needs: 'kafka' }),
   suites('acls', 'beside-kafka-acls acl-tool', { needs: 'kafka' }),
+  chaos('chaos-repair', 'self-repair'),
   chaos('chaos-machines', 'disconnect,one-way,slow-disk,full-disk,clock-skew'),
   suites('upgrade', 'upgrade', { needs: 'releases' }),
   sample('chaos-upgrade', 'chaos', {

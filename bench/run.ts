@@ -7,6 +7,7 @@ import { writeDocuments } from './report/documents.ts';
 import type { BenchRun } from './report/result.ts';
 import { currentCommit, sourceDigest } from './report/sources.ts';
 import { resultText } from './report/text.ts';
+import { balancerScenario } from './scenarios/balancer.ts';
 import { commitsScenario } from './scenarios/commits.ts';
 import { compactionScenario } from './scenarios/compaction.ts';
 import { connectScenario } from './scenarios/connect.ts';
@@ -50,6 +51,7 @@ const scenarios: readonly Scenario[] = [
   serializersScenario,
   partitionsScenario,
   failoverScenario,
+  balancerScenario,
   sizingScenario,
   metadataScenario,
   sessionsScenario,
@@ -66,6 +68,7 @@ const scenarios: readonly Scenario[] = [
 
 const byNameOnly: readonly Scenario[] = [
   failoverScenario,
+  balancerScenario,
   sizingScenario,
   streamsScenario,
   connectScenario,

@@ -23,6 +23,8 @@ export interface ClusterOptions {
   readonly dataOf?: (id: number) => string;
   /** The program or image of an earlier build, with which the nodes start. */
   readonly earlier?: string;
+  /** The number of further nodes, which are only brokers. Only containers have them. */
+  readonly brokers?: number;
 }
 
 export type Build = 'earlier' | 'current';
@@ -30,7 +32,19 @@ export type Build = 'earlier' | 'current';
 /** Ends a fault. */
 export type Heal = () => Promise<void>;
 
+/** Machines that come and go. */
+export interface Machines {
+  /** Ends a node, and deletes its data. */
+  destroy(id: number): Promise<void>;
+  /** Starts a new node that is only a broker. */
+  add(id: number): Promise<void>;
+  /** Runs JavaScript in the data directory of a node. Resolves with whether its exit code is 0. */
+  runScript(id: number, script: string): Promise<boolean>;
+}
+
 export interface ChaosCluster {
+  /** Only containers have them. */
+  readonly machines?: Machines;
   readonly kind: 'containers' | 'processes';
   readonly ids: readonly number[];
   /** Nodes that do not serve now, because of a fault. */

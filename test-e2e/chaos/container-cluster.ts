@@ -21,6 +21,7 @@ import {
   type ClusterOptions,
   type Heal,
   hasSurvived,
+  type Machines,
   mustBeZero,
   type Place,
 } from './cluster.ts';
@@ -54,7 +55,7 @@ export class ContainerCluster implements ChaosCluster {
   readonly #network: StartedNetwork;
   readonly #image: string;
   readonly #options: ClusterOptions;
-  readonly #nodes: readonly Node[];
+  readonly #nodes: Node[];
   readonly #clientsName: string;
 
   private constructor(
@@ -68,7 +69,7 @@ export class ContainerCluster implements ChaosCluster {
     this.#network = network;
     this.#image = image;
     this.#options = options;
-    this.#nodes = nodes;
+    this.#nodes = [...nodes];
     this.#clientsName = `${nodes[0]?.name}-clients`;
     const outside = (port: 'kafka' | 'grpc'): string => nodes.map(({ ports }) => `127.0.0.1:${ports[port]}`).join();
     const inside = (port: number): string => nodes.map(({ name }) => `${name}:${port}`).join();
@@ -91,17 +92,7 @@ export class ContainerCluster implements ChaosCluster {
     const network = await new Network().start();
     const prefix = `ottla-${randomUUID().slice(0, 8)}`;
     const nodes: Node[] = [];
-    for (const id of ids) {
-      const ports = { kafka: await freePort(), grpc: await freePort(), http: await freePort() };
-      const data = options.dataOf?.(id) ?? `${prefix}-${id}`;
-      nodes.push({
-        id,
-        name: `${prefix}-${id}`,
-        ports,
-        data,
-        build: options.earlier === undefined ? 'current' : 'earlier',
-      });
-    }
+    for (let id = 1; id <= ids.length + (options.brokers ?? 0); id += 1) nodes.push(await newNode(id, prefix, options));
     const cluster = new ContainerCluster(client, network, image, options, nodes);
     process.once('exit', cluster.#removeAtOnce);
     try {
@@ -112,6 +103,21 @@ export class ContainerCluster implements ChaosCluster {
       throw error;
     }
   }
+
+  readonly machines: Machines = {
+    destroy: async (id) => {
+      await this.kill(id);
+      await this.#container(id).remove({ force: true, v: true });
+      await this.#client.container.dockerode.getVolume(this.#node(id).data).remove();
+    },
+    add: async (id) => {
+      const node = await newNode(id, this.#clientsName.replace(/-1-clients$/, ''), this.#options);
+      this.#nodes.push(node);
+      await this.#create(node);
+    },
+    runScript: async (id, script) =>
+      (await runToEnd(['docker', 'exec', this.#node(id).name, 'node', '-e', script])).code === 0,
+  };
 
   async kill(id: number): Promise<void> {
     this.away.add(id);
@@ -216,7 +222,8 @@ export class ContainerCluster implements ChaosCluster {
       .withEnvironment({
         OTTLA_CLUSTER_ID: 'chaos',
         OTTLA_NODE_ID: String(id),
-        OTTLA_METADATA_NODES: this.#nodes.map((node) => `${node.id}@${node.name}:9094`).join(),
+        OTTLA_METADATA_NODES: ids.map((voter) => `${voter}@${this.#node(voter).name}:9094`).join(),
+        ...(ids.includes(id) ? {} : { OTTLA_ROLES: 'broker' }),
         OTTLA_ADVERTISED_HOST: name,
         OTTLA_LISTENERS: 'INTERNAL://:9092,EXTERNAL://:19092',
         OTTLA_ADVERTISED_LISTENERS: `EXTERNAL://127.0.0.1:${ports.kafka}`,
@@ -270,6 +277,12 @@ export class ContainerCluster implements ChaosCluster {
     if (node === undefined) throw new Error(`there is no node ${id}`);
     return node;
   }
+}
+
+async function newNode(id: number, prefix: string, { dataOf, earlier }: ClusterOptions): Promise<Node> {
+  const ports = { kafka: await freePort(), grpc: await freePort(), http: await freePort() };
+  const name = `${prefix}-${id}`;
+  return { id, name, ports, data: dataOf?.(id) ?? name, build: earlier === undefined ? 'current' : 'earlier' };
 }
 
 /** It does not exist, because the start of the cluster failed. */

@@ -59,8 +59,8 @@ export class LeaderWatch {
         const withoutMs = askedMs - this.#lastLedMs - pauseMs;
         this.#longestMs = Math.max(this.#longestMs, withoutMs);
         this.#lastLedMs = performance.now();
-        const { length } = this.#cluster.ids;
-        if (partitions.every(({ inSyncReplicaIds }) => inSyncReplicaIds.length === length)) this.#inSyncMs = askedMs;
+        if (partitions.every(({ inSyncReplicaIds, replicaIds }) => inSyncReplicaIds.length === replicaIds.length))
+          this.#inSyncMs = askedMs;
       }
       await sleep(pauseMs);
     }

@@ -123,6 +123,7 @@ async function causeFaults(
   for (let leftMs = endMs - performance.now(); leftMs > 0; leftMs = endMs - performance.now()) {
     found.faults += await scenario.round(cluster, draw, leftMs);
     found.inSyncMs = Math.max(found.inSyncMs, Math.round(await watch.inSync()));
+    if (scenario.isOnce === true) return;
     await sleep(calmMs);
   }
 }

@@ -8,6 +8,8 @@ export interface Scenario {
   readonly name: string;
   /** It needs something that a machine does not have by itself. */
   readonly isByNameOnly?: boolean;
+  /** It has one round, however long that takes. */
+  readonly isOnce?: boolean;
   /** The options of the cluster, or why the scenario cannot run on this machine. */
   prepare?(kind: ChaosCluster['kind']): Promise<Preparation>;
   /** Causes faults and heals them. Returns their number. `leftMs`: the rest of the scenario's time. */

@@ -4,6 +4,7 @@ import { clockSkew } from './clock-skew.ts';
 import type { ChaosCluster, Heal } from './cluster.ts';
 import { fullDisk } from './full-disk.ts';
 import { type Draw, type Duration, drawn, type Preparation, pick, type Scenario } from './scenario.ts';
+import { selfRepair } from './self-repair.ts';
 import { slowDisk } from './slow-disk.ts';
 import { upgrade } from './upgrade.ts';
 
@@ -28,6 +29,7 @@ export const scenarios: readonly Scenario[] = [
   { ...onOneNode('one-way', longMs, (cluster, id) => cluster.isolate(id)), prepare: findPacketFilter },
   slowDisk,
   fullDisk,
+  selfRepair,
   clockSkew,
   { name: 'restart-storm', round: restartStorm },
   { name: 'majority', round: loseMajority },

@@ -1,9 +1,13 @@
 /** The overlay `production` with running pods: racks, and a broker that is added and removed as the guide says. */
+import type { BalancerStatus } from '@ottla/admin';
+import { sleep, waitUntil } from '../lib/processes.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
 import type { Service } from './objects.ts';
 import type { Image } from './overlays.ts';
 import { placementProblems } from './placement.ts';
 import { namespace, namespacePath } from './pod-files.ts';
+
+const sharedMsMax = 300_000;
 
 /** Returns the problems. */
 export function runProduction(cluster: KubernetesCluster, image: Image): Promise<readonly string[]> {
@@ -11,16 +15,23 @@ export function runProduction(cluster: KubernetesCluster, image: Image): Promise
     const problems = [...placementProblems(cluster), ...(await rackProblems(cluster)), ...(await clients.problems())];
     await addService(cluster, 3);
     await scale(cluster, 4);
-    await cluster.ottla('cluster', 'rebalance', '--execute');
+    await untilShared(cluster, 23);
     problems.push(...(await clients.problems()));
-    await cluster.ottla('cluster', 'decommission', '23', '--execute');
+    await cluster.ottla('cluster', 'remove', '23', '--execute');
     await scale(cluster, 3);
-    await cluster.ottla('cluster', 'members', 'remove', '23');
-    await cluster.ottla('cluster', 'unregister', '23');
     await cluster.plane.mustKubectl('--namespace', namespace, 'delete', 'persistentvolumeclaim', 'data-ottla-3');
     // The next broker gets the node id of the removed one.
     await scale(cluster, 4);
     return [...problems, ...(await clients.problems())];
+  });
+}
+
+/** No command moves replicas to a new broker. */
+function untilShared(cluster: KubernetesCluster, nodeId: number): Promise<void> {
+  return waitUntil(`broker ${nodeId} has its share`, sharedMsMax, async () => {
+    await sleep(2000);
+    const { state, brokers } = JSON.parse(await cluster.ottla('cluster', 'balancer', '--json')) as BalancerStatus;
+    return state === 'idle' && brokers.some(({ id, replicas }) => id === nodeId && replicas > 0);
   });
 }
 

@@ -39,12 +39,10 @@ async function addAndRemove(stage: Stage): Promise<void> {
   const added = await stage.addVoters(2);
   await cluster.mustCli('cluster', 'rebalance', '--execute');
   await mustBeHealthy(cluster);
-  const ids = added.map(({ id }) => String(id));
-  for (const id of ids) await cluster.mustCli('cluster', 'decommission', id, '--execute');
-  await cluster.mustCli('cluster', 'members', 'remove', ...ids);
+  for (const { id } of added) await cluster.mustCli('cluster', 'remove', String(id), '--execute');
   for (const member of added) await untilStatus(member, '/readyz', 'was removed');
   await Promise.all(added.map((member) => cluster.kill(member)));
-  for (const member of added) await stage.unregister(member);
+  for (const member of added) cluster.forget(member);
 }
 
 /** A broker joins by itself, and returns with an empty disk. A voter gives it its partitions, and gets them back. */

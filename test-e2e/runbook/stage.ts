@@ -22,7 +22,8 @@ export class Stage {
   }
 
   static async started(): Promise<Stage> {
-    const settings = { OTTLA_OFFSETS_TOPIC_NUM_PARTITIONS: '4' };
+    // The procedures stop the nodes that have certain partitions, so these must stay where they are.
+    const settings = { OTTLA_OFFSETS_TOPIC_NUM_PARTITIONS: '4', OTTLA_BALANCER_MODE: 'repair' };
     const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true, envOf: () => settings });
     return new Stage(cluster, settings);
   }

@@ -14,7 +14,8 @@ const stallMsMax = 9_000;
 
 /** The problems that were found. */
 export async function runMoves(): Promise<string[]> {
-  const cluster = await RealCluster.started();
+  // The suite counts the replicas that its commands have moved.
+  const cluster = await RealCluster.started(undefined, undefined, { envOf: () => ({ OTTLA_BALANCER_MODE: 'off' }) });
   try {
     const fourth = await cluster.addMember(4, 'broker');
     await cluster.start(fourth);

@@ -62,6 +62,9 @@ async function upgradeFrom(release: Release): Promise<readonly string[]> {
       await cluster.mustCli('topic', 'alter', topic, '--replication-factor', '3');
       mustEqual(`the records of ${topic}`, await read(cluster, topic), ['one', 'two']);
     }
+    const advice = (await cluster.cli('doctor')).stdout.includes('ottla cluster balancer mode balance');
+    mustEqual('whether doctor asks for the mode of the balancer', advice, true);
+    await cluster.mustCli('cluster', 'balancer', 'mode', 'balance');
     await mustBeHealthy(cluster);
     return problems;
   } finally {
