@@ -127,6 +127,13 @@ groups:
         annotations:
           summary: 'Damaged replicas on {{ $labels.instance }} that cannot be copied: {{ $value }}.'
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaRepairBlocked
+        expr: max(ottla_balancer_blocked_repairs) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Replicas of lost nodes that the balancer cannot replace: {{ $value }}.'
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaDiskSpaceLow
         expr: (ottla_disk_free_bytes >= 0) < 2 * ottla_disk_min_free_bytes
         for: 5m

@@ -11,6 +11,9 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'formats/record-batch': 'DECOMPRESSION_LIMITS',
     'broker/log': 'SEGMENT_BYTES_MAX PRODUCERS_MAX COMPACTION_KEYS_MAX RANGES_PER_READER_MAX',
   },
+  Balancer: {
+    'metadata/metadata-core': 'plannedMovesMax reportedLogsMax stuckIntervals diskMarginPercent repairDiskPercent',
+  },
   Schemas: {
     'formats/schema-formats':
       'schemaLengthMax referencedLengthMax referencesMax nestingDepthMax protobufDepthMax walkDepthMax walkStepsMax nameLengthMax',

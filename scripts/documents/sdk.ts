@@ -17,6 +17,7 @@ const entries = [
       'TransactionAdmin',
       'UserAdmin',
       'QueueAdmin',
+      'BalancerAdmin',
       'ScheduleAdmin',
       'NewSchedule',
     ],
