@@ -18,3 +18,4 @@ export * from './seeded-randomness.ts';
 export * from './turn.ts';
 export * from './virtual-platform.ts';
 export * from './virtual-time.ts';
+export * from './virtual-object-store.ts';

@@ -12,3 +12,5 @@ export * from './contracts/worker-pool.ts';
 export * from './limits.ts';
 export * from './seeds/seed-source.ts';
 export * from './seeds/with-seeds.ts';
+export * from './contracts/object-store.ts';
+export * from './contracts/object-store-cases.ts';

@@ -1,0 +1,28 @@
+/**
+ * The objects below one prefix of a bucket. An object appears whole or not at all, and reads and listings see every change
+ * that was confirmed before them. A key has segments of letters, digits, `.`, `-` and `_`, with `/` between them.
+ *
+ * Every failure is an `ObjectStoreError`. After `unavailable` a change may have happened, or may still happen.
+ */
+export interface ObjectStore {
+  /** The place of the objects, for messages. It contains no secret. */
+  readonly url: string;
+  /** Stores the parts as one object, durably. They must not be changed until the promise settles. */
+  put(key: string, parts: readonly Uint8Array[]): Promise<void>;
+  /** The same, but throws `alreadyExists` and changes nothing if the key has an object. */
+  create(key: string, parts: readonly Uint8Array[]): Promise<void>;
+  /** The object, or the part of a range that it has. The range begins inside the object. Throws `notFound`. */
+  get(key: string, range?: ObjectRange): Promise<Uint8Array>;
+  /** Some of the next keys below `folder`, which ends with `/`, in ascending order. Empty if none follows `after`. */
+  list(folder: string, after?: string): Promise<readonly string[]>;
+  /** No error if the object is missing. */
+  delete(key: string): Promise<void>;
+  /** Releases the connections. Requests in flight may fail. */
+  close(): void;
+}
+
+export interface ObjectRange {
+  readonly position: number;
+  /** At least 1. */
+  readonly length: number;
+}
