@@ -37,6 +37,7 @@ import type { AlterQuotas, AlterQuotasReply } from './quotas/commands.ts';
 import type { ChangeRegistry, ChangeRegistryReply } from './schemas/commands.ts';
 import type { EndSessions, EndSessionsReply, OpenSession, OpenSessionReply } from './sessions/commands.ts';
 import type { CreateTopics, CreateTopicsReply, DeleteTopics, DeleteTopicsReply } from './topics/commands.ts';
+import type { ArchiveReply, ChangeArchive, ChangeBucket, RaiseArchiveStart } from './archives/commands.ts';
 
 export type MetadataCommand =
   | InitialiseCluster
@@ -65,6 +66,9 @@ export type MetadataCommand =
   | DeleteAcls
   | AlterCredentials
   | UpdateFeatures
+  | ChangeArchive
+  | RaiseArchiveStart
+  | ChangeBucket
   | ChangeRegistry
   | BeginGeneration;
 
@@ -96,6 +100,9 @@ export interface RepliesByKind {
   readonly deleteAcls: DeleteAclsReply;
   readonly alterCredentials: AlterCredentialsReply;
   readonly updateFeatures: UpdateFeaturesReply;
+  readonly changeArchive: ArchiveReply;
+  readonly raiseArchiveStart: ArchiveReply;
+  readonly changeBucket: ArchiveReply;
   readonly changeRegistry: ChangeRegistryReply;
   readonly beginGeneration: BeginGenerationReply;
 }

@@ -20,6 +20,7 @@ import type { RegistryState } from './state/registry.ts';
 import type { RequestNames } from './state/request-names.ts';
 import type { TopicState } from './state/topic.ts';
 import { foldTopicName } from './state/topic-name.ts';
+import type { ArchivePointer, BucketState } from './state/archive.ts';
 
 export interface MetadataDelta {
   /** Undefined if the state of the cluster itself has not changed. */
@@ -58,6 +59,9 @@ export interface MetadataDelta {
   readonly generation: Generation | undefined;
   /** The whole schema registry; undefined if it has not changed. */
   readonly registry: RegistryState | undefined;
+  /** By `archiveKey`. */
+  readonly archives: readonly MapChange<string, ArchivePointer>[];
+  readonly bucket: BucketState | undefined;
 }
 
 export interface BrokerChange {
@@ -119,6 +123,8 @@ export function deltaBetween(
     requests: before.requests === after.requests ? undefined : after.requests,
     generation: before.generation === after.generation ? undefined : after.generation,
     registry: before.registry === after.registry ? undefined : after.registry,
+    archives: before.archives.changesTo(after.archives),
+    bucket: before.bucket === after.bucket ? undefined : after.bucket,
   };
 }
 
@@ -159,6 +165,8 @@ export function applyDelta(image: MetadataImage, delta: MetadataDelta): Metadata
     requests: delta.requests ?? image.requests,
     generation: delta.generation ?? image.generation,
     registry: delta.registry ?? image.registry,
+    archives: applied(image.archives, delta.archives, keyOf),
+    bucket: delta.bucket ?? image.bucket,
   };
 }
 
@@ -174,11 +182,12 @@ export function isEmptyDelta(delta: MetadataDelta): boolean {
     delta.features,
     delta.acls,
     delta.credentials,
+    delta.archives,
   ];
   const { cluster, nextBrokerEpoch, nextProducerId, coordination, requests, generation } = delta;
   const single =
     cluster ?? nextBrokerEpoch ?? nextProducerId ?? coordination ?? requests ?? generation ?? delta.registry;
-  return single === undefined && delta.deletedTopics === undefined && lists.every((list) => list.length === 0);
+  return (single ?? delta.deletedTopics ?? delta.bucket) === undefined && lists.every((list) => list.length === 0);
 }
 
 /** The methods of a map that `applyDelta` needs. */

@@ -20,6 +20,7 @@ import { emptyRegistry, type RegistryState } from './state/registry.ts';
 import { noRequests, type RequestNames } from './state/request-names.ts';
 import type { TopicState } from './state/topic.ts';
 import { weighAcl, weighConfig, weighCredential, weighQuota, weighTopic } from './state/weights.ts';
+import { type ArchivePointer, archiveKey, type BucketState, noArchive, noBucket } from './state/archive.ts';
 
 export interface MetadataImage {
   readonly cluster: ClusterState;
@@ -53,6 +54,9 @@ export interface MetadataImage {
   readonly requests: RequestNames;
   readonly generation: Generation;
   readonly registry: RegistryState;
+  /** By `archiveKey`. A pointer stays as long as its topic. */
+  readonly archives: PersistentMap<string, ArchivePointer>;
+  readonly bucket: BucketState;
 }
 
 /** The image before the first record. */
@@ -76,6 +80,8 @@ export const emptyImage: MetadataImage = Object.freeze({
   requests: noRequests,
   generation: firstGeneration,
   registry: emptyRegistry,
+  archives: PersistentMap.empty<string, ArchivePointer>(),
+  bucket: noBucket,
 });
 
 /** The topic of this name. */
@@ -87,6 +93,10 @@ export function topicByName(image: MetadataImage, name: string): TopicState | un
 /** One partition of a topic. */
 export function partitionOf(image: MetadataImage, id: TopicId, index: PartitionIndex): PartitionState | undefined {
   return image.topics.get(id)?.partitions[index];
+}
+
+export function archiveOf(image: MetadataImage, id: TopicId, index: number): ArchivePointer {
+  return image.archives.get(archiveKey(id, index)) ?? noArchive;
 }
 
 /** The values that are set on a resource; empty if there are none. */

@@ -90,3 +90,6 @@ export * from './state/topic.ts';
 export * from './state/topic-name.ts';
 export * from './topics/commands.ts';
 export { replicationUpgrade } from './topics/replication-upgrade.ts';
+export * from './archives/commands.ts';
+export * from './state/archive.ts';
+export { storageConfigs } from './configs/storage-configs.ts';

@@ -26,6 +26,7 @@ import { planChangeRegistry } from './schemas/plan.ts';
 import { planEndSessions, planOpenSession } from './sessions/plan.ts';
 import { planCreateTopics } from './topics/plan-create.ts';
 import { planDeleteTopics } from './topics/plan-delete.ts';
+import { planChangeArchive, planChangeBucket, planRaiseArchiveStart } from './archives/plan.ts';
 
 /** Plans a command. Pure. */
 export function plan<Command extends MetadataCommand>(
@@ -76,6 +77,9 @@ const planners: Planners = {
   deleteAcls: planDeleteAcls,
   alterCredentials: planAlterCredentials,
   updateFeatures: planUpdateFeatures,
+  changeArchive: planChangeArchive,
+  raiseArchiveStart: planRaiseArchiveStart,
+  changeBucket: planChangeBucket,
   changeRegistry: planChangeRegistry,
   beginGeneration: planBeginGeneration,
 };

@@ -14,6 +14,7 @@ import type { ConfigResource } from './state/config-resource.ts';
 import type { PartitionState } from './state/partition.ts';
 import type { QuotaEntity } from './state/quota-entity.ts';
 import type { RequestDone } from './state/request-names.ts';
+import type { ArchiveSet, BucketSet } from './records/archives.ts';
 
 export type MetadataRecord =
   | ClusterInitialised
@@ -36,6 +37,8 @@ export type MetadataRecord =
   | CredentialSet
   | CredentialDeleted
   | RegistryRecord
+  | ArchiveSet
+  | BucketSet
   | RequestDone
   | GenerationBegun
   | GenerationReached;

@@ -24,6 +24,7 @@ import { replayQuotaSet } from './replay/quotas.ts';
 import { replayRegistry } from './replay/schemas.ts';
 import { replayTopicCreated, replayTopicDeleted } from './replay/topics.ts';
 import { replayRequestDone } from './state/request-names.ts';
+import { archiveKey } from './state/archive.ts';
 
 /** The image after this record. */
 export function replay(image: MetadataImage, record: MetadataRecord): MetadataImage {
@@ -63,6 +64,10 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
       return replayCredentialSet(image, record);
     case 'credentialDeleted':
       return replayCredentialDeleted(image, record);
+    case 'archiveSet':
+      return { ...image, archives: image.archives.set(archiveKey(record.topicId, record.partition), record.pointer) };
+    case 'bucketSet':
+      return { ...image, bucket: record.bucket };
     case 'requestDone':
       return { ...image, requests: replayRequestDone(image.requests, record) };
     case 'generationBegun':

@@ -13,6 +13,7 @@ import type { CoordinationState } from './state/coordination-state.ts';
 import { firstUser, ScramMechanism } from './state/credential.ts';
 import { deletedIds } from './state/deleted-topics.ts';
 import { requestRecords } from './state/request-names.ts';
+import { archiveKey } from './state/archive.ts';
 
 /**
  * The records that build this image from the empty one. They are generated lazily, so that a large image can be written
@@ -37,6 +38,7 @@ export function* snapshotRecords(image: MetadataImage): IterableIterator<Metadat
     yield { kind: 'credentialDeleted', user: firstUser, mechanism: ScramMechanism.sha256 };
   for (const key of sorted(image.credentials.keys())) yield* credentialRecords(image, key);
   yield* registryRecords(image.registry);
+  if (image.bucket.version > 0) yield { kind: 'bucketSet', bucket: image.bucket };
   yield* requestRecords(image.requests);
   const { number: generation, due } = image.generation;
   if (due > 0) yield { kind: 'generationReached', generation, due };
@@ -72,6 +74,10 @@ function* topicRecords(image: MetadataImage, topicId: TopicId): IterableIterator
   if (topic === undefined) return;
   yield { kind: 'topicCreated', topicId, name: topic.name };
   for (const [index, state] of topic.partitions.entries()) yield partitionRecord(topicId, index, state);
+  for (const partition of image.archives.size === 0 ? [] : topic.partitions.keys()) {
+    const pointer = image.archives.get(archiveKey(topicId, partition));
+    if (pointer !== undefined) yield { kind: 'archiveSet', topicId, partition, pointer };
+  }
 }
 
 function* configRecords(image: MetadataImage, key: string): IterableIterator<MetadataRecord> {

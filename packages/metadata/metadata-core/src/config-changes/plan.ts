@@ -40,6 +40,7 @@ import {
   repeatedResources,
   resourceKey,
 } from './commands.ts';
+import { storageConfigProblem } from '../configs/check-storage.ts';
 
 type Values = Map<string, string>;
 type Worked =
@@ -106,6 +107,7 @@ function planResources<Item extends NamedResource>(
       ? (configConflict(named.resource.type, worked.values) ??
         balancerConfigProblem(image, named.resource, worked.values) ??
         schemaConfigProblem(image, worked.values) ??
+        storageConfigProblem(image, named.resource, worked.values, work.context.node) ??
         shareConfigProblem(image, worked.values))
       : worked.outcome;
     const isGroup = worked.ok && type === ConfigResourceType.group;

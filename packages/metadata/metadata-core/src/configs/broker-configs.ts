@@ -7,6 +7,7 @@ import { balancerConfigs } from './balancer-configs.ts';
 import { cordonedLogDirs } from './cordon-config.ts';
 import { throttledRates } from './throttle-configs.ts';
 import { topicConfigDeclarations } from './topic-configs.ts';
+import { storageConfigs } from './storage-configs.ts';
 
 /**
  * A broker config that is the default of a topic config. One unit of its value is `factor` units of the topic config.
@@ -132,6 +133,7 @@ export const brokerConfigsOfNodes: readonly SettingDeclaration[] = [
   ...(Object.values(clusterConfigDeclarations) as SettingDeclaration[]),
   ...Object.values(throttledRates),
   ...(Object.values(balancerConfigs) as SettingDeclaration[]),
+  ...Object.values(storageConfigs),
 ];
 
 /** All broker configs by name. */

@@ -46,7 +46,7 @@ const names: ReadonlySet<string> = new Set(
   log.cleaner.dedupe.buffer.size log.cleaner.enable log.cleaner.io.buffer.load.factor log.cleaner.io.buffer.size
   log.cleaner.io.max.bytes.per.second log.cleaner.threads log.dir log.dir.failure.timeout.ms log.dirs
   log.flush.offset.checkpoint.interval.ms log.flush.scheduler.interval.ms
-  log.flush.start.offset.checkpoint.interval.ms log.local.retention.bytes log.local.retention.ms
+  log.flush.start.offset.checkpoint.interval.ms
   log.message.downconversion.enable log.message.format.version log.message.timestamp.difference.max.ms
   log.retention.check.interval.ms max.connection.creation.rate max.connections.per.ip.overrides
   max.request.partition.size.limit metadata.log.dir metadata.log.max.record.bytes.between.snapshots

@@ -11,12 +11,13 @@ import { inertTopicConfigs } from './inert-topic-configs.ts';
 import { schemaConfigs } from './schema-configs.ts';
 import { queueTopicConfigs } from './share-configs.ts';
 import { throttledReplicas } from './throttle-configs.ts';
+import { type TierTopicConfigs, tierTopicConfigs } from './storage-configs.ts';
 
 const dayMs = 86_400_000;
 const dynamic = 'dynamic' as const;
 
 /** The declarations by the camelCase form of their names, so that code needs no strings. */
-export interface TopicConfigDeclarations {
+export interface TopicConfigDeclarations extends TierTopicConfigs {
   readonly cleanupPolicy: ListSetting<'delete' | 'compact'>;
   readonly compressionType: EnumSetting<'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd'>;
   readonly deleteRetentionMs: NumberSetting;
@@ -90,6 +91,7 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
   ]),
   ...schemaConfigs,
   ...queueTopicConfigs,
+  ...tierTopicConfigs,
   maxCompactionLagMs: whole('long', 'max.compaction.lag.ms', longUnbounded, { min: 1 }, [
     'The maximum time before a record of a compacted topic is compacted.',
   ]),

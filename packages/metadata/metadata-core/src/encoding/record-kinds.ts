@@ -12,6 +12,7 @@ import { RecordFormatError } from './record-format-error.ts';
 import { registryFormats } from './registry-kinds.ts';
 import { restorationFormats } from './restoration-kinds.ts';
 import { securityFormats } from './security-kinds.ts';
+import { archiveFormats } from './archive-kinds.ts';
 
 const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 
@@ -22,6 +23,7 @@ export const recordFormats: RecordFormats<RecordKind> = {
   ...securityFormats,
   ...restorationFormats,
   ...registryFormats,
+  ...archiveFormats,
   clusterInitialised: {
     number: 1,
     write({ clusterId, metadataLevel, balancesByDefault = false }, fields) {

@@ -34,7 +34,8 @@ const capabilities = {
   schemaValidationConfig: { level: 7, words: 'Registry configs with validateNewSchemas' },
   replicaRepairs: { level: 7, words: 'Automatic copies of damaged replicas' },
   shareGroups: { level: 8, words: 'Share groups, queues and schedules' },
-  balancer: { level: 8, words: 'Automatic moves of replicas' },
+  balancer: { level: 9, words: 'Automatic moves of replicas' },
+  remoteStorage: { level: 9, words: 'Tiered storage and backups to a bucket' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

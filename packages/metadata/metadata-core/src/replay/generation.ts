@@ -19,6 +19,8 @@ export function replayGenerationBegun(image: MetadataImage, record: GenerationBe
     ...withLaterEpochs(image),
     // The revision is computed from the time. A cluster never allocates more producer ids than revisions.
     nextProducerId: Math.max(image.nextProducerId, revision) as ProducerId,
+    // The bucket may have objects that this metadata does not know, so nothing may be deleted before a take-over.
+    bucket: image.bucket.owner === '' ? image.bucket : { ...image.bucket, owner: '' },
     coordination: atRevision(coordination, revision),
     generation: { number: generation, due: Math.max(generation, image.generation.due) },
   };

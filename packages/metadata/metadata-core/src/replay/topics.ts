@@ -3,6 +3,7 @@ import type { TopicCreated, TopicDeleted } from '../record.ts';
 import { ConfigResourceType, configKey } from '../state/config-resource.ts';
 import { withDeleted } from '../state/deleted-topics.ts';
 import { foldTopicName } from '../state/topic-name.ts';
+import { archiveKey } from '../state/archive.ts';
 
 /** Adds a topic. Ignored if its id or name exists. Plans never create such a record. */
 export function replayTopicCreated(image: MetadataImage, record: TopicCreated): MetadataImage {
@@ -24,6 +25,7 @@ export function replayTopicDeleted(image: MetadataImage, record: TopicDeleted): 
   return {
     ...image,
     deletedTopics,
+    archives: topic.partitions.reduce((left, _, index) => left.delete(archiveKey(topic.id, index)), image.archives),
     topics: image.topics.delete(topic.id),
     topicIds: image.topicIds.delete(topic.name),
     topicNamesFolded: image.topicNamesFolded.delete(foldTopicName(topic.name)),

@@ -28,6 +28,7 @@ import { foldTopicName, repeatedNames, topicNameProblem } from '../state/topic-n
 import { weighConfig, weighTopic } from '../state/weights.ts';
 import type { CreatedTopic, CreateTopics, CreateTopicsReply, NewTopic } from './commands.ts';
 import { withReplication } from './default-replication.ts';
+import { storageConfigProblem } from '../configs/check-storage.ts';
 
 export function planCreateTopics(
   image: MetadataImage,
@@ -85,7 +86,8 @@ function planTopic(image: MetadataImage, topic: NewTopic, context: PlanContext):
   const problem =
     nameTaken(image, topic.name) ??
     configsProblem(topic.configs) ??
-    schemaConfigProblem(image, topic.configs) ??
+    storageConfigProblem(image, { type: ConfigResourceType.topic, name: topic.name }, topic.configs, context.node) ??
+schemaConfigProblem(image, topic.configs) ??
     shareConfigProblem(image, topic.configs);
   if (problem !== undefined) return { ok: false, outcome: problem };
   return topic.assignments.length > 0 ? byHand(image, topic) : byPlacement(image, topic, context);

@@ -247,6 +247,8 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
     { kind: 'subjectSettingsSet', subject: '', settings: { normalize: false, mode: 'IMPORT' }, revision: 5 },
     { kind: 'subjectSettingsSet', subject: 's', settings: { compatibility: 'FULL' }, revision: 6 },
   ],
+  archiveSet: [{ kind: 'archiveSet', topicId: 'a'.repeat(32) as never, partition: 3, pointer: { isTiered: true, manifest: 'm', lastEpoch: -1, version: 1, era: 2, startOffset: 3, firstOffset: 4, endOffset: 5, stableOffset: 6, completeOffset: 7, bytes: 8, segments: 9, oldestEndOffset: 10, oldestMs: 11, uploadedAtMs: 12 } }],
+  bucketSet: [{ kind: 'bucketSet', bucket: { version: 9, owner: 'o', claim: 7, era: 2, points: [{ id: 8, takenAtMs: 1.8e12, snapshot: 's', isComplete: true }] } }],
   registryReached: [{ kind: 'registryReached', nextId: 8, revision: 6 }],
   generationBegun: [{ kind: 'generationBegun', generation: 2, revision: (2 ** 51) as Revision }],
   generationReached: [{ kind: 'generationReached', generation: 1, due: 2 }],

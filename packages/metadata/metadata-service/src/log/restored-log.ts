@@ -29,6 +29,8 @@ export interface RestoredLogOptions {
   readonly saved: { readonly image: MetadataImage } | { readonly parts: readonly Uint8Array[] };
   /** Milliseconds since 1970. */
   readonly nowMs: number;
+  /** Changes the metadata of the sole member before it is stored. */
+  readonly amend?: (image: MetadataImage) => MetadataImage;
 }
 
 const recordsPerPart = 1000;
@@ -41,7 +43,8 @@ const recordsPerPart = 1000;
 export async function foundRestoredLog(options: RestoredLogOptions): Promise<void> {
   const { stores, path, crc32c, clusterId, position, nowMs } = options;
   const nodeId = options.nodeId as NodeId;
-  const pieces = framePieces(partsOf(soleMemberImage(imageOf(options), options.nodeId as BrokerId, nowMs)));
+  const image = soleMemberImage(imageOf(options), options.nodeId as BrokerId, nowMs);
+  const pieces = framePieces(partsOf(options.amend?.(image) ?? image));
   const last = { index: Math.max(1, position) as LogIndex, term: 1 as Term };
   const opening = await openRaftStorage({
     stores,

@@ -68,6 +68,7 @@ import {
   text,
 } from './check.ts';
 import { changeRegistry } from './registry-checks.ts';
+import { changeArchive, changeBucket, raiseArchiveStart } from './archive-checks.ts';
 
 type CheckOf<Kind extends MetadataCommand['kind']> = Check<Extract<MetadataCommand, { readonly kind: Kind }>>;
 
@@ -287,6 +288,9 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     updates: list(fields({ name: text, level: integer })),
     validateOnly: flag,
   }),
+  changeArchive,
+  raiseArchiveStart,
+  changeBucket,
   changeRegistry,
   beginGeneration: fields<BeginGeneration>({ kind: one('beginGeneration'), generation: integer, nowMs: integer }),
 };

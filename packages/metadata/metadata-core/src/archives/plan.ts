@@ -1,0 +1,45 @@
+/**
+ * Plans the changes of archives. A sweep relies on these refusals: an upload for a version, a leader epoch or an era that has
+ * passed can never be committed, so its objects may be deleted.
+ */
+import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
+import { levelProblem } from '../features/levels.ts';
+import { archiveOf, type MetadataImage } from '../image.ts';
+import type { Plan } from '../plan-context.ts';
+import type { ArchivePointer } from '../state/archive.ts';
+import type { ArchiveReply, ChangeArchive, ChangeBucket, OfArchiveLeader, RaiseArchiveStart } from './commands.ts';
+
+const outdated = outcome(ErrorCode.INVALID_UPDATE_VERSION, 'Another change was committed meanwhile.');
+
+export function planChangeArchive(image: MetadataImage, command: ChangeArchive): Plan<ArchiveReply> {
+  const { pointer } = command;
+  const before = archiveOf(image, command.topicId, command.partition);
+  if (pointer.version !== before.version + 1 || pointer.era !== image.bucket.era) return refuse(outdated);
+  const startOffset = Math.max(pointer.startOffset, pointer.isTiered ? before.startOffset : 0);
+  return setByLeader(image, command, { ...pointer, startOffset });
+}
+
+export function planRaiseArchiveStart(image: MetadataImage, command: RaiseArchiveStart): Plan<ArchiveReply> {
+  const before = archiveOf(image, command.topicId, command.partition);
+  return setByLeader(image, command, { ...before, startOffset: Math.max(before.startOffset, command.startOffset) });
+}
+
+export function planChangeBucket(image: MetadataImage, { expectedVersion, bucket }: ChangeBucket): Plan<ArchiveReply> {
+  const isNext = expectedVersion === image.bucket.version && bucket.version > expectedVersion;
+  const problem = levelProblem(image, 'remoteStorage') ?? (isNext ? undefined : outdated);
+  return problem === undefined ? { records: [{ kind: 'bucketSet', bucket }], reply: { outcome: success } } : refuse(problem);
+}
+
+function setByLeader(image: MetadataImage, command: OfArchiveLeader, pointer: ArchivePointer): Plan<ArchiveReply> {
+  const { topicId, partition, brokerId, leaderEpoch } = command;
+  const state = image.topics.get(topicId)?.partitions[partition];
+  const problem = levelProblem(image, 'remoteStorage');
+  if (problem !== undefined) return refuse(problem);
+  if (state?.leader !== brokerId || state.leaderEpoch !== leaderEpoch)
+    return refuse(outcome(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+  return { records: [{ kind: 'archiveSet', topicId, partition, pointer }], reply: { outcome: success } };
+}
+
+function refuse(refusal: ProtocolOutcome): Plan<ArchiveReply> {
+  return { records: [], reply: { outcome: refusal } };
+}
