@@ -23,7 +23,7 @@ import { findByOffset, findByTime, findMaxTimestamp } from './reading/time-looku
 import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
 import { closeLog } from './recovery/close-log.ts';
 import { beginLog, recoverLog } from './recovery/recovery.ts';
-import type { LogSettings } from './settings.ts';
+import type { LogSettings, ArchiveBounds } from './settings.ts';
 import { LogCompaction } from './upkeep/compaction/log-compaction.ts';
 import { LogUpkeep, quietly } from './upkeep/log-upkeep.ts';
 import { dropBelowLocalStart, raiseStart } from './upkeep/retention.ts';
@@ -31,6 +31,7 @@ import { appendBatches, isRepeated, noteRefused } from './writing/append.ts';
 import { failLog, rewindAfterNoSpace } from './writing/failure.ts';
 import { startLogAt, truncateLog } from './writing/follower-log.ts';
 import { GroupWriter } from './writing/group-writer.ts';
+import type { LogHistory } from './segments/log-history.ts';
 
 export class DiskPartitionLog implements PartitionLog {
   readonly #core: LogCore;
@@ -146,6 +147,8 @@ export class DiskPartitionLog implements PartitionLog {
 
   configure(settings: LogSettings): void {
     const core = this.#core;
+    // The bounds were computed for the old settings. With the new ones they could release records that are not uploaded.
+    if (settings.tiers?.uploads !== core.settings.tiers?.uploads) core.marks.archive = undefined;
     core.configure(settings);
     if (settings.flushPolicy === core.flushPolicy) return;
     if (settings.flushPolicy === 'os') void this.#allowOs();
@@ -166,6 +169,18 @@ export class DiskPartitionLog implements PartitionLog {
 
   noteFinished(endOffset: Offset): void {
     this.#core.marks.finishedEnd = endOffset;
+  }
+
+  get finishedEnd(): Offset {
+    return this.#core.marks.finishedEnd as Offset;
+  }
+
+  noteArchive(bounds: ArchiveBounds | undefined): void {
+    this.#core.marks.archive = bounds;
+  }
+
+  sizeFrom(offset: number): number {
+    return this.#core.segments.sizeFrom(offset);
   }
 
   startEpoch(leaderEpoch: LeaderEpoch): void {
@@ -223,8 +238,8 @@ export class DiskPartitionLog implements PartitionLog {
     return (await truncateLog(this.#core, this.#writer, offset)) as Offset;
   }
 
-  startAt(offset: Offset): Promise<void> {
-    return startLogAt(this.#core, this.#writer, offset);
+  startAt(offset: Offset, history?: LogHistory): Promise<void> {
+    return startLogAt(this.#core, this.#writer, offset, history);
   }
 
   async sync(): Promise<void> {

@@ -9,3 +9,7 @@ export * from './outcomes/read-outcome.ts';
 export * from './partition-log.ts';
 export * from './settings.ts';
 export * from './state/pending-total.ts';
+export { withoutEmptyBatches } from './reading/empty-batches.ts';
+export { findInBatch } from './reading/time-lookup.ts';
+export { largestTimestamp } from './segments/batch-facts.ts';
+export * from './segments/log-history.ts';

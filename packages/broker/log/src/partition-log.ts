@@ -9,7 +9,8 @@ import type {
   ReadRequest,
   TimestampedOffset,
 } from './outcomes/read-outcome.ts';
-import type { LogSettings } from './settings.ts';
+import type { LogSettings, ArchiveBounds } from './settings.ts';
+import type { LogHistory } from './segments/log-history.ts';
 
 /**
  * Receives the results of appends. Each log has one listener. Its methods are called one at a time, and never during a
@@ -134,6 +135,12 @@ export interface PartitionLog {
   noteRemovedTombstones(endOffset: Offset): void;
   /** All queues have finished the records below this offset. It is not stored, and may decrease. */
   noteFinished(endOffset: Offset): void;
+  /** The last offset of `noteFinished`. */
+  readonly finishedEnd: Offset;
+  /** Limits retention. It is not stored. Without bounds, retention deletes nothing of a tiered log. */
+  noteArchive(bounds: ArchiveBounds | undefined): void;
+  /** An estimate of the bytes from an offset to the end. */
+  sizeFrom(offset: number): number;
   /** The epoch of a new leader starts at the end of this log. */
   startEpoch(leaderEpoch: LeaderEpoch): void;
 
@@ -190,12 +197,13 @@ export interface PartitionLog {
   truncateTo(offset: Offset): Promise<Offset>;
   /**
    * Removes every record. The log continues empty; its start and end are `offset`. For a follower whose end is below the
-   * first record of its leader, never for a leader. The next append may begin with a batch that contains `offset`.
+   * first record of its leader, never for a leader. The next append may begin with a batch that contains `offset`. With a
+   * history, `offset` is the end of a batch, and the log has these epochs and producers. A crash may leave it empty without them.
    *
    * Appends are refused meanwhile. A crash leaves either the old log or the empty one. Rejects if the log is closed or
    * has failed.
    */
-  startAt(offset: Offset): Promise<void>;
+  startAt(offset: Offset, history?: LogHistory): Promise<void>;
   /**
    * Resolves when everything that was appended so far is on stable storage, whatever the flush policy. Rejects if the
    * log failed.

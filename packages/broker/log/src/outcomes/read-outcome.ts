@@ -22,6 +22,11 @@ export interface ReadRequest {
    * is true.
    */
   readonly hidesEmptyBatches?: boolean;
+  /**
+   * Whether a read of records that only the bucket has waits for their download. Default: true. Otherwise it returns nothing, and the
+   * readers of the partition are woken when the download has ended.
+   */
+  readonly waitsForBucket?: boolean;
   /** Set if the reader can send a range of a file instead of chunks. It must release every outcome then. */
   readonly range?: RangeRequest | undefined;
 }

@@ -17,6 +17,7 @@ import {
 import { SCAN_CHUNK_BYTES, STORED_BATCH_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import type { Segment } from '../segments/segment.ts';
+import type { LogPorts } from '../settings.ts';
 
 /**
  * Calls `visit` with complete batches until it returns false or no complete batch follows. The buffer is reused after
@@ -47,16 +48,17 @@ export async function visitBatches(
   }
 }
 
+export type RecordPorts = Pick<LogPorts, 'compression' | 'crc32c' | 'workerPool'>;
+
 /** What to find in one batch. */
 export type RecordQuery = Pick<FindRecordInput, 'startOffset' | 'endOffset' | 'timestampMs'>;
 
 /** Finds a record in a batch: immediately if that is quick, otherwise in the worker pool. */
 export function findRecord(
-  core: LogCore,
+  ports: RecordPorts,
   batch: Uint8Array,
   query: RecordQuery,
 ): FindRecordOutput | Promise<FindRecordOutput> {
-  const { ports } = core.shared;
   const input: FindRecordInput = { batch, ...query, ...DECOMPRESSION_LIMITS };
   const isCompressed = batchCodec(batch, 0) !== 0;
   if (batch.length <= (isCompressed ? IN_PLACE_BATCH_BYTES_MAX : SCAN_CHUNK_BYTES)) {

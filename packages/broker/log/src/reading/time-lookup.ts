@@ -21,9 +21,9 @@ import type { TimestampedOffset } from '../outcomes/read-outcome.ts';
 import { largestTimestamp } from '../segments/batch-facts.ts';
 import type { Segment } from '../segments/segment.ts';
 import { readLog } from './read.ts';
-import { findRecord, visitBatches } from './record-scan.ts';
+import { findRecord, visitBatches, type RecordPorts } from './record-scan.ts';
 
-interface Range {
+export interface Range {
   readonly startOffset: number;
   readonly endOffset: number;
 }
@@ -74,7 +74,7 @@ async function findInSegment(
   const from = Math.min(index.positionOfTime(timestampMs), segment.writtenBytes);
   await visitBatches(core, segment, from, async (batches) => {
     for (const batch of readable(batches, range)) {
-      if (largestTimestamp(batch, 0) >= timestampMs) found = await findInBatch(core, batch, range, timestampMs);
+      if (largestTimestamp(batch, 0) >= timestampMs) found = await findInBatch(core.shared.ports, batch, range, timestampMs);
       if (found !== undefined) return false;
     }
     return isBefore(batches, range.endOffset);
@@ -102,7 +102,7 @@ export async function findByOffset(
     try {
       for (const batch of readable(read.chunks.flatMap(batchesOf), { startOffset, endOffset })) {
         if (batchIsTransactional(batch, 0) && (await isAborted(core, batch))) continue;
-        const found = await findInBatch(core, batch, { startOffset, endOffset }, -Infinity);
+        const found = await findInBatch(core.shared.ports, batch, { startOffset, endOffset }, -Infinity);
         if (found !== undefined) return found;
       }
     } finally {
@@ -138,14 +138,14 @@ function isBefore(batches: readonly Uint8Array[], endOffset: number): boolean {
 }
 
 /** The first record at or after a timestamp. Without a timestamp: the first record with the largest one. */
-async function findInBatch(
-  core: LogCore,
+export async function findInBatch(
+  ports: RecordPorts,
   batch: Uint8Array,
   range: Range,
   timestampMs?: number,
 ): Promise<TimestampedOffset | undefined> {
   const leaderEpoch = batchLeaderEpoch(batch, 0);
-  const found = await findRecord(core, batch, { ...range, timestampMs });
+  const found = await findRecord(ports, batch, { ...range, timestampMs });
   if (!found.isUnreadable)
     return found.offset < 0
       ? undefined
@@ -212,7 +212,7 @@ async function maxFrom(
     for (const batch of batchesToRead) {
       const isBehind = best !== undefined && batchBaseOffset(batch, 0) > best.offset;
       if (best !== undefined && largestTimestamp(batch, 0) < best.timestampMs + (isBehind ? 1 : 0)) break;
-      const found = await findInBatch(core, batch, range);
+      const found = await findInBatch(core.shared.ports, batch, range);
       if (found !== undefined && (best === undefined || isBetter(found, best))) best = found;
     }
     return isBefore(batches, range.endOffset);

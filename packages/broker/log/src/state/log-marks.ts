@@ -1,4 +1,6 @@
 /** Offsets that tell which batches of a log are compacted, which may be committed, and which have headers that can be relied on. */
+import type { ArchiveBounds } from '../settings.ts';
+
 
 /** The marks that the partition file contains. */
 export interface StoredMarks {
@@ -17,6 +19,8 @@ export class LogMarks implements StoredMarks {
   #possiblyCommittedEnd = 0;
   /** See `PartitionLog.noteFinished`. */
   finishedEnd = 0;
+  /** See `PartitionLog.noteArchive`. */
+  archive: ArchiveBounds | undefined;
 
   /**
    * From this offset on, each header contains the latest timestamp of its records. Before it, a header may contain the

@@ -28,6 +28,15 @@ export class SegmentList {
     return bytes;
   }
 
+  /** Assumes that the records of a segment have equal sizes. */
+  sizeFrom(offset: number): number {
+    let bytes = 0;
+    for (const { baseOffset, endOffset, sizeBytes } of this.from(offset))
+      if (endOffset > Math.max(offset, baseOffset))
+        bytes += sizeBytes * Math.min(1, (endOffset - offset) / (endOffset - baseOffset));
+    return Math.ceil(bytes);
+  }
+
   /** How often retention or compaction has removed aborted transactions. */
   get abortRemovals(): number {
     return this.#abortRemovals;

@@ -41,13 +41,16 @@ export async function retain(core: LogCore, writer: GroupWriter, run: RetentionR
 export function isRetentionDue(core: LogCore, nowMs: number): boolean {
   const [oldest] = core.segments.all;
   if (oldest === undefined || !isDeletable(core, oldest)) return false;
-  const { retentionBytes } = core.settings;
+  const { retentionBytes } = core.settings.tiers ?? core.settings;
   if (isTooOld(core, oldest, nowMs)) return true;
   return retentionBytes >= 0 && oldest !== core.active && core.segments.sizeBytes - retentionBytes >= oldest.sizeBytes;
 }
 
 function isDeletable(core: LogCore, segment: Segment): boolean {
-  if (core.settings.keepsUnfinished === true && segment.endOffset > core.marks.finishedEnd) return false;
+  const { tiers, keepsUnfinished } = core.settings;
+  const { archive, finishedEnd } = core.marks;
+  if (segment.endOffset > (archive?.keptOffset ?? (tiers === undefined ? Infinity : 0))) return false;
+  if (keepsUnfinished === true && tiers === undefined && segment.endOffset > finishedEnd) return false;
   return segment.sizeBytes > 0 && segment.endOffset <= Math.min(core.offsets.highWatermark, core.offsets.durableEnd);
 }
 
@@ -57,7 +60,8 @@ function isDeletable(core: LogCore, segment: Segment): boolean {
  * keeps nothing.
  */
 function isTooOld({ settings }: LogCore, segment: Segment, nowMs: number, delayMs = 0): boolean {
-  const { retentionMs, retentionCheckIntervalMs } = settings;
+  const { retentionMs } = settings.tiers ?? settings;
+  const { retentionCheckIntervalMs } = settings;
   if (retentionMs < 0 || nowMs - ageOf(segment, nowMs) <= retentionMs + delayMs) return false;
   return Math.abs(nowMs - segment.lastAppendMs) >= Math.min(retentionCheckIntervalMs, retentionMs) + delayMs;
 }
@@ -67,6 +71,8 @@ function isTooOld({ settings }: LogCore, segment: Segment, nowMs: number, delayM
  * stated.
  */
 function hasRecordTimes(core: LogCore, segment: Segment): boolean {
+  // The bucket keeps the records, so a wrong timestamp does no harm there.
+  if (core.settings.tiers?.uploads === true) return true;
   return segment.hasRecordTimes || segment.baseOffset >= core.marks.recordTimesFrom;
 }
 
@@ -81,7 +87,7 @@ async function readTimesOfDue(core: LogCore, { nowMs, isStopped }: RetentionRun)
   const from = (await indexOf(core, unknown)).positionOfOffset(core.offsets.localStart);
   await visitBatches(core, unknown, from, async (batches) => {
     for (const batch of batches) {
-      const { isUnreadable, timestampMs } = await findRecord(core, batch, wholeBatch);
+      const { isUnreadable, timestampMs } = await findRecord(core.shared.ports, batch, wholeBatch);
       if (!isUnreadable && timestampMs > unknown.maxTimestampMs) unknown.maxTimestampMs = timestampMs;
     }
     return !isStopped();
@@ -93,7 +99,7 @@ const wholeBatch = { startOffset: 0, endOffset: Number.MAX_SAFE_INTEGER, timesta
 
 /** The new start offset according to the retention settings. */
 function retainedFrom(core: LogCore, writer: GroupWriter, nowMs: number): number {
-  const { retentionBytes } = core.settings;
+  const { retentionBytes } = core.settings.tiers ?? core.settings;
   let excess = retentionBytes < 0 ? -1 : core.segments.sizeBytes - retentionBytes;
   let offset = core.offsets.start;
   for (const segment of core.segments.all.slice()) {
@@ -128,7 +134,7 @@ export async function raiseStart(core: LogCore, writer: GroupWriter, offset: num
   const gone = core.segments.below(offset);
   await makingRoom(core, gone, () => writePartitionFile(core, core.checkpoint, offset));
   core.offsets.raiseStart(offset);
-  core.epochs.startAt(offset);
+  core.epochs.startAt(core.settings.tiers === undefined ? offset : Math.min(offset, core.marks.archive?.startOffset ?? 0));
   await dropBelowLocalStart(core);
 }
 

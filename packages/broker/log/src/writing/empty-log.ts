@@ -8,12 +8,16 @@
  * 3. The partition file gets the recovery position of a new log, so that a segment may begin at any offset.
  */
 
-import { writePartitionFile } from '../checkpoints/checkpoint.ts';
-import type { PartitionFile } from '../checkpoints/side-files.ts';
+import { writePartitionFile, epochFilePlace } from '../checkpoints/checkpoint.ts';
+import { type PartitionFile, epochFormat, snapshotFormat } from '../checkpoints/side-files.ts';
 import { waitingForFilesAndSpace } from '../files/file-shortage.ts';
 import { deletedSuffix, partitionFileName, temporarySuffix } from '../files/paths.ts';
 import { firstCheckpoint, type LogCore } from '../log-core.ts';
 import { makingRoom } from './deletion.ts';
+import { snapshotPlace } from '../checkpoints/load-producers.ts';
+import { writeSideFile } from '../files/side-file.ts';
+import { segmentRow } from '../segments/segment.ts';
+import { HistoryScan, type LogHistory } from '../segments/log-history.ts';
 
 /** Removes everything. Start and end of the log are then `offset`. Runs in the log's serial queue while appends are refused. */
 export async function emptyLog(core: LogCore, offset: number): Promise<void> {
@@ -30,6 +34,18 @@ export async function emptyLog(core: LogCore, offset: number): Promise<void> {
     await core.shared.filePool.forget(core.pathOf(segment));
   }
   await waitingForFilesAndSpace(core, () => writePartitionFile(core, firstCheckpoint, offset));
+}
+
+/** Gives an empty log the epochs and producers of the batches before its start, with a checkpoint there. */
+export async function takeHistory(core: LogCore, history: LogHistory): Promise<void> {
+  const offset = core.offsets.end;
+  const { epochs, producers } = new HistoryScan(offset, history);
+  await writeSideFile(epochFilePlace(core), epochFormat, epochs.rows());
+  await writeSideFile(snapshotPlace(core, offset), snapshotFormat, history.producers);
+  const rows = [segmentRow(core.active)];
+  await writePartitionFile(core, { offset, segment: offset, position: 0, snapshotOffset: offset, rows }, offset);
+  core.replaceEpochs(epochs);
+  core.replaceProducers(producers);
 }
 
 /** Whether a crash interrupted `emptyLog`. In all other partition files, the recovery segment contains the recovery offset. */
