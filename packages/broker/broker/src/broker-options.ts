@@ -7,7 +7,7 @@ import type { BrokerEndpoint, MetadataAccess } from '@ottla/metadata-core';
 import type { ReplicationServer } from '@ottla/partitions';
 import type { SchemaWorkers } from '@ottla/registry';
 import type { ReplicationRules } from '@ottla/replication';
-import type { BrokerMetrics, BrokerServices, PeerCallServer } from '@ottla/services';
+import type { BrokerMetrics, BrokerServices, PeerCallServer, RemoteStorage, RemoteStorageParts } from '@ottla/services';
 
 /** The parts that a broker needs. The caller opens them, and closes them after `stop`. */
 export interface BrokerOptions {
@@ -33,6 +33,8 @@ export interface BrokerOptions {
   readonly peerCallServer?: PeerCallServer;
   /** Default: `replicationRules`. */
   readonly replicationRules?: ReplicationRules | undefined;
+  /** Undefined if the node has no bucket. */
+  readonly remoteStorage?: ((parts: RemoteStorageParts) => RemoteStorage) | undefined;
   readonly login: LoginOptions;
   /** Without them, the registry accepts no schemas. */
   readonly schemaWorkers?: SchemaWorkers | undefined;

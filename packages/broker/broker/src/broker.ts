@@ -19,7 +19,7 @@ import {
   Registration,
   Replication,
 } from '@ottla/partitions';
-import { BrokerMetrics, type BrokerServices, type HostedCoordinator } from '@ottla/services';
+import { BrokerMetrics, type BrokerServices, type HostedCoordinator, type RemoteStorage } from '@ottla/services';
 import { admissionOf } from './admission-of.ts';
 import type { Broker, BrokerOptions } from './broker-options.ts';
 import { leaveMsMax, partitionsClosedPerTurnMax, shutDownMsMax, stopGraceMsDefault } from './limits.ts';
@@ -52,6 +52,7 @@ class AssembledBroker implements Broker {
   readonly #groupLag: GroupLagMetrics;
   readonly #replication: Replication | undefined;
   readonly #coordinators: readonly HostedCoordinator[];
+  readonly #storage: RemoteStorage | undefined;
   #unsubscribe: (() => void) | undefined;
   #isSettled = false;
   readonly #listenerConnections = new Map<string, () => number>();
@@ -92,9 +93,13 @@ class AssembledBroker implements Broker {
       refusals: this.metrics.refusals,
       repairs: this.#replication?.repairs,
       isSilent: () => this.#registration.isSilent,
+      storage: () => this.#storage,
     });
     this.services = services;
     this.#coordinators = coordinators;
+    const { nodeId, metadata } = options;
+    const defaults = nodeDefaults(options.settings, nodeId);
+    this.#storage = options.remoteStorage?.({ nodeId, metadata, defaults, peers, server });
     this.#listener = this.#makeListener(settings);
     this.#groupLag = new GroupLagMetrics(options.platform.metrics, {
       ...options.platform,
@@ -140,6 +145,7 @@ class AssembledBroker implements Broker {
 
   async start(): Promise<void> {
     await this.#diskSpace.start();
+    if (this.#storage !== undefined) await this.#storage.start();
     this.#unsubscribe = this.#options.metadata.subscribe((delta, image) => {
       this.admission.authorizer.follow(delta, image);
       if (delta.credentials.length > 0) this.admission.openCalls.recheck();
@@ -190,6 +196,7 @@ class AssembledBroker implements Broker {
   async stop(graceMs: number = stopGraceMsDefault): Promise<void> {
     await this.prepareStop();
     await this.#listener.close(graceMs);
+    this.#storage?.close();
     this.#diskSpace.close();
     this.#diskReporter.close();
     this.#waiting.close();
@@ -252,6 +259,7 @@ class AssembledBroker implements Broker {
       nowMs: () => platform.clock.monotonicMs(),
       roleChanged: (partition) => this.#replication?.roleChanged(partition),
       isRegistered: () => metadata.image().brokers.get(nodeId)?.incarnationId === this.#incarnationId,
+      tiersOf: (partition) => this.#storage?.tiersOf(partition),
       rules: this.#options.replicationRules,
       quotasChanged: (quotas) => this.admission.quotas.update(quotas),
       topicChanged: (topicId) => {
@@ -277,6 +285,7 @@ class AssembledBroker implements Broker {
       },
       missingLogs: () => this.#publisher.missingLogs,
       flushPolicy: flushPolicy as 'group' | 'os' | undefined,
+      hasBucket: this.#options.remoteStorage !== undefined,
       stoppedCleanly: logManager.isComplete,
       registered: () => logManager.noteLossReported(),
       silent: () => this.#waiting.expireReads(),

@@ -27,6 +27,8 @@ import {
   ReplicasService,
   Scheduler,
   SchedulesService,
+  type StorageAdministration,
+  StorageService,
   TopicsService,
   Transactions,
   UsersService,
@@ -46,6 +48,7 @@ interface ServiceParts {
   /** Undefined if the broker follows no other. */
   readonly repairs: ReplicaRepairs | undefined;
   readonly isSilent: () => boolean;
+  readonly storage: () => StorageAdministration | undefined;
 }
 
 interface AssembledServices {
@@ -128,6 +131,7 @@ export function servicesOf(
     transactionAdmin: transactions.adminService,
     cluster,
     schemas: new SchemasService(context),
+    storage: new StorageService(context),
     quorum: new QuorumService(context),
     diagnosis: new DiagnosisService({ ...context, cluster, repairs }),
   });

@@ -19,3 +19,4 @@ export * from './transactions/messages.ts';
 export { type ProducerEpoch, type Transaction, transactionStates } from './transactions/transaction.ts';
 export * from './transactions/transaction-coordinator.ts';
 export type { TransactionMemory } from './transactions/transaction-table.ts';
+export { readTransactionRecord } from './transactions/records.ts';

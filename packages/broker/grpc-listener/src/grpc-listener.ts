@@ -60,6 +60,7 @@ import { createPartitions, createTopics, deleteTopics, describeTopics, listTopic
 import { transactionRegistrations } from './transactions/transaction-calls.ts';
 import { unary } from './unary-call.ts';
 import { userRegistrations } from './user-calls.ts';
+import { storageRegistrations } from './storage-calls.ts';
 
 /** The options of the caller; the other parts are derived from them. */
 export interface GrpcListenerOptions
@@ -88,6 +89,7 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
     ...replicaRegistrations(parts),
     ...balancerRegistrations(parts),
     ...diagnosisRegistrations(parts),
+    ...storageRegistrations(parts),
     ...groupRegistrations(parts),
     ...membershipRegistrations(parts),
     ...queueRegistrations(parts),

@@ -1,7 +1,7 @@
 /** Conversions between the types of the services and those of /proto, which several calls share. */
 import { describeError, ErrorCode, RpcError, type RpcStatusName, type TopicId } from '@ottla/base';
 import type { TopicReference } from '@ottla/metadata-core';
-import type { Acks, CurrentLeader, IsolationLevel } from '@ottla/partitions';
+import type { Acks, CurrentLeader, IsolationLevel, Submitted } from '@ottla/partitions';
 import { type ItemError, type PartitionLeader, IsolationLevel as WireIsolation } from '@ottla/rpc';
 import type { ProduceResult } from '@ottla/services';
 
@@ -72,4 +72,11 @@ export function isolationOf(level: WireIsolation): IsolationLevel {
 /** The current leader, which the client should use instead. */
 export function leaderOf(leader: CurrentLeader | undefined): PartitionLeader | undefined {
   return leader === undefined ? undefined : { leaderId: leader.leaderId, leaderEpoch: leader.leaderEpoch };
+}
+
+/** The reply of a service. Throws its refusal. */
+export async function replyOf<Reply>(submitting: Promise<Submitted<Reply>>): Promise<Reply> {
+  const result = await submitting;
+  if (!result.ok) throw failureOf(result.outcome.code, result.outcome.message);
+  return result.reply;
 }

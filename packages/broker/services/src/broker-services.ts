@@ -20,6 +20,7 @@ import type { SchedulesService } from './schedules/schedules-service.ts';
 import type { ProducersService } from './transactions/producers-service.ts';
 import type { TransactionAdminService } from './transactions/transaction-admin-service.ts';
 import type { TransactionsService } from './transactions/transactions-service.ts';
+import type { StorageService } from './admin/storage-service.ts';
 
 /**
  * The services that all listeners call. They use types of their own instead of protocol messages, and check the
@@ -48,4 +49,5 @@ export interface BrokerServices {
   readonly schemas: SchemasService;
   readonly quorum: QuorumService;
   readonly diagnosis: DiagnosisService;
+  readonly storage: StorageService;
 }

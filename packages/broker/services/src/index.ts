@@ -54,3 +54,5 @@ export { ProducersService } from './transactions/producers-service.ts';
 export { transactionTopicName } from './transactions/transaction-coordinators.ts';
 export { transactionSettingDeclarations } from './transactions/transaction-settings.ts';
 export { Transactions } from './transactions/transactions.ts';
+export { type StorageAdministration, StorageService } from './admin/storage-service.ts';
+export type { RemoteStorage, RemoteStorageParts } from './remote-storage.ts';

@@ -221,4 +221,7 @@ export const grpcRules: RequestRules = {
   'Balancer/DescribeBalancer': needs('describe cluster'),
   'Balancer/AdoptTopic': needs('alter cluster'),
   'Diagnosis/ExamineNode': needs('describe cluster'),
+  'Storage/DescribeStorage': needs('describe cluster'),
+  'Storage/RequestBackupPoint': needs('alter cluster'),
+  'Storage/TakeOverBucket': needs('alter cluster'),
 };

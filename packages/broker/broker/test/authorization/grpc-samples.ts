@@ -188,6 +188,9 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(rpc.balancerService.describeBalancer),
     sample(rpc.balancerService.adoptTopic, { topic: 't' }),
     sample(rpc.diagnosisService.examineNode),
+    sample(rpc.storageService.describeStorage),
+    sample(rpc.storageService.requestBackupPoint),
+    sample(rpc.storageService.takeOverBucket),
     sample(admin.deleteTopics, { topics }),
   ];
 }

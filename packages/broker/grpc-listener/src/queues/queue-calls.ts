@@ -1,9 +1,8 @@
 /** The services `Queues` and `Schedules`. */
 import { ErrorCode, type RpcRegistration, randomUuid, serve } from '@ottla/base';
-import type { Submitted } from '@ottla/partitions';
 import { queuesService, schedulesService } from '@ottla/rpc';
 import type { GrpcListenerParts } from '../listener-parts.ts';
-import { failureOf } from '../proto-values.ts';
+import { failureOf, replyOf } from '../proto-values.ts';
 import { unary } from '../unary-call.ts';
 import { workStream } from './work-stream.ts';
 
@@ -35,10 +34,4 @@ export function queueRegistrations(parts: GrpcListenerParts): RpcRegistration[] 
       schedules: await replyOf(services.schedules.list(caller, topic)),
     })),
   ];
-}
-
-async function replyOf<Reply>(submitting: Promise<Submitted<Reply>>): Promise<Reply> {
-  const result = await submitting;
-  if (!result.ok) throw failureOf(result.outcome.code, result.outcome.message);
-  return result.reply;
 }

@@ -1,7 +1,7 @@
 /**
  * ListOffsets (2), versions 1 to 11. Negative timestamps have special meanings: -2 earliest, -1 latest, -3 greatest
- * timestamp (from version 7), -4 earliest on this broker's disk (from 8), -5 and -6 bounds of remote storage (from 9
- * and 11), which does not exist here.
+ * timestamp (from version 7), -4 earliest on this broker's disk (from 8), -5 the last in the bucket (from 9),
+ * -6 the first that is not uploaded (from 11).
  */
 import { ErrorCode } from '@ottla/base';
 import {
@@ -93,8 +93,9 @@ function questionOf(timestamp: number, version: number): OffsetQuestion | undefi
   if (timestamp === -1) return { kind: 'latest' };
   if (timestamp === -2) return { kind: 'earliest' };
   if (timestamp === -3 && version >= 7) return { kind: 'maxTimestamp' };
-  if (timestamp === -4 && version >= 8) return { kind: 'earliest' };
-  if ((timestamp === -5 && version >= 9) || (timestamp === -6 && version >= 11)) return { kind: 'remote' };
+  if (timestamp === -4 && version >= 8) return { kind: 'earliestLocal' };
+  if (timestamp === -5 && version >= 9) return { kind: 'lastUploaded' };
+  if (timestamp === -6 && version >= 11) return { kind: 'firstNotUploaded' };
   return undefined;
 }
 

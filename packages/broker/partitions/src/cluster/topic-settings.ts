@@ -1,6 +1,6 @@
 import { CodecId } from '@ottla/base';
 import type { LogSettings } from '@ottla/log';
-import { type MetadataImage, type NodeDefaults, resolveTopicConfig } from '@ottla/metadata-core';
+import { type MetadataImage, type NodeDefaults, resolveTopicConfig, type TopicConfig } from '@ottla/metadata-core';
 import { type SchemaRule, schemaRuleOf } from '../partition/schema-rule.ts';
 
 const storedCodecs = {
@@ -36,6 +36,7 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
     retentionCheckIntervalMs: node.retentionCheckIntervalMs,
     retentionBytes: config.cleanupPolicy.includes('delete') ? config.retentionBytes : -1,
     keepsUnfinished: config.retentionKeepUnfinished,
+    tiers: config.remoteStorageEnable ? tiersOf(config) : undefined,
     maxMessageBytes: config.maxMessageBytes,
     compressionCodec: storedCodecs[config.compressionType],
     messageTimestampType: config.messageTimestampType,
@@ -46,13 +47,24 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
     flushMs: config.flushMs,
     fileDeleteDelayMs: config.fileDeleteDelayMs,
     producerIdExpirationMs: node.producerIdExpirationMs,
-    compacted: config.cleanupPolicy.includes('compact'),
+    // A tiered topic can get this policy only from a later default of the brokers.
+    compacted: config.cleanupPolicy.includes('compact') && !config.remoteStorageEnable,
     minCleanableDirtyRatio: config.minCleanableDirtyRatio,
     minCompactionLagMs: config.minCompactionLagMs,
     maxCompactionLagMs: config.maxCompactionLagMs,
     deleteRetentionMs: config.deleteRetentionMs,
   });
   return { log, minInsyncReplicas: config.minInsyncReplicas, schemaRule: schemaRuleOf(topic, config) };
+}
+
+function tiersOf(config: TopicConfig): LogSettings['tiers'] {
+  const uploads = !config.remoteLogCopyDisable;
+  const local = (own: number, configured: number): number => {
+    const total = config.cleanupPolicy.includes('delete') ? configured : -1;
+    return own === -2 || !uploads ? total : own;
+  };
+  const retentionMs = local(config.localRetentionMs, config.retentionMs);
+  return { retentionMs, retentionBytes: local(config.localRetentionBytes, config.retentionBytes), uploads };
 }
 
 /** `topicSettings` with a cache for the last topic, because successive partitions often belong to the same topic. */

@@ -1,4 +1,4 @@
-import type { BrokerId, ErrorCode, PartitionIndex, TopicId } from '@ottla/base';
+import type { BrokerId, ErrorCode, PartitionIndex, TopicId, Offset } from '@ottla/base';
 import type { AppendOptions, PartitionLog } from '@ottla/log';
 import type { ReplicationRules } from '@ottla/replication';
 import type { TopicTraffic } from './topic-traffic.ts';
@@ -25,6 +25,28 @@ export interface ReadWaiter {
 /** What the caller knows about a batch: its origin, its pooled memory, and its timestamps if they were read. */
 export type KnownOfBatch = Partial<Pick<AppendOptions, 'origin' | 'bufferRef' | 'recordTimes' | 'keepsSequence'>>;
 
+/** The records of a partition as clients see them, in whichever tier they are. */
+export type StoredRecords = Pick<
+  PartitionLog,
+  'startOffset' | 'read' | 'abortedTransactions' | 'offsetForTime' | 'offsetOfMaxTimestamp' | 'recordFrom'
+>;
+
+/** The side of a partition that is in the bucket. */
+export interface PartitionTiers {
+  /** Undefined if the partition is not tiered, so that clients see only its log. */
+  readonly records: StoredRecords | undefined;
+  /** The end of the records in the bucket; undefined if clients can read none there. */
+  readonly uploadedEndOffset: Offset | undefined;
+  /** While a backup point is being chosen, a leader commits and acknowledges nothing that has become durable since. */
+  readonly isHeld: boolean;
+  /** Whether the log must get records or their history from the bucket before it takes this role. */
+  lacksRecords(role: 'leader' | 'follower'): boolean;
+  /** One attempt to get them. Never rejects; after a failure it resolves with a delay. */
+  fetchRecords(role: 'leader' | 'follower'): Promise<void>;
+  /** Precedes DeleteRecords on the leader. Rejects if the log must keep the records. */
+  prepareDeletion(offset: Offset): Promise<void>;
+}
+
 /** The parts of the broker that a partition uses. */
 export interface PartitionContext<Partition> {
   readonly nodeId: BrokerId;
@@ -38,6 +60,8 @@ export interface PartitionContext<Partition> {
    * the same offsets and the same epoch, and the logs would differ unnoticed.
    */
   readonly isRegistered?: () => boolean;
+  /** Undefined, or without a result, if the node has no bucket. */
+  readonly tiersOf?: (partition: Partition) => PartitionTiers | undefined;
   /** Default: `replicationRules`. */
   readonly rules?: ReplicationRules | undefined;
 }

@@ -14,7 +14,7 @@ import type { Acks, CurrentLeader, IsolationLevel } from '../request-types.ts';
 import { AppendQueue } from './append-queue.ts';
 import { Following } from './following.ts';
 import { Leading } from './leading.ts';
-import type { AppendWaiter, KnownOfBatch, PartitionContext, PartitionIdentity, ReadWaiter } from './partition-types.ts';
+import type { AppendWaiter, KnownOfBatch, PartitionContext, PartitionIdentity, ReadWaiter, PartitionTiers, StoredRecords } from './partition-types.ts';
 import { ReadWaiters } from './read-waiters.ts';
 import type { ReplicaTracker } from './replica-tracker.ts';
 import type { SchemaRule } from './schema-rule.ts';
@@ -36,6 +36,8 @@ export class Partition implements LogListener {
   /** Appends that wait for the preparation of a batch. */
   readonly appendQueue: AppendQueue = new AppendQueue();
   readonly rules: ReplicationRules;
+  /** Undefined if the node has no bucket. */
+  readonly tiers: PartitionTiers | undefined;
   /** The validation that the topic demands of produced records; undefined if it demands none. */
   schemaRule: SchemaRule | undefined;
   readonly #context: PartitionContext<Partition>;
@@ -58,7 +60,13 @@ export class Partition implements LogListener {
     this.#context = context;
     this.rules = context.rules ?? replicationRules;
     this.#leading = new Leading(this.log, this.#readers, context, this.rules);
+    this.tiers = context.tiersOf?.(this);
     this.log.listen(this);
+  }
+
+  /** What clients read. `log` has only the part on this broker, which is what replication copies. */
+  get records(): StoredRecords {
+    return this.tiers?.records ?? this.log;
   }
 
   /** The partition's state in the metadata. */
@@ -128,11 +136,16 @@ export class Partition implements LogListener {
       this.#nextRole = () => this.takeRole(this.#state, minInsyncReplicas);
       return;
     }
-    if (state.leader === this.#context.nodeId && this.#mayLead(state))
+    const mayLead = state.leader === this.#context.nodeId && this.#mayLead(state);
+    const lacking = mayLead && !this.isLeader && this.tiers?.lacksRecords('leader') === true ? this.tiers : undefined;
+    if (mayLead && lacking === undefined)
       this.#leading.lead(state, minInsyncReplicas, isNew, this.#following);
     else this.#leading.stepDown(this.#following);
     this.#context.roleChanged(this);
     this.wakeReaders();
+    if (lacking === undefined) return;
+    this.#nextRole = () => this.takeRole(this.#state, minInsyncReplicas);
+    void this.truncateWith(() => lacking.fetchRecords('leader'));
   }
 
   /** Runs a truncation of this follower's log. A new role waits until it has ended. */
@@ -231,6 +244,8 @@ export class Partition implements LogListener {
 
   /** The offset below which no replica that can lead has records. Only a leader knows it. */
   get lowWatermark(): Offset {
+    // The start of a tiered partition is in the metadata, so every later leader has it.
+    if (this.records !== this.log) return this.records.startOffset;
     return this.#leading.replicas?.lowWatermark(this.#state.eligibleLeaders) ?? this.log.startOffset;
   }
 
@@ -267,8 +282,8 @@ export class Partition implements LogListener {
   }
 
   onDurable(endOffset: Offset): void {
-    if (this.#leading.state !== undefined) this.#leading.step({ kind: 'ownDurable', endOffset });
-    else this.#following?.durable(endOffset);
+    if (this.#leading.state === undefined) this.#following?.durable(endOffset);
+    else if (this.tiers?.isHeld !== true) this.#leading.step({ kind: 'ownDurable', endOffset });
   }
 
   onRolledBack(endOffset: Offset, _error: Error): void {

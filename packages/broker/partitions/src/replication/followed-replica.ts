@@ -83,6 +83,11 @@ export class FollowedReplica {
       this.#link.retryLater(this);
       return;
     }
+    const { tiers } = this.partition;
+    if (tiers?.lacksRecords('follower') === true) {
+      void this.#changeLog(() => tiers.fetchRecords('follower'));
+      return;
+    }
     this.#phase = 'subscribed';
     this.#leaderEpoch = leaderEpoch;
     this.#id = this.#link.nextId(this);
@@ -203,15 +208,19 @@ export class FollowedReplica {
   /** The logs differ. Removes what the leader does not have, and subscribes again. */
   async diverged(divergence: Divergence): Promise<void> {
     if (this.#phase !== 'subscribed') return;
-    this.#phase = 'truncating';
     this.#dropPending();
     const { log, highWatermark, topicName: topic, index: partition } = this.partition;
     const isNew = divergence.leaderEpoch < 0;
     const offset = isNew ? divergence.endOffset : this.partition.rules.truncationOffset(log, divergence);
     const fields = { topic, partition, from: log.endOffset, to: offset, highWatermark, leaderEpoch: this.#leaderEpoch };
     this.#link.logger.info('replica.truncated', fields);
+    await this.#changeLog(() => (isNew ? log.startAt(offset) : log.truncateTo(offset)));
+  }
+
+  async #changeLog(change: () => Promise<unknown>): Promise<void> {
+    this.#phase = 'truncating';
     try {
-      await this.partition.truncateWith(() => (isNew ? log.startAt(offset) : log.truncateTo(offset)));
+      await this.partition.truncateWith(change);
     } catch (error) {
       this.#warn(messageOf(error));
     }

@@ -195,7 +195,7 @@ export class TopicsService {
     const partition = this.#context.partitions.get(topicId, index);
     if (partition === undefined) return undefined;
     const { highWatermark, log } = partition;
-    return { highWatermark, logStartOffset: log.startOffset, logEndOffset: log.endOffset, sizeBytes: log.sizeBytes };
+    return { highWatermark, logStartOffset: partition.records.startOffset, logEndOffset: log.endOffset, sizeBytes: log.sizeBytes };
   }
 
   #describeOne(caller: Caller, requested: TopicReference): TopicDescription {

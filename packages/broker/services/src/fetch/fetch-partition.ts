@@ -48,13 +48,14 @@ export function readPartition(
       return readPartition(context, { caller, request }, item, room);
     });
   };
-  const outcome = partition.log.read({
+  const outcome = partition.records.read({
     startOffset: reading.startOffset,
     endOffsetMax,
     bytesMax,
     minOneBatch,
     range,
     hidesEmptyBatches: true,
+    waitsForBucket: false,
   });
   return outcome instanceof Promise ? outcome.then(resultOf) : resultOf(outcome);
 }
@@ -62,7 +63,7 @@ export function readPartition(
 async function withAborts(partition: Partition, reading: Reading, outcome: ReadBatches): Promise<FetchResult> {
   let aborted: readonly AbortedTransaction[];
   try {
-    aborted = await partition.log.abortedTransactions(reading.startOffset, outcome.nextOffset);
+    aborted = await partition.records.abortedTransactions(reading.startOffset, outcome.nextOffset);
   } catch (error) {
     releaseAll(outcome.bufferRefs);
     throw error;

@@ -1,5 +1,5 @@
 import { type Admission, nodeCaller } from '@ottla/admission';
-import { ErrorCode, FileSystemError, type Offset, WorkerError } from '@ottla/base';
+import { ErrorCode, FileSystemError, type Offset, WorkerError, ObjectStoreError } from '@ottla/base';
 import type { TimestampedOffset } from '@ottla/log';
 import { type Caller, clusterResource, type Operation } from '@ottla/login';
 import {
@@ -101,6 +101,7 @@ export class OffsetsService {
     if (before < 0 || before > partition.highWatermark)
       return { error: ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset: -1 };
     try {
+      if (partition.tiers !== undefined) await partition.tiers.prepareDeletion(before);
       // If the leader has deleted these records before, this reminds the followers.
       await partition.deleteRecordsBefore(before);
     } catch {
@@ -149,29 +150,35 @@ async function offsetOf(
   isolation: IsolationLevel,
   item: OffsetsPartition,
 ): Promise<OffsetAnswer> {
-  const { log } = partition;
+  const { log, records } = partition;
+  const uploadedEnd = partition.tiers?.uploadedEndOffset;
+  const at = (offset: number): OffsetAnswer => ({ ...noOffset, offset, leaderEpoch: log.epochOfOffset(offset as Offset) });
   const end = partition.readEnd(isolation);
-  if (item.at.kind !== 'earliest' && !partition.knowsCommitted)
+  if (item.at.kind !== 'earliest' && item.at.kind !== 'earliestLocal' && !partition.knowsCommitted)
     return { ...noOffset, error: ErrorCode.OFFSET_NOT_AVAILABLE };
   switch (item.at.kind) {
     case 'earliest':
-      return { ...noOffset, offset: log.startOffset, leaderEpoch: log.epochOfOffset(log.startOffset) };
+      return at(records.startOffset);
+    case 'earliestLocal':
+      return at(Math.max(log.startOffset, records.startOffset));
     case 'latest':
       return { ...noOffset, offset: end, leaderEpoch: partition.leaderEpoch };
     case 'timestamp':
-      return recordAt(await log.offsetForTime(item.at.timestampMs, end));
+      return recordAt(await records.offsetForTime(item.at.timestampMs, end));
     case 'maxTimestamp':
-      return recordAt(await log.offsetOfMaxTimestamp(end));
+      return recordAt(await records.offsetOfMaxTimestamp(end));
     case 'offset':
-      return recordAt(await log.recordFrom(item.at.offset as Offset, end));
-    case 'remote':
-      return noOffset;
+      return recordAt(await records.recordFrom(item.at.offset as Offset, end));
+    case 'lastUploaded':
+      return uploadedEnd === undefined ? noOffset : at(uploadedEnd - 1);
+    case 'firstNotUploaded':
+      return uploadedEnd === undefined ? noOffset : at(uploadedEnd);
   }
 }
 
 /** One partition that cannot be read, or a worker pool without room, must not fail the lookups of the others. */
 function failedLookup(error: unknown): OffsetAnswer {
-  if (!(error instanceof FileSystemError || error instanceof WorkerError)) throw error;
+  if (!(error instanceof FileSystemError || error instanceof WorkerError || error instanceof ObjectStoreError)) throw error;
   return { ...noOffset, error: ErrorCode.KAFKA_STORAGE_ERROR };
 }
 

@@ -10,8 +10,10 @@ export type OffsetQuestion =
   | { readonly kind: 'maxTimestamp' }
   /** The first record at this offset or a later one. */
   | { readonly kind: 'offset'; readonly offset: number }
-  /** The end of the records in remote storage. There is none, so the result is -1. */
-  | { readonly kind: 'remote' };
+  /** The first offset on the leader's disk. */
+  | { readonly kind: 'earliestLocal' }
+  /** The last offset in the bucket, and the one after it. Both are -1 if the partition has no tiered records. */
+  | { readonly kind: 'lastUploaded' | 'firstNotUploaded' };
 
 /** A question about one partition. */
 export interface OffsetsPartition {

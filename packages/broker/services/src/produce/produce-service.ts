@@ -229,7 +229,7 @@ export class ProduceService {
       message: '',
       baseOffset: outcome.startOffset,
       logAppendTimeMs: outcome.logAppendTimeMs,
-      logStartOffset: outcome.logStartOffset,
+      logStartOffset: partition.tiers?.records?.startOffset ?? outcome.logStartOffset,
       currentLeader: undefined,
     };
     return { result, outcome };

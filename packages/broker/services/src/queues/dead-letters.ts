@@ -72,10 +72,11 @@ async function lettersOf(
   intents: readonly DeadLetterIntent[],
   batchBytesMax: number,
 ): Promise<{ readonly batch: Uint8Array; readonly offsets: number[] }> {
-  const { log } = source.partition;
-  const copied = source.rules.copiesDeadRecords ? intents.filter(({ offset }) => offset >= log.startOffset) : [];
+  const { partition } = source;
+  const { startOffset } = partition.records;
+  const copied = source.rules.copiesDeadRecords ? intents.filter(({ offset }) => offset >= startOffset) : [];
   const ranges = copied.map(({ offset }) => ({ startOffset: offset, endOffset: offset + 1, deliveries: 0 }));
-  const read = await readRanges(context, log, ranges, {
+  const read = await readRanges(context, partition, ranges, {
     bytesMax: deliveryBytesMax,
     bytesPerOffset: source.bytesPerOffset,
   });

@@ -74,7 +74,7 @@ export class LedQueue implements ReadWaiter {
       owner: randomHex(host.randomness),
     };
     this.partition = partition;
-    this.scanned = new ScannedBatches(partition.log, host.clock, host.scannedMemory);
+    this.scanned = new ScannedBatches(partition, host.clock, host.scannedMemory);
     this.rules = shareRulesOf(host, groupId);
     this.#report = new QueueReport(host, { group: groupId, topic: partition.topicName, partition: partition.index });
     this.#epoch = partition.leaderEpoch;
@@ -131,7 +131,7 @@ export class LedQueue implements ReadWaiter {
    * later turns continue with that.
    */
   followLogStart(always = false): boolean {
-    const { startOffset } = this.partition.log;
+    const { startOffset } = this.partition.records;
     if (this.core === undefined || (!always && startOffset === this.#logStart)) return true;
     const isDone = this.core.dropBelow(startOffset);
     this.#logStart = isDone ? startOffset : -1;
@@ -202,18 +202,18 @@ export class LedQueue implements ReadWaiter {
 
   /** The offset behind the records that the stored state describes. */
   async #firstOffset({ progress: { nextOffset }, writtenEpoch, beginsAtStart }: LoadedState): Promise<number> {
-    const { log } = this.partition;
+    const { log, records } = this.partition;
     if (nextOffset < 0) {
       const { start } = this.rules;
-      if (beginsAtStart || start === 'earliest') return log.startOffset;
+      if (beginsAtStart || start === 'earliest') return records.startOffset;
       const end = this.#readEnd;
       if (start === 'latest') return end;
-      return (await log.offsetForTime(Math.max(0, this.#host.clock.wallMs() - start), end))?.offset ?? end;
+      return (await records.offsetForTime(Math.max(0, this.#host.clock.wallMs() - start), end))?.offset ?? end;
     }
-    if (writtenEpoch < 0) return Math.max(log.startOffset, Math.min(nextOffset, log.endOffset));
+    if (writtenEpoch < 0) return Math.max(records.startOffset, Math.min(nextOffset, log.endOffset));
     // After an unclean election, other records have the offsets of those that the last leader had alone.
     const { endOffset } = log.endOffsetForEpoch(writtenEpoch as LeaderEpoch);
-    const commonEnd = endOffset < 0 ? log.endOffset : Math.max(endOffset, log.startOffset);
+    const commonEnd = endOffset < 0 ? log.endOffset : Math.max(endOffset, records.startOffset);
     if (commonEnd < nextOffset)
       this.#host.logger.warn('queue.log.truncated', { ...this.#report.names, from: nextOffset, to: commonEnd });
     return Math.min(nextOffset, commonEnd);

@@ -99,10 +99,11 @@ function settled({ timers, clock }: SessionHost, queue: LedQueue, untilMs: numbe
 }
 
 /** The time since the record was added or due. */
-async function ageOf(host: SessionHost, { partition: { log }, rules }: LedQueue, offset: Offset): Promise<number> {
-  const read = await log.read({
+async function ageOf(host: SessionHost, { partition, rules }: LedQueue, offset: Offset): Promise<number> {
+  const read = await partition.records.read({
+    waitsForBucket: false,
     startOffset: offset,
-    endOffsetMax: log.writtenEndOffset,
+    endOffsetMax: partition.log.writtenEndOffset,
     bytesMax: 1,
     minOneBatch: true,
   });

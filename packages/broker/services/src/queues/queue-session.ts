@@ -207,7 +207,7 @@ export class QueueSession {
     for (const one of acquired) {
       const { queue, ranges } = one;
       const size = { bytesMax, bytesPerOffset: queue.bytesPerOffset, scanned: queue.scanned };
-      const read = await readRanges(this.#host, queue.partition.log, bytesMax > 0 ? ranges : [], size);
+      const read = await readRanges(this.#host, queue.partition, bytesMax > 0 ? ranges : [], size);
       this.#say(queue, 'gap', read.missing);
       this.#say(queue, 'putBack', bytesMax > 0 ? read.left : ranges);
       if (read.left.length > 0) queue.followLogStart(true);

@@ -1,6 +1,6 @@
 /** Reads the batches of acquired records. */
 import { type BufferRef, CodecId, ErrorCode, type Offset, releaseAll } from '@ottla/base';
-import type { PartitionLog } from '@ottla/log';
+import type { Partition } from '@ottla/partitions';
 import type { AcquiredRange } from '@ottla/queue-core';
 import {
   batchBaseOffset,
@@ -41,7 +41,7 @@ export interface ReadSize {
 /** The ranges are ascending. */
 export async function readRanges(
   context: QueuesContext,
-  log: PartitionLog,
+  { log, records }: Partition,
   ranges: readonly AcquiredRange[],
   { bytesMax, bytesPerOffset, scanned }: ReadSize,
 ): Promise<RangeBatches> {
@@ -63,7 +63,7 @@ export async function readRanges(
     const nearOffset = startOffset + queueScanBytesMax / bytesPerOffset;
     const { endOffset } = result.left.findLast((range) => range.startOffset <= nearOffset) ?? first;
     const wantedBytes = Math.min(bytesMax, Math.ceil(1.1 * (endOffset - startOffset) * bytesPerOffset));
-    const read = await (scanned ?? log).read({
+    const read = await (scanned ?? records).read({
       startOffset,
       endOffsetMax: log.writtenEndOffset,
       bytesMax: wantedBytes,

@@ -41,20 +41,20 @@ export async function scanLog(
   rules: ShareRules,
   wanted: WantedRead & { readonly bytesPerOffset: number; readonly scanned: ScannedBatches },
 ): Promise<Scan | ReadDamaged | undefined> {
-  const { log } = partition;
+  const { log, records } = partition;
   const { abortRemovals } = log;
   const isNew = wanted.pass === 'new';
-  const startOffset = Math.max(wanted.startOffset, log.startOffset) as Offset;
+  const startOffset = Math.max(wanted.startOffset, records.startOffset) as Offset;
   // Known records are committed, also if a new leader does not know that yet.
   const endOffsetMax = isNew ? partition.readEnd(rules.isolation) : log.writtenEndOffset;
   const bytesMax = Math.min(queueScanBytesMax, Math.ceil(wanted.length * wanted.bytesPerOffset));
   const readAhead = bytesMax === queueScanBytesMax;
-  const read = await log.read({ startOffset, endOffsetMax, bytesMax, minOneBatch: true, readAhead });
+  const read = await records.read({ startOffset, endOffsetMax, bytesMax, minOneBatch: true, readAhead });
   if (read.kind === 'damaged') return read;
   if (read.kind === 'outOfRange') return undefined;
   try {
     const hidesAborted = isNew && rules.isolation === 'readCommitted';
-    const aborted = hidesAborted ? await log.abortedTransactions(startOffset, read.nextOffset) : [];
+    const aborted = hidesAborted ? await records.abortedTransactions(startOffset, read.nextOffset) : [];
     const runs: RecordRun[] = [];
     let removed = read.nextOffset - startOffset;
     for (const batch of batchesIn(read.chunks)) {

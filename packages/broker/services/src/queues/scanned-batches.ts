@@ -1,6 +1,7 @@
 import { type Clock, releaseAll } from '@ottla/base';
-import type { PartitionLog, ReadBatches, ReadOutcome, ReadRequest } from '@ottla/log';
+import type { ReadBatches, ReadOutcome, ReadRequest } from '@ottla/log';
 import { scannedBatches } from '../limits.ts';
+import type { Partition } from '@ottla/partitions';
 
 interface Kept {
   readonly startOffset: number;
@@ -18,15 +19,15 @@ export interface ScannedMemory {
  * verified a second time. They are committed, and therefore do not change while the queue lives.
  */
 export class ScannedBatches {
-  readonly #log: PartitionLog;
+  readonly #partition: Pick<Partition, 'records'>;
   readonly #clock: Clock;
   readonly #memory: ScannedMemory;
   /** Ascending. */
   readonly #kept: Kept[] = [];
   #isClosed = false;
 
-  constructor(log: PartitionLog, clock: Clock, memory: ScannedMemory) {
-    this.#log = log;
+  constructor(partition: Pick<Partition, 'records'>, clock: Clock, memory: ScannedMemory) {
+    this.#partition = partition;
     this.#clock = clock;
     this.#memory = memory;
   }
@@ -43,8 +44,9 @@ export class ScannedBatches {
   read(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
     this.#dropWhile(({ read }) => read.nextOffset <= request.startOffset);
     const [first] = this.#kept;
-    if (first === undefined || request.startOffset < Math.max(first.startOffset, this.#log.startOffset))
-      return this.#log.read(request);
+    const { records } = this.#partition;
+    if (first === undefined || request.startOffset < Math.max(first.startOffset, records.startOffset))
+      return records.read(request);
     for (const bufferRef of first.read.bufferRefs) bufferRef.retain();
     return first.read;
   }

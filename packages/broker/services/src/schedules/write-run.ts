@@ -57,14 +57,14 @@ function identityOf(name: string, { plannedMs }: Pick<ClaimedRun, 'plannedMs'>):
 /** The offset behind the record. One that retention may have removed counts as written. */
 async function findRun(
   context: QueuesContext,
-  { log }: Partition,
+  { log, records }: Partition,
   fromOffset: number,
   identity: Readonly<Record<string, string>>,
 ): Promise<number | undefined> {
   const endOffsetMax = log.endOffset;
   for (let startOffset = fromOffset as Offset; startOffset < endOffsetMax; ) {
-    const read = await log.read({ startOffset, endOffsetMax, bytesMax: queueScanBytesMax, minOneBatch: true });
-    if (read.kind === 'outOfRange') return log.startOffset;
+    const read = await records.read({ startOffset, endOffsetMax, bytesMax: queueScanBytesMax, minOneBatch: true });
+    if (read.kind === 'outOfRange') return records.startOffset;
     if (read.kind === 'damaged') throw new Error(read.message);
     try {
       for (const batch of batchesIn(read.chunks)) {

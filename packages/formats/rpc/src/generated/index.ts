@@ -1,5 +1,20 @@
 /** Made by scripts/generate.ts from the files in /proto. Do not edit. */
 export {
+  CollectPartitionsRequest,
+  CollectPartitionsResponse,
+  CollectedPartition,
+  DescribeOwnStorageRequest,
+  DescribeOwnStorageResponse,
+  HoldPartitionsRequest,
+  HoldPartitionsResponse,
+  PartitionCut,
+  ReleasePartitionsRequest,
+  ReleasePartitionsResponse,
+  ScheduleBackupPointRequest,
+  ScheduleBackupPointResponse,
+  peerBackupService,
+} from './backup.ts';
+export {
   CarryRequest,
   CarryResponse,
   EnlistPartitionsRequest,
@@ -419,6 +434,18 @@ export {
   ReplicationFactorAim,
   replicasService,
 } from './replicas.ts';
+export {
+  BucketUser,
+  DescribeStorageRequest,
+  DescribeStorageResponse,
+  RequestBackupPointRequest,
+  RequestBackupPointResponse,
+  StoredBackupPoint,
+  StoredPartition,
+  TakeOverBucketRequest,
+  TakeOverBucketResponse,
+  storageService,
+} from './storage.ts';
 export {
   AbortOpenTransactionRequest,
   AbortOpenTransactionResponse,

@@ -4,16 +4,7 @@
  * the registration is not considered lost.
  */
 import { ErrorCode, outcome, type Platform, type ProtocolOutcome, succeeded, success, type Timer } from '@ottla/base';
-import {
-  type BrokerEndpoint,
-  type MetadataAccess,
-  type MetadataCommand,
-  type MetadataDelta,
-  type MissingLogs,
-  type ReplyTo,
-  type SessionId,
-  supportedFeatures,
-} from '@ottla/metadata-core';
+import { type BrokerEndpoint, type MetadataAccess, type MetadataCommand, type MetadataDelta, type MissingLogs, type ReplyTo, type SessionId, supportedFeatures, bucketFeature } from '@ottla/metadata-core';
 import { heartbeatsPerTimeoutMin, registrationPauseMsMax, registrationPauseMsMin } from '../../limits.ts';
 import { Heartbeat } from './heartbeat.ts';
 import {
@@ -40,6 +31,8 @@ export interface RegistrationOptions {
   readonly missingLogs?: () => readonly MissingLogs[] | undefined;
   /** `log.flush.policy` in the settings of the node, if it is set. */
   readonly flushPolicy?: 'group' | 'os' | undefined;
+  /** Whether the node has `remote.storage.url`. */
+  readonly hasBucket?: boolean;
   /** Called when the metadata contains the registration of this process, and with it `stoppedCleanly`. */
   readonly registered: () => void;
   /** Called when `isSilent` has become true. */
@@ -262,7 +255,7 @@ export class Registration {
       incarnationId: self.incarnationId,
       endpoints: this.#endpoints,
       rack,
-      features: supportedFeatures,
+      features: this.#options.hasBucket === true ? [...supportedFeatures, { name: bucketFeature, min: 0, max: 0 }] : supportedFeatures,
       fenced: true,
       stoppedCleanly,
       ...(sessionId === undefined ? {} : { sessionId }),

@@ -1,0 +1,77 @@
+import { ErrorCode, outcome, success } from '@ottla/base';
+import type { Admission } from '@ottla/admission';
+import { type Caller, clusterResource } from '@ottla/login';
+import type { Submitted } from '@ottla/partitions';
+import type { DescribeStorageResponse } from '@ottla/rpc';
+import { audited } from './audited.ts';
+
+/** What a node with a bucket does for administrators. The functions never reject. */
+export interface StorageAdministration {
+  describe(): Promise<DescribeStorageResponse>;
+  /** Asks for a backup point. Points with an id above the reply are taken after this call. */
+  requestPoint(): Promise<Submitted<number>>;
+  /** The reply is false if the cluster owns the bucket already. */
+  takeOver(): Promise<Submitted<boolean>>;
+}
+
+interface StorageContext {
+  readonly admission: Admission;
+  /** Undefined if the node has no bucket. */
+  readonly storage: () => StorageAdministration | undefined;
+}
+
+const withoutBucket: DescribeStorageResponse = {
+  url: '',
+  backupEnabled: false,
+  backupIntervalMs: 0,
+  backupProblem: '',
+  timeMs: 0,
+  points: [],
+  nodes: [],
+  partitions: [],
+};
+
+/** Authorizes the requests about tiered storage and the backup. */
+export class StorageService {
+  readonly #context: StorageContext;
+
+  constructor(context: StorageContext) {
+    this.#context = context;
+  }
+
+  async describe(caller: Caller): Promise<Submitted<DescribeStorageResponse>> {
+    const refusal = this.#denial(caller, 'describe');
+    return refusal ?? { ok: true, reply: (await this.#context.storage()?.describe()) ?? withoutBucket };
+  }
+
+  requestPoint(caller: Caller): Promise<Submitted<number>> {
+    return this.#change(caller, 'backup.request', (storage) => storage.requestPoint());
+  }
+
+  takeOver(caller: Caller): Promise<Submitted<boolean>> {
+    return this.#change(caller, 'bucket.take_over', (storage) => storage.takeOver());
+  }
+
+  async #change<Reply>(
+    caller: Caller,
+    action: string,
+    change: (storage: StorageAdministration) => Promise<Submitted<Reply>>,
+  ): Promise<Submitted<Reply>> {
+    const refusal = this.#denial(caller, 'alter');
+    if (refusal !== undefined) return refusal;
+    const storage = this.#context.storage();
+    if (storage === undefined) {
+      const sentence = 'This node has no bucket; start every broker with remote.storage.url.';
+      return { ok: false, outcome: outcome(ErrorCode.INVALID_REQUEST, sentence) };
+    }
+    const result = await change(storage);
+    audited(this.#context, caller, { action, outcome: result.ok ? success : result.outcome });
+    return result;
+  }
+
+  #denial(caller: Caller, operation: 'describe' | 'alter'): Submitted<never> | undefined {
+    const { admission } = this.#context;
+    if (admission.authorize(caller, operation, clusterResource)) return undefined;
+    return { ok: false, outcome: admission.authorizer.denial(caller, operation, clusterResource) };
+  }
+}

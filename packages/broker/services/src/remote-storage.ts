@@ -1,0 +1,23 @@
+/** How a broker and its bucket meet. The package `tiers` implements it, and is loaded only by a node with a bucket. */
+import type { BrokerId } from '@ottla/base';
+import type { MetadataAccess, NodeDefaults } from '@ottla/metadata-core';
+import type { Partition, PartitionTiers } from '@ottla/partitions';
+import type { StorageAdministration } from './admin/storage-service.ts';
+import type { PeerCallServer } from './peers/peer-call-server.ts';
+import type { PeerCalls } from './peers/peer-calls.ts';
+
+export interface RemoteStorageParts {
+  readonly nodeId: BrokerId;
+  readonly metadata: MetadataAccess;
+  readonly defaults: NodeDefaults;
+  readonly peers: Pick<PeerCalls, 'call'>;
+  readonly server: Pick<PeerCallServer, 'handle'>;
+}
+
+export interface RemoteStorage extends StorageAdministration {
+  /** Rejects if the cluster has never used the bucket and this node cannot. Otherwise problems are reported, and tried again. */
+  start(): Promise<void>;
+  tiersOf(partition: Partition): PartitionTiers;
+  /** Waits for no request to the bucket. */
+  close(): void;
+}

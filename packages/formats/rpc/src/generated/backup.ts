@@ -1,0 +1,574 @@
+/** Made by scripts/generate.ts from ottla/peer/v1/backup.proto. Do not edit. */
+import type { MessageCodec, RpcMethod } from '@ottla/base';
+import { ProtoReader } from '../codec/proto-reader.ts';
+import { encodeWith, type ProtoWriter } from '../codec/proto-writer.ts';
+import { readStoredPartition, writeStoredPartition, type StoredPartition } from './storage.ts';
+
+/** The records of a partition that belong to a backup point. */
+export interface PartitionCut {
+  readonly topicId: string;
+  readonly partition: number;
+  readonly startOffset: number;
+  readonly endOffset: number;
+  /** The leader epoch of the last record. */
+  readonly lastEpoch: number;
+  /** The epoch in which the broker led the partition. */
+  readonly leaderEpoch: number;
+  /** The version of the partition's archive when the point was taken. The manifests of earlier ones may be deleted. */
+  readonly archiveVersion: number;
+}
+
+/** Encodes and decodes {@link PartitionCut}. */
+export const PartitionCut: MessageCodec<PartitionCut> = {
+  encode: (message) => encodeWith(message, writePartitionCut, 0),
+  decode: (bytes) => readPartitionCut(new ProtoReader(bytes)),
+};
+
+export function writePartitionCut(writer: ProtoWriter, message: PartitionCut): void {
+  if (message.archiveVersion !== 0) {
+    writer.int64(message.archiveVersion);
+    writer.tag(56);
+  }
+  if (message.leaderEpoch !== 0) {
+    writer.int32(message.leaderEpoch);
+    writer.tag(48);
+  }
+  if (message.lastEpoch !== 0) {
+    writer.int32(message.lastEpoch);
+    writer.tag(40);
+  }
+  if (message.endOffset !== 0) {
+    writer.int64(message.endOffset);
+    writer.tag(32);
+  }
+  if (message.startOffset !== 0) {
+    writer.int64(message.startOffset);
+    writer.tag(24);
+  }
+  if (message.partition !== 0) {
+    writer.int32(message.partition);
+    writer.tag(16);
+  }
+  if (message.topicId !== '') {
+    writer.string(message.topicId);
+    writer.tag(10);
+  }
+}
+
+export function readPartitionCut(reader: ProtoReader): PartitionCut {
+  let topicId: string = '';
+  let partition: number = 0;
+  let startOffset: number = 0;
+  let endOffset: number = 0;
+  let lastEpoch: number = 0;
+  let leaderEpoch: number = 0;
+  let archiveVersion: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topicId = reader.string();
+        break;
+      case 16:
+        partition = reader.int32();
+        break;
+      case 24:
+        startOffset = reader.int64();
+        break;
+      case 32:
+        endOffset = reader.int64();
+        break;
+      case 40:
+        lastEpoch = reader.int32();
+        break;
+      case 48:
+        leaderEpoch = reader.int32();
+        break;
+      case 56:
+        archiveVersion = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topicId, partition, startOffset, endOffset, lastEpoch, leaderEpoch, archiveVersion };
+}
+
+/** The message HoldPartitionsRequest. */
+export interface HoldPartitionsRequest {
+  readonly attempt: string;
+}
+
+/** Encodes and decodes {@link HoldPartitionsRequest}. */
+export const HoldPartitionsRequest: MessageCodec<HoldPartitionsRequest> = {
+  encode: (message) => encodeWith(message, writeHoldPartitionsRequest, 0),
+  decode: (bytes) => readHoldPartitionsRequest(new ProtoReader(bytes)),
+};
+
+export function writeHoldPartitionsRequest(writer: ProtoWriter, message: HoldPartitionsRequest): void {
+  if (message.attempt !== '') {
+    writer.string(message.attempt);
+    writer.tag(10);
+  }
+}
+
+export function readHoldPartitionsRequest(reader: ProtoReader): HoldPartitionsRequest {
+  let attempt: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        attempt = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { attempt };
+}
+
+/** The message HoldPartitionsResponse. */
+export interface HoldPartitionsResponse {
+  readonly cuts: readonly PartitionCut[];
+}
+
+/** Encodes and decodes {@link HoldPartitionsResponse}. */
+export const HoldPartitionsResponse: MessageCodec<HoldPartitionsResponse> = {
+  encode: (message) => encodeWith(message, writeHoldPartitionsResponse, 0),
+  decode: (bytes) => readHoldPartitionsResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeHoldPartitionsResponse(writer: ProtoWriter, message: HoldPartitionsResponse): void {
+  for (let index = message.cuts.length - 1; index >= 0; index -= 1) {
+    const mark1 = writer.written;
+    writePartitionCut(writer, message.cuts[index] as PartitionCut);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readHoldPartitionsResponse(reader: ProtoReader): HoldPartitionsResponse {
+  const cuts: PartitionCut[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        reader.element();
+        cuts.push(readPartitionCut(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { cuts };
+}
+
+/** The message ReleasePartitionsRequest. */
+export interface ReleasePartitionsRequest {
+  readonly attempt: string;
+}
+
+/** Encodes and decodes {@link ReleasePartitionsRequest}. */
+export const ReleasePartitionsRequest: MessageCodec<ReleasePartitionsRequest> = {
+  encode: (message) => encodeWith(message, writeReleasePartitionsRequest, 0),
+  decode: (bytes) => readReleasePartitionsRequest(new ProtoReader(bytes)),
+};
+
+export function writeReleasePartitionsRequest(writer: ProtoWriter, message: ReleasePartitionsRequest): void {
+  if (message.attempt !== '') {
+    writer.string(message.attempt);
+    writer.tag(10);
+  }
+}
+
+export function readReleasePartitionsRequest(reader: ProtoReader): ReleasePartitionsRequest {
+  let attempt: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        attempt = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { attempt };
+}
+
+/** The message ReleasePartitionsResponse. */
+export interface ReleasePartitionsResponse {
+  /** Whether the hold has lasted until now. */
+  readonly wasHeld: boolean;
+}
+
+/** Encodes and decodes {@link ReleasePartitionsResponse}. */
+export const ReleasePartitionsResponse: MessageCodec<ReleasePartitionsResponse> = {
+  encode: (message) => encodeWith(message, writeReleasePartitionsResponse, 0),
+  decode: (bytes) => readReleasePartitionsResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeReleasePartitionsResponse(writer: ProtoWriter, message: ReleasePartitionsResponse): void {
+  if (message.wasHeld) {
+    writer.bool(message.wasHeld);
+    writer.tag(8);
+  }
+}
+
+export function readReleasePartitionsResponse(reader: ProtoReader): ReleasePartitionsResponse {
+  let wasHeld: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        wasHeld = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { wasHeld };
+}
+
+/** The message CollectPartitionsRequest. */
+export interface CollectPartitionsRequest {
+  readonly attempt: string;
+  readonly cuts: readonly PartitionCut[];
+}
+
+/** Encodes and decodes {@link CollectPartitionsRequest}. */
+export const CollectPartitionsRequest: MessageCodec<CollectPartitionsRequest> = {
+  encode: (message) => encodeWith(message, writeCollectPartitionsRequest, 0),
+  decode: (bytes) => readCollectPartitionsRequest(new ProtoReader(bytes)),
+};
+
+export function writeCollectPartitionsRequest(writer: ProtoWriter, message: CollectPartitionsRequest): void {
+  for (let index = message.cuts.length - 1; index >= 0; index -= 1) {
+    const mark2 = writer.written;
+    writePartitionCut(writer, message.cuts[index] as PartitionCut);
+    writer.lengthSince(mark2);
+    writer.tag(18);
+  }
+  if (message.attempt !== '') {
+    writer.string(message.attempt);
+    writer.tag(10);
+  }
+}
+
+export function readCollectPartitionsRequest(reader: ProtoReader): CollectPartitionsRequest {
+  let attempt: string = '';
+  const cuts: PartitionCut[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        attempt = reader.string();
+        break;
+      case 18: {
+        const outer = reader.enter();
+        reader.element();
+        cuts.push(readPartitionCut(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { attempt, cuts };
+}
+
+/** The message CollectPartitionsResponse. */
+export interface CollectPartitionsResponse {
+  /** In the order of the request. */
+  readonly partitions: readonly CollectedPartition[];
+}
+
+/** Encodes and decodes {@link CollectPartitionsResponse}. */
+export const CollectPartitionsResponse: MessageCodec<CollectPartitionsResponse> = {
+  encode: (message) => encodeWith(message, writeCollectPartitionsResponse, 0),
+  decode: (bytes) => readCollectPartitionsResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeCollectPartitionsResponse(writer: ProtoWriter, message: CollectPartitionsResponse): void {
+  for (let index = message.partitions.length - 1; index >= 0; index -= 1) {
+    const mark1 = writer.written;
+    writeCollectedPartition(writer, message.partitions[index] as CollectedPartition);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readCollectPartitionsResponse(reader: ProtoReader): CollectPartitionsResponse {
+  const partitions: CollectedPartition[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        reader.element();
+        partitions.push(readCollectedPartition(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { partitions };
+}
+
+/** The message CollectedPartition. */
+export interface CollectedPartition {
+  /** The manifest with all records of the cut; empty until there is one. */
+  readonly manifest: string;
+  /** Whether there will be none. */
+  readonly isLost: boolean;
+  /** Why there is none. Empty while the upload proceeds. */
+  readonly problem: string;
+}
+
+/** Encodes and decodes {@link CollectedPartition}. */
+export const CollectedPartition: MessageCodec<CollectedPartition> = {
+  encode: (message) => encodeWith(message, writeCollectedPartition, 0),
+  decode: (bytes) => readCollectedPartition(new ProtoReader(bytes)),
+};
+
+export function writeCollectedPartition(writer: ProtoWriter, message: CollectedPartition): void {
+  if (message.problem !== '') {
+    writer.string(message.problem);
+    writer.tag(26);
+  }
+  if (message.isLost) {
+    writer.bool(message.isLost);
+    writer.tag(16);
+  }
+  if (message.manifest !== '') {
+    writer.string(message.manifest);
+    writer.tag(10);
+  }
+}
+
+export function readCollectedPartition(reader: ProtoReader): CollectedPartition {
+  let manifest: string = '';
+  let isLost: boolean = false;
+  let problem: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        manifest = reader.string();
+        break;
+      case 16:
+        isLost = reader.bool();
+        break;
+      case 26:
+        problem = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { manifest, isLost, problem };
+}
+
+/** The message DescribeOwnStorageRequest. */
+export interface DescribeOwnStorageRequest {
+  readonly withPartitions: boolean;
+}
+
+/** Encodes and decodes {@link DescribeOwnStorageRequest}. */
+export const DescribeOwnStorageRequest: MessageCodec<DescribeOwnStorageRequest> = {
+  encode: (message) => encodeWith(message, writeDescribeOwnStorageRequest, 0),
+  decode: (bytes) => readDescribeOwnStorageRequest(new ProtoReader(bytes)),
+};
+
+export function writeDescribeOwnStorageRequest(writer: ProtoWriter, message: DescribeOwnStorageRequest): void {
+  if (message.withPartitions) {
+    writer.bool(message.withPartitions);
+    writer.tag(8);
+  }
+}
+
+export function readDescribeOwnStorageRequest(reader: ProtoReader): DescribeOwnStorageRequest {
+  let withPartitions: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        withPartitions = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { withPartitions };
+}
+
+/** The message DescribeOwnStorageResponse. */
+export interface DescribeOwnStorageResponse {
+  /** Why the broker cannot use the bucket. */
+  readonly problem: string;
+  readonly sweepProblem: string;
+  readonly backupProblem: string;
+  readonly partitions: readonly StoredPartition[];
+}
+
+/** Encodes and decodes {@link DescribeOwnStorageResponse}. */
+export const DescribeOwnStorageResponse: MessageCodec<DescribeOwnStorageResponse> = {
+  encode: (message) => encodeWith(message, writeDescribeOwnStorageResponse, 0),
+  decode: (bytes) => readDescribeOwnStorageResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeDescribeOwnStorageResponse(writer: ProtoWriter, message: DescribeOwnStorageResponse): void {
+  for (let index = message.partitions.length - 1; index >= 0; index -= 1) {
+    const mark4 = writer.written;
+    writeStoredPartition(writer, message.partitions[index] as StoredPartition);
+    writer.lengthSince(mark4);
+    writer.tag(34);
+  }
+  if (message.backupProblem !== '') {
+    writer.string(message.backupProblem);
+    writer.tag(26);
+  }
+  if (message.sweepProblem !== '') {
+    writer.string(message.sweepProblem);
+    writer.tag(18);
+  }
+  if (message.problem !== '') {
+    writer.string(message.problem);
+    writer.tag(10);
+  }
+}
+
+export function readDescribeOwnStorageResponse(reader: ProtoReader): DescribeOwnStorageResponse {
+  let problem: string = '';
+  let sweepProblem: string = '';
+  let backupProblem: string = '';
+  const partitions: StoredPartition[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        problem = reader.string();
+        break;
+      case 18:
+        sweepProblem = reader.string();
+        break;
+      case 26:
+        backupProblem = reader.string();
+        break;
+      case 34: {
+        const outer = reader.enter();
+        reader.element();
+        partitions.push(readStoredPartition(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { problem, sweepProblem, backupProblem, partitions };
+}
+
+/** The message ScheduleBackupPointRequest. */
+export interface ScheduleBackupPointRequest {
+}
+
+/** Encodes and decodes {@link ScheduleBackupPointRequest}. */
+export const ScheduleBackupPointRequest: MessageCodec<ScheduleBackupPointRequest> = {
+  encode: (message) => encodeWith(message, writeScheduleBackupPointRequest, 0),
+  decode: (bytes) => readScheduleBackupPointRequest(new ProtoReader(bytes)),
+};
+
+export function writeScheduleBackupPointRequest(_writer: ProtoWriter, _message: ScheduleBackupPointRequest): void {
+}
+
+export function readScheduleBackupPointRequest(reader: ProtoReader): ScheduleBackupPointRequest {
+  while (reader.more()) {
+    const tag = reader.tag();
+    reader.skip(tag);
+  }
+  return {};
+}
+
+/** The message ScheduleBackupPointResponse. */
+export interface ScheduleBackupPointResponse {
+  readonly afterId: number;
+}
+
+/** Encodes and decodes {@link ScheduleBackupPointResponse}. */
+export const ScheduleBackupPointResponse: MessageCodec<ScheduleBackupPointResponse> = {
+  encode: (message) => encodeWith(message, writeScheduleBackupPointResponse, 0),
+  decode: (bytes) => readScheduleBackupPointResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeScheduleBackupPointResponse(writer: ProtoWriter, message: ScheduleBackupPointResponse): void {
+  if (message.afterId !== 0) {
+    writer.int64(message.afterId);
+    writer.tag(8);
+  }
+}
+
+export function readScheduleBackupPointResponse(reader: ProtoReader): ScheduleBackupPointResponse {
+  let afterId: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        afterId = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { afterId };
+}
+
+/** Carried by `PeerCalls.Carry`. */
+export const peerBackupService: {
+  /** The broker acknowledges nothing more until the release or a timeout, and reports the ends of the partitions that it leads. */
+  readonly holdPartitions: RpcMethod<HoldPartitionsRequest, HoldPartitionsResponse>;
+  readonly releasePartitions: RpcMethod<ReleasePartitionsRequest, ReleasePartitionsResponse>;
+  /** Makes the leader upload these partitions up to their cuts. It does not wait for that. */
+  readonly collectPartitions: RpcMethod<CollectPartitionsRequest, CollectPartitionsResponse>;
+  /** The part of the description that only this broker knows. */
+  readonly describeOwnStorage: RpcMethod<DescribeOwnStorageRequest, DescribeOwnStorageResponse>;
+  /** To the broker that takes the points. */
+  readonly scheduleBackupPoint: RpcMethod<ScheduleBackupPointRequest, ScheduleBackupPointResponse>;
+} = {
+  holdPartitions: {
+    path: '/ottla.peer.v1.PeerBackup/HoldPartitions',
+    kind: 'unary',
+    request: HoldPartitionsRequest,
+    response: HoldPartitionsResponse,
+  },
+  releasePartitions: {
+    path: '/ottla.peer.v1.PeerBackup/ReleasePartitions',
+    kind: 'unary',
+    request: ReleasePartitionsRequest,
+    response: ReleasePartitionsResponse,
+  },
+  collectPartitions: {
+    path: '/ottla.peer.v1.PeerBackup/CollectPartitions',
+    kind: 'unary',
+    request: CollectPartitionsRequest,
+    response: CollectPartitionsResponse,
+  },
+  describeOwnStorage: {
+    path: '/ottla.peer.v1.PeerBackup/DescribeOwnStorage',
+    kind: 'unary',
+    request: DescribeOwnStorageRequest,
+    response: DescribeOwnStorageResponse,
+  },
+  scheduleBackupPoint: {
+    path: '/ottla.peer.v1.PeerBackup/ScheduleBackupPoint',
+    kind: 'unary',
+    request: ScheduleBackupPointRequest,
+    response: ScheduleBackupPointResponse,
+  },
+};

@@ -1,0 +1,505 @@
+/** Made by scripts/generate.ts from ottla/v1/storage.proto. Do not edit. */
+import type { MessageCodec, RpcMethod } from '@ottla/base';
+import { ProtoReader } from '../codec/proto-reader.ts';
+import { encodeWith, type ProtoWriter } from '../codec/proto-writer.ts';
+
+/** The message DescribeStorageRequest. */
+export interface DescribeStorageRequest {
+}
+
+/** Encodes and decodes {@link DescribeStorageRequest}. */
+export const DescribeStorageRequest: MessageCodec<DescribeStorageRequest> = {
+  encode: (message) => encodeWith(message, writeDescribeStorageRequest, 0),
+  decode: (bytes) => readDescribeStorageRequest(new ProtoReader(bytes)),
+};
+
+export function writeDescribeStorageRequest(_writer: ProtoWriter, _message: DescribeStorageRequest): void {
+}
+
+export function readDescribeStorageRequest(reader: ProtoReader): DescribeStorageRequest {
+  while (reader.more()) {
+    const tag = reader.tag();
+    reader.skip(tag);
+  }
+  return {};
+}
+
+/** The message DescribeStorageResponse. */
+export interface DescribeStorageResponse {
+  /** Empty if the node has no bucket. */
+  readonly url: string;
+  readonly backupEnabled: boolean;
+  readonly backupIntervalMs: number;
+  /** Why the last attempt at a point has failed, or what it waits for. Empty if nothing is wrong. */
+  readonly backupProblem: string;
+  /** The time of the node. */
+  readonly timeMs: number;
+  /** The complete points, the newest first. */
+  readonly points: readonly StoredBackupPoint[];
+  readonly nodes: readonly BucketUser[];
+  /** The tiered partitions, and with a backup all others, as far as their leaders have answered. */
+  readonly partitions: readonly StoredPartition[];
+}
+
+/** Encodes and decodes {@link DescribeStorageResponse}. */
+export const DescribeStorageResponse: MessageCodec<DescribeStorageResponse> = {
+  encode: (message) => encodeWith(message, writeDescribeStorageResponse, 0),
+  decode: (bytes) => readDescribeStorageResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeDescribeStorageResponse(writer: ProtoWriter, message: DescribeStorageResponse): void {
+  for (let index = message.partitions.length - 1; index >= 0; index -= 1) {
+    const mark8 = writer.written;
+    writeStoredPartition(writer, message.partitions[index] as StoredPartition);
+    writer.lengthSince(mark8);
+    writer.tag(66);
+  }
+  for (let index = message.nodes.length - 1; index >= 0; index -= 1) {
+    const mark7 = writer.written;
+    writeBucketUser(writer, message.nodes[index] as BucketUser);
+    writer.lengthSince(mark7);
+    writer.tag(58);
+  }
+  for (let index = message.points.length - 1; index >= 0; index -= 1) {
+    const mark6 = writer.written;
+    writeStoredBackupPoint(writer, message.points[index] as StoredBackupPoint);
+    writer.lengthSince(mark6);
+    writer.tag(50);
+  }
+  if (message.timeMs !== 0) {
+    writer.int64(message.timeMs);
+    writer.tag(40);
+  }
+  if (message.backupProblem !== '') {
+    writer.string(message.backupProblem);
+    writer.tag(34);
+  }
+  if (message.backupIntervalMs !== 0) {
+    writer.int64(message.backupIntervalMs);
+    writer.tag(24);
+  }
+  if (message.backupEnabled) {
+    writer.bool(message.backupEnabled);
+    writer.tag(16);
+  }
+  if (message.url !== '') {
+    writer.string(message.url);
+    writer.tag(10);
+  }
+}
+
+export function readDescribeStorageResponse(reader: ProtoReader): DescribeStorageResponse {
+  let url: string = '';
+  let backupEnabled: boolean = false;
+  let backupIntervalMs: number = 0;
+  let backupProblem: string = '';
+  let timeMs: number = 0;
+  const points: StoredBackupPoint[] = [];
+  const nodes: BucketUser[] = [];
+  const partitions: StoredPartition[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        url = reader.string();
+        break;
+      case 16:
+        backupEnabled = reader.bool();
+        break;
+      case 24:
+        backupIntervalMs = reader.int64();
+        break;
+      case 34:
+        backupProblem = reader.string();
+        break;
+      case 40:
+        timeMs = reader.int64();
+        break;
+      case 50: {
+        const outer = reader.enter();
+        reader.element();
+        points.push(readStoredBackupPoint(reader));
+        reader.leave(outer);
+        break;
+      }
+      case 58: {
+        const outer = reader.enter();
+        reader.element();
+        nodes.push(readBucketUser(reader));
+        reader.leave(outer);
+        break;
+      }
+      case 66: {
+        const outer = reader.enter();
+        reader.element();
+        partitions.push(readStoredPartition(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { url, backupEnabled, backupIntervalMs, backupProblem, timeMs, points, nodes, partitions };
+}
+
+/** The message StoredBackupPoint. */
+export interface StoredBackupPoint {
+  readonly id: number;
+  readonly takenAtMs: number;
+}
+
+/** Encodes and decodes {@link StoredBackupPoint}. */
+export const StoredBackupPoint: MessageCodec<StoredBackupPoint> = {
+  encode: (message) => encodeWith(message, writeStoredBackupPoint, 0),
+  decode: (bytes) => readStoredBackupPoint(new ProtoReader(bytes)),
+};
+
+export function writeStoredBackupPoint(writer: ProtoWriter, message: StoredBackupPoint): void {
+  if (message.takenAtMs !== 0) {
+    writer.int64(message.takenAtMs);
+    writer.tag(16);
+  }
+  if (message.id !== 0) {
+    writer.int64(message.id);
+    writer.tag(8);
+  }
+}
+
+export function readStoredBackupPoint(reader: ProtoReader): StoredBackupPoint {
+  let id: number = 0;
+  let takenAtMs: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        id = reader.int64();
+        break;
+      case 16:
+        takenAtMs = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { id, takenAtMs };
+}
+
+/** A broker. */
+export interface BucketUser {
+  readonly id: number;
+  /** Why it cannot use the bucket, or what its last sweep has found. Empty if nothing is wrong. */
+  readonly problem: string;
+}
+
+/** Encodes and decodes {@link BucketUser}. */
+export const BucketUser: MessageCodec<BucketUser> = {
+  encode: (message) => encodeWith(message, writeBucketUser, 0),
+  decode: (bytes) => readBucketUser(new ProtoReader(bytes)),
+};
+
+export function writeBucketUser(writer: ProtoWriter, message: BucketUser): void {
+  if (message.problem !== '') {
+    writer.string(message.problem);
+    writer.tag(18);
+  }
+  if (message.id !== 0) {
+    writer.int32(message.id);
+    writer.tag(8);
+  }
+}
+
+export function readBucketUser(reader: ProtoReader): BucketUser {
+  let id: number = 0;
+  let problem: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        id = reader.int32();
+        break;
+      case 18:
+        problem = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { id, problem };
+}
+
+/** The message StoredPartition. */
+export interface StoredPartition {
+  readonly topic: string;
+  readonly partition: number;
+  readonly tiered: boolean;
+  readonly startOffset: number;
+  /** The first offset on the disk of the leader. */
+  readonly localStartOffset: number;
+  readonly uploadedEndOffset: number;
+  readonly endOffset: number;
+  readonly localBytes: number;
+  readonly remoteBytes: number;
+  readonly remoteSegments: number;
+  /** An estimate of the bytes that are not uploaded. */
+  readonly pendingBytes: number;
+  /** Why the last upload or download has failed. Empty if nothing is wrong. */
+  readonly problem: string;
+}
+
+/** Encodes and decodes {@link StoredPartition}. */
+export const StoredPartition: MessageCodec<StoredPartition> = {
+  encode: (message) => encodeWith(message, writeStoredPartition, 0),
+  decode: (bytes) => readStoredPartition(new ProtoReader(bytes)),
+};
+
+export function writeStoredPartition(writer: ProtoWriter, message: StoredPartition): void {
+  if (message.problem !== '') {
+    writer.string(message.problem);
+    writer.tag(98);
+  }
+  if (message.pendingBytes !== 0) {
+    writer.int64(message.pendingBytes);
+    writer.tag(88);
+  }
+  if (message.remoteSegments !== 0) {
+    writer.int64(message.remoteSegments);
+    writer.tag(80);
+  }
+  if (message.remoteBytes !== 0) {
+    writer.int64(message.remoteBytes);
+    writer.tag(72);
+  }
+  if (message.localBytes !== 0) {
+    writer.int64(message.localBytes);
+    writer.tag(64);
+  }
+  if (message.endOffset !== 0) {
+    writer.int64(message.endOffset);
+    writer.tag(56);
+  }
+  if (message.uploadedEndOffset !== 0) {
+    writer.int64(message.uploadedEndOffset);
+    writer.tag(48);
+  }
+  if (message.localStartOffset !== 0) {
+    writer.int64(message.localStartOffset);
+    writer.tag(40);
+  }
+  if (message.startOffset !== 0) {
+    writer.int64(message.startOffset);
+    writer.tag(32);
+  }
+  if (message.tiered) {
+    writer.bool(message.tiered);
+    writer.tag(24);
+  }
+  if (message.partition !== 0) {
+    writer.int32(message.partition);
+    writer.tag(16);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
+}
+
+export function readStoredPartition(reader: ProtoReader): StoredPartition {
+  let topic: string = '';
+  let partition: number = 0;
+  let tiered: boolean = false;
+  let startOffset: number = 0;
+  let localStartOffset: number = 0;
+  let uploadedEndOffset: number = 0;
+  let endOffset: number = 0;
+  let localBytes: number = 0;
+  let remoteBytes: number = 0;
+  let remoteSegments: number = 0;
+  let pendingBytes: number = 0;
+  let problem: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      case 16:
+        partition = reader.int32();
+        break;
+      case 24:
+        tiered = reader.bool();
+        break;
+      case 32:
+        startOffset = reader.int64();
+        break;
+      case 40:
+        localStartOffset = reader.int64();
+        break;
+      case 48:
+        uploadedEndOffset = reader.int64();
+        break;
+      case 56:
+        endOffset = reader.int64();
+        break;
+      case 64:
+        localBytes = reader.int64();
+        break;
+      case 72:
+        remoteBytes = reader.int64();
+        break;
+      case 80:
+        remoteSegments = reader.int64();
+        break;
+      case 88:
+        pendingBytes = reader.int64();
+        break;
+      case 98:
+        problem = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topic, partition, tiered, startOffset, localStartOffset, uploadedEndOffset, endOffset, localBytes, remoteBytes, remoteSegments, pendingBytes, problem };
+}
+
+/** The message RequestBackupPointRequest. */
+export interface RequestBackupPointRequest {
+}
+
+/** Encodes and decodes {@link RequestBackupPointRequest}. */
+export const RequestBackupPointRequest: MessageCodec<RequestBackupPointRequest> = {
+  encode: (message) => encodeWith(message, writeRequestBackupPointRequest, 0),
+  decode: (bytes) => readRequestBackupPointRequest(new ProtoReader(bytes)),
+};
+
+export function writeRequestBackupPointRequest(_writer: ProtoWriter, _message: RequestBackupPointRequest): void {
+}
+
+export function readRequestBackupPointRequest(reader: ProtoReader): RequestBackupPointRequest {
+  while (reader.more()) {
+    const tag = reader.tag();
+    reader.skip(tag);
+  }
+  return {};
+}
+
+/** The message RequestBackupPointResponse. */
+export interface RequestBackupPointResponse {
+  /** Points with a higher id are taken after the request. */
+  readonly afterId: number;
+}
+
+/** Encodes and decodes {@link RequestBackupPointResponse}. */
+export const RequestBackupPointResponse: MessageCodec<RequestBackupPointResponse> = {
+  encode: (message) => encodeWith(message, writeRequestBackupPointResponse, 0),
+  decode: (bytes) => readRequestBackupPointResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeRequestBackupPointResponse(writer: ProtoWriter, message: RequestBackupPointResponse): void {
+  if (message.afterId !== 0) {
+    writer.int64(message.afterId);
+    writer.tag(8);
+  }
+}
+
+export function readRequestBackupPointResponse(reader: ProtoReader): RequestBackupPointResponse {
+  let afterId: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        afterId = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { afterId };
+}
+
+/** The message TakeOverBucketRequest. */
+export interface TakeOverBucketRequest {
+}
+
+/** Encodes and decodes {@link TakeOverBucketRequest}. */
+export const TakeOverBucketRequest: MessageCodec<TakeOverBucketRequest> = {
+  encode: (message) => encodeWith(message, writeTakeOverBucketRequest, 0),
+  decode: (bytes) => readTakeOverBucketRequest(new ProtoReader(bytes)),
+};
+
+export function writeTakeOverBucketRequest(_writer: ProtoWriter, _message: TakeOverBucketRequest): void {
+}
+
+export function readTakeOverBucketRequest(reader: ProtoReader): TakeOverBucketRequest {
+  while (reader.more()) {
+    const tag = reader.tag();
+    reader.skip(tag);
+  }
+  return {};
+}
+
+/** The message TakeOverBucketResponse. */
+export interface TakeOverBucketResponse {
+  /** False: the cluster was the owner already. */
+  readonly changed: boolean;
+}
+
+/** Encodes and decodes {@link TakeOverBucketResponse}. */
+export const TakeOverBucketResponse: MessageCodec<TakeOverBucketResponse> = {
+  encode: (message) => encodeWith(message, writeTakeOverBucketResponse, 0),
+  decode: (bytes) => readTakeOverBucketResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeTakeOverBucketResponse(writer: ProtoWriter, message: TakeOverBucketResponse): void {
+  if (message.changed) {
+    writer.bool(message.changed);
+    writer.tag(8);
+  }
+}
+
+export function readTakeOverBucketResponse(reader: ProtoReader): TakeOverBucketResponse {
+  let changed: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        changed = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { changed };
+}
+
+/** Any node answers. */
+export const storageService: {
+  readonly describeStorage: RpcMethod<DescribeStorageRequest, DescribeStorageResponse>;
+  /** Asks for a backup point, and does not wait for it. */
+  readonly requestBackupPoint: RpcMethod<RequestBackupPointRequest, RequestBackupPointResponse>;
+  /**
+   * Makes this cluster the owner of its bucket, after its metadata was restored from a copy or the URL was changed. Another
+   * cluster that uses the bucket stops its uploads, and loses objects.
+   */
+  readonly takeOverBucket: RpcMethod<TakeOverBucketRequest, TakeOverBucketResponse>;
+} = {
+  describeStorage: {
+    path: '/ottla.v1.Storage/DescribeStorage',
+    kind: 'unary',
+    request: DescribeStorageRequest,
+    response: DescribeStorageResponse,
+  },
+  requestBackupPoint: {
+    path: '/ottla.v1.Storage/RequestBackupPoint',
+    kind: 'unary',
+    request: RequestBackupPointRequest,
+    response: RequestBackupPointResponse,
+  },
+  takeOverBucket: {
+    path: '/ottla.v1.Storage/TakeOverBucket',
+    kind: 'unary',
+    request: TakeOverBucketRequest,
+    response: TakeOverBucketResponse,
+  },
+};
