@@ -102,6 +102,8 @@ export const layers = [
       'grpc-listener',
     ],
   },
+  { path: 'broker/object-stores', pure: false, imports: ['base'] },
+  { path: 'broker/tiers', pure: false, imports: ['base', 'record-batch', 'rpc', 'metadata-core', 'coordinators', 'log', 'partitions', 'services'] },
   { path: 'sdk/client-core', pure: false, imports: ['base', 'platform-node', 'rpc'] },
   { path: 'sdk/producer', pure: false, imports: ['base', 'record-batch', 'rpc', 'client-core'] },
   { path: 'sdk/consumer', pure: false, imports: ['base', 'record-batch', 'rpc', 'client-core'] },
@@ -175,6 +177,8 @@ export const layers = [
       'broker',
       'http',
       'http-guards',
+      'object-stores',
+      'tiers',
     ],
   },
   {
@@ -216,6 +220,7 @@ export const layers = [
       'consumer',
       'platform-node',
       'queue',
+      'tiers',
     ],
   },
 ];

@@ -23,6 +23,7 @@ export * from './settings/sources.ts';
 export { tlsSettingDeclarations } from './settings/tls-settings.ts';
 export * from './settings/typed-configs.ts';
 export * from './snapshot/recover-node.ts';
+export * from './snapshot/restore-backup.ts';
 export * from './snapshot/restore-snapshot.ts';
 export { type SnapshotDescription, type SnapshotWriter, snapshotWriter } from './snapshot/snapshot-file.ts';
 export * from './start-cluster.ts';

@@ -43,6 +43,7 @@ import {
 import { StartWatch } from './start-watch.ts';
 import { syncTimes } from './sync-times.ts';
 import { Undo } from './undo.ts';
+import { explainedStorageError, mustNeedNoBucket, remoteStorageOf } from './remote-storage.ts';
 
 /** A node with open listeners. */
 export interface AssembledNode {
@@ -80,6 +81,8 @@ export interface AssembleOptions {
   /** For simulations with planted bugs. */
   readonly replicationRules?: BrokerOptions['replicationRules'];
   readonly balancerPlanner?: BalancerPlanner | undefined;
+  /** For simulations, in place of the bucket that the settings name. */
+  readonly remoteStorage?: BrokerOptions['remoteStorage'];
   /** The smallest read that is sent as a range of its file, in bytes. The batches of a simulation are small. */
   readonly rangeBytesMin?: number;
 }
@@ -101,7 +104,7 @@ export async function assembleNode(platform: Platform, options: AssembleOptions)
     });
     throw error instanceof NetworkError && error.code === 'addressInUse'
       ? new NodeError('portInUse', error.message, { cause: error })
-      : error;
+      : explainedStorageError(error);
   }
 }
 
@@ -110,6 +113,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   const watch = options.watch ?? new StartWatch(platform);
   const lock = options.lock ?? (await takeDataDirectory(platform.files, directory));
   undo.add(() => lock.release());
+  const remoteStorage = options.remoteStorage ?? (await remoteStorageOf(platform, settings.resolved));
   const wanted = { nodeId: settings.nodeId, clusterId: settings.clusterId };
   const hasOthers = settings.initialVoters.size > 0;
   const prepare = (): Promise<void> =>
@@ -143,6 +147,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   undo.add(() => peer.close());
   const metadata = await startedMetadata(platform, { ...options, identity, watch, made }, undo);
   mustHaveNoReplicas(metadata.image(), settings, identity.nodeId);
+  if (remoteStorage === undefined && isBroker(settings)) mustNeedNoBucket(metadata.image());
 
   const nodeId = identity.nodeId as BrokerId;
   const resolved = settings.resolved;
@@ -165,6 +170,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     replicationServer,
     peerCallServer,
     replicationRules: options.replicationRules,
+    remoteStorage,
     schemaWorkers: options.schemaWorkers,
     nodeId,
     registers: isBroker(settings),

@@ -26,6 +26,9 @@ export interface WantedIdentity {
   readonly clusterId: string | undefined;
 }
 
+/** The folder in which a restore from a bucket builds the logs and the metadata. */
+export const unfinishedRestoreName = 'restoring';
+
 const fileName = 'node.json';
 const formatVersion = 1;
 const defaultNodeId = 1;
@@ -54,6 +57,11 @@ export async function takeIdentity(
     initialised: false,
   };
   await prepare();
+  if ((await files.stat(`${directory}/${unfinishedRestoreName}`)) !== undefined)
+    throw new NodeError(
+      'foreignDirectory',
+      `a restore into ${directory} has not ended; run "ottla restore" again, or empty the directory to begin without data`,
+    );
   await writeIdentity(files, directory, made);
   return made;
 }

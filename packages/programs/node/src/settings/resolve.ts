@@ -25,12 +25,14 @@ import { translateKafkaSettings } from './kafka-settings.ts';
 import { type NodeSettings, nodeSettings } from './node-settings.ts';
 import { portSecurity, securityProblems } from './security.ts';
 import { tlsSettingDeclarations } from './tls-settings.ts';
+import { storageSettings } from './storage-settings.ts';
 
 /** All settings of a node, in the order of the documents. */
 export const allSettings: readonly SettingDeclaration[] = [
   ...(Object.values(nodeSettings) as SettingDeclaration[]),
   ...tlsSettingDeclarations,
   ...brokerSettingDeclarations,
+  ...Object.values(storageSettings),
   ...brokerConfigsOfNodes,
 ];
 

@@ -1,0 +1,125 @@
+import { randomUUID } from 'node:crypto';
+import { link, mkdir, open, readdir, rename, rm, rmdir, stat, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { Budget, messageOf, type ObjectRange, type ObjectStore, ObjectStoreError, systemCodeOf } from '@ottla/base';
+import { directoryRequestsMax, listedKeysMax } from './limits.ts';
+
+/** The folder of files that are being written. No key begins with it. */
+const unfinished = '.unfinished';
+
+/** Objects as files. The root must exist: a missing one may be a volume that is not mounted. */
+export class DirectoryStore implements ObjectStore {
+  readonly url: string;
+  readonly #root: string;
+  readonly #requests = new Budget(directoryRequestsMax);
+
+  constructor(root: string) {
+    this.#root = resolve(root);
+    this.url = pathToFileURL(this.#root).href;
+  }
+
+  put(key: string, parts: readonly Uint8Array[]): Promise<void> {
+    return this.#write(key, parts, rename);
+  }
+
+  create(key: string, parts: readonly Uint8Array[]): Promise<void> {
+    return this.#write(key, parts, link);
+  }
+
+  get(key: string, range?: ObjectRange): Promise<Uint8Array> {
+    return this.#request('read', key, async (path) => {
+      const file = await open(path);
+      try {
+        if (range === undefined) return await file.readFile();
+        const bytes = new Uint8Array(range.length);
+        for (let at = 0; ; ) {
+          const { bytesRead } = await file.read(bytes, at, bytes.length - at, range.position + at);
+          at += bytesRead;
+          if (bytesRead === 0 || at === bytes.length) return bytes.subarray(0, at);
+        }
+      } finally {
+        await file.close();
+      }
+    });
+  }
+
+  list(folder: string, after = ''): Promise<readonly string[]> {
+    const keys: string[] = [];
+    const visit = async (prefix: string): Promise<void> => {
+      const entries = await readdir(join(this.#root, prefix), { withFileTypes: true }).catch(ignoring('ENOENT'));
+      for (const key of (entries ?? []).map((one) => prefix + one.name + (one.isDirectory() ? '/' : '')).sort()) {
+        if (keys.length === listedKeysMax) return;
+        if (key.endsWith('/') && (key > after || after.startsWith(key))) await visit(key);
+        else if (key > after) keys.push(key);
+      }
+    };
+    return this.#request('list', folder, () => visit(folder).then(() => keys));
+  }
+
+  delete(key: string): Promise<void> {
+    return this.#request('delete', key, async (path) => {
+      await rm(path, { force: true });
+      try {
+        for (let folder = dirname(path); folder !== this.#root; folder = dirname(folder)) await rmdir(folder);
+      } catch {
+        // The folder has other objects.
+      }
+    });
+  }
+
+  close(): void {
+    return;
+  }
+
+  #write(key: string, parts: readonly Uint8Array[], publish: typeof rename): Promise<void> {
+    return this.#request('write', key, async (path) => {
+      const temporary = join(this.#root, unfinished, randomUUID());
+      await mkdir(dirname(temporary), { recursive: true });
+      try {
+        await writeFile(temporary, parts, { mode: 0o660 });
+        await sync(temporary);
+        // A deletion may remove the empty folder between the two steps.
+        const place = (): Promise<void> =>
+          mkdir(dirname(path), { recursive: true }).then(() => publish(temporary, path));
+        await place().catch((error: unknown) => (systemCodeOf(error) === 'ENOENT' ? place() : Promise.reject(error as Error)));
+        for (let inner = path; inner !== this.#root; inner = dirname(inner)) await sync(dirname(inner));
+      } finally {
+        await rm(temporary, { force: true });
+      }
+    });
+  }
+
+  #request<Result>(action: string, key: string, work: (path: string) => Promise<Result>): Promise<Result> {
+    return this.#requests.use(1, async () => {
+      try {
+        if ((await stat(this.#root).catch(ignoring('ENOENT')))?.isDirectory() === true)
+          return await work(join(this.#root, key));
+      } catch (cause) {
+        const code = systemCodeOf(cause);
+        const text = `cannot ${action} ${this.url}/${key}: ${messageOf(cause)}`;
+        if (code === 'ENOENT' && action === 'read') throw new ObjectStoreError('notFound', text, { cause });
+        if (code === 'EEXIST') throw new ObjectStoreError('alreadyExists', text, { cause });
+        if (!['EACCES', 'EPERM', 'EROFS'].includes(code)) throw new ObjectStoreError('unavailable', text, { cause });
+        throw new ObjectStoreError('refused', `${text}; give this user access to the directory`, { cause });
+      }
+      throw new ObjectStoreError('refused', `there is no directory ${this.#root}; create it, or mount its volume`);
+    });
+  }
+}
+
+async function sync(path: string): Promise<void> {
+  const file = await open(path);
+  try {
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
+
+function ignoring(code: string): (error: unknown) => undefined {
+  return (error) => {
+    if (systemCodeOf(error) !== code) throw error;
+    return undefined;
+  };
+}

@@ -1,0 +1,59 @@
+/** The documents that describe the archive of a partition. A manifest lists pages and the newest segments, and a page lists segments. */
+import type { AbortedTransaction, LogHistory } from '@ottla/log';
+
+/** Successive batches. Each span begins where the one before it ends. */
+export interface Span {
+  readonly startOffset: number;
+  readonly endOffset: number;
+  /** The largest timestamp of a record; -1 if there is none. */
+  readonly maxTimestampMs: number;
+}
+
+export interface PageEntry extends Span {
+  readonly name: string;
+  /** The lowest first offset of the transactions whose abort markers it has; `endOffset` if there is none. */
+  readonly abortedOffset: number;
+  /** The first offset of the oldest transaction that is open at its end; `endOffset` if there is none. */
+  readonly openOffset: number;
+}
+
+/** The object has three parts: the batches as the log has them, a `SegmentIndex`, and the producer states at its end. */
+export interface SegmentEntry extends PageEntry {
+  readonly batchBytes: number;
+  readonly indexBytes: number;
+  readonly producerBytes: number;
+  readonly uploadedAtMs: number;
+}
+
+export interface ChunkEntry extends Span {
+  readonly position: number;
+  readonly length: number;
+  readonly crc: number;
+}
+
+export interface SegmentIndex {
+  readonly chunks: readonly ChunkEntry[];
+  /** The transactions whose abort markers are in the segment. */
+  readonly aborted: readonly AbortedTransaction[];
+}
+
+/** The fields that it shares with `ArchivePointer` have their meaning from there. */
+export interface Manifest {
+  /** The name of the topic, for people. */
+  readonly topic: string;
+  readonly isTiered: boolean;
+  readonly startOffset: number;
+  /** The first page may list segments below it, which are deleted. */
+  readonly firstOffset: number;
+  readonly endOffset: number;
+  readonly completeOffset: number;
+  /** Whether it may have records that compaction has removed from the log. */
+  readonly isCompacted: boolean;
+  /** `PartitionLog.removedTombstonesEnd` when the first segment was read. */
+  readonly removedTombstonesEnd: number;
+  readonly bytes: number;
+  readonly segmentCount: number;
+  readonly epochs: LogHistory['epochs'];
+  readonly pages: readonly PageEntry[];
+  readonly segments: readonly SegmentEntry[];
+}

@@ -1,0 +1,166 @@
+/** Appends batches of a log to its archive. The segments there have their own bounds, so it does not matter where a replica has rolled. */
+import { type Budget, type BufferRef, type Offset, type Platform, releaseAll } from '@ottla/base';
+import { type AbortedTransaction, HistoryScan, largestTimestamp, type PartitionLog } from '@ottla/log';
+import { batchBaseOffset, batchEndOffset, batchIsControl, batchRecordCount, forEachBatch } from '@ottla/record-batch';
+import { chunkBytesMax, segmentsPerCommitMax } from '../limits.ts';
+import type { Archive } from './archive.ts';
+import type { ChunkEntry, SegmentEntry } from './manifest.ts';
+
+/** The part of the upload memory that a full segment takes. */
+export const segmentShares = 1024;
+
+export interface Upload extends Pick<Platform, 'clock' | 'crc32c'> {
+  readonly log: PartitionLog;
+  /** At most the high watermark. */
+  readonly endOffset: number;
+  /** Whether the last segment may be small. */
+  readonly flushes: boolean;
+  readonly segmentBytes: number;
+  readonly memory: Budget;
+  readonly newName: () => string;
+}
+
+/** The log has changed in a way that makes the upload useless. The next one begins with the new state. */
+export class UploadOutdated extends Error {
+  override readonly name = 'UploadOutdated';
+}
+
+/** The archive with further segments, which are in the bucket. They are read one after another, and uploaded at the same time. */
+export async function uploadSegments(archive: Archive, upload: Upload): Promise<Archive> {
+  const { log, segmentBytes } = upload;
+  const { bucket } = archive.place;
+  const reader = new SegmentReader(archive, upload, await scanAfter(archive, log));
+  const entries: SegmentEntry[] = [];
+  const puts: Promise<void>[] = [];
+  const failures: unknown[] = [];
+  while (reader.nextOffset < upload.endOffset && entries.length < segmentsPerCommitMax && failures.length === 0) {
+    const pendingBytes = log.sizeFrom(reader.nextOffset);
+    if (!upload.flushes && pendingBytes < segmentBytes) break;
+    const shares = Math.min(segmentShares, Math.ceil((2 * segmentShares * pendingBytes) / segmentBytes) + 8);
+    const giveBack = await upload.memory.take(shares);
+    try {
+      const { entry, parts, bufferRefs, producers } = await reader.read((segmentBytes * shares) / segmentShares);
+      const key = archive.keyOf('segments', entry.name);
+      const stored = (isFinished: boolean): void => {
+        if (isFinished) releaseAll(bufferRefs);
+        bucket.remember(key, { position: entry.batchBytes + entry.indexBytes, length: entry.producerBytes }, producers);
+      };
+      entries.push(entry);
+      puts.push(bucket.put(key, parts).then(stored, (error: unknown) => void failures.push(error)).finally(giveBack));
+    } catch (error) {
+      giveBack();
+      failures.push(error);
+    }
+  }
+  await Promise.all(puts);
+  if (failures.length > 0) throw failures[0];
+  const { segments, bytes, segmentCount, completeOffset, isCompacted } = archive.manifest;
+  if (entries.length === 0) return archive;
+  return archive.with({
+    segments: [...segments, ...entries],
+    endOffset: reader.nextOffset,
+    bytes: entries.reduce((sum, { batchBytes }) => sum + batchBytes, bytes),
+    segmentCount: segmentCount + entries.length,
+    epochs: reader.scan.epochs.rows(),
+    // Compaction has used no record that the log does not have by now.
+    completeOffset: reader.hasGaps ? log.endOffset : completeOffset,
+    isCompacted: isCompacted || log.settings.compacted,
+  });
+}
+
+/** Whether compaction has removed tombstones or markers that the archive does not have, although it may have the records before them. */
+export function lacksTombstones({ manifest }: Archive, log: PartitionLog, endOffset: number = manifest.endOffset): boolean {
+  return log.removedTombstonesEnd > Math.max(endOffset, manifest.removedTombstonesEnd);
+}
+
+/** If records are missing between the archive and the log, they may have ended any transaction. */
+async function scanAfter(archive: Archive, log: PartitionLog): Promise<HistoryScan> {
+  const { endOffset, epochs } = archive.manifest;
+  if (endOffset >= log.startOffset) return new HistoryScan(endOffset, await archive.historyAt(endOffset));
+  return new HistoryScan(log.startOffset, { epochs, producers: { hasForgotten: true, producers: [] } });
+}
+
+interface ReadSegment {
+  readonly entry: SegmentEntry;
+  readonly parts: readonly Uint8Array[];
+  readonly bufferRefs: readonly BufferRef[];
+  readonly producers: object;
+}
+
+class SegmentReader {
+  readonly scan: HistoryScan;
+  nextOffset: number;
+  hasGaps = false;
+  readonly #archive: Archive;
+  readonly #upload: Upload;
+
+  constructor(archive: Archive, upload: Upload, scan: HistoryScan) {
+    this.#archive = archive;
+    this.#upload = upload;
+    this.scan = scan;
+    this.nextOffset = archive.manifest.endOffset;
+  }
+
+  async read(bytesMax: number): Promise<ReadSegment> {
+    const { log, clock, newName } = this.#upload;
+    const { bucket } = this.#archive.place;
+    const startOffset = this.nextOffset;
+    const chunks: ChunkEntry[] = [];
+    const found: Found = { parts: [], bufferRefs: [], aborted: [] };
+    let batchBytes = 0;
+    while (batchBytes < bytesMax && this.nextOffset < this.#upload.endOffset) {
+      const chunk = await this.#readChunk(batchBytes, found);
+      chunks.push(chunk);
+      batchBytes += chunk.length;
+    }
+    if (lacksTombstones(this.#archive, log, startOffset)) throw new UploadOutdated('compaction has removed tombstones');
+    const [endOffset, uploadedAtMs] = [this.nextOffset, clock.wallMs()];
+    const { producers } = this.scan.history(uploadedAtMs - log.settings.producerIdExpirationMs);
+    const [index, states] = [bucket.encode({ chunks, aborted: found.aborted }), bucket.encode(producers)];
+    const entry = {
+      ...{ name: newName(), startOffset, endOffset, uploadedAtMs },
+      maxTimestampMs: Math.max(...chunks.map((chunk) => chunk.maxTimestampMs)),
+      abortedOffset: found.aborted.reduce((lowest, one) => Math.min(lowest, one.startOffset), endOffset),
+      openOffset: this.scan.producers.firstOpenTransaction ?? endOffset,
+      ...{ batchBytes, indexBytes: index.length, producerBytes: states.length },
+    };
+    return { entry, parts: [...found.parts, index, states], bufferRefs: found.bufferRefs, producers };
+  }
+
+  async #readChunk(position: number, found: Found): Promise<ChunkEntry> {
+    const { log, clock, crc32c, segmentBytes, endOffset } = this.#upload;
+    const bytesMax = Math.min(chunkBytesMax, Math.ceil(segmentBytes / 4));
+    const chunk = { startOffset: this.nextOffset, maxTimestampMs: -1, position, length: 0, crc: 0 };
+    while (chunk.length < bytesMax / 2 && this.nextOffset < endOffset) {
+      // Only the first read may begin above the end of the archive; the caller has reported that gap.
+      const isFirst = this.nextOffset === this.#archive.manifest.endOffset && this.#archive.manifest.isTiered;
+      const startOffset = (isFirst ? Math.max(this.nextOffset, log.startOffset) : this.nextOffset) as Offset;
+      const range = { startOffset, endOffsetMax: endOffset as Offset, bytesMax: bytesMax - chunk.length };
+      const read = await log.read({ ...range, minOneBatch: true, readAhead: false });
+      if (read.kind === 'damaged') throw new Error(read.message);
+      if (read.kind === 'outOfRange' || read.bytes === 0) throw new UploadOutdated(`offset ${startOffset} was removed`);
+      const nowMs = clock.wallMs();
+      for (const bytes of read.chunks) {
+        forEachBatch(bytes, (at) => {
+          const [baseOffset, batchEnd] = [batchBaseOffset(bytes, at), batchEndOffset(bytes, at)];
+          this.hasGaps ||= batchRecordCount(bytes, at) < batchEnd - Math.min(baseOffset, this.nextOffset);
+          this.nextOffset = batchEnd;
+          if (!batchIsControl(bytes, at)) chunk.maxTimestampMs = Math.max(chunk.maxTimestampMs, largestTimestamp(bytes, at));
+          const aborted = this.scan.note(bytes, at, nowMs);
+          if (aborted !== undefined) found.aborted.push(aborted);
+        });
+        chunk.crc = crc32c(bytes, chunk.crc);
+        found.parts.push(bytes);
+      }
+      chunk.length += read.bytes;
+      for (const bufferRef of read.bufferRefs) found.bufferRefs.push(bufferRef);
+    }
+    return { ...chunk, endOffset: this.nextOffset };
+  }
+}
+
+interface Found {
+  readonly parts: Uint8Array[];
+  readonly bufferRefs: BufferRef[];
+  readonly aborted: AbortedTransaction[];
+}

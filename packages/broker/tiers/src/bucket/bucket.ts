@@ -1,0 +1,194 @@
+import { type ObjectRange, type ObjectStore, ObjectStoreError, type Platform } from '@ottla/base';
+import { cachedDocumentBytesMax, requestAttemptsMax, requestMsPerMebibyte, requestRetryMs } from '../limits.ts';
+import { layoutVersion } from './layout.ts';
+
+export type BucketPorts = Pick<Platform, 'timers' | 'crc32c' | 'metrics'>;
+
+interface CachedDocument {
+  readonly content: Promise<unknown>;
+  bytes: number;
+}
+
+/**
+ * The requests to the store, with time limits, repetitions and checksums. A document is JSON after a line with the version of the layout
+ * and the CRC-32C of that JSON. All methods throw an `ObjectStoreError`.
+ */
+export class Bucket {
+  readonly url: string;
+  readonly #store: ObjectStore;
+  readonly #ports: BucketPorts;
+  readonly #timeoutMs: number;
+  readonly #requests: { add(count: number, labels: { operation: string; outcome: string }): void };
+  readonly #traffic: { add(bytes: number, labels: { direction: string }): void };
+  readonly #inFlight = new Set<() => void>();
+  /** In the order of their last use. */
+  readonly #documents = new Map<string, CachedDocument>();
+  #documentBytes = 0;
+  #isClosed = false;
+
+  constructor(store: ObjectStore, ports: BucketPorts, timeoutMs: number) {
+    this.url = store.url;
+    this.#store = store;
+    this.#ports = ports;
+    this.#timeoutMs = timeoutMs;
+    this.#requests = ports.metrics.counter({
+      name: 'ottla_remote_requests_total',
+      help: 'Requests to the bucket. The outcome is ok, notFound, alreadyExists, refused, unavailable or damaged.',
+      labels: ['operation', 'outcome'],
+    });
+    this.#traffic = ports.metrics.counter({
+      name: 'ottla_remote_transferred_bytes_total',
+      help: 'Bytes that were uploaded to the bucket (up) or downloaded from it (down).',
+      labels: ['direction'],
+    });
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Resolves with whether the store has finished with the parts. After a repetition, the first attempt may still read them. */
+  async put(key: string, parts: readonly Uint8Array[], how: 'put' | 'create' = 'put'): Promise<boolean> {
+    const bytes = parts.reduce((sum, { length }) => sum + length, 0);
+    const attempts = await this.#request('put', key, bytes, (attempt) => this.#store[how](key, parts).then(() => attempt));
+    this.#traffic.add(bytes, { direction: 'up' });
+    return attempts === 1;
+  }
+
+  /** Bytes whose checksum the caller knows. */
+  get(key: string, crc: number, range?: ObjectRange): Promise<Uint8Array> {
+    return this.#get(key, range, (bytes) => (this.#ports.crc32c(bytes) === crc ? bytes : undefined));
+  }
+
+  encode(content: object): Uint8Array {
+    const json = JSON.stringify(content);
+    const crc = this.#ports.crc32c(new TextEncoder().encode(json));
+    return new TextEncoder().encode(`ottla ${layoutVersion} ${crc}\n${json}`);
+  }
+
+  /** A document that is read once. */
+  async read<Content>(key: string): Promise<Content> {
+    return (await this.#get(key, undefined, (bytes) => this.#decode(key, bytes))).content as Content;
+  }
+
+  /** A document that is used often. Its key is never used for another one. */
+  cached<Content>(key: string, range?: ObjectRange): Promise<Content> {
+    const id = `${key}@${range?.position ?? 0}`;
+    const known = this.#documents.get(id);
+    const entry: CachedDocument = known ?? {
+      bytes: 0,
+      content: this.#get(key, range, (bytes) => this.#decode(key, bytes)).then(
+        ({ content, bytes }) => {
+          if (this.#documents.get(id) === entry) this.#weigh(entry, bytes);
+          return content;
+        },
+        (error: unknown) => {
+          if (this.#documents.get(id) === entry) this.#documents.delete(id);
+          throw error;
+        },
+      ),
+    };
+    this.#documents.delete(id);
+    this.#documents.set(id, entry);
+    return entry.content as Promise<Content>;
+  }
+
+  /** This node has uploaded a document that it will need again. */
+  remember(key: string, range: ObjectRange, content: object): void {
+    const entry = { content: Promise.resolve(content), bytes: 0 };
+    this.#documents.set(`${key}@${range.position}`, entry);
+    this.#weigh(entry, range.length);
+  }
+
+  /** All keys below a folder, in ascending order. */
+  async *keys(folder: string): AsyncGenerator<string> {
+    for (let page: readonly string[] = []; ; yield* page) {
+      const after = page.at(-1);
+      page = await this.#request('list', folder, 0, () => this.#store.list(folder, after));
+      if (page.length === 0) return;
+    }
+  }
+
+  delete(key: string): Promise<void> {
+    return this.#request('delete', key, 0, () => this.#store.delete(key));
+  }
+
+  pause(delayMs: number): Promise<void> {
+    return new Promise((resolve) => void this.#ports.timers.after(delayMs, resolve));
+  }
+
+  /** Requests in flight and later ones fail. */
+  close(): void {
+    this.#isClosed = true;
+    for (const giveUp of this.#inFlight) giveUp();
+    this.#store.close();
+  }
+
+  #weigh(entry: CachedDocument, bytes: number): void {
+    entry.bytes = bytes;
+    this.#documentBytes += bytes;
+    for (const [id, oldest] of this.#documents) {
+      if (this.#documentBytes <= cachedDocumentBytesMax) return;
+      this.#documents.delete(id);
+      this.#documentBytes -= oldest.bytes;
+    }
+  }
+
+  #decode(key: string, bytes: Uint8Array): { readonly content: unknown; readonly bytes: number } | undefined {
+    const json = bytes.subarray(bytes.indexOf(10) + 1);
+    const [word, version, crc] = new TextDecoder().decode(bytes.subarray(0, bytes.length - json.length)).split(/\s/);
+    if (word !== 'ottla' || Number(crc) !== this.#ports.crc32c(json)) return undefined;
+    if (Number(version) === layoutVersion) return { content: JSON.parse(new TextDecoder().decode(json)), bytes: bytes.length };
+    const sentence = `${this.url}/${key} has layout ${version}, and this version reads ${layoutVersion}; use the version that wrote it`;
+    throw new ObjectStoreError('refused', sentence);
+  }
+
+  #get<Result>(key: string, range: ObjectRange | undefined, verify: (bytes: Uint8Array) => Result | undefined): Promise<Result> {
+    return this.#request('get', key, range?.length ?? 0, async () => {
+      const bytes = await this.#store.get(key, range);
+      this.#traffic.add(bytes.length, { direction: 'down' });
+      const result = verify(bytes);
+      if (result !== undefined) return result;
+      throw new ObjectStoreError('damaged', `${this.url}/${key} has a wrong checksum after byte ${range?.position ?? 0}`);
+    });
+  }
+
+  async #request<Result>(operation: string, key: string, bytes: number, send: (attempt: number) => Promise<Result>): Promise<Result> {
+    const timeoutMs = this.#timeoutMs + Math.floor((bytes / 2 ** 20) * requestMsPerMebibyte);
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        const result = await this.#within(timeoutMs, `cannot ${operation} ${this.url}/${key}`, () => send(attempt));
+        this.#requests.add(1, { operation, outcome: 'ok' });
+        return result;
+      } catch (error) {
+        if (!(error instanceof ObjectStoreError) || this.#isClosed) throw error;
+        this.#requests.add(1, { operation, outcome: error.code });
+        if (attempt === requestAttemptsMax || (error.code !== 'unavailable' && error.code !== 'damaged')) throw error;
+        await this.pause(requestRetryMs * attempt);
+      }
+    }
+  }
+
+  #within<Result>(timeoutMs: number, what: string, send: () => Promise<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      const ended = (): void => {
+        timer.cancel();
+        this.#inFlight.delete(giveUp);
+      };
+      const giveUp = (): void => {
+        ended();
+        const reason = this.#isClosed ? 'the node is stopping' : `no response within ${timeoutMs} ms`;
+        reject(new ObjectStoreError('unavailable', `${what}: ${reason}`));
+      };
+      const timer = this.#ports.timers.after(timeoutMs, giveUp);
+      this.#inFlight.add(giveUp);
+      if (this.#isClosed) giveUp();
+      else void send().then(resolve, reject).finally(ended);
+    });
+  }
+}
+
+/** Whether the object is missing or damaged, so that waiting does not help. */
+export function isLost(error: unknown): boolean {
+  return error instanceof ObjectStoreError && (error.code === 'notFound' || error.code === 'damaged');
+}

@@ -1,0 +1,136 @@
+import { type BrokerId, counted, messageOf } from '@ottla/base';
+import { bucketFeature, hasCapability, isActive, type MetadataImage } from '@ottla/metadata-core';
+import type { StorageContext } from '../context.ts';
+import { failurePauseMsMax, failurePauseMsMin } from '../limits.ts';
+import type { Ownership } from './ownership.ts';
+import { sweep } from './sweep.ts';
+import { keptPoints, takePoint } from './take-point.ts';
+
+/** The broker that claims the bucket, takes the points and sweeps. Two may do so for a moment; their commits then refuse each other. */
+export function coordinatorOf({ brokers }: MetadataImage): BrokerId | undefined {
+  const able = [...brokers.values()].filter((one) => isActive(one) && one.features.some(({ name }) => name === bucketFeature));
+  return able.map(({ id }) => id).sort((left, right) => left - right)[0];
+}
+
+/** The work that one broker does for the cluster. A claim never interrupts a point, but a sweep runs beside the next ones. */
+export class Coordinator {
+  #backupProblem: string | undefined;
+  #sweepProblem: string | undefined;
+  readonly #context: StorageContext;
+  readonly #ownership: Ownership;
+  #isBusy = false;
+  #isSweeping = false;
+  #isPointRequested = false;
+  #failures = 0;
+  #retryAtMs = 0;
+  #pointMs = 0;
+  /**
+   * When the last claim was seen, or the process began. A copy of a running cluster so waits for a whole interval, in which the original
+   * writes its next claim.
+   */
+  #claimed: { readonly number: number; readonly atMs: number } | undefined;
+
+  constructor(context: StorageContext, ownership: Ownership) {
+    this.#context = context;
+    this.#ownership = ownership;
+  }
+
+  get problems(): { readonly backupProblem: string; readonly sweepProblem: string } {
+    const isOn = this.#isCoordinator;
+    return {
+      backupProblem: (isOn && this.#context.config().backupEnable ? (this.#ownership.whyNotOwner ?? this.#backupProblem) : '') ?? '',
+      sweepProblem: (isOn ? this.#sweepProblem : '') ?? '',
+    };
+  }
+
+  /** Returns an id that only points from after this call exceed. */
+  requestPoint(): number {
+    const afterId = this.#context.metadata.image().bucket.version + (this.#isBusy ? 1 : 0);
+    this.#isPointRequested = true;
+    this.#retryAtMs = 0;
+    return afterId;
+  }
+
+  look(): void {
+    const { metadata, clock } = this.#context;
+    const image = metadata.image();
+    const nowMs = clock.monotonicMs();
+    if (this.#claimed?.number !== image.bucket.claim) this.#claimed = { number: image.bucket.claim, atMs: nowMs };
+    if (this.#isBusy || !this.#isCoordinator || !hasCapability(image, 'remoteStorage')) return;
+    const isOwner = this.#ownership.whyNotOwner === undefined;
+    const isSweepDue = !this.#isSweeping && nowMs - this.#claimed.atMs >= this.#context.config().sweepIntervalMs;
+    if (nowMs < this.#retryAtMs) return;
+    if (this.#ownership.verdict === 'unclaimed') void this.#run(() => this.#claim().then(() => undefined));
+    else if (isOwner && isSweepDue) void this.#run(() => this.#beginSweep());
+    else if (isOwner && this.#isPointDue) void this.#run(() => this.#takePoint());
+  }
+
+  get #isCoordinator(): boolean {
+    return !this.#context.bucket.isClosed && coordinatorOf(this.#context.metadata.image()) === this.#context.nodeId;
+  }
+
+  /** The next point must be complete before the newest one is as old as the interval. */
+  get #isPointDue(): boolean {
+    const { metadata, clock } = this.#context;
+    const { backupEnable, backupIntervalMs } = this.#context.config();
+    const { points, era } = metadata.image().bucket;
+    const newest = points.findLast(({ isComplete, id }) => isComplete && id > era);
+    const periodMs = Math.max(0.25 * backupIntervalMs, 0.8 * backupIntervalMs - 2 * this.#pointMs);
+    return backupEnable && (this.#isPointRequested || Math.abs(clock.wallMs() - (newest?.takenAtMs ?? -Infinity)) >= periodMs);
+  }
+
+  async #run(work: () => Promise<void>): Promise<void> {
+    const { clock, problems, bucket } = this.#context;
+    this.#isBusy = true;
+    try {
+      await work();
+      this.#failures = 0;
+    } catch (error) {
+      const pauseMs = Math.min(failurePauseMsMax, this.#context.config().backupIntervalMs / 4, failurePauseMsMin * 2 ** this.#failures);
+      this.#retryAtMs = clock.monotonicMs() + pauseMs;
+      this.#failures += 1;
+      // Single failures are normal, for example when a leader changes.
+      if (this.#failures > 2 && !bucket.isClosed) problems.warn('coordinator', 'remote.coordinator.failed', { reason: messageOf(error) });
+    }
+    this.#isBusy = false;
+  }
+
+  #claim(): Promise<MetadataImage> {
+    return this.#ownership.claim(({ points }) => keptPoints(points, this.#context.clock.wallMs(), this.#context.config()));
+  }
+
+  async #beginSweep(): Promise<void> {
+    const { bucket, rules, logger, problems } = this.#context;
+    const image = await this.#claim();
+    this.#isSweeping = true;
+    const swept = sweep(bucket, image, rules).then(({ deleted, unknown, incomplete }) => {
+      logger.info('remote.swept', { deleted, unknown });
+      const [first] = incomplete;
+      const count = counted(incomplete.length, 'partition');
+      return first && `objects of ${count} are missing or damaged, such as in ${bucket.url}/${first}; check that no lifecycle rule deletes them`;
+    });
+    void swept.catch((error: unknown) => `the sweep has failed: ${messageOf(error)}`).then((problem) => {
+      this.#isSweeping = false;
+      this.#sweepProblem = problem;
+      if (problem !== undefined && !bucket.isClosed) problems.warn('sweep', 'remote.sweep.problem', { reason: problem });
+    });
+  }
+
+  async #takePoint(): Promise<void> {
+    const context = this.#context;
+    const [beganMs, wasRequested] = [context.clock.monotonicMs(), this.#isPointRequested];
+    const waitsFor = (problem: string | undefined): void => void (this.#backupProblem = problem);
+    const isWanted = (): boolean => this.#isCoordinator && context.config().backupEnable;
+    this.#isPointRequested = false;
+    try {
+      const { id } = await takePoint({ context, ownership: this.#ownership, isWanted, waitsFor });
+      this.#pointMs = context.clock.monotonicMs() - beganMs;
+      waitsFor(undefined);
+      context.logger.info('backup.point.complete', { id, ms: Math.round(this.#pointMs) });
+    } catch (error) {
+      this.#isPointRequested ||= wasRequested;
+      waitsFor(messageOf(error));
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,131 @@
+import { messageOf, ObjectStoreError, randomHex, succeeded } from '@ottla/base';
+import { type BucketState, levelProblem, type MetadataImage } from '@ottla/metadata-core';
+import { type Claim, newestClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
+import type { StorageContext } from '../context.ts';
+
+/**
+ * Whether this cluster owns the prefix. Each claim is committed to the metadata before it is written to the bucket, and each sweep begins
+ * with a new one. So the newest claim in the bucket is unknown to any other cluster, and also to a copy of this one from before the last
+ * deletion.
+ */
+export class Ownership {
+  /** The result of the last check. */
+  verdict: 'unknown' | 'owner' | 'unclaimed' | 'foreign' = 'unknown';
+  readonly #context: StorageContext;
+  #verifiedOwner = '';
+  #problem: string | undefined = 'the bucket has not been checked yet';
+  /** Why the last request of a check has failed. */
+  #failure: string | undefined;
+  #probeProblem: string | undefined;
+
+  constructor(context: StorageContext) {
+    this.#context = context;
+  }
+
+  /** A bucket that does not answer stays owned. */
+  get whyNotOwner(): string | undefined {
+    if (this.verdict !== 'owner') return this.#failure ?? this.#problem;
+    return this.#verifiedOwner === this.#context.metadata.image().bucket.owner ? undefined : 'the owner of the bucket is changing';
+  }
+
+  get problem(): string | undefined {
+    return this.#probeProblem ?? this.#failure ?? this.whyNotOwner;
+  }
+
+  /** Writes, reads and deletes an object. Resolves with what is wrong. */
+  async probe(): Promise<string | undefined> {
+    const { bucket, randomness, crc32c } = this.#context;
+    const name = randomHex(randomness);
+    const [key, bytes] = [`probes/${name}`, new TextEncoder().encode(name)];
+    const steps = async (): Promise<undefined> => {
+      await bucket.put(key, [bytes]);
+      await bucket.get(key, crc32c(bytes));
+      await bucket.delete(key);
+    };
+    this.#probeProblem = await steps().catch(messageOf);
+    return this.#probeProblem;
+  }
+
+  /** Never rejects. Resolves with whether the verdict is new. */
+  async check(): Promise<boolean> {
+    const { bucket, metadata } = this.#context;
+    if (this.#probeProblem !== undefined) await this.probe();
+    try {
+      const claim = await newestClaim(bucket);
+      this.#failure = undefined;
+      if (!(await metadata.caughtUp())) return false;
+      this.#judge(claim, metadata.image());
+      return true;
+    } catch (error) {
+      this.#failure = messageOf(error);
+      return false;
+    }
+  }
+
+  /** Throws unless the cluster owns the bucket now. */
+  async confirm(): Promise<void> {
+    const isNew = await this.check();
+    const problem = isNew ? this.whyNotOwner : (this.#failure ?? 'the metadata has no leader');
+    if (problem !== undefined) throw new Error(problem);
+  }
+
+  /** The next claim of an owner, or the first one. Resolves with the metadata at that moment. */
+  async claim(points: (state: BucketState) => BucketState['points']): Promise<MetadataImage> {
+    const { metadata, randomness } = this.#context;
+    if (!(await this.check()) || this.verdict === 'foreign') throw new Error(this.problem ?? 'the metadata has no leader');
+    const before = metadata.image().bucket;
+    const version = before.version + 1;
+    const owner = before.owner === '' ? randomHex(randomness) : before.owner;
+    return this.#write(before, { ...before, version, owner, claim: version, points: points(before) });
+  }
+
+  /** Resolves with false if the cluster is the owner already. */
+  async takeOver(): Promise<boolean> {
+    const { bucket, metadata, randomness } = this.#context;
+    if (!(await this.check())) throw new Error(this.#failure ?? 'the metadata has no leader');
+    if (this.verdict !== 'foreign') return false;
+    const image = metadata.image();
+    const claim = await newestClaim(bucket);
+    if (claim !== undefined && claim.clusterId !== image.cluster.clusterId) throw new Error(this.#problem);
+    if (claim === undefined && [...image.archives.values()].some(({ isTiered, manifest }) => isTiered && manifest !== ''))
+      throw new Error(`${bucket.url} is empty, but tiered topics have records in a bucket; copy the objects there, or switch tiering off for these topics`);
+    await this.#write(image.bucket, await stateAfterTakeOver(bucket, randomHex(randomness), image.bucket.version));
+    return true;
+  }
+
+  async #write(before: BucketState, after: BucketState): Promise<MetadataImage> {
+    const { bucket, metadata, randomness } = this.#context;
+    await changeBucket(this.#context, before, after);
+    const image = metadata.image();
+    const claim = { number: after.claim, clusterId: image.cluster.clusterId, owner: after.owner, nonce: randomHex(randomness) };
+    await writeClaim(bucket, claim);
+    this.#judge(claim, image);
+    return image;
+  }
+
+  #judge(claim: Claim | undefined, image: MetadataImage): void {
+    const { url } = this.#context.bucket;
+    const { owner, claim: number, points } = image.bucket;
+    this.verdict = 'foreign';
+    if (claim === undefined && points.length === 0 && [...image.archives.values()].every(({ manifest }) => manifest === '')) {
+      this.verdict = 'unclaimed';
+      this.#problem = levelProblem(image, 'remoteStorage')?.message ?? `${url} is not claimed yet; if this lasts, check that all nodes reach the same storage under this URL`;
+    } else if (claim === undefined)
+      this.#problem = `${url} lacks the objects of this cluster; check that all nodes have the same remote.storage.url, and reach the same storage under it. To begin again there, run "ottla storage take-over"`;
+    else if (claim.clusterId !== image.cluster.clusterId)
+      this.#problem = `${url} belongs to cluster ${claim.clusterId}; give this cluster a prefix of its own in remote.storage.url`;
+    else if (claim.owner !== owner || claim.number > number)
+      this.#problem = `${url} belongs to another cluster with the id ${claim.clusterId}, or to a later state of this one. If that cluster still runs, give this one a prefix of its own. If it is gone forever, ${number === 0 ? 'use "ottla restore --take-over"' : 'run "ottla storage take-over"'}`;
+    else {
+      this.verdict = 'owner';
+      this.#verifiedOwner = owner;
+    }
+  }
+}
+
+/** Throws unless the state is still `before`. */
+export async function changeBucket({ metadata }: StorageContext, before: BucketState, bucket: BucketState): Promise<void> {
+  const result = await metadata.submit({ kind: 'changeBucket', expectedVersion: before.version, bucket });
+  const outcome = result.kind === 'committed' ? result.reply.outcome : result.outcome;
+  if (!succeeded(outcome)) throw new ObjectStoreError('unavailable', `the metadata was not changed: ${outcome.message}`);
+}

@@ -1,0 +1,188 @@
+/**
+ * Takes one backup point.
+ *
+ * 1. All brokers stop acknowledging, and report the durable ends of their partitions. The metadata is read, and they continue. No client has
+ *    learned of a record after these ends meanwhile, so nothing in the point is an effect of something outside of it.
+ * 2. The leaders upload their partitions up to these ends.
+ * 3. The point is committed, which fails if a sweep has begun since step 1. Then it is listed in the bucket.
+ */
+import { type BrokerId, randomHex, type TopicId } from '@ottla/base';
+import {
+  archiveKey,
+  archiveOf,
+  ConfigSource,
+  effectiveConfigOf,
+  encodeRecords,
+  isActive,
+  joinEncodedRecords,
+  type KeptPoint,
+  type MetadataImage,
+  type MetadataRecord,
+  snapshotRecords,
+  topicConfigSynonyms,
+} from '@ottla/metadata-core';
+import { type PartitionCut, peerBackupService } from '@ottla/rpc';
+import type { Point, PointContent, PointPartition } from '../bucket/catalog.ts';
+import { numbered } from '../bucket/layout.ts';
+import type { StorageConfig, StorageContext } from '../context.ts';
+import { olderPointsMax } from '../limits.ts';
+import { changeBucket, type Ownership } from './ownership.ts';
+
+export interface PointAttempt {
+  readonly context: StorageContext;
+  readonly ownership: Ownership;
+  /** False when this broker no longer takes the points. */
+  readonly isWanted: () => boolean;
+  /** Gets the obstacle for which the point waits, or undefined. */
+  readonly waitsFor: (problem: string | undefined) => void;
+}
+
+interface Moment {
+  readonly image: MetadataImage;
+  readonly position: number;
+  readonly takenAtMs: number;
+  readonly cuts: readonly PartitionCut[];
+}
+
+/** Resolves when the point is complete. Throws with the reason if it must be tried again. */
+export async function takePoint(attempt: PointAttempt): Promise<Point> {
+  const { context, ownership } = attempt;
+  const { bucket, clock } = context;
+  await ownership.confirm();
+  const name = randomHex(context.randomness);
+  const { image, position, takenAtMs, cuts } = await chooseMoment(context, name);
+  const before = image.bucket;
+  const id = before.version + 1;
+  const snapshot = `${numbered(id)}-${name}`;
+  const content: PointContent = { partitions: await collect(attempt, name, cuts), defaults: retentionDefaults(context, image) };
+  const records = await encoded(context, image);
+  await bucket.put(`snapshots/${snapshot}.metadata`, [records]);
+  await bucket.put(`snapshots/${snapshot}.partitions`, [bucket.encode(content)]);
+  await ownership.confirm();
+  const kept = { id, takenAtMs, snapshot, isComplete: false };
+  const begun = { ...before, version: id, points: [...keptPoints(before.points, clock.wallMs(), context.config()), kept] };
+  await changeBucket(context, before, begun);
+  const { clusterId } = image.cluster;
+  const point = { id, takenAtMs, clusterId, position, snapshot, metadataCrc: context.crc32c(records) };
+  await bucket.put(`points/${numbered(id)}`, [bucket.encode(point)]);
+  await changeBucket(context, begun, { ...begun, version: id + 1, points: begun.points.with(-1, { ...kept, isComplete: true }) });
+  return point;
+}
+
+/**
+ * The two newest complete points, and the first one in each part of the retention time. A point that may be listed although its completion
+ * was not committed stays until a later one is complete.
+ */
+export function keptPoints(points: readonly KeptPoint[], nowMs: number, config: StorageConfig): readonly KeptPoint[] {
+  const { backupEnable, backupRetentionMs } = config;
+  if (!backupEnable && backupRetentionMs === 0) return [];
+  const complete = points.filter(({ isComplete }) => isComplete);
+  const newest = complete.slice(backupEnable ? -2 : -1);
+  const partOf = (point: KeptPoint | undefined): number => Math.floor(((point?.takenAtMs ?? -Infinity) * olderPointsMax) / backupRetentionMs);
+  const isKept = (point: KeptPoint, index: number): boolean =>
+    newest.includes(point) || (nowMs - point.takenAtMs < backupRetentionMs && partOf(point) !== partOf(complete[index - 1]));
+  const open = points.filter(({ id }) => id > (newest.at(-1)?.id ?? 0));
+  return [...complete.filter(isKept).slice(-2 * olderPointsMax), ...open.slice(-olderPointsMax)];
+}
+
+async function chooseMoment(context: StorageContext, attempt: string): Promise<Moment> {
+  const { metadata, peers, clock } = context;
+  const leaders = leadersOf(metadata.image());
+  const ask = async <Response>(call: (id: BrokerId) => Promise<Response | undefined>): Promise<Response[]> =>
+    Promise.all(
+      leaders.map(async (id) => (await call(id)) ?? Promise.reject(new Error(`node ${id} does not answer, or has no remote.storage.url`))),
+    );
+  // A broker that does not answer would make the others hold until their timeout.
+  const states = await ask((id) => peers.call(id, peerBackupService.describeOwnStorage, { withPartitions: false }));
+  const unable = states.findIndex(({ problem }) => problem !== '');
+  if (unable >= 0) throw new Error(`node ${leaders[unable]}: ${states[unable]?.problem}`);
+  const release = (): Promise<{ readonly wasHeld: boolean }[]> => ask((id) => peers.call(id, peerBackupService.releasePartitions, { attempt }));
+  const held = async (): Promise<Moment> => {
+    const takenAtMs = clock.wallMs();
+    const reports = await ask((id) => peers.call(id, peerBackupService.holdPartitions, { attempt }));
+    if (!(await metadata.caughtUp())) throw new Error('the metadata has no leader');
+    return { image: metadata.image(), position: metadata.position(), takenAtMs, cuts: reports.flatMap(({ cuts }) => cuts) };
+  };
+  const moment = await held().catch(async (error: unknown) => {
+    await release().catch(() => undefined);
+    throw error;
+  });
+  if (!(await release()).every(({ wasHeld }) => wasHeld)) throw new Error('the nodes have answered too slowly');
+  return { ...moment, cuts: currentCuts(moment) };
+}
+
+function leadersOf(image: MetadataImage): BrokerId[] {
+  const leaders = new Set<BrokerId>();
+  for (const { name, partitions } of image.topics.values())
+    for (const [index, { leader }] of partitions.entries())
+      if (leader < 0) throw new Error(`partition ${index} of ${name} has no leader`);
+      else leaders.add(leader);
+  return [...leaders];
+}
+
+/** One cut for each partition, from the broker that led it when all were held. */
+function currentCuts({ image, cuts }: Moment): PartitionCut[] {
+  const reported = new Map(cuts.map((cut) => [`${archiveKey(cut.topicId as TopicId, cut.partition)}/${cut.leaderEpoch}`, cut]));
+  return [...image.topics.values()].flatMap(({ id, name, partitions }) =>
+    partitions.map(({ leaderEpoch }, index) => {
+      const cut = reported.get(`${archiveKey(id, index)}/${leaderEpoch}`);
+      if (cut === undefined) throw new Error(`the leader of partition ${index} of ${name} is not ready`);
+      return { ...cut, archiveVersion: archiveOf(image, id, index).version };
+    }),
+  );
+}
+
+async function collect({ context, isWanted, waitsFor }: PointAttempt, attempt: string, cuts: readonly PartitionCut[]): Promise<PointPartition[]> {
+  const manifests = new Map<PartitionCut, string>();
+  for (let pauseMs = 25; ; pauseMs = Math.min(1000, 1.5 * pauseMs)) {
+    const image = context.metadata.image();
+    const byLeader = new Map<BrokerId, PartitionCut[]>();
+    for (const cut of cuts) {
+      if (cut.startOffset >= cut.endOffset || manifests.has(cut)) continue;
+      const leader = image.topics.get(cut.topicId as TopicId)?.partitions[cut.partition]?.leader;
+      if (leader === undefined) throw new Error('a topic was deleted before its upload');
+      if (byLeader.get(leader)?.push(cut) === undefined) byLeader.set(leader, [cut]);
+    }
+    let obstacle: string | undefined;
+    const asked = [...byLeader].map(async ([leader, own]) => {
+      const isThere = isActive(image.brokers.get(leader));
+      const response = isThere ? await context.peers.call(leader, peerBackupService.collectPartitions, { attempt, cuts: own }) : undefined;
+      return own.map((cut, index) => ({ cut, manifest: '', isLost: false, problem: 'its leader does not answer', ...response?.partitions[index] }));
+    });
+    const results = (await Promise.all(asked)).flat();
+    for (const { cut, manifest, isLost, problem } of results) {
+      if (manifest !== '') manifests.set(cut, manifest);
+      else if (problem !== '') obstacle = `partition ${cut.partition} of ${image.topics.get(cut.topicId as TopicId)?.name}: ${problem}`;
+      if (isLost) throw new Error(obstacle);
+    }
+    if (results.every(({ manifest }) => manifest !== '')) break;
+    waitsFor(obstacle);
+    await context.bucket.pause(pauseMs);
+    if (!isWanted()) throw new Error('this node no longer takes backup points');
+  }
+  return cuts.map((cut) => {
+    const { topicId, partition, endOffset } = cut;
+    return { topicId, partition, startOffset: Math.min(cut.startOffset, endOffset), endOffset, manifest: manifests.get(cut) ?? '' };
+  });
+}
+
+/** A restored node that is started without these settings would delete records that the cluster was meant to keep. */
+function retentionDefaults({ defaults }: StorageContext, image: MetadataImage): PointContent['defaults'] {
+  return [...effectiveConfigOf(image, new Map(), defaults)].flatMap(([name, { source, text }]) => {
+    const synonym = topicConfigSynonyms.get(name)?.[0]?.name;
+    const deletes = name.includes('retention.') || name === 'cleanup.policy';
+    return deletes && source === ConfigSource.staticBroker && synonym !== undefined ? [[synonym, text] as const] : [];
+  });
+}
+
+/** Other work gets its turns meanwhile. */
+async function encoded({ timers }: StorageContext, image: MetadataImage): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  const records: MetadataRecord[] = [];
+  for (const record of snapshotRecords(image)) {
+    if (records.push(record) < 1000) continue;
+    parts.push(encodeRecords(records.splice(0)));
+    await new Promise<void>((resolve) => timers.soon(resolve));
+  }
+  return joinEncodedRecords([...parts, encodeRecords(records)]);
+}

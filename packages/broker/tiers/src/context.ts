@@ -1,0 +1,26 @@
+import type { Budget, Platform, ThrottledLog } from '@ottla/base';
+import type { storageConfigs } from '@ottla/metadata-core';
+import type { RemoteStorageParts } from '@ottla/services';
+import type { Bucket } from './bucket/bucket.ts';
+import type { ChunkCache } from './reading/chunk-cache.ts';
+import type { TierRules } from './rules.ts';
+
+export type StoragePorts = Pick<
+  Platform,
+  'clock' | 'timers' | 'randomness' | 'compression' | 'crc32c' | 'workerPool' | 'logger' | 'metrics'
+>;
+
+export type StorageConfig = { readonly [Name in keyof typeof storageConfigs]: (typeof storageConfigs)[Name]['default'] };
+
+/** What the parts of one node share. */
+export interface StorageContext extends RemoteStorageParts, StoragePorts {
+  readonly bucket: Bucket;
+  readonly rules: TierRules;
+  readonly cache: ChunkCache;
+  readonly uploadMemory: Budget;
+  readonly uploadTurns: Budget;
+  readonly problems: ThrottledLog;
+  config(): StorageConfig;
+  /** Why this node must not write to the bucket; undefined if it may. */
+  whyNotOwner(): string | undefined;
+}

@@ -1,0 +1,76 @@
+const mebibyte = 1024 * 1024;
+
+/** Attempts at one request to the bucket. Then the upload or the read fails, and begins again later. */
+export const requestAttemptsMax = 3;
+
+export const requestRetryMs = 100;
+
+/** A request gets this much time for each MiB of its object, in addition to `remote.request.timeout.ms`. */
+export const requestMsPerMebibyte = 1000;
+
+/** The longest pause after failures of uploads or of backup points. It begins at `failurePauseMsMin`, and doubles. */
+export const failurePauseMsMax = 15_000;
+
+export const failurePauseMsMin = 250;
+
+/** Bytes of JSON of the manifests, pages and indexes in a node's memory. Those that were used least recently are downloaded again. */
+export const cachedDocumentBytesMax: number = 16 * mebibyte;
+
+/** The segments that a manifest lists itself. This many move into a page of their own. */
+export const segmentsPerPage = 256;
+
+/** The unit in which segments are verified, downloaded and cached. It is at most a quarter of `remote.segment.bytes`. */
+export const chunkBytesMax: number = 2 * mebibyte;
+
+/** The chunks that are downloaded ahead of one reader. The number begins at 1, and doubles with each chunk that it reads. */
+export const chunksAheadMax = 16;
+
+/** How long a downloaded chunk waits for its reader before other downloads may take its memory. */
+export const chunkKeptMs = 5000;
+
+/** Offsets of one partition for which fetches wait for the bucket. A fetch of a further one gets no records until one has ended. */
+export const awaitedOffsetsMax = 32;
+
+/** How long a failed download counts as a problem of its partition if no other one follows. */
+export const readProblemMs = 60_000;
+
+/** Full segments that a node holds in memory for uploads. Further uploads wait. */
+export const uploadedSegmentsMax = 4;
+
+/** Partitions that a node uploads at a time. Further ones wait. */
+export const uploadingPartitionsMax = 16;
+
+/** The segments of a partition that are committed together. */
+export const segmentsPerCommitMax = 16;
+
+/** The backup of a partition that is not tiered is uploaded again in large segments if it has more than this many tiny ones. */
+export const tinySegmentsMax = 64;
+
+/** How often a node checks that its cluster still owns the bucket. */
+export const ownerCheckMs = 60_000;
+
+/** A take-over continues this far above all numbers in the bucket, so that it outranks what the earlier owner still completes. */
+export const takeOverDistance = 1000;
+
+/**
+ * The longest time for which a broker holds back acknowledgements while a backup point is chosen. It usually takes three round trips
+ * between nodes. At the limit the broker continues, and the point is tried again.
+ */
+export const holdMsMax = 1000;
+
+/** How long DeleteRecords waits for the upload of records that belong to a backup point in progress. Then that point is given up. */
+export const deletionDelayMsMax = 2000;
+
+/** How long a partition keeps records for a backup point about which nobody asks, or whose uploads fail. Then the point is given up. */
+export const pinMsMax = 30_000;
+
+/** The backup points that are kept over `backup.retention.ms`, besides the two newest. */
+export const olderPointsMax = 24;
+
+/** Deletions of a sweep that are in flight. */
+export const deletionsMax = 8;
+
+/** Partitions that a restore copies at a time, and the chunks that each downloads at a time. */
+export const restoredPartitionsMax = 8;
+
+export const copiedChunksMax = 8;

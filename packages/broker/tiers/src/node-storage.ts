@@ -1,0 +1,213 @@
+import {
+  Budget,
+  ErrorCode,
+  messageOf,
+  type ObjectStore,
+  ObjectStoreError,
+  outcome,
+  ThrottledLog,
+  type Timer,
+  type TopicId,
+} from '@ottla/base';
+import { archiveKey, brokerConfigValue, isActive, type MetadataImage, storageConfigs } from '@ottla/metadata-core';
+import type { Partition, PartitionTiers, Submitted } from '@ottla/partitions';
+import { type DescribeStorageResponse, type PartitionCut, peerBackupService, type StoredPartition } from '@ottla/rpc';
+import type { RemoteStorage, RemoteStorageParts } from '@ottla/services';
+import { segmentShares } from './archive/upload.ts';
+import { Bucket } from './bucket/bucket.ts';
+import { Coordinator, coordinatorOf } from './cluster/coordinator.ts';
+import { Ownership } from './cluster/ownership.ts';
+import type { StorageConfig, StorageContext, StoragePorts } from './context.ts';
+import { holdMsMax, ownerCheckMs, uploadedSegmentsMax, uploadingPartitionsMax } from './limits.ts';
+import { declareReadings } from './metrics.ts';
+import { TieredPartition } from './partition/tiered-partition.ts';
+import { ChunkCache } from './reading/chunk-cache.ts';
+import { type TierRules, tierRules } from './rules.ts';
+
+export interface NodeStorageOptions {
+  readonly store: ObjectStore;
+  readonly platform: StoragePorts;
+  readonly cacheBytes: number;
+  readonly requestTimeoutMs: number;
+  /** Default: `tierRules`. */
+  readonly rules?: TierRules | undefined;
+}
+
+/** Everything that one node does with its bucket. */
+export class NodeStorage implements RemoteStorage {
+  readonly #context: StorageContext;
+  readonly #ownership: Ownership;
+  readonly #coordinator: Coordinator;
+  /** By `archiveKey`. */
+  readonly #partitions = new Map<string, TieredPartition>();
+  #config: { readonly of: MetadataImage['configs']; readonly values: StorageConfig } | undefined;
+  #hold: { readonly attempt: string; readonly timer: Timer } | undefined;
+  #checkedAtMs = -Infinity;
+  #isChecking = false;
+  #timer: Timer | undefined;
+
+  constructor({ store, platform, cacheBytes, requestTimeoutMs, rules = tierRules }: NodeStorageOptions, parts: RemoteStorageParts) {
+    const logger = platform.logger.child({ component: 'storage' });
+    this.#context = {
+      ...platform,
+      ...parts,
+      logger,
+      rules,
+      randomness: platform.randomness.stream('storage'),
+      bucket: new Bucket(store, platform, requestTimeoutMs),
+      cache: new ChunkCache(cacheBytes, platform),
+      uploadMemory: new Budget(uploadedSegmentsMax * segmentShares),
+      uploadTurns: new Budget(uploadingPartitionsMax),
+      problems: new ThrottledLog(logger, platform.clock),
+      config: () => this.#currentConfig(),
+      whyNotOwner: () => this.#ownership.whyNotOwner,
+    };
+    this.#ownership = new Ownership(this.#context);
+    this.#coordinator = new Coordinator(this.#context, this.#ownership);
+    declareReadings(this.#context, () => this.#described(), () => this.#ownership.problem === undefined);
+    this.#serve();
+  }
+
+  async start(): Promise<void> {
+    const ownership = this.#ownership;
+    const probed = ownership.probe();
+    if (this.#context.metadata.image().bucket.claim === 0) {
+      const problem = (await probed) ?? (await ownership.check().then(() => (ownership.verdict === 'foreign' ? ownership.problem : undefined)));
+      if (problem !== undefined) throw new ObjectStoreError('refused', problem);
+    }
+    this.#tick();
+  }
+
+  tiersOf(partition: Partition): PartitionTiers {
+    const tiers = new TieredPartition(this.#context, partition);
+    this.#partitions.set(archiveKey(partition.topicId, partition.index), tiers);
+    return tiers;
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+    this.#release();
+    this.#context.bucket.close();
+  }
+
+  async describe(): Promise<DescribeStorageResponse> {
+    const { metadata, peers, bucket, clock } = this.#context;
+    const { brokers } = metadata.image();
+    const reports = await Promise.all(
+      [...brokers.keys()].sort((left, right) => left - right).map(async (id) => {
+        const isThere = isActive(brokers.get(id));
+        return { id, own: isThere ? await peers.call(id, peerBackupService.describeOwnStorage, { withPartitions: true }) : undefined };
+      }),
+    );
+    const { backupEnable, backupIntervalMs } = this.#currentConfig();
+    const complete = metadata.image().bucket.points.filter(({ isComplete }) => isComplete);
+    const silent = 'it does not answer, or has no remote.storage.url';
+    return {
+      ...{ url: bucket.url, backupEnabled: backupEnable, backupIntervalMs, timeMs: clock.wallMs() },
+      backupProblem: reports.map(({ own }) => own?.backupProblem ?? '').join(''),
+      points: complete.map(({ id, takenAtMs }) => ({ id, takenAtMs })).reverse(),
+      nodes: reports.map(({ id, own }) => ({ id, problem: own === undefined ? silent : own.problem || own.sweepProblem })),
+      partitions: reports.flatMap(({ own }) => own?.partitions ?? []),
+    };
+  }
+
+  async requestPoint(): Promise<Submitted<number>> {
+    const { metadata, peers } = this.#context;
+    if (!this.#currentConfig().backupEnable) return refusal('The backup is off; set backup.enable=true for all brokers.');
+    const id = coordinatorOf(metadata.image());
+    const response = id === undefined ? undefined : await peers.call(id, peerBackupService.scheduleBackupPoint, {});
+    if (response !== undefined) return { ok: true, reply: response.afterId };
+    return { ok: false, outcome: outcome(ErrorCode.REQUEST_TIMED_OUT, 'The node that takes backup points does not answer.') };
+  }
+
+  takeOver(): Promise<Submitted<boolean>> {
+    return this.#ownership.takeOver().then(
+      (reply) => ({ ok: true, reply }),
+      (error: unknown) => refusal(messageOf(error)),
+    );
+  }
+
+  #tick(): void {
+    const { clock, timers, bucket } = this.#context;
+    if (bucket.isClosed) return;
+    const { uploadIntervalMs, backupIntervalMs } = this.#currentConfig();
+    const tickMs = Math.max(50, Math.min(500, uploadIntervalMs / 2, backupIntervalMs / 10));
+    const isQuiet = this.#ownership.problem === undefined;
+    const checkMs = isQuiet ? Math.min(ownerCheckMs, backupIntervalMs) : this.#ownership.verdict === 'unclaimed' ? 0 : 4 * tickMs;
+    if (!this.#isChecking && clock.monotonicMs() - this.#checkedAtMs >= checkMs) void this.#checkOwner();
+    this.#coordinator.look();
+    for (const [key, tiers] of this.#partitions) {
+      tiers.look();
+      if (tiers.partition.isClosed) this.#partitions.delete(key);
+    }
+    this.#timer = timers.after(tickMs, () => this.#tick());
+  }
+
+  async #checkOwner(): Promise<void> {
+    const { clock, problems, bucket } = this.#context;
+    this.#isChecking = true;
+    await this.#ownership.check();
+    this.#isChecking = false;
+    this.#checkedAtMs = clock.monotonicMs();
+    const { problem, verdict } = this.#ownership;
+    if (problem === undefined) problems.over('bucket', 'remote.bucket.usable');
+    else if (verdict !== 'unclaimed' && !bucket.isClosed) problems.warn('bucket', 'remote.bucket.unusable', { reason: problem });
+  }
+
+  #serve(): void {
+    const { server } = this.#context;
+    server.handle(peerBackupService.holdPartitions, ({ attempt }) => Promise.resolve({ cuts: this.#beginHold(attempt) }));
+    server.handle(peerBackupService.releasePartitions, ({ attempt }) => {
+      const wasHeld = this.#hold?.attempt === attempt;
+      if (wasHeld) this.#release();
+      return Promise.resolve({ wasHeld });
+    });
+    server.handle(peerBackupService.collectPartitions, ({ attempt, cuts }) => {
+      const missing = { manifest: '', isLost: false, problem: 'its leader has not opened its log' };
+      const tiersOf = (cut: PartitionCut): TieredPartition | undefined => this.#partitions.get(archiveKey(cut.topicId as TopicId, cut.partition));
+      return Promise.resolve({ partitions: cuts.map((cut) => tiersOf(cut)?.collect(attempt, cut) ?? missing) });
+    });
+    server.handle(peerBackupService.describeOwnStorage, ({ withPartitions }) => {
+      const problem = (withPartitions ? this.#ownership.problem : this.#ownership.whyNotOwner) ?? '';
+      return Promise.resolve({ ...this.#coordinator.problems, problem, partitions: withPartitions ? this.#described() : [] });
+    });
+    server.handle(peerBackupService.scheduleBackupPoint, () => Promise.resolve({ afterId: this.#coordinator.requestPoint() }));
+  }
+
+  /** A second hold continues the first one, whose attempt then fails. */
+  #beginHold(attempt: string): PartitionCut[] {
+    const { timers, rules } = this.#context;
+    this.#hold?.timer.cancel();
+    this.#hold = { attempt, timer: timers.after(holdMsMax, () => this.#release()) };
+    const led = [...this.#partitions.values()].filter(({ partition }) => partition.isLeader);
+    for (const tiers of led) tiers.isHeld = rules.holdsForPoints;
+    return led.map((tiers) => tiers.cut(attempt));
+  }
+
+  #release(): void {
+    this.#hold?.timer.cancel();
+    this.#hold = undefined;
+    for (const tiers of this.#partitions.values()) {
+      if (!tiers.isHeld) continue;
+      tiers.isHeld = false;
+      if (tiers.partition.isLeader) tiers.partition.onDurable(tiers.partition.log.durableEndOffset);
+    }
+  }
+
+  #described(): StoredPartition[] {
+    return [...this.#partitions.values()].flatMap((tiers) => (tiers.partition.isClosed ? [] : (tiers.describe() ?? [])));
+  }
+
+  #currentConfig(): StorageConfig {
+    const { metadata, defaults } = this.#context;
+    const image = metadata.image();
+    if (this.#config?.of === image.configs) return this.#config.values;
+    const entries = Object.entries(storageConfigs).map(([name, one]) => [name, brokerConfigValue(image, defaults, one)]);
+    this.#config = { of: image.configs, values: Object.fromEntries(entries) as StorageConfig };
+    return this.#config.values;
+  }
+}
+
+function refusal(sentence: string): Submitted<never> {
+  return { ok: false, outcome: outcome(ErrorCode.INVALID_REQUEST, sentence) };
+}

@@ -1,0 +1,119 @@
+import { ErrorCode, type Offset } from '@ottla/base';
+import {
+  type AbortedTransaction,
+  type ReadOutcome,
+  type ReadRequest,
+  type TimestampedOffset,
+  withoutEmptyBatches,
+} from '@ottla/log';
+import type { StoredRecords } from '@ottla/partitions';
+import { noBatches, RemoteReader, unreadable } from '../reading/remote-reader.ts';
+import { type Search, searchArchive } from '../reading/search.ts';
+import type { PartitionArchive } from './partition-archive.ts';
+import { readProblemMs } from '../limits.ts';
+
+/** The records of a tiered partition: from the log where it has them, and from the archive below that. */
+export class TieredRecords implements StoredRecords {
+  #lastDownload: { readonly problem: string | undefined; readonly atMs: number } | undefined;
+  readonly #of: PartitionArchive;
+  readonly #reader: RemoteReader;
+
+  constructor(of: PartitionArchive) {
+    this.#of = of;
+    this.#reader = new RemoteReader({
+      cache: of.context.cache,
+      archive: () => of.open(),
+      remoteEnd: () => this.#remoteEnd,
+      downloaded: (problem) => {
+        this.#lastDownload = { problem, atMs: of.context.clock.monotonicMs() };
+        if (problem !== undefined) of.warn('remote.read.failed', problem);
+        of.partition.wakeReaders();
+      },
+    });
+  }
+
+  /** The error of the last download for a fetch, if that was recent. */
+  get problem(): string | undefined {
+    const { problem, atMs = 0 } = this.#lastDownload ?? {};
+    return this.#of.context.clock.monotonicMs() - atMs < readProblemMs ? problem : undefined;
+  }
+
+  get startOffset(): Offset {
+    return this.#of.startOffset;
+  }
+
+  /** The metadata of a follower may be older than the deletions in its log. */
+  get #remoteEnd(): number {
+    const { partition, log, pointer } = this.#of;
+    return Math.min(log.startOffset, partition.isLeader ? pointer.endOffset : pointer.stableOffset);
+  }
+
+  read(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
+    const { log } = this.#of;
+    const isLocal = request.startOffset >= Math.max(log.startOffset, this.startOffset);
+    const outcome = isLocal ? log.read(request) : this.#readOlder(request);
+    const finish = (found: ReadOutcome): ReadOutcome | Promise<ReadOutcome> => {
+      // The file may have been deleted during the read.
+      if (isLocal) return found.kind === 'outOfRange' && request.startOffset < log.startOffset ? this.read(request) : found;
+      if (request.hidesEmptyBatches !== true) return found;
+      return withoutEmptyBatches(found, request, (next) => this.read({ ...next, hidesEmptyBatches: false }));
+    };
+    return outcome instanceof Promise ? outcome.then(finish) : finish(outcome);
+  }
+
+  /** A transaction with a batch below the start of the log has its marker in the archive. */
+  async abortedTransactions(startOffset: Offset, endOffset: Offset): Promise<readonly AbortedTransaction[]> {
+    const { log } = this.#of;
+    if (startOffset >= this.#remoteEnd) return log.abortedTransactions(startOffset, endOffset);
+    const remote = await this.#reader.aborted(startOffset, endOffset);
+    if (endOffset <= this.#of.pointer.stableOffset) return remote;
+    const local = await log.abortedTransactions(startOffset, endOffset);
+    return [...remote, ...local.filter((one) => !remote.some(({ markerOffset }) => markerOffset === one.markerOffset))];
+  }
+
+  offsetForTime(timestampMs: number, endOffset: Offset): Promise<TimestampedOffset | undefined> {
+    return this.#lookUp(async () => (await this.#search({ startOffset: 0, endOffset, timestampMs })) ?? this.#of.log.offsetForTime(timestampMs, endOffset));
+  }
+
+  offsetOfMaxTimestamp(endOffset: Offset): Promise<TimestampedOffset | undefined> {
+    return this.#lookUp(async () => {
+      const best = await this.#of.log.offsetOfMaxTimestamp(endOffset);
+      return this.#search({ startOffset: 0, endOffset, timestampMs: undefined, best });
+    });
+  }
+
+  recordFrom(startOffset: Offset, endOffset: Offset): Promise<TimestampedOffset | undefined> {
+    const search = { startOffset, endOffset, timestampMs: -Infinity, skipsAborted: true };
+    return this.#lookUp(async () => (await this.#search(search)) ?? this.#of.log.recordFrom(startOffset, endOffset));
+  }
+
+  #readOlder(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
+    const { partition, log, isVerified } = this.#of;
+    const { startOffset } = this;
+    const isRemote = request.startOffset < this.#remoteEnd;
+    if (request.startOffset < startOffset || !(isRemote || partition.isLeader))
+      return { kind: 'outOfRange', errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, startOffset, endOffset: log.endOffset };
+    if (request.startOffset >= request.endOffsetMax) return noBatches(request.startOffset);
+    if (isRemote) return this.#reader.read(request);
+    // Neither tier has the offset. The upload reports that.
+    if (isVerified) return log.read({ ...request, startOffset: log.startOffset });
+    return unreadable('the metadata is older than the bucket; run "ottla storage take-over"');
+  }
+
+  /** Repeats a lookup during which records have left the log. The log must also have reached a start that is in the metadata. */
+  async #lookUp(lookUp: () => Promise<TimestampedOffset | undefined>): Promise<TimestampedOffset | undefined> {
+    for (;;) {
+      const localStart = this.#of.log.startOffset;
+      const found = await lookUp();
+      if (found !== undefined && found.offset < this.startOffset) await this.#of.partition.deleteRecordsBefore(this.startOffset);
+      else if (this.#of.log.startOffset === localStart) return found;
+    }
+  }
+
+  async #search(search: Search): Promise<TimestampedOffset | undefined> {
+    const startOffset = Math.max(search.startOffset, this.startOffset);
+    const endOffset = Math.min(search.endOffset, this.#remoteEnd);
+    if (startOffset >= endOffset) return search.best;
+    return searchArchive(await this.#of.open(), this.#reader, this.#of.context, { ...search, startOffset, endOffset });
+  }
+}

@@ -1,0 +1,102 @@
+import type { Platform, Timer } from '@ottla/base';
+import type { AbortedTransaction } from '@ottla/log';
+import type { ChunkEntry } from '../archive/manifest.ts';
+import { chunkKeptMs } from '../limits.ts';
+
+export interface ChunkContent {
+  readonly batches: Uint8Array;
+  /** All that overlap the batches. */
+  readonly aborted: readonly AbortedTransaction[];
+}
+
+/** A chunk that is in memory, or on its way. */
+export interface Chunk extends ChunkEntry {
+  /** The chunks of its partition. */
+  readonly home: Set<Chunk>;
+  readonly loaded: Promise<ChunkContent>;
+  content: ChunkContent | undefined;
+  /** It keeps its memory until then. */
+  keptUntilMs: number;
+  /** The chunks that were requested ahead of it; 0 until a reader has reached it. */
+  ahead: number;
+}
+
+/** The memory for the downloaded chunks of all partitions. A download has its memory before it begins, and ends even if nobody waits. */
+export class ChunkCache {
+  readonly #bytesMax: number;
+  readonly #ports: Pick<Platform, 'clock' | 'timers'>;
+  /** In the order of their last use. */
+  readonly #chunks = new Set<Chunk>();
+  readonly #waiting: { readonly chunk: Chunk; readonly begin: () => void }[] = [];
+  #bytes = 0;
+  #timer: Timer | undefined;
+
+  constructor(bytesMax: number, ports: Pick<Platform, 'clock' | 'timers'>) {
+    this.#bytesMax = bytesMax;
+    this.#ports = ports;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Adds a chunk to its home, and downloads it when there is memory. After a failure it is removed again. */
+  load(entry: ChunkEntry, home: Set<Chunk>, download: () => Promise<ChunkContent>): Chunk {
+    let begin = (): void => undefined;
+    const loaded = new Promise<void>((resolve) => (begin = resolve)).then(download);
+    const chunk: Chunk = { ...entry, home, loaded, content: undefined, keptUntilMs: Infinity, ahead: 0 };
+    const ended = (content: ChunkContent | undefined): void => {
+      chunk.content = content;
+      chunk.keptUntilMs = this.#ports.clock.monotonicMs() + chunkKeptMs;
+      if (content === undefined) this.#remove(chunk);
+      this.#grant();
+    };
+    loaded.then(ended, () => ended(undefined));
+    home.add(chunk);
+    this.#waiting.push({ chunk, begin });
+    this.#grant();
+    return chunk;
+  }
+
+  /** Chunks that nobody has asked for yet get at most half of the memory, and none that others wait for. */
+  hasRoomAhead(bytes: number): boolean {
+    const nowMs = this.#ports.clock.monotonicMs();
+    let kept = bytes;
+    for (const { keptUntilMs, length } of this.#chunks) if (keptUntilMs > nowMs) kept += length;
+    return this.#waiting.length === 0 && kept <= this.#bytesMax / 2;
+  }
+
+  /** `isFinished`: the reader does not return to it. */
+  used(chunk: Chunk, isFinished: boolean): void {
+    if (this.#chunks.delete(chunk)) this.#chunks.add(chunk);
+    if (!isFinished) return;
+    chunk.keptUntilMs = 0;
+    this.#grant();
+  }
+
+  #grant(): void {
+    const nowMs = this.#ports.clock.monotonicMs();
+    for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
+      const { chunk, begin } = next;
+      const fits = (): boolean => this.#bytes === 0 || this.#bytes + chunk.length <= this.#bytesMax;
+      for (const old of this.#chunks) {
+        if (fits()) break;
+        if (old.keptUntilMs <= nowMs) this.#remove(old);
+      }
+      if (!fits()) {
+        this.#timer?.cancel();
+        this.#timer = this.#ports.timers.after(chunkKeptMs / 10, () => this.#grant());
+        return;
+      }
+      this.#waiting.shift();
+      this.#chunks.add(chunk);
+      this.#bytes += chunk.length;
+      begin();
+    }
+  }
+
+  #remove(chunk: Chunk): void {
+    chunk.home.delete(chunk);
+    if (this.#chunks.delete(chunk)) this.#bytes -= chunk.length;
+  }
+}

@@ -1,0 +1,140 @@
+import { ErrorCode, messageOf, type Offset, ObjectStoreError } from '@ottla/base';
+import type { AbortedTransaction, ReadBatches, ReadOutcome, ReadRequest } from '@ottla/log';
+import { batchEndOffset, forEachBatch } from '@ottla/record-batch';
+import type { Archive } from '../archive/archive.ts';
+import type { ChunkEntry, SegmentEntry } from '../archive/manifest.ts';
+import { awaitedOffsetsMax, chunksAheadMax } from '../limits.ts';
+import type { Chunk, ChunkCache, ChunkContent } from './chunk-cache.ts';
+
+/** The partition, as its reader needs it. */
+export interface RemoteSource {
+  readonly cache: ChunkCache;
+  archive(): Promise<Archive>;
+  /** Reads go to the bucket below this offset. */
+  remoteEnd(): number;
+  /** A download for a fetch has ended, with this problem or without one. */
+  downloaded(problem: string | undefined): void;
+}
+
+/** Reads the batches of one partition from its archive. A read returns batches of one chunk. */
+export class RemoteReader {
+  readonly #source: RemoteSource;
+  readonly #chunks = new Set<Chunk>();
+  /** Offsets for which fetches wait. */
+  readonly #awaited = new Set<number>();
+  /** The error of a download, which the next fetch gets. */
+  #failure: string | undefined;
+
+  constructor(source: RemoteSource) {
+    this.#source = source;
+  }
+
+  read(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
+    const { startOffset } = request;
+    const known = this.#find(startOffset);
+    if (known?.content !== undefined) return this.#serve(known, known.content, request);
+    if (request.waitsForBucket !== false) {
+      const serve = async (chunk: Chunk): Promise<ReadOutcome> => this.#serve(chunk, await chunk.loaded, request);
+      return this.#request(startOffset).then(serve).catch((error: unknown) => unreadable(messageOf(error)));
+    }
+    const failure = this.#failure;
+    this.#failure = undefined;
+    if (failure !== undefined) return unreadable(failure);
+    if (!this.#awaited.has(startOffset) && this.#awaited.size < awaitedOffsetsMax) void this.#await(startOffset);
+    return noBatches(startOffset);
+  }
+
+  /** For the range of a read. */
+  async aborted(startOffset: number, endOffset: number): Promise<readonly AbortedTransaction[]> {
+    const chunk = this.#find(startOffset);
+    if (chunk?.content === undefined || chunk.endOffset < endOffset)
+      return (await this.#source.archive()).aborted(startOffset, endOffset);
+    return chunk.content.aborted.filter((one) => one.startOffset < endOffset && one.markerOffset >= startOffset);
+  }
+
+  /** The content of a chunk, for a lookup. Nothing is read ahead. */
+  async contentOf(archive: Archive, segment: SegmentEntry, entry: ChunkEntry): Promise<ChunkContent> {
+    const chunk = this.#load(archive, segment, entry);
+    const content = await chunk.loaded;
+    this.#source.cache.used(chunk, true);
+    return content;
+  }
+
+  async #await(offset: number): Promise<void> {
+    this.#awaited.add(offset);
+    this.#failure = await this.#request(offset).then(({ loaded }) => loaded).then(() => undefined, messageOf);
+    this.#awaited.delete(offset);
+    this.#source.downloaded(this.#failure);
+  }
+
+  #find(offset: number): Chunk | undefined {
+    for (const chunk of this.#chunks) if (chunk.startOffset <= offset && offset < chunk.endOffset) return chunk;
+    return undefined;
+  }
+
+  async #request(offset: number): Promise<Chunk> {
+    const known = this.#find(offset);
+    if (known !== undefined) return known;
+    const archive = await this.#source.archive();
+    for await (const [segment, entry] of archive.chunks(offset))
+      if (entry.startOffset <= offset) return this.#load(archive, segment, entry);
+      else break;
+    throw new ObjectStoreError('notFound', `offset ${offset} has left ${archive.place.folder} meanwhile`);
+  }
+
+  #load(archive: Archive, segment: SegmentEntry, entry: ChunkEntry): Chunk {
+    const download = async (): Promise<ChunkContent> => {
+      const { startOffset, endOffset } = entry;
+      const [batches, aborted] = await Promise.all([archive.batches(segment, entry), archive.aborted(startOffset, endOffset)]);
+      return { batches, aborted };
+    };
+    return this.#find(entry.startOffset) ?? this.#source.cache.load(entry, this.#chunks, download);
+  }
+
+  #serve(chunk: Chunk, { batches }: ChunkContent, request: ReadRequest): ReadBatches {
+    const { startOffset, endOffsetMax, bytesMax, minOneBatch } = request;
+    const found = { from: 0, to: 0, nextOffset: startOffset };
+    forEachBatch(batches, (at, size) => {
+      const endOffset = batchEndOffset(batches, at);
+      if (endOffset <= startOffset) found.from = at + size;
+      else if (endOffset > endOffsetMax || (at + size - found.from > bytesMax && !(minOneBatch && at === found.from))) return false;
+      else found.nextOffset = endOffset;
+      found.to = at + size;
+      return true;
+    });
+    const { from, to, nextOffset } = found;
+    this.#source.cache.used(chunk, to === batches.length);
+    if (chunk.ahead === 0) {
+      chunk.ahead = Math.min(chunksAheadMax, 2 * (this.#find(chunk.startOffset - 1)?.ahead ?? 0) || 1);
+      // The reader meets the error itself, if it lasts.
+      this.#readAhead(chunk).catch(() => undefined);
+    }
+    if (to === from) return noBatches(startOffset);
+    // A small response must not keep a whole chunk in memory that the cache has given away.
+    const part = batches.subarray(from, to);
+    const bytes = 4 * part.length < batches.length ? new Uint8Array(part) : part;
+    return { kind: 'batches', chunks: [bytes], bufferRefs: [], bytes: bytes.length, nextOffset };
+  }
+
+  async #readAhead({ endOffset, ahead }: Chunk): Promise<void> {
+    const source = this.#source;
+    if (endOffset >= source.remoteEnd()) return;
+    const archive = await source.archive();
+    let left = ahead;
+    for await (const [segment, entry] of archive.chunks(endOffset)) {
+      if (this.#find(entry.startOffset) === undefined && !source.cache.hasRoomAhead(entry.length)) return;
+      this.#load(archive, segment, entry);
+      left -= 1;
+      if (left === 0 || entry.endOffset >= source.remoteEnd()) return;
+    }
+  }
+}
+
+export function noBatches(nextOffset: Offset): ReadBatches {
+  return { kind: 'batches', chunks: [], bufferRefs: [], bytes: 0, nextOffset };
+}
+
+/** Clients repeat a fetch after this error. */
+export function unreadable(message: string): ReadOutcome {
+  return { kind: 'damaged', errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message };
+}

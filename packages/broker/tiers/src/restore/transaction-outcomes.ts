@@ -1,0 +1,80 @@
+import { type LeaderEpoch, type ProducerId, releaseAll } from '@ottla/base';
+import { readTransactionRecord, type Transaction } from '@ottla/coordinators';
+import type { LogManager, PartitionLog } from '@ottla/log';
+import { leaderEpochsPerGeneration, type MetadataImage } from '@ottla/metadata-core';
+import { buildEndTransactionBatch, forEachBatch, readRecords } from '@ottla/record-batch';
+import type { StoragePorts } from '../context.ts';
+
+/** The numbers of transactions that had records in the point, but not all their markers. */
+export interface EndedTransactions {
+  readonly committed: number;
+  readonly aborted: number;
+}
+
+const producerEpochMax = 32_767;
+
+/**
+ * Ends the transactions that cross a point. A transaction whose commit was decided has all its records in the point, because they were
+ * acknowledged before the decision. All others are aborted.
+ */
+export class TransactionOutcomes {
+  readonly #ports: StoragePorts;
+  /** By transactional id. */
+  readonly #committing = new Map<string, Transaction>();
+
+  constructor(ports: StoragePorts) {
+    this.#ports = ports;
+  }
+
+  /**
+   * Reads a restored log if it has the states of transactions, and then empties it. A producer that has outlived the cluster so cannot commit
+   * a transaction whose first records are lost. Resolves with whether it was such a log.
+   */
+  async take(topic: string, log: PartitionLog): Promise<boolean> {
+    if (topic !== '__transaction_state') return false;
+    for (let startOffset = log.startOffset; startOffset < log.endOffset; ) {
+      const read = await log.read({ startOffset, endOffsetMax: log.endOffset, bytesMax: 2 ** 20, minOneBatch: true });
+      if (read.kind !== 'batches' || read.bytes === 0) throw new Error(`offset ${startOffset} of ${topic} cannot be read`);
+      for (const chunk of read.chunks) forEachBatch(chunk, (at) => this.#replay(chunk, at));
+      releaseAll(read.bufferRefs);
+      startOffset = read.nextOffset;
+    }
+    await log.startAt(log.endOffset);
+    return true;
+  }
+
+  /** Appends the markers, in the leader epoch with which the restored cluster begins. */
+  async end(image: MetadataImage, logs: LogManager): Promise<EndedTransactions> {
+    const { clock, crc32c } = this.#ports;
+    const decided = new Map([...this.#committing.values()].map(({ producerId, partitions }) => [producerId, partitions]));
+    const [committed, aborted] = [new Set<number>(), new Set<number>()];
+    for (const log of logs.logs.values()) {
+      const topic = image.topics.get(log.topicId);
+      const leaderEpoch = ((topic?.partitions[log.partition]?.leaderEpoch ?? 0) + leaderEpochsPerGeneration) as LeaderEpoch;
+      for (const { producerId, producerEpoch, coordinatorEpoch, transactionStartOffset } of log.producers()) {
+        if (transactionStartOffset < 0) continue;
+        const commits = decided.get(producerId)?.get(topic?.name ?? '')?.has(log.partition) === true;
+        const nowMs = clock.wallMs();
+        const marker = buildEndTransactionBatch(
+          { kind: commits ? 'commit' : 'abort', coordinatorEpoch: Math.max(0, coordinatorEpoch) },
+          { producerId: producerId as ProducerId, producerEpoch: Math.min(producerEpochMax, producerEpoch + 1) },
+          { timestampMs: nowMs, crc32c },
+        );
+        const outcome = log.append(marker, { origin: 'coordinator', leaderEpoch, nowMs });
+        if (outcome.kind === 'refused') throw new Error(outcome.message);
+        (commits ? committed : aborted).add(producerId);
+      }
+      await log.sync();
+      log.noteHighWatermark(log.endOffset);
+    }
+    return { committed: committed.size, aborted: aborted.size };
+  }
+
+  #replay(bytes: Uint8Array, at: number): void {
+    for (const { key, value } of readRecords(bytes, at, this.#ports)) {
+      const record = key === null ? undefined : readTransactionRecord({ key, value: value ?? undefined });
+      if (record?.transaction?.state === 'PrepareCommit') this.#committing.set(record.transactionalId, record.transaction);
+      else if (record !== undefined) this.#committing.delete(record.transactionalId);
+    }
+  }
+}

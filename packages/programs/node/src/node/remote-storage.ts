@@ -1,0 +1,44 @@
+/** Loads the code for a bucket, if the node has one. */
+import { type ObjectStore, ObjectStoreError, type Platform, type ResolvedSettings, settingValue } from '@ottla/base';
+import type { BrokerOptions } from '@ottla/broker';
+import { type MetadataImage, resourceOfKey, storageConfigs, topicConfigDeclarations } from '@ottla/metadata-core';
+import { NodeError } from '../node-error.ts';
+import { storageSettings } from '../settings/storage-settings.ts';
+
+/** Sends no request. Throws an `ObjectStoreError` if the settings are invalid. */
+export async function openStore(resolved: ResolvedSettings, { crc32c }: Pick<Platform, 'crc32c'>): Promise<ObjectStore> {
+  const { openObjectStore } = await import('@ottla/object-stores');
+  return openObjectStore({
+    url: settingValue(resolved, storageSettings.url),
+    accessKeyId: settingValue(resolved, storageSettings.accessKeyId),
+    secretAccessKey: settingValue(resolved, storageSettings.secretAccessKey),
+    crc32c,
+  });
+}
+
+export async function remoteStorageOf(platform: Platform, resolved: ResolvedSettings): Promise<BrokerOptions['remoteStorage']> {
+  if (settingValue(resolved, storageSettings.url) === '') {
+    if (!settingValue(resolved, storageConfigs.backupEnable)) return undefined;
+    throw new NodeError('invalidSettings', 'backup.enable needs a bucket; set remote.storage.url too');
+  }
+  const [store, { NodeStorage }] = await Promise.all([openStore(resolved, platform), import('@ottla/tiers')]);
+  const cacheBytes = settingValue(resolved, storageSettings.cacheBytes);
+  const requestTimeoutMs = settingValue(resolved, storageSettings.requestTimeoutMs);
+  return (parts) => new NodeStorage({ store, platform, cacheBytes, requestTimeoutMs }, parts);
+}
+
+/** A broker without the bucket would tell consumers that the older records of a tiered topic are deleted, and stop all backup points. */
+export function mustNeedNoBucket({ configs }: MetadataImage): void {
+  for (const [key, values] of configs)
+    for (const { name } of [topicConfigDeclarations.remoteStorageEnable, storageConfigs.backupEnable]) {
+      if (values.get(name)?.toLowerCase() !== 'true') continue;
+      const owner = name === storageConfigs.backupEnable.name ? 'the cluster' : `topic ${resourceOfKey(key).name}`;
+      throw new NodeError('invalidSettings', `${owner} has ${name}=true, but this node has no bucket; start it with the remote.storage.url of the cluster`);
+    }
+}
+
+/** The error of a start for one of the bucket; any other error as it is. */
+export function explainedStorageError(error: unknown): unknown {
+  if (!(error instanceof ObjectStoreError)) return error;
+  return new NodeError('invalidSettings', `remote.storage.url cannot be used: ${error.message}`, { cause: error });
+}

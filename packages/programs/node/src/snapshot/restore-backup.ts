@@ -1,0 +1,152 @@
+/** Creates the data directory of a node from the backup in a bucket. */
+import { resolve } from 'node:path';
+import { type BrokerId, messageOf, ObjectStoreError, type Platform, type ResolvedSettings, settingValue, silentLogger } from '@ottla/base';
+import { openLogManager } from '@ottla/log';
+import { ConfigResourceType, configOf, type MetadataImage, topicConfigDeclarations } from '@ottla/metadata-core';
+import { foundRestoredLog } from '@ottla/metadata-service';
+import { createNodePlatform } from '@ottla/platform-node';
+import { createGrpcNetwork } from '@ottla/rpc';
+import type { Backup } from '@ottla/tiers';
+import { takeDataDirectory } from '../node/data-directory.ts';
+import { markInitialised, takeIdentity, unfinishedRestoreName } from '../node/identity.ts';
+import { openStore } from '../node/remote-storage.ts';
+import { NodeError } from '../node-error.ts';
+import { resolveNodeSettings } from '../settings/resolve.ts';
+import { storageSettings } from '../settings/storage-settings.ts';
+
+export interface BackupLocation {
+  /** The `remote.storage.url` of the lost cluster. */
+  readonly url: string;
+  /** Default: the AWS SDK looks in its usual places. */
+  readonly accessKeyId?: string | undefined;
+  readonly secretAccessKey?: string | undefined;
+}
+
+export interface RestoreBackupOptions extends BackupLocation {
+  /** Must be empty or absent. */
+  readonly dataDir: string;
+  /** The brokers of the new cluster. The first one gets the directory, and the others copy their replicas when they join. Default: [1]. */
+  readonly nodeIds?: readonly number[] | undefined;
+  /** The id of a point. Default: the newest. */
+  readonly point?: number | undefined;
+  /**
+   * Makes the new cluster the owner of the bucket, where the records of tiered topics then stay. The old cluster must be gone. Default:
+   * false, so the bucket is only read, and all records are copied.
+   */
+  readonly takeOver?: boolean | undefined;
+  /** Gets the bytes that were copied so far, and an estimate of all. */
+  readonly onProgress?: ((bytes: number, allBytes: number) => void) | undefined;
+}
+
+export interface ListedBackupPoint {
+  readonly id: number;
+  readonly takenAtMs: number;
+  readonly clusterId: string;
+}
+
+export interface RestoredBackup extends ListedBackupPoint {
+  readonly nodeId: number;
+  readonly tookOver: boolean;
+  readonly copiedBytes: number;
+  /** The transactions that were in progress at the point, by the outcome that they got. */
+  readonly committedTransactions: number;
+  readonly abortedTransactions: number;
+  /** The topics that were tiered. Without a take-over they no longer are. */
+  readonly tieredTopics: readonly string[];
+  /** Settings of the old nodes about retention, which are now configs of all brokers. */
+  readonly defaults: Readonly<Record<string, string>>;
+  /** The offsets at the point. The markers of the transactions above follow them. */
+  readonly partitions: readonly { readonly topic: string; readonly partition: number; readonly startOffset: number; readonly endOffset: number }[];
+}
+
+/** The complete points, the newest first. Throws a `NodeError`. */
+export function listBackupPoints(location: BackupLocation): Promise<ListedBackupPoint[]> {
+  return withBackup(location, async (backup) => (await backup.points()).map(({ id, takenAtMs, clusterId }) => ({ id, takenAtMs, clusterId })).reverse());
+}
+
+/** The node has the old cluster id. Throws a `NodeError`. A restore that has failed or was interrupted can be repeated. */
+export function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
+  return withBackup(options, async (backup, platform) => {
+    const directory = resolve(options.dataDir);
+    const lock = await takeDataDirectory(platform.files, directory);
+    try {
+      return await restoreInto(directory, backup, platform, options);
+    } finally {
+      await lock.release();
+    }
+  });
+}
+
+async function withBackup<Result>(location: BackupLocation, work: (backup: Backup, platform: Platform) => Promise<Result>): Promise<Result> {
+  const platform = createNodePlatform({ rpc: createGrpcNetwork, logger: silentLogger });
+  const resolved = settingsOf(location);
+  // The timers of the platform do not keep the process alive.
+  const alive = setInterval(() => undefined, 60_000);
+  let backup: Backup | undefined;
+  try {
+    const tiers = await import('@ottla/tiers');
+    backup = new tiers.Backup(await openStore(resolved, platform), platform, settingValue(resolved, storageSettings.requestTimeoutMs));
+    return await work(backup, platform);
+  } catch (error) {
+    if (error instanceof NodeError) throw error;
+    const isLost = error instanceof ObjectStoreError && (error.code === 'notFound' || error.code === 'damaged');
+    const advice = isLost ? '; try another point, which "ottla restore URL --list" shows' : '';
+    throw new NodeError('snapshot', `the backup cannot be restored: ${messageOf(error)}${advice}`, { cause: error });
+  } finally {
+    clearInterval(alive);
+    backup?.close();
+    await platform.workerPool.close();
+  }
+}
+
+function settingsOf({ url, accessKeyId = '', secretAccessKey = '' }: BackupLocation): ResolvedSettings {
+  const texts = new Map([
+    [storageSettings.url.name, url],
+    [storageSettings.accessKeyId.name, accessKeyId],
+    [storageSettings.secretAccessKey.name, secretAccessKey],
+  ]);
+  return resolveNodeSettings([{ name: 'options of the restore', texts }]).resolved;
+}
+
+/** Logs and metadata are built in a folder of their own, and the identity is written last. So a node never starts on a part of them. */
+async function restoreInto(directory: string, backup: Backup, platform: Platform, options: RestoreBackupOptions): Promise<RestoredBackup> {
+  const { files, crc32c, keyValueStores: stores } = platform;
+  const { takeOver: takesOver = false, nodeIds = [1], onProgress: progressed } = options;
+  const [nodeId] = nodeIds;
+  if (nodeId === undefined || new Set(nodeIds).size < nodeIds.length || !nodeIds.every((id) => Number.isInteger(id) && id >= 0))
+    throw new NodeError('invalidSettings', 'name each node of the new cluster once, by its id');
+  for (const name of ['node.json', 'logs', 'metadata'])
+    if ((await files.stat(`${directory}/${name}`)) !== undefined)
+      throw new NodeError('foreignDirectory', `the directory ${directory} has ${name} already, and nothing was changed; restore into an empty one`);
+  const { restoredImage, restoredLogSettings } = await import('@ottla/tiers');
+  const open = await backup.open(options.point);
+  const { id, takenAtMs, clusterId, position } = open.point;
+  const unfinished = `${directory}/${unfinishedRestoreName}`;
+  await files.removeDirectory(unfinished);
+  await files.makeDirectory(unfinished);
+  const logs = await openLogManager({ ports: platform, directory: `${unfinished}/logs`, settingsOf: () => restoredLogSettings });
+  const freeBytes = await files.freeBytes(directory);
+  const restored = await backup.restore(open, logs, { takesOver, freeBytes, progressed }).finally(() => logs.close());
+  const amend = (sole: MetadataImage): MetadataImage => restoredImage(sole, open, restored, nodeIds as readonly BrokerId[]);
+  // The sole member keeps the internal topics only if it was a broker.
+  const [broker] = open.image.brokers.values();
+  const brokers = broker === undefined ? open.image.brokers : open.image.brokers.set(nodeId as BrokerId, { ...broker, id: nodeId as BrokerId });
+  const saved = { image: { ...open.image, brokers } };
+  await foundRestoredLog({ stores, path: `${unfinished}/metadata`, crc32c, clusterId, nodeId, position, saved, amend, nowMs: Date.now() });
+  const identity = await takeIdentity(files, platform.randomness, directory, { nodeId, clusterId }, async () => {
+    for (const name of ['logs', 'metadata']) await files.rename(`${unfinished}/${name}`, `${directory}/${name}`);
+    await files.removeDirectory(unfinished);
+    await files.syncDirectory(directory);
+  });
+  await markInitialised(files, directory, identity);
+  const names = new Map([...open.image.topics.values()].map((topic) => [topic.id as string, topic.name]));
+  const isTiered = (name: string): boolean =>
+    configOf(open.image, { type: ConfigResourceType.topic, name }).get(topicConfigDeclarations.remoteStorageEnable.name)?.toLowerCase() === 'true';
+  return {
+    ...{ id, takenAtMs, clusterId, nodeId, tookOver: takesOver, copiedBytes: restored.bytes },
+    ...{ committedTransactions: restored.committed, abortedTransactions: restored.aborted },
+    tieredTopics: [...names.values()].filter(isTiered).sort(),
+    defaults: Object.fromEntries(open.defaults),
+    partitions: open.partitions.map(({ topicId, partition, startOffset, endOffset }) => ({ topic: names.get(topicId) ?? '', partition, startOffset, endOffset })),
+  };
+}

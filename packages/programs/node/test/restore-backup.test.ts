@@ -1,0 +1,75 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { Admin } from '@ottla/admin';
+import { Producer } from '@ottla/producer';
+import { afterAll, expect, test, vi } from 'vitest';
+import { listBackupPoints, type Node, restoreBackup, startNode } from '../src/index.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'ottla-restore-'));
+const url = pathToFileURL(join(root, 'bucket')).href;
+const settings = { 'remote.storage.url': url, 'backup.enable': true, 'remote.upload.interval.ms': 100 };
+afterAll(() => rmSync(root, { recursive: true }));
+
+async function using<Result>(name: string, own: object, work: (admin: Admin, node: Node) => Promise<Result>): Promise<Result> {
+  const node = await startNode({ dataDir: join(root, name), settings: { ...own } });
+  const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  try {
+    return await work(admin, node);
+  } finally {
+    await admin.close();
+    await node.stop();
+  }
+}
+
+async function write(node: Node, topic: string, count: number): Promise<void> {
+  const producer = new Producer({ bootstrapServers: node.grpcBootstrap });
+  await Promise.all(Array.from({ length: count }, (_, index) => producer.send({ topic, key: `k${index}`, value: 'v' })));
+  await producer.close();
+}
+
+async function stateOf(admin: Admin): Promise<unknown[]> {
+  const topics = await admin.describeTopics(['tiered', 'compacted']);
+  const configs = await Promise.all(topics.map(({ name }) => admin.describeConfigs({ type: 'topic', name })));
+  const values = configs.map((all) => all.filter(({ name }) => name !== 'remote.storage.enable').map(({ name, value }) => `${name}=${value}`));
+  const places = ['tiered', 'compacted'].map((topic) => ({ topic, partition: 0 }));
+  const ends = await Promise.all((['earliest', 'latest', { timestampMs: 0 }] as const).map((at) => admin.listOffsets(places, at)));
+  return [values, ends.flat().map(({ offset }) => offset)];
+}
+
+test('FAULT-414: a restore brings back what was accepted, as a copy or as the new owner of the bucket', { timeout: 60_000 }, async () => {
+  await expect(using('refused', settings, () => Promise.resolve())).rejects.toThrow('mount its volume');
+  mkdirSync(join(root, 'bucket'));
+  const before = await using('old', { ...settings, 'log.retention.hours': 9000 }, async (admin, node) => {
+    await admin.createTopics([
+      { name: 'tiered', configs: { 'remote.storage.enable': 'true', 'local.retention.ms': '1', 'compression.zstd.level': '5' } },
+      { name: 'compacted', configs: { 'cleanup.policy': 'compact', 'local.retention.bytes': '-1', 'max.message.bytes': '5000' } },
+    ]);
+    for (const topic of ['tiered', 'compacted']) await write(node, topic, 50);
+    await admin.storage.backUp();
+    const state = await stateOf(admin);
+    await write(node, 'tiered', 7);
+    await vi.waitUntil(async () => (await admin.storage.describe()).partitions.some((one) => one.localStartOffset === 57), 20_000);
+    return state;
+  });
+  const objects = readdirSync(join(root, 'bucket'), { recursive: true });
+  await expect(using('old', {}, () => Promise.resolve())).rejects.toThrow('this node has no bucket');
+  await expect(using('other', settings, () => Promise.resolve())).rejects.toThrow('belongs to cluster');
+
+  const copy = await restoreBackup({ url, dataDir: join(root, 'copy') });
+  expect(copy).toMatchObject({ id: (await listBackupPoints({ url }))[0]?.id, tieredTopics: ['tiered'] });
+  expect(await using('copy', {}, stateOf)).toEqual(before);
+  await expect(using('copy', settings, () => Promise.resolve())).rejects.toThrow('--take-over');
+  expect(readdirSync(join(root, 'bucket'), { recursive: true })).toEqual(objects);
+
+  await restoreBackup({ url, dataDir: join(root, 'new'), takeOver: true });
+  await using('new', settings, async (admin, node) => {
+    expect(await stateOf(admin)).toEqual(before);
+    await write(node, 'tiered', 1);
+    expect((await admin.storage.backUp()).id).toBeGreaterThan(copy.id);
+  });
+  await using('old', settings, (admin) =>
+    vi.waitUntil(async () => (await admin.diagnose()).some(({ found }) => found.includes('belongs to another cluster')), 20_000),
+  );
+});
