@@ -71,6 +71,7 @@ import type {
   TopicPartition,
 } from './types.ts';
 import { UserAdmin } from './user-admin.ts';
+import { StorageAdmin } from './storage-admin.ts';
 
 /**
  * A client for administration.
@@ -96,6 +97,8 @@ export class Admin {
   readonly queues: QueueAdmin;
   /** Sets, lists and deletes schedules. */
   readonly schedules: ScheduleAdmin;
+  /** Tiered storage and the backup. */
+  readonly storage: StorageAdmin;
   readonly #connection: Connection;
   readonly #topics: TopicAdmin;
   readonly #configs: ConfigAdmin;
@@ -125,6 +128,7 @@ export class Admin {
     this.acls = new AclAdmin(call);
     this.queues = new QueueAdmin(call, this.#configs);
     this.schedules = new ScheduleAdmin(call);
+    this.storage = new StorageAdmin(call, this.#connection.platform.timers);
     this.#quotas = new QuotaAdmin(call, adminService);
     this.users = new UserAdmin(call);
     this.#quorum = new QuorumAdmin(call, quorumService);

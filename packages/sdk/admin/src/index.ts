@@ -23,3 +23,4 @@ export type { TransactionAdmin } from './transaction-admin.ts';
 export * from './transaction-types.ts';
 export * from './types.ts';
 export type { UserAdmin, UserListing } from './user-admin.ts';
+export type { BackupPoint, PartitionStorage, StorageAdmin, StorageDescription } from './storage-admin.ts';

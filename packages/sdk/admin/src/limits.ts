@@ -51,3 +51,9 @@ export const findingUsersMax = 50;
 export const queueWaitWarningMs = 900_000;
 /** Milliseconds for which `diagnose` warns after a queue has lost records. */
 export const queueLossWarningMs: number = 7 * 86_400_000;
+
+/** How often `storage.backUp` asks whether its point is complete. */
+export const backupPollMs = 250;
+
+/** How long `storage.backUp` waits while the attempts at a point fail. Then it throws with their reason. */
+export const backupProblemMsMax = 60_000;

@@ -13,12 +13,15 @@ import { type BrokerConfigs, checkReplication } from './check-replication.ts';
 import { checkTransactions } from './check-transactions.ts';
 import { checkUsers } from './check-users.ts';
 import type { Finding } from './finding.ts';
+import type { StorageAdmin } from '../storage-admin.ts';
+import { checkStorage } from './check-storage.ts';
 
 /** The calls of the admin client that the checks need. */
 interface Source {
   readonly transactions: Pick<TransactionAdmin, 'listBlocking'>;
   readonly queues: Pick<QueueAdmin, 'list'>;
   readonly balancer: Pick<BalancerAdmin, 'status'>;
+  readonly storage: Pick<StorageAdmin, 'describe'>;
   readonly users: Pick<UserAdmin, 'listUnpaired'>;
   describeQuorum(): Promise<ClusterHealth>;
   describeConfigs(resource: ConfigResource): Promise<readonly ConfigDescription[]>;
@@ -43,6 +46,7 @@ export async function diagnose(
   // A metadata leader of an earlier version has no balancer.
   const hasBalancer = health.quorum !== undefined && health.brokers.length > 1;
   const balancer = hasBalancer ? await admin.balancer.status().catch(() => undefined) : undefined;
+  const storage = await admin.storage.describe().then(checkStorage, () => []);
   // Last, because its metadata refresh closes the connections to nodes that are no brokers.
   // The other checks report a cluster that does not answer.
   const transactions = await admin.transactions.listBlocking().then(checkTransactions, () => []);
@@ -53,6 +57,7 @@ export async function diagnose(
     ...(balancer === undefined ? [] : checkBalancer(balancer)),
     ...transactions,
     ...queues,
+    ...storage,
     ...users,
     ...perNode.flat(),
   ];

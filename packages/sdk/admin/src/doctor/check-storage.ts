@@ -1,0 +1,36 @@
+/** The bucket, the uploads and the backup. */
+import { counted } from '@ottla/base';
+import type { StorageDescription } from '../storage-admin.ts';
+import { type Finding, fine } from './finding.ts';
+
+/** A cluster without a bucket has no finding. */
+export function checkStorage(storage: StorageDescription): readonly Finding[] {
+  return storage.url === '' ? [] : [...checkBucket(storage), ...checkUploads(storage), ...checkBackup(storage)];
+}
+
+function checkBucket({ url, nodes }: StorageDescription): Finding[] {
+  const remedy = 'until this is mended, tiered topics keep their new records on the disks, and the backup grows old';
+  const findings = nodes.flatMap(({ id, problem }): Finding[] =>
+    problem === undefined ? [] : [{ level: 'problem', check: 'bucket', node: id, found: problem, remedy }],
+  );
+  return findings.length > 0 ? findings : [fine('bucket', undefined, `${url} is usable`)];
+}
+
+function checkUploads({ partitions }: StorageDescription): Finding[] {
+  const failing = partitions.filter(({ problem }) => problem !== undefined);
+  const pending = `${Math.round(partitions.reduce((sum, { pendingBytes }) => sum + pendingBytes, 0) / 2 ** 20)} MiB are not uploaded`;
+  const [first] = failing;
+  if (first === undefined) return partitions.length === 0 ? [] : [fine('uploads', undefined, pending)];
+  const found = `${pending}; failures in ${counted(failing.length, 'partition')}, such as ${first.partition} of ${first.topic}: ${first.problem}`;
+  const remedy = 'the nodes try again by themselves; watch the free space of their disks meanwhile';
+  return [{ level: 'problem', check: 'uploads', node: undefined, found, remedy }];
+}
+
+function checkBackup({ backup: { enabled, ageMs, intervalMs, problem } }: StorageDescription): Finding[] {
+  if (!enabled) return [];
+  const age = ageMs === undefined ? 'no point is complete yet' : `the newest point is ${Math.round(ageMs / 1000)} s old`;
+  if (ageMs !== undefined && ageMs <= intervalMs) return [fine('backup', undefined, age)];
+  const level = problem !== undefined || (ageMs ?? 0) > 2 * intervalMs ? 'problem' : 'warning';
+  const remedy = problem === undefined ? 'wait for the uploads, which "ottla storage status" shows' : 'a point needs the leaders of all partitions, and the bucket';
+  return [{ level, check: 'backup', node: undefined, found: problem === undefined ? age : `${age}: ${problem}`, remedy }];
+}

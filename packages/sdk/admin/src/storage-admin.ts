@@ -1,0 +1,108 @@
+/** The part of the admin client about tiered storage and the backup. */
+import type { Timers } from '@ottla/base';
+import { TimedOutError, wait } from '@ottla/client-core';
+import { storageService } from '@ottla/rpc';
+import type { Call } from './call.ts';
+import { backupPollMs, backupProblemMsMax } from './limits.ts';
+
+/** A state of the whole cluster that `ottla restore` can bring back. */
+export interface BackupPoint {
+  readonly id: number;
+  readonly takenAt: Date;
+}
+
+/** A partition as its leader reports it. */
+export interface PartitionStorage {
+  readonly topic: string;
+  readonly partition: number;
+  /** False: the bucket has it only for the backup. */
+  readonly tiered: boolean;
+  readonly startOffset: number;
+  /** The first offset on the disk of the leader. */
+  readonly localStartOffset: number;
+  readonly uploadedEndOffset: number;
+  readonly endOffset: number;
+  readonly localBytes: number;
+  readonly remoteBytes: number;
+  readonly remoteSegments: number;
+  /** An estimate of the bytes that are not uploaded. */
+  readonly pendingBytes: number;
+  /** Why the last upload or download has failed. */
+  readonly problem: string | undefined;
+}
+
+export interface StorageDescription {
+  /** Empty if the node that has answered has no bucket. */
+  readonly url: string;
+  readonly backup: {
+    readonly enabled: boolean;
+    readonly intervalMs: number;
+    /** The age of the newest complete point; undefined if there is none. */
+    readonly ageMs: number | undefined;
+    /** Why the last attempt at a point has failed, or what it waits for. */
+    readonly problem: string | undefined;
+    /** The complete points, the newest first. */
+    readonly points: readonly BackupPoint[];
+  };
+  /** The brokers, each with the reason why it cannot use the bucket. */
+  readonly nodes: readonly { readonly id: number; readonly problem: string | undefined }[];
+  /** The tiered partitions, and with a backup all others. Those whose leader does not answer are missing. */
+  readonly partitions: readonly PartitionStorage[];
+}
+
+/** `admin.storage`. */
+export class StorageAdmin {
+  readonly #call: Call;
+  readonly #timers: Timers;
+
+  constructor(call: Call, timers: Timers) {
+    this.#call = call;
+    this.#timers = timers;
+  }
+
+  async describe(): Promise<StorageDescription> {
+    const found = await this.#call(storageService.describeStorage, {}, 'describe the storage');
+    const [newest] = found.points;
+    return {
+      url: found.url,
+      backup: {
+        enabled: found.backupEnabled,
+        intervalMs: found.backupIntervalMs,
+        ageMs: newest && Math.max(0, found.timeMs - newest.takenAtMs),
+        problem: found.backupProblem || undefined,
+        points: found.points.map(({ id, takenAtMs }) => ({ id, takenAt: new Date(takenAtMs) })),
+      },
+      nodes: found.nodes.map(({ id, problem }) => ({ id, problem: problem || undefined })),
+      partitions: found.partitions
+        .map((one) => ({ ...one, problem: one.problem || undefined }))
+        .sort((left, right) => left.topic.localeCompare(right.topic) || left.partition - right.partition),
+    };
+  }
+
+  /**
+   * Takes a backup point with everything that was acknowledged before the call, and resolves when it is complete. Throws a `TimedOutError`
+   * with the reason if the attempts fail for a minute.
+   */
+  async backUp({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<BackupPoint> {
+    const request = (): Promise<{ readonly afterId: number }> => this.#call(storageService.requestBackupPoint, {}, 'request a backup point');
+    const { afterId } = await request();
+    for (let failingMs = 0, polls = 1; ; polls += 1) {
+      await wait(this.#timers, backupPollMs);
+      signal?.throwIfAborted();
+      const { points, problem } = (await this.describe()).backup;
+      if (points[0] !== undefined && points[0].id > afterId) return points[0];
+      failingMs = problem === undefined ? 0 : failingMs + backupPollMs;
+      if (failingMs > backupProblemMsMax) throw new TimedOutError(`no backup point was completed: ${problem}`);
+      // Another node may take the points by now.
+      if (polls % 40 === 0) await request();
+    }
+  }
+
+  /**
+   * Makes this cluster the owner of its bucket, after its metadata was restored from a copy or its URL was changed. Another cluster that uses
+   * the bucket loses its objects. Resolves with false if nothing had to be changed.
+   */
+  async takeOver(): Promise<boolean> {
+    return (await this.#call(storageService.takeOverBucket, {}, 'take the bucket over')).changed;
+  }
+}
