@@ -5,7 +5,7 @@ import type { SeededRandomness } from '@ottla/testing';
 import { Life, RpcLinks, VirtualNetwork, type VirtualTime } from '@ottla/testing';
 import { groupSessionMs } from '../limits.ts';
 import type { Timeline } from '../trace/timeline.ts';
-import { grpcPort, kafkaPort, Machine } from '../world/machine.ts';
+import { grpcPort, kafkaPort, Machine, type BucketOfProcess } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
 import { Supervisor } from '../world/supervisor.ts';
 import { type Step, stepOfEvent, watchedRules } from './steps.ts';
@@ -21,6 +21,7 @@ export interface ClusterOptions {
   readonly timeline: Timeline;
   readonly swarm: ClusterSwarm;
   readonly plant: Plant | undefined;
+  readonly bucket?: BucketOfProcess | undefined;
   readonly onError: (message: string) => void;
   /** A node has taken one of the steps between which machines can crash. */
   readonly onStep: (member: Member, step: Step) => void;
@@ -169,6 +170,7 @@ export class Cluster {
       syncMs: swarm.syncMs,
       settings: settingsOf(id, swarm),
       plant,
+      bucket: options.bucket,
       rules: watchedRules(plant?.rules ?? replicationRules, stepped),
       onError: ({ event, text }) => {
         if (event !== 'metadata.removed' || id !== this.leaving) onError(`${host}: ${event} ${text}`);

@@ -7,6 +7,8 @@ import type { Member } from './cluster.ts';
 import type { ClusterView } from './invariants/cluster-invariant.ts';
 import type { MembershipOptions } from './membership.ts';
 import type { ClusterSwarm } from './swarm.ts';
+import type { VirtualTime } from '@ottla/testing';
+import type { BucketOfProcess } from '../world/machine.ts';
 
 /** Further clients in one run of the cluster, with their own topics and rules. */
 export interface ClusterExtension {
@@ -16,6 +18,8 @@ export interface ClusterExtension {
   readonly keys: readonly PartitionKey[];
   /** Changes of the parameters that the seed has selected. */
   swarm(drawn: ClusterSwarm): Partial<ClusterSwarm>;
+  /** Called before the nodes start, if they have a bucket. */
+  bucket?(time: VirtualTime): BucketOfProcess;
   start(clients: Clients, context: Context, members: () => readonly Member[]): void;
   /** Changes the machines during the faults, in place of `changeMembership`. */
   operate?(options: MembershipOptions, nowMs: () => number): Promise<void>;

@@ -98,6 +98,7 @@ class ClusterSimulation {
       timeline,
       swarm: this.#swarm,
       plant: options.plant,
+      bucket: extension?.bucket?.(time),
       pause,
       onStep: (member, step) => {
         this.#nemesis.stepped(member, step);

@@ -8,6 +8,7 @@ import { raftScenario } from './raft-scenario.ts';
 import type { Scenario } from './scenario.ts';
 import { schemasScenario } from './schemas-scenario.ts';
 import { transactionsScenario } from './transactions-scenario.ts';
+import { tiersScenario } from './tiers-scenario.ts';
 
 export const scenarios: readonly [Scenario, ...Scenario[]] = [
   nodeScenario,
@@ -18,6 +19,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   schemasScenario,
   queuesScenario,
   balancerScenario,
+  tiersScenario,
 ];
 
 /** The scenario of this name. */

@@ -25,7 +25,7 @@ export class TransactionWorkload implements ClusterExtension {
   ]);
   /** With the topics of the coordinators, so that faults and moves also hit those. */
   readonly #catalog = new Catalog();
-  readonly #history = new TransactionHistory();
+  protected readonly history: TransactionHistory = new TransactionHistory();
 
   constructor() {
     for (const [topic, partitions] of this.topics) this.#catalog.add(topic, partitions);
@@ -56,7 +56,7 @@ export class TransactionWorkload implements ClusterExtension {
   }
 
   start(clients: Clients, context: Context): void {
-    const history = this.#history;
+    const { history } = this;
     const random = context.randomness.stream('transactions');
     for (const transactionalId of producerIds) {
       const role = { history, transactionalId, raisesEpoch: transactionalId === 'alone' || random.chance(0.5) };
@@ -70,15 +70,15 @@ export class TransactionWorkload implements ClusterExtension {
   }
 
   healed({ clock }: Context): void {
-    this.#history.healedMs = clock.monotonicMs();
+    this.history.healedMs = clock.monotonicMs();
   }
 
   readAll(context: Context): Promise<void> {
-    const reader = new CommittedReader(`last-${context.history.finalReads}`, context, this.#history);
+    const reader = new CommittedReader(`last-${context.history.finalReads}`, context, this.history);
     return reader.readAll([...new Set(producerIds)]);
   }
 
   check(): readonly Violation[] {
-    return checkTransactions(this.#history);
+    return checkTransactions(this.history);
   }
 }

@@ -16,7 +16,7 @@ import {
   type Platform,
   silentMetrics,
 } from '@ottla/base';
-import { type AssembledNode, assembleNode, resolveNodeSettings } from '@ottla/node';
+import { type AssembledNode, assembleNode, resolveNodeSettings, type AssembleOptions } from '@ottla/node';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import type { ReplicationRules } from '@ottla/replication';
 import {
@@ -57,11 +57,15 @@ export interface MachineOptions {
   readonly plant: Plant | undefined;
   /** The rules of replication; by default those of the planted bug, or the correct ones. */
   readonly rules?: ReplicationRules;
+  /** Gives each process its bucket. */
+  readonly bucket?: BucketOfProcess | undefined;
   /** Called for each error in the log of the process. */
   readonly onError: (error: NodeError) => void;
   /** Called for each event of normal operation in the log of the process. */
   readonly onInfo?: (event: string, fields: LogFields) => void;
 }
+
+export type BucketOfProcess = (platform: Platform, life: Life) => AssembleOptions['remoteStorage'];
 
 /** The result of a start. */
 export type StartResult =
@@ -219,7 +223,9 @@ export class Machine {
 
   async #assemble(life: Life, settings: ReadonlyMap<string, string>): Promise<StartResult> {
     try {
-      const node = await assembleNode(this.#platform(life), {
+      const platform = this.#platform(life);
+      const node = await assembleNode(platform, {
+        remoteStorage: this.#options.bucket?.(platform, life),
         settings: resolveNodeSettings([{ name: 'simulation', texts: new Map(settings) }]),
         directory,
         replicationRules: this.#options.rules ?? this.#options.plant?.rules,
