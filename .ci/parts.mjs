@@ -77,6 +77,7 @@ export const furtherParts = [
   simulation('schemas', '1-4'),
   simulation('queues', '1-16'),
   simulation('balancer', '1-16'),
+  simulation('tiers', '1-16'),
   part('model', 'nice npm run -s model', { uses: computing }),
   // The tests of the packages that call Node, with its newest long-term version.
   part(
@@ -115,6 +116,7 @@ export const furtherParts = [
   suites('queues', 'queue-crashes queue-delays'),
   suites('streams', 'stream-operators stream-crashes', { needs: 'kafka-streams' }),
   suites('connect', 'connect connect-files'),
+  suites('tiers', 'tiers', { needs: 'seaweedfs kcat kafka' }),
   suites('connect-s3', 'connect-s3', { needs: 'python seaweedfs' }),
   suites('mongodb', 'mongodb', { needs: 'mongodb' }),
   suites('sql-connectors', 'sql-connectors postgres-offsets', { needs: 'databases new-postgres' }),

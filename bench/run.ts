@@ -36,6 +36,7 @@ import { etcdScenario } from './versus/etcd/etcd-scenario.ts';
 import { besideOneNode, besideThreeNodes } from './versus/kafka-scenario.ts';
 import { queuesScenario } from './versus/queues.ts';
 import { sizingScenario } from './versus/sizing.ts';
+import { tiersScenario } from './scenarios/tiers.ts';
 
 const scenarios: readonly Scenario[] = [
   limitsScenario,
@@ -63,6 +64,7 @@ const scenarios: readonly Scenario[] = [
   connectScenario,
   consoleScenario,
   queuesScenario,
+  tiersScenario,
   soakScenario,
 ];
 
@@ -73,6 +75,7 @@ const byNameOnly: readonly Scenario[] = [
   streamsScenario,
   connectScenario,
   queuesScenario,
+  tiersScenario,
 ];
 
 cleanUpAtEnd();

@@ -67,6 +67,7 @@ import { runStreamOperators } from './suites/stream-operators.ts';
 import { runTlsScan } from './suites/tls-scan.ts';
 import { runTransactions } from './suites/transactions.ts';
 import { runUpgrade } from './suites/upgrade.ts';
+import { runTiers } from './suites/tiers.ts';
 
 interface Addresses {
   readonly kafka: string;
@@ -121,6 +122,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'connect-rest': () => onNode(runConnectRest),
   'kafka-streams': runKafkaStreams,
   'kafka-connect': runKafkaConnect,
+  tiers: () => runTiers(sized(5120, 64)),
   'connect-s3': () => onNode(({ grpc }) => runConnectS3(grpc, sized(30)), shortSessionFlags),
   'connect-files': () => onNode(runConnectFiles, shortSessionFlags),
   flink: runFlink,
