@@ -3,7 +3,7 @@
  * writes nothing, and fails if a page is out of date.
  */
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { allErrors, formatSetting, type MetricDeclaration, type SettingDeclaration, silentLogger } from '@ottla/base';
 import { brokerSettingDeclarations, servedApis } from '@ottla/broker';
@@ -30,6 +30,7 @@ import { limitsDocument } from './documents/limits.ts';
 import { filesOf, page, read, root, table } from './documents/markdown.ts';
 import { rightsDocument } from './documents/rights.ts';
 import { sdkDocument } from './documents/sdk.ts';
+import { tmpdir } from 'node:os';
 
 const check = process.argv.includes('--check');
 let stale = 0;
@@ -153,10 +154,13 @@ async function metricsDocument(): Promise<string> {
     overrides: { files: createMemoryFileSystem(), keyValueStores: createMemoryKeyValueStores() },
   });
   const anyPort = ['kafka.port', 'grpc.port', 'peer.port', 'http.port'].map((name) => [name, '0'] as const);
-  const settings = resolveNodeSettings([{ name: 'any ports', texts: new Map(anyPort) }]);
+  const bucket = mkdtempSync(`${tmpdir()}/ottla-metrics-`);
+  const texts = new Map<string, string>([...anyPort, ['remote.storage.url', `file://${bucket}`]]);
+  const settings = resolveNodeSettings([{ name: 'any ports and a bucket', texts }]);
   const node = await assembleNode(platform, { settings, directory: '/ottla', onFailure: () => undefined });
   const declared = metrics.declared().toSorted((left, right) => (left.name < right.name ? -1 : 1));
   await node.stop();
+  rmSync(bucket, { recursive: true });
   metrics.close();
   const lists = declared.filter(({ type }) => type === 'histogram');
   return page(

@@ -232,3 +232,17 @@ groups:
         annotations:
           summary: A record of {{ $labels.topic }} has waited {{ $value | humanizeDuration }} for a worker of {{ $labels.group }}.
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaBucketFailing
+        expr: ottla_remote_bucket_usable == 0 or on (instance) sum by (instance) (ottla_remote_failing_partitions) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Requests of {{ $labels.instance }} to the bucket fail, so tiered topics fill its disk.
+          runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaBackupOld
+        expr: max(ottla_backup_age_seconds / ottla_backup_interval_seconds) > 2
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The newest complete backup point is {{ $value | humanize }} intervals old.
+          runbook: docs/operations/runbook.md#alerts

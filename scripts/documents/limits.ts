@@ -57,6 +57,10 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/metadata-core':
       'metadataHeapShare metadataKindReservedBytes nodeHeapBytes partitionStateHeapBytes partitionLogHeapBytes',
   },
+  'Tiered storage and backup': {
+    'broker/tiers':
+      'requestAttemptsMax cachedDocumentBytesMax chunkBytesMax chunksAheadMax uploadedSegmentsMax uploadingPartitionsMax holdMsMax deletionDelayMsMax olderPointsMax',
+  },
   'Queues and schedules': {
     'broker/services':
       'queueHeapShare deliveryBytesMax delayMsMax deadLetterBytesMax queueStoreWaitMsMax queuesMeasuredMax schedulesMax scheduleRunsPerSecondMax schedulesOfTopicShare scheduleRecordBytesMax scheduleIntervalMsMin missedRunsCountedMax',

@@ -1,0 +1,17 @@
+# The overlay `small` with a bucket for tiered topics and the backup: see docs/operations/tiered-storage.md.
+# The image must be built with CONNECT_DRIVERS=true. Unless the pods have a role, put the keys into the Secret ottla:
+#   kubectl -n ottla create secret generic ottla \
+#     --from-literal=OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID=… --from-literal=OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY=…
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: ottla
+resources: [../small]
+configMapGenerator:
+  - name: ottla
+    behavior: merge
+    literals:
+      - OTTLA_REMOTE_STORAGE_URL=s3://your-bucket/ottla?region=eu-west-1
+      - OTTLA_BACKUP_ENABLE=true
+      # The cache and the uploads need memory beyond memory.max.bytes.
+      - OTTLA_REMOTE_CACHE_BYTES=64MiB
+      - OTTLA_REMOTE_SEGMENT_BYTES=8388608
