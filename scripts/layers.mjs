@@ -134,6 +134,7 @@ export const layers = [
       'admission',
       'registry',
       'http-guards',
+      'streams',
     ],
   },
   { path: 'sdk/connect', pure: false, imports: ['base'] },

@@ -36,7 +36,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   HTTP: {
     'sdk/http-guards': 'httpBodyBytesMax httpBodiesBytesMax httpTurnMsMax',
     'programs/http':
-      'httpParsedBytesMax httpPagesAtOnceMax httpRecordsMax traceBytesPerRequestMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpReadersPerCallerMax httpPartitionsMax httpBatchBytesMax browseRecordsMax browseDecodedCharsMax configsPerRequestMax filterConditionsMax coordinationListMax lagGroupsMax loginSessionMsMax loginSessionsMax loginSessionsPerUserMax',
+      'httpParsedBytesMax httpPagesAtOnceMax httpRecordsMax traceBytesPerRequestMax httpReadBytesMax httpRecordsMsMax httpReadersMax httpReadersPerCallerMax httpPartitionsMax httpBatchBytesMax browseRecordsMax browseDecodedCharsMax configsPerRequestMax filterConditionsMax convertedBytesMax convertedDepthMax coordinationListMax lagGroupsMax searchedGroupsMax loginSessionMsMax loginSessionsMax loginSessionsPerUserMax',
     'programs/node':
       'httpRequestsMax httpHeapShare httpHeapBytesMin httpHeapBytesMax httpUnsentShare httpSilenceMsMax registryChecksAtOnceMax',
   },
@@ -99,6 +99,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/metadata-core': 'quotaEntitiesMax',
     'broker/admission': 'quotaClientIdCharsMax throttleMsMax',
     'broker/broker': 'groupLagPartitionsMax',
+    'broker/services': 'historyStepMs historySamplesMax historySeriesMax',
     'foundation/platform-node': 'metricSeriesMax logWaitingBytesMax',
   },
   'Connectors for files, S3 and HTTP': {

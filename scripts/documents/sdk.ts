@@ -16,6 +16,8 @@ const entries = [
       'ReplicaMoves',
       'TransactionAdmin',
       'UserAdmin',
+      'NodeAdmin',
+      'HistoryQuestion',
       'QueueAdmin',
       'BalancerAdmin',
       'ScheduleAdmin',

@@ -32,6 +32,11 @@ export const restDifferences: readonly RestDifference[] = [
       'A failed task restarts by itself. `trace` is the cause without a stack, also while a running task repeats a call.',
   },
   {
+    route: '/group',
+    fields: [],
+    reason: 'Only Ottla has it. `group_id` is the consumer group of a sink, and null for a source.',
+  },
+  {
     route: '/restart',
     fields: [],
     reason: 'A connector has no instance beside its tasks, so a plain restart restarts them.',

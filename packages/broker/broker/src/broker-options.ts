@@ -83,6 +83,8 @@ export interface Broker {
   readonly metrics: BrokerMetrics;
   /** Measures the lag of the consumer groups that this node coordinates, for the next scrape. Takes a bounded time. */
   measureGroups(): Promise<void>;
+  /** Samples throughput and lag from now on, for `services.history`. */
+  keepHistory(): void;
   /** Registers how to count the open connections of such a listener. */
   watchConnections(listener: string, count: () => number): void;
   /**

@@ -139,6 +139,13 @@ class AssembledBroker implements Broker {
     await Promise.all([this.#groupLag.measure(), this.services.queues.metrics.measure()]);
   }
 
+  keepHistory(): void {
+    this.services.history.start({
+      takeWritten: () => this.metrics.traffic.takeWritten(),
+      lags: () => this.#groupLag.distances(),
+    });
+  }
+
   watchConnections(listener: string, count: () => number): void {
     this.#listenerConnections.set(listener, count);
   }
@@ -188,6 +195,7 @@ class AssembledBroker implements Broker {
   }
 
   async prepareStop(): Promise<void> {
+    this.services.history.close();
     this.#waiting.endReads();
     for (const coordinator of this.#coordinators) coordinator.endWaits();
     await this.#registration.shutDown(shutDownMsMax);

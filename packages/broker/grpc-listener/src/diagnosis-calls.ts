@@ -1,7 +1,7 @@
-/** The call of the `Diagnosis` service. */
+/** The calls of the `Diagnosis` service. */
 
 import type { Caller } from '@ottla/login';
-import type { ExamineNodeResponse } from '@ottla/rpc';
+import type { DescribeHistoryRequest, DescribeHistoryResponse, ExamineNodeResponse } from '@ottla/rpc';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { failureOf } from './proto-values.ts';
 
@@ -16,4 +16,14 @@ export async function examineNode(parts: GrpcListenerParts, caller: Caller): Pro
     disk: { ...volume, syncMicros: syncMs.map((ms) => Math.round(ms * 1000)) },
     kafka: kafka === undefined ? undefined : { host: kafka.host ?? '', port: kafka.port ?? 0 },
   };
+}
+
+export async function describeHistory(
+  parts: GrpcListenerParts,
+  caller: Caller,
+  request: DescribeHistoryRequest,
+): Promise<DescribeHistoryResponse> {
+  const found = parts.services.history.describe(caller, request);
+  if ('code' in found) throw failureOf(found.code, found.message);
+  return found;
 }

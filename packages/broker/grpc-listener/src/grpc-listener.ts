@@ -24,7 +24,7 @@ import { alterConfigs, describeConfigs } from './config-calls.ts';
 import { callStream } from './coordination/call-stream.ts';
 import { RevisionAges } from './coordination/revision-ages.ts';
 import { watchStream } from './coordination/watch-stream.ts';
-import { examineNode } from './diagnosis-calls.ts';
+import { describeHistory, examineNode } from './diagnosis-calls.ts';
 import { fetchStream } from './fetch-stream.ts';
 import {
   deleteGroupOffsets,
@@ -184,7 +184,10 @@ function quorumRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
 }
 
 function diagnosisRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
-  return [unary(parts, diagnosisService.examineNode, examineNode)];
+  return [
+    unary(parts, diagnosisService.examineNode, examineNode),
+    unary(parts, diagnosisService.describeHistory, describeHistory),
+  ];
 }
 
 function replicaRegistrations(parts: GrpcListenerParts): RpcRegistration[] {

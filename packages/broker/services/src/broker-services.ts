@@ -13,6 +13,7 @@ import type { CoordinationService } from './coordination/coordination-service.ts
 import type { FetchService } from './fetch/fetch.ts';
 import type { GroupOffsetsService } from './groups/group-offsets-service.ts';
 import type { GroupsService } from './groups/groups-service.ts';
+import type { HistoryService } from './measuring/history-service.ts';
 import type { OffsetsService } from './offsets/offsets-service.ts';
 import type { ProduceService } from './produce/produce-service.ts';
 import type { Queues } from './queues/queues.ts';
@@ -46,6 +47,7 @@ export interface BrokerServices {
   readonly transactions: TransactionsService;
   readonly transactionAdmin: TransactionAdminService;
   readonly cluster: ClusterService;
+  readonly history: HistoryService;
   readonly schemas: SchemasService;
   readonly quorum: QuorumService;
   readonly diagnosis: DiagnosisService;

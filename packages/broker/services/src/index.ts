@@ -38,6 +38,7 @@ export {
   resultOf,
 } from './groups/groups-types.ts';
 export { BrokerMetrics } from './measuring/broker-metrics.ts';
+export { HistoryService } from './measuring/history-service.ts';
 export { type ApiMeter, RequestMetrics, RequestTiming } from './measuring/request-metrics.ts';
 export { OffsetsService } from './offsets/offsets-service.ts';
 export type { OffsetAnswer, OffsetQuestion, OffsetsPartition } from './offsets/offsets-types.ts';

@@ -42,6 +42,15 @@ export const reservedGrantShare: number = 1 / 16;
 /** Damaged and repaired replicas that a node describes for `ottla doctor`, the damaged ones first. The others are counted. */
 export const damagedReplicasShownMax = 20;
 
+/** Milliseconds between two samples of a node's history. */
+export const historyStepMs = 10_000;
+/** Samples of that history. Above: the oldest one is dropped. */
+export const historySamplesMax = 360;
+/** Written topics in a node's history, and also pairs of a lagging group and a topic. Further ones are left out, and the history says so. */
+export const historySeriesMax = 1_000;
+/** The busiest topics that a node names with its history. */
+export const historyTopicsNamedMax = 100;
+
 /** Topics that one metadata command deletes. A request with more topics needs several, and other work runs in between. */
 export const topicsDeletedPerCommandMax = 500;
 /**
@@ -147,6 +156,8 @@ export const queueResumeMs = 5_000;
 export const queueMeasureMsMax = 2_000;
 /** Partitions of share groups in one description, or in the metrics of a node. Further ones have no numbers. */
 export const queuesMeasuredMax = 5_000;
+/** Partitions whose measurement begins before other work gets its turn. */
+export const queuesMeasuredPerTurnMax = 32;
 /** Milliseconds by which a record can be delayed. A later time in its header is lowered, and logged. */
 export const delayMsMax: number = 366 * 86_400_000;
 /** Dead letters that a queue writes at once. */

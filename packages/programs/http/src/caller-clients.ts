@@ -56,6 +56,11 @@ export class CallerClients {
     return this.#producer;
   }
 
+  /** For a function of an SDK that opens and closes its own client. */
+  get options(): ClientOptions {
+    return this.#options;
+  }
+
   /** Gives `write` a producer whose batches for this topic have no records of other requests. These wait for their turn. */
   async alone<Result>(topic: string, write: (producer: Producer) => Promise<Result>): Promise<Result> {
     const producer = (this.#producerOfTurns ??= this.#newProducer());

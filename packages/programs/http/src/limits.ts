@@ -60,10 +60,22 @@ export const countedBytesMax: number = 8 * 1024 * 1024;
 export const configsPerRequestMax = 1_000;
 /** Conditions in a filter of records. Above: the answer is 400. */
 export const filterConditionsMax = 8;
+/** Bytes of a key or value that is decoded as MessagePack or as an entry of a store. Above: it stays bytes, with that reason. */
+export const convertedBytesMax: number = 2 * 1024 * 1024;
+/** Characters of JSON for each such byte, because a stored value may name one object many times. Above: likewise. */
+export const convertedCharsPerByteMax = 16;
+/** Levels of nesting in such a key or value. Above: likewise. */
+export const convertedDepthMax = 200;
+/** Milliseconds in which the topology of a stream application must be read. Then the records of its stores stay bytes, with the reason. */
+export const topologyReadMsMax = 5_000;
 /** Keys, locks, elections or sessions in one answer. Above: the answer says that it is incomplete. */
 export const coordinationListMax = 1_000;
 /** Groups whose lags one request sums up. Above: the answer says that it is incomplete. */
 export const lagGroupsMax = 200;
+/** Groups among which one request looks for the readers of a topic. Above: the answer says that it is incomplete. */
+export const searchedGroupsMax = 2_000;
+/** Groups that are described in one call for that. */
+export const groupsPerCallMax = 50;
 /** Milliseconds in which a Connect worker must answer. Then the answer is 504. */
 export const connectAnswerMsMax = 60_000;
 /** Milliseconds after which the next Connect worker is tried, if there is one. */

@@ -14,6 +14,7 @@ const needs = (...rights: readonly Right[]): Rule => ({ rights, isListing: false
 const lists = (right: Right): Rule => ({ rights: [right], isListing: true });
 
 const open = needs();
+const listsQueues: Rule = { rights: ['describe group', 'describe topic'], isListing: true };
 const readsById = { ...lists('read subject'), note: 'On any subject that has the schema.' };
 
 /** By method and path. A text behind a colon and a space selects a variant that has other rights. */
@@ -23,6 +24,8 @@ export const httpRules: Readonly<Record<string, Rule>> = {
   'GET /api/v1/cluster/quorum': needs('describe cluster'),
   'GET /api/v1/cluster/configs': needs('describeConfigs cluster'),
   'PATCH /api/v1/cluster/configs': needs('alterConfigs cluster'),
+  'GET /api/v1/nodes/:node': needs('describe cluster'),
+  'GET /api/v1/nodes/:node/partitions': lists('describe topic'),
   'GET /api/v1/nodes/:node/configs': needs('describeConfigs cluster'),
   'PATCH /api/v1/nodes/:node/configs': needs('alterConfigs cluster'),
   'GET /api/v1/topics': lists('describe topic'),
@@ -43,13 +46,24 @@ export const httpRules: Readonly<Record<string, Rule>> = {
   'PATCH /api/v1/groups/:group/configs': needs('alterConfigs group'),
   'GET /api/v1/topics/:topic/browse': {
     ...needs('read topic'),
-    note: 'Decoding needs read on a subject that has the schema.',
+    note: 'Decoding needs read on a subject that has the schema, or on the topology topic of a stream application.',
   },
   'POST /api/v1/subjects/:subject/encode': needs('read subject'),
   'GET /api/v1/cluster/usage': lists('describe topic'),
   'GET /api/v1/cluster/usage: of named topics': needs('describe topic'),
   'GET /api/v1/cluster/lags': lists('describe group'),
   'GET /api/v1/cluster/lags: of named groups': needs('describe group'),
+  'GET /api/v1/topics/:topic/consumers': { ...needs('describe topic'), note: 'Groups without describe are left out.' },
+  'GET /api/v1/cluster/history': {
+    ...needs('describe topic', 'describe group'),
+    note: 'Only for those that it names. The sums leave out others without describe.',
+  },
+  'GET /api/v1/queues': listsQueues,
+  'GET /api/v1/queues/:queue': listsQueues,
+  'POST /api/v1/queues/:queue/redrive': needs('read group', 'read topic'),
+  'GET /api/v1/schedules': lists('read topic'),
+  'PUT /api/v1/topics/:topic/schedules/:schedule': needs('write topic'),
+  'DELETE /api/v1/topics/:topic/schedules/:schedule': needs('write topic'),
   'GET /api/v1/cluster/findings': needs('describe cluster'),
   'GET /api/v1/transactions': lists('describe transactionalId'),
   'GET /api/v1/transactions/blocking': lists('describe topic'),

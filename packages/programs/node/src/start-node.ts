@@ -197,6 +197,7 @@ async function startMeasured(
       watch.giveUp(error);
     };
     state.node = await assembleNode(platform, { settings, directory, lock, onFailure, watch, tls, schemaWorkers });
+    state.node.broker.keepHistory();
     state.api = new HttpApi(state.node, platform, settings);
     choice.process?.assembled(state.node);
     return await handleOf(state.node, { platform, settings, directory, failed, metrics, state, http, tls });

@@ -31,6 +31,7 @@ import type { GroupDescription, GroupListings, NewGroupOffset } from './group-ty
 import { leadersTimeoutMsDefault } from './limits.ts';
 import { whyUnreachable } from './main.ts';
 import { ReplicaMoves } from './moves/replica-moves.ts';
+import { NodeAdmin } from './node-admin.ts';
 import { OffsetAdmin } from './offset-admin.ts';
 import { type OffsetReset, type OffsetResetPlan, planOffsetReset } from './offset-reset.ts';
 import { PartitionSizes } from './partition-sizes.ts';
@@ -93,6 +94,8 @@ export class Admin {
   readonly users: UserAdmin;
   /** Lists, creates and deletes ACLs, and explains decisions. */
   readonly acls: AclAdmin;
+  /** The history of throughput and lag, and the examination of one node. */
+  readonly nodes: NodeAdmin;
   /** Lists, pauses and redrives queues. */
   readonly queues: QueueAdmin;
   /** Sets, lists and deletes schedules. */
@@ -126,6 +129,7 @@ export class Admin {
     );
     this.balancer = new BalancerAdmin(call, this.#configs);
     this.acls = new AclAdmin(call);
+    this.nodes = new NodeAdmin(this.#connection);
     this.queues = new QueueAdmin(call, this.#configs);
     this.schedules = new ScheduleAdmin(call);
     this.storage = new StorageAdmin(call, this.#connection.platform.timers);
@@ -210,10 +214,7 @@ export class Admin {
     return Promise.all(this.listOffsetsEach(partitions, at));
   }
 
-  /**
-   * The same with a promise for each partition. Each settles as soon as its leader has answered, and a failure does not
-   * affect the others.
-   */
+  /** The same with a promise for each partition. Each settles as soon as its leader has answered, whatever happens to the others. */
   listOffsetsEach(
     partitions: readonly TopicPartition[],
     at: OffsetQuestion,
@@ -222,10 +223,7 @@ export class Admin {
     return this.#offsets.list(partitions, at, timeoutMs);
   }
 
-  /**
-   * Deletes the records before an offset; -1 means all records that can be read at this moment. Returns the new first
-   * offset.
-   */
+  /** Deletes the records before an offset; -1 means all records that can be read at this moment. Returns the new first offset. */
   async deleteRecords(partition: TopicPartition, beforeOffset: number): Promise<number> {
     const [first = -1] = await Promise.all(this.deleteRecordsEach([{ ...partition, beforeOffset }]));
     return first;

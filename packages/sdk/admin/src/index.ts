@@ -7,9 +7,11 @@ export type * from './balancer-admin.ts';
 export type { Finding } from './doctor/finding.ts';
 export { isTransient } from './error-kinds.ts';
 export * from './group-types.ts';
+export type { History } from './history.ts';
 export * from './moves/move-types.ts';
 export type { ReplicaMoves } from './moves/replica-moves.ts';
 export { MovesStalledError, type StalledMoves } from './moves/stalled-moves.ts';
+export type { HistoryQuestion, NodeAdmin } from './node-admin.ts';
 export {
   type OffsetReset,
   OffsetResetError,

@@ -4,6 +4,7 @@ export type * from './dsl/options.ts';
 export { jsonTopic, Topology } from './dsl/topology.ts';
 export type * from './dsl/types.ts';
 export { StreamsError, type StreamsErrorCode } from './errors.ts';
+export * from './internal-records.ts';
 export * from './live-map.ts';
 export type { StreamsMetrics, TaskStatus } from './metrics.ts';
 export type * from './operators/processor.ts';

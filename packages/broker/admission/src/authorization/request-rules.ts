@@ -220,6 +220,10 @@ export const grpcRules: RequestRules = {
   'Replicas/ListReassignments': needs('describe cluster'),
   'Balancer/DescribeBalancer': needs('describe cluster'),
   'Balancer/AdoptTopic': needs('alter cluster'),
+  'Diagnosis/DescribeHistory': {
+    ...needs('describe topic', 'describe group'),
+    note: 'Only for those that it names. The sums leave out others without describe.',
+  },
   'Diagnosis/ExamineNode': needs('describe cluster'),
   'Storage/DescribeStorage': needs('describe cluster'),
   'Storage/RequestBackupPoint': needs('alter cluster'),

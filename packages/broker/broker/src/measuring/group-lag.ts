@@ -1,6 +1,6 @@
 /**
- * The lag of the consumer groups that this node coordinates. It is measured before a scrape, at the leaders of the
- * partitions.
+ * The lag of the consumer groups that this node coordinates. It is measured before a scrape and for the history,
+ * at the leaders of the partitions.
  */
 
 import { nodeCaller as caller } from '@ottla/admission';
@@ -48,8 +48,8 @@ export class GroupLagMetrics {
 
   constructor(metrics: Metrics, context: GroupLagContext) {
     this.#context = context;
-    context.server.handle(peerGroupsService.measureLags, async ({ positions }) => ({
-      lags: await this.#lagsHere(positions).catch(() => []),
+    context.server.handle(peerGroupsService.measureLags, async ({ positions, offsetsOnly }) => ({
+      lags: await this.#lagsHere(positions, offsetsOnly).catch(() => []),
     }));
     const labels = ['group', 'topic', 'partition'] as const;
     const behind = 'of a consumer group that this node coordinates';
@@ -78,7 +78,10 @@ export class GroupLagMetrics {
 
   /** Measures all lags. Never rejects. After `groupLagWaitMs` it resolves, and the earlier lags remain until the end. */
   measure(): Promise<void> {
-    this.#measuring ??= this.#measure()
+    this.#measuring ??= this.#measure(false)
+      .then((measured) => {
+        this.#measured = measured;
+      })
       .catch((error: unknown) => {
         this.#measured = [];
         this.#context.logger.warn('group.lag.unknown', { reason: messageOf(error) });
@@ -96,7 +99,13 @@ export class GroupLagMetrics {
     });
   }
 
-  async #measure(): Promise<void> {
+  /** The lags by offsets alone. No record is read, so a group that nobody uses costs no access to a disk. Never rejects. */
+  async distances(): Promise<{ readonly lags: readonly Measured[]; readonly isPartial: boolean }> {
+    const lags = await this.#measure(true).catch(() => undefined);
+    return { lags: lags ?? [], isPartial: lags === undefined || this.#unmeasuredGroups > 0 };
+  }
+
+  async #measure(offsetsOnly: boolean): Promise<readonly Measured[]> {
     const byLeader = new Map<BrokerId, Committed[]>();
     for (const committed of await this.#committed()) {
       const leader = this.#leaderOf(committed);
@@ -107,11 +116,13 @@ export class GroupLagMetrics {
     }
     const lags = await Promise.all(
       [...byLeader].map(async ([leader, offsets]) => {
-        const found = await (leader === this.#context.nodeId ? this.#lagsHere(offsets) : this.#lagsAt(leader, offsets));
+        const found = await (leader === this.#context.nodeId
+          ? this.#lagsHere(offsets, offsetsOnly)
+          : this.#lagsAt(leader, offsets, offsetsOnly));
         return offsets.map((committed, index) => ({ ...committed, ...(found[index] ?? unknownLag) }));
       }),
     );
-    this.#measured = lags.flat().filter(({ lag }) => lag >= 0);
+    return lags.flat().filter(({ lag }) => lag >= 0);
   }
 
   /** The committed offsets of the first groups, up to the limit. Groups without offsets count too, as one each. */
@@ -144,24 +155,27 @@ export class GroupLagMetrics {
     return leader === undefined || leader < 0 ? undefined : leader;
   }
 
-  async #lagsHere(offsets: readonly LagPosition[]): Promise<readonly MeasuredLag[]> {
+  async #lagsHere(offsets: readonly LagPosition[], offsetsOnly: boolean): Promise<readonly MeasuredLag[]> {
     const requested = offsets.flatMap(({ topic, partition, offset }) => {
       const place = { topic: topicNamed(topic), partition, currentLeaderEpoch: -1 };
       return [
         { ...place, at: { kind: 'latest' as const } },
-        { ...place, at: { kind: 'offset' as const, offset } },
+        { ...place, at: offsetsOnly ? { kind: 'earliest' as const } : { kind: 'offset' as const, offset } },
       ];
     });
     const answers = await this.#context.services.offsets.listOffsets(caller, 'readUncommitted', requested);
-    return offsets.map((_, index) => lagOf(answers[2 * index], answers[2 * index + 1]));
+    return offsets.map(({ offset }, index) => {
+      const [end, next] = [answers[2 * index], answers[2 * index + 1]];
+      return lagOf(end, offsetsOnly && next ? { ...next, offset: Math.max(offset, next.offset) } : next);
+    });
   }
 
   /** A node that does not answer in time has no lags in this scrape. */
-  #lagsAt(leader: BrokerId, positions: readonly LagPosition[]): Promise<readonly MeasuredLag[]> {
+  #lagsAt(leader: BrokerId, positions: readonly LagPosition[], offsetsOnly: boolean): Promise<readonly MeasuredLag[]> {
     const { peers, timers } = this.#context;
     return new Promise((resolve) => {
       const timer = timers.after(groupLagCallMs, () => resolve([]));
-      void peers.call(leader, peerGroupsService.measureLags, { positions }).then((response) => {
+      void peers.call(leader, peerGroupsService.measureLags, { positions, offsetsOnly }).then((response) => {
         timer.cancel();
         resolve(response?.lags ?? []);
       });

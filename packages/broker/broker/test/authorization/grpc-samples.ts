@@ -187,6 +187,7 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(replicas.listReassignments),
     sample(rpc.balancerService.describeBalancer),
     sample(rpc.balancerService.adoptTopic, { topic: 't' }),
+    sample(rpc.diagnosisService.describeHistory, { topic: 't', groupId: 'g' }),
     sample(rpc.diagnosisService.examineNode),
     sample(rpc.storageService.describeStorage),
     sample(rpc.storageService.requestBackupPoint),

@@ -16,7 +16,7 @@ export class TrafficMetrics {
   readonly #messagesIn: Counter<'topic'>;
   readonly #bytesOut: Counter<'topic'>;
   readonly #messagesOut: Counter<'topic'>;
-  readonly #topics = new Map<string, TopicTraffic>();
+  readonly #topics = new Map<string, TopicTraffic & { readonly written: { records: number } }>();
 
   constructor(metrics: Metrics) {
     const counter = (name: string, help: string): Counter<'topic'> =>
@@ -33,14 +33,30 @@ export class TrafficMetrics {
   of(topic: string): TopicTraffic {
     const known = this.#topics.get(topic);
     if (known !== undefined) return known;
+    const [written, messagesIn] = [{ records: 0 }, this.#messagesIn.with({ topic })];
+    const add = (records: number): void => {
+      written.records += records;
+      messagesIn.add(records);
+    };
     const traffic = {
+      written,
       bytesIn: this.#bytesIn.with({ topic }),
-      messagesIn: this.#messagesIn.with({ topic }),
+      messagesIn: { add },
       bytesOut: this.#bytesOut.with({ topic }),
       messagesOut: this.#messagesOut.with({ topic }),
     };
     this.#topics.set(topic, traffic);
     return traffic;
+  }
+
+  /** The records that were appended since the last call, for the topics that have any. */
+  takeWritten(): Map<string, number> {
+    const taken = new Map<string, number>();
+    for (const [topic, { written }] of this.#topics) {
+      if (written.records > 0) taken.set(topic, written.records);
+      written.records = 0;
+    }
+    return taken;
   }
 
   /** The topic was removed. */

@@ -3,7 +3,7 @@ import { describeError, ErrorCode, type Offset, releaseAll } from '@ottla/base';
 import { findPartition, topicWithId } from '@ottla/partitions';
 import { RecordBatchError } from '@ottla/record-batch';
 import { peerSharesService, type QueuePartition, type ShareAddress } from '@ottla/rpc';
-import { queueMeasureMsMax } from '../limits.ts';
+import { queueMeasureMsMax, queuesMeasuredPerTurnMax } from '../limits.ts';
 import { pause } from './context.ts';
 import type { LedQueue } from './led-queue.ts';
 import type { SessionHost } from './queue-session.ts';
@@ -11,13 +11,14 @@ import { addressOf } from './queue-store.ts';
 import { dueMsOf, openBatch } from './scan-log.ts';
 
 export function serveMeasures(host: SessionHost): void {
-  host.server.handle(peerSharesService.measureShares, async ({ addresses }) => ({
-    partitions: await Promise.all(
-      addresses.map((address) =>
-        measure(host, address).catch(() => unmeasured(address.partition, ErrorCode.KAFKA_STORAGE_ERROR)),
-      ),
-    ),
-  }));
+  host.server.handle(peerSharesService.measureShares, async ({ addresses }) => {
+    const measuring: Promise<QueuePartition>[] = [];
+    for (const [index, address] of addresses.entries()) {
+      if (index > 0 && index % queuesMeasuredPerTurnMax === 0) await pause(host.timers, 0);
+      measuring.push(measure(host, address).catch(() => unmeasured(address.partition, ErrorCode.KAFKA_STORAGE_ERROR)));
+    }
+    return { partitions: await Promise.all(measuring) };
+  });
   host.server.handle(peerSharesService.redriveShare, async ({ address, startOffset, endOffset }) => {
     const queue = await currentQueue(host, addressOf(address));
     if (typeof queue === 'number') return { code: queue, records: 0 };

@@ -87,5 +87,10 @@ export function toBase64(bytes: Uint8Array | undefined): string | null {
 }
 
 export function fromBase64(text: string | null): Uint8Array | undefined {
-  return text === null ? undefined : Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+  if (text === null) return undefined;
+  // `Uint8Array.from` with a function is many times slower, and a listing converts every schedule.
+  const binary = atob(text);
+  const bytes = new Uint8Array(binary.length);
+  for (let at = 0; at < bytes.length; at += 1) bytes[at] = binary.charCodeAt(at);
+  return bytes;
 }

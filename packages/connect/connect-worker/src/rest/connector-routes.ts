@@ -114,6 +114,7 @@ function addOffsetRoutes(app: Hono<RestEnv>, connectors: Connectors): void {
     await connectors.alterOffsets(c.req.param('name'));
     return c.json({ message: 'The offsets for this connector have been reset successfully' });
   });
+  app.get('/:name/group', async (c) => c.json({ group_id: await connectors.consumerGroup(c.req.param('name')) }));
   app.get('/:name/topics', async (c) => {
     const name = c.req.param('name');
     const topics = (await connectors.find(name)) && (await store.get('topics', name))?.value;

@@ -9,6 +9,7 @@ import { type Pipeline, pipelineOf, planPipeline } from '../config/pipeline.ts';
 import { backoffMsMin, connectorNameCharsMax, taskStopMsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
 import { alterOffsets, readOffsets } from '../tasks/operations.ts';
+import { consumerGroupOf } from '../tasks/topics.ts';
 
 export interface StateOf {
   readonly state: string;
@@ -166,6 +167,12 @@ export class Connectors {
 
   async offsets(name: string): Promise<unknown> {
     return readOffsets(this.#runtime, await this.#pipelineOf(name, await this.get(name)));
+  }
+
+  /** The consumer group of a sink. A source has none. */
+  async consumerGroup(name: string): Promise<string | null> {
+    const stored = await this.get(name);
+    return stored.kind === 'sink' ? consumerGroupOf(this.#runtime.group, await this.#pipelineOf(name, stored)) : null;
   }
 
   async alterOffsets(name: string, changes?: readonly SourcePosition[]): Promise<void> {

@@ -594,6 +594,8 @@ export function readWriteMarkersResponse(reader: ProtoReader): WriteMarkersRespo
 /** The message MeasureLagsRequest. */
 export interface MeasureLagsRequest {
   readonly positions: readonly LagPosition[];
+  /** No record is read: markers and removed records count too, and `next_ms` is -1. */
+  readonly offsetsOnly: boolean;
 }
 
 /** Encodes and decodes {@link MeasureLagsRequest}. */
@@ -603,6 +605,10 @@ export const MeasureLagsRequest: MessageCodec<MeasureLagsRequest> = {
 };
 
 export function writeMeasureLagsRequest(writer: ProtoWriter, message: MeasureLagsRequest): void {
+  if (message.offsetsOnly) {
+    writer.bool(message.offsetsOnly);
+    writer.tag(16);
+  }
   for (let index = message.positions.length - 1; index >= 0; index -= 1) {
     const mark1 = writer.written;
     writeLagPosition(writer, message.positions[index] as LagPosition);
@@ -613,6 +619,7 @@ export function writeMeasureLagsRequest(writer: ProtoWriter, message: MeasureLag
 
 export function readMeasureLagsRequest(reader: ProtoReader): MeasureLagsRequest {
   const positions: LagPosition[] = [];
+  let offsetsOnly: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -623,11 +630,14 @@ export function readMeasureLagsRequest(reader: ProtoReader): MeasureLagsRequest 
         reader.leave(outer);
         break;
       }
+      case 16:
+        offsetsOnly = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { positions };
+  return { positions, offsetsOnly };
 }
 
 /** A committed offset. */

@@ -3,6 +3,231 @@ import type { MessageCodec, RpcMethod } from '@ottla/base';
 import { ProtoReader } from '../codec/proto-reader.ts';
 import { encodeWith, type ProtoWriter } from '../codec/proto-writer.ts';
 
+/** The message DescribeHistoryRequest. */
+export interface DescribeHistoryRequest {
+  /** Only the writes to this topic, and the lag in it. Empty: all topics, except those of the cluster itself. */
+  readonly topic: string;
+  /** Only the lag of this group. Empty: all consumer groups. */
+  readonly groupId: string;
+}
+
+/** Encodes and decodes {@link DescribeHistoryRequest}. */
+export const DescribeHistoryRequest: MessageCodec<DescribeHistoryRequest> = {
+  encode: (message) => encodeWith(message, writeDescribeHistoryRequest, 0),
+  decode: (bytes) => readDescribeHistoryRequest(new ProtoReader(bytes)),
+};
+
+export function writeDescribeHistoryRequest(writer: ProtoWriter, message: DescribeHistoryRequest): void {
+  if (message.groupId !== '') {
+    writer.string(message.groupId);
+    writer.tag(18);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
+}
+
+export function readDescribeHistoryRequest(reader: ProtoReader): DescribeHistoryRequest {
+  let topic: string = '';
+  let groupId: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      case 18:
+        groupId = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topic, groupId };
+}
+
+/** The message DescribeHistoryResponse. */
+export interface DescribeHistoryResponse {
+  /** The time between two samples. */
+  readonly stepMs: number;
+  /** The time since the last sample. */
+  readonly ageMs: number;
+  /** The records that were written in the step before each sample, the oldest first. Empty before the first sample. */
+  readonly records: readonly number[];
+  /** The offsets from the committed ones to the ends of their partitions, at each sample. */
+  readonly lags: readonly number[];
+  /** The topics with the most records in the last step. */
+  readonly busiestTopics: readonly TopicRecords[];
+  /** The node has more topics or groups than it keeps a history of. */
+  readonly isPartial: boolean;
+  /** The registered brokers that are out of service, so that their history cannot be asked for. */
+  readonly absentNodeIds: readonly number[];
+}
+
+/** Encodes and decodes {@link DescribeHistoryResponse}. */
+export const DescribeHistoryResponse: MessageCodec<DescribeHistoryResponse> = {
+  encode: (message) => encodeWith(message, writeDescribeHistoryResponse, 0),
+  decode: (bytes) => readDescribeHistoryResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeDescribeHistoryResponse(writer: ProtoWriter, message: DescribeHistoryResponse): void {
+  if (message.absentNodeIds.length > 0) {
+    const mark7 = writer.written;
+    for (let index = message.absentNodeIds.length - 1; index >= 0; index -= 1)
+      writer.int32(message.absentNodeIds[index] as number);
+    writer.lengthSince(mark7);
+    writer.tag(58);
+  }
+  if (message.isPartial) {
+    writer.bool(message.isPartial);
+    writer.tag(48);
+  }
+  for (let index = message.busiestTopics.length - 1; index >= 0; index -= 1) {
+    const mark5 = writer.written;
+    writeTopicRecords(writer, message.busiestTopics[index] as TopicRecords);
+    writer.lengthSince(mark5);
+    writer.tag(42);
+  }
+  if (message.lags.length > 0) {
+    const mark4 = writer.written;
+    for (let index = message.lags.length - 1; index >= 0; index -= 1)
+      writer.int64(message.lags[index] as number);
+    writer.lengthSince(mark4);
+    writer.tag(34);
+  }
+  if (message.records.length > 0) {
+    const mark3 = writer.written;
+    for (let index = message.records.length - 1; index >= 0; index -= 1)
+      writer.int64(message.records[index] as number);
+    writer.lengthSince(mark3);
+    writer.tag(26);
+  }
+  if (message.ageMs !== 0) {
+    writer.int64(message.ageMs);
+    writer.tag(16);
+  }
+  if (message.stepMs !== 0) {
+    writer.int32(message.stepMs);
+    writer.tag(8);
+  }
+}
+
+export function readDescribeHistoryResponse(reader: ProtoReader): DescribeHistoryResponse {
+  let stepMs: number = 0;
+  let ageMs: number = 0;
+  const records: number[] = [];
+  const lags: number[] = [];
+  const busiestTopics: TopicRecords[] = [];
+  let isPartial: boolean = false;
+  const absentNodeIds: number[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        stepMs = reader.int32();
+        break;
+      case 16:
+        ageMs = reader.int64();
+        break;
+      case 24:
+        reader.element();
+        records.push(reader.int64());
+        break;
+      case 26: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          records.push(reader.int64());
+        }
+        reader.leave(outer);
+        break;
+      }
+      case 32:
+        reader.element();
+        lags.push(reader.int64());
+        break;
+      case 34: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          lags.push(reader.int64());
+        }
+        reader.leave(outer);
+        break;
+      }
+      case 42: {
+        const outer = reader.enter();
+        reader.element();
+        busiestTopics.push(readTopicRecords(reader));
+        reader.leave(outer);
+        break;
+      }
+      case 48:
+        isPartial = reader.bool();
+        break;
+      case 56:
+        reader.element();
+        absentNodeIds.push(reader.int32());
+        break;
+      case 58: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          absentNodeIds.push(reader.int32());
+        }
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { stepMs, ageMs, records, lags, busiestTopics, isPartial, absentNodeIds };
+}
+
+/** The message TopicRecords. */
+export interface TopicRecords {
+  readonly topic: string;
+  readonly records: number;
+}
+
+/** Encodes and decodes {@link TopicRecords}. */
+export const TopicRecords: MessageCodec<TopicRecords> = {
+  encode: (message) => encodeWith(message, writeTopicRecords, 0),
+  decode: (bytes) => readTopicRecords(new ProtoReader(bytes)),
+};
+
+export function writeTopicRecords(writer: ProtoWriter, message: TopicRecords): void {
+  if (message.records !== 0) {
+    writer.int64(message.records);
+    writer.tag(16);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
+}
+
+export function readTopicRecords(reader: ProtoReader): TopicRecords {
+  let topic: string = '';
+  let records: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      case 16:
+        records = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topic, records };
+}
+
 /** The message ExamineNodeRequest. */
 export interface ExamineNodeRequest {
 }
@@ -518,11 +743,22 @@ export function readKafkaAddress(reader: ProtoReader): KafkaAddress {
 export const diagnosisService: {
   /** The answering node measures its disk and counts its partitions. Takes some milliseconds. */
   readonly examineNode: RpcMethod<ExamineNodeRequest, ExamineNodeResponse>;
+  /**
+   * The last hour of the answering node: the writes to partitions that it has led, and the lag of groups that it has
+   * coordinated. The sums leave out topics and groups that the user may not describe.
+   */
+  readonly describeHistory: RpcMethod<DescribeHistoryRequest, DescribeHistoryResponse>;
 } = {
   examineNode: {
     path: '/ottla.v1.Diagnosis/ExamineNode',
     kind: 'unary',
     request: ExamineNodeRequest,
     response: ExamineNodeResponse,
+  },
+  describeHistory: {
+    path: '/ottla.v1.Diagnosis/DescribeHistory',
+    kind: 'unary',
+    request: DescribeHistoryRequest,
+    response: DescribeHistoryResponse,
   },
 };

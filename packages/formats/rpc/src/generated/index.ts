@@ -265,12 +265,15 @@ export {
 } from './coordination.ts';
 export {
   DamagedReplica,
+  DescribeHistoryRequest,
+  DescribeHistoryResponse,
   ExamineNodeRequest,
   ExamineNodeResponse,
   KafkaAddress,
   LogDisk,
   PartitionHealth,
   ReadPath,
+  TopicRecords,
   diagnosisService,
 } from './diagnosis.ts';
 export {

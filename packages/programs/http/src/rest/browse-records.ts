@@ -12,7 +12,7 @@ import {
   httpRecordsMsMax,
   searchMsMax,
 } from '../limits.ts';
-import { type DecodedRecord, decoded, decodeRecords } from './decoding.ts';
+import { type DecodedRecord, decoded, type Format, format } from './decoding.ts';
 import { jsonBytes } from './json-text.ts';
 import { type Call, choice, flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
 import { type Lane, recordAt, type StepOptions, step } from './partition-scan.ts';
@@ -20,11 +20,14 @@ import { parseFilter } from './record-filter.ts';
 import { Search } from './record-search.ts';
 import { bytesOf, recordJson, recordMembers, type StoredRecord } from './record-shape.ts';
 import { type Beginning, begin, type Offsets, placesOf, type Start, startQuery } from './start-offsets.ts';
+import { internalRecords } from './topic-owners.ts';
 
 interface Browsing extends Start {
   readonly direction?: 'forward' | 'backward';
   readonly until?: string;
   readonly filter?: string;
+  readonly keyFormat?: Format;
+  readonly valueFormat?: Format;
   readonly limit?: number;
   readonly count?: boolean;
 }
@@ -41,10 +44,12 @@ export const browseRecords: Operation<Browsing> = {
     'until?': text('A cursor at which to stop.'),
     'filter?': {
       ...text(
-        'Conditions that must all hold: words or "phrases" anywhere in the record, and `key`, `value`, `value.a.b` or `header.name` with `=`, `!=`, `<`, `<=`, `>`, `>=` or `~` (contains).',
+        'Conditions that must all hold: words or "phrases" anywhere in the record, and `key`, `value`, `value.a.b` or `header.name` with `=`, `!=`, `<`, `<=`, `>`, `>=` or `~` (contains). `or` separates alternatives, and brackets group them.',
       ),
       maxLength: 1_000,
     },
+    'keyFormat?': format,
+    'valueFormat?': format,
     'limit?': integer('Default: 50.', 1, browseRecordsMax),
     'count?': flag('Also count the records that are left in this direction.'),
   },
@@ -67,11 +72,13 @@ export const browseRecords: Operation<Browsing> = {
   }),
   run: async (call) => {
     const { clients, node, pages } = call.c.var;
-    const { filter = '' } = call.input;
-    const search = new Search(call.c, isSearch(call.input) ? parseFilter(filter) : undefined);
+    const { filter = '', keyFormat: key = 'schema', valueFormat: value = 'schema' } = call.input;
+    const matches = isSearch(call.input) ? parseFilter(filter) : undefined;
     const reader = clients.openReader('read_committed');
     try {
       const places = await placesOf(reader, call.param('topic'), call.input);
+      const internal = [key, value].includes('auto') ? await internalRecords(call.c, call.param('topic')) : undefined;
+      const search = new Search(call.c, matches, { key, value, internal });
       const fallback = call.input.direction === 'forward' ? 'earliest' : 'latest';
       const beginning = await begin(reader, places, { ...call.input, fallback }, node);
       return await pages.with(2, async () => jsonBytes(await browse(reader, beginning, call, search)));
@@ -94,7 +101,7 @@ interface Queue extends Lane {
 }
 
 async function browse(reader: Consumer, beginning: Beginning, call: Call<Browsing>, search: Search): Promise<object> {
-  const { c, input } = call;
+  const { input } = call;
   const { places, next, ends, cursors } = beginning;
   const isBackward = input.direction !== 'forward';
   const firsts = await reader.beginningOffsets(places, httpRecordsMsMax);
@@ -113,7 +120,7 @@ async function browse(reader: Consumer, beginning: Beginning, call: Call<Browsin
     const goal = isBackward ? Math.min(stop, position) : Math.max(stop, position);
     return { place, position, goal, window, held: [] };
   });
-  const page = await decodedPage(c, await merge(reader, queues, call, search), queues);
+  const page = await decodedPage(search, await merge(reader, queues, call, search), queues);
   const to = ({ held, position }: Queue): number => {
     const nearest = held.at(-1);
     return nearest === undefined ? position : nearest.offset + Number(isBackward);
@@ -142,16 +149,15 @@ async function browse(reader: Consumer, beginning: Beginning, call: Call<Browsin
 
 /** Decoded values can be far larger than their bytes. The records that do not fit return to their queues, for the next page. */
 async function decodedPage(
-  c: Call<Browsing>['c'],
+  search: Search,
   found: readonly StoredRecord[],
   queues: readonly Queue[],
 ): Promise<DecodedRecord[]> {
   const page: DecodedRecord[] = [];
   for (let chars = 0; page.length < found.length && chars < browseDecodedCharsMax; ) {
-    for (const one of await decodeRecords(c, found.slice(page.length))) {
+    for (const one of await search.decode(found.slice(page.length))) {
       page.push(one);
-      for (const part of [one.decodedKey, one.decodedValue])
-        chars += part !== undefined && 'json' in part ? part.json.length : 0;
+      for (const part of [one.decodedKey, one.decodedValue]) chars += part?.json?.length ?? 0;
     }
   }
   for (const record of found.slice(page.length).reverse()) {

@@ -1,5 +1,6 @@
-/** The cluster. */
-import { integer, list, members, type Operation, text } from './operation.ts';
+/** The cluster and its nodes. */
+import { HttpError } from '@ottla/http-guards';
+import { type Call, flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
 
 const describeCluster: Operation = {
   id: 'describeCluster',
@@ -24,4 +25,73 @@ const describeQuorum: Operation = {
   run: ({ c }) => c.var.clients.admin.describeQuorum(),
 };
 
-export const clusterOperations: readonly Operation[] = [describeCluster, describeQuorum];
+function nodeIdOf({ param }: Call<unknown>): number {
+  if (/^\d{1,9}$/.test(param('node'))) return Number(param('node'));
+  throw new HttpError(404, `there is no node ${param('node').slice(0, 100)}; nodes are named by their number`);
+}
+
+const describeNode: Operation = {
+  id: 'describeNode',
+  method: 'get',
+  path: '/nodes/{node}',
+  summary: 'Describes a node. A broker in service examines itself for that, which syncs its disk a few times.',
+  answer: members({
+    id: integer(),
+    'broker?': { type: 'object', description: 'Its registration, as in `/cluster/quorum`.' },
+    'member?': {
+      type: 'object',
+      description: 'Its place in the quorum, with its peer address, as in `/cluster/quorum`.',
+    },
+    isMetadataLeader: flag(),
+    'address?': text('Of its gRPC listener.'),
+    'examination?': {
+      type: 'object',
+      description: 'Version, disk and Kafka address, as from `examineNodes` of the admin SDK.',
+    },
+    'unreachableBecause?': text(),
+  }),
+  run: async (call) => {
+    const [{ admin }, id] = [call.c.var.clients, nodeIdOf(call)];
+    const { brokers, quorum } = await admin.describeQuorum();
+    const [broker, member] = [brokers.find((one) => one.id === id), quorum?.members.find((one) => one.id === id)];
+    if (broker === undefined && member === undefined) throw new HttpError(404, `there is no node ${id}`);
+    return { id, broker, member, isMetadataLeader: quorum?.leaderId === id, ...(await admin.nodes.examine(id)) };
+  },
+};
+
+const listNodePartitions: Operation = {
+  id: 'listNodePartitions',
+  method: 'get',
+  path: '/nodes/{node}/partitions',
+  summary: 'Lists the partitions that have a replica on a node.',
+  answer: members({
+    partitions: list(
+      members({
+        topic: text(),
+        partition: partitionNumber,
+        isLeader: flag(),
+        isInSync: flag(),
+        sizeBytes: integer('On its leader; -1 if unknown.'),
+      }),
+    ),
+  }),
+  run: async (call) => {
+    const id = nodeIdOf(call);
+    const partitions = (await call.c.var.clients.admin.describeTopics([])).flatMap(({ name: topic, partitions: all }) =>
+      all
+        .filter(({ replicaIds }) => replicaIds.includes(id))
+        .map(({ partition, leaderId, inSyncReplicaIds, sizeBytes }) => ({
+          ...{ topic, partition, sizeBytes },
+          ...{ isLeader: leaderId === id, isInSync: inSyncReplicaIds.includes(id) },
+        })),
+    );
+    return { partitions };
+  },
+};
+
+export const clusterOperations: readonly Operation[] = [
+  describeCluster,
+  describeQuorum,
+  describeNode,
+  listNodePartitions,
+];

@@ -1,43 +1,75 @@
-/** Keys and values with a schema of the registry, as JSON. */
+/** Keys and values as JSON: by their schema of the registry, or in a format without one. */
 
 import { HttpError } from '@ottla/http-guards';
-import type { DecodedValue, FramedValue } from '@ottla/registry';
+import type { FramedValue } from '@ottla/registry';
 import { CodecError, readFrame, schemaHeaderNames } from '@ottla/schema-formats';
+import type { InternalRecords } from '@ottla/streams';
 import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import { decodingJobBytesMax } from '../limits.ts';
+import { converted, guessed, type PlainFormat, stored } from './formats/plain-formats.ts';
 import { partsOf } from './json-text.ts';
 import { choice, members, type Operation, type Shape, text } from './operation.ts';
 import { bufferOf, type StoredRecord } from './record-shape.ts';
 
-export type Decoded = DecodedValue & { readonly schema: string };
+type Part = 'key' | 'value';
+export type Format = 'schema' | 'auto' | 'none' | PlainFormat;
 
-/** A part without a schema id has no decoded form. */
-export interface DecodedRecord {
-  readonly record: StoredRecord;
-  decodedKey?: Decoded;
-  decodedValue?: Decoded;
+/** How the records of a request are decoded. */
+export interface Formats extends Readonly<Record<Part, Format>> {
+  /** For `auto`, if a stream application has the topic: its format, or why that is not known. */
+  readonly internal: InternalRecords | string | undefined;
 }
 
+/** A guess has a problem too, if its bytes also look like those of a schema. */
+interface Decoded {
+  readonly schema: string;
+  readonly format?: string;
+  readonly json?: string;
+  readonly problem?: string;
+}
+
+export interface DecodedRecord {
+  readonly record: StoredRecord;
+  decodedKey?: Decoded | undefined;
+  decodedValue?: Decoded | undefined;
+}
+
+export const format: Shape = choice(
+  ['schema', 'auto', 'none', 'int', 'uint', 'float', 'msgpack'],
+  'How to decode it. Default: by the schema that the bytes name. `auto` also reads the stores of stream applications, and guesses numbers and MessagePack.',
+);
+
 export const decoded: Shape = members({
-  schema: text('The id or GUID that the bytes name.'),
+  schema: text('The id or GUID that the bytes name. Empty with `format`.'),
+  'format?': text('Without a schema: `msgpack`, `streams`, or a number such as `int64` or `float32`.'),
   'json?': text('As text, so that no number is rounded.'),
-  'problem?': text('Why there is no JSON.'),
+  'problem?': text('Why there is no JSON, or only that of a guess.'),
 });
 
+const decodedNames = { key: 'decodedKey', value: 'decodedValue' } as const;
+
 /** The first of the records, at least one: as many as one job decodes. */
-export async function decodeRecords(c: Context<HttpEnv>, records: readonly StoredRecord[]): Promise<DecodedRecord[]> {
+export async function decodeRecords(
+  c: Context<HttpEnv>,
+  records: readonly StoredRecord[],
+  formats: Formats,
+): Promise<DecodedRecord[]> {
   const all: DecodedRecord[] = [];
-  const framed: { readonly one: DecodedRecord; readonly part: 'key' | 'value'; readonly value: FramedValue }[] = [];
+  const framed: { readonly one: DecodedRecord; readonly part: Part; readonly value: FramedValue }[] = [];
   let bytes = 0;
   for (const record of records) {
     if (bytes >= decodingJobBytesMax) break;
-    const one = { record };
+    const one: DecodedRecord = { record };
     all.push(one);
     for (const part of ['key', 'value'] as const) {
-      const value = framedValue(record, part);
+      const known = knownFormOf(record, part, formats);
+      const mayHaveSchema = known === undefined && (formats[part] === 'schema' || formats[part] === 'auto');
+      const value = mayHaveSchema ? framedValue(record, part) : undefined;
+      const plain = known ?? (value === undefined ? guessOf(record, part, formats) : undefined);
       if (value !== undefined) framed.push({ one, part, value });
-      bytes += value?.bytes.length ?? 0;
+      one[decodedNames[part]] = plain;
+      bytes += value?.bytes.length ?? plain?.json?.length ?? 0;
     }
   }
   // A job may end between the key and the value of the first record.
@@ -46,18 +78,36 @@ export async function decodeRecords(c: Context<HttpEnv>, records: readonly Store
       c.var.caller,
       framed.map(({ value }) => value),
     );
-    for (const [index, { one, part, value }] of framed.splice(0, results.length).entries())
-      one[part === 'key' ? 'decodedKey' : 'decodedValue'] = {
-        schema: String(value.id),
-        ...(results[index] ?? { problem: '' }),
-      };
+    for (const [index, { one, part, value }] of framed.splice(0, results.length).entries()) {
+      const result = results[index] ?? { problem: '' };
+      // An integer of eight bytes begins with the byte 0 too.
+      const guess = 'problem' in result ? guessOf(one.record, part, formats) : undefined;
+      one[decodedNames[part]] = { schema: String(value.id), ...result, ...guess };
+    }
     const [left] = framed;
     if (left !== undefined && left.one !== all[0]) return all.slice(0, all.indexOf(left.one));
   }
   return all;
 }
 
-function framedValue(record: StoredRecord, part: 'key' | 'value'): FramedValue | undefined {
+/** In the format that the request names, or in that of a stream application. */
+function knownFormOf(record: StoredRecord, part: Part, formats: Formats): Decoded | undefined {
+  const [bytes, wanted, { internal }] = [record[part], formats[part], formats];
+  if (bytes === null || wanted === 'schema' || wanted === 'none') return undefined;
+  if (wanted !== 'auto') return { schema: '', ...converted(bytes, wanted) };
+  if (typeof internal === 'string') return { schema: '', format: 'streams', problem: internal };
+  const found =
+    internal && stored(bytes, () => (part === 'key' ? internal.key(bytes) : internal.value(bytes, record.key)));
+  return found && { schema: '', ...found };
+}
+
+function guessOf(record: StoredRecord, part: Part, formats: Formats): Decoded | undefined {
+  const bytes = record[part];
+  const found = bytes !== null && formats[part] === 'auto' ? guessed(bytes) : undefined;
+  return found && { schema: '', ...found };
+}
+
+function framedValue(record: StoredRecord, part: Part): FramedValue | undefined {
   const bytes = record[part];
   const header = record.headers.findLast(({ key }) => key === schemaHeaderNames[part])?.value ?? undefined;
   if (bytes === null || ((header ?? bytes)[0] ?? 2) > 1) return undefined;

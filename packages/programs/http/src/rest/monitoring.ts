@@ -1,8 +1,9 @@
-/** Sums over topics and groups, and the findings of `doctor`. */
-import type { GroupDescription, PartitionDescription, TopicDescription } from '@ottla/admin';
-import { lagGroupsMax } from '../limits.ts';
+/** Sums over topics and groups, their history, and the findings of `doctor`. */
+import type { Admin, GroupDescription, PartitionDescription, TopicDescription } from '@ottla/admin';
+import { groupsPerCallMax, lagGroupsMax, searchedGroupsMax } from '../limits.ts';
 import { routeRefusalOf } from '../refusal.ts';
-import { choice, flag, integer, list, members, type Operation, text } from './operation.ts';
+import { choice, flag, integer, list, members, type Operation, type Shape, text } from './operation.ts';
+import { owner, ownersOf } from './topic-owners.ts';
 
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, number) => sum + Math.max(0, number), 0);
 
@@ -17,6 +18,7 @@ const describeUsage: Operation<{ readonly topic?: readonly string[] }> = {
       members({
         name: text(),
         internal: flag(),
+        'usedBy?': owner,
         partitions: integer(),
         endOffsets: integer('It grows with each record and each marker of a transaction.'),
         offsets: integer('From the starts to the ends: an upper bound of the number of records.'),
@@ -28,7 +30,9 @@ const describeUsage: Operation<{ readonly topic?: readonly string[] }> = {
   }),
   run: async ({ c, input }) => {
     const topics = await c.var.clients.admin.describeTopics(input.topic ?? []);
-    return { topics: topics.map(usageOf) };
+    // The other topics of an application are part of the evidence.
+    const owners = ownersOf(input.topic === undefined ? topics : []);
+    return { topics: topics.map((topic) => ({ ...usageOf(topic), usedBy: owners.get(topic.name) })) };
   },
 };
 
@@ -47,49 +51,108 @@ function usageOf({ name, internal, partitions }: TopicDescription): object {
   };
 }
 
+const lags = members({
+  groups: list(
+    members({
+      groupId: text(),
+      state: text(),
+      protocolType: text('`share` for a queue, whose jobs `/queues` counts.'),
+      memberCount: integer(),
+      topics: list(text()),
+      lag: integer(),
+      lagMs: integer('The age of the oldest record that is not consumed.'),
+      'unknownBecause?': text('Why the sums leave partitions out.'),
+    }),
+  ),
+  'incompleteBecause?': text('Why groups are missing.'),
+});
+
 const describeLags: Operation<{ readonly group?: readonly string[] }> = {
   id: 'describeLags',
   method: 'get',
   path: '/cluster/lags',
   summary: 'Sums up the lag of each group.',
   query: { 'group?': { ...list(text(), 'Only this group; may be repeated. Default: all.'), maxItems: lagGroupsMax } },
-  answer: members({
-    groups: list(
-      members({
-        groupId: text(),
-        state: text(),
-        memberCount: integer(),
-        topics: list(text()),
-        lag: integer(),
-        lagMs: integer('The age of the oldest record that is not consumed.'),
-        'unknownBecause?': text('Why the sums leave partitions out.'),
-      }),
-    ),
-    'incompleteBecause?': text('Why groups are missing.'),
-  }),
+  answer: lags,
   run: async ({ c, input }) => {
     const { admin } = c.var.clients;
     const listed = input.group === undefined ? await admin.listGroups() : undefined;
-    const ids = input.group ?? listed?.groups.map(({ groupId }) => groupId) ?? [];
-    let incompleteBecause =
-      ids.length > lagGroupsMax ? `only the first ${lagGroupsMax} groups are counted` : listed?.incompleteBecause;
-    // One by one, because a group may have been deleted meanwhile.
-    const settled = await Promise.allSettled(ids.slice(0, lagGroupsMax).map((id) => admin.describeGroups([id])));
-    const groups = settled.flatMap((one) => {
-      if (one.status === 'fulfilled') return one.value.map(lagOf);
-      const refusal = routeRefusalOf(one.reason);
-      if (refusal === undefined || refusal.status === 403) throw one.reason;
-      if (refusal.status !== 404) incompleteBecause ??= refusal.message;
-      return [];
-    });
-    return { groups, incompleteBecause };
+    const { groups, problems } = await withLags(
+      admin,
+      input.group ?? listed?.groups.map(({ groupId }) => groupId) ?? [],
+    );
+    return { groups: groups.map(lagOf), incompleteBecause: listed?.incompleteBecause ?? problems[0] };
   },
 };
 
-function lagOf({ groupId, state, members: { length: memberCount }, offsets }: GroupDescription): object {
+const listConsumers: Operation = {
+  id: 'listConsumers',
+  method: 'get',
+  path: '/topics/{topic}/consumers',
+  summary: 'Lists the consumer groups that have offsets or members in a topic, each with its lag in this topic.',
+  answer: lags,
+  run: async ({ c, param }) => {
+    const [{ admin }, topic] = [c.var.clients, param('topic')];
+    await admin.describeTopics([topic], { sizes: false });
+    const listed = await admin.listGroups();
+    const ids = listed.groups.flatMap(({ groupId, protocolType }) => (protocolType === 'share' ? [] : [groupId]));
+    const problems = ids.length > searchedGroupsMax ? [`only the first ${searchedGroupsMax} groups are searched`] : [];
+    const inTopic = (group: GroupDescription): GroupDescription => ({
+      ...group,
+      offsets: group.offsets.filter((offset) => offset.topic === topic),
+    });
+    const readers: string[] = [];
+    for (let at = 0; at < Math.min(ids.length, searchedGroupsMax); at += groupsPerCallMax)
+      for (const group of await withoutLags(admin, ids.slice(at, at + groupsPerCallMax), problems))
+        if (inTopic(group).offsets.length > 0) readers.push(group.groupId);
+    const found = await withLags(admin, readers);
+    const incompleteBecause = listed.incompleteBecause ?? problems[0] ?? found.problems[0];
+    return { groups: found.groups.map(inTopic).map(lagOf), incompleteBecause };
+  },
+};
+
+/** One by one, because a group may have been deleted meanwhile. */
+async function withLags(
+  admin: Admin,
+  ids: readonly string[],
+): Promise<{ groups: GroupDescription[]; problems: string[] }> {
+  const problems = ids.length > lagGroupsMax ? [`only the first ${lagGroupsMax} groups are counted`] : [];
+  const described = ids.slice(0, lagGroupsMax).map((id) =>
+    admin.describeGroups([id]).catch((error: unknown) => {
+      if (routeRefusalOf(error)?.status === 403) throw error;
+      return noted(error, problems);
+    }),
+  );
+  return { groups: (await Promise.all(described)).flat(), problems };
+}
+
+/** In one call, unless a group has been deleted, or may be listed but not described. */
+async function withoutLags(
+  admin: Admin,
+  ids: readonly string[],
+  problems: string[],
+): Promise<readonly GroupDescription[]> {
+  try {
+    return await admin.describeGroups(ids, { lag: false });
+  } catch (error) {
+    if (ids.length === 1 || (routeRefusalOf(error)?.status ?? 500) >= 500) return noted(error, problems);
+    return (await Promise.all(ids.map((id) => withoutLags(admin, [id], problems)))).flat();
+  }
+}
+
+/** A group that does not exist any more is no problem. */
+function noted(error: unknown, problems: string[]): [] {
+  const refusal = routeRefusalOf(error);
+  if (refusal === undefined) throw error;
+  if (refusal.status !== 404) problems.push(refusal.message);
+  return [];
+}
+
+function lagOf({ groupId, state, protocolType, members: { length: memberCount }, offsets }: GroupDescription): object {
   return {
     groupId,
     state,
+    protocolType,
     memberCount,
     topics: [...new Set(offsets.map(({ topic }) => topic))],
     lag: sumOf(offsets.map(({ lag }) => lag)),
@@ -97,6 +160,35 @@ function lagOf({ groupId, state, members: { length: memberCount }, offsets }: Gr
     unknownBecause: offsets.find(({ unknownBecause }) => unknownBecause !== undefined)?.unknownBecause,
   };
 }
+
+const rate = { recordsPerSecond: { type: 'number' } };
+const name = (description: string): Shape => ({ ...text(description), minLength: 1 });
+
+const describeHistory: Operation<{ readonly topic?: string; readonly group?: string; readonly node?: number }> = {
+  id: 'describeHistory',
+  method: 'get',
+  path: '/cluster/history',
+  summary: 'Returns throughput and lag in the last hour.',
+  query: {
+    'topic?': name('Only the writes to this topic, and the lag in it.'),
+    'group?': name('Only the lag of this group.'),
+    'node?': integer(
+      'Only the writes that this broker has led, and the groups that it has coordinated.',
+      0,
+      2 ** 31 - 1,
+    ),
+  },
+  answer: members({
+    stepMs: integer('The time between two points.'),
+    points: list(
+      members({ timeMs: integer(), ...rate, lag: integer('In offsets, so markers and removed records count too.') }),
+      'The oldest first.',
+    ),
+    busiestTopics: list(members({ topic: text(), ...rate }), 'In the last step.'),
+    'incompleteBecause?': text('Why points may be too low.'),
+  }),
+  run: ({ c, input: { topic, group, node } }) => c.var.clients.admin.nodes.history({ topic, group, nodeId: node }),
+};
 
 const diagnose: Operation = {
   id: 'diagnose',
@@ -117,4 +209,10 @@ const diagnose: Operation = {
   run: async ({ c }) => ({ findings: await c.var.clients.admin.diagnose({ servers: [] }) }),
 };
 
-export const monitoringOperations: readonly Operation[] = [describeUsage, describeLags, diagnose];
+export const monitoringOperations: readonly Operation[] = [
+  describeUsage,
+  describeLags,
+  listConsumers,
+  describeHistory,
+  diagnose,
+];

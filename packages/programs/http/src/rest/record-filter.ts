@@ -1,12 +1,11 @@
 /**
- * The filter of a search: conditions that must all hold, such as `berlin value.total >= 100, header.source = web`. It has no loops and no
- * patterns, so each condition reads a record once.
+ * The filter of a search, such as `berlin (value.total >= 100 or header.source = web)`. It has no loops and no patterns, so each condition
+ * reads a record once.
  */
 
-import { HttpError } from '@ottla/http-guards';
 import { parseExact } from '@ottla/schema-formats';
-import { filterConditionsMax } from '../limits.ts';
 import type { DecodedRecord } from './decoding.ts';
+import { type Alternatives, type Condition, parseAlternatives } from './filter-syntax.ts';
 import { bufferOf } from './record-shape.ts';
 
 export type Filter = (record: DecodedRecord) => boolean;
@@ -19,46 +18,31 @@ interface Texts {
   readonly parsed: Map<'key' | 'value', unknown>;
 }
 
-const quoted = String.raw`"(?:[^"\\]|\\.)*"`;
-/** A comma ends a word, unless it stands inside of it, as in `1,5`. */
-const bare = String.raw`(?:[^\s,]|,(?!\s|$|(?:key|value|header)\b))`;
-const condition = new RegExp(
-  String.raw`((?:key|value)(?:\.[^\s=!<>~]+)?|header\.[^\s=!<>~]+)\s*(==?|!=|<=?|>=?|~)\s*(${quoted}|${bare}*)|${quoted}|${bare}+`,
-  'g',
-);
+type Test = (texts: Texts) => boolean;
 
 /** Throws an `HttpError`. */
 export function parseFilter(filter: string): Filter {
-  const parts = [...filter.matchAll(condition)];
-  const joining = (index: number): string | undefined =>
-    parts[index - 1]?.[1] === undefined && parts[index + 1]?.[1] === undefined
-      ? undefined
-      : parts[index]?.[0].toLowerCase();
-  if (parts.some((_, index) => joining(index) === 'or'))
-    throw new HttpError(
-      400,
-      'all conditions of a filter must hold; search twice instead of "or", or put that word in double quotes',
-    );
-  const conditions = parts
-    .filter((_, index) => joining(index) !== 'and')
-    .map(([whole, field, operator = '', operand = '']) => {
-      if (field === undefined) return containing(unquoted(whole).toLowerCase());
-      if (operand === '')
-        throw new HttpError(400, `the filter ends after "${whole.trim()}"; add a value, or "" for empty text`);
-      const holds = comparison(operator, operand);
-      return (texts: Texts): boolean => fieldsOf(texts, field).some(holds);
-    });
-  if (conditions.length > filterConditionsMax)
-    throw new HttpError(400, `a filter has at most ${filterConditionsMax} conditions; put a phrase in double quotes`);
-  return ({ record, decodedKey, decodedValue }) => {
-    const texts: Texts = {
-      key: decodedKey !== undefined && 'json' in decodedKey ? decodedKey.json : textOf(record.key),
-      value: decodedValue !== undefined && 'json' in decodedValue ? decodedValue.json : textOf(record.value),
+  const holds = anyOf(parseAlternatives(filter));
+  return ({ record, decodedKey, decodedValue }) =>
+    holds({
+      key: decodedKey?.json ?? textOf(record.key),
+      value: decodedValue?.json ?? textOf(record.value),
       headers: record.headers.map(({ key, value }) => [key, textOf(value)]),
       parsed: new Map(),
-    };
-    return conditions.every((holds) => holds(texts));
-  };
+    });
+}
+
+function anyOf(alternatives: Alternatives): Test {
+  const tests = alternatives.map((all) =>
+    all.map((one) => ('alternatives' in one ? anyOf(one.alternatives) : testOf(one))),
+  );
+  return (texts) => tests.some((all) => all.every((holds) => holds(texts)));
+}
+
+function testOf({ field, operator, operand }: Condition): Test {
+  if (field === undefined) return containing(unquoted(operand).toLowerCase());
+  const holds = comparison(operator, operand);
+  return (texts) => fieldsOf(texts, field).some(holds);
 }
 
 const textOf = (bytes: Uint8Array | null): string | null => bytes && bufferOf(bytes).toString();
@@ -67,7 +51,7 @@ function unquoted(word: string): string {
   return /^".*"$/s.test(word) ? word.slice(1, -1).replace(/\\(["\\])/g, '$1') : word;
 }
 
-function containing(word: string): (texts: Texts) => boolean {
+function containing(word: string): Test {
   return ({ key, value, headers }) =>
     [key, value, ...headers.flat()].some((text) => text?.toLowerCase().includes(word));
 }

@@ -3,7 +3,7 @@ import type { Consumer } from '@ottla/consumer';
 import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import { countedBytesMax, countedOffsetsMax, httpRecordsMsMax } from '../limits.ts';
-import { type DecodedRecord, decodeRecords } from './decoding.ts';
+import { type DecodedRecord, decodeRecords, type Formats } from './decoding.ts';
 import type { Lane } from './partition-scan.ts';
 import { pollMs } from './read-records.ts';
 import type { Filter } from './record-filter.ts';
@@ -20,10 +20,17 @@ export class Search {
   readonly undecoded: Undecoded[] = [];
   readonly #c: Context<HttpEnv>;
   readonly #matches: Filter | undefined;
+  readonly #formats: Formats;
 
-  constructor(c: Context<HttpEnv>, matches: Filter | undefined) {
+  constructor(c: Context<HttpEnv>, matches: Filter | undefined, formats: Formats) {
+    this.#formats = formats;
     this.#c = c;
     this.#matches = matches;
+  }
+
+  /** The first of the records, at least one. */
+  decode(records: readonly StoredRecord[]): Promise<DecodedRecord[]> {
+    return decodeRecords(this.#c, records, this.#formats);
   }
 
   /** The records that match, in their order. */
@@ -32,9 +39,9 @@ export class Search {
     if (matches === undefined) return records;
     const found: StoredRecord[] = [];
     for (let done = 0; done < records.length; ) {
-      for (const one of await decodeRecords(this.#c, records.slice(done))) {
+      for (const one of await this.decode(records.slice(done))) {
         const { record } = one;
-        const problem = problemOf(one);
+        const problem = one.decodedValue?.problem ?? one.decodedKey?.problem;
         done += 1;
         if (matches(one)) found.push(record);
         else if (problem !== undefined)
@@ -71,9 +78,4 @@ export class Search {
     }
     return total;
   }
-}
-
-function problemOf({ decodedKey, decodedValue }: DecodedRecord): string | undefined {
-  for (const part of [decodedValue, decodedKey]) if (part !== undefined && 'problem' in part) return part.problem;
-  return undefined;
 }

@@ -17,6 +17,7 @@ import { loginOperations } from './login.ts';
 import { monitoringOperations } from './monitoring.ts';
 import { openApiDocument } from './open-api.ts';
 import { members, type Operation, type Shape } from './operation.ts';
+import { queueOperations } from './queues.ts';
 import { readOperations } from './read-records.ts';
 import { topicOperations } from './topics.ts';
 import { transactionOperations } from './transactions.ts';
@@ -33,6 +34,7 @@ const operations: readonly Operation[] = [
   ...topicOperations,
   ...configOperations,
   ...groupOperations,
+  ...queueOperations,
   ...clusterOperations,
   ...monitoringOperations,
   ...transactionOperations,

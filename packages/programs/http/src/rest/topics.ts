@@ -1,7 +1,9 @@
 /** Topics. */
-import type { NewTopic } from '@ottla/admin';
+import type { Admin, NewTopic, TopicDescription } from '@ottla/admin';
+import { routeRefusalOf } from '../refusal.ts';
 import { type ConfigValue, configValues } from './configs.ts';
 import { flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
+import { needsConfigs, owner, ownersOf } from './topic-owners.ts';
 
 const summary = { name: text(), topicId: text(), partitions: integer(), replicationFactor: integer() };
 const nodeIds = list(integer());
@@ -12,11 +14,24 @@ const listTopics: Operation<{ readonly internal?: boolean }> = {
   path: '/topics',
   summary: 'Lists the topics.',
   query: { 'internal?': flag('Include those of the cluster itself.') },
-  answer: members({ topics: list(members({ ...summary, internal: flag() })) }),
-  run: async ({ c, input }) => ({
-    topics: await c.var.clients.admin.listTopics({ includeInternal: input.internal ?? false }),
-  }),
+  answer: members({ topics: list(members({ ...summary, internal: flag(), 'usedBy?': owner })) }),
+  run: async ({ c, input }) => {
+    const { admin } = c.var.clients;
+    const topics = await admin.listTopics({ includeInternal: input.internal ?? false });
+    const names = topics.map(({ name }) => name);
+    const owners = ownersOf([...topics, ...(await withConfigs(admin, names.filter(needsConfigs)))]);
+    return { topics: topics.map((topic) => ({ ...topic, usedBy: owners.get(topic.name) })) };
+  },
 };
+
+/** None if one of them has just been deleted. */
+async function withConfigs(admin: Admin, names: readonly string[]): Promise<readonly TopicDescription[]> {
+  if (names.length === 0) return [];
+  return admin.describeTopics(names, { sizes: false }).catch((error: unknown) => {
+    if (routeRefusalOf(error)?.status !== 404) throw error;
+    return [];
+  });
+}
 
 const createTopic: Operation<Omit<NewTopic, 'configs'> & { readonly configs?: Record<string, ConfigValue> }> = {
   id: 'createTopic',

@@ -1,6 +1,7 @@
 /** The routes that the web console adds. They run in rest-api.test.ts, whose cluster and count of operations they share. */
+import { Admin } from '@ottla/admin';
 import { describe, expect, it } from 'vitest';
-import { type Json, ok, portOf, refusal, send, valuesOf } from './rest-cluster.ts';
+import { cluster, type Json, ok, portOf, refusal, send, valuesOf } from './rest-cluster.ts';
 
 export function describeConsoleRoutes(): void {
   describe('the routes of the web console', () => {
@@ -43,6 +44,7 @@ export function describeConsoleRoutes(): void {
         'key = a, value.items.n > 9': 'a',
         'value.items.n > 9,key = a AND paulo': 'a',
         '2},{': 'a',
+        'key = c or (paulo value.items.n > 9)': 'ac',
       };
 
       for (const [filter, keys] of Object.entries(found)) {
@@ -95,6 +97,103 @@ export function describeConsoleRoutes(): void {
       expect(await ok('GET', '/topics/counted/browse?limit=1&count=true&filter=a')).toMatchObject({
         remainingRecords: 2,
       });
+    });
+
+    it('decodes bytes without a schema only on request, and filters them decoded', async () => {
+      const [key, value] = [Buffer.of(0, 0, 1, 2), Buffer.of(0x81, 0xa1, 0x6e, 0x07)].map((bytes) =>
+        bytes.toString('base64'),
+      );
+      const large = { key: 'AAAAAAkAAAA=', keyEncoding: 'base64', value: 'text' };
+      await ok('POST', '/topics/plain/records', [
+        { key, keyEncoding: 'base64', value, valueEncoding: 'base64' },
+        large,
+      ]);
+      const browse = async (query: string): Promise<unknown[]> =>
+        ((await ok('GET', `/topics/plain/browse?direction=forward&${query}`))['records'] as Json[]).flatMap((one) => [
+          one['decodedKey'],
+          one['decodedValue'],
+        ]);
+      const problem = expect.stringContaining('no schema 9');
+
+      expect(await browse('')).toEqual([undefined, undefined, { schema: '9', problem }, undefined]);
+      expect(await browse('keyFormat=auto&valueFormat=auto')).toEqual([
+        { schema: '', format: 'int32', json: '258' },
+        { schema: '', format: 'msgpack', json: '{"n":7}' },
+        { schema: '', format: 'int64', json: '150994944', problem },
+        undefined,
+      ]);
+      expect(await browse('keyFormat=int&valueFormat=none&filter=key>1000')).toEqual([
+        { schema: '', format: 'int64', json: '150994944' },
+        undefined,
+      ]);
+    });
+
+    it('names the topics of Streams and Connect, which are not internal, and no topic that only has such a name', async () => {
+      const compacted = (size: string) => ({ 'cleanup.policy': 'compact', 'segment.bytes': size });
+      const topics = {
+        'own-my-app-topology': [{}, 'streams'],
+        'own-my-app-by-user-changelog': [{}, 'streams'],
+        'own-stateless-topology': [compacted('64MiB'), 'streams'],
+        'own-offsets.shop': [compacted('4MiB'), 'connect'],
+        'own-network-topology': [{}, undefined],
+        'own-product-changelog': [compacted('64MiB'), undefined],
+        'own-offsets.eu': [{}, undefined],
+      } as const;
+      for (const [name, [configs]] of Object.entries(topics))
+        await ok('POST', '/topics', { name, configs, replicationFactor: 1 });
+
+      for (const path of ['/topics', '/cluster/usage']) {
+        const own = ((await ok('GET', path))['topics'] as Json[]).filter(({ name }) => String(name).startsWith('own-'));
+        expect(Object.fromEntries(own.map(({ name, internal, usedBy }) => [name, [internal, usedBy]]))).toEqual(
+          Object.fromEntries(Object.entries(topics).map(([name, [, usedBy]]) => [name, [false, usedBy]])),
+        );
+      }
+    });
+
+    it('lists the groups of a topic with their lag in that topic alone', async () => {
+      const at = (topic: string, offset: number) => ({ topic, partition: 0, offset });
+      await ok('POST', '/groups/both/reset', { offsets: [at('counted', 1), at('plain', 0)] });
+      await ok('POST', '/groups/other/reset', { offsets: [at('plain', 0)] });
+
+      expect(await ok('GET', '/topics/counted/consumers')).toEqual({
+        groups: [expect.objectContaining({ groupId: 'both', topics: ['counted'], lag: 4 })],
+      });
+      expect(await refusal('GET', '/topics/missing/consumers')).toMatch(/^404/);
+    });
+
+    it('describes another node with its partitions, and has its history', async () => {
+      const { partitions } = await ok('GET', '/nodes/2/partitions');
+
+      expect(await ok('GET', '/nodes/2')).toMatchObject({
+        address: `127.0.0.1:${cluster.nodes[1]!.ports.grpc}`,
+        examination: { kafkaAddress: `127.0.0.1:${cluster.nodes[1]!.ports.kafka}` },
+      });
+      expect(partitions).toContainEqual(expect.objectContaining({ topic: 'counted', partition: 0, isInSync: true }));
+      expect(await ok('GET', '/cluster/history?node=2')).toMatchObject({ stepMs: 10_000 });
+      expect(await ok('GET', '/cluster/history')).not.toHaveProperty('incompleteBecause');
+      for (const path of ['/nodes/9', '/nodes/x', '/nodes/x/partitions'])
+        expect(await refusal('GET', path)).toMatch(/^404/);
+    });
+
+    it('describes a queue, and keeps the bytes of a schedule', async () => {
+      const admin = new Admin({ bootstrapServers: cluster.grpcBootstrap });
+      await admin.queues.create('jobs', 'counted').finally(() => admin.close());
+      const schedule = { cron: '0 0 29 2 *', timeZone: 'Asia/Tokyo', key: '', value: '/w==', valueEncoding: 'base64' };
+
+      const { nextRunMs } = await ok('PUT', '/topics/counted/schedules/leap', schedule);
+
+      expect(await ok('GET', '/schedules')).toEqual({
+        schedules: [{ topic: 'counted', name: 'leap', ...schedule, nextRunMs }],
+      });
+      for (const path of ['/queues', '/queues/jobs'])
+        expect(await ok('GET', path)).toMatchObject({ queues: [{ group: 'jobs', topic: 'counted', paused: false }] });
+      expect(await ok('POST', '/queues/jobs/redrive', { topic: 'counted' })).toEqual({ redriven: 0 });
+      expect(await refusal('POST', '/queues/jobs/redrive', { topic: 'counted', job: '7' })).toMatch(
+        /^400.*such as 0-42/,
+      );
+      await ok('DELETE', '/topics/counted/schedules/leap');
+      expect(await refusal('DELETE', '/topics/counted/schedules/leap')).toMatch(/^404/);
+      for (const group of ['jobs', 'both', 'other']) await ok('DELETE', `/groups/${group}`);
     });
 
     it.each(['.', '..'])('reaches the name %s in a path', async (name) => {

@@ -89,6 +89,8 @@ async function furnish(): Promise<void> {
   ];
   expect(answers.filter((answer) => !answer.startsWith('200'))).toEqual([]);
   await Promise.all([coordination.put('/k', 'secret'), session.lock('l'), session.campaign('e')]);
+  await admin.queues.create('q', 't');
+  await admin.schedules.put({ topic: 't', name: 'n', everyMs: 86_400_000, value: 'secret' });
   await admin.users.create('carol', 'password of carol');
   await (await producer.beginTransaction()).send({ topic: 't', value: 'open' });
   guid = JSON.parse(answers.at(-1)!.slice(4)).guid;

@@ -80,6 +80,12 @@ async function furnish(client: { readonly bootstrapServers: string }): Promise<v
   await admin.acls.create(Array.from({ length: 5_000 }, (_, index) => ({ ...acl, principal: `User:u${index}` })));
   const offsets = [{ topic: 't', partition: 0, offset: 0 }];
   await inGroups(200, (index) => admin.resetOffsets(index === 0 ? 'g' : `g${index}`, { offsets }));
+  for (const topic of ['t', 'partitioned']) await admin.queues.create('q', topic);
+  const daily = { topic: 't', everyMs: 86_400_000, value: 'x'.repeat(1_000) };
+  await inGroups(200, (index) => admin.schedules.put({ ...daily, name: index === 0 ? 'n' : `n${index}` }));
+  // An array of 900,000 integers in MessagePack.
+  const packed = Buffer.concat([Buffer.of(0xdd, 0, 0x0d, 0xbb, 0xa0), Buffer.alloc(900_000, 0xe0)]);
+  await prepare('POST', '/api/v1/topics/packed/records', { value: packed.toString('base64'), valueEncoding: 'base64' });
   await (await producer.beginTransaction()).send({ topic: 'open', value: 'open' });
   Object.assign(values, { session: `${session.id}`, guid: await furnishRegistry() });
 }

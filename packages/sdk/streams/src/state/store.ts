@@ -72,7 +72,7 @@ class Slot implements Entry {
 
 const dueStart = entriesEnd;
 const dueEnd = '\xff\x02';
-const clockId = '\xff\x02';
+export const clockId = '\xff\x02';
 
 export class Store {
   /** The time does not advance beyond this clock. Undefined if the records come in order. */

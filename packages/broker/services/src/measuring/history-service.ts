@@ -1,0 +1,107 @@
+/** The last hour of this node, in memory: the writes to the partitions that it leads, and the lag of the groups that it coordinates. */
+import type { Admission } from '@ottla/admission';
+import type { Clock, ProtocolOutcome, Timer, Timers } from '@ottla/base';
+import type { Caller } from '@ottla/login';
+import { isInternalTopic, type MetadataAccess } from '@ottla/metadata-core';
+import type { DescribeHistoryRequest, DescribeHistoryResponse } from '@ottla/rpc';
+import { historySamplesMax, historyStepMs, historyTopicsNamedMax } from '../limits.ts';
+import { RecentValues } from './recent-values.ts';
+
+interface HistoryContext {
+  readonly metadata: Pick<MetadataAccess, 'image'>;
+  readonly admission: Admission;
+  readonly clock: Clock;
+  readonly timers: Timers;
+}
+
+interface Reader {
+  readonly groupId: string;
+  readonly topic: string;
+}
+
+interface HistorySources {
+  /** The records of each topic since the last call. */
+  takeWritten(): ReadonlyMap<string, number>;
+  /** The lag in each partition. Never rejects. */
+  lags(): Promise<{ readonly lags: readonly (Reader & { readonly lag: number })[]; readonly isPartial: boolean }>;
+}
+
+export class HistoryService {
+  readonly #context: HistoryContext;
+  readonly #records = new RecentValues<string>();
+  readonly #lags = new RecentValues<Reader>();
+  /** The monotonic time of the last sample, or of the start. */
+  #sampledMs = 0;
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(context: HistoryContext) {
+    this.#context = context;
+  }
+
+  /** Without this call, the history stays empty. */
+  start(sources: HistorySources): void {
+    this.#sampledMs = this.#context.clock.monotonicMs();
+    this.#plan(sources);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  /** Returns only an outcome if the caller may not describe the topic or group that it names. */
+  describe(caller: Caller, { topic, groupId }: DescribeHistoryRequest): DescribeHistoryResponse | ProtocolOutcome {
+    const { admission, clock, metadata } = this.#context;
+    for (const resource of [{ kind: 'topic', name: topic } as const, { kind: 'group', name: groupId } as const]) {
+      const refusal = resource.name === '' ? undefined : admission.refusal(caller, 'describe', resource);
+      if (refusal !== undefined) return refusal;
+    }
+    const hasTopic = (name: string): boolean =>
+      topic === ''
+        ? !isInternalTopic(name) && admission.permits(caller, 'describe', { kind: 'topic', name })
+        : name === topic;
+    const hasGroup = (name: string): boolean =>
+      groupId === '' ? admission.permits(caller, 'describe', { kind: 'group', name }) : name === groupId;
+    const { sums: records, last } = this.#records.read(hasTopic);
+    const busiest = last.sort(([, one], [, other]) => other - one).slice(0, historyTopicsNamedMax);
+    return {
+      stepMs: historyStepMs,
+      ageMs: records.length === 0 ? 0 : Math.round(clock.monotonicMs() - this.#sampledMs),
+      records,
+      lags: this.#lags.read((reader) => hasGroup(reader.groupId) && hasTopic(reader.topic)).sums,
+      busiestTopics: busiest.map(([name, value]) => ({ topic: name, records: Math.round(value) })),
+      isPartial: this.#records.isPartial || this.#lags.isPartial,
+      absentNodeIds: [...metadata.image().brokers].flatMap(([id, { fenced }]) => (fenced ? [id] : [])),
+    };
+  }
+
+  /** All nodes sample at the same wall times, so that their samples can be added up. A timer may fire just before such a time. */
+  #plan(sources: HistorySources): void {
+    if (this.#isClosed) return;
+    const { clock, timers } = this.#context;
+    const restMs = historyStepMs - (clock.wallMs() % historyStepMs);
+    this.#timer = timers.after(restMs < historyStepMs / 10 ? restMs + historyStepMs : restMs, () => {
+      void this.#sample(sources);
+    });
+  }
+
+  /** After a pause of the process, its records are spread over the missed steps. */
+  async #sample(sources: HistorySources): Promise<void> {
+    const [nowMs, written] = [this.#context.clock.monotonicMs(), sources.takeWritten()];
+    const { lags, isPartial } = await sources.lags();
+    const steps = Math.max(1, nowMs - this.#sampledMs) / historyStepMs;
+    const records = new Map([...written].map(([topic, value]) => [topic, { subject: topic, value: value / steps }]));
+    const sums = new Map<string, { readonly subject: Reader; readonly value: number }>();
+    for (const { groupId, topic, lag } of lags) {
+      const name = `${topic}/${groupId}`;
+      sums.set(name, { subject: { groupId, topic }, value: lag + (sums.get(name)?.value ?? 0) });
+    }
+    for (let left = Math.min(Math.max(1, Math.round(steps)), historySamplesMax); left > 0; left -= 1) {
+      this.#records.add(records);
+      this.#lags.add(sums, isPartial);
+    }
+    this.#sampledMs = nowMs;
+    this.#plan(sources);
+  }
+}

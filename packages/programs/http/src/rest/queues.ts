@@ -1,0 +1,149 @@
+/** Queues and schedules. A queue is paused by the config `share.paused` of its group. */
+import type { ScheduleDescription } from '@ottla/admin';
+import { HttpError } from '@ottla/http-guards';
+import { flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
+import { bytesJson, type Encoding, encoding, textOrNull } from './record-shape.ts';
+import { bytesFrom } from './write-records.ts';
+
+const counts = {
+  ready: integer('Waiting for a worker. A long backlog counts as ready, because its keys and delays are not read yet.'),
+  active: integer('Held by workers.'),
+  delayed: integer('Waiting for their time, or for the end of a back-off.'),
+  blocked: integer('Waiting for an earlier job with their key.'),
+  dying: integer('Failed for good, and their dead letter is not written yet.'),
+  dead: integer('Failed for good. They can be redriven.'),
+  lost: integer('Removed from the topic while they were unfinished.'),
+  lostAgoMs: integer('The time since the last of them was counted; 0 if there is none.'),
+  oldestReadyMs: integer('The time for which the first ready job has waited.'),
+  full: flag('A node has no memory for more unfinished jobs, so newer ones are not delivered.'),
+};
+
+const queues = members({
+  queues: list(
+    members({
+      group: text(),
+      topic: text(),
+      workers: integer(),
+      paused: flag(),
+      'deadLetterTopic?': text(),
+      ...counts,
+      partitions: list(
+        members({
+          partition: partitionNumber,
+          startOffset: integer('The first unfinished job.'),
+          ...counts,
+          'error?': text('Why the numbers of this partition are unknown. The sums leave it out.'),
+        }),
+      ),
+    }),
+  ),
+});
+
+const listQueues: Operation = {
+  id: 'listQueues',
+  method: 'get',
+  path: '/queues',
+  summary: 'Lists the queues: each share group with each of its topics.',
+  answer: queues,
+  run: async ({ c }) => ({ queues: await c.var.clients.admin.queues.list() }),
+};
+
+const describeQueues: Operation = {
+  id: 'describeQueues',
+  method: 'get',
+  path: '/queues/{queue}',
+  summary: 'Describes the queues of the share group with this name. To pause them, set its config `share.paused`.',
+  answer: queues,
+  run: async ({ c, param }) => ({ queues: await c.var.clients.admin.queues.describe(param('queue')) }),
+};
+
+const redrive: Operation<{ readonly topic: string; readonly job?: string }> = {
+  id: 'redrive',
+  method: 'post',
+  path: '/queues/{queue}/redrive',
+  summary: 'Gives dead jobs to their group again, with all attempts.',
+  body: members({ topic: text(), 'job?': text('Only this job: partition and offset, such as `0-42`.') }),
+  answer: members({ redriven: integer() }),
+  run: async ({ c, param, input }) => ({
+    redriven: await c.var.clients.admin.queues.redrive(param('queue'), input.topic, input.job),
+  }),
+};
+
+const timesAndRecord = {
+  'cron?': text('Five fields, or six that begin with the seconds. Either this or `everyMs`.'),
+  'timeZone?': text('For `cron`, such as `Europe/Berlin`. Default: UTC.'),
+  'everyMs?': integer(undefined, 1_000),
+  'key?': textOrNull,
+  'keyEncoding?': encoding,
+  'value?': textOrNull,
+  'valueEncoding?': encoding,
+};
+const nextRunMs = integer('Milliseconds since 1970.');
+
+const listSchedules: Operation = {
+  id: 'listSchedules',
+  method: 'get',
+  path: '/schedules',
+  summary: 'Lists the schedules.',
+  answer: members({
+    schedules: list(
+      members({
+        ...{ topic: text(), name: text(), ...timesAndRecord, nextRunMs },
+        'lastRunMs?': integer('The planned time of the last run.'),
+      }),
+    ),
+  }),
+  run: async ({ c }) => ({ schedules: (await c.var.clients.admin.schedules.list()).map(scheduleJson) }),
+};
+
+function scheduleJson({ key, value, nextRun, lastRun, ...rest }: ScheduleDescription): object {
+  const runs = { nextRunMs: nextRun.getTime(), lastRunMs: lastRun?.getTime() };
+  return { ...rest, ...bytesJson('key', key ?? null), ...bytesJson('value', value ?? null), ...runs };
+}
+
+interface GivenSchedule {
+  readonly cron?: string;
+  readonly timeZone?: string;
+  readonly everyMs?: number;
+  readonly key?: string | null;
+  readonly keyEncoding?: Encoding;
+  readonly value?: string | null;
+  readonly valueEncoding?: Encoding;
+}
+
+const putSchedule: Operation<GivenSchedule> = {
+  id: 'putSchedule',
+  method: 'put',
+  path: '/topics/{topic}/schedules/{schedule}',
+  summary: 'Creates or replaces a schedule, which writes this record at the planned times.',
+  body: members(timesAndRecord),
+  answer: members({ nextRunMs }),
+  run: async ({ c, param, input: { key = null, keyEncoding, value = null, valueEncoding, ...times } }) => {
+    const nextRun = await c.var.clients.admin.schedules.put({
+      ...{ topic: param('topic'), name: param('schedule'), ...times },
+      key: bytesFrom(key, keyEncoding, 'key') ?? undefined,
+      value: bytesFrom(value, valueEncoding, 'value') ?? undefined,
+    });
+    return { nextRunMs: nextRun.getTime() };
+  },
+};
+
+const deleteSchedule: Operation = {
+  id: 'deleteSchedule',
+  method: 'delete',
+  path: '/topics/{topic}/schedules/{schedule}',
+  summary: 'Deletes a schedule. The records of its runs stay.',
+  run: async ({ c, param }) => {
+    if (!(await c.var.clients.admin.schedules.delete(param('topic'), param('schedule'))))
+      throw new HttpError(404, `topic ${param('topic')} has no schedule ${param('schedule')}`);
+  },
+};
+
+export const queueOperations: readonly Operation[] = [
+  listQueues,
+  describeQueues,
+  redrive,
+  listSchedules,
+  putSchedule,
+  deleteSchedule,
+];

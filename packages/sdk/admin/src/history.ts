@@ -1,0 +1,60 @@
+/** Adds up the histories of several nodes. */
+import type { DescribeHistoryResponse } from '@ottla/rpc';
+
+/** The last hour of throughput and lag. */
+export interface History {
+  /** The time between two points. */
+  readonly stepMs: number;
+  /** The oldest first, by the clock of this process. `lag` counts offsets, so also markers and removed records. */
+  readonly points: readonly { readonly timeMs: number; readonly recordsPerSecond: number; readonly lag: number }[];
+  /** The topics that were written most in the last step, the busiest first. */
+  readonly busiestTopics: readonly { readonly topic: string; readonly recordsPerSecond: number }[];
+  /** Why points may be too low. */
+  readonly incompleteBecause: string | undefined;
+}
+
+/** The response of a node, with the time at which it arrived. */
+export interface NodeHistory extends DescribeHistoryResponse {
+  readonly nodeId: number;
+  readonly receivedMs: number;
+}
+
+/** The samples are matched by their age, so a wrong clock does not shift them. The last point is the last that all nodes have. */
+export function sumOfHistories(histories: readonly NodeHistory[], problems: readonly string[]): History {
+  const stepMs = histories[0]?.stepMs ?? 0;
+  const endOf = ({ receivedMs, ageMs }: NodeHistory): number => receivedMs - ageMs;
+  const endMs = Math.min(...histories.filter(({ records }) => records.length > 0).map(endOf));
+  const shares = histories.map((one) => ({
+    ...one,
+    length: one.records.length && Math.max(0, one.records.length - Math.round((endOf(one) - endMs) / stepMs)),
+  }));
+  const length = Math.max(0, ...shares.map((one) => one.length));
+  const perSecond = (records: number): number => (records * 1000) / stepMs;
+  const points = Array.from({ length }, (_, index) => {
+    const sum = (name: 'records' | 'lags'): number =>
+      shares.reduce((total, one) => total + (one[name][one.length - length + index] ?? 0), 0);
+    const timeMs = Math.round(endMs - (length - 1 - index) * stepMs);
+    return { timeMs, recordsPerSecond: perSecond(sum('records')), lag: sum('lags') };
+  });
+  const topics = new Map<string, number>();
+  for (const { topic, records } of histories.flatMap(({ busiestTopics }) => busiestTopics))
+    topics.set(topic, records + (topics.get(topic) ?? 0));
+  const reasons = [
+    ...problems,
+    // Nodes that start together may differ by a sample or two.
+    ...shares
+      .filter((one) => one.length < length - 2)
+      .map(({ nodeId }) => `node ${nodeId} has no samples from before its last start`),
+    ...shares
+      .filter(({ isPartial }) => isPartial)
+      .map(({ nodeId }) => `node ${nodeId} has left out some topics or groups`),
+  ];
+  return {
+    stepMs,
+    points,
+    busiestTopics: [...topics]
+      .sort(([, one], [, other]) => other - one)
+      .map(([topic, records]) => ({ topic, recordsPerSecond: perSecond(records) })),
+    incompleteBecause: reasons.length === 0 ? undefined : reasons.join('; '),
+  };
+}
