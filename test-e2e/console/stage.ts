@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
-import { defineSink } from '@ottla/connect';
+import { defineSink, warn } from '@ottla/connect';
 import { startWorker } from '@ottla/connect-worker';
 import { type Cluster, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
@@ -70,12 +70,13 @@ export async function startStage(hasLogins: boolean): Promise<Stage> {
     name: 'probe',
     doc: 'Tells the test its settings.',
     settings: {
-      label: { type: 'string', required: true, doc: 'The word `broken` fails the task.' },
+      label: { type: 'string', required: true, doc: 'The word `broken` fails the task, and `lossy` causes a warning.' },
       secret: { type: 'password', required: true, doc: 'Any text.' },
     },
-    start: ({ label, secret }) => {
+    start: ({ label, secret }, context) => {
       Object.assign(started, { label, secret, times: started.times + 1 });
       if (label === 'broken') throw new Error('the archive is unreachable');
+      if (label === 'lossy') warn(context, `The column ${markup} is left out.`);
       return { put: () => undefined };
     },
   });

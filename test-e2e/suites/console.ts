@@ -6,9 +6,11 @@ import assert from 'node:assert/strict';
 import type { Browser } from 'playwright-core';
 import { adminTasks } from '../console/admin-tasks.ts';
 import { launchBrowser, savesPictures, until, Visitor } from '../console/browser.ts';
+import { decodingTasks } from '../console/decoding-tasks.ts';
 import { startDemo } from '../console/demo.ts';
 import { browseLargeRecords, followBursts, furnish, recordTasks } from '../console/record-tasks.ts';
 import { password, type Scene, startStage, type Tasks } from '../console/stage.ts';
+import { watchTasks } from '../console/watch-tasks.ts';
 import { program } from '../lib/node-process.ts';
 import { chosenVariants, isChosen, isSmall } from '../lib/settings.ts';
 
@@ -16,6 +18,8 @@ const withoutLogins: Tasks = {
   'U13: the live view accounts for each record': (scene) => followBursts(scene, async () => undefined),
   ...recordTasks,
   ...adminTasks,
+  ...decodingTasks,
+  ...watchTasks,
   'a page of large records in many partitions': browseLargeRecords,
   'U2: a long list has one page of rows; the keyboard reaches them': async ({ visitor, admin }) => {
     await admin.createTopics(Array.from({ length: 60 }, (_, n) => ({ name: `many-${100 + n}`, replicationFactor: 1 })));
@@ -70,10 +74,16 @@ const withLogins: Tasks = {
     await visitor.open('overview');
     await visitor.seesRows('Nodes', [0, 1], ['1 in service', '2 in service', '3 out of service']);
     await visitor.page.locator('.finding p').first().waitFor();
+    await visitor.sees('Node 3 is out of service');
     await visitor.inspect('dead node');
+    await visitor.open('nodes/3');
+    await visitor.sees('Only a broker in service reports its disk');
+    await visitor.inspect('page of a dead node');
   },
   ...recordTasks,
   ...adminTasks,
+  ...decodingTasks,
+  ...watchTasks,
   'a user has only their own rights, and their session ends with their password': async (scene) => {
     const { visitor, admin } = scene;
     await admin.users.create('bob', password);
@@ -84,9 +94,11 @@ const withLogins: Tasks = {
     await Promise.all([visitor.page.waitForEvent('load'), visitor.press('Log out')]);
     await logIn(scene, 'bob', password, 'bob');
     await visitor.seesRows('topics', [0], ['gaps']);
-    for (const address of ['topics/exact', 'access', 'connectors']) {
+    for (const address of ['topics/exact', 'access', 'nodes', 'connectors']) {
       await visitor.open(address);
-      await visitor.page.getByRole('heading', { name: RegExp(address.replace('topics/', ''), 'i') }).waitFor();
+      await visitor.page
+        .getByRole('heading', { name: RegExp(address.replace('topics/', ''), 'i'), level: 1 })
+        .waitFor();
       await visitor.sees('Not allowed');
     }
     await visitor.inspect('refused');
@@ -166,11 +178,15 @@ async function runTasks(browser: Browser, hasLogins: boolean): Promise<string[]>
 const tour = {
   topics: 'revenue-by-customer',
   'topics/orders': /"product":/,
+  'topics/orders/consumers': 'invoices',
+  'topics/revenue-totals-changelog': /"revenue":/,
   'topics/orders/partitions': 'End offset',
   'topics/orders/configs': 'retention.ms',
   'topics/orders-dead-letters?live=1': /"quantity":0/,
   groups: 'revenue',
   'groups/invoices': 'invoices-1',
+  'queues/emails': 'Dead letters',
+  schedules: 'daily-offers',
   schemas: 'AVRO',
   'schemas/orders-value?compare=1': '"city"',
   connectors: '1 of 1',
@@ -178,6 +194,7 @@ const tour = {
   transactions: 'Open transactions',
   coordination: '/shop/settings',
   'coordination/locks': 'invoice-numbers',
+  'nodes/1': 'Writes stop below',
   access: 'No users',
   overview: /checks passed/,
 };

@@ -7,7 +7,11 @@ import { ConnectorPage, ConnectorsPage } from './pages/connectors.tsx';
 import { CoordinationPage } from './pages/coordination.tsx';
 import { GroupPage, GroupsPage } from './pages/groups.tsx';
 import { LoginPage } from './pages/login.tsx';
+import { NodePage } from './pages/node.tsx';
+import { NodesPage } from './pages/nodes.tsx';
 import { OverviewPage } from './pages/overview.tsx';
+import { QueuePage, QueuesPage } from './pages/queues.tsx';
+import { SchedulesPage } from './pages/schedules.tsx';
 import { SchemasPage, SubjectPage } from './pages/schemas.tsx';
 import { TopicPage } from './pages/topic.tsx';
 import { TopicsPage } from './pages/topics.tsx';
@@ -31,10 +35,13 @@ const sections = [
   ['overview', 'Overview'],
   ['topics', 'Topics'],
   ['groups', 'Groups'],
+  ['queues', 'Queues'],
+  ['schedules', 'Schedules'],
   ['schemas', 'Schemas'],
   ['connectors', 'Connectors'],
   ['transactions', 'Transactions'],
   ['coordination', 'Coordination'],
+  ['nodes', 'Nodes'],
   ['access', 'Access'],
 ] as const;
 
@@ -47,6 +54,12 @@ function pageAt([section = '', name = '', view = '']: readonly string[]): ReactN
       return name === '' ? <TopicsPage /> : <TopicPage name={name} view={view || 'records'} />;
     case 'groups':
       return name === '' ? <GroupsPage /> : <GroupPage name={name} />;
+    case 'queues':
+      return name === '' ? <QueuesPage /> : <QueuePage name={name} view={view || 'jobs'} />;
+    case 'schedules':
+      return <SchedulesPage />;
+    case 'nodes':
+      return name === '' ? <NodesPage /> : <NodePage id={name} view={view || 'summary'} />;
     case 'schemas':
       return name === '' ? <SchemasPage /> : <SubjectPage name={name} />;
     case 'connectors':

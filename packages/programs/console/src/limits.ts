@@ -16,7 +16,7 @@ export const shownCharsMax = 40_000;
 export const exportCharsMax = 500_000_000;
 /** Characters of JSON in one request that resends records. Each may take three bytes of the node's limit. */
 export const resendCharsMax = 1_000_000;
-/** Points of a chart. Above: the oldest ones are dropped. */
-export const chartPointsMax = 100;
+/** Milliseconds between two requests for the history, which gets a point every ten seconds. */
+export const historyRefreshMs = 5_000;
 /** Pairs of lines that a comparison tries. Above: all lines between the common start and end count as changed. */
 export const diffPairsMax = 4_000_000;

@@ -6,6 +6,7 @@ const origin = header('ottla.streams.topic', 'orders');
 
 it('tells a letter without the bytes of its record from the letter of a tombstone', () => {
   expect(isHollow({ value: null, headers: [origin, header('ottla.streams.omitted', 'true')] })).toBe(true);
+  expect(isHollow({ value: null, headers: [header('__dlq.errors.omitted', 'too-large')] })).toBe(true);
   expect(isHollow({ value: null, headers: [origin] })).toBe(false);
 });
 

@@ -3,12 +3,13 @@ import type { ReactNode } from 'react';
 import { go, link } from '../address.ts';
 import { path, send, statusOf, useApi } from '../api.ts';
 import { visible } from '../text/bytes.ts';
-import { count, sentence, unknown } from '../text/format.ts';
+import { count, counted, sentence, unknown } from '../text/format.ts';
 import { Action, Opener, QuickAction } from '../ui/dialog.tsx';
 import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Empty, Loaded, Notice, type Tone } from '../ui/states.tsx';
 import { List, Table } from '../ui/table.tsx';
 import { type Config, ConnectorForm } from './connector-form.tsx';
+import { ConnectorTopics } from './connector-topics.tsx';
 
 interface Part {
   readonly state: string;
@@ -38,6 +39,8 @@ function stateOf({ connector, tasks }: Status): string {
 const causeOf = ({ connector, tasks }: Status): string | undefined =>
   [connector, ...tasks].find(({ trace }) => trace)?.trace;
 
+const warningsOf = ({ tasks }: Status): string[] => [...new Set(tasks.flatMap(({ warnings = [] }) => warnings))];
+
 export function ConnectorsPage(): ReactNode {
   const query = useApi<Record<string, { readonly status: Status; readonly info: { readonly config: Config } }>>(
     'connect/connectors?expand=status&expand=info',
@@ -57,7 +60,17 @@ export function ConnectorsPage(): ReactNode {
           hint="A connector copies records between topics and a database, files or a service."
           columns={[
             ['Name', ({ name }) => <NameLink to="connectors" name={name} />],
-            ['State', ({ status }) => <State state={stateOf(status)} />],
+            [
+              'State',
+              ({ status }) => (
+                <>
+                  <State state={stateOf(status)} />
+                  {warningsOf(status).length > 0 && (
+                    <Badge tone="warning">{counted(warningsOf(status).length, 'warning')}</Badge>
+                  )}
+                </>
+              ),
+            ],
             ['Plug-in', ({ info }) => <code>{info.config['connector.class']?.split('.').at(-1)}</code>],
             ['Last failure', ({ status }) => causeOf(status)?.slice(0, 160) ?? unknown, 'wide'],
             [
@@ -102,11 +115,6 @@ export function ConnectorPage({ name }: { readonly name: string }): ReactNode {
         {(data) => (
           <>
             {causeOf(data) !== undefined && <Notice tone="bad">{sentence(causeOf(data)?.split('\n')[0] ?? '')}</Notice>}
-            {[...new Set(data.tasks.flatMap(({ warnings = [] }) => warnings))].map((warning) => (
-              <Notice key={warning} tone="warning">
-                {warning}
-              </Notice>
-            ))}
             <Facts
               of={{
                 'Plug-in': config?.['connector.class']?.split('.').at(-1) ?? unknown,
@@ -114,6 +122,8 @@ export function ConnectorPage({ name }: { readonly name: string }): ReactNode {
                 Tasks: count(data.tasks.length),
               }}
             />
+            <NotCarried warnings={warningsOf(data)} config={config ?? {}} />
+            {config && <ConnectorTopics name={name} config={config} isSink={data.type === 'sink'} />}
             <Card title="Tasks">
               <Table
                 label="tasks"
@@ -142,6 +152,31 @@ export function ConnectorPage({ name }: { readonly name: string }): ReactNode {
         )}
       </Loaded>
     </Page>
+  );
+}
+
+function NotCarried({
+  warnings,
+  config,
+}: {
+  readonly warnings: readonly string[];
+  readonly config: Config;
+}): ReactNode {
+  const skips =
+    config['errors.tolerance']?.trim().toLowerCase() === 'all' && !config['errors.deadletterqueue.topic.name'];
+  const skipping =
+    'Records that fail are skipped, and no topic gets them. To keep them, set errors.deadletterqueue.topic.name.';
+  const all = skips ? [...warnings, skipping] : warnings;
+  if (all.length === 0) return null;
+  return (
+    <Card title="What it cannot carry">
+      {all.map((warning) => (
+        <div key={warning} className="finding">
+          <Badge tone="warning">warning</Badge>
+          <div>{visible(warning)}</div>
+        </div>
+      ))}
+    </Card>
   );
 }
 

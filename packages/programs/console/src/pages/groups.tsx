@@ -6,22 +6,19 @@ import { visible } from '../text/bytes.ts';
 import { count, counted, duration, sumOf, unknown } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
-import { Badge, Incomplete, Loaded } from '../ui/states.tsx';
+import { Badge, Incomplete, Loaded, Notice } from '../ui/states.tsx';
 import { List, Listing, Table } from '../ui/table.tsx';
-import { ResetOffsets } from './offset-reset.tsx';
+import { HistoryChart, useHistory } from './history.tsx';
+import { type Place, ResetOffsets } from './offset-reset.tsx';
 import { type GroupLag, type Lags, repeated } from './summaries.ts';
 
 interface GroupSummary {
   readonly groupId: string;
   readonly state: string;
+  readonly protocolType: string;
 }
 
-interface Place {
-  readonly topic: string;
-  readonly partition: number;
-}
-
-interface Group extends GroupSummary {
+export interface Group extends GroupSummary {
   readonly protocol: string;
   readonly members: readonly {
     readonly memberId: string;
@@ -38,9 +35,11 @@ interface Group extends GroupSummary {
   })[];
 }
 
-function State({ state }: { readonly state: string }): ReactNode {
+export function GroupState({ state }: { readonly state: string }): ReactNode {
   return <Badge tone={state === 'Stable' ? 'good' : state === 'Empty' ? 'neutral' : 'warning'}>{state}</Badge>;
 }
+
+const isQueue = ({ protocolType }: GroupSummary): boolean => protocolType === 'share';
 
 export function GroupsPage(): ReactNode {
   const query = useApi<{ readonly groups: readonly GroupSummary[]; readonly incompleteBecause?: string }>(
@@ -75,7 +74,7 @@ function GroupTable({ groups }: { readonly groups: readonly GroupSummary[] }): R
   const of = (group: GroupSummary): GroupLag | undefined =>
     lags?.groups.find(({ groupId }) => groupId === group.groupId);
   const complete = (group: GroupSummary): GroupLag | undefined =>
-    of(group)?.unknownBecause === undefined ? of(group) : undefined;
+    of(group)?.unknownBecause === undefined && !isQueue(group) ? of(group) : undefined;
   return (
     <Table
       label="groups"
@@ -83,7 +82,15 @@ function GroupTable({ groups }: { readonly groups: readonly GroupSummary[] }): R
       keyOf={({ groupId }) => groupId}
       columns={[
         ['Name', ({ groupId }) => <NameLink to="groups" name={groupId} />],
-        ['State', ({ state }) => <State state={state} />],
+        [
+          'State',
+          (group) => (
+            <>
+              <GroupState state={group.state} />
+              {isQueue(group) && <Badge tone="accent">queue</Badge>}
+            </>
+          ),
+        ],
         [
           'Topics',
           (group) =>
@@ -116,25 +123,49 @@ export function GroupPage({ name }: { readonly name: string }): ReactNode {
         look="danger"
         title={`Delete group ${name}`}
         submit="Delete"
-        loss={`This deletes ${counted(group.offsets.length, 'committed offset')}. A consumer that returns may skip records or read them again.`}
+        loss={
+          isQueue(group)
+            ? 'This deletes which jobs are done, waiting and dead. A worker that returns may skip jobs or run them again.'
+            : `This deletes ${counted(group.offsets.length, 'committed offset')}. A consumer that returns may skip records or read them again.`
+        }
         run={remove}
       />
-      <ResetOffsets group={name} topics={[...new Set(group.offsets.map(({ topic }) => topic))]} />
+      {!isQueue(group) && <ResetOffsets group={name} places={group.offsets} />}
     </>
   );
   return (
-    <Page title={name} parent={['Groups', 'groups']} badge={group && <State state={group.state} />} actions={actions}>
-      <Loaded query={query}>{(data) => <GroupDetails group={data} />}</Loaded>
+    <Page
+      title={name}
+      parent={['Groups', 'groups']}
+      badge={group && <GroupState state={group.state} />}
+      actions={actions}
+    >
+      <Loaded query={query}>
+        {(data) => (
+          <>
+            {isQueue(data) ? (
+              <Notice tone="accent">
+                This is a share group. <a href={link(['queues', name])}>Its queue</a> has the numbers of its jobs.
+              </Notice>
+            ) : (
+              <Offsets group={data} />
+            )}
+            <Members group={data} />
+          </>
+        )}
+      </Loaded>
     </Page>
   );
 }
 
-function GroupDetails({ group: { members, offsets, protocol } }: { readonly group: Group }): ReactNode {
+function Offsets({ group: { groupId, members, offsets, protocol } }: { readonly group: Group }): ReactNode {
+  const history = useHistory({ group: groupId });
   const nameOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
   const owners = new Map(
     members.flatMap(({ clientId, partitions }) => partitions.map((place) => [nameOf(place), clientId] as const)),
   );
   const unknownBecause = offsets.find((one) => one.unknownBecause)?.unknownBecause;
+  const total = unknownBecause === undefined ? sumOf(offsets.map(({ lag }) => lag)) : undefined;
   const lagMs = offsets.reduce((most, one) => Math.max(most, one.lagMs), 0);
   const next = ({ topic, partition, offset }: Group['offsets'][number]): ReactNode =>
     offset < 0 ? (
@@ -147,11 +178,14 @@ function GroupDetails({ group: { members, offsets, protocol } }: { readonly grou
       <Facts
         of={{
           Members: count(members.length),
-          Lag: unknownBecause === undefined ? count(sumOf(offsets.map(({ lag }) => lag))) : unknown,
+          Lag: count(total),
           'Behind by': unknownBecause === undefined ? duration(lagMs) : unknown,
           Assignor: protocol || unknown,
         }}
       />
+      <Card title="Lag">
+        <HistoryChart history={history} figure="lag" now={total} />
+      </Card>
       <Card title="Offsets">
         <Incomplete because={unknownBecause} />
         <List
@@ -167,23 +201,29 @@ function GroupDetails({ group: { members, offsets, protocol } }: { readonly grou
             ['End', ({ endOffset }) => count(endOffset), 'number'],
             ['Lag', ({ lag }) => count(lag), 'number'],
             ['Behind by', (one) => duration(one.lagMs), 'number'],
-          ]}
-        />
-      </Card>
-      <Card title="Members">
-        <List
-          noun="members"
-          rows={members}
-          textOf={({ memberId, clientId, clientHost }) => `${memberId} ${clientId} ${clientHost}`}
-          hint="No consumer of this group is running."
-          columns={[
-            ['Client', ({ clientId }) => visible(clientId)],
-            ['Host', ({ clientHost }) => <code>{clientHost}</code>],
-            ['Member id', ({ memberId }) => <code>{visible(memberId)}</code>, 'wide'],
-            ['Partitions', ({ partitions }) => count(partitions.length), 'number'],
+            ['Actions', (place) => <ResetOffsets group={groupId} places={offsets} only={place} />, 'actions'],
           ]}
         />
       </Card>
     </>
+  );
+}
+
+function Members({ group: { members } }: { readonly group: Group }): ReactNode {
+  return (
+    <Card title="Members">
+      <List
+        noun="members"
+        rows={members}
+        textOf={({ memberId, clientId, clientHost }) => `${memberId} ${clientId} ${clientHost}`}
+        hint="No consumer of this group is running."
+        columns={[
+          ['Client', ({ clientId }) => visible(clientId)],
+          ['Host', ({ clientHost }) => <code>{clientHost}</code>],
+          ['Member id', ({ memberId }) => <code>{visible(memberId)}</code>, 'wide'],
+          ['Partitions', ({ partitions }) => count(partitions.length), 'number'],
+        ]}
+      />
+    </Card>
   );
 }

@@ -18,9 +18,17 @@ interface Plan {
   }[];
 }
 
+export interface Place {
+  readonly topic: string;
+  readonly partition: number;
+}
+
 interface ResetProps {
   readonly group: string;
-  readonly topics: readonly string[];
+  /** The partitions of the group. */
+  readonly places: readonly Place[];
+  /** The one that is chosen at first. */
+  readonly only?: Place;
 }
 
 const modes = [
@@ -32,14 +40,15 @@ const modes = [
 ] as const;
 
 export function ResetOffsets(props: ResetProps): ReactNode {
-  return (
-    <Opener label="Reset offsets" look="primary">
-      {(close) => <ResetDialog {...props} onClose={close} />}
-    </Opener>
-  );
+  const { only } = props;
+  const button = only
+    ? ({ label: 'Reset', about: `${only.topic}-${only.partition}`, look: 'quiet' } as const)
+    : ({ label: 'Reset offsets', look: 'primary' } as const);
+  return <Opener {...button}>{(close) => <ResetDialog {...props} onClose={close} />}</Opener>;
 }
 
-function ResetDialog({ group, topics, onClose }: ResetProps & { readonly onClose: () => void }): ReactNode {
+function ResetDialog({ group, places, only, onClose }: ResetProps & { readonly onClose: () => void }): ReactNode {
+  const [where, setWhere] = useState({ topic: only?.topic ?? '', partition: String(only?.partition ?? '') });
   const [mode, setMode] = useState('earliest');
   const [plan, setPlan] = useState<Plan>();
   const ready = plan?.memberCount === 0 ? plan : undefined;
@@ -57,7 +66,8 @@ function ResetDialog({ group, topics, onClose }: ResetProps & { readonly onClose
         : mode === 'offset' || mode === 'by'
           ? { [mode]: Number(values('at')) }
           : mode;
-    const chosen = values('topic') === '' ? {} : { topics: [{ topic: values('topic') }] };
+    const partitions = where.partition === '' ? {} : { partitions: [Number(where.partition)] };
+    const chosen = where.topic === '' ? {} : { topics: [{ topic: where.topic, ...partitions }] };
     const asked = changes.current;
     const preview = await send<Plan>('POST', target, { body: { to, ...chosen, preview: true } });
     // A late answer must not stand below other values.
@@ -78,7 +88,24 @@ function ResetDialog({ group, topics, onClose }: ResetProps & { readonly onClose
       onClose={onClose}
     >
       <Row>
-        <Select label="Topic" name="topic" choices={[['', 'All topics'], ...topics]} />
+        <Select
+          label="Topic"
+          value={where.topic}
+          onChange={({ target: { value } }) => setWhere({ topic: value, partition: '' })}
+          choices={[['', 'All topics'], ...new Set(places.map(({ topic }) => topic))]}
+        />
+        <Select
+          label="Partition"
+          value={where.partition}
+          disabled={where.topic === ''}
+          onChange={({ target: { value } }) => setWhere({ ...where, partition: value })}
+          choices={[
+            ['', 'All partitions'],
+            ...places.flatMap((one) => (one.topic === where.topic ? [`${one.partition}`] : [])),
+          ]}
+        />
+      </Row>
+      <Row>
         <Select label="Continue at" value={mode} onChange={({ target }) => setMode(target.value)} choices={modes} />
         {mode === 'time' && <Field label="Time" name="at" placeholder="2h, or a date in UTC" required />}
         {mode === 'offset' && <Field label="Offset" name="at" type="number" min={0} required />}

@@ -2,32 +2,12 @@
 import { type ReactNode, useState } from 'react';
 import { type Reading, useApi } from '../api.ts';
 import { count, counted, duration, sentence, size, sumOf, unknown } from '../text/format.ts';
-import { Chart, useHistory } from '../ui/chart.tsx';
 import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Incomplete, Loaded, Notice } from '../ui/states.tsx';
 import { Table } from '../ui/table.tsx';
-import { type Lags, ratesOf, type TimedUsage, type Usage } from './summaries.ts';
-
-interface Cluster {
-  readonly clusterId: string;
-  readonly nodes: readonly { readonly id: number; readonly host: string; readonly port: number }[];
-}
-
-interface Health {
-  readonly quorum?: {
-    readonly leaderId: number;
-    readonly term: number;
-    readonly committedPosition: number;
-    readonly members: readonly { readonly id: number; readonly role: string; readonly lastPosition?: number }[];
-  };
-  readonly noQuorumBecause?: string;
-  readonly brokers: readonly {
-    readonly id: number;
-    readonly fenced: boolean;
-    readonly shuttingDown: boolean;
-    readonly rack?: string;
-  }[];
-}
+import { HistoryChart, useHistory } from './history.tsx';
+import { NodesCard, useNodes } from './nodes.tsx';
+import type { Lags, Usage } from './summaries.ts';
 
 interface Finding {
   readonly level: 'ok' | 'warning' | 'problem';
@@ -40,8 +20,7 @@ interface Finding {
 const topRows = 4;
 
 export function OverviewPage(): ReactNode {
-  const cluster = useApi<Cluster>('api/v1/cluster').data;
-  const health = useApi<Health>('api/v1/cluster/quorum');
+  const { cluster, health } = useNodes();
   const [everyMs, setEveryMs] = useState(2_000);
   const usage = useApi<Usage>('api/v1/cluster/usage', everyMs);
   const lags = useApi<Lags>('api/v1/cluster/lags', everyMs);
@@ -58,7 +37,7 @@ export function OverviewPage(): ReactNode {
           'Brokers in service': brokers
             ? `${brokers.filter(({ fenced }) => !fenced).length} of ${brokers.length}`
             : count(cluster?.nodes.length),
-          Topics: count(topics?.length),
+          Topics: count(topics?.filter(({ usedBy }) => usedBy === undefined).length),
           Partitions: topics ? count(partitions) : unknown,
           'Under-replicated': count(topics && sumOf(topics.map((topic) => topic.underReplicated))),
           Stored: size(topics && sumOf(topics.map((topic) => topic.sizeBytes))),
@@ -66,66 +45,49 @@ export function OverviewPage(): ReactNode {
         }}
       />
       <div className="columns">
-        <Throughput usage={usage} />
+        <Throughput usage={usage.data} />
         <Lag lags={lags} />
       </div>
       <Findings />
-      <Card
-        title="Nodes"
-        actions={health.data?.quorum && <span className="muted">Quorum in term {count(health.data.quorum.term)}</span>}
-      >
-        <Loaded query={health}>{(data) => <Nodes health={data} cluster={cluster} />}</Loaded>
-      </Card>
+      <NodesCard />
     </Page>
   );
 }
 
-function Throughput({ usage }: { readonly usage: Reading<Usage> }): ReactNode {
-  const [[before, after], setSamples] = useState<readonly (TimedUsage | undefined)[]>([]);
-  const timeMs = usage.dataUpdatedAt;
-  // Data of an earlier visit is too old for a rate.
-  if (usage.isFetchedAfterMount && usage.data && timeMs !== after?.timeMs)
-    setSamples([after, { ...usage.data, timeMs }]);
-  const rates = before && after ? [...ratesOf(before, after)].sort(([, one], [, other]) => other - one) : undefined;
-  const points = useHistory(after && rates && { timeMs: after.timeMs, value: sumOf(rates.map(([, rate]) => rate)) });
-  const sizes = new Map(after?.topics.map((topic) => [topic.name, topic.sizeBytes]));
+function Throughput({ usage }: { readonly usage: Usage | undefined }): ReactNode {
+  const history = useHistory();
   return (
     <Card title="Throughput">
-      <Loaded query={usage}>
-        {() => (
-          <>
-            <Chart unit="records/s written" points={points} />
-            <Table
-              label="Busiest topics"
-              rows={rates?.slice(0, topRows) ?? []}
-              keyOf={([name]) => name}
-              columns={[
-                ['Busiest topics', ([name]) => <NameLink to="topics" name={name} />],
-                ['Records/s', ([, rate]) => count(Math.round(rate)), 'number'],
-                ['Size', ([name]) => size(sizes.get(name)), 'number'],
-              ]}
-            />
-          </>
-        )}
-      </Loaded>
+      <HistoryChart history={history} figure="recordsPerSecond" />
+      <Table
+        label="Busiest topics"
+        rows={history.data?.busiestTopics.slice(0, topRows) ?? []}
+        keyOf={({ topic }) => topic}
+        columns={[
+          ['Busiest topics', ({ topic }) => <NameLink to="topics" name={topic} />],
+          ['Records/s', ({ recordsPerSecond }) => count(recordsPerSecond), 'number'],
+          ['Size', ({ topic }) => size(usage?.topics.find(({ name }) => name === topic)?.sizeBytes), 'number'],
+        ]}
+      />
     </Card>
   );
 }
 
 function Lag({ lags }: { readonly lags: Reading<Lags> }): ReactNode {
-  const points = useHistory(
-    lags.data && { timeMs: lags.dataUpdatedAt, value: sumOf(lags.data.groups.map(({ lag }) => lag)) },
-  );
+  const history = useHistory();
   return (
     <Card title="Lag">
+      <HistoryChart history={history} figure="lag" now={lags.data && sumOf(lags.data.groups.map(({ lag }) => lag))} />
       <Loaded query={lags}>
         {({ groups, incompleteBecause }) => (
           <>
-            <Chart unit="records behind" points={points} />
             <Incomplete because={incompleteBecause ?? groups.find((group) => group.unknownBecause)?.unknownBecause} />
             <Table
               label="Slowest groups"
-              rows={groups.toSorted((one, other) => other.lag - one.lag).slice(0, topRows)}
+              rows={groups
+                .filter(({ protocolType }) => protocolType !== 'share')
+                .sort((one, other) => other.lag - one.lag)
+                .slice(0, topRows)}
               keyOf={({ groupId }) => groupId}
               columns={[
                 ['Slowest groups', ({ groupId }) => <NameLink to="groups" name={groupId} />],
@@ -137,48 +99,6 @@ function Lag({ lags }: { readonly lags: Reading<Lags> }): ReactNode {
         )}
       </Loaded>
     </Card>
-  );
-}
-
-function Nodes({ health, cluster }: { readonly health: Health; readonly cluster: Cluster | undefined }): ReactNode {
-  const { quorum, brokers, noQuorumBecause } = health;
-  const ids = [...new Set([...brokers, ...(quorum?.members ?? [])].map(({ id }) => id))].sort(
-    (one, other) => one - other,
-  );
-  const rows = ids.map((id) => ({
-    id,
-    broker: brokers.find((one) => one.id === id),
-    member: quorum?.members.find((one) => one.id === id),
-    node: cluster?.nodes.find((one) => one.id === id),
-  }));
-  const stateOf = (broker: Health['brokers'][number] | undefined): ReactNode => {
-    if (broker === undefined) return <Badge>no broker</Badge>;
-    if (broker.fenced) return <Badge tone="bad">out of service</Badge>;
-    return broker.shuttingDown ? <Badge tone="warning">stopping</Badge> : <Badge tone="good">in service</Badge>;
-  };
-  const behind = (position: number | undefined): string =>
-    quorum === undefined || position === undefined ? unknown : count(Math.max(0, quorum.committedPosition - position));
-  return (
-    <>
-      {noQuorumBecause !== undefined && <Notice tone="bad">No quorum. {sentence(noQuorumBecause)}</Notice>}
-      <Table
-        label="Nodes"
-        rows={rows}
-        keyOf={({ id }) => id}
-        columns={[
-          ['Node', ({ id }) => id],
-          ['Broker', ({ broker }) => stateOf(broker)],
-          [
-            'Quorum',
-            ({ id, member }) =>
-              id === quorum?.leaderId ? <Badge tone="accent">leader</Badge> : (member?.role ?? unknown),
-          ],
-          ['gRPC address', ({ node }) => (node ? <code>{`${node.host}:${node.port}`}</code> : unknown)],
-          ['Rack', ({ broker }) => broker?.rack ?? unknown],
-          ['Metadata entries behind', ({ member }) => behind(member?.lastPosition), 'number'],
-        ]}
-      />
-    </>
   );
 }
 

@@ -1,15 +1,17 @@
-/** One topic: its records, partitions and configs. */
+/** One topic: its records, consumers, partitions and configs. */
 import type { ReactNode } from 'react';
 import { go, link } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
 import { Produce } from '../records/produce.tsx';
 import { Records } from '../records/records.tsx';
-import { count, counted, duration, size, sumOf } from '../text/format.ts';
+import { count, counted, size, sumOf } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Field, type Values } from '../ui/fields.tsx';
 import { Card, Facts, Page, Tabs } from '../ui/page.tsx';
 import { Badge, Loaded } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
+import { Configs } from './configs.tsx';
+import { Consumers } from './consumers.tsx';
 
 interface Partition {
   readonly partition: number;
@@ -26,15 +28,7 @@ interface Topic {
   readonly partitions: readonly Partition[];
 }
 
-interface Config {
-  readonly name: string;
-  readonly value?: string;
-  readonly source: string;
-  readonly readOnly: boolean;
-  readonly documentation: string;
-}
-
-const tabs = { records: 'Records', partitions: 'Partitions', configs: 'Configs' };
+const tabs = { records: 'Records', consumers: 'Consumers', partitions: 'Partitions', configs: 'Configs' };
 
 /** An upper bound of the records, and their bytes; undefined while a leader does not answer. */
 function totalsOf({ partitions }: Topic): { readonly offsets: number; readonly bytes: number } | undefined {
@@ -65,17 +59,23 @@ export function TopicPage({ name, view }: { readonly name: string; readonly view
               }}
             />
             <Tabs base={['topics', name]} tabs={tabs} current={view} />
-            <Card>
-              {view === 'partitions' && <Partitions topic={topic} />}
-              {view === 'configs' && <Configs topic={name} />}
-              {view !== 'partitions' && view !== 'configs' && (
-                <Records topic={name} partitions={topic.partitions.length} />
-              )}
-            </Card>
+            <View topic={topic} view={view} />
           </>
         )}
       </Loaded>
     </Page>
+  );
+}
+
+function View({ topic, view }: { readonly topic: Topic; readonly view: string }): ReactNode {
+  const { name, partitions } = topic;
+  if (view === 'consumers') return <Consumers topic={name} />;
+  return (
+    <Card>
+      {view === 'partitions' && <Partitions topic={topic} />}
+      {view === 'configs' && <Configs target={path`api/v1/topics/${name}/configs`} source="topic" />}
+      {view !== 'partitions' && view !== 'configs' && <Records topic={name} partitions={partitions.length} />}
+    </Card>
   );
 }
 
@@ -137,7 +137,15 @@ function Partitions({ topic: { name, partitions } }: { readonly topic: Topic }):
             </a>
           ),
         ],
-        ['Leader', ({ leaderId }) => (leaderId < 0 ? <Badge tone="bad">none</Badge> : `Node ${leaderId}`)],
+        [
+          'Leader',
+          ({ leaderId }) =>
+            leaderId < 0 ? (
+              <Badge tone="bad">none</Badge>
+            ) : (
+              <a href={link(['nodes', `${leaderId}`])}>Node {leaderId}</a>
+            ),
+        ],
         [
           'Replicas',
           ({ replicaIds, inSyncReplicaIds }) =>
@@ -152,70 +160,5 @@ function Partitions({ topic: { name, partitions } }: { readonly topic: Topic }):
         ['Size', ({ sizeBytes }) => size(sizeBytes), 'number'],
       ]}
     />
-  );
-}
-
-function Configs({ topic }: { readonly topic: string }): ReactNode {
-  const query = useApi<{ readonly configs: readonly Config[] }>(path`api/v1/topics/${topic}/configs`);
-  const isOwn = ({ source }: Config): number => Number(source === 'topic');
-  return (
-    <Loaded query={query}>
-      {({ configs }) => (
-        <List
-          noun="configs"
-          rows={configs.toSorted((one, other) => isOwn(other) - isOwn(one))}
-          textOf={({ name }) => name}
-          hint=""
-          columns={[
-            ['Name', ({ name, documentation }) => <code title={documentation}>{name}</code>],
-            ['Value', (config) => <ConfigValue config={config} />],
-            [
-              'Set by',
-              ({ source }) =>
-                source === 'topic' ? <Badge tone="accent">topic</Badge> : <span className="muted">{source}</span>,
-            ],
-            ['Actions', (config) => !config.readOnly && <EditConfig topic={topic} config={config} />, 'actions'],
-          ]}
-        />
-      )}
-    </Loaded>
-  );
-}
-
-function ConfigValue({ config: { name, value = 'hidden' } }: { readonly config: Config }): ReactNode {
-  if (value === '') return <Badge>empty</Badge>;
-  const number = Number(value);
-  const format = name.endsWith('.ms') ? duration : name.endsWith('.bytes') ? size : undefined;
-  const readable = number >= Number.MAX_SAFE_INTEGER ? 'unlimited' : number >= 1024 ? format?.(number) : undefined;
-  return (
-    <>
-      <code>{value}</code> {readable !== undefined && <span className="muted">({readable})</span>}
-    </>
-  );
-}
-
-function EditConfig({ topic, config }: { readonly topic: string; readonly config: Config }): ReactNode {
-  const { name, value, documentation, source } = config;
-  const save = async (values: Values): Promise<string> => {
-    const typed = values('value').trim();
-    await send('PATCH', path`api/v1/topics/${topic}/configs`, { body: { [name]: typed === '' ? null : typed } });
-    return `Changed ${name}.`;
-  };
-  const loss = /^(retention\.|cleanup\.policy)/.test(name)
-    ? {
-        loss: 'Records that the new value does not keep are deleted for good. A number without a unit means milliseconds or bytes.',
-      }
-    : {};
-  return (
-    <Action label="Edit" about={name} look="quiet" title={`Edit ${name}`} submit="Save" run={save} {...loss}>
-      <p>{documentation}</p>
-      <Field
-        label="Value"
-        name="value"
-        defaultValue={source === 'topic' ? value : ''}
-        placeholder={source === 'topic' ? 'Default' : value}
-        hint="Times and sizes take units, such as 7d or 1GB. An empty value means the default."
-      />
-    </Action>
   );
 }

@@ -16,11 +16,16 @@ interface Topic {
   readonly name: string;
   readonly partitions: number;
   readonly replicationFactor: number;
+  readonly internal: boolean;
+  readonly usedBy?: 'streams' | 'connect';
 }
+
+const owners = { streams: 'Streams', connect: 'Connect' };
 
 export function TopicsPage(): ReactNode {
   const withInternal = useAddress().query.has('internal');
   const query = useApi<{ readonly topics: readonly Topic[] }>(topicsPath(withInternal), 10_000);
+  const hidden = withInternal ? 0 : (query.data?.topics.filter(({ usedBy }) => usedBy !== undefined).length ?? 0);
   const tools = (
     <label className="check">
       <input
@@ -28,7 +33,7 @@ export function TopicsPage(): ReactNode {
         checked={withInternal}
         onChange={() => go(linkWith({ internal: withInternal ? undefined : 1 }))}
       />
-      Internal topics
+      Internal topics{hidden > 0 && `, also ${count(hidden)} of Streams and Connect`}
     </label>
   );
   return (
@@ -38,7 +43,7 @@ export function TopicsPage(): ReactNode {
           {({ topics }) => (
             <Listing
               noun="topics"
-              rows={topics}
+              rows={topics.filter(({ usedBy }) => withInternal || usedBy === undefined)}
               textOf={({ name }) => name}
               tools={tools}
               hint="Create one, or write a record with any client. You see only topics that you have a right to."
@@ -64,7 +69,16 @@ function TopicTable({ topics }: { readonly topics: readonly Topic[] }): ReactNod
       rows={topics}
       keyOf={({ name }) => name}
       columns={[
-        ['Name', ({ name }) => <NameLink to="topics" name={name} />, 'wide'],
+        [
+          'Name',
+          ({ name, internal, usedBy }) => (
+            <>
+              <NameLink to="topics" name={name} />{' '}
+              {(internal || usedBy !== undefined) && <Badge>{usedBy ? owners[usedBy] : 'internal'}</Badge>}
+            </>
+          ),
+          'wide',
+        ],
         ['State', (topic) => stateOf(of(topic))],
         ['Partitions', ({ partitions }) => count(partitions), 'number'],
         ['Replicas', ({ replicationFactor }) => replicationFactor, 'number'],

@@ -3,23 +3,7 @@ import { useEffect, useState } from 'react';
 import { type Parameters, queryOf } from '../address.ts';
 import { path, send, statusOf } from '../api.ts';
 import { liveCharsMax, livePauseMs, liveRecordsMax, pageRows } from '../limits.ts';
-import type { Data } from '../text/bytes.ts';
-import type { Decoded } from '../ui/code.tsx';
-
-export interface Header extends Data {
-  readonly key: string;
-}
-
-export interface ShownRecord extends Data {
-  readonly partition: number;
-  readonly offset: number;
-  readonly timestamp: number;
-  readonly key: string | null;
-  readonly keyEncoding?: 'base64';
-  readonly headers: readonly Header[];
-  readonly decodedKey?: Decoded;
-  readonly decodedValue?: Decoded;
-}
+import type { ShownRecord } from './record.ts';
 
 /** Records that a filter could not judge, with one example. */
 export interface Undecoded {
@@ -44,10 +28,14 @@ export interface RecordPage {
   readonly opposite: number;
 }
 
-export const idOf = ({ partition, offset }: ShownRecord): string => `${partition}:${offset}`;
-export const keyOf = ({ key, keyEncoding }: ShownRecord): Data => ({ value: key, valueEncoding: keyEncoding });
 export const pagePath = (topic: string, parameters: Parameters): string =>
   path`api/v1/topics/${topic}/browse` + queryOf(parameters);
+
+/** How the address wants keys and values to be decoded. */
+export const formatsIn = (query: URLSearchParams): Parameters => ({
+  keyFormat: query.get('keyFormat') ?? 'auto',
+  valueFormat: query.get('valueFormat') ?? 'auto',
+});
 
 export function readPage(topic: string, parameters: Parameters, signal: AbortSignal): Promise<RecordPage> {
   return send('GET', pagePath(topic, parameters), { signal });

@@ -1,13 +1,15 @@
-/** Exports and resends records: the selected ones, or all that match the filter. Keys, values and headers keep their bytes. */
+/** Exports and resends records: the selected ones, or all that match the filter. */
 import { type ReactNode, useState } from 'react';
 import type { Parameters } from '../address.ts';
 import { messageOf, path, send } from '../api.ts';
 import { exportCharsMax, resendCharsMax } from '../limits.ts';
-import { counted } from '../text/format.ts';
+import { count, counted } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
-import { Field, type Values } from '../ui/fields.tsx';
-import { type RecordPage, readPage, type ShownRecord } from './browse.ts';
+import { Field, Select, type Values } from '../ui/fields.tsx';
+import { type RecordPage, readPage } from './browse.ts';
 import { checkConverted, isHollow, originOf, requiredOriginOf, seenOriginOf } from './dead-letters.ts';
+import { exportFormats } from './export-formats.ts';
+import type { ShownRecord } from './record.ts';
 
 interface BulkProps {
   readonly topic: string;
@@ -33,8 +35,8 @@ async function* chosenRecords(
   }
 }
 
-const missedOf = (count: number): string =>
-  count === 0 ? '' : ` The filter may have missed ${counted(count, 'record')} that could not be decoded.`;
+const missedOf = (missed: number): string =>
+  missed === 0 ? '' : ` The filter may have missed ${counted(missed, 'record')} that could not be decoded.`;
 
 function describe({ topic, scope, selected }: BulkProps): string {
   if (selected.length > 0) return `the ${counted(selected.length, 'selected record')}`;
@@ -44,14 +46,17 @@ function describe({ topic, scope, selected }: BulkProps): string {
 
 export function Export(props: BulkProps): ReactNode {
   const [done, setDone] = useState<number>();
+  const [extension, setExtension] = useState<keyof typeof exportFormats>('json');
+  const format = exportFormats[extension];
   const run = async (_: Values, signal: AbortSignal): Promise<string> => {
     const parts: Blob[] = [];
+    const tally = { undecoded: 0, marked: 0 };
     let [total, chars, missed] = [0, 0, 0];
     try {
       for await (const { records, undecoded } of chosenRecords(props, signal)) {
         missed += undecoded?.count ?? 0;
         const text = records
-          .map((record, index) => `${total + index > 0 ? ',' : ''}\n${JSON.stringify(record)}`)
+          .map((record, index) => (total + index > 0 ? format.between : '') + format.textOf(record, tally))
           .join('');
         parts.push(new Blob([text]));
         chars += text.length;
@@ -63,12 +68,23 @@ export function Export(props: BulkProps): ReactNode {
     } finally {
       setDone(undefined);
     }
-    download(`${props.topic}.json`, new Blob(['[', ...parts, '\n]\n'], { type: 'application/json' }));
-    return `Exported ${counted(total, 'record')}.${missedOf(missed)}`;
+    download(`${props.topic}.${extension}`, new Blob([format.start, ...parts, format.end], { type: format.type }));
+    return [
+      `Exported ${counted(total, 'record')}.${missedOf(missed)}`,
+      tally.undecoded > 0 ? ` Keys and values that could not be decoded: ${count(tally.undecoded)}.` : '',
+      tally.marked > 0 ? ` Put an apostrophe into ${counted(tally.marked, 'cell')}.` : '',
+    ].join('');
   };
   return (
     <Action label="Export" title="Export records" submit="Download" run={run}>
-      <p>This saves {describe(props)} as JSON, in the form that the REST API writes again unchanged.</p>
+      <p>This saves {describe(props)}.</p>
+      <Select
+        label="Format"
+        hint={format.hint}
+        value={extension}
+        onChange={({ target }) => setExtension(target.value as typeof extension)}
+        choices={Object.entries(exportFormats).map(([name, { title }]) => [name, title] as const)}
+      />
       <p role="status">{done !== undefined && `${counted(done, 'record')} so far`}</p>
     </Action>
   );

@@ -4,9 +4,9 @@ interface Letter {
   readonly headers: readonly { readonly key: string; readonly value: string | null }[];
 }
 
-/** A stream application leaves out the key and the value if the letter would be too large. */
+/** Stream applications and queues leave out the key and the value if the letter would be too large. */
 export function isHollow({ value, headers }: Letter): boolean {
-  return value === null && headers.some(({ key }) => key === 'ottla.streams.omitted');
+  return value === null && headers.some(({ key }) => key === 'ottla.streams.omitted' || key === '__dlq.errors.omitted');
 }
 
 /**

@@ -10,7 +10,8 @@ import { Dialog } from '../ui/dialog.tsx';
 import { Facts } from '../ui/page.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
 import { Scroller } from '../ui/table.tsx';
-import { type Header, idOf, keyOf, readPage, type ShownRecord } from './browse.ts';
+import { formatsIn, readPage } from './browse.ts';
+import { type Header, idOf, keyOf, type ShownRecord } from './record.ts';
 import { useRowsInView } from './rows-in-view.ts';
 
 interface RecordTableProps {
@@ -123,11 +124,12 @@ function RecordDrawer({
   readonly known: ShownRecord | undefined;
 }): ReactNode {
   const [partition, offset] = id.split(':');
+  const formats = formatsIn(useAddress().query);
   // The live view may drop the record while it is open.
   const [kept] = useState(known);
   const query = useQuery({
-    queryKey: ['record', topic, id],
-    queryFn: ({ signal }) => readPage(topic, { partition, offset, direction: 'forward', limit: 1 }, signal),
+    queryKey: ['record', topic, id, formats],
+    queryFn: ({ signal }) => readPage(topic, { ...formats, partition, offset, direction: 'forward', limit: 1 }, signal),
     enabled: kept === undefined,
     gcTime: 0,
   });

@@ -5,13 +5,14 @@ import { messageOf } from '../api.ts';
 import { count, counted, sentence } from '../text/format.ts';
 import { Options, valuesOf } from '../ui/fields.tsx';
 import { Badge, Empty, Failure, Loading, Notice } from '../ui/states.tsx';
-import { idOf, type RecordPage, type Search, type Undecoded, useLive, useSearch } from './browse.ts';
+import { formatsIn, type RecordPage, type Search, type Undecoded, useLive, useSearch } from './browse.ts';
 import { Export, Resend } from './bulk.tsx';
+import { idOf } from './record.ts';
 import { RecordTable } from './record-table.tsx';
 
 interface ViewProps {
   readonly topic: string;
-  /** The partition and the filter. */
+  /** The partition, the filter and the formats. */
   readonly scope: Parameters;
 }
 
@@ -22,10 +23,20 @@ const starts = [
   ['offset', 'From an offset'],
 ] as const;
 
+const formats = [
+  ['auto', 'automatic'],
+  ['schema', 'by schema'],
+  ['int', 'integers'],
+  ['uint', 'unsigned'],
+  ['float', 'floats'],
+  ['msgpack', 'MessagePack'],
+  ['none', 'as stored'],
+] as const;
+
 export function Records({ topic, partitions }: { readonly topic: string; readonly partitions: number }): ReactNode {
   const { query } = useAddress();
   const [round, setRound] = useState(0);
-  const scope = { partition: query.get('partition') ?? '', filter: query.get('filter') ?? '' };
+  const scope = { partition: query.get('partition') ?? '', filter: query.get('filter') ?? '', ...formatsIn(query) };
   useEffect(() => {
     const again = (): void => setRound((before) => before + 1);
     addEventListener('produced', again);
@@ -108,7 +119,7 @@ function Controls({ partitions, onSearch }: { readonly partitions: number; reado
         type="search"
         className="grow"
         aria-label="Filter records"
-        placeholder="Text, or value.total > 100, key = a1, header.source ~ web"
+        placeholder="kettle, value.total > 100 (key = a1 or header.source ~ web)"
         value={filter}
         onChange={({ target }) => setFilter(target.value)}
       />
@@ -125,11 +136,27 @@ function Controls({ partitions, onSearch }: { readonly partitions: number; reado
   );
 }
 
+function Formats(): ReactNode {
+  const chosen = formatsIn(useAddress().query);
+  return Object.entries({ keyFormat: 'Keys', valueFormat: 'Values' }).map(([name, parts]) => (
+    <select
+      key={name}
+      className="format"
+      aria-label={`Format of ${parts.toLowerCase()}`}
+      value={chosen[name]}
+      onChange={({ target }) => go(linkWith({ [name]: target.value === 'auto' ? undefined : target.value }))}
+    >
+      <Options of={formats.map(([format, title]) => [format, `${parts}: ${title}`] as const)} />
+    </select>
+  ));
+}
+
 function LiveView({ topic, scope }: ViewProps): ReactNode {
   const { records, shown, skipped, isEstimate, undecoded, error } = useLive(topic, scope);
   return (
     <>
       <div className="toolbar thin">
+        <Formats />
         <span>{counted(shown, 'new record')} shown</span>
         <Badge tone={skipped > 0 ? 'warning' : 'neutral'}>
           {isEstimate === true && 'up to '}
@@ -167,6 +194,7 @@ function PagedView({
   return (
     <>
       <div className="toolbar thin">
+        <Formats />
         <Progress search={search} isFiltered={isFiltered} />
         <div className="actions">
           <Export {...bulk} />

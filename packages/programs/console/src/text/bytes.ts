@@ -4,12 +4,29 @@ export interface Data {
   readonly valueEncoding?: 'text' | 'base64' | undefined;
 }
 
+/** By a schema, or else in a format. */
+export interface Decoded {
+  readonly schema: string;
+  readonly format?: string;
+  readonly json?: string;
+  readonly problem?: string;
+}
+
+export const formatOf = ({ schema, format }: Decoded): string => format ?? `schema ${schema}`;
+
 export function bytesOf({ value, valueEncoding }: Data): Uint8Array<ArrayBuffer> {
   if (valueEncoding !== 'base64') return new Uint8Array(new TextEncoder().encode(value ?? ''));
   const binary = atob(value ?? '');
   const bytes = new Uint8Array(binary.length);
   for (let at = 0; at < bytes.length; at += 1) bytes[at] = binary.charCodeAt(at);
   return bytes;
+}
+
+/** Bytes can be valid UTF-8 by chance, such as those of a small integer. A few control characters between words are still text. */
+export function isBinary({ value, valueEncoding }: Data): boolean {
+  const start = value?.slice(0, 200) ?? '';
+  const controls = start.match(/(?![\t\n\r])\p{Cc}/gu)?.length ?? 0;
+  return valueEncoding === 'base64' || start.includes('\0') || controls * 4 > start.length;
 }
 
 export function base64Of(bytes: Uint8Array): string {

@@ -1,39 +1,41 @@
-/** A live chart of one figure. */
+/** A chart of one figure over time. */
 import { type ReactNode, useState } from 'react';
-import { chartPointsMax } from '../limits.ts';
 import { count, short, time } from '../text/format.ts';
 
-export interface Point {
+interface Point {
   readonly timeMs: number;
   readonly value: number;
+  /** It is the present value, and its time only places it. */
+  readonly isNow?: true;
 }
 
-/** Collects the last points. A point with the time of the previous one is no new point. */
-export function useHistory(point: Point | undefined): readonly Point[] {
-  const [points, setPoints] = useState<readonly Point[]>([]);
-  if (point !== undefined && point.timeMs !== points.at(-1)?.timeMs)
-    setPoints([...points.slice(1 - chartPointsMax), point]);
-  return points;
+interface ChartProps {
+  readonly unit: string;
+  readonly points: readonly Point[];
 }
 
-const spanMsMin = 30_000;
+const spanMsMin = 60_000;
 
-export function Chart({ unit, points }: { readonly unit: string; readonly points: readonly Point[] }): ReactNode {
+export function Chart({ unit, points }: ChartProps): ReactNode {
   const [pointer, setPointer] = useState<number>();
   const last = points.at(-1);
   const endMs = last?.timeMs ?? 0;
-  const spanMs = Math.max(spanMsMin, endMs - (points[0]?.timeMs ?? 0));
-  const top = roundedUp(Math.max(1, ...points.map(({ value }) => value * 1.1)));
+  const spanMs = Math.max(spanMsMin, Math.round((endMs - (points[0]?.timeMs ?? 0)) / 1000) * 1000);
+  const top = roundedUp(Math.max(1, ...points.map((point) => point.value * 1.1)));
   const x = ({ timeMs }: Point): number => 100 - ((endMs - timeMs) / spanMs) * 100;
-  const y = ({ value }: Point): number => 100 - (value / top) * 100;
+  const y = (point: Point): number => 100 - (point.value / top) * 100;
   const line = points.map((point) => `${x(point)},${y(point)}`).join(' ');
   const pointed = pointer === undefined ? undefined : (points.find((point) => x(point) >= pointer) ?? last);
   const shown = pointed ?? last;
+  const value = shown?.value;
   return (
     <figure className="chart">
       <figcaption>
-        <strong>{count(shown && Math.round(shown.value))}</strong> {unit}
-        <span className="muted">{pointed && `${time(pointed.timeMs).slice(11, 19)} UTC`}</span>
+        <strong>{count(value !== undefined && value >= 10 ? Math.round(value) : value)}</strong> {unit}
+        <span className="muted">
+          {pointed && !pointed.isNow && `${time(pointed.timeMs).slice(11, 19)} UTC`}
+          {last === undefined && 'The first point comes within 10 s'}
+        </span>
       </figcaption>
       <div className="y" aria-hidden="true">
         <span>{short(top)}</span>
@@ -57,7 +59,7 @@ export function Chart({ unit, points }: { readonly unit: string; readonly points
         {pointed && <path className="pointer" d={`M${x(pointed)} 0V100`} />}
       </svg>
       <div className="x" aria-hidden="true">
-        <span>{Math.round(spanMs / 1000)} s ago</span>
+        <span>{spanMs < 300_000 ? `${spanMs / 1000} s` : `${Math.round(spanMs / 60_000)} min`} ago</span>
         <span>now</span>
       </div>
     </figure>

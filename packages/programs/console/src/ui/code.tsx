@@ -1,17 +1,21 @@
 /** Texts and bytes of users. */
 import { type ReactNode, useMemo, useState } from 'react';
 import { shownCharsMax } from '../limits.ts';
-import { base64Of, bytesOf, type Data, hexDump, hexOf, visible } from '../text/bytes.ts';
+import {
+  base64Of,
+  bytesOf,
+  type Data,
+  type Decoded,
+  formatOf,
+  hexDump,
+  hexOf,
+  isBinary,
+  visible,
+} from '../text/bytes.ts';
 import { size } from '../text/format.ts';
 import { indented, isJson, withoutSchema } from '../text/json.ts';
 import { Badge, Notice } from './states.tsx';
 import { toast } from './toast.tsx';
-
-export interface Decoded {
-  readonly schema: string;
-  readonly json?: string;
-  readonly problem?: string;
-}
 
 const token = /("(?:[^"\\]|\\.)*":?|-?\d[\d.eE+-]*|true|false|null)/;
 
@@ -52,12 +56,15 @@ const previewChars = 160;
 export function Preview({ data, decoded }: { readonly data: Data; readonly decoded?: Decoded | undefined }): ReactNode {
   if (data.value === null) return <Badge>null</Badge>;
   if (data.value === '') return <Badge>empty</Badge>;
-  const isBinary = data.valueEncoding === 'base64' && decoded?.json === undefined;
+  const isHex = isBinary(data) && decoded?.json === undefined;
+  // Nothing in the bytes says that they are a number.
+  const isNumber = decoded?.json !== undefined && /\d$/.test(decoded.format ?? '');
   const start = withoutSchema(decoded?.json ?? data.value).slice(0, previewChars);
   return (
     <>
-      {isBinary && <Badge>hex</Badge>}
-      <code>{isBinary ? hexOf(bytesOf({ ...data, value: start })) : visible(start)}</code>
+      {isHex && <Badge>hex</Badge>}
+      <code>{isHex ? hexOf(bytesOf({ ...data, value: start })) : visible(start)}</code>
+      {isNumber && <small> {decoded.format}</small>}
     </>
   );
 }
@@ -80,7 +87,7 @@ export function DataView({ title, data, decoded }: DataViewProps): ReactNode {
       <header>
         <h3>{title}</h3>
         {bytes.length === 0 ? <Preview data={data} /> : <span className="muted">{size(bytes.length)}</span>}
-        {decoded?.json !== undefined && <Badge tone="accent">schema {decoded.schema}</Badge>}
+        {decoded?.json !== undefined && <Badge tone="accent">{formatOf(decoded)}</Badge>}
         {bytes.length > 0 && (
           <div className="actions">
             <div className="segments">
@@ -96,7 +103,12 @@ export function DataView({ title, data, decoded }: DataViewProps): ReactNode {
           </div>
         )}
       </header>
-      {decoded?.problem !== undefined && <Notice>Not decoded: {decoded.problem}</Notice>}
+      {decoded?.problem !== undefined && (
+        <Notice>
+          {decoded.json === undefined ? 'Not decoded' : 'This is a guess. The bytes may also be those of a schema, but'}
+          : {decoded.problem}
+        </Notice>
+      )}
       {bytes.length > 0 && <Code key={view} text={text} json={view === 'Decoded' || view === 'JSON'} />}
     </section>
   );
@@ -111,6 +123,7 @@ function viewsOf(
   const text = valueEncoding === 'base64' ? null : value;
   if (json !== undefined) views.set('Decoded', () => indented(json));
   if (text !== null && /^\s*[[{]/.test(text) && isJson(text)) views.set('JSON', () => indented(text));
+  if (isBinary({ value, valueEncoding })) views.set('Hex', () => hexDump(bytes));
   if (text !== null) views.set('Text', () => text);
   return views.set('Hex', () => hexDump(bytes)).set('Base64', () => base64Of(bytes));
 }

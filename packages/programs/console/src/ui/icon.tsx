@@ -6,6 +6,9 @@ const paths = {
   topics: 'M4 6h16M4 12h16M4 18h10',
   groups:
     'M9 11a3.5 3.5 0 1 0 0-7 3.5 3.5 0 0 0 0 7ZM2.5 20a6.5 6.5 0 0 1 13 0M16 4.5a3.5 3.5 0 0 1 0 6M18 14.5a6.5 6.5 0 0 1 3.5 5.5',
+  queues: 'M4 7v10M9 7v10M14 7v10M17.5 9l3 3-3 3',
+  schedules: 'M12 21a9 9 0 1 0 0-18 9 9 0 0 0 0 18ZM12 7v5l3.5 2',
+  nodes: 'M4 4h16v7H4ZM4 13h16v7H4ZM7.5 7.5v.1M7.5 16.5v.1',
   schemas: 'M8 4H7a2 2 0 0 0-2 2v4l-2 2 2 2v4a2 2 0 0 0 2 2h1M16 4h1a2 2 0 0 1 2 2v4l2 2-2 2v4a2 2 0 0 1-2 2h-1',
   connectors: 'M9 3v5M15 3v5M6 8h12v4a6 6 0 0 1-12 0ZM12 18v3',
   transactions: 'M4 8h15l-4-4M20 16H5l4 4',

@@ -72,10 +72,16 @@ export function Card({ title, actions, children }: CardProps): ReactNode {
   );
 }
 
+interface FactsProps {
+  readonly of: Readonly<Record<string, ReactNode>>;
+  /** `lines`: each on a line of its own, instead of side by side. */
+  readonly look?: 'facts' | 'lines';
+}
+
 /** Figures by their names. */
-export function Facts({ of }: { readonly of: Readonly<Record<string, ReactNode>> }): ReactNode {
+export function Facts({ of, look = 'facts' }: FactsProps): ReactNode {
   return (
-    <dl className="facts">
+    <dl className={look}>
       {Object.entries(of).map(([name, value]) => (
         <div key={name}>
           <dt>{name}</dt>

@@ -1,0 +1,97 @@
+/** The configs of a topic, a queue or a node. */
+import type { ReactNode } from 'react';
+import { send, useApi } from '../api.ts';
+import { visible } from '../text/bytes.ts';
+import { duration, size } from '../text/format.ts';
+import { Action } from '../ui/dialog.tsx';
+import { Field, type Values } from '../ui/fields.tsx';
+import { Badge, Loaded } from '../ui/states.tsx';
+import { List } from '../ui/table.tsx';
+
+interface Config {
+  readonly name: string;
+  readonly value?: string;
+  readonly source: string;
+  readonly readOnly: boolean;
+  readonly documentation: string;
+}
+
+interface Owner {
+  /** The path of its configs in the API. */
+  readonly target: string;
+  /** The source of the configs that are set on it. */
+  readonly source: 'topic' | 'group' | 'broker';
+  /** Only the configs whose names match. */
+  readonly names?: RegExp;
+}
+
+export function Configs(owner: Owner): ReactNode {
+  const query = useApi<{ readonly configs: readonly Config[] }>(owner.target);
+  const isOwn = ({ source }: Config): number => Number(source === owner.source);
+  return (
+    <Loaded query={query}>
+      {({ configs }) => (
+        <List
+          noun="configs"
+          rows={configs
+            .filter(({ name }) => owner.names?.test(name) ?? true)
+            .sort((one, other) => isOwn(other) - isOwn(one))}
+          textOf={({ name }) => name}
+          hint=""
+          columns={[
+            ['Name', ({ name, documentation }) => <code title={documentation}>{name}</code>],
+            ['Value', (config) => <ConfigValue config={config} />, 'wide'],
+            [
+              'Set by',
+              ({ source }) =>
+                source === owner.source ? (
+                  <Badge tone="accent">{source}</Badge>
+                ) : (
+                  <span className="muted">{source}</span>
+                ),
+            ],
+            ['Actions', (config) => !config.readOnly && <EditConfig owner={owner} config={config} />, 'actions'],
+          ]}
+        />
+      )}
+    </Loaded>
+  );
+}
+
+function ConfigValue({ config: { name, value = 'hidden' } }: { readonly config: Config }): ReactNode {
+  if (value === '') return <Badge>empty</Badge>;
+  const number = Number(value);
+  const format = name.endsWith('.ms') ? duration : name.endsWith('.bytes') ? size : undefined;
+  const readable = number >= Number.MAX_SAFE_INTEGER ? 'unlimited' : number >= 1024 ? format?.(number) : undefined;
+  return (
+    <>
+      <code>{visible(value)}</code> {readable !== undefined && <span className="muted">({readable})</span>}
+    </>
+  );
+}
+
+function EditConfig({ owner, config }: { readonly owner: Owner; readonly config: Config }): ReactNode {
+  const { name, value, documentation, source } = config;
+  const save = async (values: Values): Promise<string> => {
+    const typed = values('value').trim();
+    await send('PATCH', owner.target, { body: { [name]: typed === '' ? null : typed } });
+    return `Changed ${name}.`;
+  };
+  const loss = /^(log\.)?(retention\.|cleanup\.policy)/.test(name)
+    ? {
+        loss: 'Records that the new value does not keep are deleted for good. A number without a unit means milliseconds or bytes.',
+      }
+    : {};
+  return (
+    <Action label="Edit" about={name} look="quiet" title={`Edit ${name}`} submit="Save" run={save} {...loss}>
+      <p>{documentation}</p>
+      <Field
+        label="Value"
+        name="value"
+        defaultValue={source === owner.source ? value : ''}
+        placeholder={source === owner.source ? 'Default' : value}
+        hint="Times and sizes take units, such as 7d or 1GB. An empty value means the default."
+      />
+    </Action>
+  );
+}

@@ -1,0 +1,51 @@
+/** The charts of the last hour, which the nodes keep. */
+import type { ReactNode } from 'react';
+import { queryOf } from '../address.ts';
+import { type Reading, useApi } from '../api.ts';
+import { historyRefreshMs } from '../limits.ts';
+import { sentence } from '../text/format.ts';
+import { Chart } from '../ui/chart.tsx';
+import { Loaded } from '../ui/states.tsx';
+
+interface History {
+  readonly stepMs: number;
+  readonly points: readonly { readonly timeMs: number; readonly recordsPerSecond: number; readonly lag: number }[];
+  readonly busiestTopics: readonly { readonly topic: string; readonly recordsPerSecond: number }[];
+  readonly incompleteBecause?: string;
+}
+
+export function useHistory(of: Partial<Record<'topic' | 'group' | 'node', string>> = {}): Reading<History> {
+  return useApi<History>(`api/v1/cluster/history${queryOf(of)}`, historyRefreshMs);
+}
+
+interface HistoryChartProps {
+  readonly history: Reading<History>;
+  readonly figure: keyof typeof units;
+  /** The present value, which follows the last point. */
+  readonly now?: number | undefined;
+}
+
+const units = { recordsPerSecond: 'records/s written', lag: 'records behind' };
+
+export function HistoryChart({ history, figure, now }: HistoryChartProps): ReactNode {
+  return (
+    <Loaded query={history}>
+      {({ points, stepMs, incompleteBecause }) => (
+        <>
+          <Chart
+            unit={units[figure]}
+            points={[
+              ...points.map((one) => ({ timeMs: one.timeMs, value: one[figure] })),
+              ...(now === undefined
+                ? []
+                : [{ timeMs: (points.at(-1)?.timeMs ?? 0) + stepMs, value: now, isNow: true } as const]),
+            ]}
+          />
+          {incompleteBecause !== undefined && (
+            <p className="remark">Points may be too low. {sentence(incompleteBecause)}</p>
+          )}
+        </>
+      )}
+    </Loaded>
+  );
+}

@@ -1,0 +1,195 @@
+/** Queues: share groups, with the numbers of their jobs. */
+import type { ReactNode } from 'react';
+import { link } from '../address.ts';
+import { path, send, useApi } from '../api.ts';
+import { count, counted, duration, sentence, unknown } from '../text/format.ts';
+import { Action, QuickAction } from '../ui/dialog.tsx';
+import { Field, type Values } from '../ui/fields.tsx';
+import { Card, Facts, NameLink, Page, Tabs } from '../ui/page.tsx';
+import { Badge, Loaded, Notice } from '../ui/states.tsx';
+import { type Column, List } from '../ui/table.tsx';
+import { Configs } from './configs.tsx';
+
+type Counts = Readonly<
+  Record<'ready' | 'active' | 'delayed' | 'blocked' | 'dying' | 'dead' | 'lost' | 'oldestReadyMs', number>
+>;
+
+interface Queue extends Counts {
+  readonly group: string;
+  readonly topic: string;
+  readonly workers: number;
+  readonly paused: boolean;
+  readonly full: boolean;
+  readonly deadLetterTopic?: string;
+  readonly partitions: readonly (Counts & {
+    readonly partition: number;
+    readonly startOffset: number;
+    readonly error?: string;
+  })[];
+}
+
+export interface Queues {
+  readonly queues: readonly Queue[];
+}
+
+const tabs = { jobs: 'Jobs', configs: 'Configs' };
+const figures: Readonly<Record<string, (counts: Counts) => string>> = {
+  Ready: ({ ready }) => count(ready),
+  Running: ({ active }) => count(active),
+  Waiting: ({ delayed, blocked }) => count(delayed + blocked),
+  Dead: ({ dead }) => count(dead),
+  'Oldest ready': ({ ready, oldestReadyMs }) => (ready === 0 ? unknown : duration(oldestReadyMs)),
+};
+
+const errorOf = ({ partitions }: Queue): string | undefined => partitions.find(({ error }) => error)?.error;
+
+/** A sum that lacks a partition is not shown. */
+function figureColumns<Row extends Counts>(isKnown: (row: Row) => boolean): Column<Row>[] {
+  return Object.entries(figures).map(([title, of]) => [title, (row) => (isKnown(row) ? of(row) : unknown), 'number']);
+}
+
+function State({ queue }: { readonly queue: Queue }): ReactNode {
+  if (queue.paused) return <Badge>paused</Badge>;
+  if (errorOf(queue) !== undefined) return <Badge tone="bad">unavailable</Badge>;
+  if (queue.full) return <Badge tone="bad">full</Badge>;
+  return queue.workers === 0 ? <Badge tone="warning">no workers</Badge> : <Badge tone="good">working</Badge>;
+}
+
+export function QueuesPage(): ReactNode {
+  const query = useApi<Queues>('api/v1/queues');
+  return (
+    <Page title="Queues">
+      <Card>
+        <Loaded query={query}>{({ queues }) => <QueueList queues={queues} />}</Loaded>
+      </Card>
+    </Page>
+  );
+}
+
+export function QueueList({ queues }: Queues): ReactNode {
+  return (
+    <List
+      noun="queues"
+      rows={queues}
+      textOf={({ group, topic }) => `${group} ${topic}`}
+      hint="A queue appears with its first job or worker. You see those whose group and topic you may describe."
+      columns={[
+        ['Name', ({ group }) => <NameLink to="queues" name={group} />, 'wide'],
+        ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />],
+        ['State', (queue) => <State queue={queue} />],
+        ['Workers', ({ workers }) => count(workers), 'number'],
+        ...figureColumns<Queue>((queue) => errorOf(queue) === undefined),
+      ]}
+    />
+  );
+}
+
+/** A group that reads several topics has a queue on each. */
+export function QueuePage({ name, view }: { readonly name: string; readonly view: string }): ReactNode {
+  const query = useApi<Queues>(path`api/v1/queues/${name}`, 1_500);
+  const configs = path`api/v1/groups/${name}/configs`;
+  const first = query.data?.queues[0];
+  const setPaused = (isPaused: boolean) => async (): Promise<string> => {
+    await send('PATCH', configs, { body: { 'share.paused': isPaused || null } });
+    return isPaused ? `Paused queue ${name}. Its running jobs continue.` : `Resumed queue ${name}.`;
+  };
+  const actions = first && <QuickAction label={first.paused ? 'Resume' : 'Pause'} run={setPaused(!first.paused)} />;
+  return (
+    <Page title={name} parent={['Queues', 'queues']} badge={first && <State queue={first} />} actions={actions}>
+      <Loaded query={query}>
+        {({ queues }) => (
+          <>
+            <Tabs base={['queues', name]} tabs={tabs} current={view} />
+            {view === 'configs' ? (
+              <Card>
+                <Configs target={configs} source="group" names={/^(share|errors)\./} />
+              </Card>
+            ) : (
+              queues.map((queue) => <Jobs key={queue.topic} queue={queue} />)
+            )}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function Jobs({ queue }: { readonly queue: Queue }): ReactNode {
+  const { topic, deadLetterTopic, lost, dying } = queue;
+  const error = errorOf(queue);
+  const actions = (
+    <>
+      <a href={link(['topics', topic])}>Records</a>
+      {deadLetterTopic !== undefined && <a href={link(['topics', deadLetterTopic])}>Dead letters</a>}
+      <Redrive queue={queue} />
+    </>
+  );
+  const sums = Object.entries(figures).map(
+    ([title, of]) => [title, error === undefined ? of(queue) : unknown] as const,
+  );
+  return (
+    <>
+      {error !== undefined && <Notice tone="bad">The numbers of a partition are unknown. {sentence(error)}</Notice>}
+      {queue.full && (
+        <Notice tone="bad">A node has no memory for more unfinished jobs, so newer ones are not delivered.</Notice>
+      )}
+      {lost > 0 && (
+        <Notice>
+          Topic {topic} has deleted {counted(lost, 'unfinished job')}.
+        </Notice>
+      )}
+      {dying > 0 && <Notice>Dead letters that are not written yet: {count(dying)}.</Notice>}
+      <Facts of={{ Workers: count(queue.workers), ...Object.fromEntries(sums) }} />
+      <Card title={`Jobs in ${topic}`} actions={actions}>
+        <p className="remark">
+          Waiting for their time or a back-off: {count(queue.delayed)}. For an earlier job with their key:{' '}
+          {count(queue.blocked)}.
+        </p>
+        <List
+          noun="partitions"
+          rows={queue.partitions}
+          textOf={({ partition }) => String(partition)}
+          hint=""
+          columns={[
+            ['Partition', ({ partition }) => partition],
+            [
+              'First unfinished',
+              ({ partition, startOffset: at, error: problem }) =>
+                problem === undefined && at >= 0 ? (
+                  <a href={link(['topics', topic, 'records'], { partition, from: 'offset', at })}>{count(at)}</a>
+                ) : (
+                  unknown
+                ),
+              'number',
+            ],
+            ...figureColumns<Queue['partitions'][number]>((one) => one.error === undefined),
+          ]}
+        />
+      </Card>
+    </>
+  );
+}
+
+function Redrive({ queue: { group, topic, dead } }: { readonly queue: Queue }): ReactNode {
+  const run = async (values: Values): Promise<string> => {
+    const job = values('job').trim();
+    const body = { topic, ...(job === '' ? {} : { job }) };
+    const { redriven } = await send<{ redriven: number }>('POST', path`api/v1/queues/${group}/redrive`, { body });
+    if (redriven === 0) throw new Error(job === '' ? 'The queue has no dead job.' : `Job ${job} is not dead.`);
+    return `Gave ${counted(redriven, 'dead job')} back to ${group}.`;
+  };
+  return (
+    <Action label="Redrive" title={`Redrive the dead jobs of ${group}`} run={run}>
+      <p>
+        The workers get the {counted(dead, 'dead job')} in {topic} again, with all attempts. Other groups do not notice
+        it, and the dead letters stay.
+      </p>
+      <Field
+        label="Only this job"
+        name="job"
+        placeholder="0-42"
+        hint="Partition and offset, as in the headers of its dead letter."
+      />
+    </Action>
+  );
+}

@@ -1,0 +1,195 @@
+/** The records that the cluster writes at planned times. */
+import { type ReactNode, useState } from 'react';
+import { path, send, useApi } from '../api.ts';
+import { base64Of, bytesOf, type Data } from '../text/bytes.ts';
+import { duration, time } from '../text/format.ts';
+import { Preview } from '../ui/code.tsx';
+import { Action, FormDialog, Opener } from '../ui/dialog.tsx';
+import { Field, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
+import { Card, NameLink, Page } from '../ui/page.tsx';
+import { Loaded } from '../ui/states.tsx';
+import { List } from '../ui/table.tsx';
+
+interface Schedule extends Data {
+  readonly topic: string;
+  readonly name: string;
+  readonly cron?: string;
+  readonly timeZone?: string;
+  readonly everyMs?: number;
+  readonly key: string | null;
+  readonly keyEncoding?: 'base64';
+  readonly nextRunMs: number;
+  readonly lastRunMs?: number;
+}
+
+const targetOf = (topic: string, name: string): string => path`api/v1/topics/${topic}/schedules/${name}`;
+const second = (ms: number): string => time(ms).slice(0, 19);
+
+export function SchedulesPage(): ReactNode {
+  const query = useApi<{ readonly schedules: readonly Schedule[] }>('api/v1/schedules', 10_000);
+  const create = (
+    <Opener label="Create schedule" look="primary">
+      {(close) => <ScheduleForm others={query.data?.schedules ?? []} onClose={close} />}
+    </Opener>
+  );
+  return (
+    <Page title="Schedules" actions={create}>
+      <Card>
+        <Loaded query={query}>
+          {({ schedules }) => (
+            <List
+              noun="schedules"
+              rows={schedules}
+              textOf={({ topic, name }) => `${topic} ${name}`}
+              hint="A schedule adds a job to a queue, or a record to a topic, at planned times. You see those of topics that you may read."
+              columns={[
+                ['Name', ({ name }) => <span className="name">{name}</span>],
+                ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />],
+                ['Times', (one) => <Times schedule={one} />],
+                ['Value', (one) => <Preview data={one} />, 'wide'],
+                [
+                  'Next run (UTC)',
+                  ({ nextRunMs, lastRunMs }) => (
+                    <>
+                      <div>{second(nextRunMs)}</div>
+                      {lastRunMs !== undefined && <small>last: {second(lastRunMs)}</small>}
+                    </>
+                  ),
+                  'number',
+                ],
+                ['Actions', (one) => <Actions schedule={one} />, 'actions'],
+              ]}
+            />
+          )}
+        </Loaded>
+      </Card>
+    </Page>
+  );
+}
+
+function Times({ schedule: { cron, timeZone, everyMs } }: { readonly schedule: Schedule }): ReactNode {
+  if (cron === undefined) return `every ${duration(everyMs)}`;
+  return (
+    <>
+      <code>{cron}</code> <span className="muted">{timeZone}</span>
+    </>
+  );
+}
+
+function Actions({ schedule }: { readonly schedule: Schedule }): ReactNode {
+  const { topic, name } = schedule;
+  const remove = async (): Promise<string> => {
+    await send('DELETE', targetOf(topic, name));
+    return `Deleted schedule ${name}.`;
+  };
+  return (
+    <>
+      <Opener label="Edit" about={`${name} of ${topic}`} look="quiet">
+        {(close) => <ScheduleForm existing={schedule} others={[]} onClose={close} />}
+      </Opener>
+      <Action
+        label="Delete"
+        about={`${name} of ${topic}`}
+        look="quiet danger"
+        title={`Delete schedule ${name}`}
+        loss="It adds no further records, until a program sets it again. The records of its earlier runs stay."
+        run={remove}
+      />
+    </>
+  );
+}
+
+interface FormProps {
+  readonly existing?: Schedule;
+  /** The schedules that a new one must not replace. */
+  readonly others: readonly Schedule[];
+  readonly onClose: () => void;
+}
+
+const kinds = [
+  ['cron', 'By a cron expression'],
+  ['every', 'At an interval'],
+] as const;
+
+function ScheduleForm({ existing, others, onClose }: FormProps): ReactNode {
+  const [seen] = useState(existing);
+  const [kind, setKind] = useState(seen?.everyMs === undefined ? 'cron' : 'every');
+  const [key, value] = [
+    editable({ value: seen?.key ?? null, valueEncoding: seen?.keyEncoding }),
+    editable(seen ?? { value: null }),
+  ];
+  const run = async (values: Values): Promise<string> => {
+    const [topic, name] = [seen?.topic ?? values('topic').trim(), seen?.name ?? values('name').trim()];
+    if (others.some((one) => one.topic === topic && one.name === name))
+      throw new Error(`Topic ${topic} has a schedule ${name}; edit it, or choose another name.`);
+    const times =
+      kind === 'cron'
+        ? { cron: values('cron').trim(), timeZone: values('zone').trim() }
+        : { everyMs: Math.round(Number(values('seconds')) * 1000) };
+    // An empty field means null, unless it has shown an empty text.
+    const typed = (field: string, shown: Data): string | null => values(field) || (shown.value === '' ? '' : null);
+    const record = {
+      key: typed('key', key),
+      keyEncoding: key.valueEncoding,
+      value: typed('value', value),
+      valueEncoding: value.valueEncoding,
+    };
+    const { nextRunMs } = await send<Schedule>('PUT', targetOf(topic, name), { body: { ...times, ...record } });
+    return `Saved schedule ${name}. Its next run is at ${second(nextRunMs)} UTC.`;
+  };
+  const labelOf = (title: string, { valueEncoding }: Data): string =>
+    valueEncoding === 'base64' ? `${title} in Base64` : title;
+  return (
+    <FormDialog
+      title={seen ? `Edit ${seen.name}` : 'Create a schedule'}
+      kind="wide"
+      submit="Save"
+      run={run}
+      onClose={onClose}
+    >
+      {seen === undefined && (
+        <Row>
+          <Field label="Name" name="name" required />
+          <Field label="Topic" name="topic" required />
+        </Row>
+      )}
+      <Row>
+        <Select label="Runs" value={kind} onChange={({ target }) => setKind(target.value)} choices={kinds} />
+        {kind === 'cron' ? (
+          <>
+            <Field label="Cron expression" name="cron" placeholder="30 2 * * 1-5" defaultValue={seen?.cron} required />
+            <Field label="Time zone" name="zone" placeholder="UTC" defaultValue={seen?.timeZone} />
+          </>
+        ) : (
+          <Field
+            label="Seconds"
+            name="seconds"
+            type="number"
+            min={1}
+            step="any"
+            defaultValue={seen?.everyMs && seen.everyMs / 1000}
+            required
+          />
+        )}
+      </Row>
+      <TextArea
+        label={labelOf('Key', key)}
+        name="key"
+        rows={1}
+        defaultValue={key.value ?? ''}
+        hint="With a key, a queue runs these jobs one at a time."
+      />
+      <TextArea
+        label={labelOf('Value', value)}
+        name="value"
+        defaultValue={value.value ?? ''}
+        hint="Workers of ottla/queue expect JSON."
+      />
+    </FormDialog>
+  );
+}
+
+/** A text field would drop carriage returns. */
+function editable(data: Data): Data {
+  return data.value?.includes('\r') === true ? { value: base64Of(bytesOf(data)), valueEncoding: 'base64' } : data;
+}

@@ -1,0 +1,169 @@
+/** History, consumers, nodes, queues and schedules in the console. */
+import assert from 'node:assert/strict';
+import { Queue, RejectJobError } from '@ottla/queue';
+import { until } from './browser.ts';
+import { markup, password, type Tasks } from './stage.ts';
+
+export const watchTasks: Tasks = {
+  'a topic shows its consumers; the offset of one partition is reset': async ({
+    visitor,
+    admin,
+    producer,
+    inspect,
+  }) => {
+    await admin.createTopics([{ name: 'watched', partitions: 2, replicationFactor: 2 }]);
+    await producer.sendMany(
+      Array.from({ length: 20 }, (_, n) => ({ topic: 'watched', partition: n % 2, value: `${n}` })),
+    );
+    const places = [0, 1].map((partition) => ({ topic: 'watched', partition, offset: 4 }));
+    await admin.setGroupOffsets(`by ${markup}`, [...places, { topic: 'gaps', partition: 0, offset: 0 }]);
+    await visitor.open('topics/watched/consumers');
+    await visitor.seesRows('groups', [0, 3], [`by ${markup} 12`]);
+    await inspect('consumers');
+    await visitor.page.getByRole('link', { name: `by ${markup}` }).click();
+    await visitor.submit('Reset watched-1', { 'Continue at': 'latest' }, 'The group skips up to 6 records.');
+    await visitor.seesRows('Preview', [0, 1, 3], ['watched 1 10']);
+    await inspect('reset of one partition');
+    await visitor.press('Reset');
+    await visitor.seesRows('offsets', [0, 1, 3], ['gaps 0 0', 'watched 0 4', 'watched 1 10']);
+  },
+
+  'a node shows its disk, addresses, partitions and configs': async ({ visitor, admin, cluster, inspect }) => {
+    const { kafka, grpc } = cluster.nodes[1]!.ports;
+    await visitor.open('nodes');
+    await visitor.page.getByRole('link', { name: '2', exact: true }).click();
+    for (const text of [`127.0.0.1:${kafka}`, `127.0.0.1:${grpc}`, 'Writes stop below']) await visitor.sees(text);
+    await inspect('node');
+    await visitor.open('nodes/2/partitions?partitions=gaps');
+    await visitor.seesRows('partitions', [0, 3], Array(3).fill('gaps in sync'));
+    await inspect('partitions of a node');
+    await visitor.open('nodes/2/configs?configs=log.retention.bytes');
+    await visitor.submit('Edit log.retention.bytes', { Value: '1GiB' }, 'Changed log.retention.bytes.');
+    await visitor.seesRows('configs', [1, 2], ['1073741824 (1 GiB) broker']);
+    await inspect('configs of a node');
+    const [other] = await admin.describeConfigs({ type: 'broker', name: '1' }, ['log.retention.bytes']);
+    assert.equal(other!.source, 'default');
+    await visitor.open('nodes/9');
+    await visitor.sees('There is no node 9.');
+  },
+
+  'a queue shows its jobs in each state, and is paused and redriven': async ({ visitor, client, admin, inspect }) => {
+    await admin.createTopics([{ name: 'mails', replicationFactor: 2 }]);
+    await admin.createTopics([
+      { name: 'dlq.mails', replicationFactor: 2, configs: { 'errors.deadletterqueue.group.enable': 'true' } },
+    ]);
+    const queue = new Queue<string>('mails', client);
+    const [done, seen] = [[] as string[], new Set<string>()];
+    const seesJobs = (figures: string) => visitor.seesRows('partitions', [2, 3, 4, 5], [figures]);
+    try {
+      await queue.addMany([{ data: 'bad 1' }, { data: 'bad 2' }, { data: 'later', delay: '1h' }, { data: 'slow' }]);
+      const work = async ({ data, signal }: { data: string; signal: AbortSignal }): Promise<void> => {
+        if (data.startsWith('bad') && seen.size < seen.add(data).size) throw new RejectJobError(markup);
+        if (data === 'slow') await new Promise((resolve) => signal.addEventListener('abort', resolve));
+        done.push(data);
+      };
+      queue.work(work, { concurrency: 4, onError: () => undefined });
+      await visitor.open('queues');
+      await visitor.seesRows('queues', [0, 2, 3, 4, 5, 6, 7], ['mails working 1 0 1 1 2']);
+      await inspect('queues');
+      await visitor.page.getByRole('link', { name: 'mails' }).first().click();
+      await visitor.submit('Redrive', { 'Only this job': '0-2' }, 'Job 0-2 is not dead.');
+      await inspect('redrive');
+      await visitor.fill({ 'Only this job': '0-1' });
+      await visitor.confirm('Gave 1 dead job back to mails.');
+      await until('the jobs that are done', async () => done, ['bad 2']);
+      await visitor.press('Pause');
+      await visitor.sees(/^paused$/);
+      await visitor.submit('Redrive', {}, 'Gave 1 dead job back to mails.');
+      await seesJobs('1 1 1 0');
+      await inspect('queue');
+      await visitor.press('Resume');
+      await seesJobs('0 1 1 0');
+      assert.deepEqual(done, ['bad 2', 'bad 1']);
+      await visitor.page.getByRole('link', { name: 'Dead letters' }).click();
+      await visitor.seesRows('records', [5], ['"bad 2"', '"bad 1"']);
+      await visitor.open('queues/mails/configs?configs=share.delivery');
+      await visitor.seesRows('configs', [0, 1], ['share.delivery.count.limit 5']);
+      await visitor.open('topics/mails/consumers');
+      await visitor.seesRows('queues', [0], ['mails']);
+      await visitor.open('groups/mails');
+      await visitor.sees('This is a share group.');
+      await inspect('share group');
+    } finally {
+      await queue.close(0);
+    }
+  },
+
+  'create, edit and delete a schedule': async ({ visitor, admin, inspect }) => {
+    const stored = async () => (await admin.schedules.list('idle'))[0];
+    const typed = { Name: 'leap', Topic: 'idle', 'Cron expression': '0 0 29 2 *', 'Time zone': 'Mars', Value: markup };
+    await visitor.open('schedules');
+    await visitor.submit('Create schedule', typed, 'There is no time zone');
+    await inspect('schedule form');
+    await visitor.fill({ 'Time zone': 'Asia/Tokyo' });
+    await visitor.confirm(/next run is at \d+-02-28 15:00:00 UTC/);
+    await visitor.seesRows('schedules', [0, 1, 2, 3], [`leap idle 0 0 29 2 * Asia/Tokyo ${markup}`]);
+    await inspect('schedules');
+    await visitor.submit('Create schedule', typed, 'has a schedule leap');
+    await visitor.press('Cancel');
+    await visitor.submit('Edit leap of idle', { Runs: 'every', Seconds: '7200' }, 'Saved schedule leap.');
+    const { everyMs, key, value } = (await stored())!;
+    assert.deepEqual([everyMs, key, Buffer.from(value!).toString()], [7_200_000, undefined, markup]);
+    await visitor.submit('Delete leap of idle', {}, 'Deleted schedule leap.');
+    assert.equal(await stored(), undefined);
+  },
+
+  'a sink links its topics and its lag, and shows what it cannot carry': async ({
+    visitor,
+    call,
+    producer,
+    admin,
+    inspect,
+  }) => {
+    const config = {
+      'connector.class': 'probe',
+      topics: 'watched',
+      label: 'lossy',
+      secret: password,
+      'value.converter': 'string',
+    };
+    const committed = async () =>
+      (await admin.describeGroups(['connect-lossy']))[0]!.offsets.map(({ offset }) => offset);
+    await call('PUT', 'connect/connectors/lossy/config', {
+      ...config,
+      'errors.tolerance': 'all',
+      'offset.flush.interval.ms': '200',
+    });
+    await visitor.open('connectors');
+    await visitor.sees('1 warning');
+    await visitor.page.getByRole('link', { name: 'lossy' }).click();
+    for (const text of [`The column ${markup} is left out.`, 'Records that fail are skipped']) await visitor.sees(text);
+    await until('the offsets of the sink', committed, [10, 10]);
+    await visitor.press('Pause');
+    await visitor.seesRows('tasks', [1], ['paused']);
+    await producer.sendMany([0, 0, 1].map((partition) => ({ topic: 'watched', partition, value: 'new' })));
+    await visitor.seesRows('topics', [0, 1, 2], ['watched read 3']);
+    await inspect('connector with warnings');
+    await visitor.page.getByRole('link', { name: 'Group connect-lossy' }).click();
+    await visitor.seesRows('offsets', [5], ['2', '1']);
+    await call('DELETE', 'connect/connectors/lossy');
+  },
+
+  'the first view of a chart has the time before it': async ({ visitor, admin, inspect }) => {
+    const hasWrites = async () =>
+      (await admin.nodes.history({ topic: 'watched' })).points.slice(0, -1).some((one) => one.recordsPerSecond > 0);
+    await until('the writes in the history', hasWrites, true);
+    await visitor.open('topics/watched/consumers');
+    await visitor.page.reload();
+    const charts = visitor.page.locator('.chart polyline');
+    await charts.nth(1).waitFor({ state: 'attached' });
+    for (const chart of await charts.all()) {
+      const heights = (await chart.getAttribute('points'))!.split(' ').map((point) => Number(point.split(',')[1]));
+      assert(
+        heights.slice(0, -1).some((height) => height < 100),
+        `the chart has the heights ${heights.join()}`,
+      );
+    }
+    await inspect('history');
+  },
+};
