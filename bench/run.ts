@@ -29,6 +29,7 @@ import { sessionsScenario } from './scenarios/sessions.ts';
 import { soakScenario } from './scenarios/soak.ts';
 import { startScenario } from './scenarios/start.ts';
 import { streamKeysScenario, streamsScenario } from './scenarios/streams.ts';
+import { tiersScenario } from './scenarios/tiers.ts';
 import { timestampsScenario } from './scenarios/timestamps.ts';
 import { aclsScenario } from './versus/acls.ts';
 import { commitScenario } from './versus/commit-scenario.ts';
@@ -36,7 +37,6 @@ import { etcdScenario } from './versus/etcd/etcd-scenario.ts';
 import { besideOneNode, besideThreeNodes } from './versus/kafka-scenario.ts';
 import { queuesScenario } from './versus/queues.ts';
 import { sizingScenario } from './versus/sizing.ts';
-import { tiersScenario } from './scenarios/tiers.ts';
 
 const scenarios: readonly Scenario[] = [
   limitsScenario,

@@ -3,7 +3,8 @@
  * writes nothing, and fails if a page is out of date.
  */
 
-import { existsSync, writeFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { allErrors, formatSetting, type MetricDeclaration, type SettingDeclaration, silentLogger } from '@ottla/base';
 import { brokerSettingDeclarations, servedApis } from '@ottla/broker';
@@ -30,7 +31,6 @@ import { limitsDocument } from './documents/limits.ts';
 import { filesOf, page, read, root, table } from './documents/markdown.ts';
 import { rightsDocument } from './documents/rights.ts';
 import { sdkDocument } from './documents/sdk.ts';
-import { tmpdir } from 'node:os';
 
 const check = process.argv.includes('--check');
 let stale = 0;

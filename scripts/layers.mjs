@@ -103,7 +103,11 @@ export const layers = [
     ],
   },
   { path: 'broker/object-stores', pure: false, imports: ['base'] },
-  { path: 'broker/tiers', pure: false, imports: ['base', 'record-batch', 'rpc', 'metadata-core', 'coordinators', 'log', 'partitions', 'services'] },
+  {
+    path: 'broker/tiers',
+    pure: false,
+    imports: ['base', 'record-batch', 'rpc', 'metadata-core', 'coordinators', 'log', 'partitions', 'services'],
+  },
   { path: 'sdk/client-core', pure: false, imports: ['base', 'platform-node', 'rpc'] },
   { path: 'sdk/producer', pure: false, imports: ['base', 'record-batch', 'rpc', 'client-core'] },
   { path: 'sdk/consumer', pure: false, imports: ['base', 'record-batch', 'rpc', 'client-core'] },

@@ -64,10 +64,10 @@ import { runStart } from './suites/start.ts';
 import { runStops } from './suites/stops.ts';
 import { runStreamCrashes } from './suites/stream-crashes.ts';
 import { runStreamOperators } from './suites/stream-operators.ts';
+import { runTiers } from './suites/tiers.ts';
 import { runTlsScan } from './suites/tls-scan.ts';
 import { runTransactions } from './suites/transactions.ts';
 import { runUpgrade } from './suites/upgrade.ts';
-import { runTiers } from './suites/tiers.ts';
 
 interface Addresses {
   readonly kafka: string;

@@ -27,7 +27,10 @@ export const tiersScenario: Scenario = {
     const bucket = await DistantBucket.before(server, 30);
     const dataDir = makeFolder('tiers');
     try {
-      const node = await startNodeProcess({ dataDir, env: { ...bucket.env('bench'), OTTLA_REMOTE_UPLOAD_INTERVAL_MS: '5000' } });
+      const node = await startNodeProcess({
+        dataDir,
+        env: { ...bucket.env('bench'), OTTLA_REMOTE_UPLOAD_INTERVAL_MS: '5000' },
+      });
       const measures = await measureAll(`127.0.0.1:${node.ports.grpc}`, bucket, context).finally(() => node.kill());
       return { measures, tables: [], figures: [], skipped: [] };
     } finally {
@@ -38,7 +41,11 @@ export const tiersScenario: Scenario = {
   },
 };
 
-async function measureAll(bootstrapServers: string, bucket: DistantBucket, { options, progress }: BenchContext): Promise<Measure[]> {
+async function measureAll(
+  bootstrapServers: string,
+  bucket: DistantBucket,
+  { options, progress }: BenchContext,
+): Promise<Measure[]> {
   const mebibytes = options.quick ? 48 : 512;
   const admin = new Admin({ bootstrapServers });
   const rounds: Record<'local' | 'uploading' | 'plain' | 'cold' | 'quietMs' | 'busyMs', number>[] = [];
@@ -47,7 +54,10 @@ async function measureAll(bootstrapServers: string, bucket: DistantBucket, { opt
     for (let pair = 0; pair < options.pairs; pair += 1) {
       progress(`pair ${pair + 1}`);
       const [own, topic] = [`local-${pair}`, `tiered-${pair}`];
-      await admin.createTopics([{ name: own, configs: { 'segment.bytes': tiered['segment.bytes'] } }, { name: topic, configs: tiered }]);
+      await admin.createTopics([
+        { name: own, configs: { 'segment.bytes': tiered['segment.bytes'] } },
+        { name: topic, configs: tiered },
+      ]);
       const local = await rateOf(mebibytes, () => produce(bootstrapServers, own, mebibytes));
       const uploading = await rateOf(mebibytes, () => produce(bootstrapServers, topic, mebibytes));
       await waitUntil('the records have left the node', 600_000, async () => {
@@ -58,7 +68,14 @@ async function measureAll(bootstrapServers: string, bucket: DistantBucket, { opt
       const plain = await rateOf(mebibytes, () => download(bucket, `topics/${described?.topicId}/0/segments/`));
       const quietMs = await latencyDuring(bootstrapServers, sleep(2000));
       const reading = rateOf(mebibytes, () => consume(bootstrapServers, topic, mebibytes));
-      rounds.push({ local, uploading, plain, quietMs, busyMs: await latencyDuring(bootstrapServers, reading), cold: await reading });
+      rounds.push({
+        local,
+        uploading,
+        plain,
+        quietMs,
+        busyMs: await latencyDuring(bootstrapServers, reading),
+        cold: await reading,
+      });
     }
   } finally {
     await admin.close();

@@ -2,8 +2,8 @@
 import { objectStoreCases } from '../../packages/foundation/testing/src/contracts/object-store-cases.ts';
 import { findSeaweedFs, SeaweedFs } from '../lib/seaweedfs.ts';
 import { isChosen } from '../lib/settings.ts';
-import { DistantBucket } from '../tiers/distant-bucket.ts';
 import { checkDisaster } from '../tiers/disaster.ts';
+import { DistantBucket } from '../tiers/distant-bucket.ts';
 import { checkVolume } from '../tiers/volume.ts';
 
 /** Returns the problems. */

@@ -17,7 +17,9 @@ async function write(name: string): Promise<never> {
   for (let number = 0; ; number += 1)
     await producer.transaction(async (transaction) => {
       for (const partition of [0, 1]) {
-        await transaction.sendMany([{ topic: 'orders', partition, key: `shop-${number % 5}`, value: `"${name}-${number}"` }]);
+        await transaction.sendMany([
+          { topic: 'orders', partition, key: `shop-${number % 5}`, value: `"${name}-${number}"` },
+        ]);
         await sleep(40);
       }
     });
@@ -26,7 +28,12 @@ async function write(name: string): Promise<never> {
 async function copy(): Promise<never> {
   const producer = await transactional('copy');
   const texts = { keyDeserializer: serdes.string, valueDeserializer: serdes.string };
-  const group = { groupId: 'copy', groupInstanceId: 'copy', autoOffsetReset: 'earliest', enableAutoCommit: false } as const;
+  const group = {
+    groupId: 'copy',
+    groupInstanceId: 'copy',
+    autoOffsetReset: 'earliest',
+    enableAutoCommit: false,
+  } as const;
   const consumer = new Consumer({ bootstrapServers, isolationLevel: 'read_committed', ...group, ...texts });
   consumer.subscribe(['orders']);
   for (;;) {
@@ -51,5 +58,10 @@ topology
   .count('by-shop')
   .toStream()
   .to('counts');
-const streams = new Streams(topology, { applicationId: 'counter', bootstrapServers, stateDirectory, groupInstanceId: 'counter' });
+const streams = new Streams(topology, {
+  applicationId: 'counter',
+  bootstrapServers,
+  stateDirectory,
+  groupInstanceId: 'counter',
+});
 await Promise.all([streams.start(), copy(), ...(mode === 'writes' ? ['a', 'b'].map(write) : [])]);

@@ -1,12 +1,12 @@
 /** All three nodes are destroyed under a transactional copy and a stream application. After the restore, both continue. */
 import { deepEqual, equal, ok } from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { endWithUs, program } from '../lib/node-process.ts';
 import { root, runToEnd, sleep, waitUntil } from '../lib/processes.ts';
-import { spawn } from 'node:child_process';
 import type { DistantBucket } from './distant-bucket.ts';
 
 const intervalMs = 10_000;
@@ -15,7 +15,10 @@ const patienceMs = 180_000;
 export async function checkDisaster(bucket: DistantBucket): Promise<void> {
   const env = { ...bucket.env('disaster'), OTTLA_BACKUP_ENABLE: 'true', OTTLA_BACKUP_INTERVAL_MS: String(intervalMs) };
   const small = { OTTLA_OFFSETS_TOPIC_NUM_PARTITIONS: '2', OTTLA_TRANSACTION_STATE_LOG_NUM_PARTITIONS: '2' };
-  const cluster = await RealCluster.started(undefined, undefined, { envOf: () => ({ ...env, ...small }), withoutProxies: true });
+  const cluster = await RealCluster.started(undefined, undefined, {
+    envOf: () => ({ ...env, ...small }),
+    withoutProxies: true,
+  });
   const admin = new Admin({ bootstrapServers: cluster.bootstrap() });
   let stopClients = (): void => undefined;
   try {
@@ -26,7 +29,11 @@ export async function checkDisaster(bucket: DistantBucket): Promise<void> {
       { name: 'counts', configs: { 'cleanup.policy': 'compact' } },
     ]);
     stopClients = startClients(cluster, 'writes');
-    await waitUntil('the application has results', patienceMs, async () => (await admin.describeTopics(['counts']))[0]!.partitions[0]!.highWatermark > 20);
+    await waitUntil(
+      'the application has results',
+      patienceMs,
+      async () => (await admin.describeTopics(['counts']))[0]!.partitions[0]!.highWatermark > 20,
+    );
     await admin.storage.backUp();
     await sleep(1500);
     console.log(await cluster.mustCli('backup', 'status'));
@@ -46,7 +53,10 @@ export async function checkDisaster(bucket: DistantBucket): Promise<void> {
 function startClients(cluster: RealCluster, mode: 'writes' | 'idle'): () => void {
   const script = ['--import', 'tsx', '--conditions=@ottla/source', 'test-e2e/tiers/applications.ts'];
   const parameters = [cluster.bootstrap(), mkdtempSync(join(cluster.folder, 'state-')), mode];
-  const child = spawn(process.execPath, [...script, ...parameters], { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
+  const child = spawn(process.execPath, [...script, ...parameters], {
+    cwd: root,
+    stdio: ['ignore', 'inherit', 'inherit'],
+  });
   endWithUs(child);
   return () => void child.kill('SIGKILL');
 }
@@ -56,20 +66,30 @@ async function restore(cluster: RealCluster, bucket: DistantBucket, destroyedMs:
   const first = await cluster.addMember(4);
   cluster.loseAllBut(first);
   const flags = ['--take-over', '--data-dir', cluster.directoryOf(first), '--nodes', '4,5,6', '--json'];
-  const { code, stdout, stderr } = await runToEnd([process.execPath, program, 'restore', bucket.url('disaster'), ...flags], { env: bucket.keys });
+  const { code, stdout, stderr } = await runToEnd(
+    [process.execPath, program, 'restore', bucket.url('disaster'), ...flags],
+    { env: bucket.keys },
+  );
   equal(code, 0, stderr);
   const { takenAtMs, committedTransactions, abortedTransactions } = JSON.parse(stdout) as Record<string, number>;
-  console.log(`lost ${destroyedMs - takenAtMs!} ms; the restore has committed ${committedTransactions} transactions and aborted ${abortedTransactions}`);
+  console.log(
+    `lost ${destroyedMs - takenAtMs!} ms; the restore has committed ${committedTransactions} transactions and aborted ${abortedTransactions}`,
+  );
   return first;
 }
 
 async function grow(cluster: RealCluster): Promise<void> {
   const added = [await cluster.addMember(5), await cluster.addMember(6)];
   const started = Promise.all(added.map((member) => cluster.start(member)));
-  await Promise.all([started, cluster.mustCli('cluster', 'members', 'add', ...added.map(({ id, ports }) => `${id}@127.0.0.1:${ports.peer}`))]);
+  await Promise.all([
+    started,
+    cluster.mustCli('cluster', 'members', 'add', ...added.map(({ id, ports }) => `${id}@127.0.0.1:${ports.peer}`)),
+  ]);
   const admin = new Admin({ bootstrapServers: cluster.bootstrap() });
   await waitUntil('all partitions have three replicas again', patienceMs, async () =>
-    (await admin.describeTopics([])).every(({ partitions }) => partitions.every(({ inSyncReplicaIds }) => inSyncReplicaIds.length === 3)),
+    (await admin.describeTopics([])).every(({ partitions }) =>
+      partitions.every(({ inSyncReplicaIds }) => inSyncReplicaIds.length === 3),
+    ),
   ).finally(() => admin.close());
 }
 
@@ -81,7 +101,11 @@ async function checkResults(cluster: RealCluster): Promise<void> {
   };
   const orders = (await read('orders')).sort();
   ok(orders.length > 0, 'no order was restored');
-  deepEqual(orders.filter((_, index) => index % 2 === 0), orders.filter((_, index) => index % 2 === 1), 'a transaction is half visible');
+  deepEqual(
+    orders.filter((_, index) => index % 2 === 0),
+    orders.filter((_, index) => index % 2 === 1),
+    'a transaction is half visible',
+  );
   const keyOf = (line: string): string => line.split('=')[0]!;
   const expected = new Map<string, number>();
   for (const line of orders) expected.set(keyOf(line), (expected.get(keyOf(line)) ?? 0) + 1);

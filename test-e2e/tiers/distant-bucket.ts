@@ -9,7 +9,10 @@ import type { SeaweedFs } from '../lib/seaweedfs.ts';
 /** The bucket of SeaweedFS behind a proxy on loopback. Its URLs have an endpoint and a region, and its clients get keys, so they ask nobody else. */
 export class DistantBucket {
   /** The keys, as the variables of a node or of `ottla restore`. */
-  readonly keys: { readonly OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID: string; readonly OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY: string };
+  readonly keys: {
+    readonly OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID: string;
+    readonly OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY: string;
+  };
   readonly #config: SeaweedFs['config'];
   readonly #proxy: Server;
 
@@ -49,7 +52,8 @@ export class DistantBucket {
   }
 
   open(prefix: string): Promise<ObjectStore> {
-    const { OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID: accessKeyId, OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY: secretAccessKey } = this.keys;
+    const { OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID: accessKeyId, OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY: secretAccessKey } =
+      this.keys;
     return openObjectStore({ url: this.url(prefix), accessKeyId, secretAccessKey, crc32c: nodeCrc32c });
   }
 

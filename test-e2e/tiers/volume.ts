@@ -16,29 +16,70 @@ export async function checkVolume(bucket: DistantBucket, mebibytes: number): Pro
   const perPartition = (mebibytes * 2 ** 20) / valueBytes / partitions;
   const localBytes = Math.ceil((mebibytes * 2 ** 20) / 20 / partitions);
   const segmentBytes = String(Math.max(2 ** 20, Math.min(2 ** 24, localBytes >> 2)));
-  const env = { ...bucket.env('volume'), OTTLA_REMOTE_SEGMENT_BYTES: segmentBytes, OTTLA_REMOTE_UPLOAD_INTERVAL_MS: '2000' };
+  const env = {
+    ...bucket.env('volume'),
+    OTTLA_REMOTE_SEGMENT_BYTES: segmentBytes,
+    OTTLA_REMOTE_UPLOAD_INTERVAL_MS: '2000',
+  };
   const cluster = await RealCluster.started(undefined, undefined, { envOf: () => env, withoutProxies: true });
   const admin = new Admin({ bootstrapServers: cluster.bootstrap() });
   try {
-    const configs = { 'remote.storage.enable': 'true', 'local.retention.bytes': String(localBytes), 'segment.bytes': segmentBytes, 'file.delete.delay.ms': '0' };
+    const configs = {
+      'remote.storage.enable': 'true',
+      'local.retention.bytes': String(localBytes),
+      'segment.bytes': segmentBytes,
+      'file.delete.delay.ms': '0',
+    };
     await admin.createTopics([{ name: topic, partitions, replicationFactor: 3, configs }]);
     await write(cluster, admin, perPartition);
     await waitUntil('the nodes keep only the local part', 600_000, async () => {
       const stored = (await admin.storage.describe()).partitions;
-      return stored.length === partitions && stored.every((one) => one.localStartOffset > 0 && one.localBytes <= localBytes + 2 * Number(segmentBytes));
+      return (
+        stored.length === partitions &&
+        stored.every((one) => one.localStartOffset > 0 && one.localBytes <= localBytes + 2 * Number(segmentBytes))
+      );
     });
     console.log(await cluster.mustCli('storage', 'status', topic));
     const kafka = cluster.members.map(({ ports }) => `127.0.0.1:${ports.kafka}`).join();
     await timed('the SDK', mebibytes, () => readWithSdk(cluster.bootstrap(), perPartition));
-    const kcat = ['kcat', '-C', '-e', '-q', '-b', kafka, '-t', topic, '-X', 'check.crcs=true', '-f', 'Partition:%p\t%k\n'];
+    const kcat = [
+      'kcat',
+      '-C',
+      '-e',
+      '-q',
+      '-b',
+      kafka,
+      '-t',
+      topic,
+      '-X',
+      'check.crcs=true',
+      '-f',
+      'Partition:%p\t%k\n',
+    ];
     if (hasProgram('kcat')) await timed('kcat', mebibytes, () => readWith(kcat, perPartition));
     else console.log('SKIPPED kcat is missing');
     const jars = await findKafka(console.log);
     if ('missing' in jars) console.log(`SKIPPED ${jars.missing}`);
     else {
-      const java = [...lightJava, '-cp', jars.found, 'org.apache.kafka.tools.consumer.ConsoleConsumer', '--bootstrap-server', kafka];
-      java.push('--topic', topic, '--from-beginning', '--max-messages', String(perPartition * partitions), '--timeout-ms', '120000');
-      for (const shown of ['partition=true', 'key=true', 'value=false']) java.push('--formatter-property', `print.${shown}`);
+      const java = [
+        ...lightJava,
+        '-cp',
+        jars.found,
+        'org.apache.kafka.tools.consumer.ConsoleConsumer',
+        '--bootstrap-server',
+        kafka,
+      ];
+      java.push(
+        '--topic',
+        topic,
+        '--from-beginning',
+        '--max-messages',
+        String(perPartition * partitions),
+        '--timeout-ms',
+        '120000',
+      );
+      for (const shown of ['partition=true', 'key=true', 'value=false'])
+        java.push('--formatter-property', `print.${shown}`);
       await timed('the Java client', mebibytes, () => readWith(java, perPartition));
     }
   } finally {
@@ -55,7 +96,9 @@ async function write(cluster: RealCluster, admin: Admin, perPartition: number): 
   try {
     for (let first = 0; first < perPartition; first += step) {
       const keys = Array.from({ length: Math.min(step, perPartition - first) }, (_, index) => String(first + index));
-      const sent = producer.sendMany(keys.flatMap((key) => Array.from({ length: partitions }, (_, partition) => ({ topic, partition, key, value }))));
+      const sent = producer.sendMany(
+        keys.flatMap((key) => Array.from({ length: partitions }, (_, partition) => ({ topic, partition, key, value }))),
+      );
       if (first >= ((killed + 1) * perPartition) / (kills + 1)) {
         await restarted;
         const [described] = await admin.describeTopics([topic]);
@@ -95,7 +138,8 @@ async function readWith(command: readonly string[], perPartition: number): Promi
   const { code, stdout, stderr } = await runToEnd(command, { timeoutMs: 1_800_000 });
   equal(code, 0, stderr);
   const next = Array.from({ length: partitions }, () => 0);
-  for (const [, partition, key] of stdout.matchAll(/^Partition:(\d+)\t(\d+)/gm)) equal(Number(key), next[Number(partition)]!++);
+  for (const [, partition, key] of stdout.matchAll(/^Partition:(\d+)\t(\d+)/gm))
+    equal(Number(key), next[Number(partition)]!++);
   equal(next.join(), next.map(() => perPartition).join());
 }
 

@@ -16,7 +16,7 @@ export * from './groups/topics-view.ts';
 export { groupIdCharsMax, transactionalIdCharsMax } from './limits.ts';
 export * from './machine.ts';
 export * from './transactions/messages.ts';
+export { readTransactionRecord } from './transactions/records.ts';
 export { type ProducerEpoch, type Transaction, transactionStates } from './transactions/transaction.ts';
 export * from './transactions/transaction-coordinator.ts';
 export type { TransactionMemory } from './transactions/transaction-table.ts';
-export { readTransactionRecord } from './transactions/records.ts';

@@ -55,12 +55,12 @@ import {
 import { alterQuotas, describeQuotas } from './quota-calls.ts';
 import { electLeaders, listReassignments, proposeMoves, reassignPartitions } from './replica-calls.ts';
 import { snapshotStream } from './snapshot-stream.ts';
+import { storageRegistrations } from './storage-calls.ts';
 import { subscribe } from './subscription.ts';
 import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topic-calls.ts';
 import { transactionRegistrations } from './transactions/transaction-calls.ts';
 import { unary } from './unary-call.ts';
 import { userRegistrations } from './user-calls.ts';
-import { storageRegistrations } from './storage-calls.ts';
 
 /** The options of the caller; the other parts are derived from them. */
 export interface GrpcListenerOptions

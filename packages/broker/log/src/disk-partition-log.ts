@@ -23,7 +23,8 @@ import { findByOffset, findByTime, findMaxTimestamp } from './reading/time-looku
 import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
 import { closeLog } from './recovery/close-log.ts';
 import { beginLog, recoverLog } from './recovery/recovery.ts';
-import type { LogSettings, ArchiveBounds } from './settings.ts';
+import type { LogHistory } from './segments/log-history.ts';
+import type { ArchiveBounds, LogSettings } from './settings.ts';
 import { LogCompaction } from './upkeep/compaction/log-compaction.ts';
 import { LogUpkeep, quietly } from './upkeep/log-upkeep.ts';
 import { dropBelowLocalStart, raiseStart } from './upkeep/retention.ts';
@@ -31,7 +32,6 @@ import { appendBatches, isRepeated, noteRefused } from './writing/append.ts';
 import { failLog, rewindAfterNoSpace } from './writing/failure.ts';
 import { startLogAt, truncateLog } from './writing/follower-log.ts';
 import { GroupWriter } from './writing/group-writer.ts';
-import type { LogHistory } from './segments/log-history.ts';
 
 export class DiskPartitionLog implements PartitionLog {
   readonly #core: LogCore;

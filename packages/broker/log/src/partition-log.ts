@@ -9,8 +9,8 @@ import type {
   ReadRequest,
   TimestampedOffset,
 } from './outcomes/read-outcome.ts';
-import type { LogSettings, ArchiveBounds } from './settings.ts';
 import type { LogHistory } from './segments/log-history.ts';
+import type { ArchiveBounds, LogSettings } from './settings.ts';
 
 /**
  * Receives the results of appends. Each log has one listener. Its methods are called one at a time, and never during a

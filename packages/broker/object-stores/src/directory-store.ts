@@ -82,7 +82,9 @@ export class DirectoryStore implements ObjectStore {
         // A deletion may remove the empty folder between the two steps.
         const place = (): Promise<void> =>
           mkdir(dirname(path), { recursive: true }).then(() => publish(temporary, path));
-        await place().catch((error: unknown) => (systemCodeOf(error) === 'ENOENT' ? place() : Promise.reject(error as Error)));
+        await place().catch((error: unknown) =>
+          systemCodeOf(error) === 'ENOENT' ? place() : Promise.reject(error as Error),
+        );
         for (let inner = path; inner !== this.#root; inner = dirname(inner)) await sync(dirname(inner));
       } finally {
         await rm(temporary, { force: true });

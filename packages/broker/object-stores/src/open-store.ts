@@ -12,7 +12,8 @@ export interface StoreOptions {
   readonly crc32c: Crc32c;
 }
 
-const forms = 'write file:///directory, s3://bucket/prefix?region=NAME or s3://bucket/prefix?endpoint=https://host:port';
+const forms =
+  'write file:///directory, s3://bucket/prefix?region=NAME or s3://bucket/prefix?endpoint=https://host:port';
 
 /** Sends no request. Throws an `ObjectStoreError` if the options are invalid. */
 export async function openObjectStore(options: StoreOptions): Promise<ObjectStore> {

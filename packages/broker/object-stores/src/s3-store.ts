@@ -140,7 +140,8 @@ export class S3Store implements ObjectStore {
       if (status === undefined || isPassing || status === 408 || status === 429 || status >= 500)
         throw new ObjectStoreError('unavailable', text, { cause });
       if (status === 404) throw refused(`create the bucket ${bucket}, or correct the URL`);
-      if (status === 401 || status === 403) throw refused(`check the keys, and that they have the right ${rights[action]}`);
+      if (status === 401 || status === 403)
+        throw refused(`check the keys, and that they have the right ${rights[action]}`);
       throw refused('check the region and the endpoint in the URL');
     }
   }

@@ -9,7 +9,8 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { openObjectStore } from '../src/index.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ottla-stores-'));
-const open = (url: string): Promise<ObjectStore> => openObjectStore({ url, accessKeyId: '', secretAccessKey: '', crc32c: nodeCrc32c });
+const open = (url: string): Promise<ObjectStore> =>
+  openObjectStore({ url, accessKeyId: '', secretAccessKey: '', crc32c: nodeCrc32c });
 afterAll(() => rmSync(root, { recursive: true }));
 
 describe('a directory', () => objectStoreContract(() => open(pathToFileURL(mkdtempSync(join(root, 'store-'))).href)));

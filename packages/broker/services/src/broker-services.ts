@@ -7,6 +7,7 @@ import type { DiagnosisService } from './admin/diagnosis-service.ts';
 import type { QuorumService } from './admin/quorum-service.ts';
 import type { QuotasService } from './admin/quotas-service.ts';
 import type { ReplicasService } from './admin/replicas-service.ts';
+import type { StorageService } from './admin/storage-service.ts';
 import type { TopicsService } from './admin/topics-service.ts';
 import type { UsersService } from './admin/users-service.ts';
 import type { CoordinationService } from './coordination/coordination-service.ts';
@@ -21,7 +22,6 @@ import type { SchedulesService } from './schedules/schedules-service.ts';
 import type { ProducersService } from './transactions/producers-service.ts';
 import type { TransactionAdminService } from './transactions/transaction-admin-service.ts';
 import type { TransactionsService } from './transactions/transactions-service.ts';
-import type { StorageService } from './admin/storage-service.ts';
 
 /**
  * The services that all listeners call. They use types of their own instead of protocol messages, and check the

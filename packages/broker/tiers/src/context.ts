@@ -10,7 +10,9 @@ export type StoragePorts = Pick<
   'clock' | 'timers' | 'randomness' | 'compression' | 'crc32c' | 'workerPool' | 'logger' | 'metrics'
 >;
 
-export type StorageConfig = { readonly [Name in keyof typeof storageConfigs]: (typeof storageConfigs)[Name]['default'] };
+export type StorageConfig = {
+  readonly [Name in keyof typeof storageConfigs]: (typeof storageConfigs)[Name]['default'];
+};
 
 /** What the parts of one node share. */
 export interface StorageContext extends RemoteStorageParts, StoragePorts {

@@ -2,7 +2,11 @@
 import type { StoredPartition } from '@ottla/rpc';
 import type { StorageContext } from './context.ts';
 
-export function declareReadings(context: StorageContext, partitions: () => readonly StoredPartition[], isUsable: () => boolean): void {
+export function declareReadings(
+  context: StorageContext,
+  partitions: () => readonly StoredPartition[],
+  isUsable: () => boolean,
+): void {
   const { metrics, metadata, clock, cache } = context;
   const single = (name: string, help: string, value: () => number | undefined): void =>
     metrics.reading({ name, help }, (report) => {
@@ -15,15 +19,39 @@ export function declareReadings(context: StorageContext, partitions: () => reado
       for (const one of partitions()) sums.set(one.topic, (sums.get(one.topic) ?? 0) + value(one));
       for (const [topic, sum] of sums) report(sum, topic);
     });
-  single('ottla_remote_bucket_usable', '1 if this node reaches the bucket and its cluster owns it. `ottla doctor` gives the reason for 0.', () => Number(isUsable()));
+  single(
+    'ottla_remote_bucket_usable',
+    '1 if this node reaches the bucket and its cluster owns it. `ottla doctor` gives the reason for 0.',
+    () => Number(isUsable()),
+  );
   single('ottla_remote_cache_bytes', 'Memory of downloaded chunks.', () => cache.bytes);
-  byTopic('ottla_remote_stored_bytes', 'Bytes of batches in the bucket, of the partitions that this node leads.', (one) => one.remoteBytes);
-  byTopic('ottla_remote_pending_bytes', 'An estimate of the bytes that this node has yet to upload.', (one) => one.pendingBytes);
-  byTopic('ottla_remote_failing_partitions', 'Partitions whose last upload or download on this node has failed.', (one) => Number(one.problem !== ''));
+  byTopic(
+    'ottla_remote_stored_bytes',
+    'Bytes of batches in the bucket, of the partitions that this node leads.',
+    (one) => one.remoteBytes,
+  );
+  byTopic(
+    'ottla_remote_pending_bytes',
+    'An estimate of the bytes that this node has yet to upload.',
+    (one) => one.pendingBytes,
+  );
+  byTopic(
+    'ottla_remote_failing_partitions',
+    'Partitions whose last upload or download on this node has failed.',
+    (one) => Number(one.problem !== ''),
+  );
   const startedMs = clock.wallMs();
   const ifEnabled = (ms: number): number | undefined => (context.config().backupEnable ? ms / 1000 : undefined);
-  single('ottla_backup_interval_seconds', 'backup.interval.ms. Missing if the backup is off.', () => ifEnabled(context.config().backupIntervalMs));
-  single('ottla_backup_age_seconds', 'The age of the newest complete backup point, or of this process if there is none. Missing if the backup is off.', () =>
-    ifEnabled(clock.wallMs() - (metadata.image().bucket.points.findLast(({ isComplete }) => isComplete)?.takenAtMs ?? startedMs)),
+  single('ottla_backup_interval_seconds', 'backup.interval.ms. Missing if the backup is off.', () =>
+    ifEnabled(context.config().backupIntervalMs),
+  );
+  single(
+    'ottla_backup_age_seconds',
+    'The age of the newest complete backup point, or of this process if there is none. Missing if the backup is off.',
+    () =>
+      ifEnabled(
+        clock.wallMs() -
+          (metadata.image().bucket.points.findLast(({ isComplete }) => isComplete)?.takenAtMs ?? startedMs),
+      ),
   );
 }

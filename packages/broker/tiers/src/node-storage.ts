@@ -46,7 +46,10 @@ export class NodeStorage implements RemoteStorage {
   #isChecking = false;
   #timer: Timer | undefined;
 
-  constructor({ store, platform, cacheBytes, requestTimeoutMs, rules = tierRules }: NodeStorageOptions, parts: RemoteStorageParts) {
+  constructor(
+    { store, platform, cacheBytes, requestTimeoutMs, rules = tierRules }: NodeStorageOptions,
+    parts: RemoteStorageParts,
+  ) {
     const logger = platform.logger.child({ component: 'storage' });
     this.#context = {
       ...platform,
@@ -64,7 +67,11 @@ export class NodeStorage implements RemoteStorage {
     };
     this.#ownership = new Ownership(this.#context);
     this.#coordinator = new Coordinator(this.#context, this.#ownership);
-    declareReadings(this.#context, () => this.#described(), () => this.#ownership.problem === undefined);
+    declareReadings(
+      this.#context,
+      () => this.#described(),
+      () => this.#ownership.problem === undefined,
+    );
     this.#serve();
   }
 
@@ -72,7 +79,9 @@ export class NodeStorage implements RemoteStorage {
     const ownership = this.#ownership;
     const probed = ownership.probe();
     if (this.#context.metadata.image().bucket.claim === 0) {
-      const problem = (await probed) ?? (await ownership.check().then(() => (ownership.verdict === 'foreign' ? ownership.problem : undefined)));
+      const problem =
+        (await probed) ??
+        (await ownership.check().then(() => (ownership.verdict === 'foreign' ? ownership.problem : undefined)));
       if (problem !== undefined) throw new ObjectStoreError('refused', problem);
     }
     this.#tick();
@@ -94,10 +103,17 @@ export class NodeStorage implements RemoteStorage {
     const { metadata, peers, bucket, clock } = this.#context;
     const { brokers } = metadata.image();
     const reports = await Promise.all(
-      [...brokers.keys()].sort((left, right) => left - right).map(async (id) => {
-        const isThere = isActive(brokers.get(id));
-        return { id, own: isThere ? await peers.call(id, peerBackupService.describeOwnStorage, { withPartitions: true }) : undefined };
-      }),
+      [...brokers.keys()]
+        .sort((left, right) => left - right)
+        .map(async (id) => {
+          const isThere = isActive(brokers.get(id));
+          return {
+            id,
+            own: isThere
+              ? await peers.call(id, peerBackupService.describeOwnStorage, { withPartitions: true })
+              : undefined,
+          };
+        }),
     );
     const { backupEnable, backupIntervalMs } = this.#currentConfig();
     const complete = metadata.image().bucket.points.filter(({ isComplete }) => isComplete);
@@ -106,18 +122,25 @@ export class NodeStorage implements RemoteStorage {
       ...{ url: bucket.url, backupEnabled: backupEnable, backupIntervalMs, timeMs: clock.wallMs() },
       backupProblem: reports.map(({ own }) => own?.backupProblem ?? '').join(''),
       points: complete.map(({ id, takenAtMs }) => ({ id, takenAtMs })).reverse(),
-      nodes: reports.map(({ id, own }) => ({ id, problem: own === undefined ? silent : own.problem || own.sweepProblem })),
+      nodes: reports.map(({ id, own }) => ({
+        id,
+        problem: own === undefined ? silent : own.problem || own.sweepProblem,
+      })),
       partitions: reports.flatMap(({ own }) => own?.partitions ?? []),
     };
   }
 
   async requestPoint(): Promise<Submitted<number>> {
     const { metadata, peers } = this.#context;
-    if (!this.#currentConfig().backupEnable) return refusal('The backup is off; set backup.enable=true for all brokers.');
+    if (!this.#currentConfig().backupEnable)
+      return refusal('The backup is off; set backup.enable=true for all brokers.');
     const id = coordinatorOf(metadata.image());
     const response = id === undefined ? undefined : await peers.call(id, peerBackupService.scheduleBackupPoint, {});
     if (response !== undefined) return { ok: true, reply: response.afterId };
-    return { ok: false, outcome: outcome(ErrorCode.REQUEST_TIMED_OUT, 'The node that takes backup points does not answer.') };
+    return {
+      ok: false,
+      outcome: outcome(ErrorCode.REQUEST_TIMED_OUT, 'The node that takes backup points does not answer.'),
+    };
   }
 
   takeOver(): Promise<Submitted<boolean>> {
@@ -133,7 +156,11 @@ export class NodeStorage implements RemoteStorage {
     const { uploadIntervalMs, backupIntervalMs } = this.#currentConfig();
     const tickMs = Math.max(50, Math.min(500, uploadIntervalMs / 2, backupIntervalMs / 10));
     const isQuiet = this.#ownership.problem === undefined;
-    const checkMs = isQuiet ? Math.min(ownerCheckMs, backupIntervalMs) : this.#ownership.verdict === 'unclaimed' ? 0 : 4 * tickMs;
+    const checkMs = isQuiet
+      ? Math.min(ownerCheckMs, backupIntervalMs)
+      : this.#ownership.verdict === 'unclaimed'
+        ? 0
+        : 4 * tickMs;
     if (!this.#isChecking && clock.monotonicMs() - this.#checkedAtMs >= checkMs) void this.#checkOwner();
     this.#coordinator.look();
     for (const [key, tiers] of this.#partitions) {
@@ -151,12 +178,15 @@ export class NodeStorage implements RemoteStorage {
     this.#checkedAtMs = clock.monotonicMs();
     const { problem, verdict } = this.#ownership;
     if (problem === undefined) problems.over('bucket', 'remote.bucket.usable');
-    else if (verdict !== 'unclaimed' && !bucket.isClosed) problems.warn('bucket', 'remote.bucket.unusable', { reason: problem });
+    else if (verdict !== 'unclaimed' && !bucket.isClosed)
+      problems.warn('bucket', 'remote.bucket.unusable', { reason: problem });
   }
 
   #serve(): void {
     const { server } = this.#context;
-    server.handle(peerBackupService.holdPartitions, ({ attempt }) => Promise.resolve({ cuts: this.#beginHold(attempt) }));
+    server.handle(peerBackupService.holdPartitions, ({ attempt }) =>
+      Promise.resolve({ cuts: this.#beginHold(attempt) }),
+    );
     server.handle(peerBackupService.releasePartitions, ({ attempt }) => {
       const wasHeld = this.#hold?.attempt === attempt;
       if (wasHeld) this.#release();
@@ -164,14 +194,21 @@ export class NodeStorage implements RemoteStorage {
     });
     server.handle(peerBackupService.collectPartitions, ({ attempt, cuts }) => {
       const missing = { manifest: '', isLost: false, problem: 'its leader has not opened its log' };
-      const tiersOf = (cut: PartitionCut): TieredPartition | undefined => this.#partitions.get(archiveKey(cut.topicId as TopicId, cut.partition));
+      const tiersOf = (cut: PartitionCut): TieredPartition | undefined =>
+        this.#partitions.get(archiveKey(cut.topicId as TopicId, cut.partition));
       return Promise.resolve({ partitions: cuts.map((cut) => tiersOf(cut)?.collect(attempt, cut) ?? missing) });
     });
     server.handle(peerBackupService.describeOwnStorage, ({ withPartitions }) => {
       const problem = (withPartitions ? this.#ownership.problem : this.#ownership.whyNotOwner) ?? '';
-      return Promise.resolve({ ...this.#coordinator.problems, problem, partitions: withPartitions ? this.#described() : [] });
+      return Promise.resolve({
+        ...this.#coordinator.problems,
+        problem,
+        partitions: withPartitions ? this.#described() : [],
+      });
     });
-    server.handle(peerBackupService.scheduleBackupPoint, () => Promise.resolve({ afterId: this.#coordinator.requestPoint() }));
+    server.handle(peerBackupService.scheduleBackupPoint, () =>
+      Promise.resolve({ afterId: this.#coordinator.requestPoint() }),
+    );
   }
 
   /** A second hold continues the first one, whose attempt then fails. */
@@ -195,14 +232,19 @@ export class NodeStorage implements RemoteStorage {
   }
 
   #described(): StoredPartition[] {
-    return [...this.#partitions.values()].flatMap((tiers) => (tiers.partition.isClosed ? [] : (tiers.describe() ?? [])));
+    return [...this.#partitions.values()].flatMap((tiers) =>
+      tiers.partition.isClosed ? [] : (tiers.describe() ?? []),
+    );
   }
 
   #currentConfig(): StorageConfig {
     const { metadata, defaults } = this.#context;
     const image = metadata.image();
     if (this.#config?.of === image.configs) return this.#config.values;
-    const entries = Object.entries(storageConfigs).map(([name, one]) => [name, brokerConfigValue(image, defaults, one)]);
+    const entries = Object.entries(storageConfigs).map(([name, one]) => [
+      name,
+      brokerConfigValue(image, defaults, one),
+    ]);
     this.#config = { of: image.configs, values: Object.fromEntries(entries) as StorageConfig };
     return this.#config.values;
   }

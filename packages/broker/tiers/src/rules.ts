@@ -19,9 +19,13 @@ export interface TierRules {
 export const tierRules: TierRules = {
   deletableEnd: ({ isTiered, stableOffset }) => (isTiered ? stableOffset : 0),
   isAbandoned: (object, now) =>
-    object.era < now.era || (object.era === now.era && (object.leaderEpoch < now.leaderEpoch || object.version <= now.version)),
+    object.era < now.era ||
+    (object.era === now.era && (object.leaderEpoch < now.leaderEpoch || object.version <= now.version)),
   lacksHistory: (log, { manifest, startOffset }) =>
-    manifest !== '' && log.startOffset === log.endOffset && log.endOffset > startOffset && epochBefore(log, log.endOffset) < 0,
+    manifest !== '' &&
+    log.startOffset === log.endOffset &&
+    log.endOffset > startOffset &&
+    epochBefore(log, log.endOffset) < 0,
   holdsForPoints: true,
 };
 

@@ -16,6 +16,6 @@ export * from './recording-logger.ts';
 export * from './recording-metrics.ts';
 export * from './seeded-randomness.ts';
 export * from './turn.ts';
+export * from './virtual-object-store.ts';
 export * from './virtual-platform.ts';
 export * from './virtual-time.ts';
-export * from './virtual-object-store.ts';

@@ -1,5 +1,6 @@
 /** All metadata commands, and the type of the reply to each. */
 import type { CreateAcls, CreateAclsReply, DeleteAcls, DeleteAclsReply } from './acls/commands.ts';
+import type { ArchiveReply, ChangeArchive, ChangeBucket, RaiseArchiveStart } from './archives/commands.ts';
 import type {
   RegisterBroker,
   RegisterBrokerReply,
@@ -37,7 +38,6 @@ import type { AlterQuotas, AlterQuotasReply } from './quotas/commands.ts';
 import type { ChangeRegistry, ChangeRegistryReply } from './schemas/commands.ts';
 import type { EndSessions, EndSessionsReply, OpenSession, OpenSessionReply } from './sessions/commands.ts';
 import type { CreateTopics, CreateTopicsReply, DeleteTopics, DeleteTopicsReply } from './topics/commands.ts';
-import type { ArchiveReply, ChangeArchive, ChangeBucket, RaiseArchiveStart } from './archives/commands.ts';
 
 export type MetadataCommand =
   | InitialiseCluster

@@ -9,6 +9,7 @@ import type { RevisionChanges } from './coordination/follow.ts';
 import type { ClusterState } from './features/cluster.ts';
 import type { MetadataImage } from './image.ts';
 import type { Acl } from './state/acl.ts';
+import type { ArchivePointer, BucketState } from './state/archive.ts';
 import type { BrokerRegistration } from './state/broker.ts';
 import { type ConfigResource, configKey, type ResourceConfig, resourceOfKey } from './state/config-resource.ts';
 import type { ScramCredential } from './state/credential.ts';
@@ -20,7 +21,6 @@ import type { RegistryState } from './state/registry.ts';
 import type { RequestNames } from './state/request-names.ts';
 import type { TopicState } from './state/topic.ts';
 import { foldTopicName } from './state/topic-name.ts';
-import type { ArchivePointer, BucketState } from './state/archive.ts';
 
 export interface MetadataDelta {
   /** Undefined if the state of the cluster itself has not changed. */

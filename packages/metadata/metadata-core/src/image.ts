@@ -8,6 +8,7 @@ import { OrderedMap } from './collections/ordered-map.ts';
 import { PersistentMap } from './collections/persistent-map.ts';
 import { type ClusterState, noCluster } from './features/cluster.ts';
 import type { Acl } from './state/acl.ts';
+import { type ArchivePointer, archiveKey, type BucketState, noArchive, noBucket } from './state/archive.ts';
 import type { BrokerRegistration } from './state/broker.ts';
 import { type ConfigResource, configKey, type ResourceConfig } from './state/config-resource.ts';
 import { type CoordinationState, noCoordination } from './state/coordination-state.ts';
@@ -20,7 +21,6 @@ import { emptyRegistry, type RegistryState } from './state/registry.ts';
 import { noRequests, type RequestNames } from './state/request-names.ts';
 import type { TopicState } from './state/topic.ts';
 import { weighAcl, weighConfig, weighCredential, weighQuota, weighTopic } from './state/weights.ts';
-import { type ArchivePointer, archiveKey, type BucketState, noArchive, noBucket } from './state/archive.ts';
 
 export interface MetadataImage {
   readonly cluster: ClusterState;

@@ -3,6 +3,7 @@
  * changes nothing, and the same command, image and context always give the same plan.
  */
 import { planCreateAcls, planDeleteAcls } from './acls/plan.ts';
+import { planChangeArchive, planChangeBucket, planRaiseArchiveStart } from './archives/plan.ts';
 import { planRegisterBroker, planSetBrokerState, planUnregisterBroker } from './brokers/plan.ts';
 import { planInitialiseCluster } from './cluster/plan.ts';
 import { planUpdateFeatures } from './cluster/plan-features.ts';
@@ -26,7 +27,6 @@ import { planChangeRegistry } from './schemas/plan.ts';
 import { planEndSessions, planOpenSession } from './sessions/plan.ts';
 import { planCreateTopics } from './topics/plan-create.ts';
 import { planDeleteTopics } from './topics/plan-delete.ts';
-import { planChangeArchive, planChangeBucket, planRaiseArchiveStart } from './archives/plan.ts';
 
 /** Plans a command. Pure. */
 export function plan<Command extends MetadataCommand>(

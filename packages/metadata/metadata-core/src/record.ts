@@ -5,6 +5,7 @@
 import type { BrokerEpoch, BrokerId, PartitionIndex, ProducerId, TopicId } from '@ottla/base';
 import type { FeatureLevelSet } from './features/feature.ts';
 import type { AclSet } from './records/acls.ts';
+import type { ArchiveSet, BucketSet } from './records/archives.ts';
 import type { CoordinationRecord } from './records/coordination.ts';
 import type { CredentialDeleted, CredentialSet } from './records/credentials.ts';
 import type { GenerationBegun, GenerationReached } from './records/generation.ts';
@@ -14,7 +15,6 @@ import type { ConfigResource } from './state/config-resource.ts';
 import type { PartitionState } from './state/partition.ts';
 import type { QuotaEntity } from './state/quota-entity.ts';
 import type { RequestDone } from './state/request-names.ts';
-import type { ArchiveSet, BucketSet } from './records/archives.ts';
 
 export type MetadataRecord =
   | ClusterInitialised

@@ -23,8 +23,8 @@ import { replayPartitionsSet } from './replay/partitions.ts';
 import { replayQuotaSet } from './replay/quotas.ts';
 import { replayRegistry } from './replay/schemas.ts';
 import { replayTopicCreated, replayTopicDeleted } from './replay/topics.ts';
-import { replayRequestDone } from './state/request-names.ts';
 import { archiveKey } from './state/archive.ts';
+import { replayRequestDone } from './state/request-names.ts';
 
 /** The image after this record. */
 export function replay(image: MetadataImage, record: MetadataRecord): MetadataImage {

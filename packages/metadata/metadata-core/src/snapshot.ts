@@ -8,12 +8,12 @@ import type { MetadataImage } from './image.ts';
 import { partitionRecord } from './partitions/partition-records.ts';
 import type { MetadataRecord } from './record.ts';
 import { registryRecords } from './replay/schemas.ts';
+import { archiveKey } from './state/archive.ts';
 import { configKey, resourceOfKey } from './state/config-resource.ts';
 import type { CoordinationState } from './state/coordination-state.ts';
 import { firstUser, ScramMechanism } from './state/credential.ts';
 import { deletedIds } from './state/deleted-topics.ts';
 import { requestRecords } from './state/request-names.ts';
-import { archiveKey } from './state/archive.ts';
 
 /**
  * The records that build this image from the empty one. They are generated lazily, so that a large image can be written

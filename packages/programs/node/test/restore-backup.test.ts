@@ -12,7 +12,11 @@ const url = pathToFileURL(join(root, 'bucket')).href;
 const settings = { 'remote.storage.url': url, 'backup.enable': true, 'remote.upload.interval.ms': 100 };
 afterAll(() => rmSync(root, { recursive: true }));
 
-async function using<Result>(name: string, own: object, work: (admin: Admin, node: Node) => Promise<Result>): Promise<Result> {
+async function using<Result>(
+  name: string,
+  own: object,
+  work: (admin: Admin, node: Node) => Promise<Result>,
+): Promise<Result> {
   const node = await startNode({ dataDir: join(root, name), settings: { ...own } });
   const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
   try {
@@ -25,32 +29,49 @@ async function using<Result>(name: string, own: object, work: (admin: Admin, nod
 
 async function write(node: Node, topic: string, count: number): Promise<void> {
   const producer = new Producer({ bootstrapServers: node.grpcBootstrap });
-  await Promise.all(Array.from({ length: count }, (_, index) => producer.send({ topic, key: `k${index}`, value: 'v' })));
+  await Promise.all(
+    Array.from({ length: count }, (_, index) => producer.send({ topic, key: `k${index}`, value: 'v' })),
+  );
   await producer.close();
 }
 
 async function stateOf(admin: Admin): Promise<unknown[]> {
   const topics = await admin.describeTopics(['tiered', 'compacted']);
   const configs = await Promise.all(topics.map(({ name }) => admin.describeConfigs({ type: 'topic', name })));
-  const values = configs.map((all) => all.filter(({ name }) => name !== 'remote.storage.enable').map(({ name, value }) => `${name}=${value}`));
+  const values = configs.map((all) =>
+    all.filter(({ name }) => name !== 'remote.storage.enable').map(({ name, value }) => `${name}=${value}`),
+  );
   const places = ['tiered', 'compacted'].map((topic) => ({ topic, partition: 0 }));
-  const ends = await Promise.all((['earliest', 'latest', { timestampMs: 0 }] as const).map((at) => admin.listOffsets(places, at)));
+  const ends = await Promise.all(
+    (['earliest', 'latest', { timestampMs: 0 }] as const).map((at) => admin.listOffsets(places, at)),
+  );
   return [values, ends.flat().map(({ offset }) => offset)];
 }
 
-test('FAULT-414: a restore brings back what was accepted, as a copy or as the new owner of the bucket', { timeout: 60_000 }, async () => {
+test('FAULT-414: a restore brings back what was accepted, as a copy or as the new owner of the bucket', {
+  timeout: 60_000,
+}, async () => {
   await expect(using('refused', settings, () => Promise.resolve())).rejects.toThrow('mount its volume');
   mkdirSync(join(root, 'bucket'));
   const before = await using('old', { ...settings, 'log.retention.hours': 9000 }, async (admin, node) => {
     await admin.createTopics([
-      { name: 'tiered', configs: { 'remote.storage.enable': 'true', 'local.retention.ms': '1', 'compression.zstd.level': '5' } },
-      { name: 'compacted', configs: { 'cleanup.policy': 'compact', 'local.retention.bytes': '-1', 'max.message.bytes': '5000' } },
+      {
+        name: 'tiered',
+        configs: { 'remote.storage.enable': 'true', 'local.retention.ms': '1', 'compression.zstd.level': '5' },
+      },
+      {
+        name: 'compacted',
+        configs: { 'cleanup.policy': 'compact', 'local.retention.bytes': '-1', 'max.message.bytes': '5000' },
+      },
     ]);
     for (const topic of ['tiered', 'compacted']) await write(node, topic, 50);
     await admin.storage.backUp();
     const state = await stateOf(admin);
     await write(node, 'tiered', 7);
-    await vi.waitUntil(async () => (await admin.storage.describe()).partitions.some((one) => one.localStartOffset === 57), 20_000);
+    await vi.waitUntil(
+      async () => (await admin.storage.describe()).partitions.some((one) => one.localStartOffset === 57),
+      20_000,
+    );
     return state;
   });
   const objects = readdirSync(join(root, 'bucket'), { recursive: true });
@@ -70,6 +91,9 @@ test('FAULT-414: a restore brings back what was accepted, as a copy or as the ne
     expect((await admin.storage.backUp()).id).toBeGreaterThan(copy.id);
   });
   await using('old', settings, (admin) =>
-    vi.waitUntil(async () => (await admin.diagnose()).some(({ found }) => found.includes('belongs to another cluster')), 20_000),
+    vi.waitUntil(
+      async () => (await admin.diagnose()).some(({ found }) => found.includes('belongs to another cluster')),
+      20_000,
+    ),
   );
 });

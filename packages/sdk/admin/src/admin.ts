@@ -41,6 +41,7 @@ import { QuotaAdmin } from './quota-admin.ts';
 import { ReplicaAdmin } from './replica-admin.ts';
 import { ScheduleAdmin } from './schedule-admin.ts';
 import { snapshotParts } from './snapshot-admin.ts';
+import { StorageAdmin } from './storage-admin.ts';
 import { TopicAdmin } from './topic-admin.ts';
 import { TransactionAdmin } from './transaction-admin.ts';
 import type {
@@ -72,7 +73,6 @@ import type {
   TopicPartition,
 } from './types.ts';
 import { UserAdmin } from './user-admin.ts';
-import { StorageAdmin } from './storage-admin.ts';
 
 /**
  * A client for administration.

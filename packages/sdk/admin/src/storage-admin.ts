@@ -84,7 +84,8 @@ export class StorageAdmin {
    * with the reason if the attempts fail for a minute.
    */
   async backUp({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<BackupPoint> {
-    const request = (): Promise<{ readonly afterId: number }> => this.#call(storageService.requestBackupPoint, {}, 'request a backup point');
+    const request = (): Promise<{ readonly afterId: number }> =>
+      this.#call(storageService.requestBackupPoint, {}, 'request a backup point');
     const { afterId } = await request();
     for (let failingMs = 0, polls = 1; ; polls += 1) {
       await wait(this.#timers, backupPollMs);

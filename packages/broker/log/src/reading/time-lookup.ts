@@ -21,7 +21,7 @@ import type { TimestampedOffset } from '../outcomes/read-outcome.ts';
 import { largestTimestamp } from '../segments/batch-facts.ts';
 import type { Segment } from '../segments/segment.ts';
 import { readLog } from './read.ts';
-import { findRecord, visitBatches, type RecordPorts } from './record-scan.ts';
+import { findRecord, type RecordPorts, visitBatches } from './record-scan.ts';
 
 export interface Range {
   readonly startOffset: number;
@@ -74,7 +74,8 @@ async function findInSegment(
   const from = Math.min(index.positionOfTime(timestampMs), segment.writtenBytes);
   await visitBatches(core, segment, from, async (batches) => {
     for (const batch of readable(batches, range)) {
-      if (largestTimestamp(batch, 0) >= timestampMs) found = await findInBatch(core.shared.ports, batch, range, timestampMs);
+      if (largestTimestamp(batch, 0) >= timestampMs)
+        found = await findInBatch(core.shared.ports, batch, range, timestampMs);
       if (found !== undefined) return false;
     }
     return isBefore(batches, range.endOffset);

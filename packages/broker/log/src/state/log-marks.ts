@@ -1,7 +1,6 @@
 /** Offsets that tell which batches of a log are compacted, which may be committed, and which have headers that can be relied on. */
 import type { ArchiveBounds } from '../settings.ts';
 
-
 /** The marks that the partition file contains. */
 export interface StoredMarks {
   readonly recordTimesFrom: number;

@@ -134,7 +134,9 @@ export async function raiseStart(core: LogCore, writer: GroupWriter, offset: num
   const gone = core.segments.below(offset);
   await makingRoom(core, gone, () => writePartitionFile(core, core.checkpoint, offset));
   core.offsets.raiseStart(offset);
-  core.epochs.startAt(core.settings.tiers === undefined ? offset : Math.min(offset, core.marks.archive?.startOffset ?? 0));
+  core.epochs.startAt(
+    core.settings.tiers === undefined ? offset : Math.min(offset, core.marks.archive?.startOffset ?? 0),
+  );
   await dropBelowLocalStart(core);
 }
 

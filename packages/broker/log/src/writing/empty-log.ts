@@ -8,16 +8,16 @@
  * 3. The partition file gets the recovery position of a new log, so that a segment may begin at any offset.
  */
 
-import { writePartitionFile, epochFilePlace } from '../checkpoints/checkpoint.ts';
-import { type PartitionFile, epochFormat, snapshotFormat } from '../checkpoints/side-files.ts';
+import { epochFilePlace, writePartitionFile } from '../checkpoints/checkpoint.ts';
+import { snapshotPlace } from '../checkpoints/load-producers.ts';
+import { epochFormat, type PartitionFile, snapshotFormat } from '../checkpoints/side-files.ts';
 import { waitingForFilesAndSpace } from '../files/file-shortage.ts';
 import { deletedSuffix, partitionFileName, temporarySuffix } from '../files/paths.ts';
-import { firstCheckpoint, type LogCore } from '../log-core.ts';
-import { makingRoom } from './deletion.ts';
-import { snapshotPlace } from '../checkpoints/load-producers.ts';
 import { writeSideFile } from '../files/side-file.ts';
-import { segmentRow } from '../segments/segment.ts';
+import { firstCheckpoint, type LogCore } from '../log-core.ts';
 import { HistoryScan, type LogHistory } from '../segments/log-history.ts';
+import { segmentRow } from '../segments/segment.ts';
+import { makingRoom } from './deletion.ts';
 
 /** Removes everything. Start and end of the log are then `offset`. Runs in the log's serial queue while appends are refused. */
 export async function emptyLog(core: LogCore, offset: number): Promise<void> {

@@ -6,11 +6,11 @@ import type { Offset } from '@ottla/base';
 import { snapshotOffsets } from '../checkpoints/load-producers.ts';
 import { waitingForFilesAndSpace } from '../files/file-shortage.ts';
 import type { LogCore } from '../log-core.ts';
+import type { LogHistory } from '../segments/log-history.ts';
 import { emptyLog, takeHistory } from './empty-log.ts';
 import { failLog } from './failure.ts';
 import type { GroupWriter } from './group-writer.ts';
 import { truncateFilesAt, wholeBatchesEnd } from './truncate.ts';
-import type { LogHistory } from '../segments/log-history.ts';
 
 /**
  * Removes everything from `offset` on, and the whole batch that contains it. Returns the new end offset. If no record
@@ -50,7 +50,12 @@ async function dependsOnLater(core: LogCore, end: number): Promise<boolean> {
 }
 
 /** Removes every record. Start and end of the log are then `offset`. */
-export async function startLogAt(core: LogCore, writer: GroupWriter, offset: number, history?: LogHistory): Promise<void> {
+export async function startLogAt(
+  core: LogCore,
+  writer: GroupWriter,
+  offset: number,
+  history?: LogHistory,
+): Promise<void> {
   await rewind(core, writer, -1, async () => {
     writer.drop();
     await emptyLog(core, offset);

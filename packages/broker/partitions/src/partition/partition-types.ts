@@ -1,4 +1,4 @@
-import type { BrokerId, ErrorCode, PartitionIndex, TopicId, Offset } from '@ottla/base';
+import type { BrokerId, ErrorCode, Offset, PartitionIndex, TopicId } from '@ottla/base';
 import type { AppendOptions, PartitionLog } from '@ottla/log';
 import type { ReplicationRules } from '@ottla/replication';
 import type { TopicTraffic } from './topic-traffic.ts';

@@ -14,7 +14,15 @@ import type { Acks, CurrentLeader, IsolationLevel } from '../request-types.ts';
 import { AppendQueue } from './append-queue.ts';
 import { Following } from './following.ts';
 import { Leading } from './leading.ts';
-import type { AppendWaiter, KnownOfBatch, PartitionContext, PartitionIdentity, ReadWaiter, PartitionTiers, StoredRecords } from './partition-types.ts';
+import type {
+  AppendWaiter,
+  KnownOfBatch,
+  PartitionContext,
+  PartitionIdentity,
+  PartitionTiers,
+  ReadWaiter,
+  StoredRecords,
+} from './partition-types.ts';
 import { ReadWaiters } from './read-waiters.ts';
 import type { ReplicaTracker } from './replica-tracker.ts';
 import type { SchemaRule } from './schema-rule.ts';
@@ -138,8 +146,7 @@ export class Partition implements LogListener {
     }
     const mayLead = state.leader === this.#context.nodeId && this.#mayLead(state);
     const lacking = mayLead && !this.isLeader && this.tiers?.lacksRecords('leader') === true ? this.tiers : undefined;
-    if (mayLead && lacking === undefined)
-      this.#leading.lead(state, minInsyncReplicas, isNew, this.#following);
+    if (mayLead && lacking === undefined) this.#leading.lead(state, minInsyncReplicas, isNew, this.#following);
     else this.#leading.stepDown(this.#following);
     this.#context.roleChanged(this);
     this.wakeReaders();

@@ -1,5 +1,5 @@
-import { ErrorCode, outcome, success } from '@ottla/base';
 import type { Admission } from '@ottla/admission';
+import { ErrorCode, outcome, success } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
 import type { Submitted } from '@ottla/partitions';
 import type { DescribeStorageResponse } from '@ottla/rpc';

@@ -195,7 +195,12 @@ export class TopicsService {
     const partition = this.#context.partitions.get(topicId, index);
     if (partition === undefined) return undefined;
     const { highWatermark, log } = partition;
-    return { highWatermark, logStartOffset: partition.records.startOffset, logEndOffset: log.endOffset, sizeBytes: log.sizeBytes };
+    return {
+      highWatermark,
+      logStartOffset: partition.records.startOffset,
+      logEndOffset: log.endOffset,
+      sizeBytes: log.sizeBytes,
+    };
   }
 
   #describeOne(caller: Caller, requested: TopicReference): TopicDescription {

@@ -1,5 +1,5 @@
 import { type Admission, nodeCaller } from '@ottla/admission';
-import { ErrorCode, FileSystemError, type Offset, WorkerError, ObjectStoreError } from '@ottla/base';
+import { ErrorCode, FileSystemError, ObjectStoreError, type Offset, WorkerError } from '@ottla/base';
 import type { TimestampedOffset } from '@ottla/log';
 import { type Caller, clusterResource, type Operation } from '@ottla/login';
 import {
@@ -152,7 +152,11 @@ async function offsetOf(
 ): Promise<OffsetAnswer> {
   const { log, records } = partition;
   const uploadedEnd = partition.tiers?.uploadedEndOffset;
-  const at = (offset: number): OffsetAnswer => ({ ...noOffset, offset, leaderEpoch: log.epochOfOffset(offset as Offset) });
+  const at = (offset: number): OffsetAnswer => ({
+    ...noOffset,
+    offset,
+    leaderEpoch: log.epochOfOffset(offset as Offset),
+  });
   const end = partition.readEnd(isolation);
   if (item.at.kind !== 'earliest' && item.at.kind !== 'earliestLocal' && !partition.knowsCommitted)
     return { ...noOffset, error: ErrorCode.OFFSET_NOT_AVAILABLE };
@@ -178,7 +182,8 @@ async function offsetOf(
 
 /** One partition that cannot be read, or a worker pool without room, must not fail the lookups of the others. */
 function failedLookup(error: unknown): OffsetAnswer {
-  if (!(error instanceof FileSystemError || error instanceof WorkerError || error instanceof ObjectStoreError)) throw error;
+  if (!(error instanceof FileSystemError || error instanceof WorkerError || error instanceof ObjectStoreError))
+    throw error;
   return { ...noOffset, error: ErrorCode.KAFKA_STORAGE_ERROR };
 }
 

@@ -1,7 +1,7 @@
 import { type Clock, releaseAll } from '@ottla/base';
 import type { ReadBatches, ReadOutcome, ReadRequest } from '@ottla/log';
-import { scannedBatches } from '../limits.ts';
 import type { Partition } from '@ottla/partitions';
+import { scannedBatches } from '../limits.ts';
 
 interface Kept {
   readonly startOffset: number;

@@ -30,12 +30,21 @@ export class Archive {
 
   /** An archive whose first segment will begin at `offset`. */
   static empty(place: ArchivePlace, offset: number, removedTombstonesEnd = 0): Archive {
-    const offsets = { startOffset: offset, firstOffset: offset, endOffset: offset, completeOffset: 0, removedTombstonesEnd };
+    const offsets = {
+      startOffset: offset,
+      firstOffset: offset,
+      endOffset: offset,
+      completeOffset: 0,
+      removedTombstonesEnd,
+    };
     const content = { bytes: 0, segmentCount: 0, epochs: [], pages: [], segments: [] };
     return new Archive(place, { topic: '', isTiered: false, isCompacted: false, ...offsets, ...content });
   }
 
-  static async open(place: ArchivePlace, { manifest, endOffset }: Pick<ArchivePointer, 'manifest' | 'endOffset'>): Promise<Archive> {
+  static async open(
+    place: ArchivePlace,
+    { manifest, endOffset }: Pick<ArchivePointer, 'manifest' | 'endOffset'>,
+  ): Promise<Archive> {
     if (manifest === '') return Archive.empty(place, endOffset);
     return new Archive(place, await place.bucket.cached<Manifest>(`${place.folder}manifests/${manifest}`));
   }
@@ -132,7 +141,14 @@ export class Archive {
     if (firstOffset === this.manifest.firstOffset) return this;
     const stays = (span: PageEntry): boolean => span.endOffset > firstOffset;
     const current = epochs.filter((_, index) => (epochs[index + 1]?.[1] ?? Infinity) > firstOffset);
-    return this.with({ bytes, segmentCount, firstOffset, epochs: current, pages: pages.filter(stays), segments: segments.filter(stays) });
+    return this.with({
+      bytes,
+      segmentCount,
+      firstOffset,
+      epochs: current,
+      pages: pages.filter(stays),
+      segments: segments.filter(stays),
+    });
   }
 
   /** Without the segments that end above an offset. */
@@ -201,5 +217,12 @@ function pageEntry(name: string, segments: readonly SegmentEntry[]): PageEntry {
   const { endOffset, openOffset } = last;
   const aborts = segments.filter((one) => one.abortedOffset < one.endOffset).map((one) => one.abortedOffset);
   const maxTimestampMs = Math.max(...segments.map((one) => one.maxTimestampMs));
-  return { name, startOffset: first.startOffset, endOffset, maxTimestampMs, openOffset, abortedOffset: Math.min(endOffset, ...aborts) };
+  return {
+    name,
+    startOffset: first.startOffset,
+    endOffset,
+    maxTimestampMs,
+    openOffset,
+    abortedOffset: Math.min(endOffset, ...aborts),
+  };
 }

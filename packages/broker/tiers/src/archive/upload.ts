@@ -46,7 +46,12 @@ export async function uploadSegments(archive: Archive, upload: Upload): Promise<
         bucket.remember(key, { position: entry.batchBytes + entry.indexBytes, length: entry.producerBytes }, producers);
       };
       entries.push(entry);
-      puts.push(bucket.put(key, parts).then(stored, (error: unknown) => void failures.push(error)).finally(giveBack));
+      puts.push(
+        bucket
+          .put(key, parts)
+          .then(stored, (error: unknown) => void failures.push(error))
+          .finally(giveBack),
+      );
     } catch (error) {
       giveBack();
       failures.push(error);
@@ -69,7 +74,11 @@ export async function uploadSegments(archive: Archive, upload: Upload): Promise<
 }
 
 /** Whether compaction has removed tombstones or markers that the archive does not have, although it may have the records before them. */
-export function lacksTombstones({ manifest }: Archive, log: PartitionLog, endOffset: number = manifest.endOffset): boolean {
+export function lacksTombstones(
+  { manifest }: Archive,
+  log: PartitionLog,
+  endOffset: number = manifest.endOffset,
+): boolean {
   return log.removedTombstonesEnd > Math.max(endOffset, manifest.removedTombstonesEnd);
 }
 
@@ -145,7 +154,8 @@ class SegmentReader {
           const [baseOffset, batchEnd] = [batchBaseOffset(bytes, at), batchEndOffset(bytes, at)];
           this.hasGaps ||= batchRecordCount(bytes, at) < batchEnd - Math.min(baseOffset, this.nextOffset);
           this.nextOffset = batchEnd;
-          if (!batchIsControl(bytes, at)) chunk.maxTimestampMs = Math.max(chunk.maxTimestampMs, largestTimestamp(bytes, at));
+          if (!batchIsControl(bytes, at))
+            chunk.maxTimestampMs = Math.max(chunk.maxTimestampMs, largestTimestamp(bytes, at));
           const aborted = this.scan.note(bytes, at, nowMs);
           if (aborted !== undefined) found.aborted.push(aborted);
         });

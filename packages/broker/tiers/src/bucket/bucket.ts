@@ -50,7 +50,9 @@ export class Bucket {
   /** Resolves with whether the store has finished with the parts. After a repetition, the first attempt may still read them. */
   async put(key: string, parts: readonly Uint8Array[], how: 'put' | 'create' = 'put'): Promise<boolean> {
     const bytes = parts.reduce((sum, { length }) => sum + length, 0);
-    const attempts = await this.#request('put', key, bytes, (attempt) => this.#store[how](key, parts).then(() => attempt));
+    const attempts = await this.#request('put', key, bytes, (attempt) =>
+      this.#store[how](key, parts).then(() => attempt),
+    );
     this.#traffic.add(bytes, { direction: 'up' });
     return attempts === 1;
   }
@@ -138,22 +140,35 @@ export class Bucket {
     const json = bytes.subarray(bytes.indexOf(10) + 1);
     const [word, version, crc] = new TextDecoder().decode(bytes.subarray(0, bytes.length - json.length)).split(/\s/);
     if (word !== 'ottla' || Number(crc) !== this.#ports.crc32c(json)) return undefined;
-    if (Number(version) === layoutVersion) return { content: JSON.parse(new TextDecoder().decode(json)), bytes: bytes.length };
+    if (Number(version) === layoutVersion)
+      return { content: JSON.parse(new TextDecoder().decode(json)), bytes: bytes.length };
     const sentence = `${this.url}/${key} has layout ${version}, and this version reads ${layoutVersion}; use the version that wrote it`;
     throw new ObjectStoreError('refused', sentence);
   }
 
-  #get<Result>(key: string, range: ObjectRange | undefined, verify: (bytes: Uint8Array) => Result | undefined): Promise<Result> {
+  #get<Result>(
+    key: string,
+    range: ObjectRange | undefined,
+    verify: (bytes: Uint8Array) => Result | undefined,
+  ): Promise<Result> {
     return this.#request('get', key, range?.length ?? 0, async () => {
       const bytes = await this.#store.get(key, range);
       this.#traffic.add(bytes.length, { direction: 'down' });
       const result = verify(bytes);
       if (result !== undefined) return result;
-      throw new ObjectStoreError('damaged', `${this.url}/${key} has a wrong checksum after byte ${range?.position ?? 0}`);
+      throw new ObjectStoreError(
+        'damaged',
+        `${this.url}/${key} has a wrong checksum after byte ${range?.position ?? 0}`,
+      );
     });
   }
 
-  async #request<Result>(operation: string, key: string, bytes: number, send: (attempt: number) => Promise<Result>): Promise<Result> {
+  async #request<Result>(
+    operation: string,
+    key: string,
+    bytes: number,
+    send: (attempt: number) => Promise<Result>,
+  ): Promise<Result> {
     const timeoutMs = this.#timeoutMs + Math.floor((bytes / 2 ** 20) * requestMsPerMebibyte);
     for (let attempt = 1; ; attempt += 1) {
       try {

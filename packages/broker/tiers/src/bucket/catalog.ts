@@ -58,7 +58,10 @@ export async function writeClaim(bucket: Bucket, claim: Claim): Promise<void> {
 }
 
 /** The oldest first. A point that is damaged or being deleted is left out. */
-export async function listPoints(bucket: Bucket, unreadable: (id: number, error: ObjectStoreError) => void): Promise<Point[]> {
+export async function listPoints(
+  bucket: Bucket,
+  unreadable: (id: number, error: ObjectStoreError) => void,
+): Promise<Point[]> {
   const points: Point[] = [];
   for (const id of await numbersIn(bucket, 'points/')) {
     try {

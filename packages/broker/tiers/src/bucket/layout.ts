@@ -39,7 +39,9 @@ export function nonceOf(name: string): number {
 
 /** Undefined for a key that Ottla has not written. */
 export function parsePartitionKey(key: string): PartitionObject | undefined {
-  const found = /^topics\/([0-9a-f]{32})\/(\d+)\/(?:manifests|pages|segments)\/((\d+)-(\d+)-(\d+)-[0-9a-f]{13})$/.exec(key);
+  const found = /^topics\/([0-9a-f]{32})\/(\d+)\/(?:manifests|pages|segments)\/((\d+)-(\d+)-(\d+)-[0-9a-f]{13})$/.exec(
+    key,
+  );
   if (found === null) return undefined;
   const [, topicId, partition, name = '', era, leaderEpoch, version] = found;
   const stamp = { era: Number(era), leaderEpoch: Number(leaderEpoch), version: Number(version) };
@@ -48,6 +50,7 @@ export function parsePartitionKey(key: string): PartitionObject | undefined {
 
 /** The number of a claim, a point or a snapshot; undefined for a key that Ottla has not written. */
 export function numberInKey(key: string): number | undefined {
-  const [, digits] = /^(?:claims|points|snapshots)\/(\d{12})(?:-[0-9a-f]{32}\.(?:metadata|partitions))?$/.exec(key) ?? [];
+  const [, digits] =
+    /^(?:claims|points|snapshots)\/(\d{12})(?:-[0-9a-f]{32}\.(?:metadata|partitions))?$/.exec(key) ?? [];
   return digits === undefined ? undefined : Number(digits);
 }

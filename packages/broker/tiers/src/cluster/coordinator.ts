@@ -8,7 +8,9 @@ import { keptPoints, takePoint } from './take-point.ts';
 
 /** The broker that claims the bucket, takes the points and sweeps. Two may do so for a moment; their commits then refuse each other. */
 export function coordinatorOf({ brokers }: MetadataImage): BrokerId | undefined {
-  const able = [...brokers.values()].filter((one) => isActive(one) && one.features.some(({ name }) => name === bucketFeature));
+  const able = [...brokers.values()].filter(
+    (one) => isActive(one) && one.features.some(({ name }) => name === bucketFeature),
+  );
   return able.map(({ id }) => id).sort((left, right) => left - right)[0];
 }
 
@@ -38,7 +40,8 @@ export class Coordinator {
   get problems(): { readonly backupProblem: string; readonly sweepProblem: string } {
     const isOn = this.#isCoordinator;
     return {
-      backupProblem: (isOn && this.#context.config().backupEnable ? (this.#ownership.whyNotOwner ?? this.#backupProblem) : '') ?? '',
+      backupProblem:
+        (isOn && this.#context.config().backupEnable ? (this.#ownership.whyNotOwner ?? this.#backupProblem) : '') ?? '',
       sweepProblem: (isOn ? this.#sweepProblem : '') ?? '',
     };
   }
@@ -76,7 +79,10 @@ export class Coordinator {
     const { points, era } = metadata.image().bucket;
     const newest = points.findLast(({ isComplete, id }) => isComplete && id > era);
     const periodMs = Math.max(0.25 * backupIntervalMs, 0.8 * backupIntervalMs - 2 * this.#pointMs);
-    return backupEnable && (this.#isPointRequested || Math.abs(clock.wallMs() - (newest?.takenAtMs ?? -Infinity)) >= periodMs);
+    return (
+      backupEnable &&
+      (this.#isPointRequested || Math.abs(clock.wallMs() - (newest?.takenAtMs ?? -Infinity)) >= periodMs)
+    );
   }
 
   async #run(work: () => Promise<void>): Promise<void> {
@@ -86,17 +92,24 @@ export class Coordinator {
       await work();
       this.#failures = 0;
     } catch (error) {
-      const pauseMs = Math.min(failurePauseMsMax, this.#context.config().backupIntervalMs / 4, failurePauseMsMin * 2 ** this.#failures);
+      const pauseMs = Math.min(
+        failurePauseMsMax,
+        this.#context.config().backupIntervalMs / 4,
+        failurePauseMsMin * 2 ** this.#failures,
+      );
       this.#retryAtMs = clock.monotonicMs() + pauseMs;
       this.#failures += 1;
       // Single failures are normal, for example when a leader changes.
-      if (this.#failures > 2 && !bucket.isClosed) problems.warn('coordinator', 'remote.coordinator.failed', { reason: messageOf(error) });
+      if (this.#failures > 2 && !bucket.isClosed)
+        problems.warn('coordinator', 'remote.coordinator.failed', { reason: messageOf(error) });
     }
     this.#isBusy = false;
   }
 
   #claim(): Promise<MetadataImage> {
-    return this.#ownership.claim(({ points }) => keptPoints(points, this.#context.clock.wallMs(), this.#context.config()));
+    return this.#ownership.claim(({ points }) =>
+      keptPoints(points, this.#context.clock.wallMs(), this.#context.config()),
+    );
   }
 
   async #beginSweep(): Promise<void> {
@@ -107,13 +120,19 @@ export class Coordinator {
       logger.info('remote.swept', { deleted, unknown });
       const [first] = incomplete;
       const count = counted(incomplete.length, 'partition');
-      return first && `objects of ${count} are missing or damaged, such as in ${bucket.url}/${first}; check that no lifecycle rule deletes them`;
+      return (
+        first &&
+        `objects of ${count} are missing or damaged, such as in ${bucket.url}/${first}; check that no lifecycle rule deletes them`
+      );
     });
-    void swept.catch((error: unknown) => `the sweep has failed: ${messageOf(error)}`).then((problem) => {
-      this.#isSweeping = false;
-      this.#sweepProblem = problem;
-      if (problem !== undefined && !bucket.isClosed) problems.warn('sweep', 'remote.sweep.problem', { reason: problem });
-    });
+    void swept
+      .catch((error: unknown) => `the sweep has failed: ${messageOf(error)}`)
+      .then((problem) => {
+        this.#isSweeping = false;
+        this.#sweepProblem = problem;
+        if (problem !== undefined && !bucket.isClosed)
+          problems.warn('sweep', 'remote.sweep.problem', { reason: problem });
+      });
   }
 
   async #takePoint(): Promise<void> {

@@ -25,7 +25,9 @@ export class Ownership {
   /** A bucket that does not answer stays owned. */
   get whyNotOwner(): string | undefined {
     if (this.verdict !== 'owner') return this.#failure ?? this.#problem;
-    return this.#verifiedOwner === this.#context.metadata.image().bucket.owner ? undefined : 'the owner of the bucket is changing';
+    return this.#verifiedOwner === this.#context.metadata.image().bucket.owner
+      ? undefined
+      : 'the owner of the bucket is changing';
   }
 
   get problem(): string | undefined {
@@ -72,7 +74,8 @@ export class Ownership {
   /** The next claim of an owner, or the first one. Resolves with the metadata at that moment. */
   async claim(points: (state: BucketState) => BucketState['points']): Promise<MetadataImage> {
     const { metadata, randomness } = this.#context;
-    if (!(await this.check()) || this.verdict === 'foreign') throw new Error(this.problem ?? 'the metadata has no leader');
+    if (!(await this.check()) || this.verdict === 'foreign')
+      throw new Error(this.problem ?? 'the metadata has no leader');
     const before = metadata.image().bucket;
     const version = before.version + 1;
     const owner = before.owner === '' ? randomHex(randomness) : before.owner;
@@ -87,8 +90,13 @@ export class Ownership {
     const image = metadata.image();
     const claim = await newestClaim(bucket);
     if (claim !== undefined && claim.clusterId !== image.cluster.clusterId) throw new Error(this.#problem);
-    if (claim === undefined && [...image.archives.values()].some(({ isTiered, manifest }) => isTiered && manifest !== ''))
-      throw new Error(`${bucket.url} is empty, but tiered topics have records in a bucket; copy the objects there, or switch tiering off for these topics`);
+    if (
+      claim === undefined &&
+      [...image.archives.values()].some(({ isTiered, manifest }) => isTiered && manifest !== '')
+    )
+      throw new Error(
+        `${bucket.url} is empty, but tiered topics have records in a bucket; copy the objects there, or switch tiering off for these topics`,
+      );
     await this.#write(image.bucket, await stateAfterTakeOver(bucket, randomHex(randomness), image.bucket.version));
     return true;
   }
@@ -97,7 +105,12 @@ export class Ownership {
     const { bucket, metadata, randomness } = this.#context;
     await changeBucket(this.#context, before, after);
     const image = metadata.image();
-    const claim = { number: after.claim, clusterId: image.cluster.clusterId, owner: after.owner, nonce: randomHex(randomness) };
+    const claim = {
+      number: after.claim,
+      clusterId: image.cluster.clusterId,
+      owner: after.owner,
+      nonce: randomHex(randomness),
+    };
     await writeClaim(bucket, claim);
     this.#judge(claim, image);
     return image;
@@ -107,9 +120,15 @@ export class Ownership {
     const { url } = this.#context.bucket;
     const { owner, claim: number, points } = image.bucket;
     this.verdict = 'foreign';
-    if (claim === undefined && points.length === 0 && [...image.archives.values()].every(({ manifest }) => manifest === '')) {
+    if (
+      claim === undefined &&
+      points.length === 0 &&
+      [...image.archives.values()].every(({ manifest }) => manifest === '')
+    ) {
       this.verdict = 'unclaimed';
-      this.#problem = levelProblem(image, 'remoteStorage')?.message ?? `${url} is not claimed yet; if this lasts, check that all nodes reach the same storage under this URL`;
+      this.#problem =
+        levelProblem(image, 'remoteStorage')?.message ??
+        `${url} is not claimed yet; if this lasts, check that all nodes reach the same storage under this URL`;
     } else if (claim === undefined)
       this.#problem = `${url} lacks the objects of this cluster; check that all nodes have the same remote.storage.url, and reach the same storage under it. To begin again there, run "ottla storage take-over"`;
     else if (claim.clusterId !== image.cluster.clusterId)
@@ -124,8 +143,13 @@ export class Ownership {
 }
 
 /** Throws unless the state is still `before`. */
-export async function changeBucket({ metadata }: StorageContext, before: BucketState, bucket: BucketState): Promise<void> {
+export async function changeBucket(
+  { metadata }: StorageContext,
+  before: BucketState,
+  bucket: BucketState,
+): Promise<void> {
   const result = await metadata.submit({ kind: 'changeBucket', expectedVersion: before.version, bucket });
   const outcome = result.kind === 'committed' ? result.reply.outcome : result.outcome;
-  if (!succeeded(outcome)) throw new ObjectStoreError('unavailable', `the metadata was not changed: ${outcome.message}`);
+  if (!succeeded(outcome))
+    throw new ObjectStoreError('unavailable', `the metadata was not changed: ${outcome.message}`);
 }

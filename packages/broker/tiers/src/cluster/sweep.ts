@@ -43,9 +43,13 @@ class Sweep {
     const { claim, points } = this.#image.bucket;
     // A point disappears before its objects do. Points and claims from this claim on are newer than the image.
     await this.#sweepNumbered('points/', (id) => id < claim && !points.some((point) => point.id === id));
-    await this.#sweepNumbered('snapshots/', (id, key) => id < claim && !points.some(({ snapshot }) => key.includes(snapshot)));
+    await this.#sweepNumbered(
+      'snapshots/',
+      (id, key) => id < claim && !points.some(({ snapshot }) => key.includes(snapshot)),
+    );
     await this.#sweepNumbered('claims/', (number) => number < claim);
-    for (const [key, { manifest, era }] of this.#image.archives) if (era === this.#image.bucket.era) this.#keep(`topics/${key}/`, manifest);
+    for (const [key, { manifest, era }] of this.#image.archives)
+      if (era === this.#image.bucket.era) this.#keep(`topics/${key}/`, manifest);
     for (const { snapshot } of points)
       for (const { topicId, partition, manifest } of (await readPointContent(this.#bucket, snapshot)).partitions)
         this.#keep(partitionFolder(topicId, partition), manifest);
@@ -69,7 +73,8 @@ class Sweep {
   async #sweepPartitions(): Promise<void> {
     let current: { readonly folder: string; readonly reached: Set<number> | undefined; seen: number } | undefined;
     const finish = (): void => {
-      if (current?.reached !== undefined && current.seen < current.reached.size) this.#result.incomplete.push(current.folder);
+      if (current?.reached !== undefined && current.seen < current.reached.size)
+        this.#result.incomplete.push(current.folder);
     };
     for await (const key of this.#bucket.keys('topics/')) {
       const object = parsePartitionKey(key);
@@ -100,7 +105,11 @@ class Sweep {
     const state = topics.get(topicId)?.partitions[partition];
     const pointer = archives.get(archiveKey(topicId, partition));
     if (state !== undefined && pointer?.era === bucket.era)
-      return this.#rules.isAbandoned(object, { era: bucket.era, leaderEpoch: state.leaderEpoch, version: pointer.version });
+      return this.#rules.isAbandoned(object, {
+        era: bucket.era,
+        leaderEpoch: state.leaderEpoch,
+        version: pointer.version,
+      });
     this.#result.unknown += 1;
     return false;
   }

@@ -54,18 +54,29 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   const before = image.bucket;
   const id = before.version + 1;
   const snapshot = `${numbered(id)}-${name}`;
-  const content: PointContent = { partitions: await collect(attempt, name, cuts), defaults: retentionDefaults(context, image) };
+  const content: PointContent = {
+    partitions: await collect(attempt, name, cuts),
+    defaults: retentionDefaults(context, image),
+  };
   const records = await encoded(context, image);
   await bucket.put(`snapshots/${snapshot}.metadata`, [records]);
   await bucket.put(`snapshots/${snapshot}.partitions`, [bucket.encode(content)]);
   await ownership.confirm();
   const kept = { id, takenAtMs, snapshot, isComplete: false };
-  const begun = { ...before, version: id, points: [...keptPoints(before.points, clock.wallMs(), context.config()), kept] };
+  const begun = {
+    ...before,
+    version: id,
+    points: [...keptPoints(before.points, clock.wallMs(), context.config()), kept],
+  };
   await changeBucket(context, before, begun);
   const { clusterId } = image.cluster;
   const point = { id, takenAtMs, clusterId, position, snapshot, metadataCrc: context.crc32c(records) };
   await bucket.put(`points/${numbered(id)}`, [bucket.encode(point)]);
-  await changeBucket(context, begun, { ...begun, version: id + 1, points: begun.points.with(-1, { ...kept, isComplete: true }) });
+  await changeBucket(context, begun, {
+    ...begun,
+    version: id + 1,
+    points: begun.points.with(-1, { ...kept, isComplete: true }),
+  });
   return point;
 }
 
@@ -78,9 +89,11 @@ export function keptPoints(points: readonly KeptPoint[], nowMs: number, config: 
   if (!backupEnable && backupRetentionMs === 0) return [];
   const complete = points.filter(({ isComplete }) => isComplete);
   const newest = complete.slice(backupEnable ? -2 : -1);
-  const partOf = (point: KeptPoint | undefined): number => Math.floor(((point?.takenAtMs ?? -Infinity) * olderPointsMax) / backupRetentionMs);
+  const partOf = (point: KeptPoint | undefined): number =>
+    Math.floor(((point?.takenAtMs ?? -Infinity) * olderPointsMax) / backupRetentionMs);
   const isKept = (point: KeptPoint, index: number): boolean =>
-    newest.includes(point) || (nowMs - point.takenAtMs < backupRetentionMs && partOf(point) !== partOf(complete[index - 1]));
+    newest.includes(point) ||
+    (nowMs - point.takenAtMs < backupRetentionMs && partOf(point) !== partOf(complete[index - 1]));
   const open = points.filter(({ id }) => id > (newest.at(-1)?.id ?? 0));
   return [...complete.filter(isKept).slice(-2 * olderPointsMax), ...open.slice(-olderPointsMax)];
 }
@@ -90,18 +103,27 @@ async function chooseMoment(context: StorageContext, attempt: string): Promise<M
   const leaders = leadersOf(metadata.image());
   const ask = async <Response>(call: (id: BrokerId) => Promise<Response | undefined>): Promise<Response[]> =>
     Promise.all(
-      leaders.map(async (id) => (await call(id)) ?? Promise.reject(new Error(`node ${id} does not answer, or has no remote.storage.url`))),
+      leaders.map(
+        async (id) =>
+          (await call(id)) ?? Promise.reject(new Error(`node ${id} does not answer, or has no remote.storage.url`)),
+      ),
     );
   // A broker that does not answer would make the others hold until their timeout.
   const states = await ask((id) => peers.call(id, peerBackupService.describeOwnStorage, { withPartitions: false }));
   const unable = states.findIndex(({ problem }) => problem !== '');
   if (unable >= 0) throw new Error(`node ${leaders[unable]}: ${states[unable]?.problem}`);
-  const release = (): Promise<{ readonly wasHeld: boolean }[]> => ask((id) => peers.call(id, peerBackupService.releasePartitions, { attempt }));
+  const release = (): Promise<{ readonly wasHeld: boolean }[]> =>
+    ask((id) => peers.call(id, peerBackupService.releasePartitions, { attempt }));
   const held = async (): Promise<Moment> => {
     const takenAtMs = clock.wallMs();
     const reports = await ask((id) => peers.call(id, peerBackupService.holdPartitions, { attempt }));
     if (!(await metadata.caughtUp())) throw new Error('the metadata has no leader');
-    return { image: metadata.image(), position: metadata.position(), takenAtMs, cuts: reports.flatMap(({ cuts }) => cuts) };
+    return {
+      image: metadata.image(),
+      position: metadata.position(),
+      takenAtMs,
+      cuts: reports.flatMap(({ cuts }) => cuts),
+    };
   };
   const moment = await held().catch(async (error: unknown) => {
     await release().catch(() => undefined);
@@ -122,7 +144,9 @@ function leadersOf(image: MetadataImage): BrokerId[] {
 
 /** One cut for each partition, from the broker that led it when all were held. */
 function currentCuts({ image, cuts }: Moment): PartitionCut[] {
-  const reported = new Map(cuts.map((cut) => [`${archiveKey(cut.topicId as TopicId, cut.partition)}/${cut.leaderEpoch}`, cut]));
+  const reported = new Map(
+    cuts.map((cut) => [`${archiveKey(cut.topicId as TopicId, cut.partition)}/${cut.leaderEpoch}`, cut]),
+  );
   return [...image.topics.values()].flatMap(({ id, name, partitions }) =>
     partitions.map(({ leaderEpoch }, index) => {
       const cut = reported.get(`${archiveKey(id, index)}/${leaderEpoch}`);
@@ -132,7 +156,11 @@ function currentCuts({ image, cuts }: Moment): PartitionCut[] {
   );
 }
 
-async function collect({ context, isWanted, waitsFor }: PointAttempt, attempt: string, cuts: readonly PartitionCut[]): Promise<PointPartition[]> {
+async function collect(
+  { context, isWanted, waitsFor }: PointAttempt,
+  attempt: string,
+  cuts: readonly PartitionCut[],
+): Promise<PointPartition[]> {
   const manifests = new Map<PartitionCut, string>();
   for (let pauseMs = 25; ; pauseMs = Math.min(1000, 1.5 * pauseMs)) {
     const image = context.metadata.image();
@@ -146,13 +174,22 @@ async function collect({ context, isWanted, waitsFor }: PointAttempt, attempt: s
     let obstacle: string | undefined;
     const asked = [...byLeader].map(async ([leader, own]) => {
       const isThere = isActive(image.brokers.get(leader));
-      const response = isThere ? await context.peers.call(leader, peerBackupService.collectPartitions, { attempt, cuts: own }) : undefined;
-      return own.map((cut, index) => ({ cut, manifest: '', isLost: false, problem: 'its leader does not answer', ...response?.partitions[index] }));
+      const response = isThere
+        ? await context.peers.call(leader, peerBackupService.collectPartitions, { attempt, cuts: own })
+        : undefined;
+      return own.map((cut, index) => ({
+        cut,
+        manifest: '',
+        isLost: false,
+        problem: 'its leader does not answer',
+        ...response?.partitions[index],
+      }));
     });
     const results = (await Promise.all(asked)).flat();
     for (const { cut, manifest, isLost, problem } of results) {
       if (manifest !== '') manifests.set(cut, manifest);
-      else if (problem !== '') obstacle = `partition ${cut.partition} of ${image.topics.get(cut.topicId as TopicId)?.name}: ${problem}`;
+      else if (problem !== '')
+        obstacle = `partition ${cut.partition} of ${image.topics.get(cut.topicId as TopicId)?.name}: ${problem}`;
       if (isLost) throw new Error(obstacle);
     }
     if (results.every(({ manifest }) => manifest !== '')) break;
@@ -162,7 +199,13 @@ async function collect({ context, isWanted, waitsFor }: PointAttempt, attempt: s
   }
   return cuts.map((cut) => {
     const { topicId, partition, endOffset } = cut;
-    return { topicId, partition, startOffset: Math.min(cut.startOffset, endOffset), endOffset, manifest: manifests.get(cut) ?? '' };
+    return {
+      topicId,
+      partition,
+      startOffset: Math.min(cut.startOffset, endOffset),
+      endOffset,
+      manifest: manifests.get(cut) ?? '',
+    };
   });
 }
 

@@ -30,7 +30,9 @@ export class Archiver {
     const { context, wantsTiers } = this.#of;
     const { backupEnable, backupIntervalMs } = context.config();
     const pointMs = context.metadata.image().bucket.points.at(-1)?.takenAtMs ?? -Infinity;
-    return wantsTiers || backupEnable || this.#pin() !== undefined || context.clock.wallMs() - pointMs < 2 * backupIntervalMs;
+    return (
+      wantsTiers || backupEnable || this.#pin() !== undefined || context.clock.wallMs() - pointMs < 2 * backupIntervalMs
+    );
   }
 
   /** The first offset that is not uploaded. */
@@ -45,7 +47,11 @@ export class Archiver {
     if (!this.isWanted && pointer.version === 0) return false;
     if (pointer.era !== context.metadata.image().bucket.era || pointer.isTiered !== wantsTiers) return true;
     if (!this.isWanted) return pointer.manifest !== '';
-    if (pointer.manifest !== '' && (pointer.oldestEndOffset <= this.#keptOffset(this.#of.startOffset) || this.#isWasteful)) return true;
+    if (
+      pointer.manifest !== '' &&
+      (pointer.oldestEndOffset <= this.#keptOffset(this.#of.startOffset) || this.#isWasteful)
+    )
+      return true;
     if (isTiered && context.clock.monotonicMs() >= this.#retentionAtMs && mayHaveExpired(this.#of)) return true;
     if (!this.#uploads || partition.highWatermark <= this.pendingOffset) return false;
     return this.#flushes || log.sizeFrom(this.pendingOffset) >= context.config().segmentBytes;
@@ -65,17 +71,30 @@ export class Archiver {
     this.#retentionAtMs = clock.monotonicMs() + log.settings.retentionCheckIntervalMs;
     const keptOffset = this.#keptOffset(startOffset);
     archive = await archive.from(keptOffset);
-    if (archive.isEmpty) archive = Archive.empty(of.place, Math.max(keptOffset, log.startOffset), log.removedTombstonesEnd);
+    if (archive.isEmpty)
+      archive = Archive.empty(of.place, Math.max(keptOffset, log.startOffset), log.removedTombstonesEnd);
     const trimmed = archive;
     const hasGap = archive.manifest.endOffset < log.startOffset;
     if (this.isWanted && this.#uploads && partition.highWatermark > log.startOffset) {
       const { segmentBytes } = context.config();
       const upload = { log, endOffset: partition.highWatermark, flushes, segmentBytes, newName };
-      archive = await uploadSegments(archive, { ...upload, clock, crc32c: context.crc32c, memory: context.uploadMemory });
+      archive = await uploadSegments(archive, {
+        ...upload,
+        clock,
+        crc32c: context.crc32c,
+        memory: context.uploadMemory,
+      });
     }
     const { firstOffset, endOffset, segmentCount } = archive.manifest;
-    const isSame = firstOffset === before.firstOffset && endOffset === before.endOffset && segmentCount === before.segments;
-    if (isSame && archive === trimmed && before.isTiered === wantsTiers && (!isTiered || startOffset <= before.startOffset)) return;
+    const isSame =
+      firstOffset === before.firstOffset && endOffset === before.endOffset && segmentCount === before.segments;
+    if (
+      isSame &&
+      archive === trimmed &&
+      before.isTiered === wantsTiers &&
+      (!isTiered || startOffset <= before.startOffset)
+    )
+      return;
     const uploadedAtMs = archive === trimmed ? before.uploadedAtMs : clock.wallMs();
     await change.commit(archive, { isTiered: wantsTiers, startOffset, uploadedAtMs });
     if (hasGap && archive !== trimmed) this.#reportGap(trimmed.manifest.endOffset);
@@ -86,9 +105,11 @@ export class Archiver {
     const of = this.#of;
     const { log, pointer, isTiered, wantsTiers } = of;
     const fresh = Archive.empty(of.place, 0);
-    if (isTiered && contradicts(log, pointer)) throw new Error('the log contradicts its archive; elect another leader, or restart this node');
+    if (isTiered && contradicts(log, pointer))
+      throw new Error('the log contradicts its archive; elect another leader, or restart this node');
     if (isTiered) return of.open();
-    if (!this.isWanted || this.#isWasteful || contradicts(log, pointer) || pointer.endOffset < log.startOffset) return fresh;
+    if (!this.isWanted || this.#isWasteful || contradicts(log, pointer) || pointer.endOffset < log.startOffset)
+      return fresh;
     try {
       const archive = await of.open();
       await archive.historyAt(pointer.endOffset);
@@ -109,7 +130,11 @@ export class Archiver {
   }
 
   get #uploads(): boolean {
-    return this.#of.log.settings.tiers?.uploads === true || this.#of.context.config().backupEnable || this.#pin() !== undefined;
+    return (
+      this.#of.log.settings.tiers?.uploads === true ||
+      this.#of.context.config().backupEnable ||
+      this.#pin() !== undefined
+    );
   }
 
   /** Whether a small segment is due. */
@@ -126,6 +151,12 @@ export class Archiver {
   #reportGap(from: number): void {
     const { context, partition, log } = this.#of;
     const hint = 'these offsets are neither in the bucket nor in the log, and readers skip them';
-    context.logger.error('remote.records.missing', { topic: partition.topicName, partition: partition.index, from, to: log.startOffset, hint });
+    context.logger.error('remote.records.missing', {
+      topic: partition.topicName,
+      partition: partition.index,
+      from,
+      to: log.startOffset,
+      hint,
+    });
   }
 }

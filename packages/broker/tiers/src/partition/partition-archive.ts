@@ -32,7 +32,8 @@ export class PartitionArchive {
 
   get pointer(): ArchivePointer {
     const image = this.context.metadata.image();
-    if (image.archives !== this.#archives) this.#pointer = archiveOf(image, this.partition.topicId, this.partition.index);
+    if (image.archives !== this.#archives)
+      this.#pointer = archiveOf(image, this.partition.topicId, this.partition.index);
     this.#archives = image.archives;
     return this.#pointer;
   }
@@ -72,7 +73,14 @@ export class PartitionArchive {
     const newName = (): string => objectName({ era, leaderEpoch, version }, randomHex(randomness));
     const commit: Change['commit'] = async (archive, state) => {
       const pointer = await archive.save({ ...state, era, version, topic, newName });
-      const result = await metadata.submit({ kind: 'changeArchive', topicId, partition, brokerId, leaderEpoch, pointer });
+      const result = await metadata.submit({
+        kind: 'changeArchive',
+        topicId,
+        partition,
+        brokerId,
+        leaderEpoch,
+        pointer,
+      });
       if (result.kind !== 'committed') throw new Error(`the upload was not committed: ${result.outcome.message}`);
       if (!succeeded(result.reply.outcome)) throw new UploadOutdated(result.reply.outcome.message);
     };
@@ -83,7 +91,14 @@ export class PartitionArchive {
   async raiseStart(startOffset: number): Promise<void> {
     const { metadata, nodeId: brokerId } = this.context;
     const { topicId, index: partition, leaderEpoch } = this.partition;
-    const result = await metadata.submit({ kind: 'raiseArchiveStart', topicId, partition, brokerId, leaderEpoch, startOffset });
+    const result = await metadata.submit({
+      kind: 'raiseArchiveStart',
+      topicId,
+      partition,
+      brokerId,
+      leaderEpoch,
+      startOffset,
+    });
     const outcome = result.kind === 'committed' ? result.reply.outcome : result.outcome;
     if (!succeeded(outcome)) throw new Error(outcome.message);
   }

@@ -34,9 +34,12 @@ export class Pin {
     const ownEpoch = epochBefore(log, endOffset);
     if (log.endOffset < endOffset || (ownEpoch !== lastEpoch && lastEpoch >= 0))
       this.giveUp('its last records were removed, or lost in a change of the leader');
-    if (pointer.endOffset < endOffset && log.startOffset >= endOffset) this.giveUp('records were deleted before their upload');
-    if (!isVerified || pointer.version < archiveVersion || pointer.endOffset < endOffset || contradicts(log, pointer)) return;
-    if (pointer.manifest === '' || pointer.firstOffset > startOffset) this.giveUp('records were deleted before their upload');
+    if (pointer.endOffset < endOffset && log.startOffset >= endOffset)
+      this.giveUp('records were deleted before their upload');
+    if (!isVerified || pointer.version < archiveVersion || pointer.endOffset < endOffset || contradicts(log, pointer))
+      return;
+    if (pointer.manifest === '' || pointer.firstOffset > startOffset)
+      this.giveUp('records were deleted before their upload');
     if (pointer.completeOffset > endOffset) this.giveUp('records were compacted before their upload');
     this.#result ??= { manifest: pointer.manifest, isLost: false, problem: '' };
     this.#settle();

@@ -9,11 +9,14 @@ export async function reattach(of: PartitionArchive): Promise<void> {
   const { log, partition, place, context } = of;
   const change = of.beginChange();
   let manifest = '';
-  for await (const key of place.bucket.keys(`${place.folder}manifests/`)) manifest = parsePartitionKey(key)?.name ?? manifest;
+  for await (const key of place.bucket.keys(`${place.folder}manifests/`))
+    manifest = parsePartitionKey(key)?.name ?? manifest;
   const found = await Archive.open(place, { manifest, endOffset: log.startOffset });
   const { isTiered, startOffset, endOffset, completeOffset } = found.manifest;
   if (isTiered && !of.wantsTiers && startOffset < log.startOffset)
-    throw new Error(`only the bucket has the offsets from ${startOffset} to ${log.startOffset}; set remote.storage.enable=true on the topic again`);
+    throw new Error(
+      `only the bucket has the offsets from ${startOffset} to ${log.startOffset}; set remote.storage.enable=true on the topic again`,
+    );
   const commonEnd = partition.isLeader ? agreedEnd(of, found) : endOffset;
   if (isTiered && of.wantsTiers && commonEnd <= found.manifest.firstOffset)
     throw new Error(
@@ -34,7 +37,8 @@ function agreedEnd({ log }: PartitionArchive, { manifest: { epochs, endOffset } 
   let agreed = Math.min(log.startOffset, endOffset);
   for (const [index, [epoch = -1]] of epochs.entries()) {
     const own = log.endOffsetForEpoch(epoch as LeaderEpoch);
-    if (own.leaderEpoch === epoch) agreed = Math.max(agreed, Math.min(own.endOffset, epochs[index + 1]?.[1] ?? endOffset));
+    if (own.leaderEpoch === epoch)
+      agreed = Math.max(agreed, Math.min(own.endOffset, epochs[index + 1]?.[1] ?? endOffset));
   }
   return agreed;
 }

@@ -38,7 +38,8 @@ export class TieredPartition implements PartitionTiers {
 
   get records(): StoredRecords | undefined {
     if (!this.#of.isTiered) this.#records = undefined;
-    else if (this.#records?.era !== this.#of.pointer.era) this.#records = { era: this.#of.pointer.era, view: new TieredRecords(this.#of) };
+    else if (this.#records?.era !== this.#of.pointer.era)
+      this.#records = { era: this.#of.pointer.era, view: new TieredRecords(this.#of) };
     return this.#records?.view;
   }
 
@@ -120,7 +121,13 @@ export class TieredPartition implements PartitionTiers {
     if (state.leader !== this.#context.nodeId || !this.#archiver.isWanted) return undefined;
     const isCopied = log.settings.tiers?.uploads !== false || this.#context.config().backupEnable;
     return {
-      ...{ topic, partition, tiered: wantsTiers, startOffset, localStartOffset: Math.max(startOffset, log.startOffset) },
+      ...{
+        topic,
+        partition,
+        tiered: wantsTiers,
+        startOffset,
+        localStartOffset: Math.max(startOffset, log.startOffset),
+      },
       ...{ uploadedEndOffset: pointer.endOffset, endOffset: highWatermark, localBytes: log.sizeBytes },
       ...{ remoteBytes: pointer.bytes, remoteSegments: pointer.segments },
       pendingBytes: isCopied ? log.sizeFrom(this.#archiver.pendingOffset) : 0,
@@ -145,7 +152,8 @@ export class TieredPartition implements PartitionTiers {
     const { log, pointer, wantsTiers, startOffset } = this.#of;
     const { tiers, keepsUnfinished } = log.settings;
     let keptOffset = wantsTiers ? this.#context.rules.deletableEnd(pointer) : Infinity;
-    if (tiers?.uploads === false && pointer.manifest === '') keptOffset = keepsUnfinished === true ? log.finishedEnd : Infinity;
+    if (tiers?.uploads === false && pointer.manifest === '')
+      keptOffset = keepsUnfinished === true ? log.finishedEnd : Infinity;
     if (this.#openPin !== undefined) keptOffset = Math.min(keptOffset, this.#archiver.pendingOffset);
     log.noteArchive(wantsTiers || keptOffset !== Infinity ? { startOffset, keptOffset } : undefined);
   }
@@ -168,12 +176,15 @@ export class TieredPartition implements PartitionTiers {
         this.#failure = { reason: problem, count: 0, sinceMs: clock.monotonicMs() };
         this.#pin?.giveUp(problem);
       } else {
-        await uploadTurns.use(1, async () => (this.partition.isLeader && this.#archiver.isDue ? this.#archiver.round() : undefined));
+        await uploadTurns.use(1, async () =>
+          this.partition.isLeader && this.#archiver.isDue ? this.#archiver.round() : undefined,
+        );
         this.#failure = undefined;
       }
     } catch (error) {
       const isHarmless = error instanceof UploadOutdated || !this.partition.isLeader;
-      this.#retryAtMs = clock.monotonicMs() + (isHarmless ? failurePauseMsMin : this.#failed('remote.upload.failed', error));
+      this.#retryAtMs =
+        clock.monotonicMs() + (isHarmless ? failurePauseMsMin : this.#failed('remote.upload.failed', error));
     }
     this.#isWorking = false;
     if (this.#of.pointer !== before && !this.#context.bucket.isClosed) this.look();
@@ -202,7 +213,12 @@ export class TieredPartition implements PartitionTiers {
     const fields = { topic: this.partition.topicName, partition: this.partition.index, from: log.endOffset };
     if (pointer.endOffset <= pointer.startOffset) await log.startAt(pointer.startOffset as Offset);
     else if (pointer.endOffset < log.startOffset) this.#endWithoutHistory = log.endOffset;
-    else await downloadInto(log, await of.open(), { startOffset: pointer.stableOffset, endOffset: pointer.endOffset, clock });
+    else
+      await downloadInto(log, await of.open(), {
+        startOffset: pointer.stableOffset,
+        endOffset: pointer.endOffset,
+        clock,
+      });
     logger.warn('remote.archive.adopted', { ...fields, to: log.endOffset });
   }
 
@@ -216,6 +232,10 @@ export class TieredPartition implements PartitionTiers {
     const archive = await this.#of.open();
     const { endOffset } = await archive.segmentAt(log.endOffset - 1);
     await log.startAt(endOffset as Offset, await archive.historyAt(endOffset));
-    this.#context.logger.info('remote.replica.started', { topic: this.partition.topicName, partition: this.partition.index, endOffset });
+    this.#context.logger.info('remote.replica.started', {
+      topic: this.partition.topicName,
+      partition: this.partition.index,
+      endOffset,
+    });
   }
 }

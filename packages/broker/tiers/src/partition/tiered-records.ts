@@ -7,10 +7,10 @@ import {
   withoutEmptyBatches,
 } from '@ottla/log';
 import type { StoredRecords } from '@ottla/partitions';
+import { readProblemMs } from '../limits.ts';
 import { noBatches, RemoteReader, unreadable } from '../reading/remote-reader.ts';
 import { type Search, searchArchive } from '../reading/search.ts';
 import type { PartitionArchive } from './partition-archive.ts';
-import { readProblemMs } from '../limits.ts';
 
 /** The records of a tiered partition: from the log where it has them, and from the archive below that. */
 export class TieredRecords implements StoredRecords {
@@ -54,7 +54,8 @@ export class TieredRecords implements StoredRecords {
     const outcome = isLocal ? log.read(request) : this.#readOlder(request);
     const finish = (found: ReadOutcome): ReadOutcome | Promise<ReadOutcome> => {
       // The file may have been deleted during the read.
-      if (isLocal) return found.kind === 'outOfRange' && request.startOffset < log.startOffset ? this.read(request) : found;
+      if (isLocal)
+        return found.kind === 'outOfRange' && request.startOffset < log.startOffset ? this.read(request) : found;
       if (request.hidesEmptyBatches !== true) return found;
       return withoutEmptyBatches(found, request, (next) => this.read({ ...next, hidesEmptyBatches: false }));
     };
@@ -72,7 +73,11 @@ export class TieredRecords implements StoredRecords {
   }
 
   offsetForTime(timestampMs: number, endOffset: Offset): Promise<TimestampedOffset | undefined> {
-    return this.#lookUp(async () => (await this.#search({ startOffset: 0, endOffset, timestampMs })) ?? this.#of.log.offsetForTime(timestampMs, endOffset));
+    return this.#lookUp(
+      async () =>
+        (await this.#search({ startOffset: 0, endOffset, timestampMs })) ??
+        this.#of.log.offsetForTime(timestampMs, endOffset),
+    );
   }
 
   offsetOfMaxTimestamp(endOffset: Offset): Promise<TimestampedOffset | undefined> {
@@ -105,7 +110,8 @@ export class TieredRecords implements StoredRecords {
     for (;;) {
       const localStart = this.#of.log.startOffset;
       const found = await lookUp();
-      if (found !== undefined && found.offset < this.startOffset) await this.#of.partition.deleteRecordsBefore(this.startOffset);
+      if (found !== undefined && found.offset < this.startOffset)
+        await this.#of.partition.deleteRecordsBefore(this.startOffset);
       else if (this.#of.log.startOffset === localStart) return found;
     }
   }

@@ -1,4 +1,4 @@
-import { ErrorCode, messageOf, type Offset, ObjectStoreError } from '@ottla/base';
+import { ErrorCode, messageOf, ObjectStoreError, type Offset } from '@ottla/base';
 import type { AbortedTransaction, ReadBatches, ReadOutcome, ReadRequest } from '@ottla/log';
 import { batchEndOffset, forEachBatch } from '@ottla/record-batch';
 import type { Archive } from '../archive/archive.ts';
@@ -35,7 +35,9 @@ export class RemoteReader {
     if (known?.content !== undefined) return this.#serve(known, known.content, request);
     if (request.waitsForBucket !== false) {
       const serve = async (chunk: Chunk): Promise<ReadOutcome> => this.#serve(chunk, await chunk.loaded, request);
-      return this.#request(startOffset).then(serve).catch((error: unknown) => unreadable(messageOf(error)));
+      return this.#request(startOffset)
+        .then(serve)
+        .catch((error: unknown) => unreadable(messageOf(error)));
     }
     const failure = this.#failure;
     this.#failure = undefined;
@@ -62,7 +64,9 @@ export class RemoteReader {
 
   async #await(offset: number): Promise<void> {
     this.#awaited.add(offset);
-    this.#failure = await this.#request(offset).then(({ loaded }) => loaded).then(() => undefined, messageOf);
+    this.#failure = await this.#request(offset)
+      .then(({ loaded }) => loaded)
+      .then(() => undefined, messageOf);
     this.#awaited.delete(offset);
     this.#source.downloaded(this.#failure);
   }
@@ -85,7 +89,10 @@ export class RemoteReader {
   #load(archive: Archive, segment: SegmentEntry, entry: ChunkEntry): Chunk {
     const download = async (): Promise<ChunkContent> => {
       const { startOffset, endOffset } = entry;
-      const [batches, aborted] = await Promise.all([archive.batches(segment, entry), archive.aborted(startOffset, endOffset)]);
+      const [batches, aborted] = await Promise.all([
+        archive.batches(segment, entry),
+        archive.aborted(startOffset, endOffset),
+      ]);
       return { batches, aborted };
     };
     return this.#find(entry.startOffset) ?? this.#source.cache.load(entry, this.#chunks, download);
@@ -97,7 +104,8 @@ export class RemoteReader {
     forEachBatch(batches, (at, size) => {
       const endOffset = batchEndOffset(batches, at);
       if (endOffset <= startOffset) found.from = at + size;
-      else if (endOffset > endOffsetMax || (at + size - found.from > bytesMax && !(minOneBatch && at === found.from))) return false;
+      else if (endOffset > endOffsetMax || (at + size - found.from > bytesMax && !(minOneBatch && at === found.from)))
+        return false;
       else found.nextOffset = endOffset;
       found.to = at + size;
       return true;

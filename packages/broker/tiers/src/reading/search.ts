@@ -1,6 +1,13 @@
 /** Finds a record in an archive. The largest timestamps of pages, segments, chunks and batches decide which of them are read. */
 import { findInBatch, type LogPorts, largestTimestamp, type TimestampedOffset } from '@ottla/log';
-import { batchBaseOffset, batchEndOffset, batchIsControl, batchIsTransactional, batchProducerId, forEachBatch } from '@ottla/record-batch';
+import {
+  batchBaseOffset,
+  batchEndOffset,
+  batchIsControl,
+  batchIsTransactional,
+  batchProducerId,
+  forEachBatch,
+} from '@ottla/record-batch';
 import type { Archive } from '../archive/archive.ts';
 import type { ChunkEntry, PageEntry, SegmentEntry, Span } from '../archive/manifest.ts';
 import type { RemoteReader } from './remote-reader.ts';
@@ -17,14 +24,24 @@ export interface Search {
 
 type Ports = Pick<LogPorts, 'compression' | 'crc32c' | 'workerPool'>;
 
-export async function searchArchive(archive: Archive, reader: RemoteReader, ports: Ports, search: Search): Promise<TimestampedOffset | undefined> {
+export async function searchArchive(
+  archive: Archive,
+  reader: RemoteReader,
+  ports: Ports,
+  search: Search,
+): Promise<TimestampedOffset | undefined> {
   const { startOffset, endOffset, timestampMs } = search;
   let { best } = search;
   const beats = (ms: number, offset: number): boolean =>
     best === undefined || ms > best.timestampMs || (ms === best.timestampMs && offset < best.offset);
   const mayHave = (span: Span): boolean =>
-    timestampMs === undefined ? beats(span.maxTimestampMs, span.startOffset) : best === undefined && span.maxTimestampMs >= timestampMs;
-  const visit = async <Part extends Span>(spans: readonly Part[], look: (span: Part) => Promise<void>): Promise<void> => {
+    timestampMs === undefined
+      ? beats(span.maxTimestampMs, span.startOffset)
+      : best === undefined && span.maxTimestampMs >= timestampMs;
+  const visit = async <Part extends Span>(
+    spans: readonly Part[],
+    look: (span: Part) => Promise<void>,
+  ): Promise<void> => {
     const inRange = spans.filter((span) => span.endOffset > startOffset && span.startOffset < endOffset);
     if (timestampMs === undefined) inRange.sort((left, right) => right.maxTimestampMs - left.maxTimestampMs);
     for (const span of inRange) if (mayHave(span)) await look(span);
@@ -32,8 +49,12 @@ export async function searchArchive(archive: Archive, reader: RemoteReader, port
   const inChunk = async (segment: SegmentEntry, chunk: ChunkEntry): Promise<void> => {
     const { batches, aborted } = await reader.contentOf(archive, segment, chunk);
     await visit(batchesIn(batches), async ({ batch, startOffset: offset }) => {
-      const producerId = search.skipsAborted === true && batchIsTransactional(batch, 0) ? batchProducerId(batch, 0) : -1;
-      if (aborted.some((one) => one.producerId === producerId && one.startOffset <= offset && offset < one.markerOffset)) return;
+      const producerId =
+        search.skipsAborted === true && batchIsTransactional(batch, 0) ? batchProducerId(batch, 0) : -1;
+      if (
+        aborted.some((one) => one.producerId === producerId && one.startOffset <= offset && offset < one.markerOffset)
+      )
+        return;
       const found = await findInBatch(ports, batch, { startOffset, endOffset }, timestampMs);
       if (found !== undefined && beats(found.timestampMs, found.offset)) best = found;
     });

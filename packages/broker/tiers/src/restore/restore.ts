@@ -1,5 +1,13 @@
 /** Builds the logs and the metadata of one node from a backup point. */
-import { assert, forEachParallel, type ObjectStore, ObjectStoreError, type PartitionIndex, randomHex, type TopicId } from '@ottla/base';
+import {
+  assert,
+  forEachParallel,
+  type ObjectStore,
+  ObjectStoreError,
+  type PartitionIndex,
+  randomHex,
+  type TopicId,
+} from '@ottla/base';
 import { defaultLogSettings, type LogManager, type LogSettings } from '@ottla/log';
 import {
   type ArchivePointer,
@@ -79,21 +87,41 @@ export class Backup {
     const [, error] = damaged.findLast(([other]) => (id === undefined ? other > (point?.id ?? 0) : other === id)) ?? [];
     if (error !== undefined) throw error;
     if (point === undefined) {
-      const advice = points.length === 0 ? 'check the URL, and that the cluster had backup.enable=true' : `it has ${points.map((one) => one.id).join(', ')}`;
-      throw new ObjectStoreError('refused', `${bucket.url} has no backup point${id === undefined ? '' : ` ${id}`}; ${advice}`);
+      const advice =
+        points.length === 0
+          ? 'check the URL, and that the cluster had backup.enable=true'
+          : `it has ${points.map((one) => one.id).join(', ')}`;
+      throw new ObjectStoreError(
+        'refused',
+        `${bucket.url} has no backup point${id === undefined ? '' : ` ${id}`}; ${advice}`,
+      );
     }
     const records = await bucket.get(`snapshots/${point.snapshot}.metadata`, point.metadataCrc);
-    return { point, image: replayAll(emptyImage, decodeRecords(records)), ...(await readPointContent(bucket, point.snapshot)) };
+    return {
+      point,
+      image: replayAll(emptyImage, decodeRecords(records)),
+      ...(await readPointContent(bucket, point.snapshot)),
+    };
   }
 
   /** Creates the log of each partition. The transactions that cross the point are ended, and all transactional ids are forgotten. */
-  async restore(open: OpenPoint, logs: LogManager, { takesOver, freeBytes, progressed }: RestoreOptions): Promise<RestoredRecords> {
+  async restore(
+    open: OpenPoint,
+    logs: LogManager,
+    { takesOver, freeBytes, progressed }: RestoreOptions,
+  ): Promise<RestoredRecords> {
     const { clock, randomness } = this.#ports;
     const parts = partsOf(open);
     const allBytes = await this.#bytesOf(parts, takesOver);
     if (allBytes > freeBytes) {
-      const advice = !takesOver && parts.some(({ isTiered }) => isTiered) ? ', or leave the tiered records in the bucket with --take-over' : '';
-      throw new ObjectStoreError('refused', `the records need ${allBytes} bytes, and the volume has ${freeBytes}; use a larger one${advice}`);
+      const advice =
+        !takesOver && parts.some(({ isTiered }) => isTiered)
+          ? ', or leave the tiered records in the bucket with --take-over'
+          : '';
+      throw new ObjectStoreError(
+        'refused',
+        `the records need ${allBytes} bytes, and the volume has ${freeBytes}; use a larger one${advice}`,
+      );
     }
     const state = takesOver ? await this.#takeOver(open) : undefined;
     const outcomes = new TransactionOutcomes(this.#ports);
@@ -105,17 +133,25 @@ export class Backup {
       const log = await logs.create(topicId, partition as PartitionIndex, { ...restoredLogSettings, segmentBytes });
       const archive = await this.#archiveOf(part);
       const copied = (batches: Uint8Array): void => {
- bytes += batches.length;
- progressed?.(bytes, allBytes);
-};
-      await downloadInto(log, archive, { startOffset: await firstLocalOffset(part, archive, takesOver), endOffset, clock, copied });
+        bytes += batches.length;
+        progressed?.(bytes, allBytes);
+      };
+      await downloadInto(log, archive, {
+        startOffset: await firstLocalOffset(part, archive, takesOver),
+        endOffset,
+        clock,
+        copied,
+      });
       await log.deleteRecordsBefore(startOffset as typeof log.startOffset);
       const isForgotten = await outcomes.take(topic, log);
       if (state === undefined) return;
       const { era } = state;
       const newName = (): string => objectName({ era, leaderEpoch: 0, version: 1 }, randomHex(randomness));
       const kept = isForgotten ? Archive.empty(archive.place, endOffset) : await archive.upTo(endOffset);
-      pointers.set(archiveKey(topicId, partition), await kept.save({ topic, era, version: 1, isTiered, startOffset, uploadedAtMs: 0, newName }));
+      pointers.set(
+        archiveKey(topicId, partition),
+        await kept.save({ topic, era, version: 1, isTiered, startOffset, uploadedAtMs: 0, newName }),
+      );
     };
     await forEachParallel(parts, restoredPartitionsMax, async (part) => {
       if (!hasFailed)
@@ -142,7 +178,8 @@ export class Backup {
     await forEachParallel(parts, restoredPartitionsMax, async (part) => {
       const archive = await this.#archiveOf(part);
       const isNeeded = ({ startOffset }: { readonly startOffset: number }): boolean => startOffset < part.endOffset;
-      for await (const segment of archive.segments(await firstLocalOffset(part, archive, takesOver), isNeeded)) bytes += segment.batchBytes;
+      for await (const segment of archive.segments(await firstLocalOffset(part, archive, takesOver), isNeeded))
+        bytes += segment.batchBytes;
     });
     return bytes;
   }
@@ -150,7 +187,12 @@ export class Backup {
   async #takeOver({ point, image }: OpenPoint): Promise<BucketState> {
     const { randomness } = this.#ports;
     const state = await stateAfterTakeOver(this.#bucket, randomHex(randomness), image.bucket.version);
-    await writeClaim(this.#bucket, { number: state.claim, clusterId: point.clusterId, owner: state.owner, nonce: randomHex(randomness) });
+    await writeClaim(this.#bucket, {
+      number: state.claim,
+      clusterId: point.clusterId,
+      owner: state.owner,
+      nonce: randomHex(randomness),
+    });
     return state;
   }
 }
@@ -163,7 +205,12 @@ export interface OpenPoint extends PointContent {
 
 function partsOf({ image, partitions }: OpenPoint): Part[] {
   const node = { brokerId: noBroker, texts: new Map<string, string>() };
-  const configs = new Map([...image.topics.values()].map(({ id, name }) => [id as string, { name, ...resolveTopicConfig(image, name, node) }]));
+  const configs = new Map(
+    [...image.topics.values()].map(({ id, name }) => [
+      id as string,
+      { name, ...resolveTopicConfig(image, name, node) },
+    ]),
+  );
   return partitions.map((part) => {
     const config = configs.get(part.topicId);
     assert(config !== undefined, 'the partitions of a point are those of its metadata');

@@ -22,13 +22,26 @@ import type { OpenPoint, RestoredRecords } from './restore.ts';
  * `sole` is the metadata of the point in a new generation. The first of the nodes has all partitions and leads them. Each partition is being
  * moved to as many of the nodes as it had replicas, which happens by itself when they join.
  */
-export function restoredImage(sole: MetadataImage, open: OpenPoint, restored: RestoredRecords, nodes: readonly BrokerId[]): MetadataImage {
-  const records: MetadataRecord[] = open.defaults.map(([name, value]) => ({ kind: 'configSet', resource: allBrokers, name, value }));
+export function restoredImage(
+  sole: MetadataImage,
+  open: OpenPoint,
+  restored: RestoredRecords,
+  nodes: readonly BrokerId[],
+): MetadataImage {
+  const records: MetadataRecord[] = open.defaults.map(([name, value]) => ({
+    kind: 'configSet',
+    resource: allBrokers,
+    name,
+    value,
+  }));
   // The configs of single brokers were about other machines.
   for (const [key, values] of sole.configs) {
     const resource = resourceOfKey(key);
     const isOfNode = resource.type === ConfigResourceType.broker && resource.name !== '';
-    const needBucket = restored.bucket === undefined ? [storageConfigs.backupEnable.name, topicConfigDeclarations.remoteStorageEnable.name] : [];
+    const needBucket =
+      restored.bucket === undefined
+        ? [storageConfigs.backupEnable.name, topicConfigDeclarations.remoteStorageEnable.name]
+        : [];
     for (const name of values.keys())
       if (isOfNode || needBucket.includes(name)) records.push({ kind: 'configSet', resource, name, value: undefined });
   }
@@ -36,9 +49,13 @@ export function restoredImage(sole: MetadataImage, open: OpenPoint, restored: Re
   for (const { id: topicId, name, partitions } of open.image.topics.values()) {
     const resource = { type: ConfigResourceType.topic, name };
     const minIsr = topicConfigDeclarations.minInsyncReplicas.name;
-    if (nodes.length > 1) records.push({ kind: 'configSet', resource, name: minIsr, value: configOf(open.image, resource).get(minIsr) });
+    if (nodes.length > 1)
+      records.push({ kind: 'configSet', resource, name: minIsr, value: configOf(open.image, resource).get(minIsr) });
     for (const [index, old] of partitions.entries()) {
-      const targets = Array.from({ length: Math.min(replicaCountOf(old), nodes.length) }, (_, at) => nodes[(turn + at) % nodes.length] as BrokerId);
+      const targets = Array.from(
+        { length: Math.min(replicaCountOf(old), nodes.length) },
+        (_, at) => nodes[(turn + at) % nodes.length] as BrokerId,
+      );
       const state = stateOf(sole.topics.get(topicId)?.partitions[index] ?? old, nodes[0] as BrokerId, targets);
       const kind = state.reassignment === undefined ? 'partitionSet' : 'partitionReassigning';
       const pointer = restored.pointers.get(archiveKey(topicId, index));
@@ -50,9 +67,21 @@ export function restoredImage(sole: MetadataImage, open: OpenPoint, restored: Re
   return replayAll({ ...sole, archives: PersistentMap.empty(), bucket: restored.bucket ?? noBucket }, records);
 }
 
-function stateOf({ leaderEpoch, partitionEpoch }: PartitionState, self: BrokerId, targets: readonly BrokerId[]): PartitionState {
+function stateOf(
+  { leaderEpoch, partitionEpoch }: PartitionState,
+  self: BrokerId,
+  targets: readonly BrokerId[],
+): PartitionState {
   const adding = targets.filter((id) => id !== self);
   const removing = targets.includes(self) ? [] : [self];
-  const state = { replicas: [...targets, ...removing], isr: [self], eligibleLeaders: [], leader: self, leaderEpoch, partitionEpoch, recovering: false };
+  const state = {
+    replicas: [...targets, ...removing],
+    isr: [self],
+    eligibleLeaders: [],
+    leader: self,
+    leaderEpoch,
+    partitionEpoch,
+    recovering: false,
+  };
   return adding.length === 0 ? state : { ...state, reassignment: { adding, removing } };
 }

@@ -34,7 +34,8 @@ export class TransactionOutcomes {
     if (topic !== '__transaction_state') return false;
     for (let startOffset = log.startOffset; startOffset < log.endOffset; ) {
       const read = await log.read({ startOffset, endOffsetMax: log.endOffset, bytesMax: 2 ** 20, minOneBatch: true });
-      if (read.kind !== 'batches' || read.bytes === 0) throw new Error(`offset ${startOffset} of ${topic} cannot be read`);
+      if (read.kind !== 'batches' || read.bytes === 0)
+        throw new Error(`offset ${startOffset} of ${topic} cannot be read`);
       for (const chunk of read.chunks) forEachBatch(chunk, (at) => this.#replay(chunk, at));
       releaseAll(read.bufferRefs);
       startOffset = read.nextOffset;
@@ -46,14 +47,21 @@ export class TransactionOutcomes {
   /** Appends the markers, in the leader epoch with which the restored cluster begins. */
   async end(image: MetadataImage, logs: LogManager): Promise<EndedTransactions> {
     const { clock, crc32c } = this.#ports;
-    const decided = new Map([...this.#committing.values()].map(({ producerId, partitions }) => [producerId, partitions]));
+    const decided = new Map(
+      [...this.#committing.values()].map(({ producerId, partitions }) => [producerId, partitions]),
+    );
     const [committed, aborted] = [new Set<number>(), new Set<number>()];
     for (const log of logs.logs.values()) {
       const topic = image.topics.get(log.topicId);
-      const leaderEpoch = ((topic?.partitions[log.partition]?.leaderEpoch ?? 0) + leaderEpochsPerGeneration) as LeaderEpoch;
+      const leaderEpoch = ((topic?.partitions[log.partition]?.leaderEpoch ?? 0) +
+        leaderEpochsPerGeneration) as LeaderEpoch;
       for (const { producerId, producerEpoch, coordinatorEpoch, transactionStartOffset } of log.producers()) {
         if (transactionStartOffset < 0) continue;
-        const commits = decided.get(producerId)?.get(topic?.name ?? '')?.has(log.partition) === true;
+        const commits =
+          decided
+            .get(producerId)
+            ?.get(topic?.name ?? '')
+            ?.has(log.partition) === true;
         const nowMs = clock.wallMs();
         const marker = buildEndTransactionBatch(
           { kind: commits ? 'commit' : 'abort', coordinatorEpoch: Math.max(0, coordinatorEpoch) },
@@ -73,7 +81,8 @@ export class TransactionOutcomes {
   #replay(bytes: Uint8Array, at: number): void {
     for (const { key, value } of readRecords(bytes, at, this.#ports)) {
       const record = key === null ? undefined : readTransactionRecord({ key, value: value ?? undefined });
-      if (record?.transaction?.state === 'PrepareCommit') this.#committing.set(record.transactionalId, record.transaction);
+      if (record?.transaction?.state === 'PrepareCommit')
+        this.#committing.set(record.transactionalId, record.transaction);
       else if (record !== undefined) this.#committing.delete(record.transactionalId);
     }
   }

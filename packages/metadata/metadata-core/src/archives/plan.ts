@@ -27,7 +27,9 @@ export function planRaiseArchiveStart(image: MetadataImage, command: RaiseArchiv
 export function planChangeBucket(image: MetadataImage, { expectedVersion, bucket }: ChangeBucket): Plan<ArchiveReply> {
   const isNext = expectedVersion === image.bucket.version && bucket.version > expectedVersion;
   const problem = levelProblem(image, 'remoteStorage') ?? (isNext ? undefined : outdated);
-  return problem === undefined ? { records: [{ kind: 'bucketSet', bucket }], reply: { outcome: success } } : refuse(problem);
+  return problem === undefined
+    ? { records: [{ kind: 'bucketSet', bucket }], reply: { outcome: success } }
+    : refuse(problem);
 }
 
 function setByLeader(image: MetadataImage, command: OfArchiveLeader, pointer: ArchivePointer): Plan<ArchiveReply> {

@@ -13,6 +13,7 @@ import {
 import { balancerConfigProblem } from '../configs/balancer-configs.ts';
 import { configConflict, configValueProblem, declarationsFor } from '../configs/check-config.ts';
 import { groupConfigConflict, groupNameProblem } from '../configs/check-group-config.ts';
+import { storageConfigProblem } from '../configs/check-storage.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
 import { shareConfigProblem } from '../configs/share-configs.ts';
 import { levelProblem } from '../features/levels.ts';
@@ -40,7 +41,6 @@ import {
   repeatedResources,
   resourceKey,
 } from './commands.ts';
-import { storageConfigProblem } from '../configs/check-storage.ts';
 
 type Values = Map<string, string>;
 type Worked =

@@ -5,9 +5,9 @@
 import type { BooleanSetting, NumberSetting, SettingDeclaration } from '@ottla/base';
 import { balancerConfigs } from './balancer-configs.ts';
 import { cordonedLogDirs } from './cordon-config.ts';
+import { storageConfigs } from './storage-configs.ts';
 import { throttledRates } from './throttle-configs.ts';
 import { topicConfigDeclarations } from './topic-configs.ts';
-import { storageConfigs } from './storage-configs.ts';
 
 /**
  * A broker config that is the default of a topic config. One unit of its value is `factor` units of the topic config.

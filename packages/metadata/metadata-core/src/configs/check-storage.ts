@@ -18,7 +18,8 @@ export function storageConfigProblem(
   values: Values,
   node: NodeDefaults,
 ): ProtocolOutcome | undefined {
-  const { name } = resource.type === ConfigResourceType.topic ? configs.remoteStorageEnable : storageConfigs.backupEnable;
+  const { name } =
+    resource.type === ConfigResourceType.topic ? configs.remoteStorageEnable : storageConfigs.backupEnable;
   const [wasOn, isOn] = [isTrue(configOf(image, resource), name), isTrue(values, name)];
   const lacking = isOn && !wasOn ? bucketProblem(image, name) : undefined;
   if (lacking !== undefined || resource.type !== ConfigResourceType.topic) return lacking;
@@ -30,10 +31,14 @@ export function storageConfigProblem(
 }
 
 function bucketProblem(image: MetadataImage, name: string): ProtocolOutcome | undefined {
-  const lacking = [...image.brokers.values()].filter(({ features }) => !features.some((one) => one.name === bucketFeature));
+  const lacking = [...image.brokers.values()].filter(
+    ({ features }) => !features.some((one) => one.name === bucketFeature),
+  );
   if (lacking.length === 0 && image.brokers.size > 0) return levelProblem(image, 'remoteStorage');
   const ids = lacking.map(({ id }) => id).sort((left, right) => left - right);
-  return invalid(`${name} needs a bucket; start every broker with remote.storage.url. These have none: ${ids.join(', ')}.`);
+  return invalid(
+    `${name} needs a bucket; start every broker with remote.storage.url. These have none: ${ids.join(', ')}.`,
+  );
 }
 
 function tieringProblem(
@@ -46,14 +51,18 @@ function tieringProblem(
   const valueOf = <Declaration extends SettingDeclaration>({ name }: Declaration): SettingValueOf<Declaration> =>
     effective.get(name)?.value as SettingValueOf<Declaration>;
   if (isInternalTopic(topic) || valueOf(configs.cleanupPolicy).includes('compact'))
-    return invalid(`Compacted topics stay whole on the nodes, so ${topic} cannot have remote.storage.enable. backup.enable covers them.`);
+    return invalid(
+      `Compacted topics stay whole on the nodes, so ${topic} cannot have remote.storage.enable. backup.enable covers them.`,
+    );
   for (const [local, total] of [
     [configs.localRetentionMs, configs.retentionMs],
     [configs.localRetentionBytes, configs.retentionBytes],
   ] as const) {
     const [kept, limit] = [valueOf(local), valueOf(total)];
     if (values.has(local.name) && limit >= 0 && (kept === -1 || kept > limit))
-      return invalid(`${local.name} is ${kept}, which exceeds ${total.name} of ${limit}. The latter covers the bucket too; raise it.`);
+      return invalid(
+        `${local.name} is ${kept}, which exceeds ${total.name} of ${limit}. The latter covers the bucket too; raise it.`,
+      );
   }
   return undefined;
 }

@@ -25,7 +25,10 @@ export const tierTopicConfigs: TierTopicConfigs = {
     'remote.log.delete.on.disable',
     'Whether remote.storage.enable may be switched off, which deletes the records that only the bucket has.',
   ),
-  localRetentionBytes: local('bytes', 'The size of a replica of a tiered topic above which its oldest uploaded segments are deleted'),
+  localRetentionBytes: local(
+    'bytes',
+    'The size of a replica of a tiered topic above which its oldest uploaded segments are deleted',
+  ),
   localRetentionMs: local('ms', 'How long the nodes keep uploaded records of a tiered topic'),
 };
 
@@ -41,7 +44,8 @@ export const storageConfigs: {
   segmentBytes: {
     kind: 'int',
     name: 'remote.segment.bytes',
-    documentation: 'The size of the objects in the bucket. A partition is uploaded whenever it has this many new bytes.',
+    documentation:
+      'The size of the objects in the bucket. A partition is uploaded whenever it has this many new bytes.',
     default: 16 * 2 ** 20,
     min: 1024,
     max: 256 * 2 ** 20,

@@ -10,8 +10,8 @@ import {
 import { inertTopicConfigs } from './inert-topic-configs.ts';
 import { schemaConfigs } from './schema-configs.ts';
 import { queueTopicConfigs } from './share-configs.ts';
-import { throttledReplicas } from './throttle-configs.ts';
 import { type TierTopicConfigs, tierTopicConfigs } from './storage-configs.ts';
+import { throttledReplicas } from './throttle-configs.ts';
 
 const dayMs = 86_400_000;
 const dynamic = 'dynamic' as const;

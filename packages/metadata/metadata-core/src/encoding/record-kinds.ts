@@ -5,6 +5,7 @@ import type { BrokerEndpoint } from '../state/broker.ts';
 import { type ConfigResource, ConfigResourceType } from '../state/config-resource.ts';
 import { moveReasons, type PartitionState, type Reassignment } from '../state/partition.ts';
 import type { QuotaEntity, QuotaPart } from '../state/quota-entity.ts';
+import { archiveFormats } from './archive-kinds.ts';
 import { coordinationFormats, readSession } from './coordination-kinds.ts';
 import { type FieldReader, FieldWriter } from './fields.ts';
 import type { RecordFormats, RecordKind } from './record-format.ts';
@@ -12,7 +13,6 @@ import { RecordFormatError } from './record-format-error.ts';
 import { registryFormats } from './registry-kinds.ts';
 import { restorationFormats } from './restoration-kinds.ts';
 import { securityFormats } from './security-kinds.ts';
-import { archiveFormats } from './archive-kinds.ts';
 
 const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 

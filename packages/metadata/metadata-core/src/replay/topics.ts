@@ -1,9 +1,9 @@
 import type { MetadataImage } from '../image.ts';
 import type { TopicCreated, TopicDeleted } from '../record.ts';
+import { archiveKey } from '../state/archive.ts';
 import { ConfigResourceType, configKey } from '../state/config-resource.ts';
 import { withDeleted } from '../state/deleted-topics.ts';
 import { foldTopicName } from '../state/topic-name.ts';
-import { archiveKey } from '../state/archive.ts';
 
 /** Adds a topic. Ignored if its id or name exists. Plans never create such a record. */
 export function replayTopicCreated(image: MetadataImage, record: TopicCreated): MetadataImage {

@@ -12,6 +12,7 @@ import {
 } from '@ottla/base';
 import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { configConflict, configValueProblem } from '../configs/check-config.ts';
+import { storageConfigProblem } from '../configs/check-storage.ts';
 import { brokerConfigValue } from '../configs/effective-config.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
 import { shareConfigProblem } from '../configs/share-configs.ts';
@@ -28,7 +29,6 @@ import { foldTopicName, repeatedNames, topicNameProblem } from '../state/topic-n
 import { weighConfig, weighTopic } from '../state/weights.ts';
 import type { CreatedTopic, CreateTopics, CreateTopicsReply, NewTopic } from './commands.ts';
 import { withReplication } from './default-replication.ts';
-import { storageConfigProblem } from '../configs/check-storage.ts';
 
 export function planCreateTopics(
   image: MetadataImage,
@@ -87,7 +87,7 @@ function planTopic(image: MetadataImage, topic: NewTopic, context: PlanContext):
     nameTaken(image, topic.name) ??
     configsProblem(topic.configs) ??
     storageConfigProblem(image, { type: ConfigResourceType.topic, name: topic.name }, topic.configs, context.node) ??
-schemaConfigProblem(image, topic.configs) ??
+    schemaConfigProblem(image, topic.configs) ??
     shareConfigProblem(image, topic.configs);
   if (problem !== undefined) return { ok: false, outcome: problem };
   return topic.assignments.length > 0 ? byHand(image, topic) : byPlacement(image, topic, context);

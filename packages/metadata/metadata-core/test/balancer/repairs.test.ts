@@ -327,7 +327,7 @@ test('a pause also refuses the moves that were planned before it', () => {
 test('a cluster of an earlier version stays off until the operator decides', () => {
   const world = fourBrokers();
   const isNew = balancerSettings(world.image, node).mode;
-  world.image = replayAll(world.image, [{ kind: 'clusterInitialised', clusterId: 'tests', metadataLevel: 8 }]);
+  world.image = replayAll(world.image, [{ kind: 'clusterInitialised', clusterId: 'tests', metadataLevel: 9 }]);
   world.lose(3);
 
   const undecided = world.round();

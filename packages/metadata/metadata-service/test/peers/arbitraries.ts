@@ -199,9 +199,40 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
     ),
   }),
   beginGeneration: fc.record({ generation: int, nowMs: int }),
-  changeArchive: fc.record({ topicId: text, partition: int, brokerId: int, leaderEpoch: int, pointer: fc.record({ isTiered: fc.boolean(), manifest: text, version: int, era: int, startOffset: int, firstOffset: int, endOffset: int, stableOffset: int, completeOffset: int, bytes: int, segments: int, oldestEndOffset: int, oldestMs: int, uploadedAtMs: int, lastEpoch: int }) }),
+  changeArchive: fc.record({
+    topicId: text,
+    partition: int,
+    brokerId: int,
+    leaderEpoch: int,
+    pointer: fc.record({
+      isTiered: fc.boolean(),
+      manifest: text,
+      version: int,
+      era: int,
+      startOffset: int,
+      firstOffset: int,
+      endOffset: int,
+      stableOffset: int,
+      completeOffset: int,
+      bytes: int,
+      segments: int,
+      oldestEndOffset: int,
+      oldestMs: int,
+      uploadedAtMs: int,
+      lastEpoch: int,
+    }),
+  }),
   raiseArchiveStart: fc.record({ topicId: text, partition: int, brokerId: int, leaderEpoch: int, startOffset: int }),
-  changeBucket: fc.record({ expectedVersion: int, bucket: fc.record({ version: int, owner: text, claim: int, era: int, points: list(fc.record({ id: int, takenAtMs: int, snapshot: text, isComplete: fc.boolean() })) }) }),
+  changeBucket: fc.record({
+    expectedVersion: int,
+    bucket: fc.record({
+      version: int,
+      owner: text,
+      claim: int,
+      era: int,
+      points: list(fc.record({ id: int, takenAtMs: int, snapshot: text, isComplete: fc.boolean() })),
+    }),
+  }),
 };
 
 const key = fc.record({ path, value: bytes, createRevision: int, modRevision: int, version: int, session: maybe(int) });

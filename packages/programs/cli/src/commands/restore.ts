@@ -1,6 +1,12 @@
 /** `ottla restore`: creates the data directory of a new cluster from the backup in a bucket. */
 import { counted } from '@ottla/base';
-import { type BackupLocation, type ListedBackupPoint, listBackupPoints, type RestoredBackup, restoreBackup } from '@ottla/node';
+import {
+  type BackupLocation,
+  type ListedBackupPoint,
+  listBackupPoints,
+  type RestoredBackup,
+  restoreBackup,
+} from '@ottla/node';
 import type { Command } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { wholeNumber } from '../input/typed-values.ts';
@@ -22,10 +28,24 @@ export function addRestoreCommand(program: Command): void {
   program
     .command('restore')
     .description('create the data directory of a new cluster from the backup in a bucket')
-    .argument('<url>', 'the remote.storage.url of the cluster; the keys come from OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID and OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY, or from the usual places of AWS')
-    .option('--data-dir <directory>', 'the data directory to create; it must be empty or absent', pathOption('--data-dir'))
-    .option('--take-over', 'the old cluster is gone: continue in its bucket, and leave tiered records there. Without it, the bucket is only read')
-    .option('--nodes <ids>', 'the brokers of the new cluster, such as 1,2,3; the first gets the directory; default: 1', (text) => text.split(',').map(wholeNumber(0)))
+    .argument(
+      '<url>',
+      'the remote.storage.url of the cluster; the keys come from OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID and OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY, or from the usual places of AWS',
+    )
+    .option(
+      '--data-dir <directory>',
+      'the data directory to create; it must be empty or absent',
+      pathOption('--data-dir'),
+    )
+    .option(
+      '--take-over',
+      'the old cluster is gone: continue in its bucket, and leave tiered records there. Without it, the bucket is only read',
+    )
+    .option(
+      '--nodes <ids>',
+      'the brokers of the new cluster, such as 1,2,3; the first gets the directory; default: 1',
+      (text) => text.split(',').map(wholeNumber(0)),
+    )
     .option('--point <id>', 'the backup point; default: the newest', wholeNumber(1))
     .option('--list', 'only list the points')
     .option('--json', 'print JSON for programs')
@@ -64,7 +84,10 @@ async function list(location: BackupLocation, json: boolean): Promise<void> {
     });
 }
 
-function report(restored: RestoredBackup, { dataDir, url, nodes }: { readonly dataDir: string; readonly url: string; readonly nodes: readonly number[] }): string[] {
+function report(
+  restored: RestoredBackup,
+  { dataDir, url, nodes }: { readonly dataDir: string; readonly url: string; readonly nodes: readonly number[] },
+): string[] {
   const { id, takenAtMs, clusterId, nodeId, partitions, tookOver, tieredTopics } = restored;
   const topics = new Set(partitions.map(({ topic }) => topic)).size;
   const defaults = Object.entries(restored.defaults).map((pair) => pair.join('='));
@@ -75,10 +98,18 @@ function report(restored: RestoredBackup, { dataDir, url, nodes }: { readonly da
     `${dataDir} has cluster ${clusterId} as it was at ${new Date(takenAtMs).toISOString()} (point ${id}); everything later is lost`,
     `${counted(topics, 'topic')}, ${counted(partitions.length, 'partition')}, ${sizeText(restored.copiedBytes)} copied`,
     `transactions in progress: ${restored.committedTransactions} committed, ${restored.abortedTransactions} aborted`,
-    ...(defaults.length === 0 ? [] : [`settings of the old nodes that are now configs of all brokers: ${defaults.join(', ')}`]),
-    ...(tookOver || tieredTopics.length === 0 ? [] : [`copied whole, and no longer tiered: ${tieredTopics.join(', ')}`]),
-    tookOver ? 'the new cluster owns the bucket; never start a node of the old one again' : 'the bucket was only read; the new cluster has no backup until it gets a URL of its own',
-    others.length === 0 ? 'each partition has one replica' : `the partitions get their other replicas when these nodes join with empty directories: ${others.join(', ')}`,
+    ...(defaults.length === 0
+      ? []
+      : [`settings of the old nodes that are now configs of all brokers: ${defaults.join(', ')}`]),
+    ...(tookOver || tieredTopics.length === 0
+      ? []
+      : [`copied whole, and no longer tiered: ${tieredTopics.join(', ')}`]),
+    tookOver
+      ? 'the new cluster owns the bucket; never start a node of the old one again'
+      : 'the bucket was only read; the new cluster has no backup until it gets a URL of its own',
+    others.length === 0
+      ? 'each partition has one replica'
+      : `the partitions get their other replicas when these nodes join with empty directories: ${others.join(', ')}`,
     `restart all clients, and run: ottla start ${flags.join(' ')}`,
   ];
 }

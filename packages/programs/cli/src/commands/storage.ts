@@ -8,15 +8,21 @@ import { type ClientFlags, clientCommand, print, say, withAdmin } from './client
 
 export function addStorageCommands(program: Command): void {
   const storage = program.command('storage').description('the bucket of the cluster, and the tiered topics in it');
-  clientCommand(storage.command('status [topic]').description('show what is on the disks and what is in the bucket')).action(status);
-  clientCommand(storage.command('take-over').description('own the bucket again, after the metadata was restored from a copy'))
+  clientCommand(
+    storage.command('status [topic]').description('show what is on the disks and what is in the bucket'),
+  ).action(status);
+  clientCommand(
+    storage.command('take-over').description('own the bucket again, after the metadata was restored from a copy'),
+  )
     .option('--execute', 'do it; without this flag, nothing is changed')
     .action(takeOver);
 }
 
 export function addBackupCommands(program: Command): void {
   const backup = program.command('backup').description('the continuous backup in the bucket');
-  clientCommand(backup.command('status').description('show the age of the newest complete point; fails if that is too old')).action(backupStatus);
+  clientCommand(
+    backup.command('status').description('show the age of the newest complete point; fails if that is too old'),
+  ).action(backupStatus);
   clientCommand(backup.command('now').description('take a point, and wait until it is complete')).action(backUp);
 }
 
@@ -35,7 +41,10 @@ async function status(topic: string | undefined, flags: ClientFlags): Promise<vo
     printJson({ ...storage, partitions });
     return;
   }
-  printLines(`bucket ${storage.url}`, ...storage.nodes.flatMap(({ id, problem }) => (problem === undefined ? [] : `PROBLEM on node ${id}: ${problem}`)));
+  printLines(
+    `bucket ${storage.url}`,
+    ...storage.nodes.flatMap(({ id, problem }) => (problem === undefined ? [] : `PROBLEM on node ${id}: ${problem}`)),
+  );
   if (partitions.length === 0) printLines('no topic has remote.storage.enable=true, and the backup is off');
   else if (topic === undefined) printTopics(flags, partitions);
   else
@@ -82,12 +91,21 @@ async function backupStatus(flags: ClientFlags): Promise<void> {
   const { enabled, ageMs, intervalMs, points, problem } = backup;
   if (flags.json === true) printJson({ url, ...backup });
   else {
-    const age = ageMs === undefined ? 'no point is complete' : `the newest complete point is ${durationText(ageMs < 1000 ? ageMs : 1000 * Math.round(ageMs / 1000))} old`;
+    const age =
+      ageMs === undefined
+        ? 'no point is complete'
+        : `the newest complete point is ${durationText(ageMs < 1000 ? ageMs : 1000 * Math.round(ageMs / 1000))} old`;
     printLines(`backup in ${url}: ${age}; the interval is ${durationText(intervalMs)}`);
-    if (points.length > 0) print<BackupPoint>(flags, points, { point: ({ id }) => String(id), taken: ({ takenAt }) => takenAt.toISOString() });
+    if (points.length > 0)
+      print<BackupPoint>(flags, points, {
+        point: ({ id }) => String(id),
+        taken: ({ takenAt }) => takenAt.toISOString(),
+      });
   }
-  if (!enabled) throw new Error('the backup is off; start the brokers with backup.enable=true, or set it with "ottla config"');
-  if ((ageMs ?? Infinity) > 2 * intervalMs) throw new Error(`the backup is not current: ${problem ?? 'its uploads are not finished'}`);
+  if (!enabled)
+    throw new Error('the backup is off; start the brokers with backup.enable=true, or set it with "ottla config"');
+  if ((ageMs ?? Infinity) > 2 * intervalMs)
+    throw new Error(`the backup is not current: ${problem ?? 'its uploads are not finished'}`);
   if (problem !== undefined) notice(`the next point is delayed: ${problem}`);
 }
 

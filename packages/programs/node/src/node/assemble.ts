@@ -40,10 +40,10 @@ import {
   removedReason,
   startMetadata,
 } from './metadata.ts';
+import { explainedStorageError, mustNeedNoBucket, remoteStorageOf } from './remote-storage.ts';
 import { StartWatch } from './start-watch.ts';
 import { syncTimes } from './sync-times.ts';
 import { Undo } from './undo.ts';
-import { explainedStorageError, mustNeedNoBucket, remoteStorageOf } from './remote-storage.ts';
 
 /** A node with open listeners. */
 export interface AssembledNode {

@@ -6,7 +6,10 @@ import { NodeError } from '../node-error.ts';
 import { storageSettings } from '../settings/storage-settings.ts';
 
 /** Sends no request. Throws an `ObjectStoreError` if the settings are invalid. */
-export async function openStore(resolved: ResolvedSettings, { crc32c }: Pick<Platform, 'crc32c'>): Promise<ObjectStore> {
+export async function openStore(
+  resolved: ResolvedSettings,
+  { crc32c }: Pick<Platform, 'crc32c'>,
+): Promise<ObjectStore> {
   const { openObjectStore } = await import('@ottla/object-stores');
   return openObjectStore({
     url: settingValue(resolved, storageSettings.url),
@@ -16,7 +19,10 @@ export async function openStore(resolved: ResolvedSettings, { crc32c }: Pick<Pla
   });
 }
 
-export async function remoteStorageOf(platform: Platform, resolved: ResolvedSettings): Promise<BrokerOptions['remoteStorage']> {
+export async function remoteStorageOf(
+  platform: Platform,
+  resolved: ResolvedSettings,
+): Promise<BrokerOptions['remoteStorage']> {
   if (settingValue(resolved, storageSettings.url) === '') {
     if (!settingValue(resolved, storageConfigs.backupEnable)) return undefined;
     throw new NodeError('invalidSettings', 'backup.enable needs a bucket; set remote.storage.url too');
@@ -33,7 +39,10 @@ export function mustNeedNoBucket({ configs }: MetadataImage): void {
     for (const { name } of [topicConfigDeclarations.remoteStorageEnable, storageConfigs.backupEnable]) {
       if (values.get(name)?.toLowerCase() !== 'true') continue;
       const owner = name === storageConfigs.backupEnable.name ? 'the cluster' : `topic ${resourceOfKey(key).name}`;
-      throw new NodeError('invalidSettings', `${owner} has ${name}=true, but this node has no bucket; start it with the remote.storage.url of the cluster`);
+      throw new NodeError(
+        'invalidSettings',
+        `${owner} has ${name}=true, but this node has no bucket; start it with the remote.storage.url of the cluster`,
+      );
     }
 }
 

@@ -24,8 +24,8 @@ import { type InitialVoters, parseInitialVoters } from './initial-voters.ts';
 import { translateKafkaSettings } from './kafka-settings.ts';
 import { type NodeSettings, nodeSettings } from './node-settings.ts';
 import { portSecurity, securityProblems } from './security.ts';
-import { tlsSettingDeclarations } from './tls-settings.ts';
 import { storageSettings } from './storage-settings.ts';
+import { tlsSettingDeclarations } from './tls-settings.ts';
 
 /** All settings of a node, in the order of the documents. */
 export const allSettings: readonly SettingDeclaration[] = [

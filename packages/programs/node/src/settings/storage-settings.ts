@@ -19,9 +19,15 @@ export const storageSettings: {
   accessKeyId: {
     ...text,
     name: 'remote.storage.access.key.id',
-    documentation: 'The access key for S3. Empty: the AWS SDK looks in its usual places, such as the role of the machine.',
+    documentation:
+      'The access key for S3. Empty: the AWS SDK looks in its usual places, such as the role of the machine.',
   },
-  secretAccessKey: { ...text, name: 'remote.storage.secret.access.key', documentation: 'The secret of that key.', sensitive: true },
+  secretAccessKey: {
+    ...text,
+    name: 'remote.storage.secret.access.key',
+    documentation: 'The secret of that key.',
+    sensitive: true,
+  },
   cacheBytes: {
     kind: 'size',
     name: 'remote.cache.bytes',
@@ -33,7 +39,8 @@ export const storageSettings: {
   requestTimeoutMs: {
     kind: 'duration',
     name: 'remote.request.timeout.ms',
-    documentation: 'How long a request to the bucket may take before it is repeated. It gets a further second for each MiB.',
+    documentation:
+      'How long a request to the bucket may take before it is repeated. It gets a further second for each MiB.',
     default: 15_000,
     min: 100,
     applies: 'restart',

@@ -1,6 +1,14 @@
 /** Creates the data directory of a node from the backup in a bucket. */
 import { resolve } from 'node:path';
-import { type BrokerId, messageOf, ObjectStoreError, type Platform, type ResolvedSettings, settingValue, silentLogger } from '@ottla/base';
+import {
+  type BrokerId,
+  messageOf,
+  ObjectStoreError,
+  type Platform,
+  type ResolvedSettings,
+  settingValue,
+  silentLogger,
+} from '@ottla/base';
 import { openLogManager } from '@ottla/log';
 import { ConfigResourceType, configOf, type MetadataImage, topicConfigDeclarations } from '@ottla/metadata-core';
 import { foundRestoredLog } from '@ottla/metadata-service';
@@ -56,12 +64,19 @@ export interface RestoredBackup extends ListedBackupPoint {
   /** Settings of the old nodes about retention, which are now configs of all brokers. */
   readonly defaults: Readonly<Record<string, string>>;
   /** The offsets at the point. The markers of the transactions above follow them. */
-  readonly partitions: readonly { readonly topic: string; readonly partition: number; readonly startOffset: number; readonly endOffset: number }[];
+  readonly partitions: readonly {
+    readonly topic: string;
+    readonly partition: number;
+    readonly startOffset: number;
+    readonly endOffset: number;
+  }[];
 }
 
 /** The complete points, the newest first. Throws a `NodeError`. */
 export function listBackupPoints(location: BackupLocation): Promise<ListedBackupPoint[]> {
-  return withBackup(location, async (backup) => (await backup.points()).map(({ id, takenAtMs, clusterId }) => ({ id, takenAtMs, clusterId })).reverse());
+  return withBackup(location, async (backup) =>
+    (await backup.points()).map(({ id, takenAtMs, clusterId }) => ({ id, takenAtMs, clusterId })).reverse(),
+  );
 }
 
 /** The node has the old cluster id. Throws a `NodeError`. A restore that has failed or was interrupted can be repeated. */
@@ -77,7 +92,10 @@ export function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBa
   });
 }
 
-async function withBackup<Result>(location: BackupLocation, work: (backup: Backup, platform: Platform) => Promise<Result>): Promise<Result> {
+async function withBackup<Result>(
+  location: BackupLocation,
+  work: (backup: Backup, platform: Platform) => Promise<Result>,
+): Promise<Result> {
   const platform = createNodePlatform({ rpc: createGrpcNetwork, logger: silentLogger });
   const resolved = settingsOf(location);
   // The timers of the platform do not keep the process alive.
@@ -85,7 +103,11 @@ async function withBackup<Result>(location: BackupLocation, work: (backup: Backu
   let backup: Backup | undefined;
   try {
     const tiers = await import('@ottla/tiers');
-    backup = new tiers.Backup(await openStore(resolved, platform), platform, settingValue(resolved, storageSettings.requestTimeoutMs));
+    backup = new tiers.Backup(
+      await openStore(resolved, platform),
+      platform,
+      settingValue(resolved, storageSettings.requestTimeoutMs),
+    );
     return await work(backup, platform);
   } catch (error) {
     if (error instanceof NodeError) throw error;
@@ -109,30 +131,60 @@ function settingsOf({ url, accessKeyId = '', secretAccessKey = '' }: BackupLocat
 }
 
 /** Logs and metadata are built in a folder of their own, and the identity is written last. So a node never starts on a part of them. */
-async function restoreInto(directory: string, backup: Backup, platform: Platform, options: RestoreBackupOptions): Promise<RestoredBackup> {
+async function restoreInto(
+  directory: string,
+  backup: Backup,
+  platform: Platform,
+  options: RestoreBackupOptions,
+): Promise<RestoredBackup> {
   const { files, crc32c, keyValueStores: stores } = platform;
   const { takeOver: takesOver = false, nodeIds = [1], onProgress: progressed } = options;
   const [nodeId] = nodeIds;
-  if (nodeId === undefined || new Set(nodeIds).size < nodeIds.length || !nodeIds.every((id) => Number.isInteger(id) && id >= 0))
+  if (
+    nodeId === undefined ||
+    new Set(nodeIds).size < nodeIds.length ||
+    !nodeIds.every((id) => Number.isInteger(id) && id >= 0)
+  )
     throw new NodeError('invalidSettings', 'name each node of the new cluster once, by its id');
   for (const name of ['node.json', 'logs', 'metadata'])
     if ((await files.stat(`${directory}/${name}`)) !== undefined)
-      throw new NodeError('foreignDirectory', `the directory ${directory} has ${name} already, and nothing was changed; restore into an empty one`);
+      throw new NodeError(
+        'foreignDirectory',
+        `the directory ${directory} has ${name} already, and nothing was changed; restore into an empty one`,
+      );
   const { restoredImage, restoredLogSettings } = await import('@ottla/tiers');
   const open = await backup.open(options.point);
   const { id, takenAtMs, clusterId, position } = open.point;
   const unfinished = `${directory}/${unfinishedRestoreName}`;
   await files.removeDirectory(unfinished);
   await files.makeDirectory(unfinished);
-  const logs = await openLogManager({ ports: platform, directory: `${unfinished}/logs`, settingsOf: () => restoredLogSettings });
+  const logs = await openLogManager({
+    ports: platform,
+    directory: `${unfinished}/logs`,
+    settingsOf: () => restoredLogSettings,
+  });
   const freeBytes = await files.freeBytes(directory);
   const restored = await backup.restore(open, logs, { takesOver, freeBytes, progressed }).finally(() => logs.close());
-  const amend = (sole: MetadataImage): MetadataImage => restoredImage(sole, open, restored, nodeIds as readonly BrokerId[]);
+  const amend = (sole: MetadataImage): MetadataImage =>
+    restoredImage(sole, open, restored, nodeIds as readonly BrokerId[]);
   // The sole member keeps the internal topics only if it was a broker.
   const [broker] = open.image.brokers.values();
-  const brokers = broker === undefined ? open.image.brokers : open.image.brokers.set(nodeId as BrokerId, { ...broker, id: nodeId as BrokerId });
+  const brokers =
+    broker === undefined
+      ? open.image.brokers
+      : open.image.brokers.set(nodeId as BrokerId, { ...broker, id: nodeId as BrokerId });
   const saved = { image: { ...open.image, brokers } };
-  await foundRestoredLog({ stores, path: `${unfinished}/metadata`, crc32c, clusterId, nodeId, position, saved, amend, nowMs: Date.now() });
+  await foundRestoredLog({
+    stores,
+    path: `${unfinished}/metadata`,
+    crc32c,
+    clusterId,
+    nodeId,
+    position,
+    saved,
+    amend,
+    nowMs: Date.now(),
+  });
   const identity = await takeIdentity(files, platform.randomness, directory, { nodeId, clusterId }, async () => {
     for (const name of ['logs', 'metadata']) await files.rename(`${unfinished}/${name}`, `${directory}/${name}`);
     await files.removeDirectory(unfinished);
@@ -141,12 +193,19 @@ async function restoreInto(directory: string, backup: Backup, platform: Platform
   await markInitialised(files, directory, identity);
   const names = new Map([...open.image.topics.values()].map((topic) => [topic.id as string, topic.name]));
   const isTiered = (name: string): boolean =>
-    configOf(open.image, { type: ConfigResourceType.topic, name }).get(topicConfigDeclarations.remoteStorageEnable.name)?.toLowerCase() === 'true';
+    configOf(open.image, { type: ConfigResourceType.topic, name })
+      .get(topicConfigDeclarations.remoteStorageEnable.name)
+      ?.toLowerCase() === 'true';
   return {
     ...{ id, takenAtMs, clusterId, nodeId, tookOver: takesOver, copiedBytes: restored.bytes },
     ...{ committedTransactions: restored.committed, abortedTransactions: restored.aborted },
     tieredTopics: [...names.values()].filter(isTiered).sort(),
     defaults: Object.fromEntries(open.defaults),
-    partitions: open.partitions.map(({ topicId, partition, startOffset, endOffset }) => ({ topic: names.get(topicId) ?? '', partition, startOffset, endOffset })),
+    partitions: open.partitions.map(({ topicId, partition, startOffset, endOffset }) => ({
+      topic: names.get(topicId) ?? '',
+      partition,
+      startOffset,
+      endOffset,
+    })),
   };
 }

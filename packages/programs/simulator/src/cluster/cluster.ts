@@ -5,7 +5,7 @@ import type { SeededRandomness } from '@ottla/testing';
 import { Life, RpcLinks, VirtualNetwork, type VirtualTime } from '@ottla/testing';
 import { groupSessionMs } from '../limits.ts';
 import type { Timeline } from '../trace/timeline.ts';
-import { grpcPort, kafkaPort, Machine, type BucketOfProcess } from '../world/machine.ts';
+import { type BucketOfProcess, grpcPort, kafkaPort, Machine } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
 import { Supervisor } from '../world/supervisor.ts';
 import { type Step, stepOfEvent, watchedRules } from './steps.ts';

@@ -1,14 +1,14 @@
+import type { VirtualTime } from '@ottla/testing';
 import type { Violation } from '../checkers/violation.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import type { RunControl } from '../run-control.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
+import type { BucketOfProcess } from '../world/machine.ts';
 import type { Member } from './cluster.ts';
 import type { ClusterView } from './invariants/cluster-invariant.ts';
 import type { MembershipOptions } from './membership.ts';
 import type { ClusterSwarm } from './swarm.ts';
-import type { VirtualTime } from '@ottla/testing';
-import type { BucketOfProcess } from '../world/machine.ts';
 
 /** Further clients in one run of the cluster, with their own topics and rules. */
 export interface ClusterExtension {

@@ -7,8 +7,8 @@ import { queuesScenario } from './queues-scenario.ts';
 import { raftScenario } from './raft-scenario.ts';
 import type { Scenario } from './scenario.ts';
 import { schemasScenario } from './schemas-scenario.ts';
-import { transactionsScenario } from './transactions-scenario.ts';
 import { tiersScenario } from './tiers-scenario.ts';
+import { transactionsScenario } from './transactions-scenario.ts';
 
 export const scenarios: readonly [Scenario, ...Scenario[]] = [
   nodeScenario,

@@ -7,7 +7,11 @@ import type { SeededRandomness } from '@ottla/testing';
 
 export class Twin {
   readonly log: PartitionLog;
-  readonly #place: { readonly topic: ReturnType<typeof topicNamed>; readonly partition: number; readonly currentLeaderEpoch: number };
+  readonly #place: {
+    readonly topic: ReturnType<typeof topicNamed>;
+    readonly partition: number;
+    readonly currentLeaderEpoch: number;
+  };
 
   constructor(log: PartitionLog, topic: string) {
     this.log = log;
@@ -35,7 +39,8 @@ export class Twin {
     if (stableEnd === 0) return undefined;
     const offset = chance.below(stableEnd) as Offset;
     const record = await log.recordFrom(offset, stableEnd);
-    if (record === undefined || chance.chance(0.6)) return this.#fetch(services, offset, stableEnd, chance.pick([1, 300, 1e6]));
+    if (record === undefined || chance.chance(0.6))
+      return this.#fetch(services, offset, stableEnd, chance.pick([1, 300, 1e6]));
     const { timestampMs } = record;
     const [at, expected] = chance.pick([
       [{ kind: 'offset', offset }, record],
@@ -44,7 +49,8 @@ export class Twin {
     ] as const);
     const [found] = await services.offsets.listOffsets(nodeCaller, 'readUncommitted', [{ ...this.#place, at }]);
     if (found?.error !== ErrorCode.NONE) return undefined;
-    const text = (one: Partial<typeof found> | undefined): string => `${JSON.stringify(at)}: ${one?.offset} ${one?.timestampMs} ${one?.leaderEpoch}`;
+    const text = (one: Partial<typeof found> | undefined): string =>
+      `${JSON.stringify(at)}: ${one?.offset} ${one?.timestampMs} ${one?.leaderEpoch}`;
     return [text(found), text(expected)];
   }
 
@@ -52,12 +58,19 @@ export class Twin {
   historyOf(log: PartitionLog): string {
     const epochs = Array.from({ length: this.log.endOffset }, (_, offset) => log.epochOfOffset(offset as Offset));
     const changes = epochs.flatMap((epoch, offset) => (epoch === epochs[offset - 1] ? [] : `${epoch}@${offset}`));
-    const producers = log.producers().map((one) => `${one.producerId}/${one.producerEpoch}/${one.lastSequence}/${one.transactionStartOffset}`);
+    const producers = log
+      .producers()
+      .map((one) => `${one.producerId}/${one.producerEpoch}/${one.lastSequence}/${one.transactionStartOffset}`);
     return `epochs ${changes.join(' ')}, producers ${producers.sort().join(' ')}`;
   }
 
   /** A tier may return fewer batches, but they must be the next ones, with the same aborted transactions. */
-  async #fetch(services: BrokerServices, fetchOffset: Offset, stableEnd: Offset, bytesMax: number): Promise<readonly [string, string] | undefined> {
+  async #fetch(
+    services: BrokerServices,
+    fetchOffset: Offset,
+    stableEnd: Offset,
+    bytesMax: number,
+  ): Promise<readonly [string, string] | undefined> {
     const partitions = [{ ...this.#place, fetchOffset, bytesMax, lastFetchedEpoch: -1 }];
     const request = { maxWaitMs: 500, minBytes: 1, bytesMax, isolation: 'readCommitted', partitions } as const;
     const result = await new Promise<FetchResult | undefined>((resolve) => {
@@ -77,8 +90,13 @@ export class Twin {
       own.push(...read.chunks);
       startOffset = read.nextOffset;
     }
-    const aborted = (await this.log.abortedTransactions(fetchOffset, endOffsetMax)).map((one) => [one.producerId, one.startOffset]);
-    const found = (result.abortedTransactions ?? []).filter((one) => one.firstOffset < endOffsetMax).map((one) => [one.producerId, one.firstOffset]);
+    const aborted = (await this.log.abortedTransactions(fetchOffset, endOffsetMax)).map((one) => [
+      one.producerId,
+      one.startOffset,
+    ]);
+    const found = (result.abortedTransactions ?? [])
+      .filter((one) => one.firstOffset < endOffsetMax)
+      .map((one) => [one.producerId, one.firstOffset]);
     const text = (...parts: unknown[]): string => `from ${fetchOffset}: ${JSON.stringify(parts)}`;
     return [text(result.logStartOffset, batches, found), text(0, batchesOf(own), aborted)];
   }
@@ -86,6 +104,7 @@ export class Twin {
 
 function batchesOf(chunks: readonly Uint8Array[]): (readonly [endOffset: number, crc: number])[] {
   const batches: (readonly [number, number])[] = [];
-  for (const chunk of chunks) forEachBatch(chunk, (at) => void batches.push([batchEndOffset(chunk, at), batchCrc(chunk, at)]));
+  for (const chunk of chunks)
+    forEachBatch(chunk, (at) => void batches.push([batchEndOffset(chunk, at), batchCrc(chunk, at)]));
   return batches;
 }

@@ -9,8 +9,8 @@ import type { Violation } from '../checkers/violation.ts';
 import type { Member } from '../cluster/cluster.ts';
 import { logOn, stateOn } from '../cluster/replicas.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
-import type { PartitionKey } from '../history/operations.ts';
 import { indexOf, topicOf } from '../history/history.ts';
+import type { PartitionKey } from '../history/operations.ts';
 import { inexactCopies } from '../transactions/checkers/inexact-copy.ts';
 import { tornTransactions } from '../transactions/checkers/torn-transaction.ts';
 import { TransactionHistory } from '../transactions/history.ts';
@@ -45,10 +45,19 @@ export class TiersWorkload extends TransactionWorkload {
 
   override swarm(drawn: ClusterSwarm): Partial<ClusterSwarm> {
     const swarm = super.swarm(drawn);
-    const storage = { 'remote.segment.bytes': '1024', 'remote.upload.interval.ms': '700', 'remote.sweep.interval.ms': '4000' };
+    const storage = {
+      'remote.segment.bytes': '1024',
+      'remote.upload.interval.ms': '700',
+      'remote.sweep.interval.ms': '4000',
+    };
     const backup = { 'backup.enable': 'true', 'backup.interval.ms': '4000', 'backup.retention.ms': '4000' };
     this.#hasFaults = drawn.faults.length > 0;
-    return { ...swarm, safetyMs: drawn.safetyMs + 1000, replicaAdministrators: 1, settings: { ...swarm.settings, ...storage, ...backup } };
+    return {
+      ...swarm,
+      safetyMs: drawn.safetyMs + 1000,
+      replicaAdministrators: 1,
+      settings: { ...swarm.settings, ...storage, ...backup },
+    };
   }
 
   bucket(time: VirtualTime): BucketOfProcess {
@@ -56,7 +65,8 @@ export class TiersWorkload extends TransactionWorkload {
     const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
     this.#world = { store, platform: createVirtualPlatform(1, { rpc: createMemoryRpc, time, ...tools }) };
     const limits = { cacheBytes: 8192, requestTimeoutMs: 800, rules: this.#rules };
-    return (platform, life) => (parts) => new NodeStorage({ store: livingStore(store, life), platform, ...limits }, parts);
+    return (platform, life) => (parts) =>
+      new NodeStorage({ store: livingStore(store, life), platform, ...limits }, parts);
   }
 
   override start(clients: Clients, context: Context, members: () => readonly Member[] = () => []): void {
@@ -74,11 +84,13 @@ export class TiersWorkload extends TransactionWorkload {
     await super.readAll(context);
     for (const [key, twin] of this.#twins)
       for (const member of this.#members()) {
-        const log = stateOn(member, key)?.replicas.some((id) => id === member.id) === true ? logOn(member, key) : undefined;
+        const log =
+          stateOn(member, key)?.replicas.some((id) => id === member.id) === true ? logOn(member, key) : undefined;
         if (log?.endOffset !== twin.log.endOffset) continue;
         context.history.tally.add(log.startOffset > 0 ? 'replica with tiers' : 'whole replica');
         const [own, expected] = [twin.historyOf(log), twin.historyOf(twin.log)];
-        if (own !== expected) this.#violate('replica-history', `${key} on ${member.host} has ${own}, and its twin has ${expected}`);
+        if (own !== expected)
+          this.#violate('replica-history', `${key} on ${member.host} has ${own}, and its twin has ${expected}`);
       }
     if (context.history.finalReads === 1) await this.#restoreNewest(context);
   }
@@ -101,18 +113,23 @@ export class TiersWorkload extends TransactionWorkload {
     const logs = await openLogManager({ ports: platform, directory: '/twins', settingsOf: () => restoredLogSettings });
     for (const key of tieredKeys) {
       const topicId = (topicOf(key) === ledgerTopic ? '1' : '2').repeat(32) as TopicId;
-      this.#twins.set(key, new Twin(await logs.create(topicId, indexOf(key) as PartitionIndex, restoredLogSettings), topicOf(key)));
+      this.#twins.set(
+        key,
+        new Twin(await logs.create(topicId, indexOf(key) as PartitionIndex, restoredLogSettings), topicOf(key)),
+      );
     }
     const changes = Object.entries(tieredConfigs).map(([name, value]) => ({ name, value, operation: 'set' as const }));
     const resources = [ledgerTopic, copiesTopic].map((name) => ({ type: 2, name, changes }));
     for (let turn = 0; context.history.finalReads < 2; turn += 1) {
       await pause(60);
       for (const [key, twin] of this.#twins)
-        for (const log of this.#members().map((member) => logOn(member, key))) if (log !== undefined) void twin.follow(log, context.clock.wallMs());
+        for (const log of this.#members().map((member) => logOn(member, key)))
+          if (log !== undefined) void twin.follow(log, context.clock.wallMs());
       if (context.phase() === 'over') continue;
       const node = chance.pick(this.#members()).machine.node;
       const isSet = [...(node?.metadata.image().archives.values() ?? [])].some(({ isTiered }) => isTiered);
-      if (turn % 10 === 0 && !isSet) void node?.metadata.submit({ kind: 'incrementalAlterConfigs', resources, validateOnly: false });
+      if (turn % 10 === 0 && !isSet)
+        void node?.metadata.submit({ kind: 'incrementalAlterConfigs', resources, validateOnly: false });
       if (turn % 60 === 59 && this.#restored.size < restoresMax - 1) void this.#restoreNewest(context);
       void this.#compare(chance.pick(tieredKeys), context);
     }

@@ -16,7 +16,7 @@ import {
   type Platform,
   silentMetrics,
 } from '@ottla/base';
-import { type AssembledNode, assembleNode, resolveNodeSettings, type AssembleOptions } from '@ottla/node';
+import { type AssembledNode, type AssembleOptions, assembleNode, resolveNodeSettings } from '@ottla/node';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import type { ReplicationRules } from '@ottla/replication';
 import {

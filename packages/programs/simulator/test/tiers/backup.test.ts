@@ -15,7 +15,10 @@ const rarely = { 'backup.enable': 'true', 'backup.interval.ms': '3600000' };
 async function requestPoint(world: TieredCluster): Promise<() => Promise<void>> {
   await world.until(() => world.image.bucket.points.some(({ isComplete }) => isComplete));
   const result = await world.settle(world.node.broker.services.storage.requestPoint(nodeCaller));
-  return () => world.until(() => world.image.bucket.points.some(({ id, isComplete }) => isComplete && result.ok && id > result.reply));
+  return () =>
+    world.until(() =>
+      world.image.bucket.points.some(({ id, isComplete }) => isComplete && result.ok && id > result.reply),
+    );
 }
 
 async function backUp(world: TieredCluster): Promise<void> {
@@ -68,7 +71,11 @@ test('records that are deleted during a point, and then with their topic, stay i
 
 test('a point of a compacted topic has the last record of each key, also if compaction was faster than the upload', async () => {
   const world = await TieredCluster.started(rarely);
-  await world.create('t', { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0', 'max.compaction.lag.ms': '100' });
+  await world.create('t', {
+    'cleanup.policy': 'compact',
+    'min.cleanable.dirty.ratio': '0',
+    'max.compaction.lag.ms': '100',
+  });
   await backUp(world);
   world.store.fate = ({ key }) => (key.includes('/segments/') ? { fault: 'fails' } : {});
   await world.write('t', 3, { key: 'changes' });

@@ -5,7 +5,14 @@ import type { MetadataImage } from '@ottla/metadata-core';
 import type { AssembledNode } from '@ottla/node';
 import type { Partition } from '@ottla/partitions';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
-import { buildEndTransactionBatch, forEachBatch, RecordBatchBuilder, readRecords, setBatchProducer, BatchField } from '@ottla/record-batch';
+import {
+  BatchField,
+  buildEndTransactionBatch,
+  forEachBatch,
+  RecordBatchBuilder,
+  readRecords,
+  setBatchProducer,
+} from '@ottla/record-batch';
 import { createSeededRandomness, VirtualObjectStore } from '@ottla/testing';
 import { NodeStorage } from '@ottla/tiers';
 import { Cluster } from '../../src/cluster/cluster.ts';
@@ -27,14 +34,32 @@ export class TieredCluster {
   constructor(settings: Record<string, string>) {
     const { time, timeline } = this.control;
     const chance = createSeededRandomness(1);
-    const storage = { 'remote.segment.bytes': '2048', 'remote.upload.interval.ms': '1000', 'remote.sweep.interval.ms': '3000' };
-    const quick = { syncMs: [1, 2], wireMs: [1, 2], sessionTimeoutMs: 1500, replicaLagMs: 1000, flushPolicy: 'group', newcomer: 'none' } as const;
-    const swarm = { ...drawClusterSwarm(chance), ...quick, settings: { 'log.retention.check.interval.ms': '1000', ...storage, ...settings } };
+    const storage = {
+      'remote.segment.bytes': '2048',
+      'remote.upload.interval.ms': '1000',
+      'remote.sweep.interval.ms': '3000',
+    };
+    const quick = {
+      syncMs: [1, 2],
+      wireMs: [1, 2],
+      sessionTimeoutMs: 1500,
+      replicaLagMs: 1000,
+      flushPolicy: 'group',
+      newcomer: 'none',
+    } as const;
+    const swarm = {
+      ...drawClusterSwarm(chance),
+      ...quick,
+      settings: { 'log.retention.check.interval.ms': '1000', ...storage, ...settings },
+    };
     this.cluster = new Cluster({
       ...{ time, chance, timeline, swarm, plant: undefined, onError: () => undefined, onStep: () => undefined },
       pause: (ms) => this.control.pause(ms),
       bucket: (platform, life) => (parts) => {
-        const node = new NodeStorage({ store: livingStore(this.store, life), platform, cacheBytes: 4096, requestTimeoutMs: 5000 }, parts);
+        const node = new NodeStorage(
+          { store: livingStore(this.store, life), platform, cacheBytes: 4096, requestTimeoutMs: 5000 },
+          parts,
+        );
         const tiersOf = node.tiersOf.bind(node);
         node.tiersOf = (partition) => {
           this.#partitions.unshift(partition);
@@ -70,11 +95,18 @@ export class TieredCluster {
   }
 
   async until(holds: () => boolean): Promise<void> {
-    if (!(await this.control.until(60_000, 50, holds))) throw new Error(`never ${holds.toString()}\n${this.control.timeline.last(15).join('\n')}`);
+    if (!(await this.control.until(60_000, 50, holds)))
+      throw new Error(`never ${holds.toString()}\n${this.control.timeline.last(15).join('\n')}`);
   }
 
   async create(name: string, configs: Record<string, string>, partitions = 1): Promise<void> {
-    const topic = { name, partitions, replicationFactor: 3, assignments: [], configs: new Map(Object.entries(configs)) };
+    const topic = {
+      name,
+      partitions,
+      replicationFactor: 3,
+      assignments: [],
+      configs: new Map(Object.entries(configs)),
+    };
     await this.settle(this.node.metadata.submit({ kind: 'createTopics', topics: [topic], validateOnly: false }));
     await this.until(() => this.replicas(name, partitions - 1).length === 3);
   }
@@ -82,12 +114,20 @@ export class TieredCluster {
   /** Resolves with the message of a refusal. */
   async alter(name: string, configs: Record<string, string>): Promise<string | undefined> {
     const changes = Object.entries(configs).map(([key, value]) => ({ name: key, value, operation: 'set' as const }));
-    const result = await this.settle(this.node.metadata.submit({ kind: 'incrementalAlterConfigs', resources: [{ type: 2, name, changes }], validateOnly: false }));
+    const result = await this.settle(
+      this.node.metadata.submit({
+        kind: 'incrementalAlterConfigs',
+        resources: [{ type: 2, name, changes }],
+        validateOnly: false,
+      }),
+    );
     return result.kind === 'committed' ? result.reply.resources[0]?.outcome.message : result.outcome.message;
   }
 
   replicas(topic: string, index = 0): Partition[] {
-    return this.#partitions.filter((one) => one.topicName === topic && one.index === index && !one.isClosed && this.#isAlive.get(one)?.());
+    return this.#partitions.filter(
+      (one) => one.topicName === topic && one.index === index && !one.isClosed && this.#isAlive.get(one)?.(),
+    );
   }
 
   leader(topic: string, index = 0): Partition {
@@ -103,19 +143,30 @@ export class TieredCluster {
   }
 
   /** One batch for each record, whose value begins with its offset. Resolves when they are committed. */
-  async write(topic: string, count: number, how: { index?: number; producerId?: number; key?: string; timestampMs?: number } = {}): Promise<void> {
+  async write(
+    topic: string,
+    count: number,
+    how: { index?: number; producerId?: number; key?: string; timestampMs?: number } = {},
+  ): Promise<void> {
     const partition = this.leader(topic, how.index);
     const nowMs = this.control.time.clock.wallMs();
     for (let left = count; left > 0; left -= 1) {
       const builder = new RecordBatchBuilder({ batchBytesMax: 1000 });
-      const [key, value] = [how.key ?? 'k', `${partition.log.endOffset} ${'.'.repeat(100)}`].map((text) => new TextEncoder().encode(text));
+      const [key, value] = [how.key ?? 'k', `${partition.log.endOffset} ${'.'.repeat(100)}`].map((text) =>
+        new TextEncoder().encode(text),
+      );
       builder.tryAppend({ key: key ?? null, value: value ?? null, timestampMs: how.timestampMs ?? nowMs, headers: [] });
       const batch = builder.build(tools.compression, tools.crc32c);
       if (how.producerId !== undefined) {
         const baseSequence = (partition.log.producer(how.producerId)?.lastSequence ?? -1) + 1;
         // The attribute of a transactional batch.
         batch[BatchField.attributes + 1] = 0x10;
-        setBatchProducer(batch, 0, { producerId: how.producerId as ProducerId, producerEpoch: 0, baseSequence }, tools.crc32c);
+        setBatchProducer(
+          batch,
+          0,
+          { producerId: how.producerId as ProducerId, producerEpoch: 0, baseSequence },
+          tools.crc32c,
+        );
       }
       this.#append(partition, batch, 'client');
     }
@@ -124,23 +175,44 @@ export class TieredCluster {
 
   end(topic: string, producerId: number, kind: 'commit' | 'abort'): void {
     const options = { timestampMs: this.control.time.clock.wallMs(), crc32c: tools.crc32c };
-    this.#append(this.leader(topic), buildEndTransactionBatch({ kind, coordinatorEpoch: 0 }, { producerId: producerId as ProducerId, producerEpoch: 0 }, options), 'coordinator');
+    this.#append(
+      this.leader(topic),
+      buildEndTransactionBatch(
+        { kind, coordinatorEpoch: 0 },
+        { producerId: producerId as ProducerId, producerEpoch: 0 },
+        options,
+      ),
+      'coordinator',
+    );
   }
 
   /** Waits until no replica has a record on its disk. */
   untilRemote(topic: string, index = 0): Promise<void> {
-    return this.until(() => this.replicas(topic, index).every(({ log }) => log.startOffset === this.leader(topic, index).log.endOffset));
+    return this.until(() =>
+      this.replicas(topic, index).every(({ log }) => log.startOffset === this.leader(topic, index).log.endOffset),
+    );
   }
 
   fetch(topic: string, offsets: readonly number[], maxWaitMs = 500, bytesMax = 1e6): Promise<readonly FetchResult[]> {
-    const partitions = offsets.map((fetchOffset, partition) => ({ topic: topicNamed(topic), partition, fetchOffset, bytesMax, currentLeaderEpoch: -1, lastFetchedEpoch: -1 }));
+    const partitions = offsets.map((fetchOffset, partition) => ({
+      topic: topicNamed(topic),
+      partition,
+      fetchOffset,
+      bytesMax,
+      currentLeaderEpoch: -1,
+      lastFetchedEpoch: -1,
+    }));
     const { fetch } = this.services(topic);
     return this.settle(
       new Promise((resolve) => {
-        fetch.fetch(nodeCaller, { maxWaitMs, minBytes: 1, bytesMax, isolation: 'readCommitted', partitions }, ({ results, heldBytes }) => {
-          fetch.release(heldBytes);
-          resolve(results);
-        });
+        fetch.fetch(
+          nodeCaller,
+          { maxWaitMs, minBytes: 1, bytesMax, isolation: 'readCommitted', partitions },
+          ({ results, heldBytes }) => {
+            fetch.release(heldBytes);
+            resolve(results);
+          },
+        );
       }),
     );
   }
@@ -148,25 +220,39 @@ export class TieredCluster {
   /** The numbers in the values of all records. */
   async readAll(topic: string): Promise<number[]> {
     const numbers: number[] = [];
-    for (let offset: number = this.leader(topic).records.startOffset, fetches = 0; offset < this.leader(topic).highWatermark; fetches += 1) {
+    for (
+      let offset: number = this.leader(topic).records.startOffset, fetches = 0;
+      offset < this.leader(topic).highWatermark;
+      fetches += 1
+    ) {
       const [result] = await this.fetch(topic, [offset]);
-      if (result?.error !== ErrorCode.NONE || fetches > 2000) throw new Error(`error ${result?.error} at offset ${offset}`);
+      if (result?.error !== ErrorCode.NONE || fetches > 2000)
+        throw new Error(`error ${result?.error} at offset ${offset}`);
       for (const chunk of result.chunks)
         forEachBatch(chunk, (at) => {
-          for (const { value } of readRecords(chunk, at, tools)) numbers.push(Number.parseInt(new TextDecoder().decode(value ?? undefined), 10));
+          for (const { value } of readRecords(chunk, at, tools))
+            numbers.push(Number.parseInt(new TextDecoder().decode(value ?? undefined), 10));
         });
       offset += result.messages;
     }
     return numbers;
   }
 
-  async offset(topic: string, at: Parameters<BrokerServices['offsets']['listOffsets']>[2][number]['at']): Promise<number | undefined> {
+  async offset(
+    topic: string,
+    at: Parameters<BrokerServices['offsets']['listOffsets']>[2][number]['at'],
+  ): Promise<number | undefined> {
     const asked = [{ topic: topicNamed(topic), partition: 0, currentLeaderEpoch: -1, at }];
-    return (await this.settle(this.services(topic).offsets.listOffsets(nodeCaller, 'readUncommitted', asked)))[0]?.offset;
+    return (await this.settle(this.services(topic).offsets.listOffsets(nodeCaller, 'readUncommitted', asked)))[0]
+      ?.offset;
   }
 
   deleteBefore(topic: string, beforeOffset: number): Promise<unknown> {
-    return this.settle(this.services(topic).offsets.deleteRecords(nodeCaller, [{ topic: topicNamed(topic), partition: 0, beforeOffset: beforeOffset as Offset }]));
+    return this.settle(
+      this.services(topic).offsets.deleteRecords(nodeCaller, [
+        { topic: topicNamed(topic), partition: 0, beforeOffset: beforeOffset as Offset },
+      ]),
+    );
   }
 
   async killLeader(topic: string): Promise<void> {

@@ -12,14 +12,16 @@ async function withRemoteRecords(count: number, configs: Record<string, string> 
   return world;
 }
 
-const pointerOf = (world: TieredCluster): ReturnType<typeof archiveOf> => archiveOf(world.image, world.image.topicIds.get('t') as TopicId, 0);
+const pointerOf = (world: TieredCluster): ReturnType<typeof archiveOf> =>
+  archiveOf(world.image, world.image.topicIds.get('t') as TopicId, 0);
 
 test('FAULT-412: a quiet partition is uploaded by age, and reads the same from the bucket', async () => {
   const world = await withRemoteRecords(100);
 
   expect(await world.readAll('t')).toEqual(range(0, 100));
   const kinds = ['earliest', 'earliestLocal', 'lastUploaded', 'firstNotUploaded', 'latest'] as const;
-  for (const [index, kind] of kinds.entries()) expect(await world.offset('t', { kind })).toBe([0, 100, 99, 100, 100][index]);
+  for (const [index, kind] of kinds.entries())
+    expect(await world.offset('t', { kind })).toBe([0, 100, 99, 100, 100][index]);
 });
 
 test('FAULT-401: DeleteRecords needs no bucket, and the next leader offers no deleted offset', async () => {
@@ -109,7 +111,13 @@ test('FAULT-405, FAULT-406: a long aborted transaction is known in its first seg
 test('FAULT-407, FAULT-409: all partitions of a fetch progress within its limit, with a cache that is too small for them', async () => {
   const world = await TieredCluster.started();
   const assignments = range(0, 12).map((partition) => ({ partition, replicas: [1, 2, 3] as never[] }));
-  const topic = { name: 't', partitions: -1, replicationFactor: -1, assignments, configs: new Map(Object.entries(tiered)) };
+  const topic = {
+    name: 't',
+    partitions: -1,
+    replicationFactor: -1,
+    assignments,
+    configs: new Map(Object.entries(tiered)),
+  };
   await world.settle(world.node.metadata.submit({ kind: 'createTopics', topics: [topic], validateOnly: false }));
   await world.pass(500);
   for (const index of range(0, 12)) await world.write('t', 30, { index });
@@ -128,7 +136,9 @@ test('FAULT-407, FAULT-409: all partitions of a fetch progress within its limit,
 test('FAULT-408: a download that is slower than the wait of a fetch is not begun again', async () => {
   const world = await withRemoteRecords(3);
   let reads = 0;
-  world.store.fate = ({ kind, key }) => ((reads += Number(kind === 'get' && key.includes('/segments/'))), { delayMs: 2000 });
+  world.store.fate = ({ kind, key }) => (
+    (reads += Number(kind === 'get' && key.includes('/segments/'))), { delayMs: 2000 }
+  );
 
   expect((await world.fetch('t', [0], 100))[0]).toMatchObject({ error: ErrorCode.NONE, bytes: 0 });
 
@@ -139,14 +149,19 @@ test('FAULT-408: a download that is slower than the wait of a fetch is not begun
 test('FAULT-410: lookups by time answer like an untiered twin when the log is empty', async () => {
   const world = await TieredCluster.started();
   const times = [50, 10, 90, 30, 90, 70].map((ms) => world.control.time.clock.wallMs() - 1000 + ms);
-  for (const [topic, configs] of [['t', tiered], ['twin', {}]] as const) {
+  for (const [topic, configs] of [
+    ['t', tiered],
+    ['twin', {}],
+  ] as const) {
     await world.create(topic, configs);
     for (const timestampMs of times) await world.write(topic, 9, { timestampMs });
     await world.deleteBefore(topic, 4);
   }
   await world.untilRemote('t');
 
-  const byTime = times.flatMap((ms) => [ms, ms + 1]).map((timestampMs) => ({ kind: 'timestamp', timestampMs }) as const);
+  const byTime = times
+    .flatMap((ms) => [ms, ms + 1])
+    .map((timestampMs) => ({ kind: 'timestamp', timestampMs }) as const);
   for (const at of [...byTime, { kind: 'maxTimestamp' }, { kind: 'offset', offset: 0 }, { kind: 'earliest' }] as const)
     expect(await world.offset('t', at), JSON.stringify(at)).toBe(await world.offset('twin', at));
 });
@@ -187,7 +202,9 @@ test('a replica that was away copies only the local part, and has the producers 
   await world.settle(world.machine(away).start());
 
   const log = world.replicas('t')[0]?.log;
-  expect([log?.startOffset, log?.sizeBytes, log?.producer(7)?.lastSequence, log?.epochOfOffset(0 as Offset)]).toEqual([46, 0, 39, 0]);
+  expect([log?.startOffset, log?.sizeBytes, log?.producer(7)?.lastSequence, log?.epochOfOffset(0 as Offset)]).toEqual([
+    46, 0, 39, 0,
+  ]);
 });
 
 test('tiering is switched on for an existing topic, and off only with consent', async () => {
@@ -241,22 +258,37 @@ test('metadata from a copy deletes nothing, and a take-over finds the newer arch
   await world.untilRemote('t');
   const pointer = { ...old, version: pointerOf(world).version + 1 };
   const { metadata } = world.node;
-  await world.settle(metadata.submit({ kind: 'changeArchive', topicId, partition: 0, brokerId: state.leader, leaderEpoch, pointer }));
-  await world.settle(metadata.submit({ kind: 'beginGeneration', generation: 1, nowMs: world.control.time.clock.wallMs() }));
+  await world.settle(
+    metadata.submit({ kind: 'changeArchive', topicId, partition: 0, brokerId: state.leader, leaderEpoch, pointer }),
+  );
+  await world.settle(
+    metadata.submit({ kind: 'beginGeneration', generation: 1, nowMs: world.control.time.clock.wallMs() }),
+  );
   const keys = world.keys('/segments/');
   await world.pass(15_000);
   expect(world.keys('/segments/')).toEqual(keys);
   expect((await world.fetch('t', [40]))[0]?.error).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
 
-  expect(await world.settle(world.node.broker.services.storage.takeOver(nodeCaller))).toEqual({ ok: true, reply: true });
+  expect(await world.settle(world.node.broker.services.storage.takeOver(nodeCaller))).toEqual({
+    ok: true,
+    reply: true,
+  });
   await world.pass(15_000);
 
   expect(await world.readAll('t')).toEqual(range(0, 60));
 });
 
 test('the backup of a compacted topic stays near its size', async () => {
-  const world = await TieredCluster.started({ 'backup.enable': 'true', 'backup.interval.ms': '2000', 'backup.retention.ms': '100' });
-  await world.create('t', { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0', 'max.compaction.lag.ms': '300' });
+  const world = await TieredCluster.started({
+    'backup.enable': 'true',
+    'backup.interval.ms': '2000',
+    'backup.retention.ms': '100',
+  });
+  await world.create('t', {
+    'cleanup.policy': 'compact',
+    'min.cleanable.dirty.ratio': '0',
+    'max.compaction.lag.ms': '300',
+  });
   for (const round of range(0, 10)) {
     await world.write('t', 50, { key: `key-${round % 2}` });
     await world.pass(2000);

@@ -28,9 +28,15 @@ function checkUploads({ partitions }: StorageDescription): Finding[] {
 
 function checkBackup({ backup: { enabled, ageMs, intervalMs, problem } }: StorageDescription): Finding[] {
   if (!enabled) return [];
-  const age = ageMs === undefined ? 'no point is complete yet' : `the newest point is ${Math.round(ageMs / 1000)} s old`;
+  const age =
+    ageMs === undefined ? 'no point is complete yet' : `the newest point is ${Math.round(ageMs / 1000)} s old`;
   if (ageMs !== undefined && ageMs <= intervalMs) return [fine('backup', undefined, age)];
   const level = problem !== undefined || (ageMs ?? 0) > 2 * intervalMs ? 'problem' : 'warning';
-  const remedy = problem === undefined ? 'wait for the uploads, which "ottla storage status" shows' : 'a point needs the leaders of all partitions, and the bucket';
-  return [{ level, check: 'backup', node: undefined, found: problem === undefined ? age : `${age}: ${problem}`, remedy }];
+  const remedy =
+    problem === undefined
+      ? 'wait for the uploads, which "ottla storage status" shows'
+      : 'a point needs the leaders of all partitions, and the bucket';
+  return [
+    { level, check: 'backup', node: undefined, found: problem === undefined ? age : `${age}: ${problem}`, remedy },
+  ];
 }

@@ -1,6 +1,7 @@
 /** `admin.diagnose`: collects the state of the cluster and runs all checks. */
 import type { BalancerAdmin } from '../balancer-admin.ts';
 import type { QueueAdmin } from '../queue-admin.ts';
+import type { StorageAdmin } from '../storage-admin.ts';
 import type { TransactionAdmin } from '../transaction-admin.ts';
 import type { ClusterHealth, ConfigDescription, ConfigResource, ExaminedNode, TopicDescription } from '../types.ts';
 import type { UserAdmin } from '../user-admin.ts';
@@ -10,11 +11,10 @@ import { checkLeaders } from './check-leaders.ts';
 import { checkNode, type TryAddress } from './check-node.ts';
 import { checkQueues } from './check-queues.ts';
 import { type BrokerConfigs, checkReplication } from './check-replication.ts';
+import { checkStorage } from './check-storage.ts';
 import { checkTransactions } from './check-transactions.ts';
 import { checkUsers } from './check-users.ts';
 import type { Finding } from './finding.ts';
-import type { StorageAdmin } from '../storage-admin.ts';
-import { checkStorage } from './check-storage.ts';
 
 /** The calls of the admin client that the checks need. */
 interface Source {

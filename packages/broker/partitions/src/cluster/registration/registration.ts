@@ -4,7 +4,17 @@
  * the registration is not considered lost.
  */
 import { ErrorCode, outcome, type Platform, type ProtocolOutcome, succeeded, success, type Timer } from '@ottla/base';
-import { type BrokerEndpoint, type MetadataAccess, type MetadataCommand, type MetadataDelta, type MissingLogs, type ReplyTo, type SessionId, supportedFeatures, bucketFeature } from '@ottla/metadata-core';
+import {
+  type BrokerEndpoint,
+  bucketFeature,
+  type MetadataAccess,
+  type MetadataCommand,
+  type MetadataDelta,
+  type MissingLogs,
+  type ReplyTo,
+  type SessionId,
+  supportedFeatures,
+} from '@ottla/metadata-core';
 import { heartbeatsPerTimeoutMin, registrationPauseMsMax, registrationPauseMsMin } from '../../limits.ts';
 import { Heartbeat } from './heartbeat.ts';
 import {
@@ -255,7 +265,10 @@ export class Registration {
       incarnationId: self.incarnationId,
       endpoints: this.#endpoints,
       rack,
-      features: this.#options.hasBucket === true ? [...supportedFeatures, { name: bucketFeature, min: 0, max: 0 }] : supportedFeatures,
+      features:
+        this.#options.hasBucket === true
+          ? [...supportedFeatures, { name: bucketFeature, min: 0, max: 0 }]
+          : supportedFeatures,
       fenced: true,
       stoppedCleanly,
       ...(sessionId === undefined ? {} : { sessionId }),

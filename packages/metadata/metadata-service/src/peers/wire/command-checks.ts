@@ -50,6 +50,7 @@ import type {
   WithdrawReplica,
 } from '@ottla/metadata-core';
 import { moveReasons } from '@ottla/metadata-core';
+import { changeArchive, changeBucket, raiseArchiveStart } from './archive-checks.ts';
 import {
   bytes,
   type Check,
@@ -68,7 +69,6 @@ import {
   text,
 } from './check.ts';
 import { changeRegistry } from './registry-checks.ts';
-import { changeArchive, changeBucket, raiseArchiveStart } from './archive-checks.ts';
 
 type CheckOf<Kind extends MetadataCommand['kind']> = Check<Extract<MetadataCommand, { readonly kind: Kind }>>;
 
