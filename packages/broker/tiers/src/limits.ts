@@ -3,6 +3,7 @@ const mebibyte = 1024 * 1024;
 /** Attempts at one request to the bucket. Then the upload or the read fails, and begins again later. */
 export const requestAttemptsMax = 3;
 
+/** The pause before the second attempt at a request. Each further pause is longer by this much. */
 export const requestRetryMs = 100;
 
 /** A request gets this much time for each MiB of its object, in addition to `remote.request.timeout.ms`. */
@@ -11,6 +12,7 @@ export const requestMsPerMebibyte = 1000;
 /** The longest pause after failures of uploads or of backup points. It begins at `failurePauseMsMin`, and doubles. */
 export const failurePauseMsMax = 15_000;
 
+/** The pause after the first failure of an upload or of a backup point. */
 export const failurePauseMsMin = 250;
 
 /** Bytes of JSON of the manifests, pages and indexes in a node's memory. Those that were used least recently are downloaded again. */
@@ -70,7 +72,8 @@ export const olderPointsMax = 24;
 /** Deletions of a sweep that are in flight. */
 export const deletionsMax = 8;
 
-/** Partitions that a restore copies at a time, and the chunks that each downloads at a time. */
+/** Partitions that a restore copies at a time. */
 export const restoredPartitionsMax = 8;
 
+/** The chunks of one partition that are downloaded at a time when a log is filled from the bucket. */
 export const copiedChunksMax = 8;

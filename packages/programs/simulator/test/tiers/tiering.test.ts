@@ -1,4 +1,4 @@
-import { ErrorCode, type Offset, type TopicId } from '@ottla/base';
+import { type BrokerId, ErrorCode, type Offset, type PartitionIndex, type TopicId } from '@ottla/base';
 import { nodeCaller } from '@ottla/broker';
 import { archiveOf } from '@ottla/metadata-core';
 import { expect, test } from 'vitest';
@@ -110,7 +110,10 @@ test('FAULT-405, FAULT-406: a long aborted transaction is known in its first seg
 
 test('FAULT-407, FAULT-409: all partitions of a fetch progress within its limit, with a cache that is too small for them', async () => {
   const world = await TieredCluster.started();
-  const assignments = range(0, 12).map((partition) => ({ partition, replicas: [1, 2, 3] as never[] }));
+  const assignments = range(0, 12).map((partition) => ({
+    partition: partition as PartitionIndex,
+    replicas: [1, 2, 3] as BrokerId[],
+  }));
   const topic = {
     name: 't',
     partitions: -1,
