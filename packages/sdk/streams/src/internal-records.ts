@@ -2,7 +2,17 @@
 import { isUtf8 } from 'node:buffer';
 import { type ClientOptions, serdes, textArgument } from '@ottla/client-core';
 import { anyValue, type Codec, codecOf } from './encoding/codec.ts';
-import { binaryOf, bufferOfBinary, entriesEnd, packedKeyOf, sizedKeyAt, timeAt, timeChars } from './encoding/ids.ts';
+import { checkForeignClone } from './encoding/foreign-clone.ts';
+import {
+  binaryOf,
+  bufferOfBinary,
+  entriesEnd,
+  packedKeyOf,
+  sizedKeyAt,
+  textOfBinary,
+  timeAt,
+  timeChars,
+} from './encoding/ids.ts';
 import { InternalKeys } from './encoding/keys.ts';
 import { windowOf } from './operators/moving-windows.ts';
 import { readManifest } from './runtime/manifest.ts';
@@ -32,18 +42,34 @@ export async function internalRecordsOf(
   const [, shape, keys = '', values] =
     /^(.*) \(keys: (\w+)(?:, values: (\w+))?\)$/.exec(entry?.was ?? entry?.shape ?? '') ?? [];
   if (shape === undefined) return undefined;
-  const keyOf = unpackerOf(keys, new InternalKeys());
-  if (values !== undefined) return changelogOf(shape, keyOf, unpackerOf(values, anyValue));
+  const keyOf = unpackerOf(keys, anyKeyOf);
+  if (values !== undefined) return changelogOf(shape, keyOf, unpackerOf(values, anyValueOf));
   // Text keys, and the JSON of values, are readable as they are.
   return {
     key: (key) => (keys === 'custom' || (keys === 'any' && isUtf8(key)) ? undefined : keyOf(binaryOf(key))),
-    value: (value) => (value[0] === 0xff ? anyValue.decode(value) : undefined),
+    value: (value) => (isClone(value) ? anyValueOf(binaryOf(value)) : undefined),
   };
 }
 
-function unpackerOf(format: string, own: Codec): Unpack {
+/** A negative number of a serde begins with ff too, but seldom with the version of V8's format behind it. */
+const isClone = (bytes: Uint8Array): boolean => bytes[0] === 0xff && (bytes[1] ?? 0) >= 13 && (bytes[1] ?? 0) < 32;
+
+/** The application's own readers trust their bytes. These two do not. */
+function anyValueOf(packed: string): unknown {
+  if (!packed.startsWith('\xff')) return JSON.parse(textOfBinary(packed));
+  checkForeignClone(packed);
+  return anyValue.unpack(packed);
+}
+
+function anyKeyOf(packed: string): unknown {
+  if (packed.startsWith('\xfa') && packed.length !== 9) throw new RangeError('a number in a key has eight bytes');
+  return new InternalKeys().unpack(packed);
+}
+
+function unpackerOf(format: string, own: Unpack): Unpack {
+  if (format === 'any') return own;
   const serde = Object.entries(serdes).find(([name]) => name === format)?.[1];
-  const codec = format === 'any' ? own : serde && codecOf(serde, '', 'value');
+  const codec = serde && codecOf(serde, '', 'value');
   return (packed) => {
     if (codec !== undefined) return codec.unpack(packed);
     const bytes = bufferOfBinary(packed);
@@ -99,7 +125,7 @@ function entryReaderOf(shape: string, keyOf: Unpack): Unpack {
     const rest = packedKeyOf(id).slice(2 + key.length);
     // The topology does not store the format of a subscriber's key.
     if (shape === 'subscriptions')
-      return { key: keyOf(key), subscriber: unpackerOf('custom', anyValue)(rest.slice(1)) };
+      return { key: keyOf(key), subscriber: unpackerOf('custom', anyValueOf)(rest.slice(1)) };
     return { key: keyOf(key), time: dateAt(rest, 0) };
   };
 }

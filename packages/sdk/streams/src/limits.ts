@@ -122,3 +122,9 @@ export const indexedIdBytes = 320;
 
 /** The cache that a store assumes before its first commit. */
 export const firstCacheBytes: number = 4 * 2 ** 20;
+
+/** The empty places in the arrays of a value that `internalRecordsOf` reads. With more, it throws. */
+export const cloneHolesMax = 10_000;
+
+/** The spans of results that wait for the commit. With more, the oldest end at once, since an SDK drops spans that end in a burst. */
+export const openSendSpansMax = 256;

@@ -1,4 +1,5 @@
 /** Each kind of store, written by a real application and read without its code. */
+import { serialize } from 'node:v8';
 import { Consumer } from '@ottla/consumer';
 import { expect, test } from 'vitest';
 import { internalRecordsOf, serdes, Topology } from '../src/index.ts';
@@ -105,4 +106,15 @@ test('the keys and values of each kind of store are readable', async () => {
   for (const [store, entries] of Object.entries(expected))
     expect.soft(await entriesOf(`${store}-changelog`), store).toEqual(expect.arrayContaining(entries));
   expect(await settle(internalRecordsOf('my-app', 'left', client))).toBeUndefined();
+
+  const records = (await settle(internalRecordsOf('my-app', 'my-app-sets-changelog', client)))!;
+  const read = (bytes: Buffer): unknown => records.value(Buffer.concat([Buffer.alloc(6, 0x41), bytes]), null);
+  const value = new Map<unknown, unknown>([
+    ['a\xff\xff\xff\x7f', [1.5, -7n, 2 ** 31, new Date(5), 'ключ', undefined, Object('a')]],
+    [new Set([Object(1), true]), { bytes: Buffer.from('a\xff\xff\xff', 'latin1'), holes: new Array(50) }],
+  ]);
+  expect(read(serialize(value))).toMatchObject({ value });
+  expect(() => read(serialize([new Array(30_000_000)]))).toThrow('far more items');
+  for (const text of ['1x', '0x10', '"abc']) expect(() => read(Buffer.from(text))).toThrow(SyntaxError);
+  expect(() => records.key(Buffer.of(0xfa, 0x80))).toThrow('eight bytes');
 });

@@ -410,6 +410,21 @@ describe('a stream', () => {
     );
   });
 
+  test('does not end the spans of all results in the turn of their commit', async () => {
+    const topology = new Topology();
+    topology.stream({ name: 'burst', key: serdes.string, value: serdes.string }).to('passed');
+    await start(topology, ['burst'], { commitIntervalMs: 5_000 });
+
+    await request('many', () =>
+      producerOf().sendMany(Array.from({ length: 300 }, () => ({ topic: 'burst', value: 'v' }))),
+    );
+    await advance(1_000);
+
+    expect(named('send passed')).toHaveLength(300 - 256);
+    await advance(5_000);
+    expect(named('send passed')).toHaveLength(300);
+  });
+
   test('shows a record that cannot be decoded, and the results that were not committed because of it', async () => {
     const topology = new Topology();
     topology.stream({ name: 'json', key: serdes.string, value: serdes.json }).to('parsed');

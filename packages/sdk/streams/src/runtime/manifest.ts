@@ -1,5 +1,5 @@
 /** What an application has stored in the cluster, by its own record in a compacted topic. A new topology is compared with it. */
-import type { ClientOptions } from '@ottla/client-core';
+import { type ClientOptions, TimedOutError } from '@ottla/client-core';
 import { Consumer, serdes } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
 import { resetCommand, StreamsError } from '../errors.ts';
@@ -120,7 +120,8 @@ export async function readManifest(client: ClientOptions, applicationId: string)
     consumer.assign([place]);
     consumer.seek(place, end.offset - 1);
     const [last] = await consumer.poll(client.requestTimeoutMs ?? 30_000);
-    const { topics } = Object(last?.value) as { topics?: Manifest };
+    if (last === undefined) throw new TimedOutError(`the last record of topic ${place.topic} was not read in time`);
+    const { topics } = Object(last.value) as { topics?: Manifest };
     if (topics !== undefined) return topics;
     throw new StreamsError(
       'incompatibleTopology',

@@ -237,7 +237,7 @@ export class Member {
   /** Returns how long the next poll may wait. */
   async #round(): Promise<number> {
     const { platform, settings, plan } = this.#parts;
-    const { clock } = platform;
+    const [{ clock }, { tracing }] = [platform, this.#parts.setup];
     const tasks = this.#tasks;
     let processed = 0;
     for (const task of tasks) {
@@ -247,7 +247,8 @@ export class Member {
         count += 1;
         return count % 8 === 0 && (clock.monotonicMs() > endMs || isFull([task]));
       });
-      task.tick();
+      if (tracing === undefined) task.tick();
+      else tracing.alone(() => task.tick());
     }
     for (const assigned of this.assigned) assigned.regulate();
     const hasCalls = this.#calls.step(tasks);

@@ -5,6 +5,7 @@
 import { contentAttributes, type TraceContext, type TracedSpan, type Tracing } from '@ottla/client-core';
 import type { Header } from '../encoding/codec.ts';
 import type { AsyncCall, Receiver, TaskContext } from '../graph/graph.ts';
+import { openSendSpansMax } from '../limits.ts';
 import type { Input, InputRecord } from './input.ts';
 
 /** Passes the record that was just taken from an input through the operators. */
@@ -21,7 +22,7 @@ export type ResultWriter = (
 
 export class TaskTracing {
   readonly #tracing: Tracing;
-  /** The recording spans of uncommitted results. */
+  /** The recording spans of the latest uncommitted results. */
   readonly #sends = new Set<TracedSpan>();
   /** The spans of started calls whose results have not passed the operators yet. */
   readonly #calls = new Set<TracedSpan>();
@@ -47,6 +48,11 @@ export class TaskTracing {
     const { root } = this.#tracing;
     return (key, value, timestamp, old) =>
       this.#below(root, () => this.#tracing.within(root, () => receiver(key, value, timestamp, old)));
+  }
+
+  /** For ticks, which would otherwise run in the trace of the caller of `run`. */
+  alone(work: () => void): void {
+    this.#tracing.within(this.#tracing.root, work);
   }
 
   /** The span of a call also covers the wait for earlier calls, and the operators behind it. */
@@ -83,9 +89,14 @@ export class TaskTracing {
       }
       if (!span.isRecording) return;
       this.#sends.add(span);
+      for (const oldest of this.#sends) {
+        if (this.#sends.size <= openSendSpansMax) break;
+        this.#sends.delete(oldest);
+        oldest.end();
+      }
       task.undo?.push(() => {
-        this.#sends.delete(span);
-        span.failAs('takenBack', 'the result was taken back, because its record has failed');
+        if (this.#sends.delete(span))
+          span.failAs('takenBack', 'the result was taken back, because its record has failed');
       });
     };
   }
