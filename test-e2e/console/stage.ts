@@ -1,10 +1,11 @@
-/** A cluster of three nodes with a Connect worker, and the clients that check what the console has done. */
+/** A cluster of three nodes with a bucket and a Connect worker, and the clients that check what the console has done. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { Admin } from '@ottla/admin';
 import { defineSink, warn } from '@ottla/connect';
 import { startWorker } from '@ottla/connect-worker';
@@ -43,6 +44,7 @@ export type Tasks = Readonly<Record<string, (scene: Scene) => Promise<void>>>;
 export async function startStage(hasLogins: boolean): Promise<Stage> {
   const directory = mkdtempSync(join(tmpdir(), 'ottla-console-'));
   writeFileSync(join(directory, 'password'), password);
+  mkdirSync(join(directory, 'bucket'));
   const issuer = await startIssuer();
   const logins = {
     'security.protocol': 'SASL_PLAINTEXT',
@@ -56,6 +58,7 @@ export async function startStage(hasLogins: boolean): Promise<Stage> {
   const port = await freePort();
   const settings = {
     'http.connect.urls': `http://127.0.0.1:${port}`,
+    'remote.storage.url': pathToFileURL(join(directory, 'bucket')).href,
     'offsets.topic.num.partitions': 1,
     'transaction.state.log.num.partitions': 1,
     ...(hasLogins ? logins : {}),

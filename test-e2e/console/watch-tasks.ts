@@ -1,4 +1,4 @@
-/** History, consumers, nodes, queues and schedules in the console. */
+/** History, consumers, nodes, queues, schedules, the balancer and the bucket in the console. */
 import assert from 'node:assert/strict';
 import { Queue, RejectJobError } from '@ottla/queue';
 import { until } from './browser.ts';
@@ -147,6 +147,57 @@ export const watchTasks: Tasks = {
     await visitor.page.getByRole('link', { name: 'Group connect-lossy' }).click();
     await visitor.seesRows('offsets', [5], ['2', '1']);
     await call('DELETE', 'connect/connectors/lossy');
+  },
+
+  'the balancer is paused, gets a mode and a topic, and shows its plan': async ({ visitor, admin, inspect }) => {
+    const state = async () => {
+      const { mode, paused } = await admin.balancer.status();
+      return [mode, paused];
+    };
+    const [mode] = await state();
+    await visitor.open('balancer?moves=uneven');
+    await visitor.press('Pause');
+    await visitor.submit('Set mode', { Mode: 'balance' }, 'The mode is balance.');
+    await until('the mode and the pause', state, ['balance', true]);
+    await admin.createTopics([{ name: 'uneven', partitions: 6, replicationFactor: 1 }]);
+    await admin.reassignPartitions(
+      Array.from({ length: 6 }, (_, partition) => ({ topic: 'uneven', partition, replicaIds: [1] })),
+    );
+    await until('the moves by hand', () => admin.listReassignments(), []);
+    await visitor.seesRows('topics', [0], ['uneven']);
+    await inspect('balancer with a topic placed by hand');
+    await visitor.submit('Adopt uneven', {}, /The balancer may move \d further partitions? of uneven/);
+    await until('the first move', async () => (await visitor.rows('moves', 0, 2, 4))[0], 'uneven 1 planned');
+    await inspect('balancer');
+    await admin.deleteTopics(['uneven']);
+    await visitor.submit('Set mode', { Mode: String(mode) }, `The mode is ${String(mode)}.`);
+    await visitor.press('Resume');
+    await until('the mode and the pause', state, [mode, false]);
+  },
+
+  'a tiered topic shows its tiers, and the backup its age': async ({ visitor, admin, producer, inspect }) => {
+    const backUp = (value: string) =>
+      admin.alterConfigs({ type: 'broker', name: '' }, [{ name: 'backup.enable', operation: 'set', value }]);
+    await admin.createTopics([
+      { name: 'kept', partitions: 2, replicationFactor: 2, configs: { 'remote.storage.enable': 'true' } },
+    ]);
+    await producer.sendMany([0, 0, 0, 1].map((partition) => ({ topic: 'kept', partition, value: 'old' })));
+    await visitor.open('storage');
+    await visitor.seesRows('topics', [0, 1, 2], ['kept tiered 2']);
+    await visitor.sees(/^off$/);
+    await backUp('true');
+    const point = await admin.storage.backUp();
+    await visitor.page.reload();
+    await until('the point', async () => (await visitor.rows('points', 0)).includes(`${point.id}`), true);
+    await visitor.sees('backed up');
+    await inspect('storage');
+    await visitor.page.getByRole('link', { name: 'kept' }).click();
+    await visitor.seesRows('partitions', [0, 3, 4, 7], ['0 3 3 0 B', '1 1 1 0 B']);
+    await inspect('tiers of a topic');
+    await visitor.open('overview');
+    await visitor.sees(/^Age of the backup[\d.]+ m?s$/);
+    await inspect('overview with a backup');
+    await backUp('false');
   },
 
   'the first view of a chart has the time before it': async ({ visitor, admin, inspect }) => {

@@ -94,7 +94,7 @@ const withLogins: Tasks = {
     await Promise.all([visitor.page.waitForEvent('load'), visitor.press('Log out')]);
     await logIn(scene, 'bob', password, 'bob');
     await visitor.seesRows('topics', [0], ['gaps']);
-    for (const address of ['topics/exact', 'access', 'nodes', 'connectors']) {
+    for (const address of ['topics/exact', 'access', 'nodes', 'balancer', 'storage', 'connectors']) {
       await visitor.open(address);
       await visitor.page
         .getByRole('heading', { name: RegExp(address.replace('topics/', ''), 'i'), level: 1 })
@@ -195,6 +195,8 @@ const tour = {
   coordination: '/shop/settings',
   'coordination/locks': 'invoice-numbers',
   'nodes/1': 'Writes stop below',
+  balancer: 'Planned moves',
+  storage: 'This cluster has no bucket',
   access: 'No users',
   overview: /checks passed/,
 };

@@ -3,6 +3,7 @@ import { Component, type ReactNode, useEffect, useRef } from 'react';
 import { link, useAddress } from './address.ts';
 import { ApiError, send, statusOf, useApi } from './api.ts';
 import { AccessPage } from './pages/access.tsx';
+import { BalancerPage } from './pages/balancer.tsx';
 import { ConnectorPage, ConnectorsPage } from './pages/connectors.tsx';
 import { CoordinationPage } from './pages/coordination.tsx';
 import { GroupPage, GroupsPage } from './pages/groups.tsx';
@@ -13,6 +14,7 @@ import { OverviewPage } from './pages/overview.tsx';
 import { QueuePage, QueuesPage } from './pages/queues.tsx';
 import { SchedulesPage } from './pages/schedules.tsx';
 import { SchemasPage, SubjectPage } from './pages/schemas.tsx';
+import { StoragePage } from './pages/storage.tsx';
 import { TopicPage } from './pages/topic.tsx';
 import { TopicsPage } from './pages/topics.tsx';
 import { TransactionsPage } from './pages/transactions.tsx';
@@ -42,6 +44,8 @@ const sections = [
   ['transactions', 'Transactions'],
   ['coordination', 'Coordination'],
   ['nodes', 'Nodes'],
+  ['balancer', 'Balancer'],
+  ['storage', 'Storage'],
   ['access', 'Access'],
 ] as const;
 
@@ -60,6 +64,10 @@ function pageAt([section = '', name = '', view = '']: readonly string[]): ReactN
       return <SchedulesPage />;
     case 'nodes':
       return name === '' ? <NodesPage /> : <NodePage id={name} view={view || 'summary'} />;
+    case 'balancer':
+      return <BalancerPage />;
+    case 'storage':
+      return <StoragePage />;
     case 'schemas':
       return name === '' ? <SchemasPage /> : <SubjectPage name={name} />;
     case 'connectors':

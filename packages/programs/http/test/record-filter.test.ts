@@ -18,6 +18,8 @@ it.each([
   ['key = c or tea and value.n > 1', 'bc'],
   ['(key = c or tea) value.n > 1', 'bc'],
   ['(key = c or tea), value.n < 3', 'ab'],
+  ['(key=a or key=b),(key=b or tea)', 'ab'],
+  ['(key=a or key=c),tea', 'a'],
   ['value.n>1,(key=a or key=b)', 'b'],
   ['(key=a)or(key=b)', 'ab'],
   ['((value.n = 1) or (rock and (key = b or key = c)))', 'ac'],

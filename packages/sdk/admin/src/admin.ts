@@ -385,12 +385,8 @@ export class Admin {
    * After an upgrade of all nodes: raises the feature levels to the highest ones that all brokers support, which makes the new
    * functions available. Earlier versions cannot run in the cluster afterwards. `validateOnly` only returns the levels.
    */
-  raiseFeatureLevels({
-    validateOnly = false,
-  }: {
-    readonly validateOnly?: boolean;
-  } = {}): Promise<readonly FeatureLevel[]> {
-    return this.#quorum.raiseFeatureLevels(validateOnly);
+  raiseFeatureLevels(options: { readonly validateOnly?: boolean } = {}): Promise<readonly FeatureLevel[]> {
+    return this.#quorum.raiseFeatureLevels(options.validateOnly ?? false);
   }
 
   /** Disconnects. Calls in flight fail. */

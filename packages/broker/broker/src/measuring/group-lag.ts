@@ -44,6 +44,8 @@ export class GroupLagMetrics {
   readonly #context: GroupLagContext;
   #measured: readonly Measured[] = [];
   #unmeasuredGroups = 0;
+  /** Rises whenever offsets or lags could not be found. */
+  #failures = 0;
   #measuring: Promise<void> | undefined;
 
   constructor(metrics: Metrics, context: GroupLagContext) {
@@ -101,15 +103,22 @@ export class GroupLagMetrics {
 
   /** The lags by offsets alone. No record is read, so a group that nobody uses costs no access to a disk. Never rejects. */
   async distances(): Promise<{ readonly lags: readonly Measured[]; readonly isPartial: boolean }> {
+    const failures = this.#failures;
     const lags = await this.#measure(true).catch(() => undefined);
-    return { lags: lags ?? [], isPartial: lags === undefined || this.#unmeasuredGroups > 0 };
+    return {
+      lags: lags ?? [],
+      isPartial: lags === undefined || this.#unmeasuredGroups > 0 || this.#failures > failures,
+    };
   }
 
   async #measure(offsetsOnly: boolean): Promise<readonly Measured[]> {
     const byLeader = new Map<BrokerId, Committed[]>();
     for (const committed of await this.#committed()) {
       const leader = this.#leaderOf(committed);
-      if (leader === undefined) continue;
+      if (leader === undefined) {
+        if (topicByName(this.#context.metadata.image(), committed.topic) !== undefined) this.#failures += 1;
+        continue;
+      }
       const led = byLeader.get(leader) ?? [];
       led.push(committed);
       byLeader.set(leader, led);
@@ -122,6 +131,7 @@ export class GroupLagMetrics {
         return offsets.map((committed, index) => ({ ...committed, ...(found[index] ?? unknownLag) }));
       }),
     );
+    if (lags.flat().some(({ lag }) => lag < 0)) this.#failures += 1;
     return lags.flat().filter(({ lag }) => lag >= 0);
   }
 
@@ -130,6 +140,7 @@ export class GroupLagMetrics {
     const { groups, groupOffsets } = this.#context.services;
     const listed = await resultOf<readonly ListedGroup[]>((answer) => groups.list(caller, answer));
     const all = listed.ok ? listed.reply.filter(({ type }) => type !== 'share') : [];
+    if (!listed.ok) this.#failures += 1;
     const found: Committed[] = [];
     let left = groupLagPartitionsMax;
     let measured = 0;
@@ -139,6 +150,7 @@ export class GroupLagMetrics {
         groupOffsets.fetch(caller, { groupId, partitions: 'all' }, answer),
       );
       const committed = offsets.ok ? offsets.reply : [];
+      if (!offsets.ok) this.#failures += 1;
       // A large group leaves the rest to smaller ones.
       const isMeasured = committed.length <= left;
       left -= isMeasured ? Math.max(1, committed.length) : 1;

@@ -7,6 +7,7 @@ import { Badge, Incomplete, Loaded, Notice } from '../ui/states.tsx';
 import { Table } from '../ui/table.tsx';
 import { HistoryChart, useHistory } from './history.tsx';
 import { NodesCard, useNodes } from './nodes.tsx';
+import { BackupAge, useStorage } from './storage.tsx';
 import type { Lags, Usage } from './summaries.ts';
 
 interface Finding {
@@ -29,6 +30,7 @@ export function OverviewPage(): ReactNode {
   // Each request visits every partition, so a large cluster is asked seldom.
   const wantedMs = Math.max(2_000, partitions * 2, (lags.data?.groups.length ?? 0) * 50);
   if (wantedMs !== everyMs) setEveryMs(wantedMs);
+  const backup = useStorage().data?.backup;
   const brokers = health.data?.brokers;
   return (
     <Page title="Overview" badge={cluster && <code className="muted">{cluster.clusterId}</code>}>
@@ -42,6 +44,7 @@ export function OverviewPage(): ReactNode {
           'Under-replicated': count(topics && sumOf(topics.map((topic) => topic.underReplicated))),
           Stored: size(topics && sumOf(topics.map((topic) => topic.sizeBytes))),
           Groups: count(lags.data?.groups.length),
+          ...(backup?.enabled === true && { 'Age of the backup': <BackupAge {...backup} /> }),
         }}
       />
       <div className="columns">

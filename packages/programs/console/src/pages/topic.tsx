@@ -1,4 +1,4 @@
-/** One topic: its records, consumers, partitions and configs. */
+/** One topic: its records, consumers, partitions, tiers and configs. */
 import type { ReactNode } from 'react';
 import { go, link } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
@@ -12,6 +12,7 @@ import { Badge, Loaded } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 import { Configs } from './configs.tsx';
 import { Consumers } from './consumers.tsx';
+import { Tiers } from './storage.tsx';
 
 interface Partition {
   readonly partition: number;
@@ -28,7 +29,13 @@ interface Topic {
   readonly partitions: readonly Partition[];
 }
 
-const tabs = { records: 'Records', consumers: 'Consumers', partitions: 'Partitions', configs: 'Configs' };
+const tabs = {
+  records: 'Records',
+  consumers: 'Consumers',
+  partitions: 'Partitions',
+  tiers: 'Tiers',
+  configs: 'Configs',
+};
 
 /** An upper bound of the records, and their bytes; undefined while a leader does not answer. */
 function totalsOf({ partitions }: Topic): { readonly offsets: number; readonly bytes: number } | undefined {
@@ -70,6 +77,7 @@ export function TopicPage({ name, view }: { readonly name: string; readonly view
 function View({ topic, view }: { readonly topic: Topic; readonly view: string }): ReactNode {
   const { name, partitions } = topic;
   if (view === 'consumers') return <Consumers topic={name} />;
+  if (view === 'tiers') return <Tiers topic={name} />;
   return (
     <Card>
       {view === 'partitions' && <Partitions topic={topic} />}

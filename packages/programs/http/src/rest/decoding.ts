@@ -79,15 +79,29 @@ export async function decodeRecords(
       framed.map(({ value }) => value),
     );
     for (const [index, { one, part, value }] of framed.splice(0, results.length).entries()) {
-      const result = results[index] ?? { problem: '' };
-      // An integer of eight bytes begins with the byte 0 too.
-      const guess = 'problem' in result ? guessOf(one.record, part, formats) : undefined;
-      one[decodedNames[part]] = { schema: String(value.id), ...result, ...guess };
+      one[decodedNames[part]] = { schema: String(value.id), ...(results[index] ?? { problem: '' }) };
     }
     const [left] = framed;
-    if (left !== undefined && left.one !== all[0]) return all.slice(0, all.indexOf(left.one));
+    if (left !== undefined && left.one !== all[0]) {
+      all.length = all.indexOf(left.one);
+      break;
+    }
   }
+  for (const one of all) guessIntegers(one, formats);
   return all;
+}
+
+/** An integer of eight bytes begins like a value with a schema. A part that certainly has an unknown schema speaks against that. */
+function guessIntegers(one: DecodedRecord, formats: Formats): void {
+  const unknown = (['key', 'value'] as const).filter((part) =>
+    one[decodedNames[part]]?.problem?.startsWith('there is no schema'),
+  );
+  const guesses = unknown.map((part) => guessOf(one.record, part, formats));
+  if (guesses.includes(undefined)) return;
+  for (const [index, part] of unknown.entries()) {
+    const name = decodedNames[part];
+    one[name] = { schema: '', ...one[name], ...guesses[index] };
+  }
 }
 
 /** In the format that the request names, or in that of a stream application. */

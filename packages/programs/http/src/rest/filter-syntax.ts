@@ -41,6 +41,7 @@ function tokensOf(filter: string): Token[] {
     const length = depth === 0 ? word.length : lengthInBrackets(word);
     const bracket = whole === '(' ? '(' : name === undefined && length === 0 ? ')' : undefined;
     pattern.lastIndex -= word.length - (bracket === undefined ? length : 1);
+    if (bracket === ')' && filter[pattern.lastIndex] === ',') pattern.lastIndex += 1;
     if (bracket !== undefined) depth += bracket === '(' ? 1 : -1;
     else if (length === 0)
       throw invalid(`the filter ends after "${name ?? ''} ${operator}"; add a value, or "" for empty text`);

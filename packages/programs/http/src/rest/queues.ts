@@ -13,7 +13,6 @@ const counts = {
   dying: integer('Failed for good, and their dead letter is not written yet.'),
   dead: integer('Failed for good. They can be redriven.'),
   lost: integer('Removed from the topic while they were unfinished.'),
-  lostAgoMs: integer('The time since the last of them was counted; 0 if there is none.'),
   oldestReadyMs: integer('The time for which the first ready job has waited.'),
   full: flag('A node has no memory for more unfinished jobs, so newer ones are not delivered.'),
 };
@@ -32,6 +31,7 @@ const queues = members({
           partition: partitionNumber,
           startOffset: integer('The first unfinished job.'),
           ...counts,
+          lostAgoMs: integer('The time since the last lost job was counted; 0 if there is none.'),
           'error?': text('Why the numbers of this partition are unknown. The sums leave it out.'),
         }),
       ),

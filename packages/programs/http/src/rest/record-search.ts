@@ -41,7 +41,9 @@ export class Search {
     for (let done = 0; done < records.length; ) {
       for (const one of await this.decode(records.slice(done))) {
         const { record } = one;
-        const problem = one.decodedValue?.problem ?? one.decodedKey?.problem;
+        const problem = [one.decodedValue, one.decodedKey].find(
+          (part) => part !== undefined && part.json === undefined,
+        )?.problem;
         done += 1;
         if (matches(one)) found.push(record);
         else if (problem !== undefined)

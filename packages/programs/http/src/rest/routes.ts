@@ -6,6 +6,7 @@ import { type Context, Hono } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import { sameChangesAtOnceMax, sameReadsAtOnceMax, slowRequestMs } from '../limits.ts';
 import { accessOperations } from './access.ts';
+import { balancerOperations } from './balancer.ts';
 import { browseRecords } from './browse-records.ts';
 import { clusterOperations } from './cluster.ts';
 import { configOperations } from './configs.ts';
@@ -19,6 +20,7 @@ import { openApiDocument } from './open-api.ts';
 import { members, type Operation, type Shape } from './operation.ts';
 import { queueOperations } from './queues.ts';
 import { readOperations } from './read-records.ts';
+import { storageOperations } from './storage.ts';
 import { topicOperations } from './topics.ts';
 import { transactionOperations } from './transactions.ts';
 import { writeRecords } from './write-records.ts';
@@ -36,6 +38,8 @@ const operations: readonly Operation[] = [
   ...groupOperations,
   ...queueOperations,
   ...clusterOperations,
+  ...balancerOperations,
+  ...storageOperations,
   ...monitoringOperations,
   ...transactionOperations,
   ...coordinationOperations,

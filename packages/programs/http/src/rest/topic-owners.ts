@@ -27,15 +27,14 @@ export const needsConfigs = (name: string): boolean => name.endsWith(topologySuf
 
 export function ownersOf(topics: readonly Topic[]): ReadonlyMap<string, Owner> {
   const owners = new Map<string, Owner>();
-  const names = new Set(topics.map(({ name }) => name));
   for (const { name, configs } of topics) {
     const segmentMiB =
       configs?.get('cleanup.policy') === 'compact' ? Number(configs.get('segment.bytes')) / 2 ** 20 : 0;
     if (segmentMiB === 64 && name.endsWith(topologySuffix)) owners.set(name, 'streams');
     if (segmentMiB === 4 && positions.test(name)) owners.set(name, 'connect');
-    for (const id of applicationIdsOf(name))
-      if (names.has(id + topologySuffix)) owners.set(name, 'streams').set(id + topologySuffix, 'streams');
   }
+  for (const { name } of topics)
+    if (applicationIdsOf(name).some((id) => owners.has(id + topologySuffix))) owners.set(name, 'streams');
   return owners;
 }
 
@@ -45,7 +44,7 @@ function applicationIdsOf(topic: string): string[] {
   return parts.slice(1).map((_, index) => parts.slice(0, index + 1).join('-'));
 }
 
-/** How to read a topic of a stream application, or why that is not known now. Undefined also if the caller may not read the topology. */
+/** How to read a topic of a stream application, or why that is not known now. */
 export async function internalRecords(
   c: Context<HttpEnv>,
   topic: string,
@@ -65,7 +64,8 @@ export async function internalRecords(
     } catch (error) {
       // A user's own topic may have that name.
       const refusal = error instanceof StreamsError ? undefined : routeRefusalOf(error);
-      if (refusal !== undefined && refusal.status >= 500) return `its topology could not be read: ${refusal.message}`;
+      if (refusal !== undefined && (refusal.status >= 500 || refusal.status === 403))
+        return `its topology could not be read: ${refusal.message}`;
     }
   }
   return undefined;

@@ -108,6 +108,7 @@ export function describeConsoleRoutes(): void {
         { key, keyEncoding: 'base64', value, valueEncoding: 'base64' },
         large,
       ]);
+      await ok('POST', '/topics/framed/records', [{ ...large, value: '\0\0\0\0\x0a' }]);
       const browse = async (query: string): Promise<unknown[]> =>
         ((await ok('GET', `/topics/plain/browse?direction=forward&${query}`))['records'] as Json[]).flatMap((one) => [
           one['decodedKey'],
@@ -122,6 +123,10 @@ export function describeConsoleRoutes(): void {
         { schema: '', format: 'int64', json: '150994944', problem },
         undefined,
       ]);
+      expect(await ok('GET', '/topics/plain/browse?keyFormat=auto&filter=key=1')).not.toHaveProperty('undecoded');
+      expect(await ok('GET', '/topics/framed/browse?keyFormat=auto')).toMatchObject({
+        records: [{ decodedKey: { schema: '9', problem } }],
+      });
       expect(await browse('keyFormat=int&valueFormat=none&filter=key>1000')).toEqual([
         { schema: '', format: 'int64', json: '150994944' },
         undefined,
@@ -131,11 +136,12 @@ export function describeConsoleRoutes(): void {
     it('names the topics of Streams and Connect, which are not internal, and no topic that only has such a name', async () => {
       const compacted = (size: string) => ({ 'cleanup.policy': 'compact', 'segment.bytes': size });
       const topics = {
-        'own-my-app-topology': [{}, 'streams'],
+        'own-my-app-topology': [compacted('64MiB'), 'streams'],
         'own-my-app-by-user-changelog': [{}, 'streams'],
         'own-stateless-topology': [compacted('64MiB'), 'streams'],
         'own-offsets.shop': [compacted('4MiB'), 'connect'],
         'own-network-topology': [{}, undefined],
+        'own-network-config-changelog': [{}, undefined],
         'own-product-changelog': [compacted('64MiB'), undefined],
         'own-offsets.eu': [{}, undefined],
       } as const;
@@ -194,6 +200,15 @@ export function describeConsoleRoutes(): void {
       await ok('DELETE', '/topics/counted/schedules/leap');
       expect(await refusal('DELETE', '/topics/counted/schedules/leap')).toMatch(/^404/);
       for (const group of ['jobs', 'both', 'other']) await ok('DELETE', `/groups/${group}`);
+    });
+
+    it('describes the balancer, and gives it a topic', async () => {
+      expect(await ok('GET', '/cluster/balancer')).toMatchObject({ paused: false, brokers: { length: 3 } });
+      expect(await ok('POST', '/topics/counted/adopt')).toEqual({ partitions: 0 });
+    });
+
+    it('says that the cluster has no bucket', async () => {
+      expect(await ok('GET', '/cluster/storage')).toMatchObject({ url: '', backup: { enabled: false }, topics: [] });
     });
 
     it.each(['.', '..'])('reaches the name %s in a path', async (name) => {

@@ -1,0 +1,23 @@
+/** The balancer. Its mode and its pause are configs of the cluster. */
+import { integer, members, type Operation } from './operation.ts';
+
+const describeBalancer: Operation = {
+  id: 'describeBalancer',
+  method: 'get',
+  path: '/cluster/balancer',
+  summary:
+    'Describes the moves, plan and obstacles of the balancer, as `balancer.status` of the admin SDK does. The configs `balancer.mode` and `balancer.paused` of the cluster control it.',
+  answer: { type: 'object' },
+  run: ({ c }) => c.var.clients.admin.balancer.status(),
+};
+
+const adoptTopic: Operation = {
+  id: 'adoptTopic',
+  method: 'post',
+  path: '/topics/{topic}/adopt',
+  summary: 'Lets the balancer move the partitions of a topic that were placed by hand.',
+  answer: members({ partitions: integer('Their number.') }),
+  run: async ({ c, param }) => ({ partitions: await c.var.clients.admin.balancer.adopt(param('topic')) }),
+};
+
+export const balancerOperations: readonly Operation[] = [describeBalancer, adoptTopic];

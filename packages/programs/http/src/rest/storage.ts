@@ -1,0 +1,84 @@
+/** Tiered storage and the backup. */
+import type { PartitionStorage } from '@ottla/admin';
+import { flag, integer, list, members, type Operation, type Shape, text } from './operation.ts';
+
+const point: Shape = members({ id: integer(), timeMs: integer() });
+
+const sizes = {
+  localBytes: integer('On the disk of the leader.'),
+  remoteBytes: integer('In the bucket.'),
+  pendingBytes: integer('An estimate of what is not uploaded.'),
+  'problem?': text('Why the last upload or download has failed.'),
+};
+
+const describeStorage: Operation<{ readonly topic?: string }> = {
+  id: 'describeStorage',
+  method: 'get',
+  path: '/cluster/storage',
+  summary: 'Describes the bucket, the backup, and how much of each topic is in each tier.',
+  query: { 'topic?': text('Also list the partitions of this topic.') },
+  answer: members({
+    url: text('Empty if the node has no bucket.'),
+    backup: members({
+      enabled: flag(),
+      intervalMs: integer(),
+      'ageMs?': integer('Of the newest complete point.'),
+      'problem?': text('Why the last attempt at a point has failed, or what it waits for.'),
+      points: list(point, 'The complete points, the newest first.'),
+    }),
+    nodes: list(members({ id: integer(), 'problem?': text('Why it cannot use the bucket.') })),
+    topics: list(
+      members({ name: text(), tiered: flag('False: only backed up.'), partitions: integer(), ...sizes }),
+      'Partitions whose leader does not answer are missing.',
+    ),
+    partitions: list(
+      members({
+        partition: integer(),
+        startOffset: integer(),
+        localStartOffset: integer('Earlier records are only in the bucket.'),
+        uploadedEndOffset: integer(),
+        endOffset: integer(),
+        remoteSegments: integer(),
+        ...sizes,
+      }),
+    ),
+  }),
+  run: async ({ c, input }) => {
+    const { url, backup, nodes, partitions } = await c.var.clients.admin.storage.describe();
+    return {
+      url,
+      backup: { ...backup, points: backup.points.map(({ id, takenAt }) => ({ id, timeMs: takenAt.getTime() })) },
+      nodes,
+      topics: sumsOf(partitions),
+      partitions: partitions
+        .filter(({ topic }) => topic === input.topic)
+        .map(({ topic: _topic, tiered: _tiered, ...partition }) => partition),
+    };
+  },
+};
+
+interface TopicStorage {
+  readonly name: string;
+  readonly tiered: boolean;
+  partitions: number;
+  localBytes: number;
+  remoteBytes: number;
+  pendingBytes: number;
+  problem?: string | undefined;
+}
+
+function sumsOf(partitions: readonly PartitionStorage[]): TopicStorage[] {
+  const sums = new Map<string, TopicStorage>();
+  for (const { topic: name, tiered, localBytes, remoteBytes, pendingBytes, problem } of partitions) {
+    const sum = sums.get(name) ?? { name, tiered, partitions: 0, localBytes: 0, remoteBytes: 0, pendingBytes: 0 };
+    sums.set(name, sum);
+    sum.partitions += 1;
+    sum.localBytes += localBytes;
+    sum.remoteBytes += remoteBytes;
+    sum.pendingBytes += pendingBytes;
+    sum.problem ??= problem;
+  }
+  return [...sums.values()];
+}
+
+export const storageOperations: readonly Operation[] = [describeStorage];
