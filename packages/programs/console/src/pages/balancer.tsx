@@ -66,7 +66,9 @@ export function BalancerPage(): ReactNode {
       <Loaded query={query}>
         {(status) => (
           <>
-            <Notice tone={tones[status.state] ?? 'neutral'}>{sentence(status.summary)}</Notice>
+            <Notice tone={tones[status.state] ?? 'neutral'}>
+              {status.state === 'paused' ? 'No move begins until you resume the balancer.' : sentence(status.summary)}
+            </Notice>
             <Facts
               of={{
                 Mode: status.mode,
