@@ -59,9 +59,13 @@ async function upgradeFrom(release: Release): Promise<readonly string[]> {
     );
     const problems = (await load?.finish()) ?? [];
     for (const topic of ['before', 'between']) {
-      await cluster.mustCli('topic', 'alter', topic, '--replication-factor', '3');
+      const alter = ['topic', 'alter', topic, '--replication-factor', '3'];
+      if (release.isLast && topic === 'between') await runWith(release.program, cluster, alter);
+      else await cluster.mustCli(...alter);
       mustEqual(`the records of ${topic}`, await read(cluster, topic), ['one', 'two']);
     }
+    const { manualPartitions } = await withAdmin(cluster, (admin) => admin.balancer.status());
+    mustEqual('the partitions that count as placed by hand', manualPartitions, 0);
     const advice = (await cluster.cli('doctor')).stdout.includes('ottla cluster balancer mode balance');
     mustEqual('whether doctor asks for the mode of the balancer', advice, true);
     await cluster.mustCli('cluster', 'balancer', 'mode', 'balance');
@@ -115,12 +119,12 @@ async function mustNameOnly(older: Member, { level }: Release, cluster: RealClus
 
 /** The commands of the release create a topic and write to it. */
 async function writeWith(release: string, cluster: RealCluster, topic: string): Promise<void> {
-  for (const parameters of [
-    ['topic', 'create', topic, '--partitions', '3'],
-    ['produce', topic],
-  ]) {
-    const command = [process.execPath, release, ...parameters, '--bootstrap-server', cluster.bootstrap()];
-    const { code, stderr } = await runToEnd(command, { input: 'one\ntwo\n' });
-    if (code !== 0) throw new Error(`ottla ${parameters.join(' ')} of the release ended with ${code}: ${stderr}`);
-  }
+  await runWith(release, cluster, ['topic', 'create', topic, '--partitions', '3']);
+  await runWith(release, cluster, ['produce', topic]);
+}
+
+async function runWith(release: string, cluster: RealCluster, parameters: readonly string[]): Promise<void> {
+  const command = [process.execPath, release, ...parameters, '--bootstrap-server', cluster.bootstrap()];
+  const { code, stderr } = await runToEnd(command, { input: 'one\ntwo\n' });
+  if (code !== 0) throw new Error(`ottla ${parameters.join(' ')} of the release ended with ${code}: ${stderr}`);
 }

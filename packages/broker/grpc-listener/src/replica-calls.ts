@@ -68,14 +68,13 @@ export async function reassignPartitions(
   caller: Caller,
   request: ReassignPartitionsRequest,
 ): Promise<ReassignPartitionsResponse> {
-  const results = await parts.services.replicas.reassign(caller, {
-    partitions: request.partitions.map(({ partition, replicaIds }) => ({
-      ...nameOf(partition),
-      replicas: replicaIds.length === 0 ? undefined : (replicaIds as readonly BrokerId[]),
-    })),
-    allowReplicationFactorChange: true,
-    placement: request.proposed === true ? undefined : 'manual',
-  });
+  const { replicas } = parts.services;
+  const partitions = request.partitions.map(({ partition, replicaIds }) => ({
+    ...nameOf(partition),
+    replicas: replicaIds.length === 0 ? undefined : (replicaIds as readonly BrokerId[]),
+  }));
+  const placement = (request.proposed ?? replicas.hasProposed(partitions)) ? undefined : 'manual';
+  const results = await replicas.reassign(caller, { partitions, allowReplicationFactorChange: true, placement });
   return { partitions: resultsOf(results) };
 }
 

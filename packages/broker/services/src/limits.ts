@@ -179,3 +179,5 @@ export const scheduleIntervalMsMin = 1_000;
 export const scheduleRetryMs = 500;
 /** Missed runs of a cron expression that are counted. The record of the next run states at most this number. */
 export const missedRunsCountedMax = 100;
+/** Moves of one proposal that a node recognises when a client of version 0.3.0 submits them. Further ones count as placed by hand. */
+export const rememberedProposalsMax = 30_000;

@@ -59,7 +59,7 @@ export class ReplicaAdmin {
   /** Rejects with the first error of a partition, unless that is the Kafka error `tolerated`. `proposed` moves are no placement by hand. */
   async reassign(
     partitions: readonly Reassignment[],
-    { tolerated, proposed }: { readonly tolerated?: string; readonly proposed?: true } = {},
+    { tolerated, proposed = false }: { readonly tolerated?: string; readonly proposed?: boolean } = {},
   ): Promise<void> {
     const request = {
       proposed,

@@ -13,6 +13,7 @@ import {
 } from '@ottla/metadata-core';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
+import { RecentProposals } from './recent-proposals.ts';
 
 /** The collaborators of the service. */
 export interface ReplicasContext {
@@ -29,6 +30,7 @@ export type PartitionResults = ElectLeadersReply['partitions'];
  */
 export class ReplicasService {
   readonly #context: ReplicasContext;
+  readonly #proposals = new RecentProposals();
 
   constructor(context: ReplicasContext) {
     this.#context = context;
@@ -62,7 +64,14 @@ export class ReplicasService {
   proposeMoves(caller: Caller, aim: MoveAim): ProposedMoves {
     const refusal = this.#refusal(caller, 'describe');
     if (refusal !== undefined) return { ok: false, outcome: refusal };
-    return proposeMoves(this.#context.metadata.image(), aim);
+    const proposed = proposeMoves(this.#context.metadata.image(), aim);
+    if (proposed.ok) this.#proposals.add(proposed.moves);
+    return proposed;
+  }
+
+  /** Whether this node has recently proposed exactly these replicas. */
+  hasProposed(partitions: ReassignPartitions['partitions']): boolean {
+    return this.#proposals.hasAll(partitions);
   }
 
   #audited(caller: Caller, action: string, results: PartitionResults): PartitionResults {
