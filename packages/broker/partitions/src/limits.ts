@@ -60,6 +60,8 @@ export const replicaThrottleSamples = 11;
 export const replicaThrottleSampleMs = 1_000;
 /** The longest delay of throttled records, in milliseconds. Then the rates are checked again, because they may have changed. */
 export const replicaThrottleMsMax = 1_000;
+/** Logs that a report to the balancer looks at in one turn of the event loop. */
+export const logsReportedPerTurnMax = 4_000;
 /** The reads for a move of the balancer are so small that its rate allows this many in a second. */
 export const moveReadsPerSecondMin = 10;
 /** Milliseconds of delay that a move of the balancer makes up for. */

@@ -1,6 +1,5 @@
 /** Tells the balancer on the metadata leader how full the volume of this broker is, and how large its logs are. */
-import type { BrokerId, Timer, Timers, TopicId } from '@ottla/base';
-import type { LogManager } from '@ottla/log';
+import type { BrokerId, Timer, Timers } from '@ottla/base';
 import {
   balancerSettings,
   type DiskReport,
@@ -9,18 +8,16 @@ import {
   type MetadataAccess,
   type MetadataDelta,
   type NodeDefaults,
-  partitionOf,
-  type ReportedTopic,
-  reportedLogsMax,
 } from '@ottla/metadata-core';
+import { type ReportedLogs, reportedTopics } from './reported-topics.ts';
 
 export interface DiskReporterOptions {
   readonly nodeId: BrokerId;
   readonly version: string;
   readonly metadata: Pick<MetadataAccess, 'image' | 'balancer'>;
-  readonly logManager: Pick<LogManager, 'logs' | 'offline' | 'setAsideLogs'>;
+  readonly logManager: ReportedLogs;
   readonly defaults: NodeDefaults;
-  readonly timers: Pick<Timers, 'after'>;
+  readonly timers: Pick<Timers, 'after' | 'soon'>;
   readonly freeBytes: () => Promise<number>;
   readonly volumeBytes: () => Promise<number>;
   /** Default: all of the volume that is not free. */
@@ -80,7 +77,7 @@ export class DiskReporter {
     // A single broker has no other for its replicas, and may have a million partitions.
     if (image.brokers.size < 2 || !hasCapability(image, 'balancer') || !isActive(image.brokers.get(nodeId))) return;
     await logsSettled();
-    const topics = this.#topics();
+    const topics = await reportedTopics(this.#options);
     const volume = await this.#volume().catch(() => ({ usedBytes: -1, freeBytes: -1 }));
     if (this.#isClosed) return;
     await metadata.balancer.report({ brokerId: nodeId, version, ...volume, reserveBytes: reserveBytes(), topics });
@@ -90,35 +87,5 @@ export class DiskReporter {
     const { usedBytes, volumeBytes } = this.#options;
     const freeBytes = await this.#options.freeBytes();
     return { freeBytes, usedBytes: (await usedBytes?.()) ?? (await volumeBytes()) - freeBytes };
-  }
-
-  #topics(): readonly ReportedTopic[] {
-    const { logManager, metadata, nodeId } = this.#options;
-    const image = metadata.image();
-    const logs = [...logManager.logs]
-      .map(([key, { topicId, partition, sizeBytes, damage }]) => {
-        return { topicId, partition, sizeBytes, isDamaged: damage !== undefined || logManager.setAsideLogs.has(key) };
-      })
-      .concat(
-        logManager.offline.map(({ topicId, partition, isDamaged }) => ({
-          topicId,
-          partition,
-          sizeBytes: 0,
-          isDamaged,
-        })),
-      )
-      .filter(({ sizeBytes, isDamaged }) => sizeBytes > 0 || isDamaged)
-      .filter(({ topicId, partition }) => partitionOf(image, topicId, partition)?.replicas.includes(nodeId));
-    if (logs.length > reportedLogsMax)
-      logs.sort((one, other) => Number(other.isDamaged) - Number(one.isDamaged) || other.sizeBytes - one.sizeBytes);
-    const topics = new Map<TopicId, { topicId: TopicId; partitions: number[]; bytes: number[]; damaged: number[] }>();
-    for (const { topicId, partition, sizeBytes, isDamaged } of logs.slice(0, reportedLogsMax)) {
-      const topic = topics.get(topicId) ?? { topicId, partitions: [], bytes: [], damaged: [] };
-      topics.set(topicId, topic);
-      topic.partitions.push(partition);
-      topic.bytes.push(sizeBytes);
-      if (isDamaged) topic.damaged.push(partition);
-    }
-    return [...topics.values()];
   }
 }

@@ -1,0 +1,40 @@
+/** The report to the balancer of a broker with very many logs. */
+import type { BrokerId, LeaderEpoch, PartitionIndex, TopicId } from '@ottla/base';
+import { emptyImage, type PartitionState, reportedLogsMax } from '@ottla/metadata-core';
+import { expect, test } from 'vitest';
+import { reportedTopics } from '../../src/cluster/reported-topics.ts';
+import { logsReportedPerTurnMax } from '../../src/limits.ts';
+
+const topicId = 'a'.repeat(32) as TopicId;
+const nodeId = 1 as BrokerId;
+const count = 50_000;
+const state: PartitionState = {
+  ...{ replicas: [nodeId], isr: [nodeId], eligibleLeaders: [], leader: nodeId },
+  ...{ leaderEpoch: 0 as LeaderEpoch, partitionEpoch: 0, recovering: false },
+};
+
+test('a report reads few logs in one turn, and has the damaged ones and the largest', async () => {
+  const partitions = Array.from({ length: count }, () => state);
+  const image = { ...emptyImage, topics: emptyImage.topics.set(topicId, { id: topicId, name: 't', partitions }) };
+  const reads = { inTurn: 0, most: 0 };
+  const logOf = (partition: number) => ({
+    ...{ topicId, partition: partition as PartitionIndex, damage: undefined },
+    get sizeBytes(): number {
+      reads.inTurn += 1;
+      reads.most = Math.max(reads.most, reads.inTurn);
+      return 1 + ((partition * 7) % count);
+    },
+  });
+  const logs = new Map(partitions.map((_, partition) => [String(partition), logOf(partition)]));
+  const soon = (task: () => void): void => {
+    reads.inTurn = 0;
+    setImmediate(task);
+  };
+
+  const logManager = { logs, offline: [], setAsideLogs: new Set(['0']) };
+  const [topic] = await reportedTopics({ nodeId, metadata: { image: () => image }, logManager, timers: { soon } });
+
+  expect(reads.most).toBe(logsReportedPerTurnMax);
+  expect([topic?.damaged, topic?.partitions.length]).toEqual([[0], reportedLogsMax]);
+  expect(Math.min(...(topic?.bytes.slice(1) ?? []))).toBe(count - reportedLogsMax + 2);
+});
