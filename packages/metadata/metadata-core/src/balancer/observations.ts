@@ -66,8 +66,13 @@ export class Observations {
       const hasRegistered = after !== undefined && after.epoch !== before?.epoch;
       if (hasRegistered || after === undefined) for (const known of [this.#disks, this.#stuckMs]) known.delete(id);
       if (isActive(after)) this.#awaySinceMs.delete(id);
-      else if (!this.#awaySinceMs.has(id)) this.#awaySinceMs.set(id, nowMs);
+      else if (isActive(before) || !this.#awaySinceMs.has(id)) this.#awaySinceMs.set(id, nowMs);
     }
+  }
+
+  /** A node that catches up sees many changes as one. A broker that is out of service before and after them may have served meanwhile. */
+  mayHaveServed(ids: Iterable<BrokerId>, nowMs: number): void {
+    for (const id of ids) this.#awaySinceMs.set(id, nowMs);
   }
 
   reported({ topics, ...report }: DiskReport, nowMs: number): void {

@@ -408,3 +408,24 @@ test('only the lost replicas of a manual placement move, and it stays manual', (
   expect(world.begun).toBe(1);
   expect(world.statesOf('t')[2]).toMatchObject({ replicas: [1, 4], placedByHand: true });
 });
+
+test('a move by hand that a command changes still marks its partition', () => {
+  const world = new World(4);
+  world.place('t', [[1, 2]]);
+
+  world.moveByHand('t', 0, [1, 3]);
+  const partitions = [{ topic: 't', partition: 0, replicas: [1, 4] as BrokerId[] }];
+  world.run({ kind: 'reassignPartitions', partitions, allowReplicationFactorChange: true });
+  world.catchUp();
+
+  expect(world.statesOf('t')).toMatchObject([{ replicas: [1, 4], placedByHand: true }]);
+});
+
+test('the balancer cannot be switched on before placement by hand is recorded', () => {
+  const world = new World(3);
+  world.image = { ...world.image, cluster: { ...world.image.cluster, metadataLevel: 8 } };
+
+  const codes = ['off', 'repair', 'balance'].map((mode) => world.configure('balancer.mode', mode));
+
+  expect(codes.map((code) => code === ErrorCode.NONE)).toEqual([true, false, false]);
+});

@@ -7,6 +7,7 @@
  * without a leader return.
  */
 import {
+  type BrokerId,
   ErrorCode,
   type Logger,
   messageOf,
@@ -46,7 +47,10 @@ export interface BalancerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers'>;
   readonly logger: Logger;
   readonly node: NodeDefaults;
-  readonly committed: { readonly image: MetadataImage } & Pick<MetadataAccess, 'subscribe'>;
+  readonly committed: { readonly image: MetadataImage; onServed: (ids: readonly BrokerId[]) => void } & Pick<
+    MetadataAccess,
+    'subscribe'
+  >;
   readonly balancerPlanner?: BalancerPlanner | undefined;
   /** Only to the gate of this node, so that a former leader changes nothing. Never rejects. */
   readonly submit: (command: ReassignPartitions) => Promise<SubmitResult<ReassignPartitionsReply>>;
@@ -91,6 +95,7 @@ export class Balancer implements BalancerAccess {
 
   /** Called when the stored metadata is replayed. */
   start(): void {
+    this.#options.committed.onServed = (ids) => this.#observations.mayHaveServed(ids, this.#nowMs());
     this.#options.committed.subscribe((delta) => this.#follow(delta));
   }
 

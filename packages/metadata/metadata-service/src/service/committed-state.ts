@@ -2,12 +2,13 @@
  * The committed image and its publishers. For each group of committed entries it decodes the records, replays them into a
  * new image, and passes the delta to the publishers.
  */
-import type { MetadataOffset } from '@ottla/base';
+import type { BrokerId, MetadataOffset } from '@ottla/base';
 import {
   decodeRecords,
   deltaBetween,
   emptyImage,
   followReplayed,
+  isActive,
   type MetadataImage,
   type MetadataPublisher,
   RecordFormatError,
@@ -20,6 +21,8 @@ import { MetadataLogError } from '../log/metadata-log-error.ts';
 import type { CommittedEntry, LogSnapshot } from '../log/replicated-log.ts';
 
 export class CommittedState {
+  /** Called before a delta, with the brokers that were or may have been active in the images that it leaves out. */
+  onServed: (ids: readonly BrokerId[]) => void = () => undefined;
   /** The replayed steps of entries that this node has proposed, until they are committed. */
   readonly #replayed = new WeakMap<Uint8Array, readonly ReplayedStep[]>();
   #image: MetadataImage = emptyImage;
@@ -55,6 +58,7 @@ export class CommittedState {
   install(snapshot: LogSnapshot): void {
     let image = emptyImage;
     for (const piece of snapshot.pieces) image = replayAll(image, decoded(piece, snapshot.position));
+    this.onServed([...image.brokers.keys()]);
     this.#publish(image, snapshot.position);
   }
 
@@ -77,6 +81,8 @@ export class CommittedState {
     let count = 0;
     for (const entry of entries) {
       const { after, records } = this.#replay(image, entry, revisions);
+      if (after.brokers !== image.brokers)
+        this.onServed([...after.brokers.values()].filter(isActive).map(({ id }) => id));
       image = after;
       count += records;
       position = (entry.position + 1) as MetadataOffset;

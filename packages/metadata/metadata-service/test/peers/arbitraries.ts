@@ -136,6 +136,7 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
   reassignPartitions: fc.record({
     partitions: list(fc.record({ topic: text, partition: int, replicas: maybe(list(int)) })),
     allowReplicationFactorChange: fc.boolean(),
+    placement: maybe(fc.constantFrom('manual' as const, 'automatic' as const)),
   }),
   incrementalAlterConfigs: fc.record({
     resources: list(
