@@ -55,7 +55,8 @@ export class KubernetesCluster {
     const path = overlayWith(this.#folder, overlay, image);
     try {
       await apply(this.plane, path);
-      await this.openPorts(await this.plane.api.list<Service>(`${namespacePath}/services`));
+      const services = await this.plane.api.list<Service>(`${namespacePath}/services`);
+      this.#ports.push(...(await openNodePorts(services, this.machines, this.kubelet)));
       await this.rolledOut();
       const problems = await use(new Clients(this.kubelet, this.runtime, this.machines));
       await remove(this.plane, path);
@@ -66,11 +67,6 @@ export class KubernetesCluster {
     } finally {
       for (const port of this.#ports.splice(0)) port.close();
     }
-  }
-
-  /** Clients from outside can connect to these Services. */
-  async openPorts(services: readonly Service[]): Promise<void> {
-    this.#ports.push(...(await openNodePorts(services, this.machines, this.kubelet)));
   }
 
   /** Changes the image of an overlay. Resolves when all pods have it. */

@@ -2,10 +2,9 @@
 import type { BalancerStatus } from '@ottla/admin';
 import { sleep, waitUntil } from '../lib/processes.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
-import type { Service } from './objects.ts';
 import type { Image } from './overlays.ts';
 import { placementProblems } from './placement.ts';
-import { namespace, namespacePath } from './pod-files.ts';
+import { namespace } from './pod-files.ts';
 
 const sharedMsMax = 300_000;
 
@@ -13,7 +12,6 @@ const sharedMsMax = 300_000;
 export function runProduction(cluster: KubernetesCluster, image: Image): Promise<readonly string[]> {
   return cluster.with('production', image, async (clients) => {
     const problems = [...placementProblems(cluster), ...(await rackProblems(cluster)), ...(await clients.problems())];
-    await addService(cluster, 3);
     await scale(cluster, 4);
     await untilShared(cluster, 23);
     problems.push(...(await clients.problems()));
@@ -33,23 +31,6 @@ function untilShared(cluster: KubernetesCluster, nodeId: number): Promise<void> 
     const { state, brokers } = JSON.parse(await cluster.ottla('cluster', 'balancer', '--json')) as BalancerStatus;
     return state === 'idle' && brokers.some(({ id, replicas }) => id === nodeId && replicas > 0);
   });
-}
-
-/** Clients from outside need a Service for each broker. The overlay has those of the first three. */
-async function addService(cluster: KubernetesCluster, number: number): Promise<void> {
-  const { api } = cluster.plane;
-  const services = `${namespacePath}/services`;
-  const { spec } = await api.get<Service>(`${services}/ottla-0-external`);
-  const { type, externalTrafficPolicy, publishNotReadyAddresses } = spec;
-  const added = {
-    metadata: { name: `ottla-${number}-external` },
-    spec: {
-      ...{ type, externalTrafficPolicy, publishNotReadyAddresses },
-      selector: { 'statefulset.kubernetes.io/pod-name': `ottla-${number}` },
-      ports: spec.ports.map((port) => ({ ...port, nodePort: (port.nodePort ?? 0) + number })),
-    },
-  };
-  await cluster.openPorts([await api.post<Service>(services, added)]);
 }
 
 async function scale(cluster: KubernetesCluster, replicas: number): Promise<void> {

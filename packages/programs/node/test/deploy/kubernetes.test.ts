@@ -40,8 +40,9 @@ describe.skipIf(!hasKubectl).each(['single', 'small', 'production'])('the overla
 
   it('has services whose ports exist in the pods, and advertises the ports that lead to the same pod', () => {
     const services = manifests.filter(({ kind }) => kind === 'Service');
+    const scaled = podsOf(manifests.map(withTenBrokers));
     for (const { metadata, spec } of services) {
-      const targets = pods.filter(({ labels }) => selects(spec.selector, labels));
+      const targets = scaled.filter(({ labels }) => selects(spec.selector, labels));
       expect(targets.length, metadata.name).toBeGreaterThan(0);
       for (const { container } of targets)
         expect(container.ports.map(({ name }) => name)).toEqual(
@@ -49,11 +50,11 @@ describe.skipIf(!hasKubectl).each(['single', 'small', 'production'])('the overla
         );
     }
 
-    for (const pod of pods) {
+    for (const pod of scaled) {
       const { listeners } = settingsOf(pod);
       for (const { name, port, advertised } of [...listeners.kafka, ...listeners.grpc])
         if (name?.name === 'EXTERNAL')
-          expect(reachedThrough(services, pods, advertised.port)).toEqual([[pod.name, port]]);
+          expect(reachedThrough(services, scaled, advertised.port)).toEqual([[pod.name, port]]);
     }
   });
 
@@ -184,6 +185,11 @@ function settingsOf(
 function portsOf({ listeners, peerPort, httpPort, roles }: NodeSettings): number[] {
   const kafka = roles.includes('broker') ? listeners.kafka : [];
   return [...[...kafka, ...listeners.grpc].map(({ port }) => port), peerPort, httpPort];
+}
+
+function withTenBrokers(manifest: Manifest): Manifest {
+  const isOfBrokers = manifest.kind === 'StatefulSet' && manifest.metadata.name === 'ottla';
+  return isOfBrokers ? { ...manifest, spec: { ...manifest.spec, replicas: 10 } } : manifest;
 }
 
 /** The pods, and their ports, behind a port of the machines, also while a pod is not ready. */
