@@ -27,15 +27,24 @@ export class Fates {
   /** Resolves when all machines that are not dead run again. */
   async run(): Promise<void> {
     const { chance, swarm, pause, history, cluster } = this.#options;
-    history.disturbed = true;
     history.leadersChange = true;
     for (const member of cluster.members) this.#joined.add(member);
     this.#pending.push(this.#placeByHand());
+    if (swarm.faults.length === 0) return this.#grow();
+    history.disturbed = true;
     const count = chance.between(3, 5);
     for (let number = 0; number < count; number += 1) {
       await pause(chance.between(1, swarm.safetyMs / count));
       await this.#strike(chance.pick(fates), chance.pick(cluster.members));
     }
+    await Promise.all(this.#pending);
+  }
+
+  /** Nothing fails, so the moves to the new machines must also keep the records that were acknowledged with acks=1. */
+  async #grow(): Promise<void> {
+    const { cluster, pause } = this.#options;
+    await pause(repeatMs);
+    for (const spare of cluster.spares) if (!this.#joined.has(spare)) await this.#strike('joins', spare);
     await Promise.all(this.#pending);
   }
 

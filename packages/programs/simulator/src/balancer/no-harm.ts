@@ -21,6 +21,8 @@ export class NoHarm implements ClusterInvariant {
   readonly #nowMs: () => number;
   #image = emptyImage;
   #position = -1;
+  /** A node that is starting can already lead the metadata, but shows no image. So a change may be as old as the last look without one. */
+  #allSeenMs = 0;
   readonly #awaySinceMs = new Map<BrokerId, number>();
   /** Brokers that have been out of service for the whole time once. A plan may reach the log long after it was made. */
   readonly #lost = new Set<BrokerId>();
@@ -34,6 +36,8 @@ export class NoHarm implements ClusterInvariant {
 
   look(view: ClusterView): void {
     const nowMs = this.#nowMs();
+    const earliestMs = this.#allSeenMs;
+    if (view.members.every(({ machine }) => machine.isDown || machine.node !== undefined)) this.#allSeenMs = nowMs;
     for (const [id, sinceMs] of this.#awaySinceMs)
       if (nowMs - sinceMs >= awayMs - 2 * clusterSampleEveryMs) this.#lost.add(id);
     const metadata = newestMetadata(view.members);
@@ -44,7 +48,7 @@ export class NoHarm implements ClusterInvariant {
     const { brokers, partitions } = deltaBetween(before, image);
     for (const { id, after } of brokers) {
       if (isActive(after)) this.#awaySinceMs.delete(id);
-      else if (!this.#awaySinceMs.has(id)) this.#awaySinceMs.set(id, nowMs);
+      else if (!this.#awaySinceMs.has(id)) this.#awaySinceMs.set(id, earliestMs);
     }
     for (const change of partitions) this.#check(change, before, view);
     for (const [key, { leader, reassignment }] of this.#copying)

@@ -8,6 +8,7 @@ import {
   type ReassignedPartition,
 } from '@ottla/metadata-core';
 import type { ClusterPlant } from '../cluster/plants/cluster-plant.ts';
+import { undisturbed } from './workload.ts';
 
 function seeing(change: (input: BalancerInput) => Partial<BalancerInput>): BalancerPlanner {
   return (input) => planRound({ ...input, ...change(input) });
@@ -53,6 +54,26 @@ export const balancerPlants: readonly ClusterPlant[] = [
       return round.status.moves.length > 0 ? round : { ...round, changes: needlessMove(input.image) };
     },
   },
+  {
+    name: 'late-move',
+    mistake: 'A balancer that has come to rest begins a needless move every few seconds (FAULT-302).',
+    swarm: {},
+    *planner(input) {
+      const round = yield* planRound(input);
+      const isDue = (input.observed.disks.get(input.leaderId)?.receivedMs ?? 0) % 3200 < 400;
+      return round.status.moves.length === 0 && isDue ? { ...round, changes: needlessMove(input.image) } : round;
+    },
+  },
+  {
+    name: 'careless-hand-over',
+    mistake: 'A leader gives up its replica while it alone has records that it has acknowledged with acks=1.',
+    swarm: undisturbed,
+    // A leader waits for its followers only in the moves that have a reason.
+    *planner(input) {
+      const round = yield* planRound(input);
+      return { ...round, changes: round.changes.map(({ reason: _, ...change }) => change) };
+    },
+  },
 ];
 
 function withoutManualPlacement(image: MetadataImage): MetadataImage {
@@ -82,4 +103,6 @@ export const balancerFindingSeeds: ReadonlyMap<string, number> = new Map([
   ['manual-placement-ignored', 1],
   ['disks-ignored', 1],
   ['restless-balancer', 1],
+  ['late-move', 1],
+  ['careless-hand-over', 13],
 ]);

@@ -21,15 +21,28 @@ const intervalMs = 400;
 /** Longer than a broker may be away, so that no late repair can follow. */
 const restMs = awayMs + intervalMs;
 
+/** A run without faults, in which machines only join. Its many records with acks=1 meet the moves of leaders. */
+export const undisturbed: Partial<ClusterSwarm> = {
+  faults: [],
+  safetyMs: 3500,
+  spares: { running: 0, later: 2 },
+  plainProducers: 3,
+  compacts: false,
+  valueBytesMax: 200,
+  thinkMs: 20,
+};
+
 export class BalancerWorkload implements ClusterExtension {
   readonly topics: ReadonlyMap<string, number> = new Map();
   readonly keys: readonly PartitionKey[] = [];
   readonly #chance: SeededRandomness;
   readonly #movesMax: number;
+  readonly #isDisturbed: boolean;
   #options: MembershipOptions | undefined;
   #noHarm: NoHarm | undefined;
 
-  constructor(chance: SeededRandomness) {
+  constructor(chance: SeededRandomness, isDisturbed: boolean) {
+    this.#isDisturbed = isDisturbed;
     this.#chance = chance;
     this.#movesMax = chance.pick([1, 3, 6]);
   }
@@ -67,6 +80,7 @@ export class BalancerWorkload implements ClusterExtension {
         'balancer.bytes.per.second': String(chance.pick([30_000, 1_000_000])),
         'log.scrub.interval.ms': '3000',
       },
+      ...(this.#isDisturbed ? {} : undisturbed),
     };
   }
 
@@ -101,13 +115,14 @@ export class BalancerWorkload implements ClusterExtension {
     };
     await reach('fully-replicated', () => incomplete(members));
     const { machine, host } = options.chance.pick(members);
-    machine.disk.capacityBytes = Math.ceil(machine.disk.usedBytes / 0.86);
+    // A volume that shrinks is a fault: a copy to it may just have begun, and fail.
+    if (options.swarm.faults.length > 0) machine.disk.capacityBytes = Math.ceil(machine.disk.usedBytes / 0.86);
     const calm = new Calm(members, noHarm, () => control.time.elapsedMs);
     await reach('INV-BALANCE-2', () => calm.problem(control) ?? incomplete(members));
     timer.cancel();
     const isNamed = statusOf(members)?.obstacles.some(({ reason }) => reason === 'disk') === true;
     const percent = (100 * machine.disk.usedBytes) / machine.disk.capacityBytes;
-    view.history.tally.add(isNamed ? 'full disk named' : 'full disk relieved');
+    if (percent > 0) view.history.tally.add(isNamed ? 'full disk named' : 'full disk relieved');
     if (percent > 80 && !isNamed)
       control.report({ invariant: 'disks-relieved', message: `${host} is ${percent} % full` });
     // The power losses that follow would begin new moves during the comparison of the replicas.
@@ -146,8 +161,9 @@ function statusOf(members: readonly Member[]): BalancerStatus | undefined {
 }
 
 /**
- * Watches the cluster come to rest. Files change without any client, for example by checkpoints, and may be a reason for a move. So the
- * rest begins when no disk has changed for as long as a report and a plan take, and that plan has no move.
+ * Watches the cluster come to rest. A plan without moves is not enough, because its reports may be older than the last change of a disk.
+ * For example, a replica that moves away also frees its compacted segments that wait for their deletion, and the next report shows room
+ * for a share. So the rest begins when no disk has changed for as long as a report and a plan take, and that plan has no move.
  */
 class Calm {
   readonly #members: readonly Member[];

@@ -15,7 +15,7 @@ export interface SimulateArguments {
 
 /** One line of usage, for errors. */
 export const usage =
-  'usage: simulate [--scenario node|raft|metadata|cluster|transactions|schemas|queues|tiers] [--seed N | --seeds A-B] [--plant NAME|all] [--workers N] [--trace] [--json]';
+  'usage: simulate [--scenario node|raft|metadata|cluster|transactions|schemas|queues|balancer|tiers] [--seed N | --seeds A-B] [--plant NAME|all] [--workers N] [--trace] [--json]';
 
 /** The help text. */
 export const help: string = `${usage}
@@ -30,6 +30,7 @@ Runs whole nodes or clusters in virtual time with faults, each from a seed. The 
                         the cluster with transactions whose calls are delayed, doubled and reordered
   --scenario schemas    the cluster with clients of the schema registry
   --scenario queues     the cluster with a queue, its workers and a schedule
+  --scenario balancer   four to six nodes that die, return, join and fill up, and repair themselves
   --scenario tiers      the cluster with transactions on tiered topics, a backup, and a bucket that fails
   --seed N              one seed; repeats a failure
   --seeds A-B           a range of seeds (default 1-50)

@@ -6,6 +6,9 @@ import { clusterSeedsToFindPlant } from '../limits.ts';
 import { clusterRun } from './cluster-scenario.ts';
 import type { Scenario } from './scenario.ts';
 
+/** One of so many seeds has no faults. */
+const undisturbedEvery = 16;
+
 /** Four to six brokers that die, return, join and fill up, and a balancer instead of an operator. */
 export const balancerScenario: Scenario = {
   name: 'balancer',
@@ -14,7 +17,10 @@ export const balancerScenario: Scenario = {
   findingSeeds: balancerFindingSeeds,
   run: async (seed, { plant: name, stopAtFirst = false, keepAll = false }) => {
     const plant = balancerPlants.find((one) => one.name === name);
-    const extension = new BalancerWorkload(createSeededRandomness(seed).stream('balancer'));
+    const extension = new BalancerWorkload(
+      createSeededRandomness(seed).stream('balancer'),
+      seed % undisturbedEvery !== 0,
+    );
     return clusterRun(seed, await simulateCluster({ seed, plant, stopAtFirst, keepAll, extension }));
   },
 };
