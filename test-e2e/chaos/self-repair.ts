@@ -1,5 +1,5 @@
 /**
- * Five nodes under load get no command. One is destroyed, a sixth joins, and bytes change in a segment that nobody reads. After each
+ * Five nodes under load get no command. The metadata leader is destroyed, a sixth joins, and bytes change in a segment that nobody reads. After each
  * of these, `ottla doctor` must come to find no problem, and only the warnings that tell the operator what has happened.
  */
 import { Admin, type BalancerStatus, type Finding } from '@ottla/admin';
@@ -8,7 +8,7 @@ import { runToEnd, sleep, waitUntil } from '../lib/processes.ts';
 import type { ChaosCluster, Machines } from './cluster.ts';
 import type { Scenario } from './scenario.ts';
 
-const [destroyed, joining, damaged] = [4, 6, 2];
+const [joining, damaged] = [6, 4];
 const repairedMsMax = 180_000;
 
 /** Only the times are shorter than usual, and the segments smaller. */
@@ -57,22 +57,26 @@ async function threeFaults(cluster: ChaosCluster, machines: Machines, admin: Adm
     });
   const replicasOn = ({ brokers }: BalancerStatus, node: number): number =>
     brokers.find(({ id }) => id === node)?.replicas ?? -1;
-  const lost = `brokers: out of service, and without replicas: ${destroyed}`;
+  const destroyed = (await admin.balancer.status()).leaderId;
+  const lost = [
+    `metadata quorum: leader ., 3 voters, 2 with contact; no contact to ${destroyed}`,
+    `brokers: out of service, and without replicas: ${destroyed}`,
+  ];
 
   await until('the node to destroy has replicas', (status) => replicasOn(status, destroyed) > 0);
   await machines.destroy(destroyed);
   await until('the replicas are replaced', (status) => replicasOn(status, destroyed) === 0);
-  await untilClean(cluster, [lost]);
+  await untilClean(cluster, lost);
 
   await machines.add(joining);
   await until('the new node has its share', (status) => {
     const counts = status.brokers.filter(({ state }) => state === 'active').map(({ replicas }) => replicas);
     return replicasOn(status, joining) >= Math.max(...counts) - 2;
   });
-  await untilClean(cluster, [lost]);
+  await untilClean(cluster, lost);
 
   await waitUntil('a cold segment is changed', repairedMsMax, () => machines.runScript(damaged, flipBytes));
-  await untilClean(cluster, [lost, 'damage: partition . of chaos was damaged, and was copied from another replica']);
+  await untilClean(cluster, [...lost, 'damage: partition . of chaos was damaged, and was copied from another replica']);
 }
 
 /** The test's own surroundings cause these: its ports have no logins, and many nodes share one disk. */

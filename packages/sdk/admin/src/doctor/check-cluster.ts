@@ -16,7 +16,7 @@ export function checkCluster(
   replaced: readonly number[] = [],
 ): readonly Finding[] {
   return [
-    checkQuorum(health, nodes),
+    checkQuorum(health, nodes, replaced),
     ...checkBrokers(health, replaced),
     checkClocks(nodes),
     checkVersions(nodes),
@@ -24,7 +24,11 @@ export function checkCluster(
   ];
 }
 
-function checkQuorum({ quorum, noQuorumBecause, brokers }: ClusterHealth, nodes: readonly ExaminedNode[]): Finding {
+function checkQuorum(
+  { quorum, noQuorumBecause, brokers }: ClusterHealth,
+  nodes: readonly ExaminedNode[],
+  replaced: readonly number[],
+): Finding {
   const check = 'metadata quorum';
   if (quorum === undefined) {
     const remedy = 'start the members that are down; for a lost majority see docs/operations/runbook.md';
@@ -38,13 +42,14 @@ function checkQuorum({ quorum, noQuorumBecause, brokers }: ClusterHealth, nodes:
   const limitOf = (id: number): number => (suspects.some((node) => node.id === id) ? suspectSilentMsMax : silentMsMax);
   const silent = voters.filter(({ id, silentMs = 0 }) => silentMs > limitOf(id)).map(({ id }) => id);
   const found = `leader ${quorum.leaderId}, ${voters.length} voter${voters.length === 1 ? '' : 's'}`;
+  const lost = silent.find((id) => replaced.includes(id));
   if (silent.length > 0)
     return {
       level: 'warning',
       check,
       node: undefined,
       found: `${found}, ${voters.length - silent.length} with contact; no contact to ${silent.join(', ')}`,
-      remedy: 'start them, or check the network between the peer ports',
+      remedy: lost === undefined ? 'start them, or check the network between the peer ports' : replaceVoter(lost),
     };
   if (voters.length % 2 === 1) return fine(check, undefined, found);
   const remedy = 'an odd number survives as many failures with one voter less: see ottla cluster members';
@@ -71,6 +76,8 @@ function checkBrokers({ brokers, quorum }: ClusterHealth, replaced: readonly num
 
 const startThem = (id: string): string =>
   `start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
+const replaceVoter = (id: number): string =>
+  `the balancer replaces no voter. Start node ${id}, or if it is gone for good, replace it by a new node: ottla cluster members add NEW@HOST:PORT --remove ${id}`;
 const removeThem = (id: string): string =>
   `no partition depends on them. Start them, or if one is gone for good, run "ottla cluster remove ${id} --execute"`;
 const unregisterThem = (id: string): string =>
