@@ -27,7 +27,7 @@ import type { LogHistory } from './segments/log-history.ts';
 import type { ArchiveBounds, LogSettings } from './settings.ts';
 import { LogCompaction } from './upkeep/compaction/log-compaction.ts';
 import { LogUpkeep, quietly } from './upkeep/log-upkeep.ts';
-import { dropBelowLocalStart, raiseStart } from './upkeep/retention.ts';
+import { dropBelowLocalStart, expiredEnd, raiseStart } from './upkeep/retention.ts';
 import { appendBatches, isRepeated, noteRefused } from './writing/append.ts';
 import { failLog, rewindAfterNoSpace } from './writing/failure.ts';
 import { startLogAt, truncateLog } from './writing/follower-log.ts';
@@ -181,6 +181,21 @@ export class DiskPartitionLog implements PartitionLog {
 
   sizeFrom(offset: number): number {
     return this.#core.segments.sizeFrom(offset);
+  }
+
+  leastSizeFrom(offset: number): number {
+    let bytes = 0;
+    for (const { baseOffset, sizeBytes } of this.#core.segments.from(offset))
+      if (baseOffset >= offset) bytes += sizeBytes;
+    return bytes;
+  }
+
+  async expiredEnd(): Promise<Offset> {
+    return (await this.#core.tasks.run(() => expiredEnd(this.#core, this.#writer))) as Offset;
+  }
+
+  get recordTimesFrom(): Offset {
+    return this.#core.marks.recordTimesFrom as Offset;
   }
 
   startEpoch(leaderEpoch: LeaderEpoch): void {

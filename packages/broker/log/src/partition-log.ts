@@ -141,6 +141,12 @@ export interface PartitionLog {
   noteArchive(bounds: ArchiveBounds | undefined): void;
   /** An estimate of the bytes from an offset to the end. */
   sizeFrom(offset: number): number;
+  /** The bytes of the files that begin at or above an offset. The records from there on have at least this size. */
+  leastSizeFrom(offset: number): number;
+  /** The start that retention would give this log if it were not tiered. Nothing is deleted. */
+  expiredEnd(): Promise<Offset>;
+  /** The headers of batches below this offset may state a lower timestamp than their records have. */
+  readonly recordTimesFrom: Offset;
   /** The epoch of a new leader starts at the end of this log. */
   startEpoch(leaderEpoch: LeaderEpoch): void;
 

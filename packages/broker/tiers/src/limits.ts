@@ -27,6 +27,9 @@ export const chunkBytesMax: number = 2 * mebibyte;
 /** The chunks that are downloaded ahead of one reader. The number begins at 1, and doubles with each chunk that it reads. */
 export const chunksAheadMax = 16;
 
+/** The chunks in a node's cache. A tiny one counts as this part of `remote.cache.bytes`. */
+export const cachedChunksMax = 1024;
+
 /** How long a downloaded chunk waits for its reader before other downloads may take its memory. */
 export const chunkKeptMs = 5000;
 
@@ -47,6 +50,9 @@ export const segmentsPerCommitMax = 16;
 
 /** The backup of a partition that is not tiered is uploaded again in large segments if it has more than this many tiny ones. */
 export const tinySegmentsMax = 64;
+
+/** The longest time between two checks of the retention of a tiered partition. A shorter `log.retention.check.interval.ms` replaces it. */
+export const retentionCheckMsMax = 10_000;
 
 /** How often a node checks that its cluster still owns the bucket. */
 export const ownerCheckMs = 60_000;

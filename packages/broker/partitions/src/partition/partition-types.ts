@@ -39,6 +39,8 @@ export interface PartitionTiers {
   readonly uploadedEndOffset: Offset | undefined;
   /** While a backup point is being chosen, a leader commits and acknowledges nothing that has become durable since. */
   readonly isHeld: boolean;
+  /** Why the leader must not append: the bucket may have other records at the next offsets. Undefined if it may. */
+  readonly whyNoAppends: string | undefined;
   /** Whether the log must get records or their history from the bucket before it takes this role. */
   lacksRecords(role: 'leader' | 'follower'): boolean;
   /** One attempt to get them. Never rejects; after a failure it resolves with a delay. */

@@ -155,6 +155,14 @@ export class Partition implements LogListener {
     void this.truncateWith(() => lacking.fetchRecords('leader'));
   }
 
+  /** The bucket has turned out to have records that this leader lacks. It leads again when it has them. */
+  pauseLeading(): void {
+    const { state } = this.#leading;
+    if (state === undefined) return;
+    this.#leading.stepDown(this.#following);
+    this.takeRole(this.#state, state.minInsyncReplicas);
+  }
+
   /** Runs a truncation of this follower's log. A new role waits until it has ended. */
   async truncateWith(truncation: () => Promise<unknown>): Promise<void> {
     this.#isTruncating = true;
@@ -205,6 +213,9 @@ export class Partition implements LogListener {
    * After `duplicate` it calls `noteAppended` only if it waits.
    */
   append(batches: Uint8Array, nowMs: number, known: KnownOfBatch = {}): AppendOutcome {
+    const message = this.tiers?.whyNoAppends;
+    if (message !== undefined)
+      return { kind: 'refused', errorCode: Code.KAFKA_STORAGE_ERROR, reason: 'closed', message };
     const bytes = batches.length;
     const { leaderEpoch } = this.#state;
     const { origin = 'client', bufferRef, recordTimes, keepsSequence } = known;

@@ -62,7 +62,7 @@ export function foundFetch(
   abortedTransactions: readonly FetchedAbort[] | undefined,
   startOffset?: Offset,
 ): FetchResult {
-  return {
+  const result: FetchResult = {
     error: ErrorCode.NONE,
     highWatermark: partition.highWatermark,
     lastStableOffset: partition.readEnd('readCommitted'),
@@ -77,6 +77,7 @@ export function foundFetch(
     currentLeader: undefined,
     divergingEpoch: undefined,
   };
+  return found?.endsWithDownload === true ? { ...result, endsWithDownload: true } : result;
 }
 
 /**

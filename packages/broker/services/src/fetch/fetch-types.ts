@@ -78,6 +78,8 @@ export interface FetchResult {
   readonly divergingEpoch: DivergingEpoch | undefined;
   /** Set if the client should read from this follower. Then there are no records. */
   readonly preferredReplica?: BrokerId;
+  /** See `ReadBatches.endsWithDownload`. The fetch does not wait for `minBytes` then. */
+  readonly endsWithDownload?: boolean;
 }
 
 /** An aborted transaction in the fetched range. */

@@ -85,6 +85,8 @@ class Fetch {
   #slow = false;
   /** The current read is answered, whatever it finds. */
   #last = false;
+  /** Whether the response needs no `minBytes`. */
+  #isEnough = false;
   /** The fetch should have waited, but there was no room for another waiting request. */
   #hadNoRoom = false;
   #results: FetchResult[] = [];
@@ -128,6 +130,7 @@ class Fetch {
     this.#bytes = 0;
     this.#rangeBytes = 0;
     this.#last = last;
+    this.#isEnough = false;
     this.#slow = false;
     this.#reading = true;
     this.#readFrom(0);
@@ -177,6 +180,7 @@ class Fetch {
     if (result.range !== undefined) this.#rangeBytes += result.bytes;
     const { error, divergingEpoch, preferredReplica } = result;
     if (error !== ErrorCode.NONE || divergingEpoch !== undefined || preferredReplica !== undefined) this.#last = true;
+    if (result.endsWithDownload === true) this.#isEnough = true;
   }
 
   get #memoryBytes(): number {
@@ -193,7 +197,8 @@ class Fetch {
     this.#reading = false;
     const { minBytes, partitions } = this.#request;
     if (this.#slow && this.#hasLostRight()) this.#readAgain();
-    else if (!this.#last && this.#bytes < minBytes && partitions.length > 0) this.#wait(minBytes - this.#bytes);
+    else if (!this.#last && !this.#isEnough && this.#bytes < minBytes && partitions.length > 0)
+      this.#wait(minBytes - this.#bytes);
     else if (this.#memory.holdAll(this.#memoryBytes)) this.#complete();
     else if (this.#last) this.#withhold();
     else this.#wait(minBytes);

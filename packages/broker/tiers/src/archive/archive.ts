@@ -1,9 +1,9 @@
 import { assert, ObjectStoreError } from '@ottla/base';
 import type { AbortedTransaction, LogHistory } from '@ottla/log';
 import type { ArchivePointer } from '@ottla/metadata-core';
-import type { Bucket } from '../bucket/bucket.ts';
+import { type Bucket, isLost } from '../bucket/bucket.ts';
 import type { PartitionObjectKind } from '../bucket/layout.ts';
-import { segmentsPerPage } from '../limits.ts';
+import { segmentsPerCommitMax, segmentsPerPage } from '../limits.ts';
 import type { ChunkEntry, Manifest, PageEntry, SegmentEntry, SegmentIndex } from './manifest.ts';
 
 /** The objects of one partition. */
@@ -47,6 +47,26 @@ export class Archive {
   ): Promise<Archive> {
     if (manifest === '') return Archive.empty(place, endOffset);
     return new Archive(place, await place.bucket.cached<Manifest>(`${place.folder}manifests/${manifest}`));
+  }
+
+  /**
+   * What can be continued of an archive; undefined if its manifest is lost. That is not taken from the cache, because another owner may
+   * have deleted it. Lost segments at the end are left out: a manifest may arrive after the sweep of its commit.
+   */
+  static async salvage(place: ArchivePlace, name: string): Promise<Archive | undefined> {
+    const lost = (error: unknown): undefined => {
+      if (!isLost(error)) throw error;
+      return undefined;
+    };
+    const manifest =
+      name === '' ? undefined : await place.bucket.read<Manifest>(`${place.folder}manifests/${name}`).catch(lost);
+    let archive = manifest && new Archive(place, manifest);
+    for (let left = segmentsPerCommitMax; left >= 0 && archive?.isEmpty === false; left -= 1) {
+      const { endOffset } = archive.manifest;
+      if ((await archive.historyAt(endOffset).catch(lost)) !== undefined) return archive;
+      archive = await archive.upTo(endOffset - 1).catch(lost);
+    }
+    return undefined;
   }
 
   get isEmpty(): boolean {

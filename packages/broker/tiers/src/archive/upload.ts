@@ -1,6 +1,6 @@
 /** Appends batches of a log to its archive. The segments there have their own bounds, so it does not matter where a replica has rolled. */
 import { type Budget, type BufferRef, type Offset, type Platform, releaseAll } from '@ottla/base';
-import { type AbortedTransaction, HistoryScan, largestTimestamp, type PartitionLog } from '@ottla/log';
+import { type AbortedTransaction, findInBatch, HistoryScan, largestTimestamp, type PartitionLog } from '@ottla/log';
 import { batchBaseOffset, batchEndOffset, batchIsControl, batchRecordCount, forEachBatch } from '@ottla/record-batch';
 import { chunkBytesMax, segmentsPerCommitMax } from '../limits.ts';
 import type { Archive } from './archive.ts';
@@ -9,7 +9,7 @@ import type { ChunkEntry, SegmentEntry } from './manifest.ts';
 /** The part of the upload memory that a full segment takes. */
 export const segmentShares = 1024;
 
-export interface Upload extends Pick<Platform, 'clock' | 'crc32c'> {
+export interface Upload extends Pick<Platform, 'clock' | 'crc32c' | 'compression' | 'workerPool'> {
   readonly log: PartitionLog;
   /** At most the high watermark. */
   readonly endOffset: number;
@@ -149,6 +149,8 @@ class SegmentReader {
       if (read.kind === 'damaged') throw new Error(read.message);
       if (read.kind === 'outOfRange' || read.bytes === 0) throw new UploadOutdated(`offset ${startOffset} was removed`);
       const nowMs = clock.wallMs();
+      if (startOffset < log.recordTimesFrom)
+        chunk.maxTimestampMs = Math.max(chunk.maxTimestampMs, await largestRecordTime(this.#upload, read.chunks));
       for (const bytes of read.chunks) {
         forEachBatch(bytes, (at) => {
           const [baseOffset, batchEnd] = [batchBaseOffset(bytes, at), batchEndOffset(bytes, at)];
@@ -167,6 +169,21 @@ class SegmentReader {
     }
     return { ...chunk, endOffset: this.nextOffset };
   }
+}
+
+/** Retention in the bucket deletes the last copy, so it must not rely on headers that earlier releases may have stored. */
+async function largestRecordTime(upload: Upload, chunks: readonly Uint8Array[]): Promise<number> {
+  const batches: Uint8Array[] = [];
+  for (const bytes of chunks)
+    forEachBatch(bytes, (at, size) => {
+      if (!batchIsControl(bytes, at)) batches.push(bytes.subarray(at, at + size));
+    });
+  let largest = -1;
+  for (const batch of batches) {
+    const found = await findInBatch(upload, batch, { startOffset: 0, endOffset: Number.MAX_SAFE_INTEGER });
+    largest = Math.max(largest, found?.timestampMs ?? -1);
+  }
+  return largest;
 }
 
 interface Found {

@@ -1,5 +1,6 @@
 import { messageOf, ObjectStoreError, randomHex, succeeded } from '@ottla/base';
 import { type BucketState, levelProblem, type MetadataImage } from '@ottla/metadata-core';
+import { Archive } from '../archive/archive.ts';
 import { type Claim, newestClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
 import type { StorageContext } from '../context.ts';
 
@@ -82,11 +83,11 @@ export class Ownership {
     return this.#write(before, { ...before, version, owner, claim: version, points: points(before) });
   }
 
-  /** Resolves with false if the cluster is the owner already. */
+  /** Resolves with false if the cluster is the owner already, and can continue all its archives. */
   async takeOver(): Promise<boolean> {
     const { bucket, metadata, randomness } = this.#context;
     if (!(await this.check())) throw new Error(this.#failure ?? 'the metadata has no leader');
-    if (this.verdict !== 'foreign') return false;
+    if (this.verdict !== 'foreign' && !(await hasBrokenArchive(this.#context))) return false;
     const image = metadata.image();
     const claim = await newestClaim(bucket);
     if (claim !== undefined && claim.clusterId !== image.cluster.clusterId) throw new Error(this.#problem);
@@ -140,6 +141,16 @@ export class Ownership {
       this.#verifiedOwner = owner;
     }
   }
+}
+
+/** Whether the manifest or the last segment of a tiered partition is lost. In a new era, its leader continues with what is left. */
+async function hasBrokenArchive({ bucket, metadata }: StorageContext): Promise<boolean> {
+  for (const [key, { isTiered, manifest, endOffset }] of metadata.image().archives) {
+    if (!isTiered || manifest === '') continue;
+    const archive = await Archive.salvage({ bucket, folder: `topics/${key}/` }, manifest);
+    if (archive?.manifest.endOffset !== endOffset) return true;
+  }
+  return false;
 }
 
 /** Throws unless the state is still `before`. */

@@ -1,3 +1,4 @@
+import { messageOf } from '@ottla/base';
 import { Archive } from '../archive/archive.ts';
 import { lacksTombstones, uploadSegments } from '../archive/upload.ts';
 import { isLost } from '../bucket/bucket.ts';
@@ -6,10 +7,9 @@ import { contradicts } from '../rules.ts';
 import type { PartitionArchive } from './partition-archive.ts';
 import type { Pin } from './pin.ts';
 import { reattach } from './reattach.ts';
-import { expiredEnd, mayHaveExpired } from './retention.ts';
 
 /**
- * The leader's work on an archive, in rounds. A round removes expired segments from the list, uploads new ones and the manifest, and commits
+ * The leader's work on an archive, in rounds. A round removes deleted segments from the list, uploads new ones and the manifest, and commits
  * the pointer. It deletes no object, and keeps no state for the next round.
  */
 export class Archiver {
@@ -18,7 +18,6 @@ export class Archiver {
   readonly #of: PartitionArchive;
   /** The pin, while it has no result. */
   readonly #pin: () => Pin | undefined;
-  #retentionAtMs = 0;
 
   constructor(of: PartitionArchive, pin: () => Pin | undefined) {
     this.#of = of;
@@ -43,7 +42,7 @@ export class Archiver {
 
   /** Whether a round has something to do. It is asked often, and needs no request. */
   get isDue(): boolean {
-    const { pointer, context, wantsTiers, isTiered, log, partition } = this.#of;
+    const { pointer, context, wantsTiers, log, partition } = this.#of;
     if (!this.isWanted && pointer.version === 0) return false;
     if (pointer.era !== context.metadata.image().bucket.era || pointer.isTiered !== wantsTiers) return true;
     if (!this.isWanted) return pointer.manifest !== '';
@@ -52,7 +51,6 @@ export class Archiver {
       (pointer.oldestEndOffset <= this.#keptOffset(this.#of.startOffset) || this.#isWasteful)
     )
       return true;
-    if (isTiered && context.clock.monotonicMs() >= this.#retentionAtMs && mayHaveExpired(this.#of)) return true;
     if (!this.#uploads || partition.highWatermark <= this.pendingOffset) return false;
     return this.#flushes || log.sizeFrom(this.pendingOffset) >= context.config().segmentBytes;
   }
@@ -66,9 +64,7 @@ export class Archiver {
     if (before.era !== context.metadata.image().bucket.era) return reattach(of);
     const flushes = this.#flushes || this.#isWasteful;
     let archive = await this.#continued();
-    let startOffset = Math.max(of.startOffset, wantsTiers ? this.deletedEnd : 0);
-    if (isTiered) startOffset = Math.max(startOffset, await expiredEnd(of, archive));
-    this.#retentionAtMs = clock.monotonicMs() + log.settings.retentionCheckIntervalMs;
+    const startOffset = Math.max(of.startOffset, wantsTiers ? this.deletedEnd : 0);
     const keptOffset = this.#keptOffset(startOffset);
     archive = await archive.from(keptOffset);
     if (archive.isEmpty)
@@ -78,12 +74,7 @@ export class Archiver {
     if (this.isWanted && this.#uploads && partition.highWatermark > log.startOffset) {
       const { segmentBytes } = context.config();
       const upload = { log, endOffset: partition.highWatermark, flushes, segmentBytes, newName };
-      archive = await uploadSegments(archive, {
-        ...upload,
-        clock,
-        crc32c: context.crc32c,
-        memory: context.uploadMemory,
-      });
+      archive = await uploadSegments(archive, { ...context, ...upload, memory: context.uploadMemory });
     }
     const { firstOffset, endOffset, segmentCount } = archive.manifest;
     const isSame =
@@ -107,16 +98,21 @@ export class Archiver {
     const fresh = Archive.empty(of.place, 0);
     if (isTiered && contradicts(log, pointer))
       throw new Error('the log contradicts its archive; elect another leader, or restart this node');
-    if (isTiered) return of.open();
-    if (!this.isWanted || this.#isWasteful || contradicts(log, pointer) || pointer.endOffset < log.startOffset)
+    if (
+      !isTiered &&
+      (!this.isWanted || this.#isWasteful || contradicts(log, pointer) || pointer.endOffset < log.startOffset)
+    )
       return fresh;
     try {
       const archive = await of.open();
       await archive.historyAt(pointer.endOffset);
+      if (isTiered) return archive;
       return lacksTombstones(archive, log) || (wantsTiers && archive.manifest.isCompacted) ? fresh : archive;
     } catch (error) {
       if (!isLost(error)) throw error;
-      return fresh;
+      if (!isTiered) return fresh;
+      const advice = 'put the object back, or continue without it by "ottla storage take-over"';
+      throw new Error(`${messageOf(error)}; ${advice}`, { cause: error });
     }
   }
 

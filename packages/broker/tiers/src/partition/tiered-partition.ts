@@ -4,12 +4,13 @@ import type { CollectedPartition, PartitionCut, StoredPartition } from '@ottla/r
 import { downloadInto } from '../archive/download.ts';
 import { UploadOutdated } from '../archive/upload.ts';
 import type { StorageContext } from '../context.ts';
-import { deletionDelayMsMax, failurePauseMsMax, failurePauseMsMin, pinMsMax } from '../limits.ts';
+import { deletionDelayMsMax, failurePauseMsMax, failurePauseMsMin, pinMsMax, retentionCheckMsMax } from '../limits.ts';
 import { contradicts, epochBefore } from '../rules.ts';
 import { Archiver } from './archiver.ts';
 import { PartitionArchive } from './partition-archive.ts';
 import { Pin } from './pin.ts';
 import { reattach } from './reattach.ts';
+import { expiredEnd } from './retention.ts';
 import { TieredRecords } from './tiered-records.ts';
 
 /** Connects one replica with the bucket: what clients read, when a round runs, what the log may delete, and what it must fetch first. */
@@ -25,6 +26,9 @@ export class TieredPartition implements PartitionTiers {
   #isWorking = false;
   #failure: { readonly reason: string; readonly count: number; readonly sinceMs: number } | undefined;
   #retryAtMs = 0;
+  #isMovingStart = false;
+  #moveStartAtMs = 0;
+  #retentionAtMs = 0;
   #announcedStart = 0;
   /** The end of an empty log for which the archive has no history. */
   #endWithoutHistory = -1;
@@ -48,6 +52,16 @@ export class TieredPartition implements PartitionTiers {
     return isTiered && pointer.endOffset > startOffset ? (pointer.endOffset as Offset) : undefined;
   }
 
+  get whyNoAppends(): string | undefined {
+    const of = this.#of;
+    if (!of.isTiered) return undefined;
+    if (!of.isVerified)
+      return 'The metadata was restored, so the bucket may have newer records of this partition; run "ottla storage take-over".';
+    return of.log.endOffset < of.pointer.endOffset
+      ? 'The leader is fetching newer records from the bucket.'
+      : undefined;
+  }
+
   get #openPin(): Pin | undefined {
     return this.#pin?.result === undefined ? this.#pin : undefined;
   }
@@ -56,6 +70,7 @@ export class TieredPartition implements PartitionTiers {
   look(): void {
     const { partition } = this;
     const nowMs = this.#context.clock.monotonicMs();
+    if (partition.isLeader && this.#of.isVerified && this.#of.isTiered && this.#lacksArchived) partition.pauseLeading();
     if (!partition.isLeader) this.#pin?.giveUp('its leader has changed');
     else this.#openPin?.check(this.#of);
     if (nowMs - (this.#openPin?.askedAtMs ?? nowMs) > pinMsMax) this.#pin?.giveUp('its leader was not asked in time');
@@ -64,15 +79,17 @@ export class TieredPartition implements PartitionTiers {
     // Followers delete with their leader. Without new records, nothing else would tell them.
     if (this.#of.wantsTiers && partition.log.startOffset !== this.#announcedStart) partition.replicas?.progressed();
     this.#announcedStart = partition.log.startOffset;
-    if (!partition.isLeader || this.#isWorking || nowMs < this.#retryAtMs) return;
-    if (this.#lagsBehindStart || this.#archiver.isDue) void this.#work();
+    if (!partition.isLeader) return;
+    if (this.#isStartDue(nowMs)) void this.#moveStart();
+    if (this.#isWorking || nowMs < this.#retryAtMs) return;
+    if (this.#archiver.isDue) void this.#work();
     else this.#failure = undefined;
   }
 
   lacksRecords(role: 'leader' | 'follower'): boolean {
     const { isTiered, log, pointer } = this.#of;
     if (!isTiered) return false;
-    if (role === 'leader' && (contradicts(log, pointer) || log.endOffset < pointer.startOffset)) return true;
+    if (role === 'leader' && this.#lacksArchived) return true;
     return log.endOffset !== this.#endWithoutHistory && this.#context.rules.lacksHistory(log, pointer);
   }
 
@@ -90,8 +107,7 @@ export class TieredPartition implements PartitionTiers {
     const pin = this.#openPin;
     if (pin !== undefined && Math.min(offset, pin.cut.endOffset) > this.#archiver.pendingOffset)
       await Promise.race([pin.settled, this.#context.bucket.pause(deletionDelayMsMax)]);
-    if (this.#of.wantsTiers && offset > this.#of.pointer.startOffset) await this.#of.raiseStart(offset);
-    this.#archiver.deletedEnd = Math.max(this.#archiver.deletedEnd, offset);
+    await this.#raiseStart(offset);
   }
 
   /** On the leader: the records that are durable now, which are pinned from here on. */
@@ -131,7 +147,7 @@ export class TieredPartition implements PartitionTiers {
       ...{ uploadedEndOffset: pointer.endOffset, endOffset: highWatermark, localBytes: log.sizeBytes },
       ...{ remoteBytes: pointer.bytes, remoteSegments: pointer.segments },
       pendingBytes: isCopied ? log.sizeFrom(this.#archiver.pendingOffset) : 0,
-      problem: this.#failure?.reason ?? this.#records?.view.problem ?? '',
+      problem: this.#failure?.reason ?? this.whyNoAppends ?? this.#records?.view.problem ?? '',
     };
   }
 
@@ -158,9 +174,62 @@ export class TieredPartition implements PartitionTiers {
     log.noteArchive(wantsTiers || keptOffset !== Infinity ? { startOffset, keptOffset } : undefined);
   }
 
-  get #lagsBehindStart(): boolean {
-    const { log, startOffset } = this.#of;
-    return log.startOffset < startOffset && startOffset <= this.partition.highWatermark && this.#openPin === undefined;
+  get #lacksArchived(): boolean {
+    const { log, pointer } = this.#of;
+    return contradicts(log, pointer) || log.endOffset < pointer.startOffset;
+  }
+
+  /** The start that the log still has to reach; undefined if it has, or must wait. */
+  get #dueLogStart(): Offset | undefined {
+    const { log, pointer, wantsTiers } = this.#of;
+    const { startOffset } = pointer;
+    const isDue = wantsTiers && log.startOffset < startOffset && startOffset <= this.partition.highWatermark;
+    return isDue && this.#openPin === undefined ? (startOffset as Offset) : undefined;
+  }
+
+  /** Tiering is off, but no round has committed that yet. If it is switched on again, the start must not fall. */
+  get #hidesArchive(): boolean {
+    const { log, pointer, wantsTiers } = this.#of;
+    return !wantsTiers && pointer.isTiered && pointer.startOffset < log.startOffset;
+  }
+
+  #isStartDue(nowMs: number): boolean {
+    if (this.#isMovingStart || nowMs < this.#moveStartAtMs) return false;
+    return this.#dueLogStart !== undefined || this.#hidesArchive || this.#isRetentionDue(nowMs);
+  }
+
+  /** Metadata that may be older than the bucket must not raise a start above records that it does not know. */
+  #isRetentionDue(nowMs: number): boolean {
+    const { wantsTiers, isVerified, pointer } = this.#of;
+    return wantsTiers && nowMs >= this.#retentionAtMs && (isVerified || !pointer.isTiered);
+  }
+
+  /** Applies retention, and lets the log follow the start. Neither waits for an upload. */
+  async #moveStart(): Promise<void> {
+    const { clock } = this.#context;
+    const of = this.#of;
+    this.#isMovingStart = true;
+    try {
+      if (this.#hidesArchive) await this.#raiseStart(of.log.startOffset);
+      const due = this.#dueLogStart;
+      if (due !== undefined) await this.partition.deleteRecordsBefore(due);
+      if (this.#isRetentionDue(clock.monotonicMs())) {
+        const offset = await expiredEnd(of);
+        if (offset > of.startOffset && of.wantsTiers) await this.#raiseStart(offset);
+        const { retentionCheckIntervalMs } = of.log.settings;
+        this.#retentionAtMs = clock.monotonicMs() + Math.min(retentionCheckIntervalMs, retentionCheckMsMax);
+      }
+    } catch (error) {
+      this.#moveStartAtMs = clock.monotonicMs() + 4 * failurePauseMsMin;
+      if (this.partition.isLeader) of.warn('remote.retention.failed', messageOf(error));
+    }
+    this.#isMovingStart = false;
+  }
+
+  async #raiseStart(offset: number): Promise<void> {
+    const { wantsTiers, pointer } = this.#of;
+    if ((wantsTiers || pointer.isTiered) && offset > pointer.startOffset) await this.#of.raiseStart(offset);
+    this.#archiver.deletedEnd = Math.max(this.#archiver.deletedEnd, offset);
   }
 
   async #work(): Promise<void> {
@@ -168,7 +237,6 @@ export class TieredPartition implements PartitionTiers {
     const before = this.#of.pointer;
     this.#isWorking = true;
     try {
-      if (this.#lagsBehindStart) await this.partition.deleteRecordsBefore(this.#of.startOffset);
       const problem = this.#context.whyNotOwner();
       // Switching an archive off needs no bucket.
       const needsBucket = this.#archiver.isWanted || before.era !== this.#context.metadata.image().bucket.era;

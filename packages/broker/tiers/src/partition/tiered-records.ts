@@ -50,15 +50,15 @@ export class TieredRecords implements StoredRecords {
 
   read(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
     const { log } = this.#of;
-    const isLocal = request.startOffset >= Math.max(log.startOffset, this.startOffset);
-    const outcome = isLocal ? log.read(request) : this.#readOlder(request);
+    if (request.startOffset < Math.max(log.startOffset, this.startOffset))
+      return this.#shown(this.#readOlder(request), request);
     const finish = (found: ReadOutcome): ReadOutcome | Promise<ReadOutcome> => {
+      if (found.kind === 'damaged' && request.startOffset < this.#of.pointer.stableOffset)
+        return this.#shown(this.#reader.read(request), request);
       // The file may have been deleted during the read.
-      if (isLocal)
-        return found.kind === 'outOfRange' && request.startOffset < log.startOffset ? this.read(request) : found;
-      if (request.hidesEmptyBatches !== true) return found;
-      return withoutEmptyBatches(found, request, (next) => this.read({ ...next, hidesEmptyBatches: false }));
+      return found.kind === 'outOfRange' && request.startOffset < log.startOffset ? this.read(request) : found;
     };
+    const outcome = log.read(request);
     return outcome instanceof Promise ? outcome.then(finish) : finish(outcome);
   }
 
@@ -90,6 +90,12 @@ export class TieredRecords implements StoredRecords {
   recordFrom(startOffset: Offset, endOffset: Offset): Promise<TimestampedOffset | undefined> {
     const search = { startOffset, endOffset, timestampMs: -Infinity, skipsAborted: true };
     return this.#lookUp(async () => (await this.#search(search)) ?? this.#of.log.recordFrom(startOffset, endOffset));
+  }
+
+  #shown(outcome: ReadOutcome | Promise<ReadOutcome>, request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
+    if (request.hidesEmptyBatches !== true) return outcome;
+    if (outcome instanceof Promise) return outcome.then((found) => this.#shown(found, request));
+    return withoutEmptyBatches(outcome, request, (next) => this.read({ ...next, hidesEmptyBatches: false }));
   }
 
   #readOlder(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {

@@ -1,7 +1,7 @@
 import type { Platform, Timer } from '@ottla/base';
 import type { AbortedTransaction } from '@ottla/log';
 import type { ChunkEntry } from '../archive/manifest.ts';
-import { chunkKeptMs } from '../limits.ts';
+import { cachedChunksMax, chunkKeptMs } from '../limits.ts';
 
 export interface ChunkContent {
   readonly batches: Uint8Array;
@@ -10,9 +10,9 @@ export interface ChunkContent {
 }
 
 /** A chunk that is in memory, or on its way. */
-export interface Chunk extends ChunkEntry {
-  /** The chunks of its partition. */
-  readonly home: Set<Chunk>;
+export interface Chunk extends Pick<ChunkEntry, 'startOffset' | 'endOffset' | 'length'> {
+  /** The chunks of its partition, by their first offsets. */
+  readonly home: Map<number, Chunk>;
   readonly loaded: Promise<ChunkContent>;
   content: ChunkContent | undefined;
   /** It keeps its memory until then. */
@@ -41,10 +41,20 @@ export class ChunkCache {
   }
 
   /** Adds a chunk to its home, and downloads it when there is memory. After a failure it is removed again. */
-  load(entry: ChunkEntry, home: Set<Chunk>, download: () => Promise<ChunkContent>): Chunk {
+  load(entry: ChunkEntry, home: Map<number, Chunk>, download: () => Promise<ChunkContent>): Chunk {
     let begin = (): void => undefined;
     const loaded = new Promise<void>((resolve) => (begin = resolve)).then(download);
-    const chunk: Chunk = { ...entry, home, loaded, content: undefined, keptUntilMs: Infinity, ahead: 0 };
+    const { startOffset, endOffset, length } = entry;
+    const chunk: Chunk = {
+      startOffset,
+      endOffset,
+      length,
+      home,
+      loaded,
+      content: undefined,
+      keptUntilMs: Infinity,
+      ahead: 0,
+    };
     const ended = (content: ChunkContent | undefined): void => {
       chunk.content = content;
       chunk.keptUntilMs = this.#ports.clock.monotonicMs() + chunkKeptMs;
@@ -52,7 +62,7 @@ export class ChunkCache {
       this.#grant();
     };
     loaded.then(ended, () => ended(undefined));
-    home.add(chunk);
+    home.set(chunk.startOffset, chunk);
     this.#waiting.push({ chunk, begin });
     this.#grant();
     return chunk;
@@ -61,8 +71,8 @@ export class ChunkCache {
   /** Chunks that nobody has asked for yet get at most half of the memory, and none that others wait for. */
   hasRoomAhead(bytes: number): boolean {
     const nowMs = this.#ports.clock.monotonicMs();
-    let kept = bytes;
-    for (const { keptUntilMs, length } of this.#chunks) if (keptUntilMs > nowMs) kept += length;
+    let kept = this.#costOf(bytes);
+    for (const { keptUntilMs, length } of this.#chunks) if (keptUntilMs > nowMs) kept += this.#costOf(length);
     return this.#waiting.length === 0 && kept <= this.#bytesMax / 2;
   }
 
@@ -78,7 +88,7 @@ export class ChunkCache {
     const nowMs = this.#ports.clock.monotonicMs();
     for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
       const { chunk, begin } = next;
-      const fits = (): boolean => this.#bytes === 0 || this.#bytes + chunk.length <= this.#bytesMax;
+      const fits = (): boolean => this.#bytes === 0 || this.#bytes + this.#costOf(chunk.length) <= this.#bytesMax;
       for (const old of this.#chunks) {
         if (fits()) break;
         if (old.keptUntilMs <= nowMs) this.#remove(old);
@@ -90,13 +100,17 @@ export class ChunkCache {
       }
       this.#waiting.shift();
       this.#chunks.add(chunk);
-      this.#bytes += chunk.length;
+      this.#bytes += this.#costOf(chunk.length);
       begin();
     }
   }
 
   #remove(chunk: Chunk): void {
-    chunk.home.delete(chunk);
-    if (this.#chunks.delete(chunk)) this.#bytes -= chunk.length;
+    chunk.home.delete(chunk.startOffset);
+    if (this.#chunks.delete(chunk)) this.#bytes -= this.#costOf(chunk.length);
+  }
+
+  #costOf(bytes: number): number {
+    return Math.max(bytes, Math.ceil(this.#bytesMax / cachedChunksMax));
   }
 }

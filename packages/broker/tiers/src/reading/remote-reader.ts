@@ -3,7 +3,7 @@ import type { AbortedTransaction, ReadBatches, ReadOutcome, ReadRequest } from '
 import { batchEndOffset, forEachBatch } from '@ottla/record-batch';
 import type { Archive } from '../archive/archive.ts';
 import type { ChunkEntry, SegmentEntry } from '../archive/manifest.ts';
-import { awaitedOffsetsMax, chunksAheadMax } from '../limits.ts';
+import { awaitedOffsetsMax, chunkBytesMax, chunksAheadMax } from '../limits.ts';
 import type { Chunk, ChunkCache, ChunkContent } from './chunk-cache.ts';
 
 /** The partition, as its reader needs it. */
@@ -19,7 +19,7 @@ export interface RemoteSource {
 /** Reads the batches of one partition from its archive. A read returns batches of one chunk. */
 export class RemoteReader {
   readonly #source: RemoteSource;
-  readonly #chunks = new Set<Chunk>();
+  readonly #chunks = new Map<number, Chunk>();
   /** Offsets for which fetches wait. */
   readonly #awaited = new Set<number>();
   /** The error of a download, which the next fetch gets. */
@@ -72,7 +72,10 @@ export class RemoteReader {
   }
 
   #find(offset: number): Chunk | undefined {
-    for (const chunk of this.#chunks) if (chunk.startOffset <= offset && offset < chunk.endOffset) return chunk;
+    const beginning = this.#chunks.get(offset);
+    if (beginning !== undefined) return beginning;
+    for (const chunk of this.#chunks.values())
+      if (chunk.startOffset <= offset && offset < chunk.endOffset) return chunk;
     return undefined;
   }
 
@@ -95,7 +98,7 @@ export class RemoteReader {
       ]);
       return { batches, aborted };
     };
-    return this.#find(entry.startOffset) ?? this.#source.cache.load(entry, this.#chunks, download);
+    return this.#chunks.get(entry.startOffset) ?? this.#source.cache.load(entry, this.#chunks, download);
   }
 
   #serve(chunk: Chunk, { batches }: ChunkContent, request: ReadRequest): ReadBatches {
@@ -121,20 +124,35 @@ export class RemoteReader {
     // A small response must not keep a whole chunk in memory that the cache has given away.
     const part = batches.subarray(from, to);
     const bytes = 4 * part.length < batches.length ? new Uint8Array(part) : part;
-    return { kind: 'batches', chunks: [bytes], bufferRefs: [], bytes: bytes.length, nextOffset };
+    const endsWithDownload = to === batches.length;
+    return { kind: 'batches', chunks: [bytes], bufferRefs: [], bytes: bytes.length, nextOffset, endsWithDownload };
   }
 
   async #readAhead({ endOffset, ahead }: Chunk): Promise<void> {
     const source = this.#source;
-    if (endOffset >= source.remoteEnd()) return;
+    // A later end may lie above transactions whose markers this archive does not have.
+    const remoteEnd = source.remoteEnd();
+    if (endOffset >= remoteEnd) return;
     const archive = await source.archive();
+    await requestIndexes(archive, endOffset, ahead);
     let left = ahead;
     for await (const [segment, entry] of archive.chunks(endOffset)) {
-      if (this.#find(entry.startOffset) === undefined && !source.cache.hasRoomAhead(entry.length)) return;
+      if (!this.#chunks.has(entry.startOffset) && !source.cache.hasRoomAhead(entry.length)) return;
       this.#load(archive, segment, entry);
       left -= 1;
-      if (left === 0 || entry.endOffset >= source.remoteEnd()) return;
+      if (left === 0 || entry.endOffset >= remoteEnd) return;
     }
+  }
+}
+
+/** Begins to download the indexes of the next chunks together. A quiet partition has a segment for each chunk. */
+async function requestIndexes(archive: Archive, offset: number, chunks: number): Promise<void> {
+  let left = chunks;
+  for await (const segment of archive.segments(offset)) {
+    // The error is thrown where the index is needed.
+    archive.index(segment).catch(() => undefined);
+    left -= Math.ceil(segment.batchBytes / chunkBytesMax);
+    if (left <= 0) return;
   }
 }
 

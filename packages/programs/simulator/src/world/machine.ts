@@ -181,6 +181,18 @@ export class Machine {
     this.#stores = this.#stores.crash((unsynced) => unsynced);
   }
 
+  /** Copies the data of a machine that is down. Returns a function that puts the copy back. */
+  copyData(): () => void {
+    const [disk, stores] = [this.#disk, this.#stores];
+    const putBack = (): void => {
+      assert(this.isDown, 'no process uses the data');
+      this.#disk = disk.killProcess();
+      this.#stores = stores.crash((unsynced) => unsynced);
+    };
+    putBack();
+    return putBack;
+  }
+
   /** Ends the process without a clean stop: by a power loss or a kill. */
   powerLossOrKill(isPowerLoss: boolean): void {
     if (isPowerLoss) this.powerLoss();

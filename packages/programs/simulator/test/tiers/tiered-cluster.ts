@@ -1,7 +1,8 @@
 /** Three whole nodes with a bucket on virtual time, for tests that tell one story. */
-import { ErrorCode, type Offset, type ProducerId } from '@ottla/base';
+import { ErrorCode, type Offset, type ProducerId, type TopicId } from '@ottla/base';
 import { type BrokerServices, type FetchResult, nodeCaller, topicNamed } from '@ottla/broker';
-import type { MetadataImage } from '@ottla/metadata-core';
+import type { AppendOrigin } from '@ottla/log';
+import { type ArchivePointer, archiveOf, type MetadataImage } from '@ottla/metadata-core';
 import type { AssembledNode } from '@ottla/node';
 import type { Partition } from '@ottla/partitions';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
@@ -146,14 +147,14 @@ export class TieredCluster {
   async write(
     topic: string,
     count: number,
-    how: { index?: number; producerId?: number; key?: string; timestampMs?: number } = {},
+    how: { index?: number; producerId?: number; key?: string; timestampMs?: number; padding?: number } = {},
   ): Promise<void> {
     const partition = this.leader(topic, how.index);
     const nowMs = this.control.time.clock.wallMs();
     for (let left = count; left > 0; left -= 1) {
       const builder = new RecordBatchBuilder({ batchBytesMax: 1000 });
-      const [key, value] = [how.key ?? 'k', `${partition.log.endOffset} ${'.'.repeat(100)}`].map((text) =>
-        new TextEncoder().encode(text),
+      const [key, value] = [how.key ?? 'k', `${partition.log.endOffset} ${'.'.repeat(how.padding ?? 100)}`].map(
+        (text) => new TextEncoder().encode(text),
       );
       builder.tryAppend({ key: key ?? null, value: value ?? null, timestampMs: how.timestampMs ?? nowMs, headers: [] });
       const batch = builder.build(tools.compression, tools.crc32c);
@@ -168,14 +169,14 @@ export class TieredCluster {
           tools.crc32c,
         );
       }
-      this.#append(partition, batch, 'client');
+      this.append(partition, batch, 'client');
     }
     await this.until(() => partition.highWatermark === partition.log.endOffset);
   }
 
   end(topic: string, producerId: number, kind: 'commit' | 'abort'): void {
     const options = { timestampMs: this.control.time.clock.wallMs(), crc32c: tools.crc32c };
-    this.#append(
+    this.append(
       this.leader(topic),
       buildEndTransactionBatch(
         { kind, coordinatorEpoch: 0 },
@@ -193,7 +194,11 @@ export class TieredCluster {
     );
   }
 
-  fetch(topic: string, offsets: readonly number[], maxWaitMs = 500, bytesMax = 1e6): Promise<readonly FetchResult[]> {
+  fetch(
+    topic: string,
+    offsets: readonly number[],
+    { maxWaitMs = 500, bytesMax = 1e6, minBytes = 1 } = {},
+  ): Promise<readonly FetchResult[]> {
     const partitions = offsets.map((fetchOffset, partition) => ({
       topic: topicNamed(topic),
       partition,
@@ -207,7 +212,7 @@ export class TieredCluster {
       new Promise((resolve) => {
         fetch.fetch(
           nodeCaller,
-          { maxWaitMs, minBytes: 1, bytesMax, isolation: 'readCommitted', partitions },
+          { maxWaitMs, minBytes, bytesMax, isolation: 'readCommitted', partitions },
           ({ results, heldBytes }) => {
             fetch.release(heldBytes);
             resolve(results);
@@ -260,11 +265,31 @@ export class TieredCluster {
     await this.until(() => this.replicas(topic).some(({ knowsCommitted }) => knowsCommitted));
   }
 
+  /** Kills all nodes, and starts them again. */
+  async restart(meanwhile: () => void): Promise<void> {
+    for (const { machine } of this.cluster.members) machine.kill();
+    meanwhile();
+    await this.settle(this.cluster.up());
+  }
+
+  /** Resolves with whether a new era has begun. */
+  async takeOver(): Promise<boolean> {
+    const result = await this.settle(this.node.broker.services.storage.takeOver(nodeCaller));
+    if (!result.ok) throw new Error(result.outcome.message);
+    return result.reply;
+  }
+
+  /** The reason why the uploads of a topic fail. */
+  async problemOf(topic: string): Promise<string | undefined> {
+    const result = await this.settle(this.node.broker.services.storage.describe(nodeCaller));
+    return result.ok ? result.reply.partitions.find((one) => one.topic === topic)?.problem : undefined;
+  }
+
   keys(part: string): string[] {
     return [...this.store.objects.keys()].filter((key) => key.includes(part)).sort();
   }
 
-  #append(partition: Partition, batch: Uint8Array, origin: 'client' | 'coordinator'): void {
+  append(partition: Partition, batch: Uint8Array, origin: AppendOrigin): void {
     const outcome = partition.append(batch, this.control.time.clock.wallMs(), { origin });
     if (outcome.kind === 'refused') throw new Error(outcome.message);
     partition.noteAppended(outcome, 'none', waiter, 0);
@@ -273,4 +298,22 @@ export class TieredCluster {
 
 export function range(from: number, to: number): number[] {
   return Array.from({ length: to - from }, (_, index) => from + index);
+}
+
+/** A cluster whose topic `t` has these records only in the bucket. */
+export async function withRemoteRecords(
+  count: number,
+  configs: Record<string, string> = {},
+  settings: Record<string, string> = {},
+): Promise<TieredCluster> {
+  const world = await TieredCluster.started(settings);
+  await world.create('t', { ...tiered, ...configs });
+  await world.write('t', count);
+  await world.untilRemote('t');
+  return world;
+}
+
+/** Of the first partition of the topic `t`. */
+export function pointerOf({ image }: TieredCluster): ArchivePointer {
+  return archiveOf(image, image.topicIds.get('t') as TopicId, 0);
 }

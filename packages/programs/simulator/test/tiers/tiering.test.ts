@@ -1,19 +1,6 @@
-import { type BrokerId, ErrorCode, type Offset, type PartitionIndex, type TopicId } from '@ottla/base';
-import { nodeCaller } from '@ottla/broker';
-import { archiveOf } from '@ottla/metadata-core';
+import { type BrokerId, ErrorCode, type Offset, type PartitionIndex } from '@ottla/base';
 import { expect, test } from 'vitest';
-import { range, TieredCluster, tiered } from './tiered-cluster.ts';
-
-async function withRemoteRecords(count: number, configs: Record<string, string> = {}): Promise<TieredCluster> {
-  const world = await TieredCluster.started();
-  await world.create('t', { ...tiered, ...configs });
-  await world.write('t', count);
-  await world.untilRemote('t');
-  return world;
-}
-
-const pointerOf = (world: TieredCluster): ReturnType<typeof archiveOf> =>
-  archiveOf(world.image, world.image.topicIds.get('t') as TopicId, 0);
+import { pointerOf, range, TieredCluster, tiered, withRemoteRecords } from './tiered-cluster.ts';
 
 test('FAULT-412: a quiet partition is uploaded by age, and reads the same from the bucket', async () => {
   const world = await withRemoteRecords(100);
@@ -128,7 +115,7 @@ test('FAULT-407, FAULT-409: all partitions of a fetch progress within its limit,
   const offsets = range(0, 12).map(() => 0);
 
   for (let fetches = 0; fetches < 400 && offsets.some((offset) => offset < 30); fetches += 1) {
-    const results = await world.fetch('t', offsets, 500, 2000);
+    const results = await world.fetch('t', offsets, { bytesMax: 2000 });
     expect(results.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThanOrEqual(2000);
     for (const [index, { messages }] of results.entries()) offsets[index] = (offsets[index] ?? 0) + messages;
   }
@@ -143,7 +130,7 @@ test('FAULT-408: a download that is slower than the wait of a fetch is not begun
     (reads += Number(kind === 'get' && key.includes('/segments/'))), { delayMs: 2000 }
   );
 
-  expect((await world.fetch('t', [0], 100))[0]).toMatchObject({ error: ErrorCode.NONE, bytes: 0 });
+  expect((await world.fetch('t', [0], { maxWaitMs: 100 }))[0]).toMatchObject({ error: ErrorCode.NONE, bytes: 0 });
 
   expect(await world.readAll('t')).toEqual(range(0, 3));
   expect(reads).toBeLessThanOrEqual(3);
@@ -185,7 +172,7 @@ test('FAULT-413: a damaged download is an error, and is not kept', async () => {
   const world = await withRemoteRecords(30);
   world.store.fate = () => ({ fault: 'corrupts' });
 
-  expect((await world.fetch('t', [0], 5000))[0]?.error).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  expect((await world.fetch('t', [0], { maxWaitMs: 5000 }))[0]?.error).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   world.store.fate = () => ({});
 
   expect(await world.readAll('t')).toEqual(range(0, 30));
@@ -253,32 +240,39 @@ test('the objects of a deleted topic are swept, and foreign ones stay', async ()
   expect(world.keys('topics/')).toEqual(foreign.sort());
 });
 
-test('metadata from a copy deletes nothing, and a take-over finds the newer archive', async () => {
+test('a fetch that has read from the bucket does not wait for its minimum of bytes', async () => {
   const world = await withRemoteRecords(30);
-  const { topicId, state, leaderEpoch } = world.leader('t');
-  const old = pointerOf(world);
+  const beganMs = world.control.time.elapsedMs;
+
+  const [result] = await world.fetch('t', [0], { maxWaitMs: 5000, minBytes: 100_000 });
+
+  expect(result?.bytes).toBeGreaterThan(0);
+  expect(world.control.time.elapsedMs - beganMs).toBeLessThan(1000);
+});
+
+test('a damaged batch is read from the bucket, and a damaged replica is replaced', async () => {
+  const world = await TieredCluster.started();
+  await world.create('t', { 'remote.storage.enable': 'true' });
   await world.write('t', 30);
-  await world.untilRemote('t');
-  const pointer = { ...old, version: pointerOf(world).version + 1 };
-  const { metadata } = world.node;
-  await world.settle(
-    metadata.submit({ kind: 'changeArchive', topicId, partition: 0, brokerId: state.leader, leaderEpoch, pointer }),
-  );
-  await world.settle(
-    metadata.submit({ kind: 'beginGeneration', generation: 1, nowMs: world.control.time.clock.wallMs() }),
-  );
-  const keys = world.keys('/segments/');
-  await world.pass(15_000);
-  expect(world.keys('/segments/')).toEqual(keys);
-  expect((await world.fetch('t', [40]))[0]?.error).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  await world.until(() => pointerOf(world).endOffset === 30);
+  const { log, state } = world.leader('t');
+  const machine = world.machine(state.leader);
+  await world.settle(machine.stop());
+  machine.disk.flipBit(`${log.directory}/${'0'.repeat(20)}.log`, 100);
+  await world.settle(machine.start());
+  await world.until(() => world.replicas('t').length === 3);
+  const damaged = machine.node?.logs.get(log.topicId, log.partition);
+  const { records } = world.replicas('t').find((one) => one.log === damaged) ?? world.leader('t');
+  const request = { startOffset: 0 as Offset, endOffsetMax: 30 as Offset, bytesMax: 1, minOneBatch: true };
 
-  expect(await world.settle(world.node.broker.services.storage.takeOver(nodeCaller))).toEqual({
-    ok: true,
-    reply: true,
-  });
-  await world.pass(15_000);
+  expect(await world.settle(Promise.resolve(records.read(request)))).toMatchObject({ kind: 'batches', nextOffset: 1 });
 
-  expect(await world.readAll('t')).toEqual(range(0, 60));
+  expect(damaged?.damage).toBeDefined();
+  await world.alter('t', tiered);
+  const { logs } = machine.node ?? world.node;
+  await world.until(() => damaged?.state === 'closed' && logs.setAsideLogs.size === 0);
+  await world.until(() => world.replicas('t').some((one) => one.isLeader && one.state.isr.length === 3));
+  expect(await world.readAll('t')).toEqual(range(0, 30));
 });
 
 test('the backup of a compacted topic stays near its size', async () => {
