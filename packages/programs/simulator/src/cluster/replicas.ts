@@ -73,7 +73,9 @@ export class KnownLogs {
     if (node !== this.#node || topics !== this.#topics) this.#logs.clear();
     this.#node = node;
     this.#topics = topics;
-    const log = this.#logs.get(key) ?? logOn(this.#member, key);
+    const known = this.#logs.get(key);
+    // A damaged log is replaced without a change of the topics.
+    const log = known === undefined || known.state === 'closed' ? logOn(this.#member, key) : known;
     if (log !== undefined) this.#logs.set(key, log);
     return log;
   }

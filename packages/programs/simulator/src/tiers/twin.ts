@@ -5,13 +5,35 @@ import type { PartitionLog } from '@ottla/log';
 import { batchCrc, batchEndOffset, forEachBatch } from '@ottla/record-batch';
 import type { SeededRandomness } from '@ottla/testing';
 
+/** The answer of the tiered partition, and that of its twin. */
+export interface Answers {
+  readonly own: string;
+  readonly expected: string;
+  readonly isFromBucket?: boolean;
+}
+
+/** The broker that takes itself for the leader. */
+export interface Leader {
+  readonly services: BrokerServices;
+  readonly log: PartitionLog;
+  readonly leaderEpoch: number;
+}
+
+type Question = Parameters<BrokerServices['offsets']['listOffsets']>[2][number]['at'];
+
 export class Twin {
   readonly log: PartitionLog;
+  /** The size of each batch, by its end. */
+  readonly #sizes = new Map<number, number>();
   readonly #place: {
     readonly topic: ReturnType<typeof topicNamed>;
     readonly partition: number;
     readonly currentLeaderEpoch: number;
   };
+  /** The highest start that a leader has reported, and its epoch. An earlier leader may still report a lower one. */
+  #start = { offset: 0, leaderEpoch: 0 };
+  /** The highest offset of a DeleteRecords request, whatever its outcome. */
+  #requestedStart = 0;
 
   constructor(log: PartitionLog, topic: string) {
     this.log = log;
@@ -26,42 +48,101 @@ export class Twin {
     const read = await replica.read({ startOffset, endOffsetMax, bytesMax: 1e6, minOneBatch: true, readAhead: false });
     if (read.kind !== 'batches') return;
     if (log.endOffset === startOffset)
-      for (const chunk of read.chunks) log.append(chunk, { origin: 'replica', leaderEpoch: -1 as LeaderEpoch, nowMs });
+      for (const chunk of read.chunks) {
+        forEachBatch(chunk, (at, size) => void this.#sizes.set(batchEndOffset(chunk, at), size));
+        log.append(chunk.slice(), { origin: 'replica', leaderEpoch: -1 as LeaderEpoch, nowMs });
+      }
     releaseAll(read.bufferRefs);
     log.noteHighWatermark(log.endOffset);
   }
 
-  /** Asks a random question. Resolves with the two answers, or with undefined if the broker has none now. */
-  async ask(services: BrokerServices, chance: SeededRandomness): Promise<readonly [string, string] | undefined> {
-    const { log } = this;
-    await log.sync();
-    const stableEnd = Math.min(log.firstUnstableOffset ?? Infinity, log.writtenEndOffset) as Offset;
-    if (stableEnd === 0) return undefined;
-    const offset = chance.below(stableEnd) as Offset;
-    const record = await log.recordFrom(offset, stableEnd);
-    if (record === undefined || chance.chance(0.6))
-      return this.#fetch(services, offset, stableEnd, chance.pick([1, 300, 1e6]));
-    const { timestampMs } = record;
-    const [at, expected] = chance.pick([
-      [{ kind: 'offset', offset }, record],
-      [{ kind: 'timestamp', timestampMs }, await log.offsetForTime(timestampMs, stableEnd)],
-      [{ kind: 'earliest' }, { offset: 0, timestampMs: -1, leaderEpoch: log.epochOfOffset(0 as Offset) }],
-    ] as const);
-    const [found] = await services.offsets.listOffsets(nodeCaller, 'readUncommitted', [{ ...this.#place, at }]);
-    if (found?.error !== ErrorCode.NONE) return undefined;
-    const text = (one: Partial<typeof found> | undefined): string =>
-      `${JSON.stringify(at)}: ${one?.offset} ${one?.timestampMs} ${one?.leaderEpoch}`;
-    return [text(found), text(expected)];
+  /** Sends DeleteRecords for some of the oldest records. Resolves with whether it was acknowledged. */
+  async deleteSome(leader: Leader, chance: SeededRandomness): Promise<boolean> {
+    const { offset } = this.#start;
+    const beforeOffset = offset + chance.below(1 + Math.floor(Math.max(0, this.log.endOffset - offset) / 2));
+    this.#requestedStart = Math.max(this.#requestedStart, beforeOffset);
+    const [result] = await leader.services.offsets.deleteRecords(nodeCaller, [{ ...this.#place, beforeOffset }]);
+    if (result?.error === ErrorCode.NONE) this.#noteStart(beforeOffset, leader);
+    return result?.error === ErrorCode.NONE;
   }
 
-  /** The leader epochs of all offsets, and the producers, of a log that ends where the twin does. */
+  /** Why the start is higher than DeleteRecords and `retention.bytes` allow; undefined if it is not. */
+  whyStartTooHigh(retentionBytes: number): string | undefined {
+    const { offset } = this.#start;
+    const bytes = [...this.#sizes].reduce((sum, [endOffset, size]) => sum + (endOffset > offset ? size : 0), 0);
+    if (offset <= this.#requestedStart || bytes >= retentionBytes) return undefined;
+    return `starts at ${offset} with ${bytes} bytes, but only the records before ${this.#requestedStart} were to be deleted`;
+  }
+
+  /**
+   * Asks a random question, or `atEnd` the one for the largest timestamp. Resolves with undefined if the broker has no answer now, or if
+   * the start has moved meanwhile.
+   */
+  async ask(leader: Leader, chance: SeededRandomness, atEnd = false): Promise<Answers | undefined> {
+    const { log } = this;
+    const known = this.#start;
+    const start = await this.#startOn(leader);
+    if (start === undefined || (start < known.offset && leader.leaderEpoch < known.leaderEpoch)) return undefined;
+    if (start < known.offset) return { own: `the start ${start}`, expected: `at least ${known.offset}` };
+    this.#noteStart(start, leader);
+    await log.sync();
+    await log.deleteRecordsBefore(start as Offset);
+    const stableEnd = Math.min(log.firstUnstableOffset ?? Infinity, log.writtenEndOffset) as Offset;
+    if (stableEnd <= start) return start === log.endOffset ? { own: '', expected: '' } : undefined;
+    const offset = (start + chance.below(stableEnd - start)) as Offset;
+    const isFromBucket = offset < leader.log.startOffset;
+    const record = await log.recordFrom(offset, stableEnd);
+    let answers: Answers | undefined;
+    if (atEnd)
+      answers = await this.#lookUp(leader, { kind: 'maxTimestamp' }, await log.offsetOfMaxTimestamp(log.endOffset));
+    else if (record === undefined || chance.chance(0.6))
+      answers = await this.#fetch(leader.services, offset, stableEnd, chance.pick([1, 300, 1e6]));
+    else {
+      const { timestampMs } = record;
+      const [at, expected] = chance.pick([
+        [{ kind: 'offset', offset }, record],
+        [{ kind: 'timestamp', timestampMs }, await log.offsetForTime(timestampMs, stableEnd)],
+        [{ kind: 'earliest' }, { offset: start, timestampMs: -1, leaderEpoch: log.epochOfOffset(start as Offset) }],
+      ] as const);
+      answers = await this.#lookUp(leader, at, expected);
+    }
+    const hasMoved = (await this.#startOn(leader)) !== start || log.startOffset !== start;
+    return answers === undefined || hasMoved ? undefined : { ...answers, isFromBucket };
+  }
+
+  /** The leader epochs of all offsets of a log that ends where the twin does. Without deletions also the producers. */
   historyOf(log: PartitionLog): string {
-    const epochs = Array.from({ length: this.log.endOffset }, (_, offset) => log.epochOfOffset(offset as Offset));
-    const changes = epochs.flatMap((epoch, offset) => (epoch === epochs[offset - 1] ? [] : `${epoch}@${offset}`));
-    const producers = log
-      .producers()
-      .map((one) => `${one.producerId}/${one.producerEpoch}/${one.lastSequence}/${one.transactionStartOffset}`);
-    return `epochs ${changes.join(' ')}, producers ${producers.sort().join(' ')}`;
+    const { offset: start } = this.#start;
+    const epochs = Array.from({ length: this.log.endOffset - start }, (_, at) =>
+      log.epochOfOffset((start + at) as Offset),
+    );
+    const changes = epochs.flatMap((epoch, at) => (epoch === epochs[at - 1] ? [] : `${epoch}@${start + at}`));
+    const producers = (start > 0 ? [] : log.producers()).map(
+      (one) => `${one.producerId}/${one.producerEpoch}/${one.lastSequence}/${one.transactionStartOffset}`,
+    );
+    return `end ${log.endOffset}, epochs ${changes.join(' ')}, producers ${producers.sort().join(' ')}`;
+  }
+
+  #noteStart(offset: number, { leaderEpoch }: Leader): void {
+    if (offset > this.#start.offset) this.#start = { offset, leaderEpoch };
+  }
+
+  async #startOn({ services }: Leader): Promise<number | undefined> {
+    const asked = [{ ...this.#place, at: { kind: 'earliest' } } as const];
+    const [found] = await services.offsets.listOffsets(nodeCaller, 'readUncommitted', asked);
+    return found?.error === ErrorCode.NONE ? found.offset : undefined;
+  }
+
+  async #lookUp(
+    { services }: Leader,
+    at: Question,
+    expected: Readonly<Record<'offset' | 'timestampMs' | 'leaderEpoch', number>> | undefined,
+  ): Promise<Answers | undefined> {
+    const [found] = await services.offsets.listOffsets(nodeCaller, 'readUncommitted', [{ ...this.#place, at }]);
+    if (found?.error !== ErrorCode.NONE) return undefined;
+    const text = (one: typeof expected): string =>
+      `${JSON.stringify(at)}: ${one?.offset} ${one?.timestampMs} ${one?.leaderEpoch}`;
+    return { own: text(found), expected: text(expected) };
   }
 
   /** A tier may return fewer batches, but they must be the next ones, with the same aborted transactions. */
@@ -70,7 +151,7 @@ export class Twin {
     fetchOffset: Offset,
     stableEnd: Offset,
     bytesMax: number,
-  ): Promise<readonly [string, string] | undefined> {
+  ): Promise<Answers | undefined> {
     const partitions = [{ ...this.#place, fetchOffset, bytesMax, lastFetchedEpoch: -1 }];
     const request = { maxWaitMs: 500, minBytes: 1, bytesMax, isolation: 'readCommitted', partitions } as const;
     const result = await new Promise<FetchResult | undefined>((resolve) => {
@@ -79,7 +160,8 @@ export class Twin {
         resolve(results[0]);
       });
     });
-    if (result?.error === ErrorCode.OFFSET_OUT_OF_RANGE) return [`offset ${fetchOffset} is out of range`, 'batches'];
+    if (result?.error === ErrorCode.OFFSET_OUT_OF_RANGE)
+      return { own: `offset ${fetchOffset} is out of range`, expected: 'batches' };
     if (result?.error !== ErrorCode.NONE || result.bytes === 0) return undefined;
     const batches = batchesOf(result.chunks).filter(([endOffset]) => endOffset <= stableEnd);
     const endOffsetMax = (batches.at(-1)?.[0] ?? stableEnd) as Offset;
@@ -98,7 +180,10 @@ export class Twin {
       .filter((one) => one.firstOffset < endOffsetMax)
       .map((one) => [one.producerId, one.firstOffset]);
     const text = (...parts: unknown[]): string => `from ${fetchOffset}: ${JSON.stringify(parts)}`;
-    return [text(result.logStartOffset, batches, found), text(0, batchesOf(own), aborted)];
+    return {
+      own: text(result.logStartOffset, batches, found),
+      expected: text(this.log.startOffset, batchesOf(own), aborted),
+    };
   }
 }
 

@@ -1,41 +1,54 @@
 /** The transactional clients on tiered topics, the faults of the bucket, the twins, and restores of backup points. */
-import { messageOf, type PartitionIndex, type Platform, type TopicId } from '@ottla/base';
-import { openLogManager } from '@ottla/log';
+import { messageOf, type Platform, type TopicId } from '@ottla/base';
+import { archiveOf, type MetadataCommand, type MetadataImage } from '@ottla/metadata-core';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { createMemoryRpc } from '@ottla/rpc';
-import { createVirtualPlatform, type ObjectFate, VirtualObjectStore, type VirtualTime } from '@ottla/testing';
-import { Backup, NodeStorage, restoredLogSettings, type TierRules } from '@ottla/tiers';
+import {
+  createVirtualPlatform,
+  type ObjectFate,
+  type SeededRandomness,
+  VirtualObjectStore,
+  type VirtualTime,
+} from '@ottla/testing';
+import { Backup, NodeStorage, type TierRules } from '@ottla/tiers';
 import type { Violation } from '../checkers/violation.ts';
-import type { Member } from '../cluster/cluster.ts';
+import { foundersCount, type Member } from '../cluster/cluster.ts';
 import { logOn, stateOn } from '../cluster/replicas.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
-import { indexOf, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import { inexactCopies } from '../transactions/checkers/inexact-copy.ts';
 import { tornTransactions } from '../transactions/checkers/torn-transaction.ts';
 import { TransactionHistory } from '../transactions/history.ts';
-import { copiesTopic, keysOf, ledgerTopic } from '../transactions/topics.ts';
+import { copiesTopic, ledgerTopic } from '../transactions/topics.ts';
 import { TransactionWorkload } from '../transactions/workload.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
 import type { BucketOfProcess } from '../world/machine.ts';
 import { livingStore } from './bucket.ts';
 import { restoredState } from './restored-state.ts';
-import { Twin } from './twin.ts';
+import { agingTopic, Twins, tieredKeys } from './twins.ts';
 
-const tieredKeys = [...keysOf(ledgerTopic), ...keysOf(copiesTopic)];
-const tieredConfigs = { 'remote.storage.enable': 'true', 'local.retention.ms': '100', 'segment.ms': '400' };
+/** The limits in bytes let files go also after the wall clock has jumped back. */
+const tieredConfigs = {
+  'remote.storage.enable': 'true',
+  'local.retention.ms': '100',
+  'local.retention.bytes': '1',
+  'segment.index.bytes': '64',
+};
 const faults = ['fails', 'losesResponse', 'arrivesLate', 'hangs', 'corrupts'] as const;
 /** The points that are restored in one run. */
 const restoresMax = 3;
+/** Each turn asks one question. */
+const turnMs = 60;
 
 export class TiersWorkload extends TransactionWorkload {
   readonly #rules: TierRules | undefined;
-  readonly #twins = new Map<PartitionKey, Twin>();
+  readonly #damaged = new Set<PartitionKey>();
   readonly #violations = new Map<string, string>();
   readonly #restored = new Set<number>();
   #world: { readonly store: VirtualObjectStore; readonly platform: Platform } | undefined;
   #members: () => readonly Member[] = () => [];
+  #twins: Twins | undefined;
   #hasFaults = false;
 
   constructor(rules: TierRules | undefined) {
@@ -46,7 +59,9 @@ export class TiersWorkload extends TransactionWorkload {
   override swarm(drawn: ClusterSwarm): Partial<ClusterSwarm> {
     const swarm = super.swarm(drawn);
     const storage = {
-      'remote.segment.bytes': '1024',
+      'log.retention.check.interval.ms': '1000',
+      // Most segments have several chunks, and most chunks one or a few batches.
+      'remote.segment.bytes': drawn.batchRecordsMax === 1 ? '1024' : '4096',
       'remote.upload.interval.ms': '700',
       'remote.sweep.interval.ms': '4000',
     };
@@ -56,6 +71,7 @@ export class TiersWorkload extends TransactionWorkload {
       ...swarm,
       safetyMs: drawn.safetyMs + 1000,
       replicaAdministrators: 1,
+      compacts: false,
       settings: { ...swarm.settings, ...storage, ...backup },
     };
   }
@@ -82,17 +98,9 @@ export class TiersWorkload extends TransactionWorkload {
 
   override async readAll(context: Context): Promise<void> {
     await super.readAll(context);
-    for (const [key, twin] of this.#twins)
-      for (const member of this.#members()) {
-        const log =
-          stateOn(member, key)?.replicas.some((id) => id === member.id) === true ? logOn(member, key) : undefined;
-        if (log?.endOffset !== twin.log.endOffset) continue;
-        context.history.tally.add(log.startOffset > 0 ? 'replica with tiers' : 'whole replica');
-        const [own, expected] = [twin.historyOf(log), twin.historyOf(twin.log)];
-        if (own !== expected)
-          this.#violate('replica-history', `${key} on ${member.host} has ${own}, and its twin has ${expected}`);
-      }
+    await this.#twins?.compareAll();
     if (context.history.finalReads === 1) await this.#restoreNewest(context);
+    else if (this.#twins?.hasReadBucket !== true) this.#violate('twin', 'no question was answered from the bucket');
   }
 
   override check(): readonly Violation[] {
@@ -101,47 +109,50 @@ export class TiersWorkload extends TransactionWorkload {
 
   async #watch(context: Context): Promise<void> {
     if (this.#world === undefined) return;
-    const { store, platform } = this.#world;
     const chance = context.randomness.stream('bucket');
-    const pause = (ms: number): Promise<void> => new Promise((resolve) => void context.timers.after(ms, resolve));
-    const [share, delayMsMax] = [chance.pick([0.02, 0.1, 0.25]), chance.pick([5, 60, 250])];
-    store.fate = (): ObjectFate => {
-      const fault = this.#hasFaults && chance.chance(share) ? chance.pick(faults) : undefined;
-      if (fault !== undefined) context.history.tally.add(`bucket ${fault}`);
-      return { fault, delayMs: chance.between(1, fault === 'arrivesLate' ? 3000 : this.#hasFaults ? delayMsMax : 5) };
-    };
-    const logs = await openLogManager({ ports: platform, directory: '/twins', settingsOf: () => restoredLogSettings });
-    for (const key of tieredKeys) {
-      const topicId = (topicOf(key) === ledgerTopic ? '1' : '2').repeat(32) as TopicId;
-      this.#twins.set(
-        key,
-        new Twin(await logs.create(topicId, indexOf(key) as PartitionIndex, restoredLogSettings), topicOf(key)),
-      );
-    }
-    const changes = Object.entries(tieredConfigs).map(([name, value]) => ({ name, value, operation: 'set' as const }));
-    const resources = [ledgerTopic, copiesTopic].map((name) => ({ type: 2, name, changes }));
+    const retentionBytes = chance.pick([4000, 16_000, 1e9]);
+    const violate = (invariant: string, message: string): void => this.#violate(invariant, message);
+    const twins = new Twins({ context, members: this.#members, retentionBytes, violate });
+    this.#twins = twins;
+    this.#world.store.fate = this.#fates(context, chance);
+    await twins.open(this.#world.platform);
     for (let turn = 0; context.history.finalReads < 2; turn += 1) {
-      await pause(60);
-      for (const [key, twin] of this.#twins)
-        for (const log of this.#members().map((member) => logOn(member, key)))
-          if (log !== undefined) void twin.follow(log, context.clock.wallMs());
+      await new Promise<void>((resolve) => void context.timers.after(turnMs, resolve));
+      twins.follow();
       if (context.phase() === 'over') continue;
-      const node = chance.pick(this.#members()).machine.node;
-      const isSet = [...(node?.metadata.image().archives.values() ?? [])].some(({ isTiered }) => isTiered);
-      if (turn % 10 === 0 && !isSet)
-        void node?.metadata.submit({ kind: 'incrementalAlterConfigs', resources, validateOnly: false });
+      const { node } = chance.pick(this.#members()).machine;
+      const isTiered = node !== undefined && isAgingTiered(node.metadata.image());
+      if (turn % 10 === 0 && !isTiered) void node?.metadata.submit(tieringCommand(retentionBytes));
+      if (turn % 40 === 39 && isTiered) void twins.deleteSome();
       if (turn % 60 === 59 && this.#restored.size < restoresMax - 1) void this.#restoreNewest(context);
-      void this.#compare(chance.pick(tieredKeys), context);
+      if (this.#hasFaults && chance.chance(0.02))
+        this.#damage(chance.pick(tieredKeys), chance.pick(this.#members()), context);
+      void twins.compare(chance.pick(tieredKeys));
     }
   }
 
-  async #compare(key: PartitionKey, context: Context): Promise<void> {
-    const leader = this.#members().find((member) => stateOn(member, key)?.leader === member.id);
-    const services = leader?.machine.node?.broker.services;
-    const chance = context.randomness.stream(`twin-${context.history.moment()}`);
-    const [own, expected] = (services && (await this.#twins.get(key)?.ask(services, chance))) ?? [];
-    if (own !== undefined) context.history.tally.add('twin answer');
-    if (own !== expected) this.#violate('twin', `${key} answers ${own}, and its twin ${expected}`);
+  /** Single requests fail in all ways, and sometimes all of them fail for a while. */
+  #fates({ history, clock }: Context, chance: SeededRandomness): () => ObjectFate {
+    const [share, delayMsMax] = [chance.pick([0.02, 0.1, 0.25]), chance.pick([5, 60, 250])];
+    const outageMs = clock.monotonicMs() + chance.between(1000, 15_000);
+    return () => {
+      const isOutage = Math.abs(clock.monotonicMs() - outageMs) < 1000;
+      const fault = this.#hasFaults && (isOutage || chance.chance(share)) ? chance.pick(faults) : undefined;
+      if (fault !== undefined) history.tally.add(`bucket ${fault}`);
+      return { fault, delayMs: chance.between(1, fault === 'arrivesLate' ? 3000 : this.#hasFaults ? delayMsMax : 5) };
+    };
+  }
+
+  /** As the scrubber reports it. The replica is then emptied and copied again. It happens once to a partition, with a full ISR. */
+  #damage(key: PartitionKey, member: Member, { history, timeline }: Context): void {
+    const [state, log] = [stateOn(member, key), logOn(member, key)];
+    if (log === undefined || (state?.isr.length ?? 0) < foundersCount || this.#damaged.has(key)) return;
+    this.#damaged.add(key);
+    history.disturbed = true;
+    history.leadersChange = true;
+    history.tally.add('damaged replica');
+    timeline.note('nemesis', `damage in ${key} on ${member.host}`);
+    log.noteDamage({ file: 'a segment', reason: 'a wrong checksum', endOffset: Number.MAX_SAFE_INTEGER });
   }
 
   /** From a copy of the bucket, as if everything else were destroyed now. */
@@ -169,4 +180,17 @@ export class TiersWorkload extends TransactionWorkload {
   #violate(invariant: string, message: string): void {
     if (!this.#violations.has(invariant)) this.#violations.set(invariant, message);
   }
+}
+
+function tieringCommand(retentionBytes: number): MetadataCommand {
+  const resources = [ledgerTopic, copiesTopic, agingTopic].map((name) => {
+    const configs = { ...tieredConfigs, 'retention.bytes': String(name === agingTopic ? retentionBytes : -1) };
+    const changes = Object.entries(configs).map(([key, value]) => ({ name: key, value, operation: 'set' as const }));
+    return { type: 2, name, changes };
+  });
+  return { kind: 'incrementalAlterConfigs', resources, validateOnly: false };
+}
+
+function isAgingTiered(image: MetadataImage): boolean {
+  return archiveOf(image, image.topicIds.get(agingTopic) as TopicId, 0).isTiered;
 }

@@ -1,0 +1,127 @@
+/** The twins of all tiered partitions of a run, and the rules that compare them with the cluster. */
+import type { PartitionIndex, Platform, TopicId } from '@ottla/base';
+import { openLogManager } from '@ottla/log';
+import { restoredLogSettings } from '@ottla/tiers';
+import type { Member } from '../cluster/cluster.ts';
+import { logOn, stateOn } from '../cluster/replicas.ts';
+import { indexOf, partitionKey, topicOf } from '../history/history.ts';
+import type { PartitionKey } from '../history/operations.ts';
+import { copiesTopic, keysOf, ledgerTopic } from '../transactions/topics.ts';
+import type { Context } from '../workload/surroundings.ts';
+import { type Answers, type Leader, Twin } from './twin.ts';
+
+/** The topic of the clients without transactions. It alone has DeleteRecords and `retention.bytes`. */
+export const agingTopic = 'topic-1';
+export const agingKey: PartitionKey = partitionKey(agingTopic, 0);
+export const tieredKeys: readonly PartitionKey[] = [...keysOf(ledgerTopic), ...keysOf(copiesTopic), agingKey];
+
+/** For each partition and final read. */
+const finalQuestions = 6;
+/** A question that is repeated this often without faults must have an answer. */
+const attemptsMax = 10;
+
+export interface TwinsOptions {
+  readonly context: Context;
+  readonly members: () => readonly Member[];
+  readonly retentionBytes: number;
+  readonly violate: (invariant: string, message: string) => void;
+}
+
+export class Twins {
+  readonly #options: TwinsOptions;
+  readonly #twins = new Map<PartitionKey, Twin>();
+  #questions = 0;
+  #answersFromBucket = 0;
+
+  constructor(options: TwinsOptions) {
+    this.#options = options;
+  }
+
+  async open(platform: Platform): Promise<void> {
+    const logs = await openLogManager({ ports: platform, directory: '/twins', settingsOf: () => restoredLogSettings });
+    for (const [number, key] of tieredKeys.entries()) {
+      const topicId = String(number + 1).repeat(32) as TopicId;
+      const log = await logs.create(topicId, indexOf(key) as PartitionIndex, restoredLogSettings);
+      this.#twins.set(key, new Twin(log, topicOf(key)));
+    }
+  }
+
+  follow(): void {
+    const { members, context } = this.#options;
+    for (const [key, twin] of this.#twins)
+      for (const log of members().map((member) => logOn(member, key)))
+        if (log !== undefined && log.highWatermark > twin.log.endOffset) void twin.follow(log, context.clock.wallMs());
+  }
+
+  async deleteSome(): Promise<void> {
+    const { randomness, history } = this.#options.context;
+    const leader = this.#leaderOf(agingKey);
+    const chance = randomness.stream(`deletion-${this.#questions}`);
+    if (leader !== undefined && (await this.#twins.get(agingKey)?.deleteSome(leader, chance)) === true)
+      history.tally.add('deleted records');
+  }
+
+  /** One random question. Resolves with undefined if it got no answer. */
+  async compare(key: PartitionKey, atEnd = false): Promise<Answers | undefined> {
+    const { context, violate } = this.#options;
+    const leader = this.#leaderOf(key);
+    this.#questions += 1;
+    const chance = context.randomness.stream(`twin-${this.#questions}`);
+    const answers = leader && (await this.#twins.get(key)?.ask(leader, chance, atEnd));
+    if (answers === undefined) return undefined;
+    context.history.tally.add('twin answer');
+    if (answers.isFromBucket === true) context.history.tally.add('twin answer from the bucket');
+    this.#answersFromBucket += Number(answers.isFromBucket === true);
+    if (answers.own !== answers.expected)
+      violate('twin', `${key} answers ${answers.own}, and its twin ${answers.expected}`);
+    return answers;
+  }
+
+  /** After the faults and the clients: each question has an answer, and each replica has the history of its twin. */
+  async compareAll(): Promise<void> {
+    const { violate, retentionBytes } = this.#options;
+    await Promise.all([...this.#twins.keys()].map((key) => this.#askUntilAnswered(key)));
+    for (const [key, twin] of this.#twins) {
+      const reason = twin.whyStartTooHigh(key === agingKey ? retentionBytes : Infinity);
+      if (reason !== undefined) violate('early-deletion', `${key} ${reason}`);
+      this.#compareReplicas(key, twin);
+    }
+  }
+
+  get hasReadBucket(): boolean {
+    return this.#answersFromBucket > 0;
+  }
+
+  async #askUntilAnswered(key: PartitionKey): Promise<void> {
+    const { context, violate } = this.#options;
+    for (let [answered, failed] = [0, 0]; answered < finalQuestions; ) {
+      await new Promise<void>((resolve) => void context.timers.after(answered === 0 || failed > 0 ? 100 : 0, resolve));
+      const hasAnswer = (await this.compare(key, answered === 0)) !== undefined;
+      [answered, failed] = hasAnswer ? [answered + 1, failed] : [answered, failed + 1];
+      if (failed < attemptsMax) continue;
+      violate('twin', `${key} has no answer to ${failed} questions, although the faults have ended`);
+      return;
+    }
+  }
+
+  #compareReplicas(key: PartitionKey, twin: Twin): void {
+    const { members, context, violate } = this.#options;
+    for (const member of members()) {
+      const log = stateOn(member, key)?.isr.some((id) => id === member.id) === true ? logOn(member, key) : undefined;
+      if (log === undefined) continue;
+      context.history.tally.add(log.startOffset > 0 ? 'replica with tiers' : 'whole replica');
+      const [own, expected] = [twin.historyOf(log), twin.historyOf(twin.log)];
+      if (own !== expected)
+        violate('replica-history', `${key} on ${member.host} has ${own}, and its twin has ${expected}`);
+    }
+  }
+
+  #leaderOf(key: PartitionKey): Leader | undefined {
+    for (const member of this.#options.members()) {
+      const [state, log, node] = [stateOn(member, key), logOn(member, key), member.machine.node];
+      if (state?.leader === member.id && log !== undefined && node !== undefined)
+        return { services: node.broker.services, log, leaderEpoch: state.leaderEpoch };
+    }
+    return undefined;
+  }
+}
