@@ -4,7 +4,7 @@ ARG BASE_IMAGE=node:24-slim
 
 # Compiles the program, and installs the npm packages that it needs at run time.
 FROM ${BASE_IMAGE} AS build
-# `true` adds the drivers of Connect for MySQL, MongoDB and S3, in the versions of the lock file.
+# `true` adds the clients for MySQL, MongoDB and S3, in the versions of the lock file. Connect needs them, and so does a bucket in S3.
 ARG CONNECT_DRIVERS=false
 WORKDIR /src
 COPY . .

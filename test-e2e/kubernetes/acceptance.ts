@@ -8,10 +8,13 @@ import { environmentOf, namespace, namespacePath } from './pod-files.ts';
 
 const podsMsMax = 300_000;
 
+const small = ['ottla-0 10 metadata,broker', 'ottla-1 11 metadata,broker', 'ottla-2 12 metadata,broker'];
+
 /** The pods of the overlays, with their node ids and roles. */
 const expected: Readonly<Record<OpenOverlay, readonly string[]>> = {
   single: ['ottla-0 10 metadata,broker'],
-  small: ['ottla-0 10 metadata,broker', 'ottla-1 11 metadata,broker', 'ottla-2 12 metadata,broker'],
+  small,
+  tiered: small,
   production: [
     'ottla-0 20 broker',
     'ottla-1 21 broker',

@@ -6,7 +6,7 @@ import type { ControlPlane } from './control-plane.ts';
 import { namespace } from './pod-files.ts';
 
 /** The overlays that need no other object. */
-export const overlays = ['single', 'small', 'production'] as const;
+export const overlays = ['single', 'small', 'production', 'tiered'] as const;
 
 export type OpenOverlay = (typeof overlays)[number];
 export type Overlay = OpenOverlay | 'secure';

@@ -12,6 +12,12 @@ configMapGenerator:
     literals:
       - OTTLA_REMOTE_STORAGE_URL=s3://your-bucket/ottla?region=eu-west-1
       - OTTLA_BACKUP_ENABLE=true
-      # The cache and the uploads need memory beyond memory.max.bytes.
-      - OTTLA_REMOTE_CACHE_BYTES=64MiB
-      - OTTLA_REMOTE_SEGMENT_BYTES=8388608
+patches:
+  # The cache and the uploads need memory beyond memory.max.bytes.
+  - target: { kind: StatefulSet, name: ottla }
+    patch: |
+      - op: replace
+        path: /spec/template/spec/containers/0/resources
+        value:
+          requests: { cpu: 500m, memory: 3Gi }
+          limits: { memory: 3Gi }

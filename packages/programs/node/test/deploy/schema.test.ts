@@ -11,7 +11,7 @@ const { kinds, definitions } = JSON.parse(
   readFileSync(new URL('generated/kubernetes-schema.json', import.meta.url), 'utf8'),
 ) as { readonly kinds: Readonly<Record<string, string>>; readonly definitions: Definitions };
 
-it.skipIf(!hasKubectl).each(['single', 'small', 'production'])('the overlay %s is valid', (overlay) => {
+it.skipIf(!hasKubectl).each(['single', 'small', 'production', 'tiered'])('the overlay %s is valid', (overlay) => {
   const faults = render(overlay)
     // The schema of this kind belongs to the Prometheus operator.
     .filter(({ kind }) => kind !== 'ServiceMonitor')
