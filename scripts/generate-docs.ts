@@ -25,6 +25,7 @@ import {
   createPrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
+import { storageSettings } from '../packages/programs/node/src/settings/storage-settings.ts';
 import { cliDocument } from './documents/cli.ts';
 import { connectDocument } from './documents/connect.ts';
 import { limitsDocument } from './documents/limits.ts';
@@ -84,6 +85,8 @@ function settingsDocument(): string {
     table(['setting', 'flag', 'environment', 'default', 'bound', 'meaning'], node),
     '## TLS',
     table(['setting', 'environment', 'default', 'bound', 'meaning'], tlsSettingDeclarations.map(rowOf)),
+    '## Bucket',
+    table(['setting', 'environment', 'default', 'bound', 'meaning'], Object.values(storageSettings).map(rowOf)),
     '## Broker',
     table(['setting', 'environment', 'default', 'bound', 'meaning'], broker),
   );

@@ -7,6 +7,7 @@ import { Admin } from '@ottla/admin';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { endWithUs, program } from '../lib/node-process.ts';
 import { root, runToEnd, sleep, waitUntil } from '../lib/processes.ts';
+import { untilStatus } from '../runbook/stage.ts';
 import type { DistantBucket } from './distant-bucket.ts';
 
 const intervalMs = 10_000;
@@ -34,9 +35,12 @@ export async function checkDisaster(bucket: DistantBucket): Promise<void> {
       patienceMs,
       async () => (await admin.describeTopics(['counts']))[0]!.partitions[0]!.highWatermark > 20,
     );
-    await admin.storage.backUp();
+    const resultsMs = Date.now();
+    await waitUntil('the cluster has taken a point with these results', patienceMs, async () =>
+      (await admin.storage.describe()).backup.points.some(({ takenAt }) => takenAt.getTime() > resultsMs),
+    );
     await sleep(1500);
-    console.log(await cluster.mustCli('backup', 'status'));
+    console.log((await cluster.cli('backup', 'status')).stdout);
     const destroyedMs = Date.now();
     await Promise.all(cluster.members.map((member) => cluster.kill(member)));
     stopClients();
@@ -81,10 +85,16 @@ async function restore(cluster: RealCluster, bucket: DistantBucket, destroyedMs:
 async function grow(cluster: RealCluster): Promise<void> {
   const added = [await cluster.addMember(5), await cluster.addMember(6)];
   const started = Promise.all(added.map((member) => cluster.start(member)));
-  await Promise.all([
-    started,
-    cluster.mustCli('cluster', 'members', 'add', ...added.map(({ id, ports }) => `${id}@127.0.0.1:${ports.peer}`)),
-  ]);
+  const add = async (): Promise<void> => {
+    for (const member of added) await untilStatus(member, '/readyz', 'ottla cluster members add');
+    await cluster.mustCli(
+      'cluster',
+      'members',
+      'add',
+      ...added.map(({ id, ports }) => `${id}@127.0.0.1:${ports.peer}`),
+    );
+  };
+  await Promise.all([started, add()]);
   const admin = new Admin({ bootstrapServers: cluster.bootstrap() });
   await waitUntil('all partitions have three replicas again', patienceMs, async () =>
     (await admin.describeTopics([])).every(({ partitions }) =>

@@ -35,7 +35,9 @@ interface StartFlags {
 /** The settings with their own flags. All others are set with `--set`. */
 const flagSettings: readonly SettingDeclaration[] = [
   ...(Object.values(nodeSettings) as SettingDeclaration[]),
-  ...allSettings.filter(({ name }) => name === 'advertised.host' || name === 'broker.rack'),
+  ...allSettings.filter(({ name }) =>
+    ['advertised.host', 'broker.rack', 'remote.storage.url', 'backup.enable'].includes(name),
+  ),
 ];
 
 /** Adds the command. */
