@@ -2,33 +2,45 @@ import { randomUUID } from 'node:crypto';
 import { link, mkdir, open, readdir, rename, rm, rmdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Budget, messageOf, type ObjectRange, type ObjectStore, ObjectStoreError, systemCodeOf } from '@ottla/base';
+import {
+  Budget,
+  type CancelSignal,
+  messageOf,
+  type ObjectRange,
+  type ObjectStore,
+  ObjectStoreError,
+  systemCodeOf,
+} from '@ottla/base';
 import { directoryRequestsMax, listedKeysMax } from './limits.ts';
 
 /** The folder of files that are being written. No key begins with it. */
 const unfinished = '.unfinished';
+
+/** The folder that is never empty once a cluster has used the directory. */
+const claims = 'claims';
 
 /** Objects as files. The root must exist: a missing one may be a volume that is not mounted. */
 export class DirectoryStore implements ObjectStore {
   readonly url: string;
   readonly #root: string;
   readonly #requests = new Budget(directoryRequestsMax);
+  #wasClaimed = false;
 
   constructor(root: string) {
     this.#root = resolve(root);
     this.url = pathToFileURL(this.#root).href;
   }
 
-  put(key: string, parts: readonly Uint8Array[]): Promise<void> {
-    return this.#write(key, parts, rename);
+  put(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void> {
+    return this.#write(key, parts, rename, signal);
   }
 
-  create(key: string, parts: readonly Uint8Array[]): Promise<void> {
-    return this.#write(key, parts, link);
+  create(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void> {
+    return this.#write(key, parts, link, signal);
   }
 
-  get(key: string, range?: ObjectRange): Promise<Uint8Array> {
-    return this.#request('read', key, async (path) => {
+  get(key: string, range?: ObjectRange, signal?: CancelSignal): Promise<Uint8Array> {
+    return this.#request('read', key, signal, async (path) => {
       const file = await open(path);
       try {
         if (range === undefined) return await file.readFile();
@@ -44,7 +56,7 @@ export class DirectoryStore implements ObjectStore {
     });
   }
 
-  list(folder: string, after = ''): Promise<readonly string[]> {
+  list(folder: string, after = '', signal?: CancelSignal): Promise<readonly string[]> {
     const keys: string[] = [];
     const visit = async (prefix: string): Promise<void> => {
       const entries = await readdir(join(this.#root, prefix), { withFileTypes: true }).catch(ignoring('ENOENT'));
@@ -54,11 +66,11 @@ export class DirectoryStore implements ObjectStore {
         else if (key > after) keys.push(key);
       }
     };
-    return this.#request('list', folder, () => visit(folder).then(() => keys));
+    return this.#request('list', folder, signal, () => visit(folder).then(() => keys));
   }
 
-  delete(key: string): Promise<void> {
-    return this.#request('delete', key, async (path) => {
+  delete(key: string, signal?: CancelSignal): Promise<void> {
+    return this.#request('delete', key, signal, async (path) => {
       await rm(path, { force: true });
       try {
         for (let folder = dirname(path); folder !== this.#root; folder = dirname(folder)) await rmdir(folder);
@@ -72,8 +84,8 @@ export class DirectoryStore implements ObjectStore {
     return;
   }
 
-  #write(key: string, parts: readonly Uint8Array[], publish: typeof rename): Promise<void> {
-    return this.#request('write', key, async (path) => {
+  #write(key: string, parts: readonly Uint8Array[], publish: typeof rename, signal?: CancelSignal): Promise<void> {
+    return this.#request('write', key, signal, async (path) => {
       const temporary = join(this.#root, unfinished, randomUUID());
       await mkdir(dirname(temporary), { recursive: true });
       try {
@@ -92,22 +104,41 @@ export class DirectoryStore implements ObjectStore {
     });
   }
 
-  #request<Result>(action: string, key: string, work: (path: string) => Promise<Result>): Promise<Result> {
-    return this.#requests.use(1, async () => {
-      try {
-        if ((await stat(this.#root).catch(ignoring('ENOENT')))?.isDirectory() === true)
-          return await work(join(this.#root, key));
-      } catch (cause) {
-        const code = systemCodeOf(cause);
-        const text = `cannot ${action} ${this.url}/${key}: ${messageOf(cause)}`;
-        if (code === 'ENOENT' && action === 'read') throw new ObjectStoreError('notFound', text, { cause });
-        if (code === 'EEXIST') throw new ObjectStoreError('alreadyExists', text, { cause });
-        if (!['EACCES', 'EPERM', 'EROFS'].includes(code)) throw new ObjectStoreError('unavailable', text, { cause });
-        throw new ObjectStoreError('refused', `${text}; give this user access to the directory`, { cause });
-      }
-      throw new ObjectStoreError('refused', `there is no directory ${this.#root}; create it, or mount its volume`);
-    });
+  async #request<Result>(
+    action: string,
+    key: string,
+    signal: CancelSignal | undefined,
+    work: (path: string) => Promise<Result>,
+  ): Promise<Result> {
+    try {
+      return await this.#requests.use(1, () => this.#mustBeMounted().then(() => work(join(this.#root, key))), signal);
+    } catch (cause) {
+      if (cause instanceof ObjectStoreError) throw cause;
+      const code = systemCodeOf(cause);
+      const text = `cannot ${action} ${this.url}/${key}: ${messageOf(cause)}`;
+      if (code === 'ENOENT' && action === 'read') throw new ObjectStoreError('notFound', text, { cause });
+      if (code === 'EEXIST') throw new ObjectStoreError('alreadyExists', text, { cause });
+      if (!['EACCES', 'EPERM', 'EROFS'].includes(code)) throw new ObjectStoreError('unavailable', text, { cause });
+      throw new ObjectStoreError('refused', `${text}; give this user access to the directory`, { cause });
+    }
   }
+
+  /** A mount point exists without its volume, and objects that are written there are lost. */
+  async #mustBeMounted(): Promise<void> {
+    const wasClaimed = this.#wasClaimed;
+    if (await isDirectory(join(this.#root, claims))) this.#wasClaimed = true;
+    else if (!(await isDirectory(this.#root)))
+      throw new ObjectStoreError('refused', `there is no directory ${this.#root}; create it, or mount its volume`);
+    else if (wasClaimed)
+      throw new ObjectStoreError(
+        'refused',
+        `${this.#root} no longer has the objects of the cluster; mount its volume, or restart this node if they are gone forever`,
+      );
+  }
+}
+
+async function isDirectory(path: string): Promise<boolean> {
+  return (await stat(path).catch(ignoring('ENOENT')))?.isDirectory() === true;
 }
 
 async function sync(path: string): Promise<void> {

@@ -7,6 +7,7 @@ import {
   S3Client,
 } from '@aws-sdk/client-s3';
 import {
+  type CancelSignal,
   type Crc32c,
   isError,
   messageOf,
@@ -30,6 +31,8 @@ interface S3Options {
 
 const rights = { write: 's3:PutObject', read: 's3:GetObject', list: 's3:ListBucket', delete: 's3:DeleteObject' };
 const nothing = (): void => undefined;
+const endedBy = (signal: CancelSignal | undefined): { abortSignal?: AbortSignal } =>
+  signal === undefined ? {} : { abortSignal: signal as AbortSignal };
 
 /** Objects in S3, or in a compatible server. */
 export class S3Store implements ObjectStore {
@@ -52,37 +55,42 @@ export class S3Store implements ObjectStore {
       // The mode `auto`, which the environment could choose, asks the metadata service for the region.
       defaultsMode: 'standard',
       maxAttempts: 1,
+      // With that header, the SDK opens a new connection for each large upload, and waits for a round trip.
+      expectContinueHeader: false,
       // Without a logger, the SDK prints to the console when an upload fails.
       logger: { debug: nothing, info: nothing, warn: nothing, error: nothing },
       requestHandler: { connectionTimeout: s3SilenceMsMax, socketTimeout: s3SilenceMsMax },
     });
   }
 
-  put(key: string, parts: readonly Uint8Array[]): Promise<void> {
-    return this.#write(key, parts, undefined);
+  put(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void> {
+    return this.#write(key, parts, undefined, signal);
   }
 
-  create(key: string, parts: readonly Uint8Array[]): Promise<void> {
-    return this.#write(key, parts, '*');
+  create(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void> {
+    return this.#write(key, parts, '*', signal);
   }
 
-  get(key: string, range?: ObjectRange): Promise<Uint8Array> {
+  get(key: string, range?: ObjectRange, signal?: CancelSignal): Promise<Uint8Array> {
     const Range = range && `bytes=${range.position}-${range.position + range.length - 1}`;
     return this.#request('read', key, async (object) => {
-      const { Body } = await this.#client.send(new GetObjectCommand({ ...object, Range }));
+      const { Body } = await this.#client.send(new GetObjectCommand({ ...object, Range }), endedBy(signal));
       const pieces: Buffer[] = [];
       for await (const piece of Body as AsyncIterable<Buffer>) pieces.push(piece);
       return Buffer.concat(pieces);
     });
   }
 
-  list(folder: string, after?: string): Promise<readonly string[]> {
+  list(folder: string, after?: string, signal?: CancelSignal): Promise<readonly string[]> {
     const { prefix } = this.#options;
     return this.#request('list', folder, async ({ Bucket, Key: Prefix }) => {
       const request = { Bucket, Prefix, StartAfter: after && prefix + after, MaxKeys: listedKeysMax };
       // A page may be empty although keys follow.
       for (let ContinuationToken: string | undefined; ; ) {
-        const page = await this.#client.send(new ListObjectsV2Command({ ...request, ContinuationToken }));
+        const page = await this.#client.send(
+          new ListObjectsV2Command({ ...request, ContinuationToken }),
+          endedBy(signal),
+        );
         const keys = (page.Contents ?? []).flatMap(({ Key }) => Key?.slice(prefix.length) ?? []);
         ContinuationToken = page.NextContinuationToken;
         if (keys.length > 0 || ContinuationToken === undefined) return keys;
@@ -90,9 +98,9 @@ export class S3Store implements ObjectStore {
     });
   }
 
-  delete(key: string): Promise<void> {
+  delete(key: string, signal?: CancelSignal): Promise<void> {
     return this.#request('delete', key, async (object) => {
-      await this.#client.send(new DeleteObjectCommand(object));
+      await this.#client.send(new DeleteObjectCommand(object), endedBy(signal));
     });
   }
 
@@ -101,7 +109,12 @@ export class S3Store implements ObjectStore {
   }
 
   /** The SDK does not hash a stream for the signature. The server verifies the CRC instead, before it stores the object. */
-  #write(key: string, parts: readonly Uint8Array[], IfNoneMatch: string | undefined): Promise<void> {
+  #write(
+    key: string,
+    parts: readonly Uint8Array[],
+    IfNoneMatch: string | undefined,
+    signal?: CancelSignal,
+  ): Promise<void> {
     const buffers = parts.map(({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length));
     const checksum = Buffer.alloc(4);
     checksum.writeUInt32BE(parts.reduce((crc, part) => this.#options.crc32c(part, crc), 0));
@@ -113,7 +126,7 @@ export class S3Store implements ObjectStore {
         ChecksumCRC32C: checksum.toString('base64'),
         IfNoneMatch,
       });
-      await this.#client.send(command);
+      await this.#client.send(command, endedBy(signal));
     });
   }
 
@@ -136,7 +149,9 @@ export class S3Store implements ObjectStore {
       if (name === 'CredentialsProviderError')
         throw refused('set remote.storage.access.key.id and remote.storage.secret.access.key');
       if (reason === 'Region is missing') throw refused('add ?region=NAME to the URL');
-      const isPassing = ['RequestTimeout', 'ExpiredToken', 'BadDigest'].includes(name) || status === 409;
+      if (status === 501) throw refused('the server must support conditional writes and CRC-32C checksums');
+      const isPassing =
+        ['RequestTimeout', 'ExpiredToken', 'BadDigest', 'RequestTimeTooSkewed'].includes(name) || status === 409;
       if (status === undefined || isPassing || status === 408 || status === 429 || status >= 500)
         throw new ObjectStoreError('unavailable', text, { cause });
       if (status === 404) throw refused(`create the bucket ${bucket}, or correct the URL`);

@@ -1,4 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -21,6 +24,53 @@ test('a missing directory is not created, because it may be a volume that is not
 
   await expect(store.put('a', [])).rejects.toThrow('mount its volume');
   await expect(store.get('a')).rejects.toMatchObject({ code: 'refused' });
+});
+
+test('nothing is written below a mount point whose volume has gone', async () => {
+  const mountPoint = mkdtempSync(join(root, 'mount-'));
+  const store = await open(pathToFileURL(mountPoint).href);
+  await store.create('claims/1', []);
+  await store.list('claims/');
+
+  renameSync(mountPoint, `${mountPoint}-volume`);
+  mkdirSync(mountPoint);
+  await expect(store.put('a', [])).rejects.toThrow('mount its volume');
+  await expect(store.get('claims/1')).rejects.toMatchObject({ code: 'refused' });
+  expect(readdirSync(mountPoint)).toEqual([]);
+
+  renameSync(`${mountPoint}-volume`, mountPoint);
+  await store.put('a', []);
+});
+
+test('a request that waits for a directory is dropped at its signal', async () => {
+  const store = await open(pathToFileURL(mkdtempSync(join(root, 'store-'))).href);
+  const late = new AbortController();
+  const puts = ['a', 'b', 'c', 'd'].map((key) => store.put(`t/${key}`, [], key === 'c' ? late.signal : undefined));
+
+  late.abort();
+  await Promise.allSettled(puts);
+
+  await expect(puts[2]).rejects.toMatchObject({ code: 'unavailable' });
+  expect(await store.list('t/')).toEqual(['t/a', 't/b', 't/d']);
+});
+
+test('a download from S3 that stalls in its body closes its connection at its signal', async () => {
+  const late = new AbortController();
+  const server = createServer((_, response) =>
+    response.writeHead(200, { 'content-length': 9 }).write('a', () => setImmediate(() => late.abort())),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const closed = once(server, 'connection').then(
+    ([socket]) => new Promise((done) => (socket as Socket).on('close', done)),
+  );
+  const url = `s3://bucket?endpoint=http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const store = await openObjectStore({ url, accessKeyId: 'key', secretAccessKey: 'secret', crc32c: nodeCrc32c });
+
+  await expect(store.get('a', undefined, late.signal)).rejects.toMatchObject({ code: 'unavailable' });
+
+  await closed;
+  store.close();
+  server.close();
 });
 
 test.each([

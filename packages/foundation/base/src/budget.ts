@@ -1,3 +1,10 @@
+/** The part of `AbortSignal` that this package needs, which has no types of Node. */
+export interface CancelSignal {
+  readonly aborted: boolean;
+  addEventListener(event: 'abort', listener: () => void): void;
+  removeEventListener(event: 'abort', listener: () => void): void;
+}
+
 /** An amount, such as bytes or requests, that asynchronous tasks share. They wait for their parts in the order of their calls. */
 export class Budget {
   readonly #amount: number;
@@ -8,21 +15,36 @@ export class Budget {
     this.#amount = amount;
   }
 
-  /** Resolves with the function that returns the part. A part that exceeds the whole is granted when nothing else is. */
-  take(amount: number): Promise<() => void> {
+  /**
+   * Resolves with the function that returns the part. A part that exceeds the whole is granted when nothing else is. Rejects if the signal
+   * comes first.
+   */
+  take(amount: number, signal?: CancelSignal): Promise<() => void> {
     const giveBack = (): void => {
       this.#used -= amount;
       this.#grant();
     };
-    return new Promise((resolve) => {
-      this.#waiting.push({ amount, begin: () => resolve(giveBack) });
-      this.#grant();
+    return new Promise((resolve, reject) => {
+      const leave = (): void => {
+        this.#waiting.splice(this.#waiting.indexOf(waiter), 1);
+        reject(new Error('the wait was cancelled'));
+        this.#grant();
+      };
+      const begin = (): void => {
+        signal?.removeEventListener('abort', leave);
+        resolve(giveBack);
+      };
+      const waiter = { amount, begin };
+      signal?.addEventListener('abort', leave);
+      this.#waiting.push(waiter);
+      if (signal?.aborted === true) leave();
+      else this.#grant();
     });
   }
 
   /** Runs `work` with its part. */
-  async use<Result>(amount: number, work: () => Promise<Result>): Promise<Result> {
-    const giveBack = await this.take(amount);
+  async use<Result>(amount: number, work: () => Promise<Result>, signal?: CancelSignal): Promise<Result> {
+    const giveBack = await this.take(amount, signal);
     try {
       return await work();
     } finally {

@@ -50,8 +50,8 @@ export class Bucket {
   /** Resolves with whether the store has finished with the parts. After a repetition, the first attempt may still read them. */
   async put(key: string, parts: readonly Uint8Array[], how: 'put' | 'create' = 'put'): Promise<boolean> {
     const bytes = parts.reduce((sum, { length }) => sum + length, 0);
-    const attempts = await this.#request('put', key, bytes, (attempt) =>
-      this.#store[how](key, parts).then(() => attempt),
+    const attempts = await this.#request('put', key, bytes, (signal, attempt) =>
+      this.#store[how](key, parts, signal).then(() => attempt),
     );
     this.#traffic.add(bytes, { direction: 'up' });
     return attempts === 1;
@@ -106,13 +106,13 @@ export class Bucket {
   async *keys(folder: string): AsyncGenerator<string> {
     for (let page: readonly string[] = []; ; yield* page) {
       const after = page.at(-1);
-      page = await this.#request('list', folder, 0, () => this.#store.list(folder, after));
+      page = await this.#request('list', folder, 0, (signal) => this.#store.list(folder, after, signal));
       if (page.length === 0) return;
     }
   }
 
   delete(key: string): Promise<void> {
-    return this.#request('delete', key, 0, () => this.#store.delete(key));
+    return this.#request('delete', key, 0, (signal) => this.#store.delete(key, signal));
   }
 
   pause(delayMs: number): Promise<void> {
@@ -151,8 +151,8 @@ export class Bucket {
     range: ObjectRange | undefined,
     verify: (bytes: Uint8Array) => Result | undefined,
   ): Promise<Result> {
-    return this.#request('get', key, range?.length ?? 0, async () => {
-      const bytes = await this.#store.get(key, range);
+    return this.#request('get', key, range?.length ?? 0, async (signal) => {
+      const bytes = await this.#store.get(key, range, signal);
       this.#traffic.add(bytes.length, { direction: 'down' });
       const result = verify(bytes);
       if (result !== undefined) return result;
@@ -167,12 +167,14 @@ export class Bucket {
     operation: string,
     key: string,
     bytes: number,
-    send: (attempt: number) => Promise<Result>,
+    send: (signal: AbortSignal, attempt: number) => Promise<Result>,
   ): Promise<Result> {
     const timeoutMs = this.#timeoutMs + Math.floor((bytes / 2 ** 20) * requestMsPerMebibyte);
     for (let attempt = 1; ; attempt += 1) {
       try {
-        const result = await this.#within(timeoutMs, `cannot ${operation} ${this.url}/${key}`, () => send(attempt));
+        const result = await this.#within(timeoutMs, `cannot ${operation} ${this.url}/${key}`, (signal) =>
+          send(signal, attempt),
+        );
         this.#requests.add(1, { operation, outcome: 'ok' });
         return result;
       } catch (error) {
@@ -184,7 +186,8 @@ export class Bucket {
     }
   }
 
-  #within<Result>(timeoutMs: number, what: string, send: () => Promise<Result>): Promise<Result> {
+  #within<Result>(timeoutMs: number, what: string, send: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    const request = new AbortController();
     return new Promise((resolve, reject) => {
       const ended = (): void => {
         timer.cancel();
@@ -194,11 +197,12 @@ export class Bucket {
         ended();
         const reason = this.#isClosed ? 'the node is stopping' : `no response within ${timeoutMs} ms`;
         reject(new ObjectStoreError('unavailable', `${what}: ${reason}`));
+        request.abort();
       };
       const timer = this.#ports.timers.after(timeoutMs, giveUp);
       this.#inFlight.add(giveUp);
       if (this.#isClosed) giveUp();
-      else void send().then(resolve, reject).finally(ended);
+      else void send(request.signal).then(resolve, reject).finally(ended);
     });
   }
 }

@@ -1,22 +1,25 @@
+import type { CancelSignal } from '../budget.ts';
+
 /**
  * The objects below one prefix of a bucket. An object appears whole or not at all, and reads and listings see every change
  * that was confirmed before them. A key has segments of letters, digits, `.`, `-` and `_`, with `/` between them.
  *
- * Every failure is an `ObjectStoreError`. After `unavailable` a change may have happened, or may still happen.
+ * Every failure is an `ObjectStoreError`. After `unavailable` a change may have happened, or may still happen. After its signal,
+ * a request frees its memory and its connection as soon as it can.
  */
 export interface ObjectStore {
   /** The place of the objects, for messages. It contains no secret. */
   readonly url: string;
   /** Stores the parts as one object, durably. They must not be changed until the promise settles. */
-  put(key: string, parts: readonly Uint8Array[]): Promise<void>;
+  put(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void>;
   /** The same, but throws `alreadyExists` and changes nothing if the key has an object. */
-  create(key: string, parts: readonly Uint8Array[]): Promise<void>;
+  create(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void>;
   /** The object, or the part of a range that it has. The range begins inside the object. Throws `notFound`. */
-  get(key: string, range?: ObjectRange): Promise<Uint8Array>;
+  get(key: string, range?: ObjectRange, signal?: CancelSignal): Promise<Uint8Array>;
   /** Some of the next keys below `folder`, which ends with `/`, in ascending order. Empty if none follows `after`. */
-  list(folder: string, after?: string): Promise<readonly string[]>;
+  list(folder: string, after?: string, signal?: CancelSignal): Promise<readonly string[]>;
   /** No error if the object is missing. */
-  delete(key: string): Promise<void>;
+  delete(key: string, signal?: CancelSignal): Promise<void>;
   /** Releases the connections. Requests in flight may fail. */
   close(): void;
 }
