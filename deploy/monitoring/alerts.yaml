@@ -239,6 +239,12 @@ groups:
         annotations:
           summary: Requests of {{ $labels.instance }} to the bucket fail, so tiered topics fill its disk.
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaBucketDamaged
+        expr: max(ottla_remote_damaged_partitions) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: Objects of {{ $value }} partitions are missing in the bucket.
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaBackupOld
         expr: max(ottla_backup_age_seconds / ottla_backup_interval_seconds) > 2
         for: 5m

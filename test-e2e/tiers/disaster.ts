@@ -7,6 +7,7 @@ import { Admin } from '@ottla/admin';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { endWithUs, program } from '../lib/node-process.ts';
 import { root, runToEnd, sleep, waitUntil } from '../lib/processes.ts';
+import { ifSlower } from '../lib/verdict.ts';
 import { untilStatus } from '../runbook/stage.ts';
 import type { DistantBucket } from './distant-bucket.ts';
 
@@ -69,7 +70,7 @@ function startClients(cluster: RealCluster, mode: 'writes' | 'idle'): () => void
 async function restore(cluster: RealCluster, bucket: DistantBucket, destroyedMs: number): Promise<Member> {
   const first = await cluster.addMember(4);
   cluster.loseAllBut(first);
-  const flags = ['--take-over', '--data-dir', cluster.directoryOf(first), '--nodes', '4,5,6', '--json'];
+  const flags = ['--take-over', '--force', '--data-dir', cluster.directoryOf(first), '--nodes', '4,5,6', '--json'];
   const { code, stdout, stderr } = await runToEnd(
     [process.execPath, program, 'restore', bucket.url('disaster'), ...flags],
     { env: bucket.keys },
@@ -79,6 +80,7 @@ async function restore(cluster: RealCluster, bucket: DistantBucket, destroyedMs:
   console.log(
     `lost ${destroyedMs - takenAtMs!} ms; the restore has committed ${committedTransactions} transactions and aborted ${abortedTransactions}`,
   );
+  deepEqual(ifSlower('the lost time', destroyedMs - takenAtMs!, intervalMs), []);
   return first;
 }
 

@@ -1,5 +1,6 @@
 export type { Point } from './bucket/catalog.ts';
 export { NodeStorage, type NodeStorageOptions } from './node-storage.ts';
-export { Backup, type OpenPoint, type RestoredRecords, restoredLogSettings } from './restore/restore.ts';
+export type { OpenPoint } from './restore/open-point.ts';
+export { Backup, type RestoredRecords, restoredLogSettings } from './restore/restore.ts';
 export { restoredImage } from './restore/restored-image.ts';
 export { type TierRules, tierRules } from './rules.ts';

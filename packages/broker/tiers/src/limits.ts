@@ -57,6 +57,12 @@ export const retentionCheckMsMax = 10_000;
 /** How often a node checks that its cluster still owns the bucket. */
 export const ownerCheckMs = 60_000;
 
+/** How often a cluster renews its claim on the bucket. A copy of the cluster from before that is locked out. */
+export const claimIntervalMs = 60_000;
+
+/** A take-over by a restore must be forced if the old cluster has written a claim or a point within this time. */
+export const signOfLifeMs: number = 3 * claimIntervalMs;
+
 /** A take-over continues this far above all numbers in the bucket, so that it outranks what the earlier owner still completes. */
 export const takeOverDistance = 1000;
 

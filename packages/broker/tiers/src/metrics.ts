@@ -6,6 +6,7 @@ export function declareReadings(
   context: StorageContext,
   partitions: () => readonly StoredPartition[],
   isUsable: () => boolean,
+  damagedPartitions: () => number,
 ): void {
   const { metrics, metadata, clock, cache } = context;
   const single = (name: string, help: string, value: () => number | undefined): void =>
@@ -23,6 +24,11 @@ export function declareReadings(
     'ottla_remote_bucket_usable',
     '1 if this node reaches the bucket and its cluster owns it. `ottla doctor` gives the reason for 0.',
     () => Number(isUsable()),
+  );
+  single(
+    'ottla_remote_damaged_partitions',
+    'Partitions in which the last sweep has missed objects. One node of the cluster sweeps.',
+    damagedPartitions,
   );
   single('ottla_remote_cache_bytes', 'Memory of downloaded chunks.', () => cache.bytes);
   byTopic(

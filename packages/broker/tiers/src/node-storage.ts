@@ -71,6 +71,7 @@ export class NodeStorage implements RemoteStorage {
       this.#context,
       () => this.#described(),
       () => this.#ownership.problem === undefined,
+      () => this.#coordinator.damagedPartitions,
     );
     this.#serve();
   }
@@ -121,6 +122,7 @@ export class NodeStorage implements RemoteStorage {
     return {
       ...{ url: bucket.url, backupEnabled: backupEnable, backupIntervalMs, timeMs: clock.wallMs() },
       backupProblem: reports.map(({ own }) => own?.backupProblem ?? '').join(''),
+      backupDamage: reports.map(({ own }) => own?.damage ?? '').join(''),
       points: complete.map(({ id, takenAtMs }) => ({ id, takenAtMs })).reverse(),
       nodes: reports.map(({ id, own }) => ({
         id,
@@ -188,8 +190,8 @@ export class NodeStorage implements RemoteStorage {
       Promise.resolve({ cuts: this.#beginHold(attempt) }),
     );
     server.handle(peerBackupService.releasePartitions, ({ attempt }) => {
-      const wasHeld = this.#hold?.attempt === attempt;
-      if (wasHeld) this.#release();
+      const wasHeld = this.#hold?.attempt === attempt && ![...this.#partitions.values()].some((one) => one.hasLeftCut);
+      if (this.#hold?.attempt === attempt) this.#release();
       return Promise.resolve({ wasHeld });
     });
     server.handle(peerBackupService.collectPartitions, ({ attempt, cuts }) => {

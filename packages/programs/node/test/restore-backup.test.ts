@@ -45,7 +45,10 @@ async function stateOf(admin: Admin): Promise<unknown[]> {
   const ends = await Promise.all(
     (['earliest', 'latest', { timestampMs: 0 }] as const).map((at) => admin.listOffsets(places, at)),
   );
-  return [values, ends.flat().map(({ offset }) => offset)];
+  const [group] = await admin.describeGroups(['readers'], { lag: false });
+  const [points] = await admin.describeConfigs({ type: 'broker', name: '1' }, ['backup.retention.ms']);
+  const others = [await admin.users.list(), await admin.acls.list(), group?.offsets, points?.value];
+  return [values, ends.flat().map(({ offset }) => offset), others];
 }
 
 test('FAULT-414: a restore brings back what was accepted, as a copy or as the new owner of the bucket', {
@@ -53,7 +56,15 @@ test('FAULT-414: a restore brings back what was accepted, as a copy or as the ne
 }, async () => {
   await expect(using('refused', settings, () => Promise.resolve())).rejects.toThrow('mount its volume');
   mkdirSync(join(root, 'bucket'));
-  const before = await using('old', { ...settings, 'log.retention.hours': 9000 }, async (admin, node) => {
+  const own = { 'log.retention.hours': 9000, 'backup.retention.ms': 1e9, 'offsets.topic.num.partitions': 1 };
+  const before = await using('old', { ...settings, ...own }, async (admin, node) => {
+    await admin.alterConfigs({ type: 'broker', name: '1' }, [
+      { name: 'log.retention.bytes', operation: 'set', value: '9000000' },
+    ]);
+    await admin.users.create('alice', 'her password');
+    await admin.acls.create([
+      { principal: 'User:alice', permission: 'allow', operation: 'read', resourceType: 'group', resourceName: 'hers' },
+    ]);
     await admin.createTopics([
       {
         name: 'tiered',
@@ -65,6 +76,7 @@ test('FAULT-414: a restore brings back what was accepted, as a copy or as the ne
       },
     ]);
     for (const topic of ['tiered', 'compacted']) await write(node, topic, 50);
+    await admin.setGroupOffsets('readers', [{ topic: 'tiered', partition: 0, offset: 20 }]);
     await admin.storage.backUp();
     const state = await stateOf(admin);
     await write(node, 'tiered', 7);
@@ -78,13 +90,20 @@ test('FAULT-414: a restore brings back what was accepted, as a copy or as the ne
   await expect(using('old', {}, () => Promise.resolve())).rejects.toThrow('this node has no bucket');
   await expect(using('other', settings, () => Promise.resolve())).rejects.toThrow('belongs to cluster');
 
+  // A restore that was interrupted between its last steps.
+  for (const name of ['logs', 'restoring/metadata']) mkdirSync(join(root, 'copy', name), { recursive: true });
+  await expect(using('copy', {}, () => Promise.resolve())).rejects.toThrow('run "ottla restore" again');
   const copy = await restoreBackup({ url, dataDir: join(root, 'copy') });
   expect(copy).toMatchObject({ id: (await listBackupPoints({ url }))[0]?.id, tieredTopics: ['tiered'] });
   expect(await using('copy', {}, stateOf)).toEqual(before);
   await expect(using('copy', settings, () => Promise.resolve())).rejects.toThrow('--take-over');
   expect(readdirSync(join(root, 'bucket'), { recursive: true })).toEqual(objects);
 
-  await restoreBackup({ url, dataDir: join(root, 'new'), takeOver: true });
+  const takeOver = { url, dataDir: join(root, 'new'), takeOver: true };
+  await expect(restoreBackup(takeOver)).rejects.toThrow('may still run');
+  expect((await restoreBackup({ ...takeOver, force: true })).discarded).toMatchObject([
+    { startOffset: 50, endOffset: 57 },
+  ]);
   await using('new', settings, async (admin, node) => {
     expect(await stateOf(admin)).toEqual(before);
     await write(node, 'tiered', 1);

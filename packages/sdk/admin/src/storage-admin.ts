@@ -41,6 +41,8 @@ export interface StorageDescription {
     readonly ageMs: number | undefined;
     /** Why the last attempt at a point has failed, or what it waits for. */
     readonly problem: string | undefined;
+    /** The records that new points lack too, because their objects are lost. */
+    readonly damage: string | undefined;
     /** The complete points, the newest first. */
     readonly points: readonly BackupPoint[];
   };
@@ -70,6 +72,7 @@ export class StorageAdmin {
         intervalMs: found.backupIntervalMs,
         ageMs: newest && Math.max(0, found.timeMs - newest.takenAtMs),
         problem: found.backupProblem || undefined,
+        damage: found.backupDamage || undefined,
         points: found.points.map(({ id, takenAtMs }) => ({ id, takenAt: new Date(takenAtMs) })),
       },
       nodes: found.nodes.map(({ id, problem }) => ({ id, problem: problem || undefined })),

@@ -25,6 +25,7 @@ const withoutBucket: DescribeStorageResponse = {
   backupEnabled: false,
   backupIntervalMs: 0,
   backupProblem: '',
+  backupDamage: '',
   timeMs: 0,
   points: [],
   nodes: [],

@@ -12,6 +12,8 @@ export interface Claim {
   readonly owner: string;
   /** Tells apart two copies of a cluster that claim the same number. */
   readonly nonce: string;
+  /** The time at which a running cluster has written it; 0 in the claim of a restore. */
+  readonly writtenAtMs: number;
 }
 
 /** `points/<id>`. It is written last, so each one is complete. */
@@ -24,12 +26,17 @@ export interface Point {
   readonly snapshot: string;
   /** Of `snapshots/<snapshot>.metadata`, which has the records of the metadata. */
   readonly metadataCrc: number;
+  readonly metadataBytes: number;
+  /** `backup.interval.ms`. */
+  readonly intervalMs: number;
+  /** The end of its retention; 0 if it is kept only while it is one of the two newest. */
+  readonly keptUntilMs: number;
 }
 
 /** `snapshots/<snapshot>.partitions`. */
 export interface PointContent {
   readonly partitions: readonly PointPartition[];
-  /** The defaults about retention that were in the settings of the nodes, and so are not in the metadata. */
+  /** The defaults about retention that belonged to single nodes, and so are not in the restored metadata. */
   readonly defaults: readonly (readonly [name: string, value: string])[];
 }
 

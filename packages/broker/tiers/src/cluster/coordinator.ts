@@ -1,7 +1,8 @@
-import { type BrokerId, counted, messageOf } from '@ottla/base';
+import { type BrokerId, messageOf } from '@ottla/base';
 import { bucketFeature, hasCapability, isActive, type MetadataImage } from '@ottla/metadata-core';
 import type { StorageContext } from '../context.ts';
-import { failurePauseMsMax, failurePauseMsMin } from '../limits.ts';
+import { claimIntervalMs, failurePauseMsMax, failurePauseMsMin } from '../limits.ts';
+import { type Damage, mendArchives } from './damage.ts';
 import type { Ownership } from './ownership.ts';
 import { sweep } from './sweep.ts';
 import { keptPoints, takePoint } from './take-point.ts';
@@ -26,24 +27,31 @@ export class Coordinator {
   #failures = 0;
   #retryAtMs = 0;
   #pointMs = 0;
-  /**
-   * When the last claim was seen, or the process began. A copy of a running cluster so waits for a whole interval, in which the original
-   * writes its next claim.
-   */
-  #claimed: { readonly number: number; readonly atMs: number } | undefined;
+  /** A copy of a running cluster waits longer for its first claim than the original for its next one. */
+  #claimed: { readonly number: number; readonly nextAtMs: number } | undefined;
+  /** Or when the process began, so that a copy which has won the claim is noticed before it deletes anything. */
+  #sweptAtMs: number;
+  #damage: Damage | undefined;
 
   constructor(context: StorageContext, ownership: Ownership) {
     this.#context = context;
     this.#ownership = ownership;
+    this.#sweptAtMs = context.clock.monotonicMs();
   }
 
-  get problems(): { readonly backupProblem: string; readonly sweepProblem: string } {
+  get problems(): { readonly backupProblem: string; readonly sweepProblem: string; readonly damage: string } {
     const isOn = this.#isCoordinator;
     return {
       backupProblem:
         (isOn && this.#context.config().backupEnable ? (this.#ownership.whyNotOwner ?? this.#backupProblem) : '') ?? '',
-      sweepProblem: (isOn ? this.#sweepProblem : '') ?? '',
+      sweepProblem: (isOn ? (this.#sweepProblem ?? this.#damage?.sentence) : '') ?? '',
+      damage: isOn && this.#damage?.spoilsPoints === true ? this.#damage.sentence : '',
     };
+  }
+
+  /** The partitions in which the last sweep of this node has missed objects. */
+  get damagedPartitions(): number {
+    return this.#isCoordinator ? (this.#damage?.partitions ?? 0) : 0;
   }
 
   /** Returns an id that only points from after this call exceed. */
@@ -58,13 +66,15 @@ export class Coordinator {
     const { metadata, clock } = this.#context;
     const image = metadata.image();
     const nowMs = clock.monotonicMs();
-    if (this.#claimed?.number !== image.bucket.claim) this.#claimed = { number: image.bucket.claim, atMs: nowMs };
+    if (this.#claimed?.number !== image.bucket.claim)
+      this.#claimed = { number: image.bucket.claim, nextAtMs: nowMs + claimIntervalMs * (this.#claimed ? 1 : 2) };
     if (this.#isBusy || !this.#isCoordinator || !hasCapability(image, 'remoteStorage')) return;
     const isOwner = this.#ownership.whyNotOwner === undefined;
-    const isSweepDue = !this.#isSweeping && nowMs - this.#claimed.atMs >= this.#context.config().sweepIntervalMs;
+    const isSweepDue = !this.#isSweeping && nowMs - this.#sweptAtMs >= this.#context.config().sweepIntervalMs;
     if (nowMs < this.#retryAtMs) return;
     if (this.#ownership.verdict === 'unclaimed') void this.#run(() => this.#claim().then(() => undefined));
     else if (isOwner && isSweepDue) void this.#run(() => this.#beginSweep());
+    else if (isOwner && nowMs >= this.#claimed.nextAtMs) void this.#run(() => this.#claim().then(() => undefined));
     else if (isOwner && this.#isPointDue) void this.#run(() => this.#takePoint());
   }
 
@@ -113,25 +123,23 @@ export class Coordinator {
   }
 
   async #beginSweep(): Promise<void> {
-    const { bucket, rules, logger, problems } = this.#context;
+    const { bucket, rules, logger, problems, clock } = this.#context;
     const image = await this.#claim();
     this.#isSweeping = true;
-    const swept = sweep(bucket, image, rules).then(({ deleted, unknown, incomplete }) => {
+    this.#sweptAtMs = clock.monotonicMs();
+    const swept = sweep(bucket, image, rules).then(async ({ deleted, unknown, incomplete }) => {
       logger.info('remote.swept', { deleted, unknown });
-      const [first] = incomplete;
-      const count = counted(incomplete.length, 'partition');
-      return (
-        first &&
-        `objects of ${count} are missing or damaged, such as in ${bucket.url}/${first}; check that no lifecycle rule deletes them`
-      );
+      this.#damage = await mendArchives(this.#context, incomplete);
+      this.#isPointRequested ||= this.#damage?.needsPoint === true;
+      return undefined;
     });
     void swept
       .catch((error: unknown) => `the sweep has failed: ${messageOf(error)}`)
       .then((problem) => {
         this.#isSweeping = false;
         this.#sweepProblem = problem;
-        if (problem !== undefined && !bucket.isClosed)
-          problems.warn('sweep', 'remote.sweep.problem', { reason: problem });
+        const reason = problem ?? this.#damage?.sentence;
+        if (reason !== undefined && !bucket.isClosed) problems.warn('sweep', 'remote.sweep.problem', { reason });
       });
   }
 

@@ -5,9 +5,9 @@ import { type Claim, newestClaim, stateAfterTakeOver, writeClaim } from '../buck
 import type { StorageContext } from '../context.ts';
 
 /**
- * Whether this cluster owns the prefix. Each claim is committed to the metadata before it is written to the bucket, and each sweep begins
- * with a new one. So the newest claim in the bucket is unknown to any other cluster, and also to a copy of this one from before the last
- * deletion.
+ * Whether this cluster owns the prefix. Each claim is committed to the metadata before it is written to the bucket, and a new one is
+ * written every minute and before each sweep. So the newest claim in the bucket is unknown to any other cluster, and also to a copy of this one from
+ * before that.
  */
 export class Ownership {
   /** The result of the last check. */
@@ -103,7 +103,7 @@ export class Ownership {
   }
 
   async #write(before: BucketState, after: BucketState): Promise<MetadataImage> {
-    const { bucket, metadata, randomness } = this.#context;
+    const { bucket, metadata, randomness, clock } = this.#context;
     await changeBucket(this.#context, before, after);
     const image = metadata.image();
     const claim = {
@@ -111,6 +111,7 @@ export class Ownership {
       clusterId: image.cluster.clusterId,
       owner: after.owner,
       nonce: randomHex(randomness),
+      writtenAtMs: clock.wallMs(),
     };
     await writeClaim(bucket, claim);
     this.#judge(claim, image);

@@ -11,6 +11,7 @@ import {
   archiveKey,
   archiveOf,
   ConfigSource,
+  effectiveBrokerConfig,
   effectiveConfigOf,
   encodeRecords,
   isActive,
@@ -19,6 +20,7 @@ import {
   type MetadataImage,
   type MetadataRecord,
   snapshotRecords,
+  storageConfigs,
   topicConfigSynonyms,
 } from '@ottla/metadata-core';
 import { type PartitionCut, peerBackupService } from '@ottla/rpc';
@@ -70,7 +72,14 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   };
   await changeBucket(context, before, begun);
   const { clusterId } = image.cluster;
-  const point = { id, takenAtMs, clusterId, position, snapshot, metadataCrc: context.crc32c(records) };
+  const { backupIntervalMs: intervalMs, backupRetentionMs } = context.config();
+  const previous = begun.points.findLast(({ isComplete }) => isComplete);
+  const lasts = partOf(kept, backupRetentionMs) !== partOf(previous, backupRetentionMs);
+  const point = {
+    ...{ id, takenAtMs, clusterId, position, snapshot, intervalMs },
+    ...{ metadataCrc: context.crc32c(records), metadataBytes: records.length },
+    keptUntilMs: lasts ? takenAtMs + backupRetentionMs : 0,
+  };
   await bucket.put(`points/${numbered(id)}`, [bucket.encode(point)]);
   await changeBucket(context, begun, {
     ...begun,
@@ -89,13 +98,16 @@ export function keptPoints(points: readonly KeptPoint[], nowMs: number, config: 
   if (!backupEnable && backupRetentionMs === 0) return [];
   const complete = points.filter(({ isComplete }) => isComplete);
   const newest = complete.slice(backupEnable ? -2 : -1);
-  const partOf = (point: KeptPoint | undefined): number =>
-    Math.floor(((point?.takenAtMs ?? -Infinity) * olderPointsMax) / backupRetentionMs);
   const isKept = (point: KeptPoint, index: number): boolean =>
     newest.includes(point) ||
-    (nowMs - point.takenAtMs < backupRetentionMs && partOf(point) !== partOf(complete[index - 1]));
+    (nowMs - point.takenAtMs < backupRetentionMs &&
+      partOf(point, backupRetentionMs) !== partOf(complete[index - 1], backupRetentionMs));
   const open = points.filter(({ id }) => id > (newest.at(-1)?.id ?? 0));
   return [...complete.filter(isKept).slice(-2 * olderPointsMax), ...open.slice(-olderPointsMax)];
+}
+
+function partOf(point: KeptPoint | undefined, retentionMs: number): number {
+  return Math.floor(((point?.takenAtMs ?? -Infinity) * olderPointsMax) / retentionMs);
 }
 
 async function chooseMoment(context: StorageContext, attempt: string): Promise<Moment> {
@@ -211,11 +223,17 @@ async function collect(
 
 /** A restored node that is started without these settings would delete records that the cluster was meant to keep. */
 function retentionDefaults({ defaults }: StorageContext, image: MetadataImage): PointContent['defaults'] {
-  return [...effectiveConfigOf(image, new Map(), defaults)].flatMap(([name, { source, text }]) => {
+  const ofTopics = [...effectiveConfigOf(image, new Map(), defaults)].flatMap(([name, config]) => {
     const synonym = topicConfigSynonyms.get(name)?.[0]?.name;
     const deletes = name.includes('retention.') || name === 'cleanup.policy';
-    return deletes && source === ConfigSource.staticBroker && synonym !== undefined ? [[synonym, text] as const] : [];
+    return deletes && synonym !== undefined ? [[synonym, config] as const] : [];
   });
+  const ofPoints = [...effectiveBrokerConfig(image, defaults)].filter(
+    ([name]) => name === storageConfigs.backupRetentionMs.name,
+  );
+  return [...ofTopics, ...ofPoints]
+    .filter(([, { source }]) => source === ConfigSource.staticBroker || source === ConfigSource.dynamicBroker)
+    .map(([name, { text }]) => [name, text]);
 }
 
 /** Other work gets its turns meanwhile. */

@@ -29,13 +29,15 @@ export class Pin {
   }
 
   /** On the leader: looks whether the committed archive has the records, or never will. */
-  check({ pointer, log, isVerified }: PartitionArchive): void {
+  check({ pointer, log, isVerified, partition }: PartitionArchive): void {
     const { startOffset, endOffset, lastEpoch, archiveVersion } = this.cut;
     const ownEpoch = epochBefore(log, endOffset);
     if (log.endOffset < endOffset || (ownEpoch !== lastEpoch && lastEpoch >= 0))
       this.giveUp('its last records were removed, or lost in a change of the leader');
     if (pointer.endOffset < endOffset && log.startOffset >= endOffset)
       this.giveUp('records were deleted before their upload');
+    if (partition.highWatermark < endOffset && !partition.hasEnoughReplicas)
+      this.giveUp('it has too few in-sync replicas to commit its last records');
     if (!isVerified || pointer.version < archiveVersion || pointer.endOffset < endOffset || contradicts(log, pointer))
       return;
     if (pointer.manifest === '' || pointer.firstOffset > startOffset)

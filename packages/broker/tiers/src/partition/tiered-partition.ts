@@ -23,6 +23,9 @@ export class TieredPartition implements PartitionTiers {
   /** Their cached chunks are valid for one era. */
   #records: { readonly era: number; readonly view: TieredRecords } | undefined;
   #pin: Pin | undefined;
+  #cutEnd = 0;
+  /** Ends the wait for a turn at uploading. */
+  #hurry: AbortController | undefined;
   #isWorking = false;
   #failure: { readonly reason: string; readonly count: number; readonly sinceMs: number } | undefined;
   #retryAtMs = 0;
@@ -60,6 +63,11 @@ export class TieredPartition implements PartitionTiers {
     return of.log.endOffset < of.pointer.endOffset
       ? 'The leader is fetching newer records from the bucket.'
       : undefined;
+  }
+
+  /** Whether records after the cut were committed during the hold, because a replica has returned. */
+  get hasLeftCut(): boolean {
+    return this.isHeld && this.partition.highWatermark > this.#cutEnd;
   }
 
   get #openPin(): Pin | undefined {
@@ -105,15 +113,26 @@ export class TieredPartition implements PartitionTiers {
 
   async prepareDeletion(offset: Offset): Promise<void> {
     const pin = this.#openPin;
-    if (pin !== undefined && Math.min(offset, pin.cut.endOffset) > this.#archiver.pendingOffset)
+    if (pin !== undefined && Math.min(offset, pin.cut.endOffset) > this.#archiver.pendingOffset) {
+      this.look();
+      this.#hurry?.abort();
       await Promise.race([pin.settled, this.#context.bucket.pause(deletionDelayMsMax)]);
+    }
     await this.#raiseStart(offset);
   }
 
-  /** On the leader: the records that are durable now, which are pinned from here on. */
+  /**
+   * On the leader: the records that are durable now, which are pinned from here on. With too few replicas these are the committed ones,
+   * because the others could not be uploaded, and no consumer has seen them.
+   */
   cut(attempt: string): PartitionCut {
-    const { topicId, index: partition, leaderEpoch, log } = this.partition;
-    const [startOffset, endOffset] = [this.#of.startOffset, log.durableEndOffset];
+    const { topicId, index: partition, leaderEpoch, log, knowsCommitted, hasEnoughReplicas } = this.partition;
+    const { pointer, isVerified } = this.#of;
+    const endOffset = knowsCommitted && !hasEnoughReplicas ? this.partition.highWatermark : log.durableEndOffset;
+    // An earlier leader may have deleted more than this replica.
+    const archiveStart = isVerified && !contradicts(log, pointer) ? pointer.firstOffset : 0;
+    const startOffset = Math.max(this.#of.startOffset, archiveStart);
+    this.#cutEnd = endOffset;
     const cut = { topicId, partition, startOffset, endOffset, leaderEpoch, lastEpoch: epochBefore(log, endOffset) };
     // The version is known only after the hold, so the pin has no result before `collect`.
     if (startOffset < endOffset) this.#pinTo(attempt, { ...cut, archiveVersion: Infinity });
@@ -244,9 +263,11 @@ export class TieredPartition implements PartitionTiers {
         this.#failure = { reason: problem, count: 0, sinceMs: clock.monotonicMs() };
         this.#pin?.giveUp(problem);
       } else {
-        await uploadTurns.use(1, async () =>
-          this.partition.isLeader && this.#archiver.isDue ? this.#archiver.round() : undefined,
-        );
+        this.#hurry = new AbortController();
+        // A deletion that waits for this upload cannot wait for those of all other partitions too.
+        const giveBack = await uploadTurns.take(1, this.#hurry.signal).catch(() => () => undefined);
+        if (this.partition.isLeader && this.#archiver.isDue) await this.#archiver.round().finally(giveBack);
+        else giveBack();
         this.#failure = undefined;
       }
     } catch (error) {

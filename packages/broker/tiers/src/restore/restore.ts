@@ -1,45 +1,41 @@
 /** Builds the logs and the metadata of one node from a backup point. */
 import {
-  assert,
   forEachParallel,
+  messageOf,
   type ObjectStore,
   ObjectStoreError,
+  type Offset,
   type PartitionIndex,
   randomHex,
   type TopicId,
 } from '@ottla/base';
-import { defaultLogSettings, type LogManager, type LogSettings } from '@ottla/log';
+import { defaultLogSettings, type LogManager, type LogSettings, type PartitionLog } from '@ottla/log';
 import {
   type ArchivePointer,
   archiveKey,
   type BucketState,
   decodeRecords,
   emptyImage,
-  type MetadataImage,
-  noBroker,
   replayAll,
-  resolveTopicConfig,
 } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
 import { downloadInto } from '../archive/download.ts';
-import { Bucket } from '../bucket/bucket.ts';
-import {
-  listPoints,
-  type Point,
-  type PointContent,
-  type PointPartition,
-  readPointContent,
-  stateAfterTakeOver,
-  writeClaim,
-} from '../bucket/catalog.ts';
-import { objectName, partitionFolder } from '../bucket/layout.ts';
+import { Bucket, isLost } from '../bucket/bucket.ts';
+import { listPoints, type Point, readPointContent } from '../bucket/catalog.ts';
+import { numbered, objectName, partitionFolder } from '../bucket/layout.ts';
 import type { StoragePorts } from '../context.ts';
 import { restoredPartitionsMax } from '../limits.ts';
+import { type OffsetRange, type OpenPoint, type Part, partsOf } from './open-point.ts';
+import { mustBeSafeToTakeOver, takeOver } from './take-over.ts';
 import { type EndedTransactions, TransactionOutcomes } from './transaction-outcomes.ts';
 
 export interface RestoreOptions {
   /** Whether the new cluster continues in the bucket, so that tiered records stay there. Otherwise the bucket is only read. */
   readonly takesOver: boolean;
+  /** Whether to take over although the old cluster may run, or has uploaded tiered records long after the point. */
+  readonly isForced?: boolean | undefined;
+  /** Whether a partition with lost objects begins after the last of them. Otherwise the restore fails. */
+  readonly skipsLost?: boolean | undefined;
   /** The free space for the logs. */
   readonly freeBytes: number;
   /** Gets the bytes that were copied so far, and an estimate of all. */
@@ -48,6 +44,10 @@ export interface RestoreOptions {
 
 export interface RestoredRecords extends EndedTransactions {
   readonly bytes: number;
+  /** The offsets that were given up because of lost objects. */
+  readonly skipped: readonly OffsetRange[];
+  /** The tiered offsets after the point, which a take-over deletes from the bucket. */
+  readonly discarded: readonly OffsetRange[];
   /** Undefined unless the bucket was taken over. */
   readonly bucket: BucketState | undefined;
   /** By `archiveKey`. */
@@ -56,12 +56,6 @@ export interface RestoredRecords extends EndedTransactions {
 
 /** Nothing is deleted or compacted during a restore. */
 export const restoredLogSettings: LogSettings = { ...defaultLogSettings, retentionMs: -1, flushPolicy: 'group' };
-
-interface Part extends PointPartition {
-  readonly topic: string;
-  readonly isTiered: boolean;
-  readonly segmentBytes: number;
-}
 
 /** The backup in a bucket. The methods throw an `ObjectStoreError`, or the error of a file. */
 export class Backup {
@@ -96,7 +90,10 @@ export class Backup {
         `${bucket.url} has no backup point${id === undefined ? '' : ` ${id}`}; ${advice}`,
       );
     }
-    const records = await bucket.get(`snapshots/${point.snapshot}.metadata`, point.metadataCrc);
+    const records = await bucket.get(`snapshots/${point.snapshot}.metadata`, point.metadataCrc, {
+      position: 0,
+      length: point.metadataBytes,
+    });
     return {
       point,
       image: replayAll(emptyImage, decodeRecords(records)),
@@ -104,117 +101,153 @@ export class Backup {
     };
   }
 
-  /** Creates the log of each partition. The transactions that cross the point are ended, and all transactional ids are forgotten. */
-  async restore(
-    open: OpenPoint,
-    logs: LogManager,
-    { takesOver, freeBytes, progressed }: RestoreOptions,
-  ): Promise<RestoredRecords> {
-    const { clock, randomness } = this.#ports;
+  /**
+   * Creates the log of each partition. The transactions that cross the point are ended, and all transactional ids are forgotten. The bucket
+   * is changed only after all downloads.
+   */
+  async restore(open: OpenPoint, logs: LogManager, options: RestoreOptions): Promise<RestoredRecords> {
+    const { takesOver, isForced = false, progressed } = options;
     const parts = partsOf(open);
-    const allBytes = await this.#bytesOf(parts, takesOver);
-    if (allBytes > freeBytes) {
-      const advice =
-        !takesOver && parts.some(({ isTiered }) => isTiered)
-          ? ', or leave the tiered records in the bucket with --take-over'
-          : '';
-      throw new ObjectStoreError(
-        'refused',
-        `the records need ${allBytes} bytes, and the volume has ${freeBytes}; use a larger one${advice}`,
-      );
-    }
-    const state = takesOver ? await this.#takeOver(open) : undefined;
+    const taking = { bucket: this.#bucket, ports: this.#ports, open, parts, isForced };
+    if (takesOver) await mustBeSafeToTakeOver(taking);
+    const allBytes = await this.#mustFit(open.point, parts, options);
     const outcomes = new TransactionOutcomes(this.#ports);
-    const pointers = new Map<string, ArchivePointer>();
-    let [bytes, hasFailed] = [0, false];
-    const copy = async (part: Part): Promise<void> => {
-      const { topic, partition, startOffset, endOffset, isTiered, segmentBytes } = part;
-      const topicId = part.topicId as TopicId;
-      const log = await logs.create(topicId, partition as PartitionIndex, { ...restoredLogSettings, segmentBytes });
-      const archive = await this.#archiveOf(part);
-      const copied = (batches: Uint8Array): void => {
-        bytes += batches.length;
-        progressed?.(bytes, allBytes);
-      };
-      await downloadInto(log, archive, {
-        startOffset: await firstLocalOffset(part, archive, takesOver),
-        endOffset,
-        clock,
-        copied,
-      });
-      await log.deleteRecordsBefore(startOffset as typeof log.startOffset);
-      const isForgotten = await outcomes.take(topic, log);
-      if (state === undefined) return;
-      const { era } = state;
-      const newName = (): string => objectName({ era, leaderEpoch: 0, version: 1 }, randomHex(randomness));
-      const kept = isForgotten ? Archive.empty(archive.place, endOffset) : await archive.upTo(endOffset);
-      pointers.set(
-        archiveKey(topicId, partition),
-        await kept.save({ topic, era, version: 1, isTiered, startOffset, uploadedAtMs: 0, newName }),
-      );
+    const skipped: OffsetRange[] = [];
+    /** The first offset that each archive keeps. */
+    const keptOffsets = new Map<Part, number>();
+    let bytes = 0;
+    const copied = (batches: Uint8Array): void => {
+      bytes += batches.length;
+      progressed?.(bytes, allBytes);
     };
-    await forEachParallel(parts, restoredPartitionsMax, async (part) => {
-      if (!hasFailed)
-        await copy(part).catch((error: unknown) => {
-          hasFailed = true;
-          throw error;
-        });
+    await forEachPart(parts, async (part) => {
+      const { topic, topicId, partition, startOffset, endOffset, segmentBytes } = part;
+      const settings = { ...restoredLogSettings, segmentBytes };
+      const log = await logs.create(topicId as TopicId, partition as PartitionIndex, settings);
+      const from = await this.#copy(part, log, { ...options, point: open.point, copied });
+      if (from > startOffset) skipped.push({ topic, partition, startOffset, endOffset: from });
+      await log.deleteRecordsBefore(startOffset as Offset);
+      keptOffsets.set(part, (await outcomes.take(topic, log)) ? endOffset : from);
     });
-    return { ...(await outcomes.end(open.image, logs)), bytes, bucket: state, pointers };
+    const ended = await outcomes.end(open.image, logs);
+    if (!takesOver) return { ...ended, bytes, skipped, discarded: [], bucket: undefined, pointers: new Map() };
+    const { state, discarded } = await takeOver(taking);
+    return {
+      ...ended,
+      bytes,
+      skipped,
+      discarded,
+      bucket: state,
+      pointers: await this.#saveArchives(keptOffsets, state),
+    };
   }
 
   close(): void {
     this.#bucket.close();
   }
 
-  async #archiveOf({ topicId, partition, manifest, startOffset, endOffset }: Part): Promise<Archive> {
+  /** Without the segments below an offset. */
+  async #archiveOf({ topicId, partition, manifest, endOffset }: Part, from: number): Promise<Archive> {
     const place = { bucket: this.#bucket, folder: partitionFolder(topicId, partition) };
-    return (await Archive.open(place, { manifest, endOffset })).from(startOffset);
+    if (from >= endOffset) return Archive.empty(place, endOffset);
+    return (await Archive.open(place, { manifest, endOffset })).from(from);
   }
 
-  /** It also finds a lost manifest before anything is changed. */
-  async #bytesOf(parts: readonly Part[], takesOver: boolean): Promise<number> {
+  /** Resolves with the bytes to copy. It also finds a lost manifest before anything is copied. */
+  async #mustFit(point: Point, parts: readonly Part[], options: RestoreOptions): Promise<number> {
+    const { takesOver, freeBytes } = options;
     let bytes = 0;
-    await forEachParallel(parts, restoredPartitionsMax, async (part) => {
-      const archive = await this.#archiveOf(part);
+    const count = async (part: Part): Promise<void> => {
+      const archive = await this.#archiveOf(part, part.startOffset);
       const isNeeded = ({ startOffset }: { readonly startOffset: number }): boolean => startOffset < part.endOffset;
       for await (const segment of archive.segments(await firstLocalOffset(part, archive, takesOver), isNeeded))
         bytes += segment.batchBytes;
-    });
-    return bytes;
+    };
+    await forEachPart(parts, (part) =>
+      count(part).catch((error: unknown) => this.#mustSkip(error, part, point, options)),
+    );
+    if (bytes <= freeBytes) return bytes;
+    const canStay = !takesOver && parts.some(({ isTiered }) => isTiered);
+    const advice = canStay ? ', or leave the tiered records in the bucket with --take-over' : '';
+    throw new ObjectStoreError(
+      'refused',
+      `the records need ${bytes} bytes, and the volume has ${freeBytes}; use a larger one${advice}`,
+    );
   }
 
-  async #takeOver({ point, image }: OpenPoint): Promise<BucketState> {
-    const { randomness } = this.#ports;
-    const state = await stateAfterTakeOver(this.#bucket, randomHex(randomness), image.bucket.version);
-    await writeClaim(this.#bucket, {
-      number: state.claim,
-      clusterId: point.clusterId,
-      owner: state.owner,
-      nonce: randomHex(randomness),
+  /** Resolves with the start of the partition, or with the end of its last lost object. */
+  async #copy(part: Part, log: PartitionLog, copy: Copy): Promise<number> {
+    const { endOffset } = part;
+    const { takesOver, point, copied } = copy;
+    for (let from = part.startOffset; ; ) {
+      let archive: Archive | undefined;
+      // No object below it is lost.
+      let reached = from;
+      const appended = (batches: Uint8Array): void => {
+        reached = Math.max(reached, log.endOffset);
+        copied(batches);
+      };
+      try {
+        archive = await this.#archiveOf(part, from);
+        const startOffset = await firstLocalOffset(part, archive, takesOver);
+        // The producer states come from the segment before it.
+        reached = Math.max(from, startOffset - 1);
+        await downloadInto(log, archive, { startOffset, endOffset, clock: this.#ports.clock, copied: appended });
+        return from;
+      } catch (error) {
+        await this.#mustSkip(error, part, point, copy);
+        const next = await archive?.segmentAt(reached).then(
+          (segment) => segment.endOffset,
+          (failure: unknown) => this.#mustSkip(failure, part, point, copy),
+        );
+        from = Math.min(endOffset, next ?? endOffset);
+      }
+    }
+  }
+
+  /** Throws unless the error is about a lost object that may be skipped. */
+  async #mustSkip(error: unknown, part: Part, point: Point, { skipsLost }: RestoreOptions): Promise<undefined> {
+    if (!isLost(error)) throw error;
+    await this.#bucket.read(`points/${numbered(point.id)}`).catch((cause: unknown) => {
+      if (!isLost(cause)) throw cause;
+      const sentence = `the cluster has deleted point ${point.id} meanwhile; choose one with --point that "ottla restore URL --list" shows as kept for longer`;
+      throw new ObjectStoreError('refused', sentence, { cause });
     });
-    return state;
+    if (skipsLost === true) return undefined;
+    const sentence = `partition ${part.partition} of ${part.topic} has a lost object (${messageOf(error)}); try another --point, or add --skip-lost to give up the records of such partitions up to their last lost object`;
+    throw new ObjectStoreError('refused', sentence, { cause: error });
+  }
+
+  async #saveArchives(
+    keptOffsets: ReadonlyMap<Part, number>,
+    { era }: BucketState,
+  ): Promise<Map<string, ArchivePointer>> {
+    const newName = (): string => objectName({ era, leaderEpoch: 0, version: 1 }, randomHex(this.#ports.randomness));
+    const pointers = new Map<string, ArchivePointer>();
+    await forEachPart([...keptOffsets], async ([part, startOffset]) => {
+      const { topic, isTiered } = part;
+      const kept = await (await this.#archiveOf(part, startOffset)).upTo(part.endOffset);
+      const pointer = await kept.save({ topic, era, version: 1, isTiered, startOffset, uploadedAtMs: 0, newName });
+      pointers.set(archiveKey(part.topicId as TopicId, part.partition), pointer);
+    });
+    return pointers;
   }
 }
 
-/** A point with its metadata. */
-export interface OpenPoint extends PointContent {
+interface Copy extends RestoreOptions {
   readonly point: Point;
-  readonly image: MetadataImage;
+  readonly copied: (batches: Uint8Array) => void;
 }
 
-function partsOf({ image, partitions }: OpenPoint): Part[] {
-  const node = { brokerId: noBroker, texts: new Map<string, string>() };
-  const configs = new Map(
-    [...image.topics.values()].map(({ id, name }) => [
-      id as string,
-      { name, ...resolveTopicConfig(image, name, node) },
-    ]),
-  );
-  return partitions.map((part) => {
-    const config = configs.get(part.topicId);
-    assert(config !== undefined, 'the partitions of a point are those of its metadata');
-    return { ...part, topic: config.name, isTiered: config.remoteStorageEnable, segmentBytes: config.segmentBytes };
+/** No further one begins after a failure. */
+async function forEachPart<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {
+  let hasFailed = false;
+  await forEachParallel(items, restoredPartitionsMax, async (item) => {
+    if (hasFailed) return;
+    await work(item).catch((error: unknown) => {
+      hasFailed = true;
+      throw error;
+    });
   });
 }
 

@@ -16,7 +16,8 @@ import {
   storageConfigs,
   topicConfigDeclarations,
 } from '@ottla/metadata-core';
-import type { OpenPoint, RestoredRecords } from './restore.ts';
+import type { OpenPoint } from './open-point.ts';
+import type { RestoredRecords } from './restore.ts';
 
 /**
  * `sole` is the metadata of the point in a new generation. The first of the nodes has all partitions and leads them. Each partition is being

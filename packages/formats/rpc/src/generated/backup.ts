@@ -415,6 +415,7 @@ export interface DescribeOwnStorageResponse {
   readonly sweepProblem: string;
   readonly backupProblem: string;
   readonly partitions: readonly StoredPartition[];
+  readonly damage: string;
 }
 
 /** Encodes and decodes {@link DescribeOwnStorageResponse}. */
@@ -424,6 +425,10 @@ export const DescribeOwnStorageResponse: MessageCodec<DescribeOwnStorageResponse
 };
 
 export function writeDescribeOwnStorageResponse(writer: ProtoWriter, message: DescribeOwnStorageResponse): void {
+  if (message.damage !== '') {
+    writer.string(message.damage);
+    writer.tag(42);
+  }
   for (let index = message.partitions.length - 1; index >= 0; index -= 1) {
     const mark4 = writer.written;
     writeStoredPartition(writer, message.partitions[index] as StoredPartition);
@@ -449,6 +454,7 @@ export function readDescribeOwnStorageResponse(reader: ProtoReader): DescribeOwn
   let sweepProblem: string = '';
   let backupProblem: string = '';
   const partitions: StoredPartition[] = [];
+  let damage: string = '';
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -468,11 +474,14 @@ export function readDescribeOwnStorageResponse(reader: ProtoReader): DescribeOwn
         reader.leave(outer);
         break;
       }
+      case 42:
+        damage = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { problem, sweepProblem, backupProblem, partitions };
+  return { problem, sweepProblem, backupProblem, partitions, damage };
 }
 
 /** The message ScheduleBackupPointRequest. */

@@ -39,6 +39,8 @@ export interface DescribeStorageResponse {
   readonly nodes: readonly BucketUser[];
   /** The tiered partitions, and with a backup all others, as far as their leaders have answered. */
   readonly partitions: readonly StoredPartition[];
+  /** The records that new points lack too, because their objects are lost. Empty if the last sweep has found none. */
+  readonly backupDamage: string;
 }
 
 /** Encodes and decodes {@link DescribeStorageResponse}. */
@@ -48,6 +50,10 @@ export const DescribeStorageResponse: MessageCodec<DescribeStorageResponse> = {
 };
 
 export function writeDescribeStorageResponse(writer: ProtoWriter, message: DescribeStorageResponse): void {
+  if (message.backupDamage !== '') {
+    writer.string(message.backupDamage);
+    writer.tag(74);
+  }
   for (let index = message.partitions.length - 1; index >= 0; index -= 1) {
     const mark8 = writer.written;
     writeStoredPartition(writer, message.partitions[index] as StoredPartition);
@@ -97,6 +103,7 @@ export function readDescribeStorageResponse(reader: ProtoReader): DescribeStorag
   const points: StoredBackupPoint[] = [];
   const nodes: BucketUser[] = [];
   const partitions: StoredPartition[] = [];
+  let backupDamage: string = '';
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -136,11 +143,14 @@ export function readDescribeStorageResponse(reader: ProtoReader): DescribeStorag
         reader.leave(outer);
         break;
       }
+      case 74:
+        backupDamage = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { url, backupEnabled, backupIntervalMs, backupProblem, timeMs, points, nodes, partitions };
+  return { url, backupEnabled, backupIntervalMs, backupProblem, timeMs, points, nodes, partitions, backupDamage };
 }
 
 /** The message StoredBackupPoint. */

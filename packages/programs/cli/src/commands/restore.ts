@@ -20,6 +20,8 @@ interface RestoreFlags {
   readonly nodes?: readonly number[];
   readonly point?: number;
   readonly takeOver?: boolean;
+  readonly force?: boolean;
+  readonly skipLost?: boolean;
   readonly list?: boolean;
   readonly json?: boolean;
 }
@@ -46,6 +48,11 @@ export function addRestoreCommand(program: Command): void {
       'the brokers of the new cluster, such as 1,2,3; the first gets the directory; default: 1',
       (text) => text.split(',').map(wholeNumber(0)),
     )
+    .option(
+      '--force',
+      'take over although the old cluster has just used the bucket, or has uploaded tiered records long after the point',
+    )
+    .option('--skip-lost', 'if objects of a partition are lost, give up its records up to the last of them')
     .option('--point <id>', 'the backup point; default: the newest', wholeNumber(1))
     .option('--list', 'only list the points')
     .option('--json', 'print JSON for programs')
@@ -53,7 +60,7 @@ export function addRestoreCommand(program: Command): void {
 }
 
 async function restore(url: string, flags: RestoreFlags): Promise<void> {
-  const { dataDir, nodes = [1], point, takeOver, json = false } = flags;
+  const { dataDir, nodes = [1], point, takeOver, force, skipLost, json = false } = flags;
   const location = {
     url,
     accessKeyId: process.env['OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID'],
@@ -68,7 +75,16 @@ async function restore(url: string, flags: RestoreFlags): Promise<void> {
     shownMs = performance.now();
     stderr.write(`copied ${sizeText(bytes)} of ${sizeText(allBytes)}${stderr.isTerminal ? '   \r' : '\n'}`);
   };
-  const restored = await restoreBackup({ ...location, dataDir, nodeIds: nodes, point, takeOver, onProgress });
+  const restored = await restoreBackup({
+    ...location,
+    dataDir,
+    nodeIds: nodes,
+    point,
+    takeOver,
+    force,
+    skipLost,
+    onProgress,
+  });
   say({ bootstrapServer: '', json }, report(restored, { dataDir, url, nodes }), { ...restored, dataDir });
 }
 
@@ -80,6 +96,7 @@ async function list(location: BackupLocation, json: boolean): Promise<void> {
     print<ListedBackupPoint>({ bootstrapServer: '' }, points, {
       point: ({ id }) => String(id),
       taken: ({ takenAtMs }) => new Date(takenAtMs).toISOString(),
+      'kept until': ({ keptUntilMs }) => (keptUntilMs === 0 ? 'two newer points' : new Date(keptUntilMs).toISOString()),
       cluster: ({ clusterId }) => clusterId,
     });
 }
@@ -91,6 +108,7 @@ function report(
   const { id, takenAtMs, clusterId, nodeId, partitions, tookOver, tieredTopics } = restored;
   const topics = new Set(partitions.map(({ topic }) => topic)).size;
   const defaults = Object.entries(restored.defaults).map((pair) => pair.join('='));
+  const discarded = restored.discarded.reduce((sum, one) => sum + one.endOffset - one.startOffset, 0);
   const others = nodes.slice(1);
   const flags = [`--data-dir ${dataDir}`, ...(tookOver ? [`--remote-storage-url '${url}' --backup-enable true`] : [])];
   if (others.length > 0) flags.push(`--metadata-nodes ${nodeId}@HOST:PEER_PORT`);
@@ -98,6 +116,10 @@ function report(
     `${dataDir} has cluster ${clusterId} as it was at ${new Date(takenAtMs).toISOString()} (point ${id}); everything later is lost`,
     `${counted(topics, 'topic')}, ${counted(partitions.length, 'partition')}, ${sizeText(restored.copiedBytes)} copied`,
     `transactions in progress: ${restored.committedTransactions} committed, ${restored.abortedTransactions} aborted`,
+    ...restored.skipped.map(
+      (one) => `LOST: offsets ${one.startOffset} to ${one.endOffset - 1} of partition ${one.partition} of ${one.topic}`,
+    ),
+    ...(discarded === 0 ? [] : [`tiered records after the point, which the bucket had and will lose: ${discarded}`]),
     ...(defaults.length === 0
       ? []
       : [`settings of the old nodes that are now configs of all brokers: ${defaults.join(', ')}`]),

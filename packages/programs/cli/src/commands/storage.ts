@@ -21,7 +21,9 @@ export function addStorageCommands(program: Command): void {
 export function addBackupCommands(program: Command): void {
   const backup = program.command('backup').description('the continuous backup in the bucket');
   clientCommand(
-    backup.command('status').description('show the age of the newest complete point; fails if that is too old'),
+    backup
+      .command('status')
+      .description('show the age of the newest complete point; fails if that is too old, or lacks records'),
   ).action(backupStatus);
   clientCommand(backup.command('now').description('take a point, and wait until it is complete')).action(backUp);
 }
@@ -88,7 +90,7 @@ async function takeOver(flags: ClientFlags & { readonly execute?: boolean }): Pr
 
 async function backupStatus(flags: ClientFlags): Promise<void> {
   const { url, backup } = await describe(flags);
-  const { enabled, ageMs, intervalMs, points, problem } = backup;
+  const { enabled, ageMs, intervalMs, points, problem, damage } = backup;
   if (flags.json === true) printJson({ url, ...backup });
   else {
     const age =
@@ -103,9 +105,12 @@ async function backupStatus(flags: ClientFlags): Promise<void> {
       });
   }
   if (!enabled)
-    throw new Error('the backup is off; start the brokers with backup.enable=true, or set it with "ottla config"');
+    throw new Error(
+      'the backup is off; start the brokers with backup.enable=true, or run "ottla config set broker all backup.enable=true"',
+    );
   if ((ageMs ?? Infinity) > 2 * intervalMs)
     throw new Error(`the backup is not current: ${problem ?? 'its uploads are not finished'}`);
+  if (damage !== undefined) throw new Error(`the backup is incomplete: ${damage}`);
   if (problem !== undefined) notice(`the next point is delayed: ${problem}`);
 }
 

@@ -24,6 +24,8 @@ export interface NodeIdentity {
 export interface WantedIdentity {
   readonly nodeId: number | undefined;
   readonly clusterId: string | undefined;
+  /** Whether the caller is the restore from a bucket that has filled the directory. */
+  readonly endsRestore?: boolean;
 }
 
 /** The folder in which a restore from a bucket builds the logs and the metadata. */
@@ -49,6 +51,11 @@ export async function takeIdentity(
     mustMatch(directory, there, wanted);
     return there;
   }
+  if (wanted.endsRestore !== true && (await files.stat(`${directory}/${unfinishedRestoreName}`)) !== undefined)
+    throw new NodeError(
+      'foreignDirectory',
+      `a restore into ${directory} has not ended; run "ottla restore" again, or empty the directory to begin without data`,
+    );
   await mustBeFresh(files, directory);
   const made: NodeIdentity = {
     nodeId: wanted.nodeId ?? defaultNodeId,
@@ -57,11 +64,6 @@ export async function takeIdentity(
     initialised: false,
   };
   await prepare();
-  if ((await files.stat(`${directory}/${unfinishedRestoreName}`)) !== undefined)
-    throw new NodeError(
-      'foreignDirectory',
-      `a restore into ${directory} has not ended; run "ottla restore" again, or empty the directory to begin without data`,
-    );
   await writeIdentity(files, directory, made);
   return made;
 }

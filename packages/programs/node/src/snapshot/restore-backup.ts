@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import {
   type BrokerId,
+  type FileSystem,
   messageOf,
   ObjectStoreError,
   type Platform,
@@ -42,6 +43,10 @@ export interface RestoreBackupOptions extends BackupLocation {
    * false, so the bucket is only read, and all records are copied.
    */
   readonly takeOver?: boolean | undefined;
+  /** Takes over although the old cluster has used the bucket in the last minutes, or has uploaded tiered records long after the point. */
+  readonly force?: boolean | undefined;
+  /** Lets a partition with lost objects begin after the last of them. Default: false, so the restore fails. */
+  readonly skipLost?: boolean | undefined;
   /** Gets the bytes that were copied so far, and an estimate of all. */
   readonly onProgress?: ((bytes: number, allBytes: number) => void) | undefined;
 }
@@ -50,6 +55,8 @@ export interface ListedBackupPoint {
   readonly id: number;
   readonly takenAtMs: number;
   readonly clusterId: string;
+  /** Until when a running cluster keeps it; 0 if only while it is one of the two newest. */
+  readonly keptUntilMs: number;
 }
 
 export interface RestoredBackup extends ListedBackupPoint {
@@ -64,18 +71,26 @@ export interface RestoredBackup extends ListedBackupPoint {
   /** Settings of the old nodes about retention, which are now configs of all brokers. */
   readonly defaults: Readonly<Record<string, string>>;
   /** The offsets at the point. The markers of the transactions above follow them. */
-  readonly partitions: readonly {
-    readonly topic: string;
-    readonly partition: number;
-    readonly startOffset: number;
-    readonly endOffset: number;
-  }[];
+  readonly partitions: readonly RestoredOffsets[];
+  /** The offsets that `skipLost` has given up. */
+  readonly skipped: readonly RestoredOffsets[];
+  /** The tiered offsets after the point, which the new owner deletes from the bucket. */
+  readonly discarded: readonly RestoredOffsets[];
+}
+
+export interface RestoredOffsets {
+  readonly topic: string;
+  readonly partition: number;
+  readonly startOffset: number;
+  readonly endOffset: number;
 }
 
 /** The complete points, the newest first. Throws a `NodeError`. */
 export function listBackupPoints(location: BackupLocation): Promise<ListedBackupPoint[]> {
   return withBackup(location, async (backup) =>
-    (await backup.points()).map(({ id, takenAtMs, clusterId }) => ({ id, takenAtMs, clusterId })).reverse(),
+    (await backup.points())
+      .map(({ id, takenAtMs, clusterId, keptUntilMs }) => ({ id, takenAtMs, clusterId, keptUntilMs }))
+      .reverse(),
   );
 }
 
@@ -138,7 +153,13 @@ async function restoreInto(
   options: RestoreBackupOptions,
 ): Promise<RestoredBackup> {
   const { files, crc32c, keyValueStores: stores } = platform;
-  const { takeOver: takesOver = false, nodeIds = [1], onProgress: progressed } = options;
+  const {
+    takeOver: takesOver = false,
+    force: isForced,
+    skipLost: skipsLost,
+    nodeIds = [1],
+    onProgress: progressed,
+  } = options;
   const [nodeId] = nodeIds;
   if (
     nodeId === undefined ||
@@ -146,15 +167,10 @@ async function restoreInto(
     !nodeIds.every((id) => Number.isInteger(id) && id >= 0)
   )
     throw new NodeError('invalidSettings', 'name each node of the new cluster once, by its id');
-  for (const name of ['node.json', 'logs', 'metadata'])
-    if ((await files.stat(`${directory}/${name}`)) !== undefined)
-      throw new NodeError(
-        'foreignDirectory',
-        `the directory ${directory} has ${name} already, and nothing was changed; restore into an empty one`,
-      );
+  await mustBeEmpty(files, directory);
   const { restoredImage, restoredLogSettings } = await import('@ottla/tiers');
   const open = await backup.open(options.point);
-  const { id, takenAtMs, clusterId, position } = open.point;
+  const { id, takenAtMs, clusterId, position, keptUntilMs } = open.point;
   const unfinished = `${directory}/${unfinishedRestoreName}`;
   await files.removeDirectory(unfinished);
   await files.makeDirectory(unfinished);
@@ -164,7 +180,9 @@ async function restoreInto(
     settingsOf: () => restoredLogSettings,
   });
   const freeBytes = await files.freeBytes(directory);
-  const restored = await backup.restore(open, logs, { takesOver, freeBytes, progressed }).finally(() => logs.close());
+  const restored = await backup
+    .restore(open, logs, { takesOver, isForced, skipsLost, freeBytes, progressed })
+    .finally(() => logs.close());
   const amend = (sole: MetadataImage): MetadataImage =>
     restoredImage(sole, open, restored, nodeIds as readonly BrokerId[]);
   // The sole member keeps the internal topics only if it was a broker.
@@ -185,20 +203,27 @@ async function restoreInto(
     amend,
     nowMs: Date.now(),
   });
-  const identity = await takeIdentity(files, platform.randomness, directory, { nodeId, clusterId }, async () => {
-    for (const name of ['logs', 'metadata']) await files.rename(`${unfinished}/${name}`, `${directory}/${name}`);
-    await files.removeDirectory(unfinished);
-    await files.syncDirectory(directory);
-  });
+  const identity = await takeIdentity(
+    files,
+    platform.randomness,
+    directory,
+    { nodeId, clusterId, endsRestore: true },
+    async () => {
+      for (const name of ['logs', 'metadata']) await files.rename(`${unfinished}/${name}`, `${directory}/${name}`);
+      await files.syncDirectory(directory);
+    },
+  );
   await markInitialised(files, directory, identity);
+  await files.removeDirectory(unfinished);
   const names = new Map([...open.image.topics.values()].map((topic) => [topic.id as string, topic.name]));
   const isTiered = (name: string): boolean =>
     configOf(open.image, { type: ConfigResourceType.topic, name })
       .get(topicConfigDeclarations.remoteStorageEnable.name)
       ?.toLowerCase() === 'true';
   return {
-    ...{ id, takenAtMs, clusterId, nodeId, tookOver: takesOver, copiedBytes: restored.bytes },
+    ...{ id, takenAtMs, clusterId, keptUntilMs, nodeId, tookOver: takesOver, copiedBytes: restored.bytes },
     ...{ committedTransactions: restored.committed, abortedTransactions: restored.aborted },
+    ...{ skipped: restored.skipped, discarded: restored.discarded },
     tieredTopics: [...names.values()].filter(isTiered).sort(),
     defaults: Object.fromEntries(open.defaults),
     partitions: open.partitions.map(({ topicId, partition, startOffset, endOffset }) => ({
@@ -208,4 +233,17 @@ async function restoreInto(
       endOffset,
     })),
   };
+}
+
+/** Removes what an interrupted restore has left. */
+async function mustBeEmpty(files: FileSystem, directory: string): Promise<void> {
+  const has = async (name: string): Promise<boolean> => (await files.stat(`${directory}/${name}`)) !== undefined;
+  if ((await has(unfinishedRestoreName)) && !(await has('node.json')))
+    for (const name of ['logs', 'metadata']) await files.removeDirectory(`${directory}/${name}`);
+  for (const name of ['node.json', 'logs', 'metadata'])
+    if (await has(name))
+      throw new NodeError(
+        'foreignDirectory',
+        `the directory ${directory} has ${name} already, and nothing was changed; restore into an empty one`,
+      );
 }

@@ -1,7 +1,7 @@
-import type { PartitionIndex, TopicId } from '@ottla/base';
-import { nodeCaller } from '@ottla/broker';
+import type { Offset, PartitionIndex, TopicId } from '@ottla/base';
+import { type BrokerServices, nodeCaller } from '@ottla/broker';
 import { openLogManager } from '@ottla/log';
-import { createMemoryRpc } from '@ottla/rpc';
+import { createMemoryRpc, type DescribeStorageResponse } from '@ottla/rpc';
 import { createVirtualPlatform } from '@ottla/testing';
 import { Backup, restoredLogSettings } from '@ottla/tiers';
 import { expect, test } from 'vitest';
@@ -25,18 +25,40 @@ async function backUp(world: TieredCluster): Promise<void> {
   await (await requestPoint(world))();
 }
 
-/** The offsets of the committed records of the topic `t` in the newest point. */
-function restored(world: TieredCluster): Promise<number[]> {
+type Choices = Partial<Parameters<Backup['restore']>[2]> & { readonly point?: number | undefined };
+
+/** The report of a restore, and the offsets of the committed records of the topic `t`. Default: a copy of the newest point. */
+function restore(
+  world: TieredCluster,
+  { point, ...choices }: Choices = {},
+): Promise<Awaited<ReturnType<Backup['restore']>> & { offsets: number[] }> {
   const platform = createVirtualPlatform(1, { rpc: createMemoryRpc, time: world.control.time, ...tools });
-  const restore = async (): Promise<number[]> => {
+  const work = async (): ReturnType<typeof restore> => {
     const backup = new Backup(world.store, platform, 60_000);
-    const open = await backup.open();
+    const open = await backup.open(point);
     const logs = await openLogManager({ ports: platform, directory: '/logs', settingsOf: () => restoredLogSettings });
-    await backup.restore(open, logs, { takesOver: false, freeBytes: Infinity });
+    const report = await backup.restore(open, logs, { takesOver: false, freeBytes: Infinity, ...choices });
     const log = logs.get(open.image.topicIds.get('t') as TopicId, 0 as PartitionIndex);
-    return (await committedRecords(log, platform)).map(({ offset }) => offset);
+    return { ...report, offsets: (await committedRecords(log, platform)).map(({ offset }) => offset) };
   };
-  return world.settle(restore());
+  const result = work();
+  return world.settle(result.catch(() => undefined)).then(() => result);
+}
+
+async function restored(world: TieredCluster): Promise<number[]> {
+  return (await restore(world)).offsets;
+}
+
+async function described(world: TieredCluster): Promise<DescribeStorageResponse | undefined> {
+  const result = await world.settle(world.node.broker.services.storage.describe(nodeCaller));
+  return result.ok ? result.reply : undefined;
+}
+
+/** Kills a follower of `t` that does not take the points, and waits until it has left the ISR. */
+async function loseFollower(world: TieredCluster): Promise<void> {
+  world.machine(world.leader('t').state.leader === 3 ? 2 : 3).kill();
+  await world.until(() => !world.leader('t').hasEnoughReplicas);
+  await world.pass(3000);
 }
 
 test('a point does not wait for an open transaction, and the restore aborts it', async () => {
@@ -93,15 +115,162 @@ test('a point of a compacted topic has the last record of each key, also if comp
   expect(await restored(world)).toEqual([3, 4]);
 });
 
-test('a sweep reports an object that somebody else has deleted', async () => {
-  const world = await TieredCluster.started(rarely);
+test('the newest complete point is never older than the interval', async () => {
+  const world = await TieredCluster.started({ 'backup.enable': 'true', 'backup.interval.ms': '2000' });
   await world.create('t', {});
-  await world.write('t', 30);
+  world.store.fate = () => ({ delayMs: 30 });
   await backUp(world);
 
-  world.store.objects.delete(world.keys('/segments/')[0] ?? '');
-  await world.pass(5000);
+  for (let round = 0; round < 80; round += 1) {
+    await world.write('t', 1);
+    await world.pass(50);
+    const newest = world.image.bucket.points.findLast(({ isComplete }) => isComplete);
+    expect(world.control.time.clock.wallMs() - (newest?.takenAtMs ?? 0)).toBeLessThanOrEqual(2000);
+  }
+});
 
-  const described = await world.settle(world.node.broker.services.storage.describe(nodeCaller));
-  expect(described.ok && described.reply.nodes[0]?.problem).toContain('missing or damaged');
+test('a partition that is not tiered is uploaded again if a sweep misses one of its objects', async () => {
+  const world = await TieredCluster.started(rarely);
+  await world.create('t', {});
+  await world.write('t', 40);
+  await backUp(world);
+  const point = world.image.bucket.points.at(-1)?.id;
+
+  world.store.objects.delete(world.keys('/segments/')[0] ?? '');
+  await expect(restore(world, { point })).rejects.toThrow(/partition 0 of t has a lost object.*--skip-lost/);
+  await world.until(() => world.image.bucket.points.some(({ id, isComplete }) => isComplete && id > (point ?? 0)));
+
+  expect(await restored(world)).toEqual(range(0, 40));
+  expect(await described(world)).toMatchObject({ backupDamage: '' });
+  expect((await described(world))?.nodes[0]?.problem).toContain('missing or damaged');
+});
+
+test('a lost object of a tiered topic spoils the backup, and a restore can give up the records up to it', async () => {
+  const world = await TieredCluster.started(rarely);
+  await world.create('t', tiered);
+  for (let round = 0; round < 4; round += 1) {
+    await world.write('t', 5);
+    await world.untilRemote('t');
+  }
+  await backUp(world);
+
+  world.store.objects.delete(world.keys('/segments/')[1] ?? '');
+  await world.pass(4000);
+
+  expect((await described(world))?.backupDamage).toContain('partition 0 of t');
+  expect(await restore(world, { skipsLost: true })).toMatchObject({
+    offsets: range(10, 20),
+    skipped: [{ topic: 't', partition: 0, startOffset: 0, endOffset: 10 }],
+  });
+});
+
+test('a copy whose point is deleted meanwhile says so, and skips nothing', async () => {
+  const world = await TieredCluster.started(rarely);
+  await world.create('t', {});
+  await world.write('t', 5);
+  await backUp(world);
+  world.store.fate = ({ kind, key }) => {
+    if (kind === 'get' && key.includes('/segments/'))
+      for (const gone of [key, ...world.keys('points/')]) world.store.objects.delete(gone);
+    return {};
+  };
+
+  await expect(restore(world, { skipsLost: true })).rejects.toThrow('has deleted point');
+});
+
+test('with too few replicas, a point has the committed records, and a transaction whose commit was decided', async () => {
+  const world = await TieredCluster.started({ ...rarely, 'transaction.state.log.num.partitions': '1' });
+  await world.create('t', { 'min.insync.replicas': '3' });
+  const transactionalId = 'decided';
+  await world.settle(world.node.broker.services.transactions.findCoordinator(nodeCaller, transactionalId));
+  await world.pass(1000);
+  const coordinator = (): BrokerServices['transactions'] => world.services('__transaction_state').transactions;
+  const fresh = { transactionalId, producerId: -1, producerEpoch: -1, timeoutMs: 60_000 };
+  const { producerId, producerEpoch } = await world.settle(coordinator().init(nodeCaller, fresh));
+  const producer = { transactionalId, producerId, producerEpoch };
+  const partitions = [{ topic: 't', partition: 0 }];
+  await world.settle(coordinator().addPartitions(nodeCaller, { ...producer, verifyOnly: false }, partitions));
+  await world.write('t', 5, { producerId });
+  await loseFollower(world);
+  await world.settle(coordinator().end(nodeCaller, { ...producer, commit: true, raisesEpoch: false }));
+  // A marker of another producer, which cannot be committed.
+  world.end('t', producerId + 1, 'abort');
+  await world.pass(100);
+
+  await backUp(world);
+
+  expect(await restore(world)).toMatchObject({ offsets: range(0, 5), committed: 1, aborted: 0 });
+});
+
+test('a new leader that has records which the old one had deleted does not block the points', async () => {
+  const world = await TieredCluster.started(rarely);
+  await world.create('t', {});
+  await world.write('t', 5);
+  await backUp(world);
+  await world.settle(world.leader('t').log.deleteRecordsBefore(5 as Offset));
+  await world.until(() => [...world.image.archives.values()].every(({ manifest }) => manifest === ''));
+  await world.killLeader('t');
+  expect(world.leader('t').log.startOffset).toBe(0);
+  await world.write('t', 2);
+  await world.pass(2000);
+
+  await backUp(world);
+
+  expect(await restored(world)).toEqual([5, 6]);
+});
+
+test('a deletion does not spoil a point whose other uploads are slow', async () => {
+  const world = await TieredCluster.started({ ...rarely, 'remote.sweep.interval.ms': '3600000' });
+  await world.create('many', {}, 51);
+  await world.create('t', {});
+  await backUp(world);
+  const many = world.leader('many').topicId;
+  world.store.fate = ({ key }) => ({ delayMs: key.includes(`${many}/`) && key.includes('/segments/') ? 4000 : 0 });
+  for (const index of range(0, 51)) world.end('many', 7, 'abort', index);
+  await world.write('t', 5);
+  const completion = await requestPoint(world);
+  await world.pass(700);
+
+  await world.deleteBefore('t', 5);
+  await completion();
+
+  expect(await restored(world)).toEqual(range(0, 5));
+});
+
+test('a take-over must be forced while the cluster renews its claim, or has tiered records long after the point', async () => {
+  const world = await TieredCluster.started({
+    'backup.enable': 'true',
+    'remote.sweep.interval.ms': '3600000',
+    'backup.interval.ms': '5000',
+  });
+  await world.create('t', tiered);
+  await world.write('t', 5);
+  await backUp(world);
+  const point = world.image.bucket.points.at(-1)?.id;
+  world.store.fate = ({ key }) =>
+    key.startsWith('snapshots/') && !world.store.objects.has(key) ? { fault: 'fails' } : {};
+  await world.until(() => world.keys('claims/').length > 1, 65_000);
+  await world.write('t', 3);
+  await world.untilRemote('t');
+  const before = world.keys('');
+
+  await expect(restore(world, { point, takesOver: true })).rejects.toThrow(/may still run.*t have 3 records/);
+  expect(world.keys('')).toEqual(before);
+
+  expect(await restore(world, { point, takesOver: true, isForced: true })).toMatchObject({
+    discarded: [{ topic: 't', partition: 0, startOffset: 5, endOffset: 8 }],
+  });
+});
+
+test('a take-over that fails in its downloads leaves the bucket to its owner', async () => {
+  const world = await TieredCluster.started({ ...rarely, 'remote.sweep.interval.ms': '3600000' });
+  await world.create('t', {});
+  await world.write('t', 5);
+  await backUp(world);
+  const before = world.keys('');
+  world.store.fate = ({ key }) => (key.includes('/segments/') ? { fault: 'fails' } : {});
+
+  await expect(restore(world, { takesOver: true, isForced: true })).rejects.toThrow('no response');
+
+  expect(world.keys('')).toEqual(before);
 });

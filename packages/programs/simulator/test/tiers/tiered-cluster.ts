@@ -95,8 +95,8 @@ export class TieredCluster {
     return this.control.pass(ms);
   }
 
-  async until(holds: () => boolean): Promise<void> {
-    if (!(await this.control.until(60_000, 50, holds)))
+  async until(holds: () => boolean, timeoutMs = 60_000): Promise<void> {
+    if (!(await this.control.until(timeoutMs, 50, holds)))
       throw new Error(`never ${holds.toString()}\n${this.control.timeline.last(15).join('\n')}`);
   }
 
@@ -174,10 +174,10 @@ export class TieredCluster {
     await this.until(() => partition.highWatermark === partition.log.endOffset);
   }
 
-  end(topic: string, producerId: number, kind: 'commit' | 'abort'): void {
+  end(topic: string, producerId: number, kind: 'commit' | 'abort', index = 0): void {
     const options = { timestampMs: this.control.time.clock.wallMs(), crc32c: tools.crc32c };
     this.append(
-      this.leader(topic),
+      this.leader(topic, index),
       buildEndTransactionBatch(
         { kind, coordinatorEpoch: 0 },
         { producerId: producerId as ProducerId, producerEpoch: 0 },
