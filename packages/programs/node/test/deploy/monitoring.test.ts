@@ -1,5 +1,6 @@
 /** The alert rules and dashboards in deploy/monitoring use metrics, labels and documents that exist. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { type MetricDeclaration, silentLogger } from '@ottla/base';
 import {
   createMemoryFileSystem,
@@ -51,11 +52,14 @@ beforeAll(async () => {
   const overrides = { files: createMemoryFileSystem(), keyValueStores: createMemoryKeyValueStores() };
   const platform = createNodePlatform({ rpc: createGrpcNetwork, logger: silentLogger, metrics, overrides });
   const ports = ['kafka.port', 'grpc.port', 'peer.port', 'http.port'].map((name) => [name, '0'] as const);
-  const settings = resolveNodeSettings([{ name: 'test', texts: new Map(ports) }]);
+  const bucket = mkdtempSync(`${tmpdir()}/ottla-monitoring-`);
+  const texts = new Map<string, string>([...ports, ['remote.storage.url', `file://${bucket}`]]);
+  const settings = resolveNodeSettings([{ name: 'test', texts }]);
   const node = await assembleNode(platform, { settings, directory: '/ottla', onFailure: () => undefined });
   declared = new Map(metrics.declared().map((metric) => [metric.name, metric]));
   await node.stop();
   metrics.close();
+  rmSync(bucket, { recursive: true });
 });
 
 /** Labels that Prometheus adds, and the one of histogram buckets. */
