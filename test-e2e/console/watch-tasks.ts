@@ -168,7 +168,7 @@ export const watchTasks: Tasks = {
     await inspect('balancer with a topic placed by hand');
     await visitor.submit('Adopt uneven', {}, /The balancer may move \d further partitions? of uneven/);
     await until('the first move', async () => (await visitor.rows('moves', 0, 2, 4))[0], 'uneven 1 planned');
-    await inspect('balancer');
+    await inspect('balancer with a plan');
     await admin.deleteTopics(['uneven']);
     await visitor.submit('Set mode', { Mode: String(mode) }, `The mode is ${String(mode)}.`);
     await visitor.press('Resume');
@@ -190,7 +190,7 @@ export const watchTasks: Tasks = {
     await visitor.page.reload();
     await until('the point', async () => (await visitor.rows('points', 0)).includes(`${point.id}`), true);
     await visitor.sees('backed up');
-    await inspect('storage');
+    await inspect('storage with a backup');
     await visitor.page.getByRole('link', { name: 'kept' }).click();
     await visitor.seesRows('partitions', [0, 3, 4, 7], ['0 3 3 0 B', '1 1 1 0 B']);
     await inspect('tiers of a topic');
