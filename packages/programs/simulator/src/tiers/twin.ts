@@ -97,7 +97,8 @@ export class Twin {
       answers = await this.#lookUp(leader, { kind: 'maxTimestamp' }, await log.offsetOfMaxTimestamp(log.endOffset));
     else if (record === undefined || chance.chance(0.6))
       answers = await this.#fetch(leader.services, offset, stableEnd, chance.pick([1, 300, 1e6]));
-    else {
+    // A deposed leader may not know that the record is committed.
+    else if (record.offset < leader.log.highWatermark) {
       const { timestampMs } = record;
       const [at, expected] = chance.pick([
         [{ kind: 'offset', offset }, record],
