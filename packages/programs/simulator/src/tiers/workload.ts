@@ -24,7 +24,7 @@ import { TransactionWorkload } from '../transactions/workload.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
 import type { BucketOfProcess } from '../world/machine.ts';
-import { livingStore } from './bucket.ts';
+import { livingStore, withLateHolds } from './bucket.ts';
 import { restoredState } from './restored-state.ts';
 import { agingTopic, Twins, tieredKeys } from './twins.ts';
 
@@ -82,7 +82,10 @@ export class TiersWorkload extends TransactionWorkload {
     this.#world = { store, platform: createVirtualPlatform(1, { rpc: createMemoryRpc, time, ...tools }) };
     const limits = { cacheBytes: 8192, requestTimeoutMs: 800, rules: this.#rules };
     return (platform, life) => (parts) =>
-      new NodeStorage({ store: livingStore(store, life), platform, ...limits }, parts);
+      new NodeStorage(
+        { store: livingStore(store, life), platform, ...limits },
+        { ...parts, peers: withLateHolds(parts.peers, platform) },
+      );
   }
 
   override start(clients: Clients, context: Context, members: () => readonly Member[] = () => []): void {

@@ -46,6 +46,11 @@ export class CommittedReader extends BaseActor {
       const startedAt = history.moment();
       const before = [...this.#positions.values()].join();
       const ends = await Promise.all(keys.map((key) => this.#poll(key, 1_000_000)));
+      // A read from the bucket returns few batches.
+      if (ends.includes(false) && before !== [...this.#positions.values()].join()) {
+        quietPasses = 0;
+        continue;
+      }
       const [copied, ...others] = await Promise.all([copiersGroup, ...groups].map((group) => this.#offsets(group)));
       const isQuiet =
         !ends.includes(false) && !others.includes(undefined) && before === [...this.#positions.values()].join();
