@@ -27,6 +27,17 @@ export function partitionFolder(topicId: string, partition: number): string {
   return `topics/${topicId}/${partition}/`;
 }
 
+/** While this object exists, no sweep deletes objects of the partition from before the era. It sorts before all of them. */
+export function keptMarkKey(folder: string, era: number): string {
+  return `${folder}kept/${numbered(era)}`;
+}
+
+/** Undefined for any other key. */
+export function parseKeptMark(key: string): { readonly folder: string; readonly topicId: TopicId; readonly era: number } | undefined {
+  const [, folder, topicId, era] = /^(topics\/([0-9a-f]{32})\/\d+\/)kept\/(\d{12})$/.exec(key) ?? [];
+  return folder === undefined ? undefined : { folder, topicId: topicId as TopicId, era: Number(era) };
+}
+
 /** A name that was never used. Later commits have names that sort later. */
 export function objectName({ era, leaderEpoch, version }: Stamp, randomHex: string): string {
   return `${[era, leaderEpoch, version].map(numbered).join('-')}-${randomHex.slice(0, 13)}`;

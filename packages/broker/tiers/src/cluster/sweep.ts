@@ -2,19 +2,19 @@
  * The only code that deletes objects. It works on the metadata as it was at a claim, and deletes what neither a pointer nor a kept point
  * reaches, and no upload in flight can still commit. Whatever it cannot read or does not know stays.
  */
-import { forEachParallel } from '@ottla/base';
+import { forEachParallel, type TopicId } from '@ottla/base';
 import { archiveKey, type MetadataImage, wasDeleted } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
 import type { PageEntry } from '../archive/manifest.ts';
 import { type Bucket, isLost } from '../bucket/bucket.ts';
 import { readPointContent } from '../bucket/catalog.ts';
-import { nonceOf, numberInKey, type PartitionObject, parsePartitionKey, partitionFolder } from '../bucket/layout.ts';
+import { nonceOf, numberInKey, type PartitionObject, parseKeptMark, parsePartitionKey, partitionFolder } from '../bucket/layout.ts';
 import { deletionsMax } from '../limits.ts';
 import type { TierRules } from '../rules.ts';
 
 export interface SweepResult {
   deleted: number;
-  /** Objects of partitions about which the metadata says nothing. */
+  /** Objects of partitions about which the metadata says nothing, and those that a take-over has left out. */
   unknown: number;
   /** The folders of partitions that lack objects, or have damaged lists. */
   readonly incomplete: string[];
@@ -31,6 +31,8 @@ class Sweep {
   readonly #result: SweepResult = { deleted: 0, unknown: 0, incomplete: [] };
   /** The manifests that must stay, by folder. */
   readonly #roots = new Map<string, Set<string>>();
+  /** The era of the highest `keptMarkKey`, by folder. */
+  readonly #keptEras = new Map<string, number>();
   #garbage: string[] = [];
 
   constructor(bucket: Bucket, image: MetadataImage, rules: TierRules) {
@@ -78,7 +80,10 @@ class Sweep {
     };
     for await (const key of this.#bucket.keys('topics/')) {
       const object = parsePartitionKey(key);
-      if (object === undefined) continue;
+      if (object === undefined) {
+        this.#noteMark(key);
+        continue;
+      }
       const folder = partitionFolder(object.topicId, object.partition);
       if (current?.folder !== folder) {
         finish();
@@ -98,13 +103,25 @@ class Sweep {
     await this.#deleteGarbage();
   }
 
+  #noteMark(key: string): void {
+    const mark = parseKeptMark(key);
+    if (mark === undefined) return;
+    if (this.#isDeleted(mark.topicId)) this.#garbage.push(key);
+    else this.#keptEras.set(mark.folder, mark.era);
+  }
+
+  #isDeleted(topicId: TopicId): boolean {
+    return !this.#image.topics.has(topicId) && wasDeleted(this.#image.deletedTopics, topicId);
+  }
+
   #isAbandoned(object: PartitionObject): boolean {
-    const { topics, deletedTopics, archives, bucket } = this.#image;
+    const { topics, archives, bucket } = this.#image;
     const { topicId, partition } = object;
-    if (!topics.has(topicId) && wasDeleted(deletedTopics, topicId)) return true;
+    if (this.#isDeleted(topicId)) return true;
+    const isKept = object.era < (this.#keptEras.get(partitionFolder(topicId, partition)) ?? 0);
     const state = topics.get(topicId)?.partitions[partition];
     const pointer = archives.get(archiveKey(topicId, partition));
-    if (state !== undefined && pointer?.era === bucket.era)
+    if (!isKept && state !== undefined && pointer?.era === bucket.era)
       return this.#rules.isAbandoned(object, {
         era: bucket.era,
         leaderEpoch: state.leaderEpoch,

@@ -1,10 +1,11 @@
 /**
  * After a take-over, the metadata may be older than the bucket, or another cluster may have written there. The leader then chooses the
- * archive with which the partition continues. The next sweep deletes all others, so it refuses where it cannot tell.
+ * archive with which the partition continues. A wrong choice deletes nothing: if tiered records are left out, a mark in the bucket keeps all
+ * objects of the earlier eras.
  */
 import type { LeaderEpoch } from '@ottla/base';
 import { Archive } from '../archive/archive.ts';
-import { type PartitionObject, parsePartitionKey } from '../bucket/layout.ts';
+import { keptMarkKey, type PartitionObject, parsePartitionKey } from '../bucket/layout.ts';
 import { epochBefore } from '../rules.ts';
 import type { PartitionArchive } from './partition-archive.ts';
 
@@ -12,93 +13,119 @@ interface Candidate {
   readonly archive: Archive;
   /** The records below it can be used. */
   readonly usableEnd: number;
+  /** Whether it was written in the era of the committed pointer, and so by this cluster. */
+  readonly isOwnEra: boolean;
 }
 
-/** Commits the newest archive, unless more of the committed one can be used. A leader that lacks records of it then fetches them. */
+interface Found {
+  /** The committed archive. */
+  readonly own: Candidate | undefined;
+  /** The newest one after it. If `own` is lost, the newest one at all. */
+  readonly other: Candidate | undefined;
+  /** Whether archives of a further era lie between them. */
+  readonly hasBranches: boolean;
+}
+
+/** Commits the archive of which more can be used. A leader that lacks records of it then fetches them. */
 export async function reattach(of: PartitionArchive): Promise<void> {
   const { log, partition, place, context, wantsTiers } = of;
   const change = of.beginChange();
-  const { own, other } = await findArchives(of);
-  const [ownCandidate, otherCandidate] = [own, other].map((one) => one && candidate(of, one, own));
-  const chosen = (ownCandidate?.usableEnd ?? -1) > (otherCandidate?.usableEnd ?? -1) ? ownCandidate : otherCandidate;
-  const emptyEnd = Math.max(log.startOffset, of.isTiered ? change.before.startOffset : 0);
-  const found = chosen?.archive ?? Archive.empty(place, emptyEnd);
-  const usableEnd = chosen?.usableEnd ?? emptyEnd;
-  const { isTiered, startOffset, endOffset, completeOffset } = found.manifest;
-  if (
-    isTiered &&
-    !wantsTiers &&
-    !change.before.isTiered &&
-    (startOffset < log.startOffset || endOffset > log.endOffset)
-  )
+  const { before } = change;
+  const found = await findArchives(of);
+  const chosen = better(found);
+  const { isTiered = before.isTiered, startOffset = 0, endOffset = 0 } = chosen?.archive.manifest ?? {};
+  const hasMore = startOffset < log.startOffset || endOffset > log.endOffset;
+  if (isTiered && hasMore && !wantsTiers && !before.isTiered)
     throw new Error(
       `only the bucket has some of the offsets from ${startOffset} to ${endOffset}; set remote.storage.enable=true on the topic again`,
     );
-  if (wantsTiers && otherCandidate !== undefined && isUnrelated(otherCandidate, ownCandidate, change.before.endOffset))
-    throw new Error(
-      `the bucket has offsets up to ${other?.manifest.endOffset}, and the log shares none of them; get them with "ottla restore", or switch tiering off to delete them`,
-    );
-  const isUsable = isTiered || completeOffset <= usableEnd;
-  const archive = isUsable ? await found.upTo(usableEnd) : Archive.empty(place, log.startOffset);
-  const start = usableEnd < endOffset ? Math.min(startOffset, log.highWatermark) : startOffset;
-  const staysTiered = wantsTiers && (chosen === undefined ? change.before.isTiered : isTiered);
-  await change.commit(archive, { isTiered: staysTiered, startOffset: start, uploadedAtMs: 0 });
-  if (chosen === undefined) return;
+  const staysTiered = isTiered && wantsTiers;
+  const isWhole = staysTiered && chosen !== undefined && isUsedWhole(chosen);
+  const archive = isWhole ? chosen.archive : await partBeforeLog(of, chosen);
   const fields = { topic: partition.topicName, partition: partition.index, endOffset: archive.manifest.endOffset };
-  const foundEndOffset = Math.max(endOffset, other?.manifest.endOffset ?? 0);
-  if (usableEnd < foundEndOffset) context.logger.warn('remote.archive.truncated', { ...fields, foundEndOffset });
-  else context.logger.info('remote.archive.found', fields);
+  // Whoever switches tiering off has agreed to the deletion.
+  const isMarked = wantsTiers && leavesOutRecords(of, found, archive);
+  const mark = keptMarkKey(place.folder, context.metadata.image().bucket.era);
+  if (isMarked) await place.bucket.put(mark, [place.bucket.encode(fields)]);
+  const start = isWhole ? startOffset : of.startOffset;
+  await change.commit(archive, { isTiered: staysTiered, startOffset: start, uploadedAtMs: 0 });
+  const hint = `the bucket has further records, which stay until you delete ${place.bucket.url}/${mark}`;
+  if (isMarked) context.logger.warn('remote.archive.truncated', { ...fields, hint });
+  else if (chosen !== undefined) context.logger.info('remote.archive.found', fields);
 }
 
-/** `own` is the committed archive. `other` is the newest one after it, or, if `own` is lost, the newest one at all. */
-async function findArchives(of: PartitionArchive): Promise<Record<'own' | 'other', Archive | undefined>> {
-  const { place, pointer, isTiered } = of;
-  const own = await Archive.salvage(place, pointer.manifest);
+async function findArchives(of: PartitionArchive): Promise<Found> {
+  const { place, pointer, isTiered, context } = of;
+  const committed = await Archive.salvage(place, pointer.manifest);
+  const own = committed && candidate(of, committed, pointer.era, true);
   const isOwnLost = own === undefined && pointer.manifest !== '';
   const isLater = ({ era, version }: PartitionObject): boolean =>
     era > pointer.era || (era === pointer.era && version > pointer.version);
-  const names: string[] = [];
+  const objects: PartitionObject[] = [];
   for await (const key of place.bucket.keys(`${place.folder}manifests/`)) {
     const object = parsePartitionKey(key);
-    if (object !== undefined && (isOwnLost || isLater(object))) names.unshift(object.name);
+    // Those of the new era are from earlier attempts at this choice.
+    if (object === undefined || object.era >= context.metadata.image().bucket.era) continue;
+    if (isOwnLost || isLater(object)) objects.unshift(object);
   }
-  for (const name of names) {
-    const other = await Archive.salvage(place, name);
-    if (other === undefined) continue;
-    // An archive that has only served the backup lacks the older records.
-    return { own, other: isTiered && own !== undefined && !other.manifest.isTiered ? undefined : other };
+  const hasBranches = new Set(objects.filter(isLater).map(({ era }) => era)).size > 1;
+  for (const { name, era } of objects) {
+    const archive = await Archive.salvage(place, name);
+    if (archive !== undefined) return { own, other: candidate(of, archive, era, own !== undefined), hasBranches };
   }
   if (isOwnLost && isTiered)
     for await (const key of place.bucket.keys(`${place.folder}segments/`))
       throw new Error(
         `no manifest that lists objects such as ${key} can be read; put ${place.folder}manifests/${pointer.manifest} back, or switch tiering off to delete them`,
       );
-  return { own, other: undefined };
+  return { own, other: undefined, hasBranches };
 }
 
-/**
- * A tiered archive is used as a whole if the log is a beginning of it, or does not lead yet. A log that has led with other records keeps
- * them, so the archive ends where they differ.
- */
-function candidate(of: PartitionArchive, archive: Archive, own: Archive | undefined): Candidate {
+/** A log that has other records keeps them, so the archive ends where they differ. The exceptions are for tiered archives. */
+function candidate(of: PartitionArchive, archive: Archive, era: number, hasOwn: boolean): Candidate {
   const { log, partition, wantsTiers, pointer } = of;
-  const { isTiered, firstOffset, endOffset } = archive.manifest;
-  const agreed = agreedEnd(of, archive);
-  // Retention has removed all that the log could be compared with. Another cluster could have written it only in a later era.
-  const isFarAhead = log.endOffset <= firstOffset && (own === undefined || eraOf(archive) === pointer.era);
-  const isWhole = !partition.isLeader || (isTiered && wantsTiers && (agreed === log.endOffset || isFarAhead));
-  return { archive, usableEnd: isWhole ? endOffset : agreed };
+  const { isTiered, firstOffset, endOffset, epochs } = archive.manifest;
+  const [agreed, isOwnEra] = [agreedEnd(of, archive), era === pointer.era];
+  // A later leader of this cluster has replaced the end of the log, which was never committed.
+  const isSuperseded = isOwnEra && (epochs.at(-1)?.[0] ?? -1) > epochBefore(log, log.endOffset);
+  // Retention has removed the committed archive, and all that the log could be compared with.
+  const isFarAhead = !hasOwn && log.endOffset <= firstOffset;
+  const followsLog = isTiered && wantsTiers && (agreed === log.endOffset || isSuperseded || isFarAhead);
+  return { archive, usableEnd: followsLog || !partition.isLeader ? endOffset : agreed, isOwnEra };
 }
 
-/** Whether a tiered archive shares no record with the log, and is not plainly an older branch of the committed one. */
-function isUnrelated({ archive, usableEnd }: Candidate, own: Candidate | undefined, ownEnd: number): boolean {
-  const { isTiered, firstOffset, endOffset } = archive.manifest;
-  return isTiered && usableEnd <= firstOffset && (own === undefined || endOffset > ownEnd);
+/** An archive that has only served the backup lacks the older records. Of two equal ones, this cluster's newer one has the right start. */
+function better({ own, other }: Found): Candidate | undefined {
+  if (own === undefined || other === undefined) return own ?? other;
+  if (own.archive.manifest.isTiered && !other.archive.manifest.isTiered) return own;
+  return other.usableEnd > own.usableEnd || (other.usableEnd === own.usableEnd && other.isOwnEra) ? other : own;
 }
 
-function eraOf(archive: Archive): number | undefined {
-  const { segments } = archive.manifest;
-  return parsePartitionKey(archive.keyOf('segments', segments.at(-1)?.name ?? ''))?.era;
+function isUsedWhole({ archive, usableEnd }: Candidate): boolean {
+  return usableEnd === archive.manifest.endOffset;
+}
+
+/** The usable part, unless it lacks the first records of the log. The log is then uploaded again from its start. */
+async function partBeforeLog(of: PartitionArchive, chosen: Candidate | undefined): Promise<Archive> {
+  const { log, place, startOffset } = of;
+  const part = await chosen?.archive.upTo(chosen.usableEnd);
+  const { firstOffset = 0, endOffset = 0, completeOffset = 0, isTiered = false } = part?.manifest ?? {};
+  const isUsable = firstOffset <= log.startOffset && (isTiered || completeOffset <= endOffset);
+  return part?.isEmpty === false && isUsable ? part : Archive.empty(place, Math.max(log.startOffset, startOffset));
+}
+
+/** False only where it is plain that the result has all tiered records that were not deleted. */
+function leavesOutRecords({ pointer, partition }: PartitionArchive, found: Found, result: Archive): boolean {
+  const { own, other, hasBranches } = found;
+  if (hasBranches || (pointer.isTiered && pointer.manifest !== '' && result.manifest.endOffset < pointer.endOffset))
+    return true;
+  const isIncluded = (one: Candidate | undefined): boolean => {
+    if (one?.archive.manifest.isTiered !== true || one.archive === result) return true;
+    if (one === own) return other?.archive === result && other.isOwnEra;
+    const isCompared = partition.isLeader && isUsedWhole(one);
+    return isCompared && own?.archive === result && one.usableEnd <= result.manifest.endOffset;
+  };
+  return !isIncluded(own) || !isIncluded(other);
 }
 
 /** Two logs with the same epoch at an offset are equal up to there. Records before the epochs that the log knows count as equal. */

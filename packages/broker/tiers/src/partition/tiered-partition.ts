@@ -58,11 +58,10 @@ export class TieredPartition implements PartitionTiers {
   get whyNoAppends(): string | undefined {
     const of = this.#of;
     if (!of.isTiered) return undefined;
-    if (!of.isVerified)
+    if (this.#context.metadata.image().bucket.owner === '')
       return 'The metadata was restored, so the bucket may have newer records of this partition; run "ottla storage take-over".';
-    return of.log.endOffset < of.pointer.endOffset
-      ? 'The leader is fetching newer records from the bucket.'
-      : undefined;
+    const isReady = of.isVerified && !contradicts(of.log, of.pointer);
+    return isReady ? undefined : 'The leader is comparing its log with the bucket; if this lasts, see "ottla storage status".';
   }
 
   /** Whether records after the cut were committed during the hold, because a replica has returned. */

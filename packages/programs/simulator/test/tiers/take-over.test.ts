@@ -4,7 +4,7 @@ import { createMemoryRpc } from '@ottla/rpc';
 import { createVirtualPlatform } from '@ottla/testing';
 import { Backup, restoredLogSettings } from '@ottla/tiers';
 import { expect, test } from 'vitest';
-import { pointerOf, range, type TieredCluster, tools, withRemoteRecords } from './tiered-cluster.ts';
+import { pointerOf, range, TieredCluster, tools, withRemoteRecords } from './tiered-cluster.ts';
 
 /** Waits for a leader that has the archive of the new era, and for the end of a sweep. */
 async function untilSwept(world: TieredCluster): Promise<void> {
@@ -14,18 +14,31 @@ async function untilSwept(world: TieredCluster): Promise<void> {
   await world.pass(1000);
 }
 
+/** Copies the data of all nodes. The result restores the copies with a new generation. */
+async function copyAll(world: TieredCluster, meanwhile = (): void => undefined): Promise<() => Promise<void>> {
+  const hasLeader = (): boolean => world.replicas('t').some(({ knowsCommitted }) => knowsCommitted);
+  let copies: (() => void)[] = [];
+  await world.restart(() => {
+    copies = world.cluster.members.map(({ machine }) => machine.copyData());
+    meanwhile();
+  });
+  await world.until(hasLeader);
+  return async () => {
+    const { claim } = world.image.bucket;
+    await world.until(() => world.keys('claims/').some((key) => Number(key.slice(7)) > claim));
+    await world.restart(() => copies.map((putBack) => putBack()));
+    const nowMs = world.control.time.clock.wallMs();
+    await world.settle(world.node.metadata.submit({ kind: 'beginGeneration', generation: 1, nowMs }));
+    await world.until(hasLeader);
+  };
+}
+
 test('a cluster from older copies takes no writes, and a take-over continues after the newer records in the bucket', async () => {
   const world = await withRemoteRecords(30);
-  let copies: (() => void)[] = [];
-  await world.restart(() => (copies = world.cluster.members.map(({ machine }) => machine.copyData())));
-  await world.until(() => world.replicas('t').some(({ knowsCommitted }) => knowsCommitted));
+  const putBack = await copyAll(world);
   await world.write('t', 30);
   await world.untilRemote('t');
-  const { claim } = world.image.bucket;
-  await world.until(() => world.keys('claims/').some((key) => Number(key.slice(7)) > claim));
-  await world.restart(() => copies.map((putBack) => putBack()));
-  const nowMs = world.control.time.clock.wallMs();
-  await world.settle(world.node.metadata.submit({ kind: 'beginGeneration', generation: 1, nowMs }));
+  await putBack();
   const keys = world.keys('/segments/');
   await world.pass(5000);
   expect([world.leader('t').log.endOffset, world.keys('/segments/')]).toEqual([30, keys]);
@@ -37,7 +50,64 @@ test('a cluster from older copies takes no writes, and a take-over continues aft
   await world.write('t', 5);
 
   expect(await world.readAll('t')).toEqual(range(0, 65));
-  expect(await world.takeOver()).toBe(false);
+  expect([await world.takeOver(), world.keys('/kept/')]).toEqual([false, []]);
+});
+
+test('records at the end of a copy that a later leader has replaced do not outrank the bucket', async () => {
+  const world = await withRemoteRecords(30);
+  let putBackOlder: (() => void)[] = [];
+  await world.restart(() => (putBackOlder = world.cluster.members.map(({ machine }) => machine.copyData())));
+  await world.until(() => world.replicas('t').some(({ knowsCommitted }) => knowsCommitted));
+  world.store.fate = () => ({ fault: 'fails' });
+  await world.write('t', 2, { padding: 7 });
+  // The cluster goes on without these two records, in a later epoch.
+  const putBack = await copyAll(world, () => putBackOlder.map((older) => older()));
+  await world.killLeader('t');
+  world.store.fate = () => ({});
+  await world.write('t', 30);
+  await world.untilRemote('t');
+  await putBack();
+
+  await world.takeOver();
+  await untilSwept(world);
+
+  expect(await world.readAll('t')).toEqual(range(0, 60));
+});
+
+test('the backup of a restored topic has the records again that were deleted after the copy', async () => {
+  const backup = { 'backup.enable': 'true', 'backup.interval.ms': '2000' };
+  const world = await TieredCluster.started(backup);
+  await world.create('t', {});
+  await world.write('t', 60);
+  const putBack = await copyAll(world);
+  await world.until(() => pointerOf(world).endOffset === 60);
+  await world.deleteBefore('t', 40);
+  await world.until(() => pointerOf(world).firstOffset > 0);
+  await putBack();
+
+  await world.takeOver();
+  await untilSwept(world);
+
+  expect(pointerOf(world)).toMatchObject({ firstOffset: 0, endOffset: 60 });
+});
+
+test('segments that no manifest lists after a take-over stay until their mark is deleted', async () => {
+  const world = await withRemoteRecords(30);
+  const older = world.keys('/manifests/').map((key) => [key, world.store.objects.get(key)] as const);
+  await world.write('t', 30);
+  await world.untilRemote('t');
+  const segments = world.keys('/segments/');
+  await world.restart(() => {
+    for (const key of world.keys('/manifests/')) world.store.objects.delete(key);
+    for (const [key, bytes = new Uint8Array()] of older) world.store.objects.set(key, bytes);
+  });
+
+  await world.takeOver();
+  await untilSwept(world);
+
+  expect([pointerOf(world).endOffset, world.keys('/segments/')]).toEqual([30, segments]);
+  for (const key of world.keys('/kept/')) world.store.objects.delete(key);
+  await world.until(() => world.keys('/segments/').length === pointerOf(world).segments);
 });
 
 test('a running cluster that takes its bucket back from a restore keeps the records after the point', async () => {
@@ -60,7 +130,7 @@ test('a running cluster that takes its bucket back from a restore keeps the reco
   await world.restart(() => undefined);
   await untilSwept(world);
 
-  expect(await world.readAll('t')).toEqual(range(0, 60));
+  expect([await world.readAll('t'), world.keys('/kept/')]).toEqual([range(0, 60), []]);
 });
 
 test('after the loss of the newest manifest, a take-over continues with the one before it, and deletes nothing without one', async () => {
