@@ -33,7 +33,9 @@ export function keptMarkKey(folder: string, era: number): string {
 }
 
 /** Undefined for any other key. */
-export function parseKeptMark(key: string): { readonly folder: string; readonly topicId: TopicId; readonly era: number } | undefined {
+export function parseKeptMark(
+  key: string,
+): { readonly folder: string; readonly topicId: TopicId; readonly era: number } | undefined {
   const [, folder, topicId, era] = /^(topics\/([0-9a-f]{32})\/\d+\/)kept\/(\d{12})$/.exec(key) ?? [];
   return folder === undefined ? undefined : { folder, topicId: topicId as TopicId, era: Number(era) };
 }

@@ -8,7 +8,14 @@ import { Archive } from '../archive/archive.ts';
 import type { PageEntry } from '../archive/manifest.ts';
 import { type Bucket, isLost } from '../bucket/bucket.ts';
 import { readPointContent } from '../bucket/catalog.ts';
-import { nonceOf, numberInKey, type PartitionObject, parseKeptMark, parsePartitionKey, partitionFolder } from '../bucket/layout.ts';
+import {
+  nonceOf,
+  numberInKey,
+  type PartitionObject,
+  parseKeptMark,
+  parsePartitionKey,
+  partitionFolder,
+} from '../bucket/layout.ts';
 import { deletionsMax } from '../limits.ts';
 import type { TierRules } from '../rules.ts';
 

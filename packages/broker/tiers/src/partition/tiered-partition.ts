@@ -61,7 +61,9 @@ export class TieredPartition implements PartitionTiers {
     if (this.#context.metadata.image().bucket.owner === '')
       return 'The metadata was restored, so the bucket may have newer records of this partition; run "ottla storage take-over".';
     const isReady = of.isVerified && !contradicts(of.log, of.pointer);
-    return isReady ? undefined : 'The leader is comparing its log with the bucket; if this lasts, see "ottla storage status".';
+    return isReady
+      ? undefined
+      : 'The leader is comparing its log with the bucket; if this lasts, see "ottla storage status".';
   }
 
   /** Whether records after the cut were committed during the hold, because a replica has returned. */

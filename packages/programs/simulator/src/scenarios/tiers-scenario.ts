@@ -1,6 +1,6 @@
 import { simulateCluster } from '../cluster/simulate-cluster.ts';
 import { clusterSeedsToFindPlant } from '../limits.ts';
-import { tierPlants } from '../tiers/plants.ts';
+import { tierFindingSeeds, tierPlants } from '../tiers/plants.ts';
 import { TiersWorkload } from '../tiers/workload.ts';
 import { clusterRun } from './cluster-scenario.ts';
 import type { Scenario } from './scenario.ts';
@@ -10,7 +10,7 @@ export const tiersScenario: Scenario = {
   name: 'tiers',
   plants: tierPlants.map(({ name }) => name),
   seedsToFindPlant: clusterSeedsToFindPlant,
-  findingSeeds: new Map(),
+  findingSeeds: tierFindingSeeds,
   run: async (seed, { plant: name, stopAtFirst = false, keepAll = false }) => {
     const extension = new TiersWorkload(tierPlants.find((one) => one.name === name)?.rules);
     return clusterRun(seed, await simulateCluster({ seed, stopAtFirst, keepAll, extension }));

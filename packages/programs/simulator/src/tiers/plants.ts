@@ -15,3 +15,6 @@ export const tierPlants: readonly TierPlant[] = [
   plant('replica-without-history', { lacksHistory: () => false }),
   plant('point-without-hold', { holdsForPoints: false }),
 ];
+
+/** The seeds that find the bugs which the first seed does not find. */
+export const tierFindingSeeds: ReadonlyMap<string, number> = new Map([['point-without-hold', 0]]);

@@ -60,9 +60,13 @@ test('records at the end of a copy that a later leader has replaced do not outra
   await world.until(() => world.replicas('t').some(({ knowsCommitted }) => knowsCommitted));
   world.store.fate = () => ({ fault: 'fails' });
   await world.write('t', 2, { padding: 7 });
+  const { leaderEpoch } = world.leader('t');
   // The cluster goes on without these two records, in a later epoch.
   const putBack = await copyAll(world, () => putBackOlder.map((older) => older()));
-  await world.killLeader('t');
+  while (world.leader('t').leaderEpoch <= leaderEpoch) {
+    await world.restart(() => undefined);
+    await world.until(() => world.replicas('t').some(({ knowsCommitted }) => knowsCommitted));
+  }
   world.store.fate = () => ({});
   await world.write('t', 30);
   await world.untilRemote('t');
@@ -79,8 +83,8 @@ test('the backup of a restored topic has the records again that were deleted aft
   const world = await TieredCluster.started(backup);
   await world.create('t', {});
   await world.write('t', 60);
-  const putBack = await copyAll(world);
   await world.until(() => pointerOf(world).endOffset === 60);
+  const putBack = await copyAll(world);
   await world.deleteBefore('t', 40);
   await world.until(() => pointerOf(world).firstOffset > 0);
   await putBack();
