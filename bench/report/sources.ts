@@ -18,6 +18,7 @@ const withSdk = [
   'streams',
   'stream-keys',
   'queues',
+  'tiers',
 ];
 
 /** The commit of the working tree, and whether it has further changes. */

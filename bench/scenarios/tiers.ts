@@ -1,20 +1,23 @@
 /** What a bucket costs and gives. One node uses SeaweedFS behind a proxy that adds 30 ms; all three share the processors with the clients. */
-import { Admin } from '@ottla/admin';
-import { forEachParallel } from '@ottla/base';
+import { readFileSync } from 'node:fs';
+import { Admin, type PartitionStorage } from '@ottla/admin';
+import { forEachParallel, type ObjectStore } from '@ottla/base';
 import { Consumer } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
-import { startNodeProcess } from '../../test-e2e/lib/node-process.ts';
+import { type RunningNode, startNodeProcess } from '../../test-e2e/lib/node-process.ts';
 import { sleep, waitUntil } from '../../test-e2e/lib/processes.ts';
 import { findSeaweedFs, SeaweedFs } from '../../test-e2e/lib/seaweedfs.ts';
 import { DistantBucket } from '../../test-e2e/tiers/distant-bucket.ts';
 import { makeFolder, removeFolder } from '../lib/cleanup.ts';
-import { ratiosOf, spreadOf } from '../lib/statistics.ts';
+import { type Program, startProgram } from '../lib/programs.ts';
+import { median, spreadOf } from '../lib/statistics.ts';
+import type { Backlog } from '../loads/read-backlog.ts';
 import type { Measure } from '../report/result.ts';
 import type { BenchContext, Scenario } from './scenario.ts';
 
 const MiB = 2 ** 20;
 const value = Buffer.alloc(MiB / 16, 'tiered');
-const tiered = { 'remote.storage.enable': 'true', 'local.retention.ms': '1', 'segment.bytes': String(16 * MiB) };
+const tiered = { 'remote.storage.enable': 'true' };
 const plainDownloads = 8;
 
 export const tiersScenario: Scenario = {
@@ -29,9 +32,9 @@ export const tiersScenario: Scenario = {
     try {
       const node = await startNodeProcess({
         dataDir,
-        env: { ...bucket.env('bench'), OTTLA_REMOTE_UPLOAD_INTERVAL_MS: '5000' },
+        env: { ...bucket.env('bench'), OTTLA_REMOTE_UPLOAD_INTERVAL_MS: '1000' },
       });
-      const measures = await measureAll(`127.0.0.1:${node.ports.grpc}`, bucket, context).finally(() => node.kill());
+      const measures = await measureAll(node, bucket, context).finally(() => node.kill());
       return { measures, tables: [], figures: [], skipped: [] };
     } finally {
       bucket.close();
@@ -41,54 +44,128 @@ export const tiersScenario: Scenario = {
   },
 };
 
+interface Stage {
+  readonly node: RunningNode;
+  readonly bootstrapServers: string;
+  readonly admin: Admin;
+  readonly bucket: DistantBucket;
+  readonly reader: Program;
+  readonly mebibytes: number;
+}
+
+interface Written {
+  readonly rate: number;
+  /** The share that was committed in the bucket when the producer had finished. */
+  readonly uploaded: number;
+  /** Processor time of the node for each MiB, until all uploads have ended. */
+  readonly nodeMs: number;
+}
+
+interface Read {
+  readonly rate: number;
+  /** The latencies at the end of another topic meanwhile. */
+  readonly times: number[];
+}
+
+type Round = Record<'local' | 'stored' | 'received', Written> &
+  Record<'warm' | 'cold', Read> & { plain: number; quiet: number[] };
+
 async function measureAll(
-  bootstrapServers: string,
+  node: RunningNode,
   bucket: DistantBucket,
   { options, progress }: BenchContext,
 ): Promise<Measure[]> {
-  const mebibytes = options.quick ? 48 : 512;
+  const bootstrapServers = `127.0.0.1:${node.ports.grpc}`;
   const admin = new Admin({ bootstrapServers });
-  const rounds: Record<'local' | 'uploading' | 'plain' | 'cold' | 'quietMs' | 'busyMs', number>[] = [];
+  const reader = startProgram('loads/read-backlog.ts');
+  const stage = { node, reader, bootstrapServers, admin, bucket, mebibytes: options.quick ? 32 : 512 };
+  const rounds: Round[] = [];
   try {
     await admin.createTopics([{ name: 'end' }]);
-    for (let pair = 0; pair < options.pairs; pair += 1) {
-      progress(`pair ${pair + 1}`);
-      const [own, topic] = [`local-${pair}`, `tiered-${pair}`];
-      await admin.createTopics([
-        { name: own, configs: { 'segment.bytes': tiered['segment.bytes'] } },
-        { name: topic, configs: tiered },
-      ]);
-      const local = await rateOf(mebibytes, () => produce(bootstrapServers, own, mebibytes));
-      const uploading = await rateOf(mebibytes, () => produce(bootstrapServers, topic, mebibytes));
-      await waitUntil('the records have left the node', 600_000, async () => {
-        await sleep(200);
-        return (await admin.storage.describe()).partitions.every((one) => one.localStartOffset === one.endOffset);
-      });
-      const [described] = await admin.describeTopics([topic]);
-      const plain = await rateOf(mebibytes, () => download(bucket, `topics/${described?.topicId}/0/segments/`));
-      const quietMs = await latencyDuring(bootstrapServers, sleep(2000));
-      const reading = rateOf(mebibytes, () => consume(bootstrapServers, topic, mebibytes));
-      rounds.push({
-        local,
-        uploading,
-        plain,
-        quietMs,
-        busyMs: await latencyDuring(bootstrapServers, reading),
-        cold: await reading,
-      });
+    await measureRound({ ...stage, mebibytes: stage.mebibytes / 4 }, 0);
+    for (let pair = 1; pair <= options.pairs; pair += 1) {
+      progress(`pair ${pair}`);
+      rounds.push(await measureRound(stage, pair));
     }
   } finally {
-    await admin.close();
+    await Promise.all([admin.close(), reader.stop()]);
   }
-  const of = (name: keyof (typeof rounds)[number]): number[] => rounds.map((round) => round[name]);
+  const of = (name: string, unit: string, figure: (round: Round) => number, wanted?: string): Measure => ({
+    ...{ name, unit, value: spreadOf(rounds.map(figure)) },
+    ...(wanted !== undefined && { wanted }),
+  });
+  const p99 = (times: readonly number[]): number =>
+    times.toSorted((a, b) => a - b)[Math.floor(0.99 * times.length)] ?? 0;
   return [
-    { name: 'produce without uploads', unit: 'MB/s', value: spreadOf(of('local')) },
-    { name: 'produce with uploads over without', unit: 'times', value: ratiosOf(of('uploading'), of('local')) },
-    { name: `${plainDownloads} plain downloads`, unit: 'MB/s', value: spreadOf(of('plain')) },
-    { name: 'cold read over plain downloads', unit: 'times', value: ratiosOf(of('cold'), of('plain')) },
-    { name: 'median latency at the end', unit: 'ms', value: spreadOf(of('quietMs')) },
-    { name: 'median latency at the end during the cold read', unit: 'ms', value: spreadOf(of('busyMs')) },
+    of('produce without uploads', 'MB/s', ({ local }) => local.rate),
+    of('with uploads to SeaweedFS on the same cores', '×', ({ stored, local }) => stored.rate / local.rate, '>= 0.85'),
+    of('uploaded to it when the producer ends', '%', ({ stored }) => 100 * stored.uploaded),
+    of(
+      'with uploads to a server that only receives them',
+      '×',
+      ({ received, local }) => received.rate / local.rate,
+      '>= 0.85',
+    ),
+    of('uploaded to that when the producer ends', '%', ({ received }) => 100 * received.uploaded),
+    of('processor time of the node without uploads', 'ms/MiB', ({ local }) => local.nodeMs),
+    of('processor time of the node with uploads', 'ms/MiB', ({ stored }) => stored.nodeMs),
+    of(`${plainDownloads} plain downloads at a time`, 'MB/s', ({ plain }) => plain),
+    of('cold read by the SDK to plain downloads', '×', ({ cold, plain }) => cold.rate / plain, '>= 0.7'),
+    of('read by the SDK from the disk', 'MB/s', ({ warm }) => warm.rate),
+    of('latency at the end, median', 'ms', ({ quiet }) => median(quiet)),
+    of('median during a read from the disk', 'ms', ({ warm }) => median(warm.times)),
+    of('median during the cold read', 'ms', ({ cold }) => median(cold.times)),
+    of('latency at the end, p99', 'ms', ({ quiet }) => p99(quiet)),
+    of('p99 during a read from the disk', 'ms', ({ warm }) => p99(warm.times)),
+    of('p99 during the cold read', 'ms', ({ cold }) => p99(cold.times)),
   ];
+}
+
+async function measureRound(stage: Stage, pair: number): Promise<Round> {
+  const { admin, bucket, bootstrapServers, mebibytes } = stage;
+  const [own, kept, dropped] = [`local-${pair}`, `stored-${pair}`, `received-${pair}`];
+  const files = { 'segment.bytes': String(64 * MiB), 'file.delete.delay.ms': '0' };
+  await admin.createTopics(
+    [own, kept, dropped].map((name) => ({ name, configs: name === own ? files : { ...files, ...tiered } })),
+  );
+  const segmentsOf = async (topic: string): Promise<string> =>
+    `topics/${(await admin.describeTopics([topic]))[0]?.topicId}/0/segments/`;
+  await bucket.discard(await segmentsOf(dropped));
+  const [local, received, stored] = [await write(stage, own), await write(stage, dropped), await write(stage, kept)];
+  const warm = await read(stage, own);
+  await admin.deleteTopics([own, dropped]);
+  await admin.alterConfigs({ type: 'topic', name: kept }, [
+    { name: 'local.retention.ms', operation: 'set', value: '1' },
+  ]);
+  await untilStored(admin, kept, (one) => one.localStartOffset === one.endOffset);
+  await sleep(1000);
+  const quiet = await latenciesDuring(bootstrapServers, () => sleep(2000));
+  const [store, folder] = [await bucket.open('bench'), await segmentsOf(kept)];
+  const plain = await rateOf(mebibytes, () => download(store, folder)).finally(() => store.close());
+  return { local, stored, received, plain, quiet, warm, cold: await read(stage, kept) };
+}
+
+async function write({ node, admin, bootstrapServers, mebibytes }: Stage, topic: string): Promise<Written> {
+  const beforeMs = processorMs(node);
+  const rate = await rateOf(mebibytes, () => produce(bootstrapServers, topic, mebibytes));
+  const found = (await admin.storage.describe()).partitions.find((one) => one.topic === topic);
+  await untilStored(admin, topic, (one) => one.uploadedEndOffset === one.endOffset);
+  const nodeMs = (processorMs(node) - beforeMs) / mebibytes;
+  await sleep(500);
+  return { rate, nodeMs, uploaded: found === undefined ? 0 : found.uploadedEndOffset / found.endOffset };
+}
+
+function untilStored(admin: Admin, topic: string, holds: (partition: PartitionStorage) => boolean): Promise<void> {
+  return waitUntil(`the uploads of ${topic} have ended`, 600_000, async () => {
+    await sleep(200);
+    return (await admin.storage.describe()).partitions.every((one) => one.topic !== topic || holds(one));
+  });
+}
+
+/** Linux counts it in hundredths of a second. */
+function processorMs({ pid }: RunningNode): number {
+  const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ').slice(11, 13) ?? [];
+  return 10 * (Number(user) + Number(system));
 }
 
 async function rateOf(mebibytes: number, work: () => Promise<void>): Promise<number> {
@@ -104,39 +181,40 @@ async function produce(bootstrapServers: string, topic: string, mebibytes: numbe
   await forEachParallel(Array.from({ length: mebibytes }), 8, send).finally(() => producer.close());
 }
 
-async function consume(bootstrapServers: string, topic: string, mebibytes: number): Promise<void> {
-  const consumer = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest' });
-  consumer.assign([{ topic, partition: 0 }]);
-  try {
-    for (let count = 0; count < (mebibytes * MiB) / value.length; ) count += (await consumer.poll(1000)).length;
-  } finally {
-    await consumer.close();
-  }
+/** The reader has a process of its own, so that it delays the reader at the end only through the node and the processors. */
+async function read({ reader, bootstrapServers, mebibytes }: Stage, topic: string): Promise<Read> {
+  const backlog: Backlog = { bootstrapServers, topic, records: (mebibytes * MiB) / value.length };
+  let rate = 0;
+  const times = await latenciesDuring(bootstrapServers, async () => {
+    rate = await rateOf(mebibytes, async () => void (await reader.call(backlog)));
+  });
+  return { rate, times };
 }
 
-async function download(bucket: DistantBucket, folder: string): Promise<void> {
-  const store = await bucket.open('bench');
+async function download(store: ObjectStore, folder: string): Promise<void> {
   const keys = await store.list(folder);
   if (keys.length === 0) throw new Error(`${folder} has no objects`);
-  await forEachParallel(keys, plainDownloads, async (key) => void (await store.get(key))).finally(() => store.close());
+  await forEachParallel(keys, plainDownloads, async (key) => void (await store.get(key)));
 }
 
-/** The median time from the sending of a record to its arrival at a consumer, until `work` has ended. */
-async function latencyDuring(bootstrapServers: string, work: Promise<unknown>): Promise<number> {
+/** The times from the sending of a record to its arrival at a consumer. `work` begins when both are connected. */
+async function latenciesDuring(bootstrapServers: string, work: () => Promise<void>): Promise<number[]> {
   const producer = new Producer({ bootstrapServers, lingerMs: 0 });
   const consumer = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest' });
-  const state = { hasEnded: false };
-  const end = (): void => void (state.hasEnded = true);
-  void work.then(end, end);
-  const times: number[] = [];
-  consumer.assign([{ topic: 'end', partition: 0 }]);
-  do {
+  const once = async (): Promise<number> => {
     const started = performance.now();
     const { offset } = await producer.send({ topic: 'end', value: 'now' });
     for (let last = -1; last < offset; ) last = (await consumer.poll(1000)).at(-1)?.offset ?? last;
-    times.push(performance.now() - started);
-    await sleep(20);
-  } while (!state.hasEnded);
-  await Promise.all([producer.close(), consumer.close()]);
-  return times.sort((left, right) => left - right)[times.length >> 1] ?? 0;
+    return performance.now() - started;
+  };
+  consumer.assign([{ topic: 'end', partition: 0 }]);
+  await once();
+  const state = { hasEnded: false };
+  const working = work().finally(() => (state.hasEnded = true));
+  const times: number[] = [];
+  const probe = async (): Promise<void> => {
+    for (; !state.hasEnded; await sleep(10)) times.push(await once());
+  };
+  await Promise.all([working, probe()]).finally(() => Promise.all([producer.close(), consumer.close()]));
+  return times;
 }

@@ -1,9 +1,9 @@
+import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer, request, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import type { ObjectStore } from '@ottla/base';
 import { openObjectStore } from '@ottla/object-stores';
 import { nodeCrc32c } from '@ottla/platform-node';
+import { root } from '../lib/processes.ts';
 import type { SeaweedFs } from '../lib/seaweedfs.ts';
 
 /** The bucket of SeaweedFS behind a proxy on loopback. Its URLs have an endpoint and a region, and its clients get keys, so they ask nobody else. */
@@ -14,7 +14,8 @@ export class DistantBucket {
     readonly OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY: string;
   };
   readonly #config: SeaweedFs['config'];
-  readonly #proxy: Server;
+  readonly #proxy: ChildProcess;
+  #port = 0;
 
   private constructor({ config }: SeaweedFs, delayMs: number) {
     this.#config = config;
@@ -23,27 +24,18 @@ export class DistantBucket {
       OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY: config['aws.secret.access.key']!,
     };
     const { port } = new URL(config['store.url']!);
-    this.#proxy = createServer((asked, response) => {
-      const { method, url: path, headers } = asked;
-      const passed = request({ host: '127.0.0.1', port, method, path, headers }, (answer) => {
-        answer.on('error', () => response.destroy());
-        setTimeout(() => answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)), delayMs);
-      });
-      passed.on('error', () => response.destroy());
-      asked.on('error', () => passed.destroy());
-      asked.pipe(passed);
-    });
+    const options = { cwd: root, execArgv: ['--import', 'tsx'] };
+    this.#proxy = fork(`${root}test-e2e/tiers/delay-proxy.ts`, [port, String(delayMs)], options);
   }
 
   static async before(server: SeaweedFs, delayMs: number): Promise<DistantBucket> {
     const bucket = new DistantBucket(server, delayMs);
-    await once(bucket.#proxy.listen(0, '127.0.0.1'), 'listening');
+    [bucket.#port] = (await once(bucket.#proxy, 'message')) as [number];
     return bucket;
   }
 
   url(prefix: string): string {
-    const { port } = this.#proxy.address() as AddressInfo;
-    return `s3://${this.#config['s3.bucket.name']}/${prefix}?endpoint=http://127.0.0.1:${port}&region=${this.#config['s3.region']}`;
+    return `s3://${this.#config['s3.bucket.name']}/${prefix}?endpoint=http://127.0.0.1:${this.#port}&region=${this.#config['s3.region']}`;
   }
 
   /** The variables of a node. */
@@ -57,8 +49,13 @@ export class DistantBucket {
     return openObjectStore({ url: this.url(prefix), accessKeyId, secretAccessKey, crc32c: nodeCrc32c });
   }
 
+  /** From now on, the proxy receives and confirms the uploads into this folder, and does not store them. */
+  async discard(folder: string): Promise<void> {
+    this.#proxy.send(folder);
+    await once(this.#proxy, 'message');
+  }
+
   close(): void {
-    this.#proxy.closeAllConnections();
-    this.#proxy.close();
+    this.#proxy.kill();
   }
 }
