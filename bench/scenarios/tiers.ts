@@ -19,6 +19,8 @@ const MiB = 2 ** 20;
 const value = Buffer.alloc(MiB / 16, 'tiered');
 const tiered = { 'remote.storage.enable': 'true' };
 const plainDownloads = 8;
+/** A rate that leaves room on two cores, also for SeaweedFS. */
+const pacedMebibytes = 30;
 
 export const tiersScenario: Scenario = {
   name: 'tiers',
@@ -61,6 +63,12 @@ interface Written {
   readonly nodeMs: number;
 }
 
+interface Paced {
+  readonly rate: number;
+  /** The median time until a MiB is acknowledged. */
+  readonly ackMs: number;
+}
+
 interface Read {
   readonly rate: number;
   /** The latencies at the end of another topic meanwhile. */
@@ -68,7 +76,7 @@ interface Read {
 }
 
 type Round = Record<'local' | 'stored' | 'received', Written> &
-  Record<'warm' | 'cold', Read> & { plain: number; quiet: number[] };
+  Record<'pacedLocal' | 'pacedStored', Paced> & Record<'warm' | 'cold', Read> & { plain: number; quiet: number[] };
 
 async function measureAll(
   node: RunningNode,
@@ -97,7 +105,10 @@ async function measureAll(
   const p99 = (times: readonly number[]): number =>
     times.toSorted((a, b) => a - b)[Math.floor(0.99 * times.length)] ?? 0;
   return [
-    of('produce without uploads', 'MB/s', ({ local }) => local.rate),
+    of(`produce ${pacedMebibytes} MiB/s: rate with uploads to without`, '×', (one) => one.pacedStored.rate / one.pacedLocal.rate, '>= 0.85'),
+    of('its median acknowledgement without uploads', 'ms', ({ pacedLocal }) => pacedLocal.ackMs),
+    of('its median acknowledgement with uploads', 'ms', ({ pacedStored }) => pacedStored.ackMs),
+    of('produce at full speed without uploads', 'MB/s', ({ local }) => local.rate),
     of('with uploads to SeaweedFS on the same cores', '×', ({ stored, local }) => stored.rate / local.rate, '>= 0.85'),
     of('uploaded to it when the producer ends', '%', ({ stored }) => 100 * stored.uploaded),
     of(
@@ -133,7 +144,11 @@ async function measureRound(stage: Stage, pair: number): Promise<Round> {
   await bucket.discard(await segmentsOf(dropped));
   const [local, received, stored] = [await write(stage, own), await write(stage, dropped), await write(stage, kept)];
   const warm = await read(stage, own);
-  await admin.deleteTopics([own, dropped]);
+  const paced = `paced-${pair}`;
+  await admin.createTopics([{ name: paced, configs: { ...files, ...tiered } }]);
+  const [pacedLocal, pacedStored] = [await writePaced(stage, own), await writePaced(stage, paced)];
+  await untilStored(admin, paced, (one) => one.uploadedEndOffset === one.endOffset);
+  await admin.deleteTopics([own, dropped, paced]);
   await admin.alterConfigs({ type: 'topic', name: kept }, [
     { name: 'local.retention.ms', operation: 'set', value: '1' },
   ]);
@@ -142,7 +157,7 @@ async function measureRound(stage: Stage, pair: number): Promise<Round> {
   const quiet = await latenciesDuring(bootstrapServers, () => sleep(2000));
   const [store, folder] = [await bucket.open('bench'), await segmentsOf(kept)];
   const plain = await rateOf(mebibytes, () => download(store, folder)).finally(() => store.close());
-  return { local, stored, received, plain, quiet, warm, cold: await read(stage, kept) };
+  return { local, stored, received, pacedLocal, pacedStored, plain, quiet, warm, cold: await read(stage, kept) };
 }
 
 async function write({ node, admin, bootstrapServers, mebibytes }: Stage, topic: string): Promise<Written> {
@@ -153,6 +168,22 @@ async function write({ node, admin, bootstrapServers, mebibytes }: Stage, topic:
   const nodeMs = (processorMs(node) - beforeMs) / mebibytes;
   await sleep(500);
   return { rate, nodeMs, uploaded: found === undefined ? 0 : found.uploadedEndOffset / found.endOffset };
+}
+
+async function writePaced({ bootstrapServers, mebibytes }: Stage, topic: string): Promise<Paced> {
+  const producer = new Producer({ bootstrapServers });
+  const records = Array.from({ length: MiB / value.length }, () => ({ topic, value }));
+  const times: number[] = [];
+  const send = async (_: unknown, index: number): Promise<void> => {
+    await sleep((1000 * index) / pacedMebibytes);
+    const started = performance.now();
+    await producer.sendMany(records);
+    times.push(performance.now() - started);
+  };
+  const length = mebibytes / 4;
+  const rate = await rateOf(length, async () => void (await Promise.all(Array.from({ length }, send))));
+  await producer.close();
+  return { rate, ackMs: median(times) };
 }
 
 function untilStored(admin: Admin, topic: string, holds: (partition: PartitionStorage) => boolean): Promise<void> {
