@@ -16,6 +16,7 @@ import {
   flagOf,
   nodeSettings,
   resolveNodeSettings,
+  storageSettings,
   tlsSettingDeclarations,
 } from '@ottla/node';
 import {
@@ -25,7 +26,6 @@ import {
   createPrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
-import { storageSettings } from '../packages/programs/node/src/settings/storage-settings.ts';
 import { cliDocument } from './documents/cli.ts';
 import { connectDocument } from './documents/connect.ts';
 import { limitsDocument } from './documents/limits.ts';

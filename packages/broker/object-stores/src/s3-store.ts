@@ -1,4 +1,6 @@
 import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { finished } from 'node:stream/promises';
 import {
   DeleteObjectCommand,
   GetObjectCommand,
@@ -74,10 +76,11 @@ export class S3Store implements ObjectStore {
   get(key: string, range?: ObjectRange, signal?: CancelSignal): Promise<Uint8Array> {
     const Range = range && `bytes=${range.position}-${range.position + range.length - 1}`;
     return this.#request('read', key, async (object) => {
-      const { Body } = await this.#client.send(new GetObjectCommand({ ...object, Range }), endedBy(signal));
-      const pieces: Buffer[] = [];
-      for await (const piece of Body as AsyncIterable<Buffer>) pieces.push(piece);
-      return Buffer.concat(pieces);
+      const { Body, ContentLength } = await this.#client.send(
+        new GetObjectCommand({ ...object, Range }),
+        endedBy(signal),
+      );
+      return ContentLength === undefined ? buffer(Body as Readable) : bytesOf(Body as Readable, ContentLength);
     });
   }
 
@@ -115,7 +118,7 @@ export class S3Store implements ObjectStore {
     IfNoneMatch: string | undefined,
     signal?: CancelSignal,
   ): Promise<void> {
-    const buffers = parts.map(({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length));
+    const buffers = parts.map((part) => Buffer.from(part.buffer, part.byteOffset, part.length));
     const checksum = Buffer.alloc(4);
     checksum.writeUInt32BE(parts.reduce((crc, part) => this.#options.crc32c(part, crc), 0));
     return this.#request('write', key, async (object) => {
@@ -160,4 +163,12 @@ export class S3Store implements ObjectStore {
       throw refused('check the region and the endpoint in the URL');
     }
   }
+}
+
+/** Each piece is copied at once. Pieces that are kept outlive the young generation, and cause full collections. */
+async function bytesOf(body: Readable, length: number): Promise<Uint8Array> {
+  const bytes = Buffer.allocUnsafeSlow(length);
+  let at = 0;
+  await finished(body.on('data', (piece: Buffer) => (at += piece.copy(bytes, at))));
+  return bytes.subarray(0, at);
 }

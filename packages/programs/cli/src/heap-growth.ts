@@ -13,7 +13,7 @@ const checkMs = 5_000;
 const percentMax = 300;
 
 /**
- * For a node of a cluster. The buffers in which gRPC receives count as growth of the heap. With a small heap they would start a full
+ * For a node of a cluster, or with a bucket. The buffers in which it receives count as growth of the heap. With a small heap they would start a full
  * collection every few megabytes, which took a third of a follower's time. A large heap keeps V8's own rule, which is 0.
  */
 export function leaveRoomForBuffers(): void {

@@ -20,6 +20,7 @@ export { hasDefaultMemory } from './settings/memory.ts';
 export * from './settings/node-settings.ts';
 export * from './settings/resolve.ts';
 export * from './settings/sources.ts';
+export { hasBucket, storageSettings } from './settings/storage-settings.ts';
 export { tlsSettingDeclarations } from './settings/tls-settings.ts';
 export * from './settings/typed-configs.ts';
 export * from './snapshot/recover-node.ts';

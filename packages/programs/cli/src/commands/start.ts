@@ -9,6 +9,7 @@ import {
   environmentWarnings,
   fileSource,
   flagOf,
+  hasBucket,
   hasDefaultMemory,
   isSecurityFile,
   type NodeSettings,
@@ -61,7 +62,7 @@ export function addStartCommand(program: Command): void {
   command.action(async (flags: StartFlags) => {
     const settings = await settingsFrom(flags);
     boundYoungGeneration();
-    if (settings.initialVoters.size > 0 && hasDefaultMemory(settings)) leaveRoomForBuffers();
+    if ((settings.initialVoters.size > 0 || hasBucket(settings)) && hasDefaultMemory(settings)) leaveRoomForBuffers();
     process.exitCode = await runNode(settings, { json: flags.json === true });
   });
 }

@@ -1,5 +1,5 @@
 /** The settings of a node's bucket. What can change at run time is in the broker configs. */
-import type { NumberSetting, StringSetting } from '@ottla/base';
+import { type NumberSetting, type ResolvedSettings, type StringSetting, settingValue } from '@ottla/base';
 
 const text = { kind: 'string', default: '', applies: 'restart' } as const;
 
@@ -46,3 +46,8 @@ export const storageSettings: {
     applies: 'restart',
   },
 };
+
+/** Whether the node has `remote.storage.url`. */
+export function hasBucket({ resolved }: { readonly resolved: ResolvedSettings }): boolean {
+  return settingValue(resolved, storageSettings.url) !== '';
+}
