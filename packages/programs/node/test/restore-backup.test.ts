@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Admin } from '@ottla/admin';
+import { Consumer, serdes } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
 import { afterAll, expect, test, vi } from 'vitest';
 import { listBackupPoints, type Node, restoreBackup, startNode } from '../src/index.ts';
@@ -116,3 +117,42 @@ test('FAULT-414: a restore brings back what was accepted, as a copy or as the ne
     ),
   );
 });
+
+/**
+ * The file has the objects of a bucket as version 0.4.0 has written them; never write it again. Both topics have the transactions `first`,
+ * `aborted` and `second`, and `open`, which had not ended at the point.
+ */
+test.each([false, true])(
+  'a bucket of layout 1 is restored, with takeOver %s',
+  { timeout: 60_000 },
+  async (takeOver) => {
+    const [bucket, name] = [join(root, `layout-1-${takeOver}`), `from-layout-1-${takeOver}`];
+    const stored = readFileSync(new URL('generated/bucket-layout-1.json', import.meta.url), 'utf8');
+    for (const [key, base64] of Object.entries(JSON.parse(stored) as Record<string, string>)) {
+      mkdirSync(dirname(join(bucket, key)), { recursive: true });
+      writeFileSync(join(bucket, key), base64, 'base64');
+    }
+    const { href } = pathToFileURL(bucket);
+
+    const report = await restoreBackup({ url: href, dataDir: join(root, name), takeOver, force: true });
+
+    expect(report).toMatchObject({ abortedTransactions: 1, tieredTopics: ['tiered'] });
+    await using(name, takeOver ? { 'remote.storage.url': href } : {}, async (admin, node) => {
+      expect(await admin.users.list()).toMatchObject([{ name: 'alice' }]);
+      for (const topic of ['tiered', 'compacted']) {
+        await write(node, topic, 1);
+        const options = { isolationLevel: 'read_committed', autoOffsetReset: 'earliest' } as const;
+        const consumer = new Consumer({
+          bootstrapServers: node.grpcBootstrap,
+          ...options,
+          valueDeserializer: serdes.string,
+        });
+        consumer.assign([{ topic, partition: 0 }]);
+        const values: unknown[] = [];
+        while (!values.includes('v')) values.push(...(await consumer.poll(1000)).map(({ value }) => value));
+        await consumer.close();
+        expect(values).toEqual(['first', 'second', 'v']);
+      }
+    });
+  },
+);

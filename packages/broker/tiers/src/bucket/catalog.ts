@@ -14,6 +14,16 @@ export interface Claim {
   readonly nonce: string;
   /** The time at which a running cluster has written it; 0 in the claim of a restore. */
   readonly writtenAtMs: number;
+  /** The finding of the last sweep, which so outlasts the process that has swept. */
+  readonly damage?: Damage | undefined;
+}
+
+export interface Damage {
+  /** The number of partitions that lack objects. */
+  readonly partitions: number;
+  readonly sentence: string;
+  /** Whether new points lack records too. */
+  readonly spoilsPoints: boolean;
 }
 
 /** `points/<id>`. It is written last, so each one is complete. */

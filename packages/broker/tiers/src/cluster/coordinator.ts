@@ -2,7 +2,7 @@ import { type BrokerId, messageOf } from '@ottla/base';
 import { bucketFeature, hasCapability, isActive, type MetadataImage } from '@ottla/metadata-core';
 import type { StorageContext } from '../context.ts';
 import { claimIntervalMs, failurePauseMsMax, failurePauseMsMin } from '../limits.ts';
-import { type Damage, mendArchives } from './damage.ts';
+import { mendArchives } from './damage.ts';
 import type { Ownership } from './ownership.ts';
 import { sweep } from './sweep.ts';
 import { keptPoints, takePoint } from './take-point.ts';
@@ -15,7 +15,7 @@ export function coordinatorOf({ brokers }: MetadataImage): BrokerId | undefined 
   return able.map(({ id }) => id).sort((left, right) => left - right)[0];
 }
 
-/** The work that one broker does for the cluster. A claim never interrupts a point, but a sweep runs beside the next ones. */
+/** The work that one broker does for the cluster. A sweep never begins during a point, but it runs beside the next ones. */
 export class Coordinator {
   #backupProblem: string | undefined;
   #sweepProblem: string | undefined;
@@ -31,7 +31,6 @@ export class Coordinator {
   #claimed: { readonly number: number; readonly nextAtMs: number } | undefined;
   /** Or when the process began, so that a copy which has won the claim is noticed before it deletes anything. */
   #sweptAtMs: number;
-  #damage: Damage | undefined;
 
   constructor(context: StorageContext, ownership: Ownership) {
     this.#context = context;
@@ -44,14 +43,14 @@ export class Coordinator {
     return {
       backupProblem:
         (isOn && this.#context.config().backupEnable ? (this.#ownership.whyNotOwner ?? this.#backupProblem) : '') ?? '',
-      sweepProblem: (isOn ? (this.#sweepProblem ?? this.#damage?.sentence) : '') ?? '',
-      damage: isOn && this.#damage?.spoilsPoints === true ? this.#damage.sentence : '',
+      sweepProblem: (isOn ? (this.#sweepProblem ?? this.#ownership.damage?.sentence) : '') ?? '',
+      damage: isOn && this.#ownership.damage?.spoilsPoints === true ? this.#ownership.damage.sentence : '',
     };
   }
 
   /** The partitions in which the last sweep of this node has missed objects. */
   get damagedPartitions(): number {
-    return this.#isCoordinator ? (this.#damage?.partitions ?? 0) : 0;
+    return this.#isCoordinator ? (this.#ownership.damage?.partitions ?? 0) : 0;
   }
 
   /** Returns an id that only points from after this call exceed. */
@@ -66,16 +65,24 @@ export class Coordinator {
     const { metadata, clock } = this.#context;
     const image = metadata.image();
     const nowMs = clock.monotonicMs();
-    if (this.#claimed?.number !== image.bucket.claim)
-      this.#claimed = { number: image.bucket.claim, nextAtMs: nowMs + claimIntervalMs * (this.#claimed ? 1 : 2) };
+    const isClaimDue = this.#isClaimDue();
     if (this.#isBusy || !this.#isCoordinator || !hasCapability(image, 'remoteStorage')) return;
     const isOwner = this.#ownership.whyNotOwner === undefined;
     const isSweepDue = !this.#isSweeping && nowMs - this.#sweptAtMs >= this.#context.config().sweepIntervalMs;
     if (nowMs < this.#retryAtMs) return;
     if (this.#ownership.verdict === 'unclaimed') void this.#run(() => this.#claim().then(() => undefined));
     else if (isOwner && isSweepDue) void this.#run(() => this.#beginSweep());
-    else if (isOwner && nowMs >= this.#claimed.nextAtMs) void this.#run(() => this.#claim().then(() => undefined));
+    else if (isOwner && (isClaimDue || this.#ownership.hasNewDamage))
+      void this.#run(() => this.#claim().then(() => undefined));
     else if (isOwner && this.#isPointDue) void this.#run(() => this.#takePoint());
+  }
+
+  #isClaimDue(): boolean {
+    const { claim: number } = this.#context.metadata.image().bucket;
+    const nowMs = this.#context.clock.monotonicMs();
+    if (this.#claimed?.number !== number)
+      this.#claimed = { number, nextAtMs: nowMs + claimIntervalMs * (this.#claimed ? 1 : 2) };
+    return nowMs >= this.#claimed.nextAtMs;
   }
 
   get #isCoordinator(): boolean {
@@ -129,8 +136,9 @@ export class Coordinator {
     this.#sweptAtMs = clock.monotonicMs();
     const swept = sweep(bucket, image, rules).then(async ({ deleted, unknown, incomplete }) => {
       logger.info('remote.swept', { deleted, unknown });
-      this.#damage = await mendArchives(this.#context, incomplete);
-      this.#isPointRequested ||= this.#damage?.needsPoint === true;
+      const { damage, needsPoint } = await mendArchives(this.#context, incomplete);
+      this.#ownership.noteDamage(damage);
+      this.#isPointRequested ||= needsPoint;
       return undefined;
     });
     void swept
@@ -138,7 +146,7 @@ export class Coordinator {
       .then((problem) => {
         this.#isSweeping = false;
         this.#sweepProblem = problem;
-        const reason = problem ?? this.#damage?.sentence;
+        const reason = problem ?? this.#ownership.damage?.sentence;
         if (reason !== undefined && !bucket.isClosed) problems.warn('sweep', 'remote.sweep.problem', { reason });
       });
   }
@@ -150,7 +158,13 @@ export class Coordinator {
     const isWanted = (): boolean => this.#isCoordinator && context.config().backupEnable;
     this.#isPointRequested = false;
     try {
-      const { id } = await takePoint({ context, ownership: this.#ownership, isWanted, waitsFor });
+      const { id } = await takePoint({
+        context,
+        ownership: this.#ownership,
+        isWanted,
+        waitsFor,
+        isClaimDue: () => this.#isClaimDue(),
+      });
       this.#pointMs = context.clock.monotonicMs() - beganMs;
       waitsFor(undefined);
       context.logger.info('backup.point.complete', { id, ms: Math.round(this.#pointMs) });

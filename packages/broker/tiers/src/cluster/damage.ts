@@ -3,20 +3,18 @@ import { counted, succeeded, type TopicId } from '@ottla/base';
 import { type ArchivePointer, archiveOf, noArchive } from '@ottla/metadata-core';
 import { Archive, type ArchivePlace } from '../archive/archive.ts';
 import { isLost } from '../bucket/bucket.ts';
+import type { Damage } from '../bucket/catalog.ts';
 import type { StorageContext } from '../context.ts';
 import { requestAttemptsMax } from '../limits.ts';
 
-export interface Damage {
-  readonly partitions: number;
-  readonly sentence: string;
-  /** Whether new points lack records too. */
-  readonly spoilsPoints: boolean;
+interface Mended {
+  readonly damage: Damage | undefined;
   /** Whether an archive has begun again. */
   readonly needsPoint: boolean;
 }
 
 /** Empties the incomplete archives of partitions that are not tiered, so that their leaders upload them again. */
-export async function mendArchives(context: StorageContext, folders: readonly string[]): Promise<Damage | undefined> {
+export async function mendArchives(context: StorageContext, folders: readonly string[]): Promise<Mended> {
   const { bucket, metadata } = context;
   const [named, lost]: [string[], string[]] = [[], []];
   let needsPoint = false;
@@ -29,13 +27,13 @@ export async function mendArchives(context: StorageContext, folders: readonly st
     if (await emptyArchive(context, topicId, partition)) needsPoint = true;
     else lost.push(name);
   }
-  if (named.length === 0) return undefined;
+  if (named.length === 0) return { damage: undefined, needsPoint };
   const effect =
     lost.length > 0
       ? 'all backup points lack these records'
       : 'earlier backup points lack these records, and new ones are whole';
   const sentence = `objects of ${counted(named.length, 'partition')} are missing or damaged, such as of ${lost[0] ?? named[0]}; ${effect}; check that no lifecycle rule deletes them`;
-  return { partitions: named.length, sentence, spoilsPoints: lost.length > 0, needsPoint };
+  return { damage: { partitions: named.length, sentence, spoilsPoints: lost.length > 0 }, needsPoint };
 }
 
 async function isComplete(place: ArchivePlace, pointer: ArchivePointer): Promise<boolean> {

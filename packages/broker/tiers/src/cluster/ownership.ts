@@ -1,7 +1,7 @@
 import { messageOf, ObjectStoreError, randomHex, succeeded } from '@ottla/base';
 import { type BucketState, levelProblem, type MetadataImage } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
-import { type Claim, newestClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
+import { type Claim, type Damage, newestClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
 import type { StorageContext } from '../context.ts';
 
 /**
@@ -18,6 +18,10 @@ export class Ownership {
   /** Why the last request of a check has failed. */
   #failure: string | undefined;
   #probeProblem: string | undefined;
+  /** The newest own claim that was seen. */
+  #claim: Claim | undefined;
+  /** A finding that no claim has yet. */
+  #swept: { readonly damage: Damage | undefined } | undefined;
 
   constructor(context: StorageContext) {
     this.#context = context;
@@ -33,6 +37,20 @@ export class Ownership {
 
   get problem(): string | undefined {
     return this.#probeProblem ?? this.#failure ?? this.whyNotOwner;
+  }
+
+  /** The finding of the last sweep of the cluster. */
+  get damage(): Damage | undefined {
+    return (this.#swept ?? this.#claim)?.damage;
+  }
+
+  /** Whether a claim must store it. */
+  get hasNewDamage(): boolean {
+    return this.#swept !== undefined;
+  }
+
+  noteDamage(damage: Damage | undefined): void {
+    this.#swept = damage?.sentence === this.#claim?.damage?.sentence ? undefined : { damage };
   }
 
   /** Writes, reads and deletes an object. Resolves with what is wrong. */
@@ -112,8 +130,10 @@ export class Ownership {
       owner: after.owner,
       nonce: randomHex(randomness),
       writtenAtMs: clock.wallMs(),
+      damage: this.damage,
     };
     await writeClaim(bucket, claim);
+    if (this.#swept?.damage === claim.damage) this.#swept = undefined;
     this.#judge(claim, image);
     return image;
   }
@@ -140,6 +160,7 @@ export class Ownership {
     else {
       this.verdict = 'owner';
       this.#verifiedOwner = owner;
+      if (claim.number >= (this.#claim?.number ?? 0)) this.#claim = claim;
     }
   }
 }

@@ -27,7 +27,7 @@ import { type PartitionCut, peerBackupService } from '@ottla/rpc';
 import type { Point, PointContent, PointPartition } from '../bucket/catalog.ts';
 import { numbered } from '../bucket/layout.ts';
 import type { StorageConfig, StorageContext } from '../context.ts';
-import { olderPointsMax } from '../limits.ts';
+import { olderPointsMax, pinMsMax } from '../limits.ts';
 import { changeBucket, type Ownership } from './ownership.ts';
 
 export interface PointAttempt {
@@ -35,6 +35,8 @@ export interface PointAttempt {
   readonly ownership: Ownership;
   /** False when this broker no longer takes the points. */
   readonly isWanted: () => boolean;
+  /** Whether the claim on the bucket must be renewed. */
+  readonly isClaimDue: () => boolean;
   /** Gets the obstacle for which the point waits, or undefined. */
   readonly waitsFor: (problem: string | undefined) => void;
 }
@@ -53,11 +55,18 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   await ownership.confirm();
   const name = randomHex(context.randomness);
   const { image, position, takenAtMs, cuts } = await chooseMoment(context, name);
-  const before = image.bucket;
+  let before = image.bucket;
   const id = before.version + 1;
+  // The uploads may take hours. An own claim begins no sweep, so the point can be committed after it.
+  const renewClaim = async (): Promise<void> => {
+    if (!attempt.isClaimDue()) return;
+    const { bucket: after } = await ownership.claim(({ points }) => points);
+    if (after.version !== before.version + 1) throw new Error('another node has claimed the bucket meanwhile');
+    before = after;
+  };
   const snapshot = `${numbered(id)}-${name}`;
   const content: PointContent = {
-    partitions: await collect(attempt, name, cuts),
+    partitions: await collect(attempt, name, cuts, renewClaim),
     defaults: retentionDefaults(context, image),
   };
   const records = await encoded(context, image);
@@ -67,7 +76,7 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   const kept = { id, takenAtMs, snapshot, isComplete: false };
   const begun = {
     ...before,
-    version: id,
+    version: before.version + 1,
     points: [...keptPoints(before.points, clock.wallMs(), context.config()), kept],
   };
   await changeBucket(context, before, begun);
@@ -83,7 +92,7 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   await bucket.put(`points/${numbered(id)}`, [bucket.encode(point)]);
   await changeBucket(context, begun, {
     ...begun,
-    version: id + 1,
+    version: begun.version + 1,
     points: begun.points.with(-1, { ...kept, isComplete: true }),
   });
   return point;
@@ -172,7 +181,9 @@ async function collect(
   { context, isWanted, waitsFor }: PointAttempt,
   attempt: string,
   cuts: readonly PartitionCut[],
+  renewClaim: () => Promise<void>,
 ): Promise<PointPartition[]> {
+  let unhinderedMs = context.clock.monotonicMs();
   const manifests = new Map<PartitionCut, string>();
   for (let pauseMs = 25; ; pauseMs = Math.min(1000, 1.5 * pauseMs)) {
     const image = context.metadata.image();
@@ -206,6 +217,9 @@ async function collect(
     }
     if (results.every(({ manifest }) => manifest !== '')) break;
     waitsFor(obstacle);
+    if (obstacle === undefined) unhinderedMs = context.clock.monotonicMs();
+    else if (context.clock.monotonicMs() - unhinderedMs > 2 * pinMsMax) throw new Error(obstacle);
+    await renewClaim();
     await context.bucket.pause(pauseMs);
     if (!isWanted()) throw new Error('this node no longer takes backup points');
   }

@@ -1,10 +1,10 @@
 /** Makes a restored cluster the owner of the bucket. That locks the old cluster out, and gives up what it has uploaded after the point. */
 import { counted, forEachParallel, ObjectStoreError, randomHex } from '@ottla/base';
 import type { BucketState } from '@ottla/metadata-core';
-import { Archive } from '../archive/archive.ts';
+import { Archive, type ArchivePlace } from '../archive/archive.ts';
 import { type Bucket, isLost } from '../bucket/bucket.ts';
 import { listPoints, newestClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
-import { parsePartitionKey, partitionFolder } from '../bucket/layout.ts';
+import { type PartitionObject, parsePartitionKey, partitionFolder } from '../bucket/layout.ts';
 import type { StoragePorts } from '../context.ts';
 import { restoredPartitionsMax, signOfLifeMs } from '../limits.ts';
 import type { OffsetRange, OpenPoint, Part } from './open-point.ts';
@@ -61,20 +61,39 @@ export async function takeOver(taking: Taking): Promise<{ state: BucketState; di
   return { state, discarded };
 }
 
-async function laterRecords({ bucket, parts }: Taking): Promise<{ ranges: OffsetRange[]; uploadedAtMs: number }> {
+/** A topic may have become tiered after the point. */
+async function laterRecords({ bucket, parts, open }: Taking): Promise<{ ranges: OffsetRange[]; uploadedAtMs: number }> {
   const found = { ranges: [] as OffsetRange[], uploadedAtMs: 0 };
-  const tiered = parts.filter(({ isTiered }) => isTiered);
-  await forEachParallel(tiered, restoredPartitionsMax, async ({ topic, topicId, partition, endOffset }) => {
-    const folder = partitionFolder(topicId, partition);
-    let manifest = '';
-    for await (const key of bucket.keys(`${folder}manifests/`)) manifest = parsePartitionKey(key)?.name ?? manifest;
-    const newest = await Archive.open({ bucket, folder }, { manifest, endOffset }).catch((error: unknown) => {
-      if (!isLost(error)) throw error;
-    });
-    const last = newest?.manifest.segments.at(-1);
-    if (last === undefined || last.endOffset <= endOffset) return;
-    found.ranges.push({ topic, partition, startOffset: endOffset, endOffset: last.endOffset });
-    found.uploadedAtMs = Math.max(found.uploadedAtMs, last.uploadedAtMs);
+  await forEachParallel(parts, restoredPartitionsMax, async ({ topic, topicId, partition, endOffset: startOffset }) => {
+    let endOffset = startOffset;
+    for await (const { manifest } of newestArchives(
+      { bucket, folder: partitionFolder(topicId, partition) },
+      open.image.bucket.era,
+    )) {
+      if (!manifest.isTiered || manifest.endOffset <= startOffset) continue;
+      endOffset = Math.max(endOffset, manifest.endOffset);
+      found.uploadedAtMs = Math.max(found.uploadedAtMs, manifest.segments.at(-1)?.uploadedAtMs ?? 0);
+    }
+    if (endOffset > startOffset) found.ranges.push({ topic, partition, startOffset, endOffset });
   });
   return found;
+}
+
+/** The newest readable one of each era from this one on. An earlier restore has left an era that ends at its point. */
+async function* newestArchives(place: ArchivePlace, firstEra: number): AsyncGenerator<Archive> {
+  const objects: PartitionObject[] = [];
+  for await (const key of place.bucket.keys(`${place.folder}manifests/`)) {
+    const object = parsePartitionKey(key);
+    if (object !== undefined && object.era >= firstEra) objects.push(object);
+  }
+  let doneEra: number | undefined;
+  for (const { era, name } of objects.reverse()) {
+    if (era === doneEra) continue;
+    try {
+      yield await Archive.open(place, { manifest: name, endOffset: 0 });
+      doneEra = era;
+    } catch (error) {
+      if (!isLost(error)) throw error;
+    }
+  }
 }

@@ -68,12 +68,12 @@ async function restore(url: string, flags: RestoreFlags): Promise<void> {
   };
   if (flags.list === true) return list(location, json);
   if (dataDir === undefined) throw new UsageError('give --data-dir for the new node, or --list to see the points');
-  const stderr = progressOutput();
+  const output = progressOutput();
   let shownMs = performance.now();
   const onProgress = (bytes: number, allBytes: number): void => {
-    if (performance.now() - shownMs < (stderr.isTerminal ? 250 : 10_000)) return;
+    if (performance.now() - shownMs < (output.isTerminal ? 250 : 10_000)) return;
     shownMs = performance.now();
-    stderr.write(`copied ${sizeText(bytes)} of ${sizeText(allBytes)}${stderr.isTerminal ? '   \r' : '\n'}`);
+    output.write(`copied ${sizeText(bytes)} of ${sizeText(allBytes)}${output.isTerminal ? '   \r' : '\n'}`);
   };
   const restored = await restoreBackup({
     ...location,

@@ -1,4 +1,4 @@
-import type { Offset, PartitionIndex, TopicId } from '@ottla/base';
+import type { BrokerId, Offset, PartitionIndex, TopicId } from '@ottla/base';
 import { type BrokerServices, nodeCaller } from '@ottla/broker';
 import { openLogManager } from '@ottla/log';
 import { createMemoryRpc, type DescribeStorageResponse } from '@ottla/rpc';
@@ -158,6 +158,13 @@ test('a lost object of a tiered topic spoils the backup, and a restore can give 
   await world.pass(4000);
 
   expect((await described(world))?.backupDamage).toContain('partition 0 of t');
+  world.machine(1).kill();
+  await world.until(() => world.image.brokers.get(1 as BrokerId)?.fenced === true);
+  world.store.fate = ({ key }) => (key === 'topics/' ? { fault: 'fails' } : {});
+  await world.pass(2000);
+  expect((await described(world))?.backupDamage, 'the next coordinator, which cannot sweep').toContain(
+    'partition 0 of t',
+  );
   expect(await restore(world, { skipsLost: true })).toMatchObject({
     offsets: range(10, 20),
     skipped: [{ topic: 't', partition: 0, startOffset: 0, endOffset: 10 }],
@@ -243,13 +250,14 @@ test('a take-over must be forced while the cluster renews its claim, or has tier
     'remote.sweep.interval.ms': '3600000',
     'backup.interval.ms': '5000',
   });
-  await world.create('t', tiered);
+  await world.create('t', {});
   await world.write('t', 5);
   await backUp(world);
   const point = world.image.bucket.points.at(-1)?.id;
   world.store.fate = ({ key }) =>
     key.startsWith('snapshots/') && !world.store.objects.has(key) ? { fault: 'fails' } : {};
   await world.until(() => world.keys('claims/').length > 1, 65_000);
+  await world.alter('t', tiered);
   await world.write('t', 3);
   await world.untilRemote('t');
   const before = world.keys('');
@@ -260,6 +268,7 @@ test('a take-over must be forced while the cluster renews its claim, or has tier
   expect(await restore(world, { point, takesOver: true, isForced: true })).toMatchObject({
     discarded: [{ topic: 't', partition: 0, startOffset: 5, endOffset: 8 }],
   });
+  await expect(restore(world, { point, takesOver: true }), 'a repetition').rejects.toThrow('t have 3 records');
 });
 
 test('a take-over that fails in its downloads leaves the bucket to its owner', async () => {
@@ -273,4 +282,22 @@ test('a take-over that fails in its downloads leaves the bucket to its owner', a
   await expect(restore(world, { takesOver: true, isForced: true })).rejects.toThrow('no response');
 
   expect(world.keys('')).toEqual(before);
+});
+
+test('the claim is renewed during a point whose uploads take minutes', async () => {
+  const world = await TieredCluster.started({ ...rarely, 'remote.sweep.interval.ms': '3600000' });
+  await world.create('t', {});
+  await backUp(world);
+  world.store.fate = ({ key }) => ({ delayMs: key.includes('/segments/') ? 4500 : 0 });
+  await world.write('t', 1000);
+  const [{ claim }, askedMs] = [world.image.bucket, world.control.time.clock.wallMs()];
+  const completion = await requestPoint(world);
+
+  await world.until(() => world.image.bucket.claim > claim, 65_000);
+  expect(world.image.bucket.points.at(-1)?.takenAtMs).toBeLessThan(askedMs);
+  world.store.fate = () => ({});
+  await completion();
+
+  expect(world.image.bucket.points.at(-1)?.takenAtMs).toBeLessThan(askedMs + 5000);
+  expect(await restored(world)).toEqual(range(0, 1000));
 });
