@@ -76,7 +76,8 @@ interface Read {
 }
 
 type Round = Record<'local' | 'stored' | 'received', Written> &
-  Record<'pacedLocal' | 'pacedStored', Paced> & Record<'warm' | 'cold', Read> & { plain: number; quiet: number[] };
+  Record<'pacedLocal' | 'pacedStored', Paced> &
+  Record<'warm' | 'cold', Read> & { plain: number; quiet: number[] };
 
 async function measureAll(
   node: RunningNode,
@@ -105,7 +106,12 @@ async function measureAll(
   const p99 = (times: readonly number[]): number =>
     times.toSorted((a, b) => a - b)[Math.floor(0.99 * times.length)] ?? 0;
   return [
-    of(`produce ${pacedMebibytes} MiB/s: rate with uploads to without`, '×', (one) => one.pacedStored.rate / one.pacedLocal.rate, '>= 0.85'),
+    of(
+      `produce ${pacedMebibytes} MiB/s: rate with uploads to without`,
+      '×',
+      (one) => one.pacedStored.rate / one.pacedLocal.rate,
+      '>= 0.85',
+    ),
     of('its median acknowledgement without uploads', 'ms', ({ pacedLocal }) => pacedLocal.ackMs),
     of('its median acknowledgement with uploads', 'ms', ({ pacedStored }) => pacedStored.ackMs),
     of('produce at full speed without uploads', 'MB/s', ({ local }) => local.rate),
