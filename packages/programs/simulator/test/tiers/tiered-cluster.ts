@@ -1,5 +1,5 @@
 /** Three whole nodes with a bucket on virtual time, for tests that tell one story. */
-import { ErrorCode, type Offset, type ProducerId, type TopicId } from '@ottla/base';
+import { ErrorCode, type ProducerId, type TopicId } from '@ottla/base';
 import { type BrokerServices, type FetchResult, nodeCaller, topicNamed } from '@ottla/broker';
 import type { AppendOrigin } from '@ottla/log';
 import { type ArchivePointer, archiveOf, type MetadataImage } from '@ottla/metadata-core';
@@ -255,7 +255,7 @@ export class TieredCluster {
   deleteBefore(topic: string, beforeOffset: number): Promise<unknown> {
     return this.settle(
       this.services(topic).offsets.deleteRecords(nodeCaller, [
-        { topic: topicNamed(topic), partition: 0, beforeOffset: beforeOffset as Offset },
+        { topic: topicNamed(topic), partition: 0, beforeOffset: beforeOffset },
       ]),
     );
   }
