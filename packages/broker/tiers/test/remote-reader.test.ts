@@ -21,7 +21,11 @@ class QuietPartition {
   remoteEnd: number;
 
   constructor(count: number) {
-    const bucket = new Bucket(this.store, { timers: this.time.timers, crc32c: nodeCrc32c, metrics: silentMetrics }, 60_000);
+    const bucket = new Bucket(
+      this.store,
+      { timers: this.time.timers, crc32c: nodeCrc32c, metrics: silentMetrics },
+      60_000,
+    );
     const segments = Array.from({ length: count }, (_, offset) => this.#segment(bucket, offset));
     const archive = Archive.empty({ bucket, folder: '' }, 0).with({ segments, endOffset: count, segmentCount: count });
     this.remoteEnd = count;

@@ -76,14 +76,22 @@ function capture(core: LogCore): Captured {
   };
 }
 
+/** A truncation has begun while the checkpoint waited for its turn. That is no fault. */
+export class CheckpointPostponed extends Error {
+  override readonly name = 'CheckpointPostponed';
+
+  constructor() {
+    super('the log is being truncated; a checkpoint follows afterwards');
+  }
+}
+
 /**
  * Makes a checkpoint at the current end of the log. Runs in the log's serial queue. Fails if the log or a side file
  * cannot be written, and while the end of the log is being truncated, because the segments then still contain removed
  * batches.
  */
 export async function makeCheckpoint(core: LogCore, writer: { flush(): Promise<void> }): Promise<void> {
-  if (core.rewinding)
-    throw core.status.fault ?? new Error('the log is being truncated; a checkpoint follows afterwards');
+  if (core.rewinding) throw core.status.fault ?? new CheckpointPostponed();
   const captured = capture(core);
   await writer.flush();
   await persistIndexes(core);

@@ -1,6 +1,6 @@
 /** The background work of one log: checkpoints, periodic syncs, retention and the expiry of producers. */
 import { FileSystemError, messageOf } from '@ottla/base';
-import { makeCheckpoint } from '../checkpoints/checkpoint.ts';
+import { CheckpointPostponed, makeCheckpoint } from '../checkpoints/checkpoint.ts';
 import { saveDamage } from '../damage/damage-file.ts';
 import { CHECKPOINT_BYTES, CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS, SYNC_INTERVAL_OS_MS } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
@@ -155,6 +155,7 @@ export async function quietly(core: LogCore, event: string, work: () => Promise<
     await work();
     return true;
   } catch (error) {
+    if (error instanceof CheckpointPostponed) return false;
     const { topicId, partition } = core.place;
     const isKnown = error instanceof FileSystemError;
     const fields = { topicId, partition, reason: messageOf(error) };

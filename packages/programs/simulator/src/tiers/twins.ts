@@ -17,8 +17,8 @@ export const tieredKeys: readonly PartitionKey[] = [...keysOf(ledgerTopic), ...k
 
 /** For each partition and final read. */
 const finalQuestions = 6;
-/** A question that is repeated this often without faults must have an answer. */
-const attemptsMax = 10;
+/** A question that is repeated this often without faults must have an answer. Until then, unused downloads may fill the small cache. */
+const attemptsMax = 20;
 
 export interface TwinsOptions {
   readonly context: Context;
@@ -61,12 +61,12 @@ export class Twins {
       history.tally.add('deleted records');
   }
 
-  /** One random question. Resolves with undefined if it got no answer. */
-  async compare(key: PartitionKey, atEnd = false): Promise<Answers | undefined> {
+  /** One random question; the same one for the same name. Resolves with undefined if it got no answer. */
+  async compare(key: PartitionKey, name = `twin-${this.#questions + 1}`, atEnd = false): Promise<Answers | undefined> {
     const { context, violate } = this.#options;
     const leader = this.#leaderOf(key);
     this.#questions += 1;
-    const chance = context.randomness.stream(`twin-${this.#questions}`);
+    const chance = context.randomness.stream(name);
     const answers = leader && (await this.#twins.get(key)?.ask(leader, chance, atEnd));
     if (answers === undefined) return undefined;
     context.history.tally.add('twin answer');
@@ -96,10 +96,14 @@ export class Twins {
     const { context, violate } = this.#options;
     for (let [answered, failed] = [0, 0]; answered < finalQuestions; ) {
       await new Promise<void>((resolve) => void context.timers.after(answered === 0 || failed > 0 ? 100 : 0, resolve));
-      const hasAnswer = (await this.compare(key, answered === 0)) !== undefined;
-      [answered, failed] = hasAnswer ? [answered + 1, failed] : [answered, failed + 1];
+      const name = `final-${context.history.finalReads}-${key}-${answered}`;
+      const hasAnswer = (await this.compare(key, name, answered === 0)) !== undefined;
+      [answered, failed] = hasAnswer ? [answered + 1, 0] : [answered, failed + 1];
       if (failed < attemptsMax) continue;
-      violate('twin', `${key} has no answer to ${failed} questions, although the faults have ended`);
+      violate(
+        'twin',
+        `${key} has no answer to a question that was asked ${failed} times, although the faults have ended`,
+      );
       return;
     }
   }

@@ -255,7 +255,7 @@ export class TieredCluster {
   deleteBefore(topic: string, beforeOffset: number): Promise<unknown> {
     return this.settle(
       this.services(topic).offsets.deleteRecords(nodeCaller, [
-        { topic: topicNamed(topic), partition: 0, beforeOffset: beforeOffset },
+        { topic: topicNamed(topic), partition: 0, beforeOffset },
       ]),
     );
   }
