@@ -87,13 +87,12 @@ export class DirectoryStore implements ObjectStore {
   #write(key: string, parts: readonly Uint8Array[], publish: typeof rename, signal?: CancelSignal): Promise<void> {
     return this.#request('write', key, signal, async (path) => {
       const temporary = join(this.#root, unfinished, randomUUID());
-      await mkdir(dirname(temporary), { recursive: true });
+      await this.#makeFolder(dirname(temporary));
       try {
         await writeFile(temporary, parts, { mode: 0o660 });
         await sync(temporary);
         // A deletion may remove the empty folder between the two steps.
-        const place = (): Promise<void> =>
-          mkdir(dirname(path), { recursive: true }).then(() => publish(temporary, path));
+        const place = (): Promise<void> => this.#makeFolder(dirname(path)).then(() => publish(temporary, path));
         await place().catch((error: unknown) =>
           systemCodeOf(error) === 'ENOENT' ? place() : Promise.reject(error as Error),
         );
@@ -102,6 +101,13 @@ export class DirectoryStore implements ObjectStore {
         await rm(temporary, { force: true });
       }
     });
+  }
+
+  /** It never creates the root, which may have vanished since its check. */
+  async #makeFolder(folder: string): Promise<void> {
+    if (folder === this.#root || (await isDirectory(folder))) return;
+    await this.#makeFolder(dirname(folder));
+    await mkdir(folder).catch(ignoring('EEXIST'));
   }
 
   async #request<Result>(

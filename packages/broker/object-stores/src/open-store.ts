@@ -21,6 +21,10 @@ export async function openObjectStore(options: StoreOptions): Promise<ObjectStor
   const url = URL.canParse(options.url) ? new URL(options.url) : undefined;
   if (url?.protocol === 'file:' && url.host === '' && url.search + url.hash === '' && /^file:\//i.test(options.url))
     return new DirectoryStore(fileURLToPath(url));
+  if (url === undefined ? /^[./~]/.test(options.url) : url.protocol === 'file:')
+    throw invalid(
+      'the URL of the bucket has a wrong form; write file:// and an absolute path, with %23 for # and %3F for ?',
+    );
   if (url?.protocol !== 's3:' || url.hostname === '' || url.port + url.hash !== '')
     throw invalid(`the URL of the bucket has a wrong form; ${forms}`);
   if (url.username !== '') throw invalid('the URL of the bucket must contain no keys, because it appears in logs');

@@ -76,6 +76,15 @@ test('FAULT-414: a restore brings back what was accepted, as a copy or as the ne
         configs: { 'cleanup.policy': 'compact', 'local.retention.bytes': '-1', 'max.message.bytes': '5000' },
       },
     ]);
+    await admin.createTopics([
+      { name: 'large-files', configs: { 'remote.storage.enable': 'true', 'local.retention.bytes': '1000' } },
+      { name: 'not-tiered', configs: { 'local.retention.ms': '1000' } },
+    ]);
+    expect((await admin.diagnose()).flatMap(({ check, found }) => (check === 'settings' ? [found] : []))).toEqual([
+      expect.stringContaining('not-tiered: local.retention.* has no effect'),
+      expect.stringContaining('large-files: segment.bytes is above'),
+    ]);
+    await admin.deleteTopics(['large-files', 'not-tiered']);
     for (const topic of ['tiered', 'compacted']) await write(node, topic, 50);
     await admin.setGroupOffsets('readers', [{ topic: 'tiered', partition: 0, offset: 20 }]);
     await admin.storage.backUp();
@@ -110,12 +119,13 @@ test('FAULT-414: a restore brings back what was accepted, as a copy or as the ne
     await write(node, 'tiered', 1);
     expect((await admin.storage.backUp()).id).toBeGreaterThan(copy.id);
   });
-  await using('old', settings, (admin) =>
-    vi.waitUntil(
-      async () => (await admin.diagnose()).some(({ found }) => found.includes('belongs to another cluster')),
-      20_000,
-    ),
-  );
+  await using('old', settings, async (admin) => {
+    const takenOver = /belongs to another cluster.*take-over --execute/;
+    await vi.waitUntil(async () => (await admin.diagnose()).some(({ found }) => takenOver.test(found)), 20_000);
+    const waiting = new AbortController();
+    const onProblem = (problem: string): void => waiting.abort(new Error(problem));
+    await expect(admin.storage.backUp({ signal: waiting.signal, onProblem })).rejects.toThrow(takenOver);
+  });
 });
 
 /**

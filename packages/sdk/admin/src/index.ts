@@ -21,7 +21,13 @@ export {
 } from './offset-reset.ts';
 export type { QueueAdmin, QueueCounts, QueueDescription, QueuePartition } from './queue-admin.ts';
 export type { NewSchedule, ScheduleAdmin, ScheduleDescription } from './schedule-admin.ts';
-export type { BackupPoint, PartitionStorage, StorageAdmin, StorageDescription } from './storage-admin.ts';
+export type {
+  BackUpOptions,
+  BackupPoint,
+  PartitionStorage,
+  StorageAdmin,
+  StorageDescription,
+} from './storage-admin.ts';
 export type { TransactionAdmin } from './transaction-admin.ts';
 export * from './transaction-types.ts';
 export * from './types.ts';

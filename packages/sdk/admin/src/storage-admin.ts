@@ -52,6 +52,12 @@ export interface StorageDescription {
   readonly partitions: readonly PartitionStorage[];
 }
 
+export interface BackUpOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Gets each new reason for which the point is delayed. */
+  readonly onProblem?: ((problem: string) => void) | undefined;
+}
+
 /** `admin.storage`. */
 export class StorageAdmin {
   readonly #call: Call;
@@ -86,15 +92,18 @@ export class StorageAdmin {
    * Takes a backup point with everything that was acknowledged before the call, and resolves when it is complete. Throws a `TimedOutError`
    * with the reason if the attempts fail for a minute.
    */
-  async backUp({ signal }: { readonly signal?: AbortSignal | undefined } = {}): Promise<BackupPoint> {
+  async backUp({ signal, onProblem }: BackUpOptions = {}): Promise<BackupPoint> {
     const request = (): Promise<{ readonly afterId: number }> =>
       this.#call(storageService.requestBackupPoint, {}, 'request a backup point');
     const { afterId } = await request();
+    let reported: string | undefined;
     for (let failingMs = 0, polls = 1; ; polls += 1) {
       await wait(this.#timers, backupPollMs);
       signal?.throwIfAborted();
       const { points, problem } = (await this.describe()).backup;
       if (points[0] !== undefined && points[0].id > afterId) return points[0];
+      if (problem !== undefined && problem !== reported) onProblem?.(problem);
+      reported = problem ?? reported;
       failingMs = problem === undefined ? 0 : failingMs + backupPollMs;
       if (failingMs > backupProblemMsMax) throw new TimedOutError(`no backup point was completed: ${problem}`);
       // Another node may take the points by now.

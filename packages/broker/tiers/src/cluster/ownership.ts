@@ -152,11 +152,13 @@ export class Ownership {
         levelProblem(image, 'remoteStorage')?.message ??
         `${url} is not claimed yet; if this lasts, check that all nodes reach the same storage under this URL`;
     } else if (claim === undefined)
-      this.#problem = `${url} lacks the objects of this cluster; check that all nodes have the same remote.storage.url, and reach the same storage under it. To begin again there, run "ottla storage take-over"`;
+      this.#problem = `${url} lacks the objects of this cluster; check that all nodes have the same remote.storage.url, and reach the same storage under it. To begin again there, run "ottla storage take-over --execute"`;
     else if (claim.clusterId !== image.cluster.clusterId)
       this.#problem = `${url} belongs to cluster ${claim.clusterId}; give this cluster a prefix of its own in remote.storage.url`;
+    else if (number === 0)
+      this.#problem = `${url} belongs to another cluster with the id ${claim.clusterId}. If that cluster still runs, give this one a prefix of its own. If it is gone forever, use "ottla restore --take-over"`;
     else if (claim.owner !== owner || claim.number > number)
-      this.#problem = `${url} belongs to another cluster with the id ${claim.clusterId}, or to a later state of this one. If that cluster still runs, give this one a prefix of its own. If it is gone forever, ${number === 0 ? 'use "ottla restore --take-over"' : 'run "ottla storage take-over"'}`;
+      this.#problem = `${url} belongs to another cluster with the same id: a restore has taken it over, or one of the two was started from copies. If this one is to continue, stop the other one for good, and run "ottla storage take-over --execute". Otherwise stop this one`;
     else {
       this.verdict = 'owner';
       this.#verifiedOwner = owner;

@@ -17,6 +17,7 @@ import { cordonProblem } from './cordon-config.ts';
 import { groupConfigsByName } from './group-configs.ts';
 import { inertProblem } from './inert-topic-configs.ts';
 import { settingAdvice } from './kafka-settings.ts';
+import { storageConfigs } from './storage-configs.ts';
 import { throttledReplicasProblem } from './throttle-configs.ts';
 import { topicConfigDeclarations, topicConfigsByName } from './topic-configs.ts';
 
@@ -29,6 +30,8 @@ export function declarationsFor(type: ConfigResourceType): ReadonlyMap<string, S
 /** The text to append to a message about a config that this type of resource does not have. */
 export function unknownConfigAdvice(type: ConfigResourceType, name: string): string {
   const known = [...declarationsFor(type).keys()];
+  if (type === ConfigResourceType.topic && Object.values(storageConfigs).some((one) => one.name === name))
+    return `It is a config of brokers; set it with "ottla config set broker all ${name}=VALUE".`;
   return (type === ConfigResourceType.broker ? settingAdvice : spellingAdvice)(name, known);
 }
 

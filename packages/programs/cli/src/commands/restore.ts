@@ -10,7 +10,7 @@ import {
 import type { Command } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { wholeNumber } from '../input/typed-values.ts';
-import { printJson, printLines, progressOutput } from '../output/print.ts';
+import { noticeInterruption, printJson, printLines, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
 import { print, say } from './client-options.ts';
@@ -75,6 +75,10 @@ async function restore(url: string, flags: RestoreFlags): Promise<void> {
     shownMs = performance.now();
     output.write(`copied ${sizeText(bytes)} of ${sizeText(allBytes)}${output.isTerminal ? '   \r' : '\n'}`);
   };
+  process.once('SIGINT', () => {
+    noticeInterruption(`${dataDir} is incomplete; repeat the command`);
+    process.exit(130);
+  });
   const restored = await restoreBackup({
     ...location,
     dataDir,
@@ -96,7 +100,7 @@ async function list(location: BackupLocation, json: boolean): Promise<void> {
     print<ListedBackupPoint>({ bootstrapServer: '' }, points, {
       point: ({ id }) => String(id),
       taken: ({ takenAtMs }) => new Date(takenAtMs).toISOString(),
-      'kept until': ({ keptUntilMs }) => (keptUntilMs === 0 ? 'two newer points' : new Date(keptUntilMs).toISOString()),
+      'kept until': ({ keptUntilMs }) => (keptUntilMs === 0 ? 'soon' : new Date(keptUntilMs).toISOString()),
       cluster: ({ clusterId }) => clusterId,
     });
 }

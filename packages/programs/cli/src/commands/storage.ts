@@ -115,6 +115,8 @@ async function backupStatus(flags: ClientFlags): Promise<void> {
 }
 
 async function backUp(flags: ClientFlags): Promise<void> {
-  const point = await withAdmin(flags, (admin) => admin.storage.backUp());
+  const onProblem = (problem: string): void =>
+    notice(`the point is delayed, and is tried for up to a minute: ${problem}`);
+  const point = await withAdmin(flags, (admin) => admin.storage.backUp({ onProblem }));
   say(flags, `point ${point.id} is complete; it has everything up to ${point.takenAt.toISOString()}`, point);
 }

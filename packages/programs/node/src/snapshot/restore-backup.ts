@@ -168,12 +168,13 @@ async function restoreInto(
   )
     throw new NodeError('invalidSettings', 'name each node of the new cluster once, by its id');
   await mustBeEmpty(files, directory);
+  const unfinished = `${directory}/${unfinishedRestoreName}`;
+  await files.makeDirectory(unfinished);
+  await files.syncDirectory(directory);
+  for (const name of ['logs', 'metadata']) await files.removeDirectory(`${unfinished}/${name}`);
   const { restoredImage, restoredLogSettings } = await import('@ottla/tiers');
   const open = await backup.open(options.point);
   const { id, takenAtMs, clusterId, position, keptUntilMs } = open.point;
-  const unfinished = `${directory}/${unfinishedRestoreName}`;
-  await files.removeDirectory(unfinished);
-  await files.makeDirectory(unfinished);
   const logs = await openLogManager({
     ports: platform,
     directory: `${unfinished}/logs`,

@@ -32,6 +32,7 @@ export function checkReplication(
     ...checkFactors(brokers, topics, configs),
     ...checkMinInsync(brokers.usable, topics, configs),
     ...checkBatchSizes(topics, configs),
+    ...checkLocalRetention(topics, configs),
   ];
   return [
     checkSingleReplicas(brokers.usable, topics),
@@ -103,6 +104,32 @@ function checkBatchSizes(topics: readonly TopicDescription[], configs: BrokerCon
       'raise socket.request.max.bytes, or lower the limit for batches',
     ),
   );
+}
+
+/** Both settings are valid, and free no space. */
+function checkLocalRetention(topics: readonly TopicDescription[], configs: BrokerConfigs): readonly Finding[] {
+  const fileSizes = valuesOf('log.segment.bytes', configs);
+  const own = ({ configs: values }: TopicDescription, unit: string): number =>
+    Number(values.get(`local.retention.${unit}`) ?? -2);
+  const isTiered = (topic: TopicDescription): boolean =>
+    topic.configs.get('remote.storage.enable')?.toLowerCase() === 'true';
+  const warning = (wrong: readonly TopicDescription[], found: string, remedy: string): Finding[] =>
+    wrong.length === 0 ? [] : [finding('warning', `${topicsText(wrong.map(({ name }) => name))}: ${found}`, remedy)];
+  return [
+    ...warning(
+      topics.filter((one) => !isTiered(one) && Math.max(own(one, 'ms'), own(one, 'bytes')) >= 0),
+      'local.retention.* has no effect without tiering',
+      'set remote.storage.enable=true, or unset local.retention.ms and local.retention.bytes',
+    ),
+    ...warning(
+      topics.filter(
+        (one) =>
+          isTiered(one) && own(one, 'bytes') > 0 && own(one, 'bytes') < effectiveOf(one, 'segment.bytes', fileSizes),
+      ),
+      'segment.bytes is above local.retention.bytes, and nodes delete only whole files',
+      'set segment.bytes to a fraction of local.retention.bytes',
+    ),
+  ];
 }
 
 /** A value of a setting, and a text with the brokers that have it. */

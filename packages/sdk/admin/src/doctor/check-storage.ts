@@ -18,7 +18,8 @@ function checkBucket({ url, nodes }: StorageDescription): Finding[] {
 
 function checkUploads({ partitions }: StorageDescription): Finding[] {
   const failing = partitions.filter(({ problem }) => problem !== undefined);
-  const pending = `${Math.round(partitions.reduce((sum, { pendingBytes }) => sum + pendingBytes, 0) / 2 ** 20)} MiB are not uploaded`;
+  const bytes = partitions.reduce((sum, { pendingBytes }) => sum + pendingBytes, 0);
+  const pending = `${bytes < 2 ** 20 ? `${bytes} bytes` : `${Math.round(bytes / 2 ** 20)} MiB`} are not uploaded`;
   const [first] = failing;
   if (first === undefined) return partitions.length === 0 ? [] : [fine('uploads', undefined, pending)];
   const found = `${pending}; failures in ${counted(failing.length, 'partition')}, such as ${first.partition} of ${first.topic}: ${first.problem}`;
