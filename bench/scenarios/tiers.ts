@@ -187,7 +187,7 @@ async function writePaced({ bootstrapServers, mebibytes }: Stage, topic: string)
     times.push(performance.now() - started);
   };
   const length = mebibytes / 4;
-  const rate = await rateOf(length, async () => void (await Promise.all(Array.from({ length }, send))));
+  const rate = await rateOf(length, () => Promise.all(Array.from({ length }, send)));
   await producer.close();
   return { rate, ackMs: median(times) };
 }
@@ -205,7 +205,7 @@ function processorMs({ pid }: RunningNode): number {
   return 10 * (Number(user) + Number(system));
 }
 
-async function rateOf(mebibytes: number, work: () => Promise<void>): Promise<number> {
+async function rateOf(mebibytes: number, work: () => Promise<unknown>): Promise<number> {
   const started = performance.now();
   await work();
   return (mebibytes * MiB) / 1000 / (performance.now() - started);
@@ -214,7 +214,9 @@ async function rateOf(mebibytes: number, work: () => Promise<void>): Promise<num
 async function produce(bootstrapServers: string, topic: string, mebibytes: number): Promise<void> {
   const producer = new Producer({ bootstrapServers });
   const records = Array.from({ length: MiB / value.length }, () => ({ topic, value }));
-  const send = async (): Promise<void> => void (await producer.sendMany(records));
+  const send = async (): Promise<void> => {
+    await producer.sendMany(records);
+  };
   await forEachParallel(Array.from({ length: mebibytes }), 8, send).finally(() => producer.close());
 }
 
@@ -223,7 +225,7 @@ async function read({ reader, bootstrapServers, mebibytes }: Stage, topic: strin
   const backlog: Backlog = { bootstrapServers, topic, records: (mebibytes * MiB) / value.length };
   let rate = 0;
   const times = await latenciesDuring(bootstrapServers, async () => {
-    rate = await rateOf(mebibytes, async () => void (await reader.call(backlog)));
+    rate = await rateOf(mebibytes, () => reader.call(backlog));
   });
   return { rate, times };
 }
@@ -231,7 +233,9 @@ async function read({ reader, bootstrapServers, mebibytes }: Stage, topic: strin
 async function download(store: ObjectStore, folder: string): Promise<void> {
   const keys = await store.list(folder);
   if (keys.length === 0) throw new Error(`${folder} has no objects`);
-  await forEachParallel(keys, plainDownloads, async (key) => void (await store.get(key)));
+  await forEachParallel(keys, plainDownloads, async (key) => {
+    await store.get(key);
+  });
 }
 
 /** The times from the sending of a record to its arrival at a consumer. `work` begins when both are connected. */
@@ -250,7 +254,10 @@ async function latenciesDuring(bootstrapServers: string, work: () => Promise<voi
   const working = work().finally(() => (state.hasEnded = true));
   const times: number[] = [];
   const probe = async (): Promise<void> => {
-    for (; !state.hasEnded; await sleep(10)) times.push(await once());
+    while (!state.hasEnded) {
+      times.push(await once());
+      await sleep(10);
+    }
   };
   await Promise.all([working, probe()]).finally(() => Promise.all([producer.close(), consumer.close()]));
   return times;

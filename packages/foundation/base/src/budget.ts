@@ -43,13 +43,10 @@ export class Budget {
   }
 
   /** Runs `work` with its part. */
-  async use<Result>(amount: number, work: () => Promise<Result>, signal?: CancelSignal): Promise<Result> {
-    const giveBack = await this.take(amount, signal);
-    try {
-      return await work();
-    } finally {
-      giveBack();
-    }
+  use<Result>(amount: number, work: () => Promise<Result>, signal?: CancelSignal): Promise<Result> {
+    return this.take(amount, signal).then((giveBack) =>
+      new Promise<Result>((resolve) => resolve(work())).finally(giveBack),
+    );
   }
 
   #grant(): void {
