@@ -173,6 +173,10 @@ test('FAULT-413: a damaged download is an error, and is not kept', async () => {
   world.store.fate = () => ({ fault: 'corrupts' });
 
   expect((await world.fetch('t', [0], { maxWaitMs: 5000 }))[0]?.error).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  // The first request for a segment is for its index, so now only the batches are damaged.
+  const requested = new Set<string>();
+  world.store.fate = ({ key }) => (requested.has(key) ? { fault: 'corrupts' } : (requested.add(key), {}));
+  expect((await world.fetch('t', [0], { maxWaitMs: 5000 }))[0]?.error).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   world.store.fate = () => ({});
 
   expect(await world.readAll('t')).toEqual(range(0, 30));
