@@ -16,6 +16,8 @@ import type { BenchContext, Scenario } from './scenario.ts';
 const batch = { batchBytes: 16_384, recordBytes: 1024 };
 const waitMsMax = 60_000;
 const partitions = 12;
+/** More than three brokers copy in a second, divided by the share of the partitions that the lost node had. */
+const backlogMegabytesPerSecond = 120;
 
 export const balancerScenario: Scenario = {
   name: 'balancer',
@@ -52,7 +54,7 @@ async function repair(writer: Program, { options, progress }: BenchContext): Pro
   try {
     const victim = await cluster.addMember(4, 'broker');
     for (let round = 0; round < (options.quick ? 1 : 5); round += 1) {
-      rounds.push(await repairRound({ cluster, admin, writer, victim }, `repaired-${round}`, options.quick ? 1 : 4));
+      rounds.push(await repairRound({ cluster, admin, writer, victim }, `repaired-${round}`, options.quick ? 1 : 3));
       progress(`repair: ${JSON.stringify(rounds.at(-1))}`);
     }
   } finally {
@@ -98,14 +100,15 @@ async function repairRound(
   await cluster.start(victim);
   await admin.createTopics([{ name: topic, partitions, replicationFactor: 3 }]);
   // The first records warm the nodes, and make the backlog large enough for the repair to outlast the measurement.
-  await write(4);
+  for (let megabytes = 0; megabytes < backlogMegabytesPerSecond * (seconds + 2); ) megabytes += 2 * (await write(2));
   const before = await write(seconds);
   await cluster.kill(victim);
   await waitUntil('the repair begins', waitMsMax, async () => (await copies()).length > 0);
   const beganMs = performance.now();
   const during = await write(seconds);
   const moves = await copies();
-  if (moves.length < (partitions * 3) / 4) throw new Error('the repair has not lasted as long as the measurement');
+  if (new Set(moves.map(({ toId }) => toId)).size < 3)
+    throw new Error(`not all brokers have copied for as long as the measurement lasted: ${JSON.stringify(moves)}`);
   const copied = moves.reduce((sum, { copiedBytes }) => sum + copiedBytes, 0) / 1e3 / (performance.now() - beganMs);
   await admin.deleteTopics([topic]);
   return { before, during, copied };
@@ -137,7 +140,7 @@ async function compareScrubbing(
         name: topic,
         partitions: 4,
         flushPolicy: 'group',
-        configs: topic === 'cold' ? { 'segment.bytes': '16777216' } : {},
+        configs: topic === 'cold' ? { 'segment.bytes': String(2 ** (options.quick ? 20 : 24)) } : {},
       });
       const leaders = [{ port: node.process.ports.kafka, partitions: [0, 1, 2, 3] }];
       const rate = await megabytesPerSecond(writer, { topic, leaders, seconds });
@@ -148,7 +151,7 @@ async function compareScrubbing(
     }
   };
   for (const node of [scrubbed, plain]) await write(node, 'cold', 2);
-  const idle = await idleCost(scrubbed, plain, options.quick ? 2 : 12);
+  const idle = await idleCost(scrubbed, plain, options.quick ? 2 : 10);
   const rates = new Map<BenchNode, number[]>([
     [scrubbed, []],
     [plain, []],

@@ -27,14 +27,12 @@ export interface Records {
 
 export class Clients {
   readonly #topic: Topic;
-  readonly #places: readonly Place[];
   readonly #ledger = new TimedLedger();
   readonly #writers: readonly RunningWriter[];
   readonly #groups: readonly Group[];
 
   constructor(topic: Topic, places: readonly Place[]) {
     this.#topic = topic;
-    this.#places = places;
     const recordsPerSecond = String(rate / places.length / nodePrograms.length);
     this.#writers = places.flatMap((place) =>
       nodePrograms.map((program) => {
@@ -59,14 +57,14 @@ export class Clients {
     return Object.fromEntries(this.#writers.map(({ name }) => [name, Math.round(this.#ledger.takeLongestGap(name))]));
   }
 
-  /** Ends the producers, reads everything, waits for the groups, and compares. */
-  async finish(): Promise<Records> {
+  /** Ends the producers, reads everything, waits for the groups, and compares. `bootstrap` is the Kafka address of a running node. */
+  async finish(bootstrap: string): Promise<Records> {
     const codes = await Promise.all(this.#writers.map((writer) => writer.finish()));
     const problems = this.#writers.flatMap((writer, index) => {
       if (codes[index] !== 0) return [`${writer.name} ended with ${codes[index]}: ${writer.errors().slice(-500)}`];
       return this.#ledger.acknowledgedOf(writer.name) === 0 ? [`${writer.name} had nothing acknowledged`] : [];
     });
-    const ends = await this.#read();
+    const ends = await this.#read(bootstrap);
     const found = await Promise.all(this.#groups.map((group) => group.finish(ends)));
     const { acknowledged, unknown, problems: differences } = this.#ledger.evaluate();
     const repeated = this.#groups.reduce((sum, group) => sum + group.repeated, 0);
@@ -79,8 +77,7 @@ export class Clients {
   }
 
   /** Returns the end offset of each partition. */
-  async #read(): Promise<number[]> {
-    const [bootstrap = ''] = this.#places[0]?.kafka.split(',') ?? [];
+  async #read(bootstrap: string): Promise<number[]> {
     const ends: number[] = [];
     for (let partition = 0; partition < this.#topic.partitions; partition += 1) {
       const end = await readPartition(bootstrap, { topic: this.#topic.name, partition }, ({ value }) =>
