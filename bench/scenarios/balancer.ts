@@ -17,7 +17,7 @@ const batch = { batchBytes: 16_384, recordBytes: 1024 };
 const waitMsMax = 60_000;
 const partitions = 12;
 /** More than three brokers copy in a second, divided by the share of the partitions that the lost node had. */
-const backlogMegabytesPerSecond = 120;
+const backlogMegabytesPerSecond = 70;
 
 export const balancerScenario: Scenario = {
   name: 'balancer',
@@ -99,8 +99,10 @@ async function repairRound(
   const copies = async () => (await admin.balancer.status()).moves.filter(({ state }) => state === 'copying');
   await cluster.start(victim);
   await admin.createTopics([{ name: topic, partitions, replicationFactor: 3 }]);
+  // A leader refuses records until it has opened its log.
+  await waitUntil('the topic takes records', waitMsMax, async () => (await write(0.1).catch(() => 0)) > 0);
   // The first records warm the nodes, and make the backlog large enough for the repair to outlast the measurement.
-  for (let megabytes = 0; megabytes < backlogMegabytesPerSecond * (seconds + 2); ) megabytes += 2 * (await write(2));
+  for (let megabytes = 0; megabytes < backlogMegabytesPerSecond * (seconds + 1); ) megabytes += await write(1);
   const before = await write(seconds);
   await cluster.kill(victim);
   await waitUntil('the repair begins', waitMsMax, async () => (await copies()).length > 0);
@@ -156,9 +158,9 @@ async function compareScrubbing(
     [scrubbed, []],
     [plain, []],
   ]);
-  for (let pair = 0; pair < (options.quick ? 1 : 16); pair += 1)
+  for (let pair = 0; pair < (options.quick ? 1 : 14); pair += 1)
     for (const node of pair % 2 === 0 ? [scrubbed, plain] : [plain, scrubbed])
-      rates.get(node)?.push(await write(node, `hot-${pair}`, 1.5));
+      rates.get(node)?.push(await write(node, `hot-${pair}`, 1));
   progress(`scrubbing: ${JSON.stringify([...rates.values()].map((all) => all.map(Math.round)))}`);
   const value = ratiosOf(rates.get(scrubbed) ?? [], rates.get(plain) ?? []);
   return [{ name: 'producers during scrubbing', unit: 'of without', value, wanted: '>= 0.97' }, ...idle];

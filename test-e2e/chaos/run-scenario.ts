@@ -89,7 +89,9 @@ async function measure(cluster: ChaosCluster, scenario: Scenario, seed: number, 
   const spent = Math.round((performance.now() - startedMs) / 1_000);
   const running = cluster.ids.findIndex((id) => !cluster.away.has(id));
   const bootstrap = cluster.places[0]?.kafka.split(',')[running] ?? '';
-  const records = await clients.finish(bootstrap).catch((error: unknown) => ({ ...nothing, problems: [String(error)] }));
+  const records = await clients
+    .finish(bootstrap)
+    .catch((error: unknown) => ({ ...nothing, problems: [String(error)] }));
   await clients.close();
   return {
     ...{ seconds: spent, ...faults, withoutLeaderMs, stallMs, stalls },

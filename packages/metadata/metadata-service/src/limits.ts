@@ -198,7 +198,7 @@ export const keepAlivesPerMessageMax = 10_000;
 export const stopGraceMs = 3_000;
 
 /** Replicas that a plan of the balancer looks at in one turn of the event loop. Then other work gets its turn. */
-export const balancerStepsPerTurn = 5_000;
+export const balancerStepsPerTurn = 2_000;
 /** Milliseconds from the end of a move until the next plan, so that one plan follows many ends. */
 export const balancerFollowUpMs = 500;
 /** Milliseconds for which the status of the balancer is reused while the metadata stays the same. */

@@ -20,7 +20,9 @@ export function* evenBytes(draft: Draft): Steps {
     const pair = widestPair(layout, failed);
     if (pair === undefined) return;
     const { heavy, light } = pair;
-    const group = singleMove(layout, pair) ?? swap(layout, pair);
+    const single = singleMove(layout, pair);
+    yield heavy.partitions.length;
+    const group = single ?? swap(layout, pair);
     if (group === undefined) failed.add(`${heavy.id} ${light.id}`);
     else draft.add(...group);
     yield heavy.partitions.length + light.partitions.length + layout.receivers.length;

@@ -207,7 +207,7 @@ function capacityOf({ usedBytes, freeBytes, logBytes }: KnownDisk): number {
 }
 
 export function reportedBytes({ disk }: Host, { spread, index }: Pick<Placed, 'spread' | 'index'>): number | undefined {
-  return disk?.sizes.get(spread.topic.id)?.get(index);
+  return disk?.sizes.get(spread.topic.id)?.[index];
 }
 
 /** The bytes that a replica takes on its broker, or will take when it is copied. */

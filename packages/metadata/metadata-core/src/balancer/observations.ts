@@ -13,7 +13,8 @@ export interface KnownDisk extends Omit<DiskReport, 'topics'> {
   readonly receivedMs: number;
   /** The sum of `sizes`. */
   readonly logBytes: number;
-  readonly sizes: ReadonlyMap<TopicId, ReadonlyMap<number, number>>;
+  /** By topic and partition. Arrays with holes, because a map for each of many thousand topics takes too long to make. */
+  readonly sizes: ReadonlyMap<TopicId, readonly (number | undefined)[]>;
   readonly damaged: ReadonlyMap<TopicId, readonly number[]>;
 }
 
@@ -39,7 +40,7 @@ export interface Copy extends MoveName {
   readonly isStuck: boolean;
 }
 
-type Peaks = Map<TopicId, Map<number, number>>;
+type Peaks = Map<TopicId, number[]>;
 
 type MoveName = Pick<BalancerMove, 'topic' | 'partition' | 'toId'>;
 
@@ -76,26 +77,25 @@ export class Observations {
   }
 
   reported({ topics, ...report }: DiskReport, nowMs: number): void {
-    const sizes = new Map<TopicId, Map<number, number>>();
+    if (nowMs - this.#peaks.sinceMs >= peakWindowMs)
+      this.#peaks = { sinceMs: nowMs, current: new Map(), previous: this.#peaks.current };
+    const sizes = new Map<TopicId, number[]>();
     const damaged = new Map<TopicId, readonly number[]>();
     let logBytes = 0;
     for (const topic of topics) {
-      sizes.set(topic.topicId, new Map(topic.partitions.map((partition, at) => [partition, topic.bytes[at] ?? 0])));
+      const ofTopic: number[] = [];
+      const peaks = this.#peaks.current.get(topic.topicId) ?? [];
+      for (const [at, partition] of topic.partitions.entries()) {
+        const bytes = topic.bytes[at] ?? 0;
+        ofTopic[partition] = bytes;
+        peaks[partition] = Math.max(bytes, peaks[partition] ?? 0);
+        logBytes += bytes;
+      }
+      sizes.set(topic.topicId, ofTopic);
+      this.#peaks.current.set(topic.topicId, peaks);
       if (topic.damaged.length > 0) damaged.set(topic.topicId, topic.damaged);
-      for (const bytes of topic.bytes) logBytes += bytes;
     }
     this.#disks.set(report.brokerId, { ...report, receivedMs: nowMs, logBytes, sizes, damaged });
-    this.#notePeaks(sizes, nowMs);
-  }
-
-  #notePeaks(sizes: KnownDisk['sizes'], nowMs: number): void {
-    if (nowMs - this.#peaks.sinceMs >= peakWindowMs)
-      this.#peaks = { sinceMs: nowMs, current: new Map(), previous: this.#peaks.current };
-    for (const [topicId, ofTopic] of sizes) {
-      const peaks = this.#peaks.current.get(topicId) ?? new Map<number, number>();
-      this.#peaks.current.set(topicId, peaks);
-      for (const [partition, bytes] of ofTopic) peaks.set(partition, Math.max(bytes, peaks.get(partition) ?? 0));
-    }
   }
 
   /** Gets the copies of the last plan. The time of a move begins anew after it has had to wait for a broker. */
@@ -127,7 +127,7 @@ export class Observations {
       isStuck: (move) => nowMs - (progress.get(keyOf(move))?.sinceMs ?? nowMs) >= stuckIntervals * intervalMs,
       wasStuck: (id) => nowMs - (stuckMs.get(id) ?? Number.NEGATIVE_INFINITY) < avoidedIntervals * intervalMs,
       peakBytesOf: (topicId, partition) =>
-        Math.max(current.get(topicId)?.get(partition) ?? 0, previous.get(topicId)?.get(partition) ?? 0),
+        Math.max(current.get(topicId)?.[partition] ?? 0, previous.get(topicId)?.[partition] ?? 0),
     };
   }
 }

@@ -85,7 +85,7 @@ export const balancerConfigs: BalancerConfigs = {
     name: 'balancer.bytes.per.second',
     documentation:
       'The rate at which each broker sends, and receives, the stored records of the replicas that the balancer moves. Records that clients write meanwhile do not count.',
-    default: 25_165_824,
+    default: 16_777_216,
     min: 1024,
     applies: 'dynamic',
   },

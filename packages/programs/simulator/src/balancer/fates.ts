@@ -52,7 +52,9 @@ export class Fates {
     const { cluster, note, history } = this.#options;
     const spare = cluster.spares.find((one) => !this.#joined.has(one));
     const isPossible = fate === 'joins' ? spare !== undefined : fate !== 'dies' || this.#mayDie(member);
-    if (!isPossible) return;
+    // Other faults need a victim.
+    const isLast = cluster.members.length === 1 && (fate === 'dies' || fate === 'stays away');
+    if (!isPossible || isLast) return;
     note(`${fate === 'joins' ? spare?.host : member.host} ${fate}`);
     history.tally.add(`node ${fate}`);
     if (fate === 'dies') await this.#die(member);
