@@ -185,6 +185,8 @@ export const obstaclesShownMax = 50;
 export const obstaclePartitionsNamedMax = 6;
 /** Topics with manual placement that the status names. The partitions of all are counted. */
 export const manualTopicsNamedMax = 100;
+/** Replicas that the planner compares before it can be interrupted. */
+export const replicasComparedAtOnceMax = 1_000;
 /** Logs in the report of a broker about its disk. Above: the smallest count like other files on the volume. */
 export const reportedLogsMax = 20_000;
 /** Intervals of the balancer after which a report is not used any more. */

@@ -16,7 +16,13 @@ export function namesExcessArguments(program: Command): Command {
       );
     const takes = registeredArguments.map((argument) => `<${argument.name()}>`).join(' ');
     const isConfig = first.includes('=') && command.options.some(({ long }) => long === '--config');
-    const advice = isConfig ? `; write --config ${first}` : '';
+    // The default command gets each word that is no command.
+    const isDefault = command.parent?.name() === 'balancer' && command.name() === 'status';
+    const advice = isConfig
+      ? `; write --config ${first}`
+      : isDefault
+        ? '. The commands are status, pause, resume, mode off|repair|balance, and adopt'
+        : '';
     const more = others.length === 0 ? '' : `, nor ${others.map((text) => `'${text}'`).join(', ')}`;
     command.error(
       `error: '${command.name()}' does not accept '${first}'${more}; ${takes === '' ? 'it accepts only options' : `it accepts ${takes} and options`}${advice}`,

@@ -70,7 +70,10 @@ it('a lost node is removed by one command, which can be repeated', async () => {
     0,
     'node 5 is removed; stop it if it runs, and delete its data directory\n',
   ]);
-  expect([again.code, again.out]).toEqual([0, 'node 5 is no part of this cluster, whose members are 1, 2, 3, 4\n']);
+  expect([again.code, again.out]).toEqual([
+    0,
+    'nothing was removed: node 5 is no part of this cluster, whose members are 1, 2, 3, 4\n',
+  ]);
   expect(await complaints()).toEqual([]);
 }, 60_000);
 

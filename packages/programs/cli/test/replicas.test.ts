@@ -37,6 +37,14 @@ it('a decommission moves the replicas of one node, and is refused where too few 
   expect(await admin.proposeMoves({ kind: 'rebalance' })).toEqual([]);
 });
 
+it('replicas in a field with another name cancel no move', async () => {
+  const misspelt = { topic: 't', partition: 0, replicas: [1, 2] };
+
+  await expect(admin.reassignPartitions([misspelt as never])).rejects.toThrow(
+    'has the field replicas; name the nodes in replicaIds',
+  );
+});
+
 it('a move can be cancelled', async () => {
   const [topic] = await admin.describeTopics(['t'], { sizes: false });
   const present = topic?.partitions[0]?.replicaIds ?? [];

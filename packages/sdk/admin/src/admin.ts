@@ -302,8 +302,8 @@ export class Admin {
   }
 
   /**
-   * Begins to move replicas, or cancels it. Resolves before the replicas are copied; see `listReassignments`. The partitions
-   * then count as placed by hand, and the balancer leaves them alone.
+   * Begins to move replicas: `[{ topic, partition, replicaIds }]`. `replicaIds: undefined` cancels a move. Resolves before the
+   * replicas are copied; see `listReassignments`. The partitions then count as placed by hand, and the balancer leaves them alone.
    */
   reassignPartitions(partitions: readonly Reassignment[]): Promise<void> {
     return this.#replicas.reassign(partitions);

@@ -1,5 +1,12 @@
 /** The part of the admin client about leaders and replicas of partitions. */
-import { errorOfItem, integerOption, listArgument, objectArgument, textArgument } from '@ottla/client-core';
+import {
+  errorOfItem,
+  InvalidOptionError,
+  integerOption,
+  listArgument,
+  objectArgument,
+  textArgument,
+} from '@ottla/client-core';
 import {
   ElectionType,
   type PartitionResult,
@@ -65,7 +72,7 @@ export class ReplicaAdmin {
       proposed,
       partitions: listArgument('partitions', partitions).map((partition) => ({
         partition: wireName(partition),
-        replicaIds: (partition.replicaIds ?? []).map((id) => integerOption('the id of a node', id, 0)),
+        replicaIds: replicaIdsOf(partition).map((id) => integerOption('the id of a node', id, 0)),
       })),
     };
     const answer = await this.#call(this.#methods.reassignPartitions, request, 'move replicas', notHere);
@@ -80,6 +87,16 @@ export class ReplicaAdmin {
     const answer = await this.#call(this.#methods.listReassignments, {}, 'list moves of replicas');
     return answer.partitions.map(({ partition, ...replicas }) => ({ ...nameOf(partition), ...replicas }));
   }
+}
+
+/** Empty for a cancellation. A list under another name is a mistake, and must not cancel a move. */
+function replicaIdsOf(partition: Reassignment): readonly number[] {
+  const [other] = Object.entries(partition).find(([, value]) => Array.isArray(value)) ?? [];
+  if (other !== undefined && !('replicaIds' in partition))
+    throw new InvalidOptionError(
+      `the move of ${textOf(partition)} has the field ${other}; name the nodes in replicaIds, or set replicaIds to undefined to cancel a move`,
+    );
+  return partition.replicaIds ?? [];
 }
 
 function notHere({ partitions }: { readonly partitions: readonly PartitionResult[] }): boolean {

@@ -1,7 +1,7 @@
 /** What `doctor` says about the balancer. */
 import { expect, test } from 'vitest';
 import type { BalancerStatus } from '../src/balancer-admin.ts';
-import { checkBalancer } from '../src/doctor/check-balancer.ts';
+import { checkBalancer, withRepairs } from '../src/doctor/check-balancer.ts';
 
 const idle: BalancerStatus = {
   ...{
@@ -47,4 +47,12 @@ test('a blocked repair is a problem, and another obstacle a warning', () => {
     'problem',
     'warning',
   ]);
+});
+
+test('the advice about a node that is out of service names the balancer, unless that is paused', () => {
+  const down = { level: 'problem', check: 'brokers', node: undefined, found: '', remedy: 'start them' } as const;
+  const brokers = [...idle.brokers, { id: 4, state: 'away', replicas: 1, logBytes: 0 } as const];
+
+  expect(withRepairs([down], { ...idle, state: 'waiting', brokers })[0]?.remedy).toContain('cluster balancer status');
+  expect(withRepairs([down], { ...idle, state: 'paused', brokers })).toEqual([down]);
 });

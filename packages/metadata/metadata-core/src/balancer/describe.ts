@@ -66,6 +66,12 @@ function activityOf({ draft, running, delay }: Outline): Pick<BalancerStatus, 's
     const summary = `node ${away.id} is out of service; its replicas are replaced in ${left} unless it returns`;
     return { state: 'waiting', summary };
   }
+  const foreign = layout.moving.length - running.length;
+  if (foreign > 0)
+    return {
+      state: 'waiting',
+      summary: `a command moves ${counted(foreign, 'partition')}; "ottla cluster moves" shows that`,
+    };
   if (isDelayed) return { state: 'waiting', summary: `it delays ${planned}, because ${delay}` };
   return { state: 'idle', summary: 'nothing needs to move' };
 }

@@ -5,7 +5,7 @@
 import { loadGapShareMax, loadGapShareMoved, swapGapShareMin } from '../limits.ts';
 import type { Draft, Move } from './draft.ts';
 import { countIn, type Host, type Layout, type Placed, type Spread, type Steps } from './layout.ts';
-import { cheapest, hasRoom, isAtRest, keepsRacks } from './rules.ts';
+import { cheapestInSteps, hasRoom, isAtRest, keepsRacks } from './rules.ts';
 
 interface Pair {
   readonly heavy: Host;
@@ -20,12 +20,10 @@ export function* evenBytes(draft: Draft): Steps {
     const pair = widestPair(layout, failed);
     if (pair === undefined) return;
     const { heavy, light } = pair;
-    const single = singleMove(layout, pair);
-    yield heavy.partitions.length;
-    const group = single ?? swap(layout, pair);
+    const group = (yield* singleMove(layout, pair)) ?? (yield* swap(layout, pair));
     if (group === undefined) failed.add(`${heavy.id} ${light.id}`);
     else draft.add(...group);
-    yield heavy.partitions.length + light.partitions.length + layout.receivers.length;
+    yield layout.receivers.length;
   }
 }
 
@@ -44,10 +42,10 @@ function mayMove(layout: Layout, placed: Placed, from: Host, to: Host): boolean 
 }
 
 /** Small replicas move only to a broker with fewer. Otherwise one huge partition would drive all others from its broker. */
-function singleMove(layout: Layout, { heavy, light, gap }: Pair): readonly Move[] | undefined {
+function* singleMove(layout: Layout, { heavy, light, gap }: Pair): Steps<readonly Move[] | undefined> {
   const weightMin = heavy.count > light.count + 1 ? 0 : Math.floor(heavy.load / heavy.count);
   const isLeaderWanted = heavy.leaders - light.leaders > 1;
-  const placed = cheapest(heavy.partitions, (one) => {
+  const placed = yield* cheapestInSteps(heavy.partitions, (one) => {
     const weight = layout.weightOf(one);
     if (weight < weightMin || weight > gap * loadGapShareMoved) return undefined;
     if (countIn(one.spread, heavy) <= countIn(one.spread, light) || !mayMove(layout, one, heavy, light))
@@ -58,7 +56,7 @@ function singleMove(layout: Layout, { heavy, light, gap }: Pair): readonly Move[
 }
 
 /** Exchanges a large and a small replica of one topic. Both are preferred leaders or neither is, so the leaders stay even. */
-function swap(layout: Layout, { heavy, light, gap }: Pair): readonly Move[] | undefined {
+function* swap(layout: Layout, { heavy, light, gap }: Pair): Steps<readonly Move[] | undefined> {
   if (layout.input.settings.movesMax < 3) return undefined;
   const smallest = { leaders: new Map<Spread, Placed>(), followers: new Map<Spread, Placed>() };
   const alike = ({ hosts }: Placed, host: Host): Map<Spread, Placed> =>
@@ -67,8 +65,9 @@ function swap(layout: Layout, { heavy, light, gap }: Pair): readonly Move[] | un
     const known = alike(one, light).get(one.spread);
     if ((known === undefined || one.usualBytes < known.usualBytes) && mayMove(layout, one, light, heavy))
       alike(one, light).set(one.spread, one);
+    yield 1;
   }
-  const large = cheapest(heavy.partitions, (one) => {
+  const large = yield* cheapestInSteps(heavy.partitions, (one) => {
     const { usualBytes: bytes = Number.POSITIVE_INFINITY } = alike(one, heavy).get(one.spread) ?? {};
     const shifted = one.usualBytes - bytes;
     const isWorthIt = shifted >= Math.max(bytes, gap * swapGapShareMin) && shifted <= gap * loadGapShareMoved;

@@ -3,7 +3,7 @@
  * the sum of the squares of these numbers, so the moves end.
  */
 import type { Draft } from './draft.ts';
-import { countIn, type Host, type Layout, type Placed, type Spread, type Steps } from './layout.ts';
+import { countIn, type Host, type Layout, leadersIn, type Placed, type Spread, type Steps } from './layout.ts';
 import { cheapest, hasRoom, isAtRest, keepsRacks } from './rules.ts';
 
 export function* evenTopics(draft: Draft): Steps {
@@ -71,7 +71,7 @@ function bytesOf(partitions: readonly Placed[], host: Host): number {
 }
 
 /** Whether the moved replica should be a preferred leader. A new broker gets its share of the leaders in this way. */
-function wantsLeader({ leaders }: Spread, from: Host, to: Host): boolean {
-  const more = (leaders.get(from) ?? 0) - (leaders.get(to) ?? 0);
+function wantsLeader(spread: Spread, from: Host, to: Host): boolean {
+  const more = leadersIn(spread, from) - leadersIn(spread, to);
   return more > 1 || (more === 1 && from.leaders - to.leaders > 1);
 }

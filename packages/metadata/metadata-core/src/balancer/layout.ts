@@ -32,6 +32,8 @@ export type Steps<Result = void> = Generator<number, Result, void>;
 /** A broker, or an id in replica lists that is not registered. */
 export interface Host extends Pick<BalancedBroker, 'state' | 'rack' | 'awayMs'> {
   readonly id: BrokerId;
+  /** Its position in the numbers of a `Spread`. */
+  readonly slot: number;
   /** Whether the operator has cordoned or unregistered it. */
   readonly isLeaving: boolean;
   readonly disk: KnownDisk | undefined;
@@ -53,12 +55,12 @@ export interface Host extends Pick<BalancedBroker, 'state' | 'rack' | 'awayMs'> 
   load: number;
 }
 
-/** A topic, with its replicas and preferred leaders on each broker. */
+/** A topic, with its replicas and preferred leaders on each broker. Maps for many thousand topics would occupy the garbage collector. */
 export interface Spread {
   readonly topic: TopicState;
   readonly partitions: Placed[];
-  readonly counts: Map<Host, number>;
-  readonly leaders: Map<Host, number>;
+  readonly counts: number[];
+  readonly leaders: number[];
 }
 
 /** A partition. */
@@ -104,7 +106,7 @@ export class Layout {
   host(id: BrokerId): Host {
     let host = this.#hosts.get(id);
     if (host === undefined) {
-      host = newHost(id, !this.#uncordoned.has(id), this.input);
+      host = newHost(id, this.#hosts.size, !this.#uncordoned.has(id), this.input);
       this.#hosts.set(id, host);
     }
     return host;
@@ -112,7 +114,7 @@ export class Layout {
 
   *addTopics(): Steps {
     for (const topic of this.input.image.topics.values()) {
-      const spread: Spread = { topic, partitions: [], counts: new Map(), leaders: new Map() };
+      const spread: Spread = { topic, partitions: [], counts: [], leaders: [] };
       this.spreads.push(spread);
       for (const [index, state] of topic.partitions.entries()) {
         this.#add(spread, index, state);
@@ -164,16 +166,16 @@ export class Layout {
     for (const host of placed.hosts) {
       host.count += by;
       host.load += by * this.weightOf(placed);
-      counts.set(host, (counts.get(host) ?? 0) + by);
+      counts[host.slot] = (counts[host.slot] ?? 0) + by;
     }
     const [first] = placed.hosts;
     if (first === undefined) return;
     first.leaders += by;
-    leaders.set(first, (leaders.get(first) ?? 0) + by);
+    leaders[first.slot] = (leaders[first.slot] ?? 0) + by;
   }
 }
 
-function newHost(id: BrokerId, isLeaving: boolean, { image, settings, observed }: BalancerInput): Host {
+function newHost(id: BrokerId, slot: number, isLeaving: boolean, { image, settings, observed }: BalancerInput): Host {
   const broker = image.brokers.get(id);
   const rack = broker?.rack;
   const awayMs = isActive(broker) ? undefined : observed.awayMsOf(id);
@@ -184,6 +186,7 @@ function newHost(id: BrokerId, isLeaving: boolean, { image, settings, observed }
   const outOfService = (awayMs ?? 0) >= settings.awayMs ? 'lost' : 'away';
   return {
     id,
+    slot,
     state: awayMs === undefined ? inService : outOfService,
     rack,
     awayMs,
@@ -217,5 +220,9 @@ export function bytesOn(host: Host, placed: Placed): number {
 }
 
 export function countIn({ counts }: Spread, host: Host): number {
-  return counts.get(host) ?? 0;
+  return counts[host.slot] ?? 0;
+}
+
+export function leadersIn({ leaders }: Spread, host: Host): number {
+  return leaders[host.slot] ?? 0;
 }

@@ -76,7 +76,8 @@ export class Observations {
     for (const id of ids) this.#awaySinceMs.set(id, nowMs);
   }
 
-  reported({ topics, ...report }: DiskReport, nowMs: number): void {
+  /** Yields the number of logs that it has read. The report counts when the last step has ended. */
+  *reported({ topics, ...report }: DiskReport, nowMs: number): Generator<number, void, void> {
     if (nowMs - this.#peaks.sinceMs >= peakWindowMs)
       this.#peaks = { sinceMs: nowMs, current: new Map(), previous: this.#peaks.current };
     const sizes = new Map<TopicId, number[]>();
@@ -94,6 +95,7 @@ export class Observations {
       sizes.set(topic.topicId, ofTopic);
       this.#peaks.current.set(topic.topicId, peaks);
       if (topic.damaged.length > 0) damaged.set(topic.topicId, topic.damaged);
+      yield topic.partitions.length;
     }
     this.#disks.set(report.brokerId, { ...report, receivedMs: nowMs, logBytes, sizes, damaged });
   }

@@ -2,7 +2,7 @@
 import { reliefVolumeShareMin } from '../limits.ts';
 import type { Draft, Move } from './draft.ts';
 import { bytesOn, type Host, type Layout, type Placed, type Steps } from './layout.ts';
-import { cheapest, hasRoom, isMovable, keepsRacks, successorCost } from './rules.ts';
+import { cheapest, cheapestInSteps, hasRoom, isMovable, keepsRacks, successorCost } from './rules.ts';
 
 export function* relieveDisks(draft: Draft): Steps {
   const { layout } = draft;
@@ -47,11 +47,10 @@ function* bestMove(layout: Layout, from: Host, movable: readonly Placed[]): Step
   };
   const moves: Move[] = [];
   for (const to of layout.receivers) {
-    const placed = cheapest(movable, (one) =>
+    const placed = yield* cheapestInSteps(movable, (one) =>
       one.isFree && !one.hosts.includes(to) && hasRoom(layout, to, one) ? costOf(one, to) : undefined,
     );
     if (placed !== undefined) moves.push({ placed, from, to, reason: 'disk' });
-    yield movable.length;
   }
   return cheapest(moves, ({ placed, to }) => [...costOf(placed, to), ...successorCost(placed, from, to)]);
 }

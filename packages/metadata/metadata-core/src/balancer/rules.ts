@@ -1,6 +1,6 @@
 /** The conditions that the goals share: which partitions may move, and which brokers can take them. */
-import { diskMarginPercent, reservesKept } from '../limits.ts';
-import { countIn, type Host, type Layout, type Placed } from './layout.ts';
+import { diskMarginPercent, replicasComparedAtOnceMax, reservesKept } from '../limits.ts';
+import { countIn, type Host, type Layout, leadersIn, type Placed, type Steps } from './layout.ts';
 
 export function isInService({ awayMs }: Host): boolean {
   return awayMs === undefined;
@@ -58,7 +58,7 @@ export function keepsRacks(placed: Placed, from: Host, to: Host): boolean {
 
 /** How well a broker suits as the successor of `from`. It avoids the moves that later goals would make. */
 export function successorCost(placed: Placed, from: Host, to: Host): readonly number[] {
-  const leaders = placed.hosts[0] === from ? (placed.spread.leaders.get(to) ?? 0) : 0;
+  const leaders = placed.hosts[0] === from ? leadersIn(placed.spread, to) : 0;
   return [Number(sharesRack(placed, from, to)), countIn(placed.spread, to), leaders, to.load];
 }
 
@@ -73,6 +73,20 @@ export function cheapest<Item>(
     if (cost !== undefined && (best === undefined || isLower(cost, best.cost))) best = { item, cost };
   }
   return best?.item;
+}
+
+/** Like `cheapest`, for all partitions of a broker. */
+export function* cheapestInSteps(
+  partitions: readonly Placed[],
+  costOf: (placed: Placed) => readonly number[] | undefined,
+): Steps<Placed | undefined> {
+  let best: Placed | undefined;
+  for (let at = 0; at < partitions.length; at += replicasComparedAtOnceMax) {
+    const some = partitions.slice(at, at + replicasComparedAtOnceMax);
+    best = cheapest(best === undefined ? some : [best, ...some], costOf);
+    yield some.length;
+  }
+  return best;
 }
 
 function isLower(one: readonly number[], other: readonly number[]): boolean {

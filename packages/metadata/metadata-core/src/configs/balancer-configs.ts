@@ -48,6 +48,7 @@ export const balancerConfigs: BalancerConfigs = {
     documentation: 'A broker that is out of service for this time counts as lost, and its replicas are replaced.',
     default: 900_000,
     min: 1000,
+    boundReason: 'a number without a unit is in milliseconds; 15m is 15 minutes',
     applies: 'dynamic',
   },
   awayPercentMax: {
@@ -92,7 +93,8 @@ export const balancerConfigs: BalancerConfigs = {
   intervalMs: {
     kind: 'duration',
     name: 'balancer.interval.ms',
-    documentation: 'The time between two plans of the balancer, and between two reports of a broker about its disk.',
+    documentation:
+      'The time between two plans of the balancer, and between two reports of a broker about its disk. After a broker has come or gone, moves that are not urgent wait for two intervals.',
     default: 30_000,
     min: 100,
     max: 3_600_000,

@@ -125,7 +125,7 @@ export class World {
       const { capacity = 1000 * gigabyte, other = 0, version = 'this', compression = 1 } = this.disks.get(id) ?? {};
       const usedBytes = topics.flatMap(({ bytes }) => bytes).reduce((sum, bytes) => sum + bytes / compression, other);
       const volume = { usedBytes, freeBytes: Math.max(0, capacity - usedBytes), reserveBytes: gigabyte };
-      this.observations.reported({ brokerId: id, version, ...volume, topics }, this.nowMs);
+      Array.from(this.observations.reported({ brokerId: id, version, ...volume, topics }, this.nowMs));
     }
   }
 

@@ -139,7 +139,11 @@ export class Balancer implements BalancerAccess {
       return this.#term === term ? planFailed : notLeading;
     }
     const { report } = command;
-    if (this.#options.committed.image.brokers.has(report.brokerId)) this.#observations.reported(report, this.#nowMs());
+    const { committed, platform } = this.#options;
+    const broker = committed.image.brokers.get(report.brokerId);
+    const isWanted = (): boolean => this.#term === term && committed.image.brokers.get(report.brokerId) === broker;
+    if (broker !== undefined)
+      await inTurns(this.#observations.reported(report, this.#nowMs()), platform.timers, isWanted);
     return replyOf({});
   }
 

@@ -5,6 +5,7 @@ import { Argument, type Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { printJson, printLines } from '../output/print.ts';
 import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
+import { uncordonCommand } from './moves.ts';
 import { queryServers } from './query-servers.ts';
 
 /** Adds the commands. */
@@ -43,6 +44,13 @@ async function showStatus(flags: ClientFlags): Promise<void> {
   });
   if (status.moves.length > 0) printMoves(flags, status);
   for (const { found, remedy } of status.obstacles) printLines('', `BLOCKED: ${found}`, `  ${remedy}`);
+  for (const { id, state, replicas } of status.brokers) {
+    const remove = `"ottla cluster remove ${id}" shows how to remove it`;
+    if (state === 'cordoned')
+      printLines('', `node ${id} gets no new replicas until "${uncordonCommand(id)}"; ${remove}`);
+    else if (state === 'lost' && replicas === 0)
+      printLines('', `no partition depends on node ${id}; if it is gone for good, ${remove}`);
+  }
   const { manualPartitions, manualTopics } = status;
   if (manualPartitions > 0)
     printLines(

@@ -116,7 +116,7 @@ function eventText(event: MoveEvent): string {
 }
 
 const cordonTexts: Readonly<Record<CordonOutcome, (nodeId: number) => string>> = {
-  cordoned: (id) => `node ${id} gets no new replicas until "${uncordonCommand(id)}"`,
+  cordoned: (id) => `node ${id} gets no new replicas until "${uncordonCommand(id)}", or until it is removed`,
   notRegistered: (id) => `no broker ${id} is registered`,
   unsupported: (id) =>
     `new topics may still be placed on node ${id}, because the metadata leader has an earlier version`,
@@ -130,9 +130,19 @@ export function uncordonCommand(nodeId: number): string {
 /** Prints the current moves, or cancels them and ends their throttle. */
 export async function showMoves(flags: ClientFlags & { readonly cancel?: boolean }): Promise<void> {
   if (flags.cancel === true) {
-    const { cancelled, throttleEnded } = await withAdmin(flags, (admin) => admin.moves.cancel());
+    const [{ cancelled, throttleEnded }, balancer] = await withAdmin(
+      flags,
+      async (admin) =>
+        [
+          await admin.moves.cancel(),
+          // A metadata leader of an earlier version has no balancer.
+          await admin.balancer.status().catch(() => undefined),
+        ] as const,
+    );
     const rest = throttleEnded ? ', and ended their throttle' : '';
     say(flags, `cancelled the moves of ${counted(cancelled, 'partition')}${rest}`, { cancelled });
+    for (const { id, state } of balancer?.brokers ?? [])
+      if (state === 'cordoned' && flags.json !== true) notice(cordonTexts.cordoned(id));
     return;
   }
   await withAdmin(flags, async (admin) => {

@@ -42,7 +42,10 @@ async function remove(nodeId: number, given: MoveFlags): Promise<void> {
   const ties = tiesOf(nodeId, health, held?.partitions ?? 0);
   if (!ties.isMember && !ties.isRegistered && ties.partitions === 0) {
     const members = health.quorum?.members.map(({ id }) => id).join(', ');
-    say(given, `node ${nodeId} is no part of this cluster, whose members are ${members}`, { nodeId, removed: false });
+    say(given, `nothing was removed: node ${nodeId} is no part of this cluster, whose members are ${members}`, {
+      nodeId,
+      removed: false,
+    });
     return;
   }
   // A removed node does not learn what happens afterwards.
@@ -72,6 +75,7 @@ async function preview(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlag
   ];
   const lines = [`to remove node ${nodeId}, --execute would`, ...steps.map((step) => `- ${step}`)];
   say(flags, [...lines, 'Its data directory cannot be used again afterwards.'], { nodeId, removed: false, moves });
+  warnOfEvenVoters(ties, flags);
 }
 
 async function execute(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlags): Promise<void> {
@@ -86,8 +90,15 @@ async function execute(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlag
     removed: true,
     moved,
   });
-  if (ties.voters.length % 2 === 0 && flags.json !== true)
-    notice(`the metadata quorum has ${ties.voters.length} voters; an odd number is better`);
+  warnOfEvenVoters(ties, flags);
+}
+
+function warnOfEvenVoters({ voters: { length } }: Ties, flags: MoveFlags): void {
+  if (length % 2 === 1 || flags.json === true) return;
+  const tolerated = length === 2 ? 'no failure' : `only ${counted(length / 2 - 1, 'failure')}`;
+  notice(
+    `the ${length} remaining voters of the metadata quorum tolerate ${tolerated}; add a voter with "ottla cluster members add"`,
+  );
 }
 
 /** The metadata leader fences a broker a moment after its removal from the quorum. */

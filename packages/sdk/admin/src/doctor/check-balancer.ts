@@ -43,3 +43,18 @@ export function replacedBrokers(status: BalancerStatus | undefined): readonly nu
     .filter(({ state, replicas }) => state === 'lost' && replicas === 0)
     .map(({ id }) => id);
 }
+
+/** The advice about brokers that are out of service must not hide that the balancer repairs their partitions. */
+export function withRepairs(findings: readonly Finding[], status: BalancerStatus | undefined): readonly Finding[] {
+  if (status?.state !== 'moving' && status?.state !== 'waiting') return findings;
+  const isRepairing = status.moves.some(({ reason }) => reason === 'repair');
+  if (!isRepairing && !status.brokers.some(({ state, replicas }) => state === 'away' && replicas > 0)) return findings;
+  const what = isRepairing
+    ? 'The balancer is replacing the replicas of lost nodes'
+    : 'The balancer will replace the replicas of a node that stays away, if another broker can take them';
+  return findings.map((finding) =>
+    finding.level !== 'ok' && ['brokers', 'partitions'].includes(finding.check)
+      ? { ...finding, remedy: `${finding.remedy}. ${what}: see ottla cluster balancer status` }
+      : finding,
+  );
+}

@@ -49,10 +49,11 @@ function checkQuorum(
       check,
       node: undefined,
       found: `${found}, ${voters.length - silent.length} with contact; no contact to ${silent.join(', ')}`,
-      remedy: lost === undefined ? 'start them, or check the network between the peer ports' : replaceVoter(lost),
+      remedy:
+        lost === undefined ? 'start them, or check the network between the peer ports' : replaceVoter(String(lost)),
     };
   if (voters.length % 2 === 1) return fine(check, undefined, found);
-  const remedy = 'an odd number survives as many failures with one voter less: see ottla cluster members';
+  const remedy = `${voters.length} voters tolerate ${voters.length === 2 ? 'no failure' : `no more failures than ${voters.length - 1}`}: add a voter with ottla cluster members add`;
   return { level: 'warning', check, node: undefined, found, remedy };
 }
 
@@ -62,22 +63,26 @@ function checkBrokers({ brokers, quorum }: ClusterHealth, replaced: readonly num
   if (fenced.length === 0) return [fine(check, undefined, `${brokers.length} active`)];
   // Every node of the cluster is a member, also one that is only a broker.
   const isMember = (id: number): boolean => quorum === undefined || quorum.members.some((member) => member.id === id);
+  const isVoter = (id: number): boolean =>
+    quorum?.members.some((one) => one.id === id && one.role === 'voter') === true;
   const down = fenced.filter((id) => isMember(id) && !replaced.includes(id));
   const spare = fenced.filter((id) => isMember(id) && replaced.includes(id));
   const removed = fenced.filter((id) => !isMember(id));
   return [
     ...problemOf(`out of service: ${down.join(', ')}`, down, startThem),
     ...problemOf(`registered, but no members of this cluster: ${removed.join(', ')}`, removed, unregisterThem),
-    ...problemOf(`out of service, and without replicas: ${spare.join(', ')}`, spare, removeThem).map(
-      (finding): Finding => ({ ...finding, level: 'warning' }),
-    ),
+    ...problemOf(
+      `out of service, and without replicas: ${spare.join(', ')}`,
+      spare,
+      spare.some(isVoter) ? replaceVoter : removeThem,
+    ).map((finding): Finding => ({ ...finding, level: 'warning' })),
   ];
 }
 
 const startThem = (id: string): string =>
   `start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
-const replaceVoter = (id: number): string =>
-  `the balancer replaces no voter. Start node ${id}, or if it is gone for good, replace it by a new node: ottla cluster members add NEW@HOST:PORT --remove ${id}`;
+const replaceVoter = (id: string): string =>
+  `the balancer replaces no voter. Start node ${id}, or if it is gone for good, replace it by a new node: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
 const removeThem = (id: string): string =>
   `no partition depends on them. Start them, or if one is gone for good, run "ottla cluster remove ${id} --execute"`;
 const unregisterThem = (id: string): string =>

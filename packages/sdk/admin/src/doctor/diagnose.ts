@@ -5,7 +5,7 @@ import type { StorageAdmin } from '../storage-admin.ts';
 import type { TransactionAdmin } from '../transaction-admin.ts';
 import type { ClusterHealth, ConfigDescription, ConfigResource, ExaminedNode, TopicDescription } from '../types.ts';
 import type { UserAdmin } from '../user-admin.ts';
-import { checkBalancer, replacedBrokers } from './check-balancer.ts';
+import { checkBalancer, replacedBrokers, withRepairs } from './check-balancer.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkLeaders } from './check-leaders.ts';
 import { checkNode, type TryAddress } from './check-node.ts';
@@ -50,7 +50,7 @@ export async function diagnose(
   // Last, because its metadata refresh closes the connections to nodes that are no brokers.
   // The other checks report a cluster that does not answer.
   const transactions = await admin.transactions.listBlocking().then(checkTransactions, () => []);
-  return [
+  const findings = [
     ...checkCluster(health, nodes, replacedBrokers(balancer)),
     ...checkLeaders(health, topics),
     ...replication,
@@ -61,6 +61,7 @@ export async function diagnose(
     ...users,
     ...perNode.flat(),
   ];
+  return withRepairs(findings, balancer);
 }
 
 async function configsOf(
