@@ -50,7 +50,13 @@ test('a blocked repair is a problem, and another obstacle a warning', () => {
 });
 
 test('the advice about a node that is out of service names the balancer, unless that is paused', () => {
-  const down = { level: 'problem', check: 'brokers', node: undefined, found: '', remedy: 'start them' } as const;
+  const down = {
+    level: 'problem',
+    check: 'brokers',
+    node: undefined,
+    found: 'out of service: 4',
+    remedy: 'start',
+  } as const;
   const brokers = [...idle.brokers, { id: 4, state: 'away', replicas: 1, logBytes: 0 } as const];
 
   expect(withRepairs([down], { ...idle, state: 'waiting', brokers })[0]?.remedy).toContain('cluster balancer status');

@@ -1,5 +1,5 @@
 /** How long the balancer takes a broker for absent when its node catches up with the metadata. */
-import { type BrokerEpoch, type BrokerId, type MetadataOffset, silentLogger, type Term } from '@ottla/base';
+import { type BrokerEpoch, type BrokerId, type MetadataOffset, silentLogger } from '@ottla/base';
 import { type BalancerStatus, encodeRecords } from '@ottla/metadata-core';
 import { VirtualTime } from '@ottla/testing';
 import { expect, test } from 'vitest';
@@ -15,7 +15,7 @@ function registration(epoch: number, fenced: boolean): CommittedEntry {
     ...{ fenced, shuttingDown: false, sessionId: undefined, features: [] },
   };
   const bytes = encodeRecords([{ kind: 'brokerRegistered', broker }]);
-  return { position: epoch as MetadataOffset, term: 1 as Term, bytes };
+  return { position: epoch as MetadataOffset, term: 1 as CommittedEntry['term'], bytes };
 }
 
 test.each([

@@ -86,7 +86,7 @@ export class ClusterNemesis {
     const victims = {
       here: [member],
       joining,
-      other: [chance.pick(others)],
+      other: others.length === 0 ? [] : [chance.pick(others)],
       all: cluster.members,
     }[trap.victim];
     note(

@@ -53,7 +53,7 @@ export function withRepairs(findings: readonly Finding[], status: BalancerStatus
     ? 'The balancer is replacing the replicas of lost nodes'
     : 'The balancer will replace the replicas of a node that stays away, if another broker can take them';
   return findings.map((finding) =>
-    finding.level !== 'ok' && ['brokers', 'partitions'].includes(finding.check)
+    finding.level !== 'ok' && (finding.check === 'partitions' || finding.found.startsWith('out of service:'))
       ? { ...finding, remedy: `${finding.remedy}. ${what}: see ottla cluster balancer status` }
       : finding,
   );
