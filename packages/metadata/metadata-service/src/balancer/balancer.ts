@@ -208,7 +208,9 @@ export class Balancer implements BalancerAccess {
     const steps = balancerPlanner({ image, settings, observed, leaderId: node.brokerId, version: ottlaVersion });
     const round = inTurns(steps, platform.timers, () => this.#term === term)
       // The cluster works without the balancer, so a mistake in a plan must not stop the metadata leader.
-      .catch((error: unknown) => void logger.error('balancer.failed', { error: messageOf(error) }))
+      .catch((error: unknown): undefined => {
+        logger.error('balancer.failed', { error: messageOf(error) });
+      })
       .finally(() => (planning.endedMs = this.#nowMs()));
     const planning: Planning = { image, round, endedMs: undefined };
     term.planning = planning;
