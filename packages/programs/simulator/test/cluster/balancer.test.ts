@@ -70,12 +70,14 @@ test.each([
   { replicas: [1], to: [2] },
   { replicas: [1, 3], to: [2, 3] },
 ])('a move of the leader of $replicas loses no record that was acknowledged with acks=1', async ({ replicas, to }) => {
-  const cluster = await startScripted(1, { syncMs: [2, 20], wireMs: [1, 10], settings: { 'balancer.mode': 'repair' } });
+  const cluster = await startScripted(1, { syncMs: [2, 20], wireMs: [5, 20], settings: { 'balancer.mode': 'repair' } });
+  // So the new leader learns of the end of the move before the old one.
+  await cluster.settle(cluster.node(1).metadata.quorum.transferLeadership(2));
   const topicId = await cluster.createTopic('t', { replicas });
-  const producers = Array.from({ length: 4 }, () => cluster.producer({ acks: 1 }));
+  const producers = Array.from({ length: 10 }, () => cluster.producer({ acks: 1 }));
   const acknowledged: string[] = [];
   const writing = producers.map(async (producer, number) => {
-    for (let count = 0; count < 40; count += 1) {
+    for (let count = 0; count < 300 && cluster.state(topicId).leader !== 2; count += 1) {
       await producer.send({ topic: 't', partition: 0, value: `${number}-${count}` });
       acknowledged.push(`${number}-${count}`);
     }
@@ -89,8 +91,8 @@ test.each([
   const duringMove = acknowledged.length;
   await cluster.settle(Promise.all(writing));
 
-  const stored = await cluster.consume('t', 200);
-  expect(duringMove).toBeLessThan(160);
+  const stored = await cluster.consume('t', 4000);
+  expect(duringMove).toBeLessThan(3000);
   expect(acknowledged.filter((value) => !stored.includes(value))).toEqual([]);
 });
 
