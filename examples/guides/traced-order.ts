@@ -15,7 +15,8 @@ const tracer = openTelemetry.trace.getTracer('shop');
 
 const client = { bootstrapServers: '127.0.0.1:9093', openTelemetry };
 const admin = new Admin(client);
-await admin.createTopics([{ name: 'purchases' }]);
+const topics = await admin.listTopics();
+if (!topics.some(({ name }) => name === 'purchases')) await admin.createTopics([{ name: 'purchases' }]);
 
 // The web server. An instrumentation of HTTP would make this span for you.
 const producer = new Producer(client);

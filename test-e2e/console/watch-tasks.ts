@@ -1,5 +1,6 @@
 /** History, consumers, nodes, queues, schedules, the balancer and the bucket in the console. */
 import assert from 'node:assert/strict';
+import { Consumer } from '@ottla/consumer';
 import { Queue, RejectJobError } from '@ottla/queue';
 import { until } from './browser.ts';
 import { markup, password, type Tasks } from './stage.ts';
@@ -26,6 +27,23 @@ export const watchTasks: Tasks = {
     await inspect('reset of one partition');
     await visitor.press('Reset');
     await visitor.seesRows('offsets', [0, 1, 3], ['gaps 0 0', 'watched 0 4', 'watched 1 10']);
+  },
+
+  'a group that has never committed does not look as if it had caught up': async ({ visitor, client }) => {
+    const consumer = new Consumer({
+      ...client,
+      groupId: 'stuck',
+      autoOffsetReset: 'earliest',
+      enableAutoCommit: false,
+    });
+    try {
+      consumer.subscribe(['watched']);
+      await until('the first records', async () => (await consumer.poll(1_000)).length > 0, true);
+      await visitor.open('topics/watched/consumers?groups=stuck');
+      await visitor.seesRows('groups', [0, 3], ['stuck no commit']);
+    } finally {
+      await consumer.close();
+    }
   },
 
   'a node shows its disk, addresses, partitions and configs': async ({ visitor, admin, cluster, inspect }) => {
@@ -81,7 +99,11 @@ export const watchTasks: Tasks = {
       await seesJobs('0 1 1 0');
       assert.deepEqual(done, ['bad 2', 'bad 1']);
       await visitor.page.getByRole('link', { name: 'Dead letters' }).click();
-      await visitor.seesRows('records', [5], ['"bad 2"', '"bad 1"']);
+      await visitor.seesRows('records', [5, 6], [`"bad 2" 0-1: ${markup}`, `"bad 1" 0-0: ${markup}`]);
+      await inspect('dead letters of a queue');
+      await visitor.press('Resend');
+      await visitor.sees('A copy in its topic is a new job');
+      await visitor.press('Cancel');
       await visitor.open('queues/mails/configs?configs=share.delivery');
       await visitor.seesRows('configs', [0, 1], ['share.delivery.count.limit 5']);
       await visitor.open('topics/mails/consumers');

@@ -1,14 +1,14 @@
 /** The groups and queues that read a topic. */
 import type { ReactNode } from 'react';
 import { path, useApi } from '../api.ts';
-import { count, duration, sumOf, unknown } from '../text/format.ts';
+import { count, sumOf } from '../text/format.ts';
 import { Card, NameLink } from '../ui/page.tsx';
 import { Incomplete, Loaded } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 import { GroupState } from './groups.tsx';
 import { HistoryChart, useHistory } from './history.tsx';
 import { QueueList, type Queues } from './queues.tsx';
-import type { Lags } from './summaries.ts';
+import { behindText, type Lags, lagText } from './summaries.ts';
 
 /** Each request visits every group. */
 const slowMs = 5_000;
@@ -46,8 +46,8 @@ export function Consumers({ topic }: { readonly topic: string }): ReactNode {
                   ['Name', ({ groupId }) => <NameLink to="groups" name={groupId} />, 'wide'],
                   ['State', ({ state }) => <GroupState state={state} />],
                   ['Members', ({ memberCount }) => count(memberCount), 'number'],
-                  ['Lag', (one) => (one.unknownBecause === undefined ? count(one.lag) : unknown), 'number'],
-                  ['Behind by', (one) => (one.unknownBecause === undefined ? duration(one.lagMs) : unknown), 'number'],
+                  ['Lag', lagText, 'number'],
+                  ['Behind by', behindText, 'number'],
                 ]}
               />
             </>

@@ -10,7 +10,7 @@ import { Badge, Incomplete, Loaded, Notice } from '../ui/states.tsx';
 import { List, Listing, Table } from '../ui/table.tsx';
 import { HistoryChart, useHistory } from './history.tsx';
 import { type Place, ResetOffsets } from './offset-reset.tsx';
-import { type GroupLag, type Lags, repeated } from './summaries.ts';
+import { behindText, type GroupLag, type Lags, lagText, repeated } from './summaries.ts';
 
 interface GroupSummary {
   readonly groupId: string;
@@ -73,8 +73,7 @@ function GroupTable({ groups }: { readonly groups: readonly GroupSummary[] }): R
   const lags = useApi<Lags>(`api/v1/cluster/lags?${repeated('group', ids)}`).data;
   const of = (group: GroupSummary): GroupLag | undefined =>
     lags?.groups.find(({ groupId }) => groupId === group.groupId);
-  const complete = (group: GroupSummary): GroupLag | undefined =>
-    of(group)?.unknownBecause === undefined && !isQueue(group) ? of(group) : undefined;
+  const complete = (group: GroupSummary): GroupLag | undefined => (isQueue(group) ? undefined : of(group));
   return (
     <Table
       label="groups"
@@ -101,8 +100,8 @@ function GroupTable({ groups }: { readonly groups: readonly GroupSummary[] }): R
           'wide',
         ],
         ['Members', (group) => count(of(group)?.memberCount), 'number'],
-        ['Lag', (group) => count(complete(group)?.lag), 'number'],
-        ['Behind by', (group) => duration(complete(group)?.lagMs), 'number'],
+        ['Lag', (group) => lagText(complete(group)), 'number'],
+        ['Behind by', (group) => behindText(complete(group)), 'number'],
       ]}
     />
   );
@@ -167,6 +166,12 @@ function Offsets({ group: { groupId, members, offsets, protocol } }: { readonly 
   const unknownBecause = offsets.find((one) => one.unknownBecause)?.unknownBecause;
   const total = unknownBecause === undefined ? sumOf(offsets.map(({ lag }) => lag)) : undefined;
   const lagMs = offsets.reduce((most, one) => Math.max(most, one.lagMs), 0);
+  const sums = {
+    lag: total ?? 0,
+    lagMs,
+    unknownBecause,
+    uncommitted: offsets.filter(({ offset }) => offset < 0).length,
+  };
   const next = ({ topic, partition, offset }: Group['offsets'][number]): ReactNode =>
     offset < 0 ? (
       unknown
@@ -178,8 +183,8 @@ function Offsets({ group: { groupId, members, offsets, protocol } }: { readonly 
       <Facts
         of={{
           Members: count(members.length),
-          Lag: count(total),
-          'Behind by': unknownBecause === undefined ? duration(lagMs) : unknown,
+          Lag: lagText(sums),
+          'Behind by': behindText(sums),
           Assignor: protocol || unknown,
         }}
       />

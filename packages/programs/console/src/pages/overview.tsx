@@ -1,14 +1,14 @@
 /** The cluster at a glance. */
 import { type ReactNode, useState } from 'react';
 import { type Reading, useApi } from '../api.ts';
-import { count, counted, duration, sentence, size, sumOf, unknown } from '../text/format.ts';
+import { count, counted, sentence, size, sumOf, unknown } from '../text/format.ts';
 import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Incomplete, Loaded, Notice } from '../ui/states.tsx';
 import { Table } from '../ui/table.tsx';
 import { HistoryChart, useHistory } from './history.tsx';
 import { NodesCard, useNodes } from './nodes.tsx';
 import { BackupAge, useStorage } from './storage.tsx';
-import type { Lags, Usage } from './summaries.ts';
+import { behindText, type Lags, lagText, type Usage } from './summaries.ts';
 
 interface Finding {
   readonly level: 'ok' | 'warning' | 'problem';
@@ -94,8 +94,8 @@ function Lag({ lags }: { readonly lags: Reading<Lags> }): ReactNode {
               keyOf={({ groupId }) => groupId}
               columns={[
                 ['Slowest groups', ({ groupId }) => <NameLink to="groups" name={groupId} />],
-                ['Lag', ({ lag }) => count(lag), 'number'],
-                ['Behind by', ({ lagMs }) => duration(lagMs), 'number'],
+                ['Lag', lagText, 'number'],
+                ['Behind by', behindText, 'number'],
               ]}
             />
           </>

@@ -188,7 +188,7 @@ function Redrive({ queue: { group, topic, dead } }: { readonly queue: Queue }): 
         label="Only this job"
         name="job"
         placeholder="0-42"
-        hint="Partition and offset, as in the headers of its dead letter."
+        hint="Partition and offset, as in the list of dead letters."
       />
     </Action>
   );

@@ -6,8 +6,10 @@ import { exportCharsMax, resendCharsMax } from '../limits.ts';
 import { count, counted } from '../text/format.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Field, Select, type Values } from '../ui/fields.tsx';
+import { NameLink } from '../ui/page.tsx';
+import { Notice } from '../ui/states.tsx';
 import { type RecordPage, readPage } from './browse.ts';
-import { checkConverted, isHollow, originOf, requiredOriginOf, seenOriginOf } from './dead-letters.ts';
+import { checkConverted, deadJobOf, isHollow, originOf, requiredOriginOf, seenOriginOf } from './dead-letters.ts';
 import { exportFormats } from './export-formats.ts';
 import type { ShownRecord } from './record.ts';
 
@@ -98,6 +100,7 @@ function download(name: string, content: Blob): void {
 
 export function Resend({ sample, ...props }: BulkProps & { readonly sample: ShownRecord | undefined }): ReactNode {
   const origin = sample && originOf(sample);
+  const job = sample && deadJobOf(sample);
   const [found, setFound] = useState<readonly string[]>([]);
   const seen = [...new Set([...(origin === undefined ? [] : [origin]), ...found])];
   const [done, setDone] = useState<number>();
@@ -139,6 +142,12 @@ export function Resend({ sample, ...props }: BulkProps & { readonly sample: Show
   return (
     <Action label="Resend" title="Resend records" run={run}>
       <p>This writes a copy of {describe(props)}, with the same keys, values and headers. The originals stay.</p>
+      {job && (
+        <Notice>
+          To run dead jobs again, use Redrive in the queue <NameLink to="queues" name={job.queue} />. A copy in its
+          topic is a new job for every group.
+        </Notice>
+      )}
       <Field
         label="To topic"
         name="target"

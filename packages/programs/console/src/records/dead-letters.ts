@@ -30,6 +30,15 @@ export function originOf({ headers }: Letter): string | undefined {
   return headers.findLast(({ key }) => originHeaders.includes(key))?.value ?? undefined;
 }
 
+/** Undefined unless the record is the dead letter of a queue. */
+export function deadJobOf({ headers }: Letter): Readonly<Record<'queue' | 'id' | 'error', string>> | undefined {
+  const of = (name: string): string | undefined =>
+    headers.findLast(({ key }) => key === `__dlq.errors.${name}`)?.value ?? undefined;
+  const [queue, partition, offset] = [of('group'), of('partition'), of('offset')];
+  if (queue === undefined || partition === undefined || offset === undefined) return undefined;
+  return { queue, id: `${partition}-${offset}`, error: of('message') ?? of('cause') ?? '' };
+}
+
 /** Throws for a record that names no topic. */
 export function requiredOriginOf(record: Letter & { readonly offset: number }): string {
   const origin = originOf(record);

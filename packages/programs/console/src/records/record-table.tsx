@@ -11,6 +11,7 @@ import { Facts } from '../ui/page.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
 import { Scroller } from '../ui/table.tsx';
 import { formatsIn, readPage } from './browse.ts';
+import { deadJobOf } from './dead-letters.ts';
 import { type Header, idOf, keyOf, type ShownRecord } from './record.ts';
 import { useRowsInView } from './rows-in-view.ts';
 
@@ -28,6 +29,7 @@ export function RecordTable({ topic, records, isLive, selection, onSelect }: Rec
   const box = useRef<HTMLDivElement>(null);
   const { start, end, style } = useRowsInView(box, records.length);
   const ids = records.map(idOf);
+  const hasJobs = records.some((record) => deadJobOf(record) !== undefined);
   const isAll = ids.every((id) => selection?.has(id));
   const toggle = (id: string): void =>
     onSelect?.(new Set(ids.filter((other) => selection?.has(other) !== (other === id))));
@@ -62,6 +64,7 @@ export function RecordTable({ topic, records, isLive, selection, onSelect }: Rec
                   Key
                 </th>
                 <th scope="col">Value</th>
+                {hasJobs && <th scope="col">Job and error</th>}
               </tr>
             </thead>
             <tbody>
@@ -78,6 +81,7 @@ export function RecordTable({ topic, records, isLive, selection, onSelect }: Rec
                     </td>
                   )}
                   <Cells record={record} />
+                  {hasJobs && <JobCell record={record} />}
                 </tr>
               ))}
             </tbody>
@@ -113,6 +117,11 @@ const Cells = memo(({ record }: { readonly record: ShownRecord }) => {
     </>
   );
 });
+
+function JobCell({ record }: { readonly record: ShownRecord }): ReactNode {
+  const job = deadJobOf(record);
+  return <td>{job && <Preview data={{ value: `${job.id}: ${job.error}` }} />}</td>;
+}
 
 function RecordDrawer({
   topic,

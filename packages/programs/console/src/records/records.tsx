@@ -33,6 +33,9 @@ const formats = [
   ['none', 'as stored'],
 ] as const;
 
+const filterHelp =
+  'A condition begins with key, value or header, as in value.city = "New York". Join conditions with the words and, or. All else is searched as text, also &&, || and not.';
+
 export function Records({ topic, partitions }: { readonly topic: string; readonly partitions: number }): ReactNode {
   const { query } = useAddress();
   const [round, setRound] = useState(0);
@@ -209,7 +212,9 @@ function PagedView({
       {records.length === 0 && state === 'done' && error === undefined && (
         <Empty title={isFiltered ? 'No records match the filter' : 'No records here'}>
           {page?.opposite === 0
-            ? 'Produce one, or switch on Live to wait for new ones.'
+            ? isFiltered
+              ? filterHelp
+              : 'Produce one, or switch on Live to wait for new ones.'
             : 'There are records in the other direction.'}
         </Empty>
       )}

@@ -61,7 +61,8 @@ const lags = members({
       topics: list(text()),
       lag: integer(),
       lagMs: integer('The age of the oldest record that is not consumed.'),
-      'unknownBecause?': text('Why the sums leave partitions out.'),
+      uncommitted: integer('Assigned partitions without a committed offset. The sums leave them out.'),
+      'unknownBecause?': text('Why the sums leave other partitions out.'),
     }),
   ),
   'incompleteBecause?': text('Why groups are missing.'),
@@ -157,6 +158,7 @@ function lagOf({ groupId, state, protocolType, members: { length: memberCount },
     topics: [...new Set(offsets.map(({ topic }) => topic))],
     lag: sumOf(offsets.map(({ lag }) => lag)),
     lagMs: offsets.reduce((most, { lagMs }) => Math.max(most, lagMs), 0),
+    uncommitted: offsets.filter(({ offset }) => offset < 0).length,
     unknownBecause: offsets.find(({ unknownBecause }) => unknownBecause !== undefined)?.unknownBecause,
   };
 }
