@@ -17,4 +17,7 @@ export const tierPlants: readonly TierPlant[] = [
 ];
 
 /** The seeds that find the bugs which the first seed does not find. */
-export const tierFindingSeeds: ReadonlyMap<string, number> = new Map([['point-without-hold', 98]]);
+export const tierFindingSeeds: ReadonlyMap<string, number> = new Map([
+  ['sweeps-uploads-in-flight', 3],
+  ['point-without-hold', 98],
+]);
