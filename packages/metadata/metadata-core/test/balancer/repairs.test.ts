@@ -114,7 +114,7 @@ test('a cordoned broker gets nothing, and the drain of a command is left alone (
   ]);
   world.lose(3);
   const planned = world.plan();
-  const [{ toId = 0 } = {}] = planned.status.moves;
+  const { toId } = planned.status.moves[0]!;
   world.configure('cordoned.log.dirs', '*', String(toId));
   expect(world.submit(planned)).toEqual([ErrorCode.INVALID_REPLICA_ASSIGNMENT]);
   world.configure('cordoned.log.dirs', '', String(toId));

@@ -15,7 +15,7 @@ const operands: ReadonlyMap<string, string> = new Map(
     l: 'aA',
     double: 'NDn',
     bigint: 'Zz',
-  }).flatMap(([kinds, tags]) => [...tags].map((tag) => [tag, kinds] as const)),
+  }).flatMap(([kinds, tags]) => tags.split('').map((tag) => [tag, kinds] as const)),
 );
 
 /** Throws if the arrays of the clone have far more items than it has bytes, or if it has a part whose size is not known here. */
