@@ -105,7 +105,7 @@ export class ProduceService {
 
   /**
    * Notes batches for a partition that this broker will lead, but has not opened yet, or cannot lead before it is
-   * registered.
+   * registered. A follower notes them too, because it may learn of its election before the next batch arrives.
    */
   #noteEarly(found: PartitionLookup, item: ProducePartition): void {
     const { metadata, partitions } = this.#context;
@@ -113,7 +113,7 @@ export class ProduceService {
     if (topic === undefined || item.batches === undefined) return;
     const { nodeId } = metadata.quorum.local();
     const open = partitions.get(topic.id, item.partition);
-    if (open?.state.leader === nodeId) open.log.noteRefused(item.batches);
+    open?.log.noteRefused(item.batches);
     if (found.currentLeader?.leaderId === nodeId) partitions.earlyWrites.note(topic.id, item.partition, item.batches);
   }
 
