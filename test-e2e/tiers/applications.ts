@@ -17,9 +17,13 @@ async function write(name: string): Promise<never> {
   for (let number = 0; ; number += 1)
     await producer.transaction(async (transaction) => {
       for (const partition of [0, 1]) {
-        await transaction.sendMany([
-          { topic: 'orders', partition, key: `shop-${number % 5}`, value: `"${name}-${number}"` },
-        ]);
+        const orderOf = (_: unknown, at: number) => ({
+          topic: 'orders',
+          partition,
+          key: `shop-${(number + at) % 50}`,
+          value: `"${name}-${number}-${at}"`,
+        });
+        await transaction.sendMany(Array.from({ length: 100 }, orderOf));
         await sleep(40);
       }
     });

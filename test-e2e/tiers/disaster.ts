@@ -34,7 +34,7 @@ export async function checkDisaster(bucket: DistantBucket): Promise<void> {
     await waitUntil(
       'the application has results',
       patienceMs,
-      async () => (await admin.describeTopics(['counts']))[0]!.partitions[0]!.highWatermark > 20,
+      async () => (await admin.describeTopics(['counts']))[0]!.partitions[0]!.highWatermark > 5_000,
     );
     const resultsMs = Date.now();
     await waitUntil('the cluster has taken a point with these results', patienceMs, async () =>
@@ -105,7 +105,7 @@ async function grow(cluster: RealCluster): Promise<void> {
   ).finally(() => admin.close());
 }
 
-/** Each transaction of the input has written its number to both partitions. */
+/** Each transaction of the input has written the same orders to both partitions. */
 async function checkResults(cluster: RealCluster): Promise<void> {
   const read = async (topic: string): Promise<string[]> => {
     const flags = ['--from-beginning', '--exit-at-end', '--isolation-level', 'read_committed', '--format', '%k=%s\\n'];
