@@ -17,6 +17,7 @@ public class Copier {
   /** With the default of 30 s, the client waits for a suspended node until it continues. */
   private static final int requestTimeoutMs = 5_000;
   private static final Map<String, String> flags = new HashMap<>();
+  private static int decisions = 0;
 
   public static void main(String[] parameters) {
     for (int at = 0; at < parameters.length; at += 2) flags.put(parameters[at].substring(2), parameters[at + 1]);
@@ -82,7 +83,7 @@ public class Copier {
       producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
       producer.flush();
       Thread.sleep(random.nextInt(100));
-      if (random.nextInt(5) == 0) return false;
+      if (++decisions == 2 || random.nextInt(5) == 0) return false;
       producer.commitTransaction();
       return true;
     } catch (KafkaException error) {

@@ -1,7 +1,7 @@
 /**
  * The command line of a copier. It copies `--topic` to `TOPIC-copy` in transactions, keeps the partition, and adds its group as the header
- * `copier`. It aborts every fifth transaction at random, and prints `record PARTITION OFFSET` after each commit. It ends at an error from
- * which its client cannot recover. The copiers in Python and Java do the same.
+ * `copier`. It aborts its second transaction and every fifth at random, and prints `record PARTITION OFFSET` after each commit. It ends at
+ * an error from which its client cannot recover. The copiers in Python and Java do the same.
  */
 import { parseArgs } from 'node:util';
 import { seededRandom } from '../lib/dataset.ts';
@@ -23,7 +23,10 @@ export const flags = {
 };
 export const transactionRecordsMax = 500;
 
+let decisions = 0;
+
 /** Keeps the transaction open for a moment, so that faults hit it. Resolves with whether it is to commit. */
 export function decide(): Promise<boolean> {
-  return new Promise((resolve) => setTimeout(resolve, random(100), random(5) > 0));
+  decisions += 1;
+  return new Promise((resolve) => setTimeout(resolve, random(100), random(5) > 0 && decisions !== 2));
 }

@@ -2,6 +2,7 @@
 import argparse
 import faulthandler
 import os
+import itertools
 import random
 import sys
 import time
@@ -28,6 +29,7 @@ consumer = Consumer({
 })
 records = []
 membership = None
+decisions = itertools.count(1)
 
 
 def end(*failure):
@@ -71,7 +73,7 @@ def copy():
         repeated(producer.send_offsets_to_transaction, offsets, membership)
         producer.flush()
         time.sleep(random.random() / 10)
-        if random.randrange(5) > 0:
+        if next(decisions) != 2 and random.randrange(5) > 0:
             repeated(producer.commit_transaction)
             return True
     except KafkaException as error:
