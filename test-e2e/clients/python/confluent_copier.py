@@ -1,8 +1,8 @@
 """confluent-kafka (librdkafka) as a copier; see ../../transactions/copier-flags.ts."""
 import argparse
 import faulthandler
-import os
 import itertools
+import os
 import random
 import sys
 import time
