@@ -6,9 +6,10 @@ import type { Found } from './requirements.ts';
 
 /** The version that the suites and the benchmarks compare. */
 export const kafkaVersion = '4.4.0';
-/** The version of MirrorMaker and of the file connectors. They are only clients, so it need not be the newest. */
+/** The version of MirrorMaker and of the file connectors. They use internal classes, so their runtime must have the same one. */
 const connectorsVersion = '4.3.0';
 const kafkaFolder = join(root, '.cache', 'apache-kafka', kafkaVersion);
+const connectorsFolder = join(root, '.cache', 'apache-kafka', connectorsVersion);
 const flinkVersion = '2.2.0';
 const flinkConnectorVersion = '5.0.0-2.2';
 const avroVersion = '1.12.2';
@@ -33,10 +34,8 @@ export function findKafka(progress: (line: string) => void): Promise<Found<strin
 
 /** The class path of MirrorMaker 2, or the reason why it is not available. */
 export function findMirrorMaker(progress: (line: string) => void): Promise<Found<string>> {
-  const artifacts = ['connect-mirror', 'connect-runtime'].map(
-    (name) => `org.apache.kafka:${name}:${connectorsVersion}`,
-  );
-  const folder = join(root, '.cache', 'apache-kafka', connectorsVersion, 'mirror');
+  const artifacts = ['connect-mirror', 'connect-runtime'].map(ofConnectors);
+  const folder = join(connectorsFolder, 'mirror');
   return findJars({ name: 'MirrorMaker', folder, marker: 'complete', artifacts }, progress);
 }
 
@@ -45,17 +44,19 @@ export function findKafkaStreams(progress: (line: string) => void): Promise<Foun
   const artifacts = [
     ofKafka('kafka-streams'),
     `${ofKafka('kafka-streams')}:test`,
+    `${ofKafka('kafka-streams')}:test-fixtures`,
     `${ofKafka('kafka-clients')}:test`,
+    `${ofKafka('kafka-clients')}:test-fixtures`,
     ofKafka('kafka-streams-test-utils'),
   ];
   const folder = join(kafkaFolder, 'streams');
-  return findJars({ name: 'Kafka Streams', folder, marker: 'complete-with-driver', artifacts }, progress);
+  return findJars({ name: 'Kafka Streams', folder, marker: 'complete-with-fixtures', artifacts }, progress);
 }
 
 /** The class path of Kafka Connect with its file connectors and a logger, or the reason why it is not available. */
 export function findKafkaConnect(progress: (line: string) => void): Promise<Found<string>> {
-  const artifacts = [ofKafka('connect-runtime'), `org.apache.kafka:connect-file:${connectorsVersion}`, logger];
-  const folder = join(kafkaFolder, 'connect');
+  const artifacts = [...['connect-runtime', 'connect-file'].map(ofConnectors), logger];
+  const folder = join(connectorsFolder, 'connect');
   return findJars({ name: 'Kafka Connect', folder, marker: 'complete', artifacts }, progress);
 }
 
@@ -98,6 +99,10 @@ export function findAvro(progress: (line: string) => void): Promise<Found<string
 
 function ofKafka(name: string): string {
   return `org.apache.kafka:${name}:${kafkaVersion}`;
+}
+
+function ofConnectors(name: string): string {
+  return `org.apache.kafka:${name}:${connectorsVersion}`;
 }
 
 async function findJars(
