@@ -22,6 +22,17 @@ function program(name, packageName) {
   };
 }
 
+/** With the librdkafka of conda-forge, because its own copy takes long to compile and Debian's is too old. */
+function nodeRdKafka() {
+  const folder = join(root, '.cache', 'librdkafka');
+  const flags = `CXXFLAGS='-I${folder}/include/librdkafka' LDFLAGS='-L${folder}/lib -Wl,-rpath,${folder}/lib'`;
+  return {
+    debian: ['g++', 'make', 'python3'],
+    install: `[ -d '${folder}/lib' ] || micromamba create -y -q -p '${folder}' -c conda-forge librdkafka=2.14
+      BUILD_LIBRDKAFKA=0 ${flags} ${fetched('node-rdkafka')}`,
+  };
+}
+
 /**
  * `debian` has packages of the system, which are installed before the first part. `install` is a line of bash, which runs before the
  * first part with this need. Such parts get the folder `path`.
@@ -45,6 +56,7 @@ const needs = {
   // The Go clients need a newer Go than Debian's.
   go: program('go', 'go-nocgo'),
   kubectl: program('kubectl', 'kubernetes-client=1.34'),
+  'node-rdkafka': nodeRdKafka(),
   'newest-node': {
     install: `npm install --prefix .cache/newest-node --no-save --no-audit --no-fund node-linux-${process.arch}@26`,
   },

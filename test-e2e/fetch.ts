@@ -3,6 +3,7 @@
  * would write the same folder.
  */
 
+import { findRdKafka } from '../bench/peers/rdkafka.ts';
 import { findVersion, releases } from './lib/earlier-version.ts';
 import { findKafka, findKafkaConnect, findKafkaStreams } from './lib/kafka-distribution.ts';
 import { findNewPostgres } from './lib/postgres.ts';
@@ -16,6 +17,7 @@ const finders: Readonly<Record<string, readonly (() => Promise<Found<string>>)[]
   'kafka-streams': [() => findKafkaStreams(console.log)],
   'kafka-connect': [() => findKafkaConnect(console.log)],
   'new-postgres': [findNewPostgres],
+  'node-rdkafka': [() => findRdKafka(true, console.log)],
   mongodb: [findMongodb],
   seaweedfs: [findSeaweedFs],
   releases: releases.map((release) => () => findVersion(release.commit)),
