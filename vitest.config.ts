@@ -62,6 +62,15 @@ const searches = [
   'examples/streams/secured.test.ts',
 ];
 
+/** Tests that run a simulated cluster, and those of the simulator itself. They run with the fixed seeds of `npm run verify`. */
+const simulations = [
+  'packages/programs/simulator/test/**/*.test.ts',
+  'packages/metadata/metadata-service/test/quorum/{forwarding,quorum-log}.test.ts',
+];
+
+/** The samples of the documents, each of which starts as a process. `npm run verify` runs them with the other checks of documents. */
+const samples = ['examples/guides/samples.test.ts', 'examples/streams/streams.test.ts', 'examples/run.test.ts'];
+
 const frozen = ['scripts/frozen-prototype.mjs', 'scripts/fixed-seeds.mjs'];
 
 /** In strict mode a skipped test fails the run. Node's own zstd is tested by the part of CI that runs the newest Node. */
@@ -79,6 +88,8 @@ export default defineConfig({
   ssr: { resolve: { conditions } },
   test: {
     pool: 'forks',
+    // Most objects of a test are short-lived, so a larger young generation saves collections.
+    execArgv: ['--max-semi-space-size=64'],
     ...(process.env['OTTLA_E2E_STRICT'] === '1' && { reporters: ['default', noSkips] }),
     server: { deps: { external: isBuilt ? [/\/dist\//] : [] } },
     // Translating the sources takes longer than most test files.
@@ -95,7 +106,7 @@ export default defineConfig({
         test: {
           name: 'frozen prototype',
           include,
-          exclude: ['**/node_modules/**', ...loadingPatches, ...searches],
+          exclude: ['**/node_modules/**', ...loadingPatches, ...searches, ...simulations, ...samples],
           setupFiles: frozen,
         },
       },
@@ -103,6 +114,8 @@ export default defineConfig({
         extends: true,
         test: { name: 'open prototype', include: loadingPatches, setupFiles: ['scripts/fixed-seeds.mjs'] },
       },
+      { extends: true, test: { name: 'simulations', include: simulations, exclude: searches, setupFiles: frozen } },
+      { extends: true, test: { name: 'samples', include: samples, setupFiles: frozen } },
       { extends: true, test: { name: 'searches', include: searches, setupFiles: frozen } },
     ],
   },

@@ -49,6 +49,7 @@ export const shortParts = [
   suites('released', 'released', { needs: 'tools', uses: { suites: 2 } }),
   small('small-chaos', 'chaos', { cases: 'containers', needs: 'image' }),
   suites('install', 'install'),
+  part('samples', 'npm run -s verify -- samples'),
   suites('released-connectors', 'released-connectors', { needs: 'releases databases mongodb seaweedfs' }),
   small('small-clients', 'clients', { needs: 'kcat python go' }),
   small('small-groups', 'groups', { needs: 'kcat python kafka' }),
@@ -87,7 +88,7 @@ export const furtherParts = [
     { needs: 'newest-node kubectl', uses: computing },
   ),
   // Shows that the scenarios of the bench run and count right. No figure fails them.
-  part('bench', 'npm run -s bench -- --quick', { needs: 'kcat python kafka browser', uses: computing }),
+  part('bench', 'npm run -s bench -- --quick', { needs: 'kcat python kafka browser node-rdkafka', uses: computing }),
   part('bench-commit', 'npm run -s bench -- --quick --vs-commit HEAD', { needs: 'kcat', uses: computing }),
   chaos('chaos-nodes', 'none,kill,pause,majority,restart-storm'),
   suites('clients', 'clients', { needs: 'kcat python go' }),

@@ -8,7 +8,7 @@ const workers = availableParallelism() + 1;
 const packageTests = {
   name: 'unit, property, contract, crash tests',
   command: tool('vitest'),
-  args: ['run', '--project=!searches', `--maxWorkers=${workers}`],
+  args: ['run', '--project=* prototype', `--maxWorkers=${workers}`],
   env: { OTTLA_TEST_BUILT: '1' },
   quiet: false,
 };

@@ -1,4 +1,4 @@
-/** `npm run verify [-- static|seeds|searches]`: all checks of the repository except those of `npm test`. Writes nothing to it. */
+/** `npm run verify [-- static|seeds|samples|searches]`: all checks of the repository except those of `npm test`. Writes nothing to it. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -40,7 +40,16 @@ const staticSteps = [
   { name: 'lint', command: tool('oxlint'), args: ['--deny-warnings'] },
 ];
 
+/** Runs a project of vitest.config.ts. */
+const tests = (name, project, workers) => ({
+  name,
+  command: tool('vitest'),
+  args: ['run', `--project=${project}`, `--maxWorkers=${workers}`],
+  env: { OTTLA_TEST_BUILT: '1' },
+});
+
 const simulationSteps = [
+  tests('tests with simulated clusters', 'simulations', 2),
   {
     name: 'fuzzing from a fixed seed',
     command: tool('tsx'),
@@ -59,17 +68,16 @@ const simulationSteps = [
   },
 ];
 
-const searchSteps = [
-  {
-    name: 'simulation tests and planted bugs',
-    command: tool('vitest'),
-    args: ['run', '--project=searches', '--maxWorkers=100%'],
-    env: { OTTLA_TEST_BUILT: '1' },
-  },
-];
+const sampleSteps = [tests('samples of the documents', 'samples', 1)];
+const searchSteps = [tests('simulation tests and planted bugs', 'searches', '100%')];
 
-const groups = { static: [...typeSteps, ...staticSteps], seeds: simulationSteps, searches: searchSteps };
-const all = [...typeSteps, { sideBySide: [staticSteps, simulationSteps] }, ...searchSteps];
+const groups = {
+  static: [...typeSteps, ...staticSteps],
+  seeds: simulationSteps,
+  samples: sampleSteps,
+  searches: searchSteps,
+};
+const all = [...typeSteps, { sideBySide: [[...staticSteps, ...sampleSteps], simulationSteps] }, ...searchSteps];
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { 'keep-going': { type: 'boolean' } } });
 const unknown = positionals.find((name) => !Object.hasOwn(groups, name));
