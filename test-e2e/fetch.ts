@@ -3,9 +3,9 @@
  * would write the same folder.
  */
 
-import { findRdKafka } from '../bench/peers/rdkafka.ts';
 import { findVersion, releases } from './lib/earlier-version.ts';
 import { findKafka, findKafkaConnect, findKafkaStreams } from './lib/kafka-distribution.ts';
+import { findRdKafka } from './lib/node-rdkafka.ts';
 import { findNewPostgres } from './lib/postgres.ts';
 import { type Found, findPython } from './lib/requirements.ts';
 import { findSeaweedFs } from './lib/seaweedfs.ts';

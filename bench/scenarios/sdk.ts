@@ -2,12 +2,13 @@
  * Our SDK compared with KafkaJS, @platformatic/kafka and node-rdkafka: each in a separate process, in turn, with our
  * broker.
  */
+
+import { findRdKafka } from '../../test-e2e/lib/node-rdkafka.ts';
 import { type BenchNode, withNode } from '../lib/nodes.ts';
 import { isChosen } from '../lib/options.ts';
 import { type Program, startProgram, withProgram } from '../lib/programs.ts';
 import { median, ratiosOf, spreadOf } from '../lib/statistics.ts';
 import type { LoadOutcome, ProduceLoad } from '../loads/load.ts';
-import { findRdKafka } from '../peers/rdkafka.ts';
 import type { Work, WorkOutcome } from '../peers/work.ts';
 import type { Measure, ScenarioResult } from '../report/result.ts';
 import { short, spreadText } from '../report/text.ts';
