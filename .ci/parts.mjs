@@ -49,7 +49,7 @@ export const shortParts = [
   suites('released', 'released', { needs: 'tools', uses: { suites: 2 } }),
   small('small-chaos', 'chaos', { cases: 'containers', needs: 'image' }),
   suites('install', 'install'),
-  part('samples', 'npm run -s verify -- samples'),
+  part('samples', 'npm run -s verify -- samples', { needs: 'tools' }),
   suites('released-connectors', 'released-connectors', { needs: 'releases databases mongodb seaweedfs' }),
   small('small-clients', 'clients', { needs: 'kcat python go' }),
   small('small-groups', 'groups', { needs: 'kcat python kafka' }),

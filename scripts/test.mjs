@@ -1,4 +1,4 @@
-/** `npm test`: the tests of all packages, and real Node clients with a running node. `npm run verify` has the other checks. */
+/** `npm test`: the quick tests of the packages, and real Node clients with a running node. `npm run verify` has the other checks. */
 import { availableParallelism } from 'node:os';
 import { runSteps, tool } from './run.mjs';
 
