@@ -36,6 +36,7 @@ const capabilities = {
   shareGroups: { level: 8, words: 'Share groups, queues and schedules' },
   balancer: { level: 9, words: 'Automatic moves of replicas' },
   remoteStorage: { level: 9, words: 'Tiered storage and backups to a bucket' },
+  voterReplacement: { level: 10, words: 'Automatic replacements of dead voters' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */
