@@ -1,4 +1,4 @@
-/** The keys in the bucket. The guide to tiered storage describes them. A change that earlier versions would misread needs a new number. */
+/** The keys in the bucket. The guide to the backup describes them. A change that earlier versions would misread needs a new number. */
 import type { TopicId } from '@ottla/base';
 
 export const layoutVersion = 1;
