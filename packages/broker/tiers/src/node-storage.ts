@@ -4,6 +4,7 @@ import {
   messageOf,
   type ObjectStore,
   ObjectStoreError,
+  type Offset,
   outcome,
   ThrottledLog,
   type Timer,
@@ -41,7 +42,7 @@ export class NodeStorage implements RemoteStorage {
   /** By `archiveKey`. */
   readonly #partitions = new Map<string, TieredPartition>();
   #config: { readonly of: MetadataImage['configs']; readonly values: StorageConfig } | undefined;
-  #hold: { readonly attempt: string; readonly timer: Timer } | undefined;
+  #hold: { readonly attempt: string; readonly held: readonly Partition[]; readonly timer: Timer } | undefined;
   #checkedAtMs = -Infinity;
   #isChecking = false;
   #timer: Timer | undefined;
@@ -190,7 +191,8 @@ export class NodeStorage implements RemoteStorage {
       Promise.resolve({ cuts: this.#beginHold(attempt) }),
     );
     server.handle(peerBackupService.releasePartitions, ({ attempt }) => {
-      const wasHeld = this.#hold?.attempt === attempt && ![...this.#partitions.values()].some((one) => one.hasLeftCut);
+      const wasHeld =
+        this.#hold?.attempt === attempt && this.#hold.held.every((one) => one.isHeldAtCut || one.isClosed);
       if (this.#hold?.attempt === attempt) this.#release();
       return Promise.resolve({ wasHeld });
     });
@@ -217,20 +219,21 @@ export class NodeStorage implements RemoteStorage {
   #beginHold(attempt: string): PartitionCut[] {
     const { timers, rules } = this.#context;
     this.#hold?.timer.cancel();
-    this.#hold = { attempt, timer: timers.after(holdMsMax, () => this.#release()) };
     const led = [...this.#partitions.values()].filter(({ partition }) => partition.isLeader);
-    for (const tiers of led) tiers.isHeld = rules.holdsForPoints;
-    return led.map((tiers) => tiers.cut(attempt));
+    const held = rules.holdsForPoints ? led.map(({ partition }) => partition) : [];
+    this.#hold = { attempt, held, timer: timers.after(holdMsMax, () => this.#release()) };
+    return led.map((tiers) => {
+      const cut = tiers.cut(attempt);
+      if (rules.holdsForPoints) tiers.partition.hold(cut.endOffset as Offset);
+      return cut;
+    });
   }
 
   #release(): void {
-    this.#hold?.timer.cancel();
+    const hold = this.#hold;
     this.#hold = undefined;
-    for (const tiers of this.#partitions.values()) {
-      if (!tiers.isHeld) continue;
-      tiers.isHeld = false;
-      if (tiers.partition.isLeader) tiers.partition.onDurable(tiers.partition.log.durableEndOffset);
-    }
+    hold?.timer.cancel();
+    for (const partition of hold?.held ?? []) partition.release();
   }
 
   #described(): StoredPartition[] {

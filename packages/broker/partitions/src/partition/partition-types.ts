@@ -37,8 +37,6 @@ export interface PartitionTiers {
   readonly records: StoredRecords | undefined;
   /** The end of the records in the bucket; undefined if clients can read none there. */
   readonly uploadedEndOffset: Offset | undefined;
-  /** While a backup point is being chosen, a leader commits and acknowledges nothing that has become durable since. */
-  readonly isHeld: boolean;
   /** Why the leader must not append: the bucket may have other records at the next offsets. Undefined if it may. */
   readonly whyNoAppends: string | undefined;
   /** Whether the log must get records or their history from the bucket before it takes this role. */

@@ -9,7 +9,14 @@ import {
 } from '@ottla/base';
 import type { AppendOutcome, LogListener, PartitionLog } from '@ottla/log';
 import type { PartitionState } from '@ottla/metadata-core';
-import { canCommit, knowsCommitted, type ReplicationRules, replicationRules, type WaitId } from '@ottla/replication';
+import {
+  canCommit,
+  isHeldAtCut,
+  knowsCommitted,
+  type ReplicationRules,
+  replicationRules,
+  type WaitId,
+} from '@ottla/replication';
 import type { Acks, CurrentLeader, IsolationLevel } from '../request-types.ts';
 import { AppendQueue } from './append-queue.ts';
 import { Following } from './following.ts';
@@ -187,6 +194,20 @@ export class Partition implements LogListener {
     if (this.#leading.state?.proposedIsr !== undefined) this.#leading.step({ kind: 'isrRefused' });
   }
 
+  /** Holds the leader for a backup point that ends at `cutEnd`, until `release` or the end of the leadership. */
+  hold(cutEnd: Offset): void {
+    this.#leading.step({ kind: 'held', cutEnd });
+  }
+
+  /** Whether this broker has led since `hold`, and has committed nothing beyond the cut. */
+  get isHeldAtCut(): boolean {
+    return this.#leading.state !== undefined && isHeldAtCut(this.#leading.state);
+  }
+
+  release(): void {
+    this.#leading.step({ kind: 'released' });
+  }
+
   /** Applies `min.insync.replicas`. */
   requireReplicas(minInsyncReplicas: number): void {
     this.#leading.step({ kind: 'minInsyncReplicasChanged', minInsyncReplicas });
@@ -301,7 +322,7 @@ export class Partition implements LogListener {
 
   onDurable(endOffset: Offset): void {
     if (this.#leading.state === undefined) this.#following?.durable(endOffset);
-    else if (this.tiers?.isHeld !== true) this.#leading.step({ kind: 'ownDurable', endOffset });
+    else this.#leading.step({ kind: 'ownDurable', endOffset });
   }
 
   onRolledBack(endOffset: Offset, _error: Error): void {

@@ -41,6 +41,11 @@ export interface LeaderState {
   readonly waitsForAll: WaitQueue;
   /** Requests with acks=1, in the order of their end offsets. */
   readonly waitsForLeader: WaitQueue;
+  /**
+   * Set between `held` and `released`. `ownDurable` stands still then, and `durableEnd` follows the disk in its place:
+   * ownDurable <= durableEnd <= logEnd.
+   */
+  hold: { readonly cutEnd: Offset; durableEnd: Offset } | undefined;
   /** True after the leadership has ended. The state does not change afterwards. */
   resigned: boolean;
 }
@@ -97,6 +102,7 @@ export function openLeader(options: LeaderOptions): LeaderState {
     replicaCount,
     waitsForAll: new WaitQueue(),
     waitsForLeader: new WaitQueue(),
+    hold: undefined,
     resigned: false,
   };
 }
@@ -120,4 +126,12 @@ export function knowsCommitted(state: LeaderState): boolean {
  */
 export function canCommit({ isr, minInsyncReplicas, replicaCount }: CommittedIsr): boolean {
   return isr.size >= Math.min(minInsyncReplicas, replicaCount);
+}
+
+/**
+ * Whether the leader is held, and has committed nothing beyond its cut. With too few replicas the cut is the high watermark, which passes
+ * it when a replica returns.
+ */
+export function isHeldAtCut({ hold, highWatermark, resigned }: LeaderState): boolean {
+  return hold !== undefined && !resigned && highWatermark <= hold.cutEnd;
 }

@@ -14,6 +14,8 @@ export type LeaderInput =
   | { readonly kind: 'minInsyncReplicasChanged'; readonly minInsyncReplicas: number }
   | { readonly kind: 'logStartMoved'; readonly to: Offset }
   | EpochChanged
+  | Held
+  | { readonly kind: 'released' }
   | { readonly kind: 'resigned' }
   | { readonly kind: 'waitCancelled'; readonly wait: WaitId };
 
@@ -94,6 +96,17 @@ export interface IsrCommitted extends CommittedIsr {
 export interface EpochChanged extends CommittedIsr {
   readonly kind: 'epochChanged';
   readonly leaderEpoch: LeaderEpoch;
+}
+
+/**
+ * A backup point is being chosen. Until `released`, the leader neither commits nor acknowledges records that become durable on its disk.
+ * Otherwise a client could react to such a record by writing to a partition that is cut later, and the point would have the effect without
+ * its cause. A second hold continues the first one.
+ */
+export interface Held {
+  readonly kind: 'held';
+  /** The end of the records that belong to the point. */
+  readonly cutEnd: Offset;
 }
 
 /** What the broker must do afterwards, in this order. */

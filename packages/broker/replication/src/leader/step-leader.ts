@@ -53,6 +53,10 @@ export function stepLeader(state: LeaderState, input: LeaderInput): readonly Lea
       return logStartMoved(state, input.to);
     case 'epochChanged':
       return epochChanged(state, input);
+    case 'held':
+      return held(state, input.cutEnd);
+    case 'released':
+      return released(state);
     case 'resigned':
       return resigned(state);
     case 'waitCancelled':
@@ -89,12 +93,28 @@ function awaited(state: LeaderState, input: Awaited): readonly LeaderEffect[] {
 function ownDurable(state: LeaderState, endOffset: Offset): readonly LeaderEffect[] {
   assert(endOffset <= state.logEnd, 'only what was appended can be durable');
   if (endOffset <= state.ownDurable) return nothing;
+  if (state.hold !== undefined) {
+    if (endOffset > state.hold.durableEnd) state.hold.durableEnd = endOffset;
+    return nothing;
+  }
   state.ownDurable = endOffset;
   return advanced(state);
 }
 
+function held(state: LeaderState, cutEnd: Offset): readonly LeaderEffect[] {
+  assert(cutEnd >= state.highWatermark, 'a cut contains all committed records');
+  state.hold = { cutEnd, durableEnd: state.hold?.durableEnd ?? state.ownDurable };
+  return nothing;
+}
+
+function released(state: LeaderState): readonly LeaderEffect[] {
+  const { hold } = state;
+  state.hold = undefined;
+  return hold === undefined ? nothing : ownDurable(state, hold.durableEnd);
+}
+
 function rolledBack(state: LeaderState, input: RolledBack): readonly LeaderEffect[] {
-  assert(input.endOffset >= state.ownDurable, 'what is durable is never rolled back');
+  assert(input.endOffset >= (state.hold?.durableEnd ?? state.ownDurable), 'what is durable is never rolled back');
   assert(input.endOffset <= state.logEnd, 'a roll-back never lengthens the log');
   state.logEnd = input.endOffset;
   // A follower may have records that this disk has lost. It does not report again, and has all that are left here.

@@ -8,6 +8,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   canCommit,
+  isHeldAtCut,
   knowsCommitted,
   type LeaderEffect,
   type LeaderInput,
@@ -323,3 +324,54 @@ function checkWatermark(state: LeaderState, before: Offset): void {
   for (const member of [...state.isr, ...(state.proposedIsr ?? [])])
     if (member !== state.self) expect(state.highWatermark).toBeLessThanOrEqual(state.followerDurable.get(member) ?? -1);
 }
+
+test('a held leader commits what was durable before, and the rest when it is released', () => {
+  const state = leader([1, 2]);
+  append(state, 3, 1);
+  own(state, 3);
+  stepLeader(state, { kind: 'held', cutEnd: at(3) });
+  append(state, 5, 2, 'leader');
+
+  expect(own(state, 5)).toEqual([]);
+  expect(from(state, 2, 5)).toEqual([
+    { kind: 'advanceHighWatermark', to: 3 },
+    { kind: 'acknowledge', wait: 1 },
+  ]);
+  expect(isHeldAtCut(state)).toBe(true);
+  expect(stepLeader(state, { kind: 'released' })).toEqual([
+    { kind: 'advanceHighWatermark', to: 5 },
+    { kind: 'acknowledge', wait: 2 },
+  ]);
+  expect(isHeldAtCut(state)).toBe(false);
+});
+
+test('a second hold keeps the confirmations of the disk that the first one has delayed', () => {
+  const state = leader([1]);
+  stepLeader(state, { kind: 'held', cutEnd: at(0) });
+  append(state, 5);
+  own(state, 5);
+
+  expect(stepLeader(state, { kind: 'held', cutEnd: at(5) })).toEqual([]);
+  expect(stepLeader(state, { kind: 'released' })).toEqual([{ kind: 'advanceHighWatermark', to: 5 }]);
+  expect(stepLeader(state, { kind: 'released' })).toEqual([]);
+});
+
+test('a held leader leaves its cut when a returning replica commits records beyond it', () => {
+  const state = leader([1], { minInsyncReplicas: 2, logEnd: 4 });
+  stepLeader(state, { kind: 'held', cutEnd: at(0) });
+  from(state, 2, 4);
+  expect(isHeldAtCut(state)).toBe(true);
+
+  commitIsr(state, brokers(1, 2));
+
+  expect(isHeldAtCut(state)).toBe(false);
+});
+
+test('a hold ends with the leadership', () => {
+  const state = leader([1]);
+  stepLeader(state, { kind: 'held', cutEnd: at(0) });
+
+  stepLeader(state, { kind: 'resigned' });
+
+  expect(isHeldAtCut(state)).toBe(false);
+});

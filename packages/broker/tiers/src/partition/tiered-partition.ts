@@ -16,14 +16,12 @@ import { TieredRecords } from './tiered-records.ts';
 /** Connects one replica with the bucket: what clients read, when a round runs, what the log may delete, and what it must fetch first. */
 export class TieredPartition implements PartitionTiers {
   readonly partition: Partition;
-  isHeld = false;
   readonly #context: StorageContext;
   readonly #of: PartitionArchive;
   readonly #archiver: Archiver;
   /** Their cached chunks are valid for one era. */
   #records: { readonly era: number; readonly view: TieredRecords } | undefined;
   #pin: Pin | undefined;
-  #cutEnd = 0;
   /** Ends the wait for a turn at uploading. */
   #hurry: AbortController | undefined;
   #isWorking = false;
@@ -64,11 +62,6 @@ export class TieredPartition implements PartitionTiers {
     return isReady
       ? undefined
       : 'The leader is comparing its log with the bucket; if this lasts, see "ottla storage status".';
-  }
-
-  /** Whether records after the cut were committed during the hold, because a replica has returned. */
-  get hasLeftCut(): boolean {
-    return this.isHeld && this.partition.highWatermark > this.#cutEnd;
   }
 
   get #openPin(): Pin | undefined {
@@ -133,7 +126,6 @@ export class TieredPartition implements PartitionTiers {
     // An earlier leader may have deleted more than this replica.
     const archiveStart = isVerified && !contradicts(log, pointer) ? pointer.firstOffset : 0;
     const startOffset = Math.max(this.#of.startOffset, archiveStart);
-    this.#cutEnd = endOffset;
     const cut = { topicId, partition, startOffset, endOffset, leaderEpoch, lastEpoch: epochBefore(log, endOffset) };
     // The version is known only after the hold, so the pin has no result before `collect`.
     if (startOffset < endOffset) this.#pinTo(attempt, { ...cut, archiveVersion: Infinity });
