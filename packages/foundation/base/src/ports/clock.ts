@@ -9,4 +9,14 @@ export interface Clock {
    * clock.
    */
   monotonicMs(): number;
+  /** See `expiryMs`. Only the clock of a node has it, because only a node compares its time with that of others. */
+  expiryMs?(): number;
+}
+
+/**
+ * The wall time by which stored things expire. It is -Infinity while the clock may be wrong, so that nothing has reached any age. A clock
+ * that is 30 days ahead for one second would otherwise delete the records of 30 days.
+ */
+export function expiryMs(clock: Clock): number {
+  return clock.expiryMs?.() ?? clock.wallMs();
 }
