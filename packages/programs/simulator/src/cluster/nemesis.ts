@@ -65,6 +65,7 @@ export class ClusterNemesis {
       machine.disk.faults.clear();
       machine.disk.capacityBytes = Number.POSITIVE_INFINITY;
       machine.resume();
+      machine.thawDisk();
     }
     await this.#crashes.end();
     await cluster.up();
@@ -139,6 +140,10 @@ export class ClusterNemesis {
       case 'pause':
         machine.pause();
         this.#later(() => machine.resume());
+        return;
+      case 'hung-disk':
+        machine.freezeDisk();
+        this.#later(() => machine.thawDisk());
         return;
       case 'slow-disk':
       case 'disk-error':

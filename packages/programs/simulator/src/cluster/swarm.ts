@@ -25,7 +25,7 @@ export const clusterFaults = [
   'late-successor',
   'client-kill',
 ] as const;
-export type ClusterFault = (typeof clusterFaults)[number];
+export type ClusterFault = (typeof clusterFaults)[number] | 'hung-disk';
 
 export interface ClusterSwarm extends WorkloadSwarm {
   readonly faults: readonly ClusterFault[];
@@ -59,7 +59,9 @@ export interface ClusterSwarm extends WorkloadSwarm {
 const slow = { syncMs: [2, 60], wireMs: [1, 30] } as const;
 
 export function drawClusterSwarm(chance: SeededRandomness): ClusterSwarm {
-  const swarm = drawAll(chance);
+  const drawn = drawAll(chance);
+  const hasHungDisks = drawn.faults.length > 0 && chance.chance(0.4);
+  const swarm: ClusterSwarm = hasHungDisks ? { ...drawn, faults: [...drawn.faults, 'hung-disk'] } : drawn;
   // A repeated batch of a producer without sequence numbers has the same keys, so compaction removes the first one.
   return swarm.compacts ? { ...swarm, plainProducers: 0 } : swarm;
 }

@@ -78,6 +78,8 @@ export class Machine {
   #disk: VirtualDisk;
   #stores = new VirtualKeyValueStores();
   #life: Life | undefined;
+  /** Passes the results of the disk to the process. It is paused while the disk hangs. */
+  #diskResults = new Life();
   #node: AssembledNode | undefined;
   #starts = 0;
   #gaveUp: Error | undefined;
@@ -141,6 +143,16 @@ export class Machine {
     this.#life?.resume(this.#options.time.timers);
   }
 
+  /** No call of a file or a store returns, until `thawDisk` or the end of the process. All other work continues. */
+  freezeDisk(): void {
+    this.#note('disk frozen');
+    this.#diskResults.pause();
+  }
+
+  thawDisk(): void {
+    this.#diskResults.resume(this.#options.time.timers);
+  }
+
   get starts(): number {
     return this.#starts;
   }
@@ -150,6 +162,7 @@ export class Machine {
     assert(this.#life === undefined, 'one process runs at a time');
     const life = new Life();
     this.#life = life;
+    this.#diskResults = new Life();
     this.#gaveUp = undefined;
     this.#starts += 1;
     const { settings } = this.#options;
@@ -269,8 +282,8 @@ export class Machine {
       clock: time.clock,
       timers,
       randomness: drawn,
-      files: livingFiles(files, life),
-      keyValueStores: livingStores(stores, life),
+      files: livingFiles(livingFiles(files, this.#diskResults), life),
+      keyValueStores: livingStores(livingStores(stores, this.#diskResults), life),
       buffers: plant?.buffers?.(buffers) ?? buffers,
       bytes: livingBytes(plant?.bytes?.(bytes) ?? bytes, life),
       rpc: plant?.rpc?.(calls) ?? calls,
