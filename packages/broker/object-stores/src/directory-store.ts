@@ -3,7 +3,6 @@ import { link, mkdir, open, readdir, rename, rm, rmdir, stat, writeFile } from '
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import {
-  Budget,
   type CancelSignal,
   messageOf,
   type ObjectRange,
@@ -11,7 +10,8 @@ import {
   ObjectStoreError,
   systemCodeOf,
 } from '@ottla/base';
-import { directoryRequestsMax, listedKeysMax } from './limits.ts';
+import { directoryRequestsMax, listedKeysMax, pieceBytesMax } from './limits.ts';
+import { piecesOf, RequestQueue, type Watch } from './request-queue.ts';
 
 /** The folder of files that are being written. No key begins with it. */
 const unfinished = '.unfinished';
@@ -23,7 +23,7 @@ const claims = 'claims';
 export class DirectoryStore implements ObjectStore {
   readonly url: string;
   readonly #root: string;
-  readonly #requests = new Budget(directoryRequestsMax);
+  readonly #requests = new RequestQueue(directoryRequestsMax);
   #wasClaimed = false;
 
   constructor(root: string) {
@@ -31,22 +31,22 @@ export class DirectoryStore implements ObjectStore {
     this.url = pathToFileURL(this.#root).href;
   }
 
-  put(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void> {
-    return this.#write(key, parts, rename, signal);
+  put(key: string, parts: readonly Uint8Array[], signal?: CancelSignal, progressed?: () => void): Promise<void> {
+    return this.#write(key, parts, rename, { signal, progressed });
   }
 
-  create(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void> {
-    return this.#write(key, parts, link, signal);
+  create(key: string, parts: readonly Uint8Array[], signal?: CancelSignal, progressed?: () => void): Promise<void> {
+    return this.#write(key, parts, link, { signal, progressed });
   }
 
-  get(key: string, range?: ObjectRange, signal?: CancelSignal): Promise<Uint8Array> {
-    return this.#request('read', key, signal, async (path) => {
+  get(key: string, range?: ObjectRange, signal?: CancelSignal, progressed?: () => void): Promise<Uint8Array> {
+    return this.#request('read', key, { signal, progressed }, async (path, moved) => {
       const file = await open(path);
       try {
-        if (range === undefined) return await file.readFile();
-        const bytes = new Uint8Array(range.length);
-        for (let at = 0; ; ) {
-          const { bytesRead } = await file.read(bytes, at, bytes.length - at, range.position + at);
+        const { position, length } = range ?? { position: 0, length: (await file.stat()).size };
+        const bytes = new Uint8Array(length);
+        for (let at = 0; ; moved()) {
+          const { bytesRead } = await file.read(bytes, at, Math.min(pieceBytesMax, length - at), position + at);
           at += bytesRead;
           if (bytesRead === 0 || at === bytes.length) return bytes.subarray(0, at);
         }
@@ -56,7 +56,7 @@ export class DirectoryStore implements ObjectStore {
     });
   }
 
-  list(folder: string, after = '', signal?: CancelSignal): Promise<readonly string[]> {
+  list(folder: string, after = '', signal?: CancelSignal, progressed?: () => void): Promise<readonly string[]> {
     const keys: string[] = [];
     const visit = async (prefix: string): Promise<void> => {
       const entries = await readdir(join(this.#root, prefix), { withFileTypes: true }).catch(ignoring('ENOENT'));
@@ -66,11 +66,11 @@ export class DirectoryStore implements ObjectStore {
         else if (key > after) keys.push(key);
       }
     };
-    return this.#request('list', folder, signal, () => visit(folder).then(() => keys));
+    return this.#request('list', folder, { signal, progressed }, () => visit(folder).then(() => keys));
   }
 
-  delete(key: string, signal?: CancelSignal): Promise<void> {
-    return this.#request('delete', key, signal, async (path) => {
+  delete(key: string, signal?: CancelSignal, progressed?: () => void): Promise<void> {
+    return this.#request('delete', key, { signal, progressed }, async (path) => {
       await rm(path, { force: true });
       try {
         for (let folder = dirname(path); folder !== this.#root; folder = dirname(folder)) await rmdir(folder);
@@ -84,12 +84,12 @@ export class DirectoryStore implements ObjectStore {
     return;
   }
 
-  #write(key: string, parts: readonly Uint8Array[], publish: typeof rename, signal?: CancelSignal): Promise<void> {
-    return this.#request('write', key, signal, async (path) => {
+  #write(key: string, parts: readonly Uint8Array[], publish: typeof rename, watch: Watch): Promise<void> {
+    return this.#request('write', key, watch, async (path, moved) => {
       const temporary = join(this.#root, unfinished, randomUUID());
       await this.#makeFolder(dirname(temporary));
       try {
-        await writeFile(temporary, parts, { mode: 0o660 });
+        await writeFile(temporary, piecesOf(parts, moved), { mode: 0o660 });
         await sync(temporary);
         // A deletion may remove the empty folder between the two steps.
         const place = (): Promise<void> => this.#makeFolder(dirname(path)).then(() => publish(temporary, path));
@@ -113,11 +113,13 @@ export class DirectoryStore implements ObjectStore {
   async #request<Result>(
     action: string,
     key: string,
-    signal: CancelSignal | undefined,
-    work: (path: string) => Promise<Result>,
+    watch: Watch,
+    work: (path: string, moved: () => void) => Promise<Result>,
   ): Promise<Result> {
     try {
-      return await this.#requests.use(1, () => this.#mustBeMounted().then(() => work(join(this.#root, key))), signal);
+      return await this.#requests.run(watch, (moved) =>
+        this.#mustBeMounted().then(() => work(join(this.#root, key), moved)),
+      );
     } catch (cause) {
       if (cause instanceof ObjectStoreError) throw cause;
       const code = systemCodeOf(cause);

@@ -7,5 +7,8 @@ export const listedKeysMax = 1000;
  */
 export const directoryRequestsMax = 2;
 
-/** A connection to S3 is closed after this long without a byte, and its request fails. */
-export const s3SilenceMsMax = 30_000;
+/** Requests to S3 that run at a time, each on its own connection; further ones wait. */
+export const s3RequestsMax = 50;
+
+/** The unit in which objects are sent and files are read. A store that moves less within `remote.request.timeout.ms` counts as silent. */
+export const pieceBytesMax: number = 256 * 1024;

@@ -1,16 +1,23 @@
 /** Opens the object store that a URL names. */
+import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { type Crc32c, messageOf, type ObjectStore, ObjectStoreError, systemCodeOf } from '@ottla/base';
 import { DirectoryStore } from './directory-store.ts';
+import type { S3Parameters } from './s3-store.ts';
 
 export interface StoreOptions {
-  /** `file:///directory`, or `s3://bucket/prefix` with the optional parameters `region` and `endpoint`. */
+  /** `file:///directory`, or `s3://bucket/prefix` with any of `parameterNames`. */
   readonly url: string;
   /** Empty: the AWS SDK looks for keys in its usual places. */
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly crc32c: Crc32c;
 }
+
+const parameterNames = ['region', 'endpoint', 'ca-file', 'kms-key', 'conditional-writes'];
+
+/** Versions from 2027 on need Node 22. The date also holds back the packages that the client depends on. */
+const sdkForNode20 = '@aws-sdk/client-s3@3.1194.0 --before 2027-01-01';
 
 const forms =
   'write file:///directory, s3://bucket/prefix?region=NAME or s3://bucket/prefix?endpoint=https://host:port';
@@ -28,22 +35,52 @@ export async function openObjectStore(options: StoreOptions): Promise<ObjectStor
   if (url?.protocol !== 's3:' || url.hostname === '' || url.port + url.hash !== '')
     throw invalid(`the URL of the bucket has a wrong form; ${forms}`);
   if (url.username !== '') throw invalid('the URL of the bucket must contain no keys, because it appears in logs');
-  const { region, endpoint, ...others } = Object.fromEntries(url.searchParams);
-  const [unknown] = Object.keys(others);
-  if (unknown !== undefined) throw invalid(`the URL of the bucket has the unknown parameter ${unknown}; ${forms}`);
-  if (endpoint !== undefined && !(/^https?:\/\/[^@]+$/.test(endpoint) && URL.canParse(endpoint)))
-    throw invalid('the endpoint of the bucket must have the form https://host:port or http://host:port');
+  const parameters = await parametersOf(url);
   if (!/^[\w./=-]*$/.test(url.pathname))
     throw invalid('the prefix in the URL of the bucket may have only letters, digits and the characters . - _ = /');
   if ((options.accessKeyId === '') !== (options.secretAccessKey === ''))
     throw invalid('set both remote.storage.access.key.id and remote.storage.secret.access.key, or none of them');
   const { S3Store } = await import('./s3-store.ts').catch((error: unknown) => {
     if (!systemCodeOf(error).endsWith('MODULE_NOT_FOUND')) throw error;
-    throw invalid(`an s3:// URL needs one more package; run "npm install @aws-sdk/client-s3" (${messageOf(error)})`);
+    const sdk = Number.parseInt(process.versions.node, 10) < 22 ? sdkForNode20 : '@aws-sdk/client-s3';
+    throw invalid(`an s3:// URL needs one more package; run "npm install ${sdk}" (${messageOf(error)})`);
   });
   const folders = url.pathname.split('/').filter((folder) => folder !== '');
   const prefix = folders.map((folder) => `${folder}/`).join('');
-  return new S3Store({ ...options, bucket: url.hostname, prefix, region, endpoint });
+  return new S3Store({ ...options, ...parameters, bucket: url.hostname, prefix });
+}
+
+async function parametersOf({ searchParams }: URL): Promise<S3Parameters> {
+  for (const [name, value] of searchParams) {
+    if (!parameterNames.includes(name))
+      throw invalid(
+        `the URL of the bucket has the unknown parameter ${name}; it may have ${parameterNames.join(', ')}`,
+      );
+    if (value === '') throw invalid(`the parameter ${name} in the URL of the bucket has no value`);
+  }
+  const {
+    region,
+    endpoint,
+    'ca-file': caFile,
+    'kms-key': kmsKey,
+    'conditional-writes': conditional = 'true',
+  } = Object.fromEntries(searchParams);
+  if (endpoint !== undefined && !(/^https?:\/\/[^@]+$/.test(endpoint) && URL.canParse(endpoint)))
+    throw invalid('the endpoint of the bucket must have the form https://host:port or http://host:port');
+  if (conditional !== 'true' && conditional !== 'false')
+    throw invalid('conditional-writes in the URL of the bucket must be true or false');
+  if (caFile !== undefined && endpoint?.startsWith('http:') === true)
+    throw invalid('the URL of the bucket has ca-file, but its endpoint has no TLS; write https://');
+  const ca = caFile === undefined ? undefined : await readCertificates(caFile);
+  return { region, endpoint, ca, kmsKey, hasConditionalWrites: conditional === 'true' };
+}
+
+async function readCertificates(path: string): Promise<string> {
+  const text = await readFile(path, 'utf8').catch((error: unknown) => {
+    throw invalid(`the ca-file in the URL of the bucket cannot be read: ${messageOf(error)}`);
+  });
+  if (text.includes('-----BEGIN CERTIFICATE-----')) return text;
+  throw invalid(`the ca-file ${path} in the URL of the bucket has no certificate in the format PEM`);
 }
 
 function invalid(message: string): ObjectStoreError {

@@ -1,5 +1,5 @@
+import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import {
   DeleteObjectCommand,
@@ -8,30 +8,33 @@ import {
   PutObjectCommand,
   S3Client,
 } from '@aws-sdk/client-s3';
-import {
-  type CancelSignal,
-  type Crc32c,
-  isError,
-  messageOf,
-  type ObjectRange,
-  type ObjectStore,
-  ObjectStoreError,
-  systemCodeOf,
-} from '@ottla/base';
-import { listedKeysMax, s3SilenceMsMax } from './limits.ts';
+import { type CancelSignal, type Crc32c, type ObjectRange, type ObjectStore, ObjectStoreError } from '@ottla/base';
+import { listedKeysMax, s3RequestsMax } from './limits.ts';
+import { piecesOf, RequestQueue, type Watch } from './request-queue.ts';
+import { mayRefuseHeader, nameOf, type S3Action, statusOf, storeErrorOf } from './s3-errors.ts';
 
-interface S3Options {
+/** What the query of the URL says. */
+export interface S3Parameters {
+  readonly region: string | undefined;
+  readonly endpoint: string | undefined;
+  /** The certificates of the trusted CAs, as PEM. Undefined: those of Node. */
+  readonly ca: string | undefined;
+  /** Undefined: the default encryption of the bucket applies. */
+  readonly kmsKey: string | undefined;
+  readonly hasConditionalWrites: boolean;
+}
+
+interface S3Options extends S3Parameters {
   readonly bucket: string;
   /** Empty, or ends with `/`. */
   readonly prefix: string;
-  readonly region: string | undefined;
-  readonly endpoint: string | undefined;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly crc32c: Crc32c;
 }
 
-const rights = { write: 's3:PutObject', read: 's3:GetObject', list: 's3:ListBucket', delete: 's3:DeleteObject' };
+type Checksum = 'crc32c' | 'md5';
+
 const nothing = (): void => undefined;
 const endedBy = (signal: CancelSignal | undefined): { abortSignal?: AbortSignal } =>
   signal === undefined ? {} : { abortSignal: signal as AbortSignal };
@@ -41,12 +44,18 @@ export class S3Store implements ObjectStore {
   readonly url: string;
   readonly #client: S3Client;
   readonly #options: S3Options;
+  readonly #requests = new RequestQueue(s3RequestsMax);
+  /** Undefined until a compatible server has accepted a write. */
+  #checksum: Checksum | undefined;
 
   constructor(options: S3Options) {
-    const { bucket, prefix, endpoint, accessKeyId, secretAccessKey } = options;
+    const { bucket, prefix, endpoint, ca, accessKeyId, secretAccessKey } = options;
     const region = options.region ?? (endpoint === undefined ? undefined : 'us-east-1');
     this.url = `s3://${bucket}/${prefix}`.slice(0, -1);
     this.#options = options;
+    if (endpoint === undefined) this.#checksum = 'crc32c';
+    // Google has a header of its own for CRC-32C, and might store an object without a look at ours.
+    else if (new URL(endpoint).hostname.endsWith('.googleapis.com')) this.#checksum = 'md5';
     this.#client = new S3Client({
       ...(region !== undefined && { region }),
       ...(endpoint !== undefined && { endpoint, forcePathStyle: true }),
@@ -61,35 +70,57 @@ export class S3Store implements ObjectStore {
       expectContinueHeader: false,
       // Without a logger, the SDK prints to the console when an upload fails.
       logger: { debug: nothing, info: nothing, warn: nothing, error: nothing },
-      requestHandler: { connectionTimeout: s3SilenceMsMax, socketTimeout: s3SilenceMsMax },
+      // The caller limits the time, with its signal.
+      requestHandler: {
+        connectionTimeout: 0,
+        socketTimeout: 0,
+        httpAgent: { maxSockets: s3RequestsMax },
+        httpsAgent: { maxSockets: s3RequestsMax, ...(ca !== undefined && { ca }) },
+      },
     });
   }
 
-  put(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void> {
-    return this.#write(key, parts, undefined, signal);
+  put(key: string, parts: readonly Uint8Array[], signal?: CancelSignal, progressed?: () => void): Promise<void> {
+    return this.#write(key, parts, undefined, { signal, progressed });
   }
 
-  create(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void> {
-    return this.#write(key, parts, '*', signal);
+  async create(
+    key: string,
+    parts: readonly Uint8Array[],
+    signal?: CancelSignal,
+    progressed?: () => void,
+  ): Promise<void> {
+    if (this.#options.hasConditionalWrites) return this.#write(key, parts, '*', { signal, progressed });
+    // This leaves the time between the two requests open to another writer.
+    const found = await this.get(key, { position: 0, length: 1 }, signal, progressed).catch((error: unknown) => {
+      if (!(error instanceof ObjectStoreError) || error.code !== 'notFound') throw error;
+    });
+    if (found !== undefined) throw new ObjectStoreError('alreadyExists', `${this.url}/${key} exists`);
+    return this.put(key, parts, signal, progressed);
   }
 
-  get(key: string, range?: ObjectRange, signal?: CancelSignal): Promise<Uint8Array> {
+  get(key: string, range?: ObjectRange, signal?: CancelSignal, progressed?: () => void): Promise<Uint8Array> {
     const Range = range && `bytes=${range.position}-${range.position + range.length - 1}`;
-    return this.#request('read', key, async (object) => {
-      const { Body, ContentLength } = await this.#client.send(
-        new GetObjectCommand({ ...object, Range }),
-        endedBy(signal),
-      );
-      return ContentLength === undefined ? buffer(Body as Readable) : bytesOf(Body as Readable, ContentLength);
+    return this.#request('read', key, { signal, progressed }, async (object, moved) => {
+      try {
+        const command = new GetObjectCommand({ ...object, Range });
+        const { Body, ContentLength } = await this.#client.send(command, endedBy(signal));
+        moved();
+        return await bytesOf(Body as Readable, ContentLength, moved);
+      } catch (error) {
+        // The object ends before the range.
+        if (statusOf(error) === 416) return new Uint8Array(0);
+        throw error;
+      }
     });
   }
 
-  list(folder: string, after?: string, signal?: CancelSignal): Promise<readonly string[]> {
+  list(folder: string, after?: string, signal?: CancelSignal, progressed?: () => void): Promise<readonly string[]> {
     const { prefix } = this.#options;
-    return this.#request('list', folder, async ({ Bucket, Key: Prefix }) => {
+    return this.#request('list', folder, { signal, progressed }, async ({ Bucket, Key: Prefix }, moved) => {
       const request = { Bucket, Prefix, StartAfter: after && prefix + after, MaxKeys: listedKeysMax };
       // A page may be empty although keys follow.
-      for (let ContinuationToken: string | undefined; ; ) {
+      for (let ContinuationToken: string | undefined; ; moved()) {
         const page = await this.#client.send(
           new ListObjectsV2Command({ ...request, ContinuationToken }),
           endedBy(signal),
@@ -101,9 +132,12 @@ export class S3Store implements ObjectStore {
     });
   }
 
-  delete(key: string, signal?: CancelSignal): Promise<void> {
-    return this.#request('delete', key, async (object) => {
-      await this.#client.send(new DeleteObjectCommand(object), endedBy(signal));
+  delete(key: string, signal?: CancelSignal, progressed?: () => void): Promise<void> {
+    return this.#request('delete', key, { signal, progressed }, async (object) => {
+      await this.#client.send(new DeleteObjectCommand(object), endedBy(signal)).catch((error: unknown) => {
+        // S3 confirms the deletion of a missing object, and Google answers 404.
+        if (nameOf(error) !== 'NoSuchKey') throw error;
+      });
     });
   }
 
@@ -111,62 +145,66 @@ export class S3Store implements ObjectStore {
     this.#client.destroy();
   }
 
-  /** The SDK does not hash a stream for the signature. The server verifies the CRC instead, before it stores the object. */
-  #write(
-    key: string,
-    parts: readonly Uint8Array[],
-    IfNoneMatch: string | undefined,
-    signal?: CancelSignal,
-  ): Promise<void> {
-    const buffers = parts.map((part) => Buffer.from(part.buffer, part.byteOffset, part.length));
-    const checksum = Buffer.alloc(4);
-    checksum.writeUInt32BE(parts.reduce((crc, part) => this.#options.crc32c(part, crc), 0));
-    return this.#request('write', key, async (object) => {
-      const command = new PutObjectCommand({
-        ...object,
-        Body: Readable.from(buffers),
-        ContentLength: parts.reduce((sum, { length }) => sum + length, 0),
-        ChecksumCRC32C: checksum.toString('base64'),
-        IfNoneMatch,
+  /**
+   * The SDK does not hash a stream for the signature. The server verifies a checksum instead, before it stores the object. All servers know
+   * MD5, but it takes far more processor time than CRC-32C.
+   */
+  #write(key: string, parts: readonly Uint8Array[], IfNoneMatch: string | undefined, watch: Watch): Promise<void> {
+    const { kmsKey, crc32c } = this.#options;
+    return this.#request('write', key, watch, async (object, moved) => {
+      const send = async (checksum: Checksum): Promise<void> => {
+        const command = new PutObjectCommand({
+          ...object,
+          Body: Readable.from(piecesOf(parts, moved), { highWaterMark: 1 }),
+          ContentLength: parts.reduce((sum, { length }) => sum + length, 0),
+          ...(checksum === 'md5' ? { ContentMD5: md5Of(parts) } : { ChecksumCRC32C: crcOf(parts, crc32c) }),
+          ...(kmsKey !== undefined && { ServerSideEncryption: 'aws:kms', SSEKMSKeyId: kmsKey }),
+          IfNoneMatch,
+        });
+        await this.#client.send(command, endedBy(watch.signal));
+        this.#checksum = checksum;
+      };
+      if (this.#checksum !== undefined) return send(this.#checksum);
+      return send('crc32c').catch((error: unknown) => {
+        if (!mayRefuseHeader(error)) throw error;
+        return send('md5');
       });
-      await this.#client.send(command, endedBy(signal));
     });
   }
 
   async #request<Result>(
-    action: keyof typeof rights,
+    action: S3Action,
     key: string,
-    send: (object: { readonly Bucket: string; readonly Key: string }) => Promise<Result>,
+    watch: Watch,
+    send: (object: { readonly Bucket: string; readonly Key: string }, moved: () => void) => Promise<Result>,
   ): Promise<Result> {
     const { bucket, prefix, endpoint } = this.#options;
     try {
-      return await send({ Bucket: bucket, Key: prefix + key });
+      return await this.#requests.run(watch, (moved) => send({ Bucket: bucket, Key: prefix + key }, moved));
     } catch (cause) {
-      const status = (cause as { $metadata?: { httpStatusCode?: number } }).$metadata?.httpStatusCode;
-      const name = isError(cause) ? cause.name : '';
-      const reason = messageOf(cause).replace(/\.$/, '') || systemCodeOf(cause) || name;
-      const text = `cannot ${action} ${this.url}/${key}${endpoint === undefined ? '' : ` at ${endpoint}`}: ${reason}`;
-      const refused = (advice: string): Error => new ObjectStoreError('refused', `${text}; ${advice}`, { cause });
-      if (name === 'NoSuchKey') throw new ObjectStoreError('notFound', text, { cause });
-      if (status === 412) throw new ObjectStoreError('alreadyExists', text, { cause });
-      if (name === 'CredentialsProviderError')
-        throw refused('set remote.storage.access.key.id and remote.storage.secret.access.key');
-      if (reason === 'Region is missing') throw refused('add ?region=NAME to the URL');
-      if (status === 501) throw refused('the server must support conditional writes and CRC-32C checksums');
-      const isPassing =
-        ['RequestTimeout', 'ExpiredToken', 'BadDigest', 'RequestTimeTooSkewed'].includes(name) || status === 409;
-      if (status === undefined || isPassing || status === 408 || status === 429 || status >= 500)
-        throw new ObjectStoreError('unavailable', text, { cause });
-      if (status === 404) throw refused(`create the bucket ${bucket}, or correct the URL`);
-      if (status === 401 || status === 403)
-        throw refused(`check the keys, and that they have the right ${rights[action]}`);
-      throw refused('check the region and the endpoint in the URL');
+      throw storeErrorOf(cause, action, `${this.url}/${key}${endpoint === undefined ? '' : ` at ${endpoint}`}`);
     }
   }
 }
 
-/** Each piece is copied at once. Pieces that are kept outlive the young generation, and cause full collections. */
-async function bytesOf(body: Readable, length: number): Promise<Uint8Array> {
+function md5Of(parts: readonly Uint8Array[]): string {
+  return parts.reduce((hash, part) => hash.update(part), createHash('md5')).digest('base64');
+}
+
+function crcOf(parts: readonly Uint8Array[], crc32c: Crc32c): string {
+  const checksum = Buffer.alloc(4);
+  checksum.writeUInt32BE(parts.reduce((crc, part) => crc32c(part, crc), 0));
+  return checksum.toString('base64');
+}
+
+/** With a length, each piece is copied at once. Pieces that are kept outlive the young generation, and cause full collections. */
+async function bytesOf(body: Readable, length: number | undefined, moved: () => void): Promise<Uint8Array> {
+  body.on('data', moved);
+  if (length === undefined) {
+    const pieces: Buffer[] = [];
+    await finished(body.on('data', (piece: Buffer) => pieces.push(piece)));
+    return Buffer.concat(pieces);
+  }
   const bytes = Buffer.allocUnsafeSlow(length);
   let at = 0;
   await finished(body.on('data', (piece: Buffer) => (at += piece.copy(bytes, at))));

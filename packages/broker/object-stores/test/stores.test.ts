@@ -8,8 +8,10 @@ import { pathToFileURL } from 'node:url';
 import type { ObjectStore } from '@ottla/base';
 import { nodeCrc32c, nodeTimers } from '@ottla/platform-node';
 import { objectStoreContract, VirtualObjectStore } from '@ottla/testing';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test, vi } from 'vitest';
 import { openObjectStore } from '../src/index.ts';
+
+vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true');
 
 const root = mkdtempSync(join(tmpdir(), 'ottla-stores-'));
 const open = (url: string): Promise<ObjectStore> =>
@@ -78,6 +80,10 @@ test.each([
   ['file://relative/path', 'wrong form'],
   ['s3://key:secret@bucket', 'no keys'],
   ['s3://bucket?regoin=x', 'unknown parameter regoin'],
+  ['s3://bucket?kms-key=', 'has no value'],
+  ['s3://bucket?conditional-writes=no', 'true or false'],
+  [`s3://bucket?ca-file=${join(root, 'missing.pem')}`, 'cannot be read'],
+  ['s3://bucket?endpoint=http://127.0.0.1:1&ca-file=ca.pem', 'has no TLS'],
   ['s3://bucket?endpoint=host:9000', 'https://host:port'],
 ])('the URL %s is refused', async (url, words) => {
   await expect(open(url)).rejects.toThrow(words);

@@ -1,12 +1,24 @@
 const mebibyte = 1024 * 1024;
 
-/** Attempts at one request to the bucket. Then the upload or the read fails, and begins again later. */
+/** Attempts of a node at one request to a bucket that fails. Then the upload or the read fails, and begins again later. */
 export const requestAttemptsMax = 3;
 
-/** The pause before the second attempt at a request. Each further pause is longer by this much. */
+/** How long a node repeats a request that the bucket throttles with 503 or 429. Then the upload or the read fails, and begins again later. */
+export const throttledMsMax = 20_000;
+
+/** How long `ottla restore` repeats a request. Then it fails, and the same command continues where it has stopped. */
+export const restoreOutageMsMax = 600_000;
+
+/** The pause before the second attempt at a request. Further pauses double. */
 export const requestRetryMs = 100;
 
-/** A request gets this much time for each MiB of its object, in addition to `remote.request.timeout.ms`. */
+/** The longest pause between two attempts at a request. */
+export const requestRetryMsMax = 15_000;
+
+/** How often within its timeout a request is checked for progress. */
+export const silenceChecks = 4;
+
+/** An upload may be silent this much longer for each MiB, because buffers on the way hide its progress, and the store must sync it. */
 export const requestMsPerMebibyte = 1000;
 
 /** The longest pause after failures of uploads or of backup points. It begins at `failurePauseMsMin`, and doubles. */

@@ -23,6 +23,7 @@ export * from './settings/sources.ts';
 export { hasBucket, storageSettings } from './settings/storage-settings.ts';
 export { tlsSettingDeclarations } from './settings/tls-settings.ts';
 export * from './settings/typed-configs.ts';
+export type { BackupLocation } from './snapshot/backup-location.ts';
 export * from './snapshot/recover-node.ts';
 export * from './snapshot/restore-backup.ts';
 export * from './snapshot/restore-snapshot.ts';

@@ -1,8 +1,19 @@
 import { type ObjectRange, type ObjectStore, ObjectStoreError, type Platform } from '@ottla/base';
-import { cachedDocumentBytesMax, requestAttemptsMax, requestMsPerMebibyte, requestRetryMs } from '../limits.ts';
+import { cachedDocumentBytesMax, requestMsPerMebibyte, silenceChecks } from '../limits.ts';
 import { layoutVersion } from './layout.ts';
+import { retryPauseMs } from './retry.ts';
 
 export type BucketPorts = Pick<Platform, 'timers' | 'crc32c' | 'metrics'>;
+
+export interface RetryOptions {
+  /** How long a request is repeated while the store is unavailable. Default: only a few times. */
+  readonly outageMsMax?: number;
+  /** Gets each failure after which a request is repeated, and how long that request has waited so far. */
+  readonly onRetry?: ((error: ObjectStoreError, waitedMs: number) => void) | undefined;
+}
+
+/** One attempt at a request. */
+type Send<Result> = (signal: AbortSignal, progressed: () => void) => Promise<Result>;
 
 interface CachedDocument {
   readonly content: Promise<unknown>;
@@ -18,6 +29,7 @@ export class Bucket {
   readonly #store: ObjectStore;
   readonly #ports: BucketPorts;
   readonly #timeoutMs: number;
+  readonly #retry: RetryOptions;
   readonly #requests: { add(count: number, labels: { operation: string; outcome: string }): void };
   readonly #traffic: { add(bytes: number, labels: { direction: string }): void };
   readonly #inFlight = new Set<() => void>();
@@ -25,15 +37,20 @@ export class Bucket {
   readonly #documents = new Map<string, CachedDocument>();
   #documentBytes = 0;
   #isClosed = false;
+  #wasReached = false;
+  /** Gives each pause another jitter. */
+  #failures = 0;
 
-  constructor(store: ObjectStore, ports: BucketPorts, timeoutMs: number) {
+  /** An attempt ends when no byte has moved for `timeoutMs`. */
+  constructor(store: ObjectStore, ports: BucketPorts, timeoutMs: number, retry: RetryOptions = {}) {
+    this.#retry = retry;
     this.url = store.url;
     this.#store = store;
     this.#ports = ports;
     this.#timeoutMs = timeoutMs;
     this.#requests = ports.metrics.counter({
       name: 'ottla_remote_requests_total',
-      help: 'Requests to the bucket. The outcome is ok, notFound, alreadyExists, refused, unavailable or damaged.',
+      help: 'Requests to the bucket. The outcome is ok, notFound, alreadyExists, refused, unavailable, damaged or archived.',
       labels: ['operation', 'outcome'],
     });
     this.#traffic = ports.metrics.counter({
@@ -50,9 +67,11 @@ export class Bucket {
   /** Resolves with whether the store has finished with the parts. After a repetition, the first attempt may still read them. */
   async put(key: string, parts: readonly Uint8Array[], how: 'put' | 'create' = 'put'): Promise<boolean> {
     const bytes = parts.reduce((sum, { length }) => sum + length, 0);
-    const attempts = await this.#request('put', key, bytes, (signal, attempt) =>
-      this.#store[how](key, parts, signal).then(() => attempt),
-    );
+    let attempts = 0;
+    await this.#request('put', key, bytes, (...watch) => {
+      attempts += 1;
+      return this.#store[how](key, parts, ...watch);
+    });
     this.#traffic.add(bytes, { direction: 'up' });
     return attempts === 1;
   }
@@ -106,13 +125,13 @@ export class Bucket {
   async *keys(folder: string): AsyncGenerator<string> {
     for (let page: readonly string[] = []; ; yield* page) {
       const after = page.at(-1);
-      page = await this.#request('list', folder, 0, (signal) => this.#store.list(folder, after, signal));
+      page = await this.#request('list', folder, 0, (...watch) => this.#store.list(folder, after, ...watch));
       if (page.length === 0) return;
     }
   }
 
   delete(key: string): Promise<void> {
-    return this.#request('delete', key, 0, (signal) => this.#store.delete(key, signal));
+    return this.#request('delete', key, 0, (...watch) => this.#store.delete(key, ...watch));
   }
 
   pause(delayMs: number): Promise<void> {
@@ -151,43 +170,77 @@ export class Bucket {
     range: ObjectRange | undefined,
     verify: (bytes: Uint8Array) => Result | undefined,
   ): Promise<Result> {
-    return this.#request('get', key, range?.length ?? 0, async (signal) => {
-      const bytes = await this.#store.get(key, range, signal);
+    return this.#request('get', key, 0, async (...watch) => {
+      const bytes = await this.#store.get(key, range, ...watch);
       this.#traffic.add(bytes.length, { direction: 'down' });
       const result = verify(bytes);
       if (result !== undefined) return result;
-      throw new ObjectStoreError(
-        'damaged',
-        `${this.url}/${key} has a wrong checksum after byte ${range?.position ?? 0}`,
-      );
+      const { position = 0, length = 1 } = range ?? {};
+      const fault =
+        bytes.length < length
+          ? `is cut off before byte ${position + length}`
+          : `has a wrong checksum after byte ${position}`;
+      throw new ObjectStoreError('damaged', `${this.url}/${key} ${fault}`);
     });
   }
 
-  async #request<Result>(
-    operation: string,
-    key: string,
-    bytes: number,
-    send: (signal: AbortSignal, attempt: number) => Promise<Result>,
-  ): Promise<Result> {
-    const timeoutMs = this.#timeoutMs + Math.floor((bytes / 2 ** 20) * requestMsPerMebibyte);
-    for (let attempt = 1; ; attempt += 1) {
+  async #request<Result>(operation: string, key: string, sentBytes: number, send: Send<Result>): Promise<Result> {
+    const { outageMsMax = 0, onRetry } = this.#retry;
+    const timeoutMs = this.#timeoutMs + Math.floor((sentBytes / 2 ** 20) * requestMsPerMebibyte);
+    const past = { attempts: 0, damagedAttempts: 0, waitedMs: 0 };
+    const waited = (ms: number): void => {
+      past.waitedMs += ms;
+    };
+    for (;;) {
       try {
-        const result = await this.#within(timeoutMs, `cannot ${operation} ${this.url}/${key}`, (signal) =>
-          send(signal, attempt),
-        );
+        const result = await this.#untilSilent(timeoutMs, `cannot ${operation} ${this.url}/${key}`, send, waited);
         this.#requests.add(1, { operation, outcome: 'ok' });
+        this.#wasReached = true;
         return result;
       } catch (error) {
         if (!(error instanceof ObjectStoreError) || this.#isClosed) throw error;
         this.#requests.add(1, { operation, outcome: error.code });
-        if (attempt === requestAttemptsMax || (error.code !== 'unavailable' && error.code !== 'damaged')) throw error;
-        await this.pause(requestRetryMs * attempt);
+        past.attempts += 1;
+        if (error.code === 'damaged') past.damagedAttempts += 1;
+        this.#failures += 1;
+        const jitter = this.#ports.crc32c(new TextEncoder().encode(`${this.#failures} ${key}`)) / 2 ** 32;
+        const pauseMs = retryPauseMs({ ...past, error, jitter, wasReached: this.#wasReached }, outageMsMax);
+        if (pauseMs === undefined) throw error;
+        onRetry?.(error, past.waitedMs);
+        waited(pauseMs);
+        await this.#backOff(pauseMs);
       }
     }
   }
 
-  #within<Result>(timeoutMs: number, what: string, send: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+  /** It ends early at `close`, so that a stopping node does not wait for it. */
+  #backOff(pauseMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        this.#inFlight.delete(end);
+        resolve();
+      };
+      const timer = this.#ports.timers.after(pauseMs, end);
+      this.#inFlight.add(end);
+    });
+  }
+
+  /** `waited` gets the times without progress. */
+  #untilSilent<Result>(
+    timeoutMs: number,
+    what: string,
+    send: Send<Result>,
+    waited: (ms: number) => void,
+  ): Promise<Result> {
+    const { timers } = this.#ports;
     const request = new AbortController();
+    const checkMs = timeoutMs / silenceChecks;
+    let silentChecks = 0;
+    // The next check has seen progress, so it does not count.
+    const progressed = (): void => {
+      silentChecks = -1;
+    };
     return new Promise((resolve, reject) => {
       const ended = (): void => {
         timer.cancel();
@@ -199,10 +252,16 @@ export class Bucket {
         reject(new ObjectStoreError('unavailable', `${what}: ${reason}`));
         request.abort();
       };
-      const timer = this.#ports.timers.after(timeoutMs, giveUp);
+      const check = (): void => {
+        silentChecks += 1;
+        if (silentChecks > 0) waited(checkMs);
+        if (silentChecks === silenceChecks) giveUp();
+        else timer = timers.after(checkMs, check);
+      };
+      let timer = timers.after(checkMs, check);
       this.#inFlight.add(giveUp);
       if (this.#isClosed) giveUp();
-      else void send(request.signal).then(resolve, reject).finally(ended);
+      else void send(request.signal, progressed).then(resolve, reject).finally(ended);
     });
   }
 }

@@ -2,6 +2,7 @@ import { messageOf, ObjectStoreError, randomHex, succeeded } from '@ottla/base';
 import { type BucketState, levelProblem, type MetadataImage } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
 import { type Claim, type Damage, newestClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
+import { probeBucket } from '../bucket/probe.ts';
 import type { StorageContext } from '../context.ts';
 
 /**
@@ -56,14 +57,7 @@ export class Ownership {
   /** Writes, reads and deletes an object. Resolves with what is wrong. */
   async probe(): Promise<string | undefined> {
     const { bucket, randomness, crc32c } = this.#context;
-    const name = randomHex(randomness);
-    const [key, bytes] = [`probes/${name}`, new TextEncoder().encode(name)];
-    const steps = async (): Promise<undefined> => {
-      await bucket.put(key, [bytes]);
-      await bucket.get(key, crc32c(bytes));
-      await bucket.delete(key);
-    };
-    this.#probeProblem = await steps().catch(messageOf);
+    this.#probeProblem = await probeBucket(bucket, randomHex(randomness), crc32c).then(() => undefined, messageOf);
     return this.#probeProblem;
   }
 

@@ -20,11 +20,11 @@ import {
 } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
 import { downloadInto } from '../archive/download.ts';
-import { Bucket, isLost } from '../bucket/bucket.ts';
+import { Bucket, isLost, type RetryOptions } from '../bucket/bucket.ts';
 import { listPoints, type Point, readPointContent } from '../bucket/catalog.ts';
 import { numbered, objectName, partitionFolder } from '../bucket/layout.ts';
 import type { StoragePorts } from '../context.ts';
-import { restoredPartitionsMax } from '../limits.ts';
+import { restoredPartitionsMax, restoreOutageMsMax } from '../limits.ts';
 import { type OffsetRange, type OpenPoint, type Part, partsOf } from './open-point.ts';
 import { mustBeSafeToTakeOver, takeOver } from './take-over.ts';
 import { type EndedTransactions, TransactionOutcomes } from './transaction-outcomes.ts';
@@ -62,8 +62,8 @@ export class Backup {
   readonly #bucket: Bucket;
   readonly #ports: StoragePorts;
 
-  constructor(store: ObjectStore, ports: StoragePorts, requestTimeoutMs: number) {
-    this.#bucket = new Bucket(store, ports, requestTimeoutMs);
+  constructor(store: ObjectStore, ports: StoragePorts, requestTimeoutMs: number, retry: RetryOptions = {}) {
+    this.#bucket = new Bucket(store, ports, requestTimeoutMs, { outageMsMax: restoreOutageMsMax, ...retry });
     this.#ports = ports;
   }
 

@@ -1,7 +1,17 @@
 import { OttlaError } from './ottla-error.ts';
 
-/** `refused`: a repetition cannot succeed before somebody changes settings or rights. `damaged`: the content is wrong. */
-export type ObjectStoreErrorCode = 'notFound' | 'alreadyExists' | 'refused' | 'unavailable' | 'damaged';
+/**
+ * `refused`: a repetition cannot succeed before somebody changes settings or rights. `damaged`: the content is wrong or too short.
+ * `archived`: the object exists, but somebody must bring it back from a class such as Glacier.
+ */
+export type ObjectStoreErrorCode = 'notFound' | 'alreadyExists' | 'refused' | 'unavailable' | 'damaged' | 'archived';
 
 /** A request to an object store failed. The message names the object and what to do. */
 export class ObjectStoreError extends OttlaError<ObjectStoreErrorCode> {}
+
+/** The store works, and asks for fewer requests. */
+export class StoreThrottledError extends ObjectStoreError {
+  constructor(message: string, options?: ErrorOptions) {
+    super('unavailable', message, options);
+  }
+}

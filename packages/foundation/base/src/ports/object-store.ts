@@ -5,21 +5,22 @@ import type { CancelSignal } from '../budget.ts';
  * that was confirmed before them. A key has segments of letters, digits, `.`, `-` and `_`, with `/` between them.
  *
  * Every failure is an `ObjectStoreError`. After `unavailable` a change may have happened, or may still happen. After its signal,
- * a request frees its memory and its connection as soon as it can.
+ * a request frees its memory and its connection as soon as it can. It calls `progressed` whenever bytes have moved, so that its caller can
+ * tell a slow store from a silent one.
  */
 export interface ObjectStore {
   /** The place of the objects, for messages. It contains no secret. */
   readonly url: string;
   /** Stores the parts as one object, durably. They must not be changed until the promise settles. */
-  put(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void>;
+  put(key: string, parts: readonly Uint8Array[], signal?: CancelSignal, progressed?: () => void): Promise<void>;
   /** The same, but throws `alreadyExists` and changes nothing if the key has an object. */
-  create(key: string, parts: readonly Uint8Array[], signal?: CancelSignal): Promise<void>;
-  /** The object, or the part of a range that it has. The range begins inside the object. Throws `notFound`. */
-  get(key: string, range?: ObjectRange, signal?: CancelSignal): Promise<Uint8Array>;
+  create(key: string, parts: readonly Uint8Array[], signal?: CancelSignal, progressed?: () => void): Promise<void>;
+  /** The object, or the part of a range that it has. That part may be empty. Throws `notFound`. */
+  get(key: string, range?: ObjectRange, signal?: CancelSignal, progressed?: () => void): Promise<Uint8Array>;
   /** Some of the next keys below `folder`, which ends with `/`, in ascending order. Empty if none follows `after`. */
-  list(folder: string, after?: string, signal?: CancelSignal): Promise<readonly string[]>;
+  list(folder: string, after?: string, signal?: CancelSignal, progressed?: () => void): Promise<readonly string[]>;
   /** No error if the object is missing. */
-  delete(key: string, signal?: CancelSignal): Promise<void>;
+  delete(key: string, signal?: CancelSignal, progressed?: () => void): Promise<void>;
   /** Releases the connections. Requests in flight may fail. */
   close(): void;
 }

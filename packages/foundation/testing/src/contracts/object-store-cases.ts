@@ -28,6 +28,14 @@ export const objectStoreCases: Readonly<Record<string, (store: ObjectStore) => P
     deepStrictEqual(await read(store, 'a', { position: 1, length: 2 }), [2, 3]);
     deepStrictEqual(await read(store, 'a', { position: 3, length: 5 }), [4]);
   },
+  'a range after the end of an object is empty': async (store) => {
+    await store.put('short', [bytes(1, 2)]);
+    await store.put('empty', []);
+
+    deepStrictEqual(await read(store, 'short', { position: 2, length: 2 }), []);
+    deepStrictEqual(await read(store, 'empty', { position: 0, length: 2 }), []);
+    deepStrictEqual(await read(store, 'empty', { position: 9, length: 2 }), []);
+  },
   'a missing object is not found, and can be deleted': async (store) => {
     await store.put('a/b', [bytes(1)]);
     await store.delete('a/b');

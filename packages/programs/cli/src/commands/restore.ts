@@ -13,6 +13,7 @@ import { wholeNumber } from '../input/typed-values.ts';
 import { noticeInterruption, printJson, printLines, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
+import { bucketLocation } from './bucket-location.ts';
 import { print, say } from './client-options.ts';
 
 interface RestoreFlags {
@@ -61,11 +62,7 @@ export function addRestoreCommand(program: Command): void {
 
 async function restore(url: string, flags: RestoreFlags): Promise<void> {
   const { dataDir, nodes = [1], point, takeOver, force, skipLost, json = false } = flags;
-  const location = {
-    url,
-    accessKeyId: process.env['OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID'],
-    secretAccessKey: process.env['OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY'],
-  };
+  const location = bucketLocation(url);
   if (flags.list === true) return list(location, json);
   if (dataDir === undefined) throw new UsageError('give --data-dir for the new node, or --list to see the points');
   const output = progressOutput();

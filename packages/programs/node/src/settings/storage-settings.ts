@@ -14,7 +14,7 @@ export const storageSettings: {
     ...text,
     name: 'remote.storage.url',
     documentation:
-      'The bucket for tiered storage and the backup, the same on all brokers: `file:///directory`, `s3://bucket/prefix?region=NAME` or `s3://bucket/prefix?endpoint=https://host:port`. Empty: there is none.',
+      'The bucket for tiered storage and the backup, the same on all brokers: `file:///directory`, `s3://bucket/prefix?region=NAME` or `s3://bucket/prefix?endpoint=https://host:port`. Further parameters are `ca-file`, `kms-key` and `conditional-writes`. Empty: there is none.',
   },
   accessKeyId: {
     ...text,
@@ -40,7 +40,7 @@ export const storageSettings: {
     kind: 'duration',
     name: 'remote.request.timeout.ms',
     documentation:
-      'How long a request to the bucket may take before it is repeated. It gets a further second for each MiB.',
+      'How long a request to the bucket may move no bytes before it is repeated. An upload gets a further second for each MiB. `ottla restore` reads the variable too.',
     default: 15_000,
     min: 100,
     applies: 'restart',

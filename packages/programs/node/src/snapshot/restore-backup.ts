@@ -1,35 +1,14 @@
 /** Creates the data directory of a node from the backup in a bucket. */
 import { resolve } from 'node:path';
-import {
-  type BrokerId,
-  type FileSystem,
-  messageOf,
-  ObjectStoreError,
-  type Platform,
-  type ResolvedSettings,
-  settingValue,
-  silentLogger,
-} from '@ottla/base';
+import type { BrokerId, FileSystem, Platform } from '@ottla/base';
 import { openLogManager } from '@ottla/log';
 import { ConfigResourceType, configOf, type MetadataImage, topicConfigDeclarations } from '@ottla/metadata-core';
 import { foundRestoredLog } from '@ottla/metadata-service';
-import { createNodePlatform } from '@ottla/platform-node';
-import { createGrpcNetwork } from '@ottla/rpc';
 import type { Backup } from '@ottla/tiers';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { markInitialised, takeIdentity, unfinishedRestoreName } from '../node/identity.ts';
-import { openStore } from '../node/remote-storage.ts';
 import { NodeError } from '../node-error.ts';
-import { resolveNodeSettings } from '../settings/resolve.ts';
-import { storageSettings } from '../settings/storage-settings.ts';
-
-export interface BackupLocation {
-  /** The `remote.storage.url` of the lost cluster. */
-  readonly url: string;
-  /** Default: the AWS SDK looks in its usual places. */
-  readonly accessKeyId?: string | undefined;
-  readonly secretAccessKey?: string | undefined;
-}
+import { type BackupLocation, withBackup } from './backup-location.ts';
 
 export interface RestoreBackupOptions extends BackupLocation {
   /** Must be empty or absent. */
@@ -105,44 +84,6 @@ export function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBa
       await lock.release();
     }
   });
-}
-
-async function withBackup<Result>(
-  location: BackupLocation,
-  work: (backup: Backup, platform: Platform) => Promise<Result>,
-): Promise<Result> {
-  const platform = createNodePlatform({ rpc: createGrpcNetwork, logger: silentLogger });
-  const resolved = settingsOf(location);
-  // The timers of the platform do not keep the process alive.
-  const alive = setInterval(() => undefined, 60_000);
-  let backup: Backup | undefined;
-  try {
-    const tiers = await import('@ottla/tiers');
-    backup = new tiers.Backup(
-      await openStore(resolved, platform),
-      platform,
-      settingValue(resolved, storageSettings.requestTimeoutMs),
-    );
-    return await work(backup, platform);
-  } catch (error) {
-    if (error instanceof NodeError) throw error;
-    const isLost = error instanceof ObjectStoreError && (error.code === 'notFound' || error.code === 'damaged');
-    const advice = isLost ? '; try another point, which "ottla restore URL --list" shows' : '';
-    throw new NodeError('snapshot', `the backup cannot be restored: ${messageOf(error)}${advice}`, { cause: error });
-  } finally {
-    clearInterval(alive);
-    backup?.close();
-    await platform.workerPool.close();
-  }
-}
-
-function settingsOf({ url, accessKeyId = '', secretAccessKey = '' }: BackupLocation): ResolvedSettings {
-  const texts = new Map([
-    [storageSettings.url.name, url],
-    [storageSettings.accessKeyId.name, accessKeyId],
-    [storageSettings.secretAccessKey.name, secretAccessKey],
-  ]);
-  return resolveNodeSettings([{ name: 'options of the restore', texts }]).resolved;
 }
 
 /** Logs and metadata are built in a folder of their own, and the identity is written last. So a node never starts on a part of them. */

@@ -34,7 +34,7 @@ function restore(
 ): Promise<Awaited<ReturnType<Backup['restore']>> & { offsets: number[] }> {
   const platform = createVirtualPlatform(1, { rpc: createMemoryRpc, time: world.control.time, ...tools });
   const work = async (): ReturnType<typeof restore> => {
-    const backup = new Backup(world.store, platform, 60_000);
+    const backup = new Backup(world.store, platform, 60_000, { outageMsMax: 0 });
     const open = await backup.open(point);
     const logs = await openLogManager({ ports: platform, directory: '/logs', settingsOf: () => restoredLogSettings });
     const report = await backup.restore(open, logs, { takesOver: false, freeBytes: Infinity, ...choices });
