@@ -253,6 +253,7 @@ class AssembledBroker implements Broker {
 
   #makePublisher(settings: BrokerSettings): MetadataPublisher {
     const { nodeId, metadata, logManager, platform } = this.#options;
+    const isRegistered = (): boolean => metadata.image().brokers.get(nodeId)?.incarnationId === this.#incarnationId;
     return new MetadataPublisher({
       nodeId,
       metadata,
@@ -266,7 +267,9 @@ class AssembledBroker implements Broker {
       soon: (task) => platform.timers.soon(task),
       nowMs: () => platform.clock.monotonicMs(),
       roleChanged: (partition) => this.#replication?.roleChanged(partition),
-      isRegistered: () => metadata.image().brokers.get(nodeId)?.incarnationId === this.#incarnationId,
+      isRegistered,
+      // A single node on a full volume cannot register, and only retention gives it space again.
+      hasCurrentMetadata: () => metadata.image().brokers.size <= 1 || (isRegistered() && !this.#registration.isSilent),
       tiersOf: (partition) => this.#storage?.tiersOf(partition),
       rules: this.#options.replicationRules,
       quotasChanged: (quotas) => this.admission.quotas.update(quotas),

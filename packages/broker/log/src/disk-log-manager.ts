@@ -21,6 +21,7 @@ import { TrustedBytes } from './caches/trusted-bytes.ts';
 import { fileNameOf } from './damage/damage-file.ts';
 import { lastReadableBatch } from './damage/last-committed.ts';
 import { Scrubber } from './damage/scrubber.ts';
+import { decideStarts } from './deletion/decide-starts.ts';
 import { DiskPartitionLog } from './disk-partition-log.ts';
 import { withDirectorySyncs } from './files/directory-syncs.ts';
 import { FilePool } from './files/file-pool.ts';
@@ -117,6 +118,7 @@ class DiskLogManager implements LogManager {
       trusted,
       rangeBytesMin: { inFiles: rangeBytesMin ?? RANGE_BYTES_MIN, inTail: rangeBytesMin ?? RANGE_IN_TAIL_BYTES_MIN },
       metrics,
+      deletion: { rule: options.deletionRule ?? decideStarts, defaultOwner: options.defaultOwner },
       cleanStopLineBytesMax: options.cleanStopLineBytesMax ?? CLEAN_STOP_LINE_BYTES_MAX,
       writeAheadBytes: options.writeAheadBytes ?? WRITE_AHEAD_BYTES,
       totals: { pending: new PendingTotal(ports.timers), failingCompactions: 0 },

@@ -5,6 +5,7 @@ import { abortedBetween } from './checkpoints/transaction-index.ts';
 import { checkCopy } from './damage/check-copy.ts';
 import { DamageRecorder, damageOf, noteRepair, saveDamage } from './damage/damage-file.ts';
 import { type LastCommitted, nothingCommitted } from './damage/last-committed.ts';
+import type { Advance, DeletionFacts, DeletionRequest, LogOwner } from './deletion/facts.ts';
 import { isNoSpace } from './files/file-shortage.ts';
 import { LogCore, type LogPlace, type LogShared } from './log-core.ts';
 import type { AppendOptions, AppendOutcome } from './outcomes/append-outcome.ts';
@@ -24,10 +25,10 @@ import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
 import { closeLog } from './recovery/close-log.ts';
 import { beginLog, recoverLog } from './recovery/recovery.ts';
 import type { LogHistory } from './segments/log-history.ts';
-import type { ArchiveBounds, LogSettings } from './settings.ts';
+import type { LogSettings } from './settings.ts';
 import { LogCompaction } from './upkeep/compaction/log-compaction.ts';
 import { LogUpkeep, quietly } from './upkeep/log-upkeep.ts';
-import { dropBelowLocalStart, expiredEnd, raiseStart } from './upkeep/retention.ts';
+import { deleteOnRequest, dropBelowLocalStart, reportAdvance, startsOf } from './upkeep/retention.ts';
 import { appendBatches, isRepeated, noteRefused } from './writing/append.ts';
 import { failLog, rewindAfterNoSpace } from './writing/failure.ts';
 import { startLogAt, truncateLog } from './writing/follower-log.ts';
@@ -147,8 +148,6 @@ export class DiskPartitionLog implements PartitionLog {
 
   configure(settings: LogSettings): void {
     const core = this.#core;
-    // The bounds were computed for the old settings. With the new ones they could release records that are not uploaded.
-    if (settings.tiers?.uploads !== core.settings.tiers?.uploads) core.marks.archive = undefined;
     core.configure(settings);
     if (settings.flushPolicy === core.flushPolicy) return;
     if (settings.flushPolicy === 'os') void this.#allowOs();
@@ -171,27 +170,23 @@ export class DiskPartitionLog implements PartitionLog {
     this.#core.marks.finishedEnd = endOffset;
   }
 
-  get finishedEnd(): Offset {
-    return this.#core.marks.finishedEnd as Offset;
-  }
-
-  noteArchive(bounds: ArchiveBounds | undefined): void {
-    this.#core.marks.archive = bounds;
+  belongTo(owner: LogOwner): void {
+    this.#core.marks.owner = owner;
   }
 
   sizeFrom(offset: number): number {
     return this.#core.segments.sizeFrom(offset);
   }
 
-  leastSizeFrom(offset: number): number {
-    let bytes = 0;
-    for (const { baseOffset, sizeBytes } of this.#core.segments.from(offset))
-      if (baseOffset >= offset) bytes += sizeBytes;
-    return bytes;
-  }
-
-  async expiredEnd(): Promise<Offset> {
-    return (await this.#core.tasks.run(() => expiredEnd(this.#core, this.#writer))) as Offset;
+  async advanceTieredStart(
+    facts: Pick<DeletionFacts, 'manifest' | 'request'>,
+    commit: (startOffset: number) => Promise<void>,
+  ): Promise<Advance | undefined> {
+    const { metadata } = startsOf(this.#core, facts);
+    if (metadata === undefined) return undefined;
+    await commit(metadata.to);
+    reportAdvance(this.#core, 'log', metadata);
+    return metadata;
   }
 
   get recordTimesFrom(): Offset {
@@ -243,9 +238,9 @@ export class DiskPartitionLog implements PartitionLog {
     return abortedBetween(this.#core, startOffset, endOffset);
   }
 
-  async deleteRecordsBefore(offset: Offset): Promise<Offset> {
+  async deleteRecordsBefore(offset: Offset, reason: DeletionRequest['reason'] = 'request'): Promise<Offset> {
     const core = this.#core;
-    await core.tasks.run(() => raiseStart(core, this.#writer, Math.min(offset, core.offsets.durableEnd)));
+    await core.tasks.run(() => deleteOnRequest(core, this.#writer, { offset, reason }));
     return this.startOffset;
   }
 

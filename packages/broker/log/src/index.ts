@@ -1,4 +1,6 @@
 export type { ScrubOptions } from './damage/scrubber.ts';
+export * from './deletion/decide-starts.ts';
+export type * from './deletion/facts.ts';
 export * from './disk-log-manager.ts';
 export { JournalError } from './journal/replay.ts';
 export * from './limits.ts';

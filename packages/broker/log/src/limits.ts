@@ -229,8 +229,8 @@ export const EPOCHS_MAX = 10_000;
 export const SPACE_RESUME_BYTES: number = 1024 * 1024;
 
 /**
- * Milliseconds after which retention reads the records of an expired segment whose timestamps are unknown. On a follower
- * they always are. Its leader deletes the records first, so the follower does not have to read them.
+ * Milliseconds after which retention reads the records of an expired segment whose timestamps are unknown, as those are that a leader has
+ * copied as a follower. A replica that leads only during a restart of another one then reads nothing.
  */
 export const RECORD_TIMES_DELAY_MS = 60_000;
 

@@ -9,6 +9,8 @@ import type { ReadBuffers } from './caches/read-buffers.ts';
 import type { TailBudget } from './caches/tail-cache.ts';
 import { TailCache } from './caches/tail-cache.ts';
 import type { TrustedBytes } from './caches/trusted-bytes.ts';
+import type { DeletionRule } from './deletion/decide-starts.ts';
+import type { LogOwner } from './deletion/facts.ts';
 import type { FilePool } from './files/file-pool.ts';
 import { type SegmentName, SegmentSuffix, segmentFile } from './files/paths.ts';
 import type { WriteFiles } from './files/write-files.ts';
@@ -44,6 +46,7 @@ export interface LogShared {
   /** The smallest reads that are served as ranges, in bytes. */
   readonly rangeBytesMin: { readonly inFiles: number; readonly inTail: number };
   readonly metrics: LogMetrics;
+  readonly deletion: { readonly rule: DeletionRule; readonly defaultOwner: LogOwner | undefined };
   /** The maximum size of one log's entry in `clean-stop`, in bytes. */
   readonly cleanStopLineBytesMax: number;
   /** From this many bytes on, a group is written while the previous one is being synced. */

@@ -1,5 +1,7 @@
 import type { Metrics, PartitionIndex, Randomness, TopicId } from '@ottla/base';
 import type { ScrubOptions } from './damage/scrubber.ts';
+import type { DeletionRule } from './deletion/decide-starts.ts';
+import type { LogOwner } from './deletion/facts.ts';
 import type { CopyVerdict, OldFiles } from './outcomes/log-damage.ts';
 import type { PartitionLog } from './partition-log.ts';
 import type { LogPorts, LogSettings } from './settings.ts';
@@ -44,6 +46,10 @@ export interface LogManagerOptions {
   readonly rangeBytesMin?: number | undefined;
   /** Without it, each log syncs its own groups. The journal of an earlier process is replayed in both cases. */
   readonly journal?: JournalOptions | undefined;
+  /** The owner of logs that belong to no replica. Without it, they apply no retention. */
+  readonly defaultOwner?: LogOwner;
+  /** For simulations with planted bugs. Default: `decideStarts`. */
+  readonly deletionRule?: DeletionRule | undefined;
   /** Without it, damage is found only by reads. */
   readonly scrub?: ScrubOptions;
 }

@@ -1,5 +1,5 @@
 /** Disk metrics: the duration and size of writes and syncs. All logs share them. */
-import { type Count, type Distribution, type Metrics, silentMetrics } from '@ottla/base';
+import { type Count, type Counter, type Distribution, type Metrics, silentMetrics } from '@ottla/base';
 
 const diskSeconds = [0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5];
 const groupBytes = [1024, 4096, 16_384, 65_536, 262_144, 1_048_576, 4_194_304, 16_777_216];
@@ -14,6 +14,7 @@ export interface LogMetrics {
   readonly readsFromTail: Count;
   readonly readsFromFiles: Count;
   readonly sendfileBytes: Count;
+  readonly deletedOffsets: Counter;
   readonly compaction: CompactionMetrics;
   readonly journalWriteBytes: Distribution;
 }
@@ -59,6 +60,11 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
     sendfileBytes: metrics.counter({
       name: 'ottla_log_sendfile_bytes_total',
       help: 'Bytes of batches that went from segment files to the sockets of Kafka clients by sendfile, without a copy.',
+    }),
+    deletedOffsets: metrics.counter({
+      name: 'ottla_log_deleted_offsets_total',
+      help: 'Offsets by which starts have advanced, by the reason. The start is that of the `log`, or of the local `files` of a tiered one.',
+      labels: ['start', 'reason'],
     }),
     compaction: createCompactionMetrics(metrics),
     journalWriteBytes: histogram(

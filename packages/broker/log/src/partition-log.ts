@@ -1,4 +1,5 @@
 import type { LeaderEpoch, Offset, PartitionIndex, TopicId } from '@ottla/base';
+import type { Advance, DeletionFacts, DeletionRequest, LogOwner } from './deletion/facts.ts';
 import type { AppendOptions, AppendOutcome } from './outcomes/append-outcome.ts';
 import type { FoundDamage, LogDamage, LogRepair } from './outcomes/log-damage.ts';
 import type {
@@ -10,7 +11,7 @@ import type {
   TimestampedOffset,
 } from './outcomes/read-outcome.ts';
 import type { LogHistory } from './segments/log-history.ts';
-import type { ArchiveBounds, LogSettings } from './settings.ts';
+import type { LogSettings } from './settings.ts';
 
 /**
  * Receives the results of appends. Each log has one listener. Its methods are called one at a time, and never during a
@@ -135,16 +136,18 @@ export interface PartitionLog {
   noteRemovedTombstones(endOffset: Offset): void;
   /** All queues have finished the records below this offset. It is not stored, and may decrease. */
   noteFinished(endOffset: Offset): void;
-  /** The last offset of `noteFinished`. */
-  readonly finishedEnd: Offset;
-  /** Limits retention. It is not stored. Without bounds, retention deletes nothing of a tiered log. */
-  noteArchive(bounds: ArchiveBounds | undefined): void;
+  /** Retention asks the owner at each decision. */
+  belongTo(owner: LogOwner): void;
   /** An estimate of the bytes from an offset to the end. */
   sizeFrom(offset: number): number;
-  /** The bytes of the files that begin at or above an offset. The records from there on have at least this size. */
-  leastSizeFrom(offset: number): number;
-  /** The start that retention would give this log if it were not tiered. Nothing is deleted. */
-  expiredEnd(): Promise<Offset>;
+  /**
+   * Decides during the call whether the start of a tiered partition in the metadata advances, and lets `commit` store the new one.
+   * Resolves with the advance, if there was one. No file is deleted.
+   */
+  advanceTieredStart(
+    facts: Pick<DeletionFacts, 'manifest' | 'request'>,
+    commit: (startOffset: number) => Promise<void>,
+  ): Promise<Advance | undefined>;
   /** The headers of batches below this offset may state a lower timestamp than their records have. */
   readonly recordTimesFrom: Offset;
   /** The epoch of a new leader starts at the end of this log. */
@@ -187,9 +190,9 @@ export interface PartitionLog {
   abortedTransactions(startOffset: Offset, endOffset: Offset): Promise<readonly AbortedTransaction[]>;
   /**
    * Raises the start offset (DeleteRecords). Resolves with the new start offset when it is durable. The caller checks
-   * the offset against the high watermark. An offset above the durable end is lowered to that end.
+   * the offset against the high watermark. An offset above the durable end is lowered to that end. The default reason is `request`.
    */
-  deleteRecordsBefore(offset: Offset): Promise<Offset>;
+  deleteRecordsBefore(offset: Offset, reason?: DeletionRequest['reason']): Promise<Offset>;
   /**
    * Removes everything from `offset` on, because this follower's log has diverged from its leader. The log then ends with a
    * complete batch: the whole batch that contains `offset` is removed, and so is a gap before `offset`. If compaction has removed

@@ -40,8 +40,7 @@ export interface LogSettings {
   /** `retention.keep.unfinished`: retention deletes only below the offset of `PartitionLog.noteFinished`. Default: false. */
   readonly keepsUnfinished?: boolean;
   /**
-   * Set with `remote.storage.enable`. Retention then applies these limits, from `local.retention.*`, and deletes only what
-   * `PartitionLog.noteArchive` allows.
+   * Set with `remote.storage.enable`. These limits, from `local.retention.*`, apply to the files whose records the bucket has.
    */
   readonly tiers?: (Pick<LogSettings, 'retentionMs' | 'retentionBytes'> & { readonly uploads: boolean }) | undefined;
   /** `max.message.bytes`: the largest batch that a client may append. */
@@ -79,14 +78,6 @@ export interface LogSettings {
   readonly maxCompactionLagMs: number;
   /** `delete.retention.ms`: how long tombstones and transaction markers stay after compaction could remove them. */
   readonly deleteRetentionMs: number;
-}
-
-/** What a log must know about the copy of its records in a bucket. */
-export interface ArchiveBounds {
-  /** The start of a tiered partition for clients. The log keeps its leader epochs from here on. */
-  readonly startOffset: number;
-  /** Retention deletes nothing at or above it. */
-  readonly keptOffset: number;
 }
 
 /** Kafka's defaults. */

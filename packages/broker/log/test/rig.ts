@@ -77,6 +77,7 @@ export class Rig {
       directory: logsDirectory,
       settingsOf: () => this.settings,
       journal: this.journal,
+      defaultOwner: { topicName: 'test', appliesRetention: true, archive: undefined, onStartMoved: () => undefined },
       ...(cleanStopLineBytesMax === undefined ? {} : { cleanStopLineBytesMax }),
       ...(writeAheadBytes === undefined ? {} : { writeAheadBytes }),
       ...overrides,

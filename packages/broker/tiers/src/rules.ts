@@ -3,7 +3,7 @@ import type { PartitionLog } from '@ottla/log';
 import type { ArchivePointer } from '@ottla/metadata-core';
 import type { Stamp } from './bucket/layout.ts';
 
-type Log = Pick<PartitionLog, 'startOffset' | 'endOffset' | 'epochOfOffset'>;
+export type LogEpochs = Pick<PartitionLog, 'startOffset' | 'endOffset' | 'epochOfOffset'>;
 
 export interface TierRules {
   /** The offset below which the files of a tiered partition may be deleted. */
@@ -11,7 +11,7 @@ export interface TierRules {
   /** Whether an object that nothing refers to can never be committed. `now` has the committed era, leader epoch and version. */
   isAbandoned(object: Stamp, now: Stamp): boolean;
   /** Whether an empty log begins inside the archive, and does not know the epochs and producers of the batches before it. */
-  lacksHistory(log: Log, pointer: ArchivePointer): boolean;
+  lacksHistory(log: LogEpochs, pointer: ArchivePointer): boolean;
   /** Whether leaders stop acknowledging while a backup point is chosen. */
   readonly holdsForPoints: boolean;
 }
@@ -30,12 +30,12 @@ export const tierRules: TierRules = {
 };
 
 /** Whether the log ends before the archive, or has other records there. Only the loss of committed records causes that. */
-export function contradicts(log: Log, { endOffset, lastEpoch }: ArchivePointer): boolean {
+export function contradicts(log: LogEpochs, { endOffset, lastEpoch }: ArchivePointer): boolean {
   const own = epochBefore(log, endOffset);
   return log.endOffset < endOffset || (own >= 0 && lastEpoch >= 0 && own !== lastEpoch);
 }
 
 /** The leader epoch of the record before an offset; -1 if unknown. */
-export function epochBefore(log: Log, offset: number): number {
-  return log.epochOfOffset((offset - 1) as Log['endOffset']);
+export function epochBefore(log: LogEpochs, offset: number): number {
+  return log.epochOfOffset((offset - 1) as LogEpochs['endOffset']);
 }

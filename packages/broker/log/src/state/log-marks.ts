@@ -1,5 +1,5 @@
 /** Offsets that tell which batches of a log are compacted, which may be committed, and which have headers that can be relied on. */
-import type { ArchiveBounds } from '../settings.ts';
+import type { LogOwner } from '../deletion/facts.ts';
 
 /** The marks that the partition file contains. */
 export interface StoredMarks {
@@ -18,8 +18,8 @@ export class LogMarks implements StoredMarks {
   #possiblyCommittedEnd = 0;
   /** See `PartitionLog.noteFinished`. */
   finishedEnd = 0;
-  /** See `PartitionLog.noteArchive`. */
-  archive: ArchiveBounds | undefined;
+  /** See `PartitionLog.belongTo`. */
+  owner: LogOwner | undefined;
 
   /**
    * From this offset on, each header contains the latest timestamp of its records. Before it, a header may contain the

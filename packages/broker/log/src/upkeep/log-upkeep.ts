@@ -1,5 +1,5 @@
 /** The background work of one log: checkpoints, periodic syncs, retention and the expiry of producers. */
-import { FileSystemError, messageOf } from '@ottla/base';
+import { expiryMs, FileSystemError, messageOf } from '@ottla/base';
 import { CheckpointPostponed, makeCheckpoint } from '../checkpoints/checkpoint.ts';
 import { saveDamage } from '../damage/damage-file.ts';
 import { CHECKPOINT_BYTES, CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS, SYNC_INTERVAL_OS_MS } from '../limits.ts';
@@ -31,7 +31,7 @@ export class LogUpkeep {
 
   /** Whether `run` has anything to do. The manager asks every second. */
   isDue(nowMs: number): boolean {
-    if (!this.#isQuiet(nowMs)) return true;
+    if (!this.#isQuiet()) return true;
     this.#syncedAtMs = nowMs;
     return false;
   }
@@ -44,11 +44,9 @@ export class LogUpkeep {
     if (core.state !== 'closed') await saveDamage(core);
     if ((core.state !== 'open' && core.state !== 'noSpace') || core.rewinding) return;
     this.#syncIfDue(nowMs);
-    core.producers.expire(nowMs - core.settings.producerIdExpirationMs);
+    core.producers.expire(expiryMs(core.shared.ports.clock) - core.settings.producerIdExpirationMs);
     // On a full volume, retention is what frees space.
-    await quietly(core, 'log.retention_failed', () =>
-      core.tasks.run(() => retain(core, this.#writer, { nowMs, isStopped })),
-    );
+    await quietly(core, 'log.retention_failed', () => core.tasks.run(() => retain(core, this.#writer, isStopped)));
     if (this.#isCheckpointDue()) this.#checkpointWanted = true;
     await (this.#checkpointWanted ? this.#checkpoint() : this.#boundLoss());
   }
@@ -82,12 +80,12 @@ export class LogUpkeep {
   }
 
   /** Whether maintenance has nothing to do. This is the case for most logs, so the check must be cheap. */
-  #isQuiet(nowMs: number): boolean {
+  #isQuiet(): boolean {
     const core = this.#core;
     if (core.state !== 'open' || core.rewinding || core.hasDeletions) return false;
     if (this.#checkpointWanted || this.#isCheckpointDue() || core.damage.isUnsaved) return false;
     if (core.flushPolicy === 'os' && core.offsets.syncedEnd < core.offsets.writtenEnd) return false;
-    return core.producers.count === 0 && !isRetentionDue(core, nowMs);
+    return core.producers.count === 0 && !isRetentionDue(core);
   }
 
   /** A log that grows slowly also gets checkpoints. Otherwise many such logs together would need a long recovery. */

@@ -1,112 +1,85 @@
 /**
- * Raises the start of the log: by time, by size, and on request (DeleteRecords). The new start offset is durable before
- * anything is deleted, so it never decreases. Files are renamed first and removed after a delay, because reads may
- * still use them.
- *
- * INV-PLOG-8: the start offset never goes back, and retention never raises it above the high watermark.
+ * Carries out what `decideStarts` says about the files of a log. The new start offset is durable before anything is deleted, so it never
+ * decreases. Files are renamed first and removed after a delay, because reads may still use them.
  */
-import { FileSystemError, messageOf, WorkerError } from '@ottla/base';
+import { expiryMs, FileSystemError, messageOf, WorkerError } from '@ottla/base';
 import { makeCheckpoint, writePartitionFile } from '../checkpoints/checkpoint.ts';
 import { indexOf } from '../checkpoints/load-index.ts';
-import { RECORD_TIMES_DELAY_MS } from '../limits.ts';
+import type { Advance, DeletionFacts, DeletionRequest, Starts } from '../deletion/facts.ts';
 import type { LogCore } from '../log-core.ts';
 import { findRecord, visitBatches } from '../reading/record-scan.ts';
 import type { Segment } from '../segments/segment.ts';
-import type { LogSettings } from '../settings.ts';
 import { makingRoom, renameSegment } from '../writing/deletion.ts';
 import type { GroupWriter } from '../writing/group-writer.ts';
 import { rollSegment } from '../writing/roll.ts';
 
-/** One run of retention. */
-export interface RetentionRun {
-  readonly nowMs: number;
-  /** Whether the node is shutting down, which must not wait until a whole segment is read. */
-  readonly isStopped: () => boolean;
-}
-
-/** What retention applies to the files. */
-interface Limits extends Pick<LogSettings, 'retentionMs' | 'retentionBytes'> {
-  /** No file with this offset or a later one is deleted. */
-  readonly keptOffset: number;
-  /** Whether the bucket keeps the records, so that a wrong timestamp does no harm. */
-  readonly hasCopies: boolean;
-}
-
-/** Deletes what exceeds the retention settings. Runs in the log's serial queue. */
-export async function retain(core: LogCore, writer: GroupWriter, run: RetentionRun): Promise<void> {
-  await readTimesOfDue(core, localLimits(core), run);
-  const offset = retainedFrom(core, writer, localLimits(core), run.nowMs);
-  if (offset > core.offsets.start) await raiseStart(core, writer, offset);
-}
-
-/** See `PartitionLog.expiredEnd`. Runs in the log's serial queue. */
-export async function expiredEnd(core: LogCore, writer: GroupWriter): Promise<number> {
-  const run = { nowMs: core.shared.ports.clock.wallMs(), isStopped: (): boolean => core.state === 'closed' };
-  await readTimesOfDue(core, totalLimits(core), run);
+/** Reads the facts of a log and decides, in one step. It changes nothing. */
+export function startsOf(
+  core: LogCore,
+  { manifest, request }: Pick<DeletionFacts, 'manifest' | 'request'> = {},
+): Starts {
+  const { offsets, marks, shared } = core;
   const isOpen = (core.state === 'open' || core.state === 'noSpace') && !core.rewinding;
-  return isOpen ? retainedFrom(core, writer, totalLimits(core), run.nowMs) : core.offsets.start;
+  if (!isOpen && request === undefined) return {};
+  const owner = marks.owner ?? shared.deletion.defaultOwner;
+  return shared.deletion.rule({
+    config: core.settings,
+    leads: owner?.appliesRetention === true,
+    nowMs: expiryMs(shared.ports.clock),
+    localStart: offsets.start,
+    durableEnd: offsets.durableEnd,
+    highWatermark: offsets.highWatermark,
+    segments: core.segments.all,
+    recordTimesFrom: marks.recordTimesFrom,
+    finishedEnd: marks.finishedEnd,
+    archive: owner?.archive,
+    manifest,
+    request,
+  });
 }
 
-/** Whether `retain` has something to delete. It checks only the oldest segment and changes nothing. */
-export function isRetentionDue(core: LogCore, nowMs: number): boolean {
-  const [oldest] = core.segments.all;
-  if (oldest === undefined || oldest.sizeBytes === 0) return false;
-  const limits = localLimits(core);
-  if (!isDeletable(core, limits, oldest)) return false;
-  const { retentionBytes } = limits;
-  if (isTooOld(core, limits, oldest, { nowMs })) return true;
-  return retentionBytes >= 0 && oldest !== core.active && core.segments.sizeBytes - retentionBytes >= oldest.sizeBytes;
-}
-
-function totalLimits({ settings, marks }: LogCore): Limits {
-  const { retentionMs, retentionBytes, keepsUnfinished } = settings;
-  const keptOffset = keepsUnfinished === true ? marks.finishedEnd : Infinity;
-  return { retentionMs, retentionBytes, keptOffset, hasCopies: false };
-}
-
-function localLimits(core: LogCore): Limits {
-  const { tiers } = core.settings;
-  const { archive } = core.marks;
-  if (tiers !== undefined) return { ...tiers, keptOffset: archive?.keptOffset ?? 0, hasCopies: tiers.uploads };
-  const total = totalLimits(core);
-  return archive === undefined ? total : { ...total, keptOffset: Math.min(total.keptOffset, archive.keptOffset) };
-}
-
-function isDeletable({ offsets }: LogCore, { keptOffset }: Limits, segment: Segment): boolean {
-  return segment.sizeBytes > 0 && segment.endOffset <= Math.min(keptOffset, offsets.highWatermark, offsets.durableEnd);
+/** Whether `retain` has something to do. */
+export function isRetentionDue(core: LogCore): boolean {
+  if (core.segments.all[0]?.sizeBytes === 0) return false;
+  const { files, unread } = startsOf(core);
+  return files !== undefined || unread !== undefined || hasDeletedFile(core);
 }
 
 /**
- * Whether the age of a segment has exceeded the limit for `delayMs`. Records that arrive with old timestamps, as in a
- * backfill, stay for a while, so that consumers can read them. An append time far in the future is from a wrong clock and
- * keeps nothing.
+ * Deletes what exceeds the retention settings. Runs in the log's serial queue. It reads the timestamps of at most one segment, and
+ * ends that early if the node `isStopped`.
  */
-function isTooOld(
-  { settings }: LogCore,
-  { retentionMs }: Limits,
-  segment: Segment,
-  { nowMs, delayMs = 0 }: { readonly nowMs: number; readonly delayMs?: number },
-): boolean {
-  if (retentionMs < 0 || nowMs - ageOf(segment, nowMs) <= retentionMs + delayMs) return false;
-  return Math.abs(nowMs - segment.lastAppendMs) >= Math.min(settings.retentionCheckIntervalMs, retentionMs) + delayMs;
+export async function retain(core: LogCore, writer: GroupWriter, isStopped: () => boolean): Promise<void> {
+  const { unread } = startsOf(core);
+  if (unread !== undefined) await readTimesOrWarn(core, core.segments.at(unread.baseOffset), isStopped);
+  const { files } = startsOf(core);
+  if (files !== undefined) await advanceFiles(core, writer, files);
+  else if (hasDeletedFile(core)) await deleteBelow(core, writer, core.offsets.start);
 }
 
-/**
- * Whether the largest timestamp of a segment was read from its records. Earlier releases stored the one that producers
- * stated.
- */
-function hasRecordTimes(core: LogCore, { hasCopies }: Limits, segment: Segment): boolean {
-  return hasCopies || segment.hasRecordTimes || segment.baseOffset >= core.marks.recordTimesFrom;
+/** Runs in the log's serial queue. */
+export async function deleteOnRequest(core: LogCore, writer: GroupWriter, request: DeletionRequest): Promise<void> {
+  const { files } = startsOf(core, { request });
+  if (files !== undefined) await advanceFiles(core, writer, files);
 }
 
-/**
- * Reads the timestamps of one segment whose age exceeds the limit for some time, if they are unknown. Deleted records are
- * skipped. The next maintenance run reads the next segment.
- */
-async function readTimesOfDue(core: LogCore, limits: Limits, { nowMs, isStopped }: RetentionRun): Promise<void> {
-  const unknown = core.segments.all.find((segment) => !hasRecordTimes(core, limits, segment));
-  if (unknown === undefined || !isDeletable(core, limits, unknown)) return;
-  if (!isTooOld(core, limits, unknown, { nowMs, delayMs: RECORD_TIMES_DELAY_MS })) return;
+/** Logs and counts an advance that is durable. Clients see the start of the `log`; that of the `files` differs only with tiers. */
+export function reportAdvance(core: LogCore, start: 'log' | 'files', advance: Advance): void {
+  const { topicId, partition } = core.place;
+  const { metrics, ports } = core.shared;
+  const topic = core.marks.owner?.topicName ?? '';
+  metrics.deletedOffsets.with({ start, reason: advance.reason }).add(advance.to - advance.from);
+  ports.logger.info('log.start_advanced', { topic, topicId, partition, start, ...advance });
+}
+
+/** A file without a record above the start, as an earlier release has left it after DeleteRecords. */
+function hasDeletedFile({ segments, offsets, state, rewinding }: LogCore): boolean {
+  const [oldest] = segments.all;
+  const isDeleted = oldest !== undefined && oldest.sizeBytes > 0 && oldest.endOffset <= offsets.start;
+  return isDeleted && state === 'open' && !rewinding;
+}
+
+async function readTimesOrWarn(core: LogCore, unknown: Segment, isStopped: () => boolean): Promise<void> {
   try {
     await readTimes(core, unknown, isStopped);
   } catch (error) {
@@ -130,35 +103,21 @@ async function readTimes(core: LogCore, unknown: Segment, isStopped: () => boole
 
 const wholeBatch = { startOffset: 0, endOffset: Number.MAX_SAFE_INTEGER, timestampMs: undefined } as const;
 
-/** The new start offset according to the retention settings. */
-function retainedFrom(core: LogCore, writer: GroupWriter, limits: Limits, nowMs: number): number {
-  const { retentionBytes } = limits;
-  let excess = retentionBytes < 0 ? -1 : core.segments.sizeBytes - retentionBytes;
-  let offset = core.offsets.start;
-  for (const segment of core.segments.all.slice()) {
-    if (!isDeletable(core, limits, segment)) break;
-    const isTooMuch = retentionBytes >= 0 && excess - segment.sizeBytes >= 0;
-    const isExpired = hasRecordTimes(core, limits, segment) && isTooOld(core, limits, segment, { nowMs });
-    if (!isExpired && !(isTooMuch && segment !== core.active)) break;
-    if (segment === core.active) rollSegment(core, writer, core.offsets.end);
-    excess -= segment.sizeBytes;
-    offset = segment.endOffset;
+async function advanceFiles(core: LogCore, writer: GroupWriter, advance: Advance): Promise<void> {
+  try {
+    await deleteBelow(core, writer, advance.to);
+  } finally {
+    if (core.offsets.start > advance.from) {
+      reportAdvance(core, core.settings.tiers === undefined ? 'log' : 'files', advance);
+      core.marks.owner?.onStartMoved();
+    }
   }
-  return offset;
 }
 
-/**
- * The time that defines a segment's age: its largest timestamp. If that is unknown or in the future, the time of the
- * last append counts.
- */
-function ageOf(segment: Segment, nowMs: number): number {
-  const isUsable = segment.maxTimestampMs >= 0 && segment.maxTimestampMs <= nowMs;
-  return isUsable ? segment.maxTimestampMs : segment.lastAppendMs;
-}
-
-/** Makes `offset` the start of the log, durably, and deletes the segments below it. Runs in the log's serial queue. */
-export async function raiseStart(core: LogCore, writer: GroupWriter, offset: number): Promise<void> {
-  if (offset <= core.offsets.start) return;
+/** Makes `offset` the start of the log, durably, and deletes the segments below it. */
+async function deleteBelow(core: LogCore, writer: GroupWriter, offset: number): Promise<void> {
+  const canRoll = (core.state === 'open' || core.state === 'noSpace') && !core.rewinding;
+  if (canRoll && offset === core.offsets.end && core.active.sizeBytes > 0) rollSegment(core, writer, offset);
   const isBehindCheckpoint = core.segments
     .below(offset)
     .some(({ baseOffset }) => baseOffset >= core.checkpoint.segment);
@@ -167,9 +126,9 @@ export async function raiseStart(core: LogCore, writer: GroupWriter, offset: num
   const gone = core.segments.below(offset);
   await makingRoom(core, gone, () => writePartitionFile(core, core.checkpoint, offset));
   core.offsets.raiseStart(offset);
-  core.epochs.startAt(
-    core.settings.tiers === undefined ? offset : Math.min(offset, core.marks.archive?.startOffset ?? 0),
-  );
+  // Clients ask for the leader epochs of records that only the bucket has.
+  const tieredStart = core.settings.tiers === undefined ? offset : (core.marks.owner?.archive?.startOffset ?? 0);
+  core.epochs.startAt(Math.min(offset, tieredStart));
   await dropBelowLocalStart(core);
 }
 

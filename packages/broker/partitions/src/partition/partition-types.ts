@@ -1,5 +1,5 @@
 import type { BrokerId, ErrorCode, Offset, PartitionIndex, TopicId } from '@ottla/base';
-import type { AppendOptions, PartitionLog } from '@ottla/log';
+import type { AppendOptions, ArchiveFacts, PartitionLog } from '@ottla/log';
 import type { ReplicationRules } from '@ottla/replication';
 import type { TopicTraffic } from './topic-traffic.ts';
 
@@ -35,6 +35,8 @@ export type StoredRecords = Pick<
 export interface PartitionTiers {
   /** Undefined if the partition is not tiered, so that clients see only its log. */
   readonly records: StoredRecords | undefined;
+  /** For the decision about deletions. */
+  readonly archive: ArchiveFacts;
   /** The end of the records in the bucket; undefined if clients can read none there. */
   readonly uploadedEndOffset: Offset | undefined;
   /** Why the leader must not append: the bucket may have other records at the next offsets. Undefined if it may. */
@@ -60,6 +62,11 @@ export interface PartitionContext<Partition> {
    * the same offsets and the same epoch, and the logs would differ unnoticed.
    */
   readonly isRegistered?: () => boolean;
+  /**
+   * False while this broker is cut off from the metadata. Default: true. Another broker may lead then, and an operator may have raised
+   * `retention.ms`, so a leader applies no retention.
+   */
+  readonly hasCurrentMetadata?: () => boolean;
   /** Undefined, or without a result, if the node has no bucket. */
   readonly tiersOf?: (partition: Partition) => PartitionTiers | undefined;
   /** Default: `replicationRules`. */

@@ -7,7 +7,7 @@ import {
   type PartitionIndex,
   type TopicId,
 } from '@ottla/base';
-import type { AppendOutcome, LogListener, PartitionLog } from '@ottla/log';
+import type { AppendOutcome, ArchiveFacts, LogListener, LogOwner, PartitionLog } from '@ottla/log';
 import type { PartitionState } from '@ottla/metadata-core';
 import {
   canCommit,
@@ -42,7 +42,7 @@ import type { TopicTraffic } from './topic-traffic.ts';
  *
  *   following ── takeRole(leader = me) ──▶ leading ── takeRole(other) / close ──▶ following / closed
  */
-export class Partition implements LogListener {
+export class Partition implements LogListener, LogOwner {
   readonly topicId: TopicId;
   readonly topicName: string;
   readonly index: PartitionIndex;
@@ -77,6 +77,7 @@ export class Partition implements LogListener {
     this.#leading = new Leading(this.log, this.#readers, context, this.rules);
     this.tiers = context.tiersOf?.(this);
     this.log.listen(this);
+    this.log.belongTo(this);
   }
 
   /** What clients read. `log` has only the part on this broker, which is what replication copies. */
@@ -288,13 +289,27 @@ export class Partition implements LogListener {
     return this.#leading.replicas?.lowWatermark(this.#state.eligibleLeaders) ?? this.log.startOffset;
   }
 
-  /** Raises the log start offset. The caller has checked that `offset` is not above the high watermark. */
-  async deleteRecordsBefore(offset: Offset): Promise<Offset> {
-    const startOffset = await this.log.deleteRecordsBefore(offset);
+  get appliesRetention(): boolean {
+    return this.isLeader && this.#context.hasCurrentMetadata?.() !== false;
+  }
+
+  get archive(): ArchiveFacts | undefined {
+    return this.tiers?.archive;
+  }
+
+  /** Followers delete with their leader. Without new records, nothing else would tell them. */
+  onStartMoved(): void {
+    const { startOffset } = this.log;
     if (this.#leading.state !== undefined && startOffset > this.#leading.state.logStart)
       this.#leading.step({ kind: 'logStartMoved', to: startOffset });
     this.#leading.replicas?.progressed();
     this.wakeReaders();
+  }
+
+  /** DeleteRecords. The caller has checked that `offset` is not above the high watermark. A repetition reminds the followers. */
+  async deleteRecordsBefore(offset: Offset): Promise<Offset> {
+    const startOffset = await this.log.deleteRecordsBefore(offset);
+    this.onStartMoved();
     return startOffset;
   }
 

@@ -9,6 +9,7 @@ import {
   type Offset,
   type ThrottledLog,
 } from '@ottla/base';
+import { isInternalTopic } from '@ottla/metadata-core';
 import { type Divergence, replicaEndOf } from '@ottla/replication';
 import type { ReplicaBatches, ReplicaProgress, ReplicaSubscription } from '@ottla/rpc';
 import { leaderUnreadyMsMax, replicaRefusalsUnloggedMax } from '../limits.ts';
@@ -25,6 +26,8 @@ export interface ReplicaLink {
   grant(bytes: number): void;
   /** Calls `retry` of this replica after a pause. */
   retryLater(replica: FollowedReplica): void;
+  /** Whether the leader is told to send no records of clients. */
+  readonly lacksSpace: () => boolean;
   readonly wallMs: () => number;
   readonly logger: Logger;
   /** For problems that may repeat. */
@@ -73,13 +76,16 @@ export class FollowedReplica {
 
   /**
    * Requests the records after the end of this log. Does nothing while the log is being truncated. A log that accepts no
-   * records or is damaged waits, so that the replica does not join the ISR.
+   * records or is damaged waits, so that the replica does not join the ISR. On a full volume it subscribes although it gets no records,
+   * because only the deletions of its leader give it space again.
    */
   subscribe(): void {
     if (this.#phase === 'truncating' || this.#phase === 'closed') return;
     this.#stop();
     const { log, topicId, index, leaderEpoch } = this.partition;
-    if (log.state !== 'open' || this.partition.isDamaged) {
+    const onlyDeletes =
+      log.state === 'noSpace' && this.#link.lacksSpace() && !isInternalTopic(this.partition.topicName);
+    if ((log.state !== 'open' && !onlyDeletes) || this.partition.isDamaged) {
       this.#link.retryLater(this);
       return;
     }
@@ -184,12 +190,12 @@ export class FollowedReplica {
     if (offset > log.startOffset) {
       if (this.#isDeleting || offset > log.durableEndOffset) return;
       this.#isDeleting = true;
-      const problem = await this.partition.deleteRecordsBefore(offset).then(() => undefined, messageOf);
+      const problem = await log.deleteRecordsBefore(offset, 'leader').then(() => undefined, messageOf);
       this.#isDeleting = false;
       if (problem !== undefined) {
         this.#warn(problem);
         if (!this.#isClosed) this.#link.retryLater(this);
-      }
+      } else if (this.#leaderStart > offset && this.#phase === 'subscribed') void this.#deleteWithLeader();
     }
     if (log.startOffset > this.#reportedStart) following.reportRange();
   }

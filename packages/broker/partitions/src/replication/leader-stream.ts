@@ -61,6 +61,7 @@ export interface LeaderStreamOptions {
 
 export class LeaderStream implements ReplicaLink {
   readonly to: BrokerId;
+  readonly lacksSpace: () => boolean;
   readonly wallMs: () => number;
   readonly logger: Logger;
   readonly problems: ThrottledLog;
@@ -87,6 +88,7 @@ export class LeaderStream implements ReplicaLink {
   constructor(options: LeaderStreamOptions) {
     this.#options = options;
     this.to = options.to;
+    this.lacksSpace = options.lacksSpace;
     this.wallMs = options.wallMs;
     this.logger = options.logger;
     this.problems = new ThrottledLog(options.logger, { monotonicMs: options.nowMs });

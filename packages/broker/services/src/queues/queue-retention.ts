@@ -41,11 +41,9 @@ export class QueueRetention {
     if (typeof shares === 'number') return;
     const kept = new Map<string, (readonly number[])[]>();
     for (const { topicId, keptOffsets } of shares) kept.set(topicId, [...(kept.get(topicId) ?? []), keptOffsets]);
-    for (const { topicId, index, log, replicas } of partitions) {
+    for (const { topicId, index, log } of partitions) {
       const offsets = kept.get(topicId)?.map((ofGroup) => ofGroup[index] ?? 0) ?? [0];
       log.noteFinished(Math.min(...offsets) as Offset);
-      // Followers of a quiet partition learn its start from this.
-      replicas?.progressed();
     }
   }
 }

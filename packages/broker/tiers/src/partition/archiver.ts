@@ -2,10 +2,10 @@ import { messageOf } from '@ottla/base';
 import { Archive } from '../archive/archive.ts';
 import { lacksTombstones, uploadSegments } from '../archive/upload.ts';
 import { isLost } from '../bucket/bucket.ts';
+import type { Pin } from '../core/pin.ts';
 import { tinySegmentsMax } from '../limits.ts';
 import { contradicts } from '../rules.ts';
 import type { PartitionArchive } from './partition-archive.ts';
-import type { Pin } from './pin.ts';
 import { reattach } from './reattach.ts';
 
 /**

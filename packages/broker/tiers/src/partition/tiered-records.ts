@@ -116,8 +116,8 @@ export class TieredRecords implements StoredRecords {
     for (;;) {
       const localStart = this.#of.log.startOffset;
       const found = await lookUp();
-      if (found !== undefined && found.offset < this.startOffset)
-        await this.#of.partition.deleteRecordsBefore(this.startOffset);
+      if (found !== undefined && found.offset < this.#of.pointer.startOffset)
+        await this.#of.log.deleteRecordsBefore(this.#of.pointer.startOffset as Offset, 'start');
       else if (this.#of.log.startOffset === localStart) return found;
     }
   }

@@ -12,7 +12,7 @@ import {
   type Platform,
 } from '@ottla/base';
 import { type Broker, type BrokerOptions, createBroker, PeerCallServer, ReplicationServer } from '@ottla/broker';
-import type { LogManager } from '@ottla/log';
+import type { DeletionRule, LogManager } from '@ottla/log';
 import type { BalancerPlanner, BrokerEndpoint, MetadataImage } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
@@ -80,6 +80,7 @@ export interface AssembleOptions {
   readonly schemaWorkers?: SchemaThreads | undefined;
   /** For simulations with planted bugs. */
   readonly replicationRules?: BrokerOptions['replicationRules'];
+  readonly deletionRule?: DeletionRule | undefined;
   readonly balancerPlanner?: BalancerPlanner | undefined;
   /** For simulations, in place of the bucket that the settings name. */
   readonly remoteStorage?: BrokerOptions['remoteStorage'];
@@ -159,6 +160,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     resolved,
     nodeId,
     usesSendfile,
+    deletionRule: options.deletionRule,
     rangeBytesMin: options.rangeBytesMin,
   });
   undo.add(() => logs.close());

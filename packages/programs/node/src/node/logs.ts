@@ -1,7 +1,7 @@
 /** Opens the partition logs of a node. */
 import type { BrokerId, Platform, ResolvedSettings } from '@ottla/base';
 import { brokerSettings, logSettingsOf, scrubSettings } from '@ottla/broker';
-import { JournalError, type LogManager, openLogManager } from '@ottla/log';
+import { type DeletionRule, JournalError, type LogManager, openLogManager } from '@ottla/log';
 import { hasCapability, type MetadataAccess } from '@ottla/metadata-core';
 import { NodeError } from '../node-error.ts';
 
@@ -11,6 +11,7 @@ interface LogsOptions {
   readonly resolved: ResolvedSettings;
   readonly nodeId: BrokerId;
   readonly usesSendfile: boolean;
+  readonly deletionRule: DeletionRule | undefined;
   readonly rangeBytesMin: number | undefined;
 }
 
@@ -26,7 +27,7 @@ export async function whyReadsAreCopied(
 
 export function openLogs(
   platform: Platform,
-  { directory, metadata, resolved, nodeId, rangeBytesMin, usesSendfile }: LogsOptions,
+  { directory, metadata, resolved, nodeId, rangeBytesMin, usesSendfile, deletionRule }: LogsOptions,
 ): Promise<LogManager> {
   const { memory: shares, journalBytes, readTrustMs } = brokerSettings(resolved);
   const journal = {
@@ -53,6 +54,7 @@ export function openLogs(
     readBuffersBytes: shares.responseBytes,
     trustMs: usesSendfile ? readTrustMs : 0,
     rangeBytesMin,
+    deletionRule,
     scrub: {
       ...scrubSettings(resolved),
       randomness: platform.randomness.stream('scrub'),

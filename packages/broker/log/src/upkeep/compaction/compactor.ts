@@ -2,7 +2,7 @@
  * Compacts the logs of a node, one at a time, beginning with the one that has the largest share of uncompacted bytes. A
  * log that fails waits for its next attempt and stops no other one.
  */
-import type { Clock } from '@ottla/base';
+import { type Clock, expiryMs } from '@ottla/base';
 import type { LogCompaction } from './log-compaction.ts';
 
 export class Compactor {
@@ -37,8 +37,9 @@ export class Compactor {
   }
 
   #dirtiest(): LogCompaction | undefined {
-    if (this.#isStopped) return undefined;
-    const nowMs = this.#clock.wallMs();
+    const nowMs = expiryMs(this.#clock);
+    // A run removes tombstones by their age, and stores the time at which the others may go. Both need the right time.
+    if (this.#isStopped || !Number.isFinite(nowMs)) return undefined;
     let most = -1;
     let dirtiest: LogCompaction | undefined;
     for (const { compaction } of this.#logs()) {

@@ -1,0 +1,81 @@
+/** Measures segments against a limit of age and one of size, for `decideStarts`. The oldest segment that stays keeps all later ones. */
+import { RECORD_TIMES_DELAY_MS } from '../limits.ts';
+import type { DeletionFacts, LocalSegment, StoredSegment } from './facts.ts';
+
+/** -1: no limit. */
+interface Limits {
+  readonly retentionMs: number;
+  readonly retentionBytes: number;
+}
+
+export interface Expired {
+  /** The end of the last segment that exceeds a limit; 0 if none does. */
+  readonly endOffset: number;
+  /** The limit that this segment exceeds. */
+  readonly limit: 'age' | 'size';
+  /** See `Starts.unread`. */
+  readonly unread?: LocalSegment;
+}
+
+const nothing: Expired = { endOffset: 0, limit: 'age' };
+
+/** With `hasCopies` the bucket keeps the records, so a wrong timestamp in a header does no harm. */
+export function expiredFiles(
+  facts: DeletionFacts,
+  { retentionMs, retentionBytes }: Limits,
+  { keptOffset, hasCopies = false }: { readonly keptOffset: number; readonly hasCopies?: boolean },
+): Expired {
+  const { segments } = facts;
+  const endOffsetMax = Math.min(keptOffset, facts.highWatermark, facts.durableEnd);
+  let excessBytes = retentionBytes < 0 ? -1 : sizeFrom(segments, 0) - retentionBytes;
+  let expired = nothing;
+  for (const segment of segments) {
+    const { endOffset, sizeBytes } = segment;
+    if (sizeBytes === 0 || endOffset > endOffsetMax) break;
+    excessBytes -= sizeBytes;
+    const hasTimes = hasCopies || segment.hasRecordTimes || segment.baseOffset >= facts.recordTimesFrom;
+    if (hasTimes && isTooOld(facts, segment, retentionMs)) expired = { endOffset, limit: 'age' };
+    else if (excessBytes >= 0 && segment !== segments.at(-1)) expired = { endOffset, limit: 'size' };
+    else
+      return isTooOld(facts, segment, retentionMs, RECORD_TIMES_DELAY_MS) ? { ...expired, unread: segment } : expired;
+  }
+  return expired;
+}
+
+/** The size of a tiered partition is that of its archive, and of the files above it. */
+export function expiredInBucket(facts: DeletionFacts, startOffset: number, keptOffset: number): Expired {
+  const { manifest, config } = facts;
+  if (manifest === undefined) return nothing;
+  const totalBytes = manifest.sizeBytes + sizeFrom(facts.segments, manifest.endOffset);
+  let excessBytes = config.retentionBytes < 0 ? -1 : totalBytes - config.retentionBytes;
+  let expired = nothing;
+  for (const segment of manifest.segments) {
+    const { endOffset } = segment;
+    excessBytes -= segment.sizeBytes;
+    if (endOffset <= startOffset) continue;
+    if (endOffset > Math.min(keptOffset, facts.highWatermark)) break;
+    if (isTooOld(facts, segment, config.retentionMs)) expired = { endOffset, limit: 'age' };
+    else if (excessBytes >= 0) expired = { endOffset, limit: 'size' };
+    else break;
+  }
+  return expired;
+}
+
+/**
+ * Whether the age of a segment has exceeded the limit for `delayMs`. The age counts from the largest timestamp, or from the last append if
+ * that timestamp is unknown or in the future. Records that arrive with old timestamps, as in a backfill, stay for a while, so that
+ * consumers can read them. An append time far in the future is from a wrong clock and keeps nothing.
+ */
+function isTooOld({ nowMs, config }: DeletionFacts, segment: StoredSegment, retentionMs: number, delayMs = 0): boolean {
+  const { maxTimestampMs, lastAppendMs } = segment;
+  const sinceMs = maxTimestampMs >= 0 && maxTimestampMs <= nowMs ? maxTimestampMs : lastAppendMs;
+  if (retentionMs < 0 || nowMs - sinceMs <= retentionMs + delayMs) return false;
+  return Math.abs(nowMs - lastAppendMs) >= Math.min(config.retentionCheckIntervalMs, retentionMs) + delayMs;
+}
+
+/** The bytes of the files that begin at or above an offset. */
+function sizeFrom(segments: readonly LocalSegment[], offset: number): number {
+  let bytes = 0;
+  for (const { baseOffset, sizeBytes } of segments) if (baseOffset >= offset) bytes += sizeBytes;
+  return bytes;
+}
