@@ -22,6 +22,8 @@ import {
 import { BrokerMetrics, type BrokerServices, type HostedCoordinator, type RemoteStorage } from '@ottla/services';
 import { admissionOf } from './admission-of.ts';
 import type { Broker, BrokerOptions } from './broker-options.ts';
+import { ClockChecks } from './clock/clock-checks.ts';
+import { NodeClock } from './clock/node-clock.ts';
 import { leaveMsMax, partitionsClosedPerTurnMax, shutDownMsMax, stopGraceMsDefault } from './limits.ts';
 import { GroupLagMetrics } from './measuring/group-lag.ts';
 import { declareReadings } from './measuring/readings.ts';
@@ -53,6 +55,7 @@ class AssembledBroker implements Broker {
   readonly #replication: Replication | undefined;
   readonly #coordinators: readonly HostedCoordinator[];
   readonly #storage: RemoteStorage | undefined;
+  readonly #clockChecks: ClockChecks | undefined;
   #unsubscribe: (() => void) | undefined;
   #isSettled = false;
   readonly #listenerConnections = new Map<string, () => number>();
@@ -93,13 +96,26 @@ class AssembledBroker implements Broker {
       refusals: this.metrics.refusals,
       repairs: this.#replication?.repairs,
       isSilent: () => this.#registration.isSilent,
+      clockProblem: () => this.#clockChecks?.problem,
       storage: () => this.#storage,
     });
     this.services = services;
     this.#coordinators = coordinators;
     const { nodeId, metadata } = options;
     const defaults = nodeDefaults(options.settings, nodeId);
-    this.#storage = options.remoteStorage?.({ nodeId, metadata, defaults, peers, server });
+    const { clock } = options.platform;
+    const isRegistered = (): boolean => this.#isRegistered;
+    if (clock instanceof NodeClock && options.registers !== false)
+      this.#clockChecks = new ClockChecks({
+        ...options.platform,
+        clock,
+        nodeId,
+        metadata,
+        peers,
+        server,
+        isRegistered,
+      });
+    this.#storage = options.remoteStorage?.({ clock, nodeId, metadata, defaults, peers, server });
     this.#listener = this.#makeListener(settings);
     this.#groupLag = new GroupLagMetrics(options.platform.metrics, {
       ...options.platform,
@@ -151,6 +167,7 @@ class AssembledBroker implements Broker {
   }
 
   async start(): Promise<void> {
+    this.#clockChecks?.start();
     await this.#diskSpace.start();
     if (this.#storage !== undefined) await this.#storage.start();
     this.#unsubscribe = this.#options.metadata.subscribe((delta, image) => {
@@ -160,6 +177,7 @@ class AssembledBroker implements Broker {
       this.#registration.follow(delta);
       this.#replication?.follow(delta);
       this.#diskReporter.follow(delta);
+      if (delta.brokers.length > 0) this.#clockChecks?.compareIfDue();
       for (const coordinator of this.#coordinators) coordinator.follow?.(delta);
     });
     await this.#publisher.settled();
@@ -195,6 +213,7 @@ class AssembledBroker implements Broker {
   }
 
   async prepareStop(): Promise<void> {
+    this.#clockChecks?.close();
     this.services.history.close();
     this.#waiting.endReads();
     for (const coordinator of this.#coordinators) coordinator.endWaits();
@@ -229,6 +248,12 @@ class AssembledBroker implements Broker {
     }
   }
 
+  /** Whether the metadata has the registration of this process. */
+  get #isRegistered(): boolean {
+    const { metadata, nodeId } = this.#options;
+    return metadata.image().brokers.get(nodeId)?.incarnationId === this.#incarnationId;
+  }
+
   #spaceChanged(): void {
     this.#replication?.spaceChanged();
     if (this.#diskSpace.refusal === undefined) this.#publisher.openOffline();
@@ -253,7 +278,6 @@ class AssembledBroker implements Broker {
 
   #makePublisher(settings: BrokerSettings): MetadataPublisher {
     const { nodeId, metadata, logManager, platform } = this.#options;
-    const isRegistered = (): boolean => metadata.image().brokers.get(nodeId)?.incarnationId === this.#incarnationId;
     return new MetadataPublisher({
       nodeId,
       metadata,
@@ -267,9 +291,10 @@ class AssembledBroker implements Broker {
       soon: (task) => platform.timers.soon(task),
       nowMs: () => platform.clock.monotonicMs(),
       roleChanged: (partition) => this.#replication?.roleChanged(partition),
-      isRegistered,
+      isRegistered: () => this.#isRegistered,
       // A single node on a full volume cannot register, and only retention gives it space again.
-      hasCurrentMetadata: () => metadata.image().brokers.size <= 1 || (isRegistered() && !this.#registration.isSilent),
+      hasCurrentMetadata: () =>
+        metadata.image().brokers.size <= 1 || (this.#isRegistered && !this.#registration.isSilent),
       tiersOf: (partition) => this.#storage?.tiersOf(partition),
       rules: this.#options.replicationRules,
       quotasChanged: (quotas) => this.admission.quotas.update(quotas),

@@ -74,3 +74,15 @@ export const partitionsClosedPerTurnMax = 64;
 export const shutDownMsMax = 3000;
 /** Milliseconds that a shutdown waits until the session is closed. Then the session expires by itself. */
 export const leaveMsMax = 2000;
+
+/** How often a broker looks at its clock while nothing else reads it, and compares it with others while they do not agree. */
+export const clockCheckMs = 1000;
+
+/** How often it compares a clock that agrees with the others. */
+export const clockComparisonMs = 10_000;
+
+/** The number of other brokers whose clocks a broker asks: those with the next ids. */
+export const comparedClocksMax = 6;
+
+/** How long a broker waits for a first comparison before it warns that nothing expires. */
+export const clockUncomparedMsMax = 30_000;

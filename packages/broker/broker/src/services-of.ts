@@ -35,6 +35,7 @@ import {
   UsersService,
 } from '@ottla/services';
 import type { BrokerOptions } from './broker-options.ts';
+import { NodeClock } from './clock/node-clock.ts';
 import { nodeDefaults } from './node-defaults.ts';
 import type { BrokerSettings } from './settings.ts';
 
@@ -48,6 +49,7 @@ interface ServiceParts {
   readonly refusals: BrokerMetrics['refusals'];
   /** Undefined if the broker follows no other. */
   readonly repairs: ReplicaRepairs | undefined;
+  readonly clockProblem: () => string | undefined;
   readonly isSilent: () => boolean;
   readonly storage: () => StorageAdministration | undefined;
 }
@@ -111,6 +113,8 @@ export function servicesOf(
     server,
   };
   const queues = new Queues(queueOptions);
+  // `ottla doctor` compares the clocks of the machines, which a node may have corrected for its own use.
+  const machineClock = platform.clock instanceof NodeClock ? platform.clock.machine : platform.clock;
   const services = Object.freeze({
     groups,
     groupOffsets,
@@ -135,7 +139,7 @@ export function servicesOf(
     schemas: new SchemasService(context),
     storage: new StorageService(context),
     quorum: new QuorumService(context),
-    diagnosis: new DiagnosisService({ ...context, cluster, repairs }),
+    diagnosis: new DiagnosisService({ ...context, clock: machineClock, cluster, repairs }),
   });
   return { services, coordinators: [groups, transactions, queues, new Scheduler(queueOptions)], peers, server };
 }

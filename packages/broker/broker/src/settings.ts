@@ -170,6 +170,24 @@ const retentionCheckIntervalMs: NumberSetting = {
   min: 1,
   applies: 'restart',
 };
+const clockSkewMsMax: NumberSetting = {
+  kind: 'duration',
+  name: 'clock.skew.max.ms',
+  documentation:
+    'Nothing expires by time on a broker whose clock differs by more than this from those of the others. A larger step of its clock is a jump.',
+  default: 60_000,
+  min: 1000,
+  applies: 'restart',
+};
+const clockJumpWaitMs: NumberSetting = {
+  kind: 'duration',
+  name: 'clock.jump.wait.ms',
+  documentation:
+    'How long nothing expires by time after a jump of the clock that no other broker can confirm, as on a single node. A node whose records are in memory does not wait.',
+  default: 900_000,
+  min: 0,
+  applies: 'restart',
+};
 const quotaWindowNum: NumberSetting = {
   kind: 'int',
   name: 'quota.window.num',
@@ -259,6 +277,8 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   fetchSessionEvictionMs,
   producerIdExpirationMs,
   retentionCheckIntervalMs,
+  clockSkewMsMax,
+  clockJumpWaitMs,
   quotaWindowNum,
   quotaWindowSizeSeconds,
   rack,
@@ -292,6 +312,7 @@ export interface BrokerSettings {
   readonly fetchSessionEvictionMs: number;
   readonly producerIdExpirationMs: number;
   readonly retentionCheckIntervalMs: number;
+  readonly clock: { readonly skewMsMax: number; readonly waitMs: number };
   readonly quotaWindowNum: number;
   readonly quotaWindowSizeSeconds: number;
   readonly rack: string | undefined;
@@ -325,6 +346,7 @@ export function brokerSettings(resolved: ResolvedSettings): BrokerSettings {
     fetchSessionEvictionMs: settingValue(resolved, fetchSessionEvictionMs),
     producerIdExpirationMs: settingValue(resolved, producerIdExpirationMs),
     retentionCheckIntervalMs: settingValue(resolved, retentionCheckIntervalMs),
+    clock: { skewMsMax: settingValue(resolved, clockSkewMsMax), waitMs: settingValue(resolved, clockJumpWaitMs) },
     quotaWindowNum: settingValue(resolved, quotaWindowNum),
     quotaWindowSizeSeconds: settingValue(resolved, quotaWindowSizeSeconds),
     rack: rackName === '' ? undefined : rackName,

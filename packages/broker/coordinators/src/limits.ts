@@ -161,3 +161,6 @@ export const shareLoadBytesMax: number = 2 * 1024 * 1024;
 
 /** The share of the memory for groups that the stored records of queues may use. Above it, large queues of this coordinator begin no further records, and report that. */
 export const sharePagesShare = 0.5;
+
+/** How often the expiry of a transactional id is tried again while the clock may be wrong. */
+export const pausedExpiryRetryMs = 60_000;

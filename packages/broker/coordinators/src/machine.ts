@@ -15,6 +15,8 @@ export interface Moment {
   readonly monotonicMs: number;
   /** For timestamps in records, and for retention. */
   readonly wallMs: number;
+  /** True while the wall clock may be wrong. Offsets and transactional ids do not expire then. */
+  readonly pausesExpiry?: boolean;
 }
 
 /** Names a waiting request. The runtime assigns it. */

@@ -2,6 +2,7 @@ export type { ScrubOptions } from './damage/scrubber.ts';
 export * from './deletion/decide-starts.ts';
 export type * from './deletion/facts.ts';
 export * from './disk-log-manager.ts';
+export { replaceFile } from './files/side-file.ts';
 export { JournalError } from './journal/replay.ts';
 export * from './limits.ts';
 export * from './log-manager.ts';

@@ -1,5 +1,5 @@
 /** How a broker and its bucket meet. The package `tiers` implements it, and is loaded only by a node with a bucket. */
-import type { BrokerId } from '@ottla/base';
+import type { BrokerId, Clock } from '@ottla/base';
 import type { MetadataAccess, NodeDefaults } from '@ottla/metadata-core';
 import type { Partition, PartitionTiers } from '@ottla/partitions';
 import type { StorageAdministration } from './admin/storage-service.ts';
@@ -7,6 +7,8 @@ import type { PeerCallServer } from './peers/peer-call-server.ts';
 import type { PeerCalls } from './peers/peer-calls.ts';
 
 export interface RemoteStorageParts {
+  /** The clock of the node, which knows when nothing may expire. */
+  readonly clock: Clock;
   readonly nodeId: BrokerId;
   readonly metadata: MetadataAccess;
   readonly defaults: NodeDefaults;

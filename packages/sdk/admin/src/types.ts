@@ -275,6 +275,8 @@ export interface NodeExamination {
   /** The difference of its clock to the clock of this process in milliseconds, at most `clockErrorMs` wrong. */
   readonly clockAheadMs: number;
   readonly clockErrorMs: number;
+  /** Why nothing expires by time on this node. Missing while its clock counts as right. */
+  readonly expiryPausedBecause?: string;
   /** The most files and connections that the process may open; undefined if unknown. */
   readonly openFilesMax: number | undefined;
   /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. Missing if there are none. */

@@ -31,6 +31,7 @@ async function follow(): Promise<{ readonly replica: FollowedReplica; readonly r
     durable: (_, endOffset) => void durable.push(endOffset),
     grant: (bytes) => void (grantedBytes += bytes),
     retryLater: (one) => void retries.add(one),
+    lacksSpace: () => false,
     wallMs: () => clock.wallMs(),
     logger: node.logger,
     problems: new ThrottledLog(node.logger, clock),

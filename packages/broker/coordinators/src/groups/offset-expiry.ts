@@ -35,5 +35,7 @@ function isOfDeletedTopic({ topics }: Turn, { topicId }: CommittedOffset): boole
 }
 
 function hasExpired({ now, settings }: Turn, { expiresMs }: CommittedOffset, sinceMs: number): boolean {
-  return now.wallMs >= (expiresMs >= 0 ? expiresMs : sinceMs + settings.offsetsRetentionMs);
+  return (
+    now.pausesExpiry !== true && now.wallMs >= (expiresMs >= 0 ? expiresMs : sinceMs + settings.offsetsRetentionMs)
+  );
 }

@@ -4,7 +4,7 @@
  * (INV-TXN-1).
  */
 import { ErrorCode } from '@ottla/base';
-import { abortRetryMs, markerWaitersMax, markerWaitMsMax } from '../limits.ts';
+import { abortRetryMs, markerWaitersMax, markerWaitMsMax, pausedExpiryRetryMs } from '../limits.ts';
 import type { CoordinatorEffect, CoordinatorMachine, CoordinatorRecord, Moment, RequestId } from '../machine.ts';
 import type {
   ProducerInput,
@@ -53,7 +53,8 @@ export class TransactionCoordinator
     for (const entry of this.#table.values()) {
       const { startedMs, timeoutMs } = entry.transaction;
       // The clock of the earlier coordinator may have been ahead.
-      entry.abortAtMs = now.monotonicMs + Math.min(timeoutMs, startedMs + timeoutMs - now.wallMs);
+      const openMs = now.pausesExpiry === true ? 0 : Math.max(0, now.wallMs - startedMs);
+      entry.abortAtMs = now.monotonicMs + timeoutMs - openMs;
       if (isEnding(entry.transaction)) this.#finish(turn, entry.transaction);
       this.#setTimer(turn, entry);
     }
@@ -91,6 +92,9 @@ export class TransactionCoordinator
     } else if (isDue && entry.transaction.state === 'Ongoing') {
       entry.abortAtMs = now.monotonicMs + abortRetryMs;
       this.#abort(turn, entry);
+    } else if (isDue && now.pausesExpiry === true) {
+      entry.timerMs = now.monotonicMs + pausedExpiryRetryMs;
+      return [{ kind: 'timer', key: transactionalId, atMs: entry.timerMs }];
     } else if (isDue) {
       this.#table.delete(transactionalId);
       return [{ kind: 'append', records: [transactionRecord({ transactionalId, transaction: undefined })] }];

@@ -22,6 +22,7 @@ export interface DiagnosisContext {
   readonly partitions: PartitionTable;
   readonly diskSpace: Pick<DiskSpace, 'minBytes'>;
   readonly clock: Clock;
+  readonly clockProblem: () => string | undefined;
   readonly logDirectory: string;
   readonly freeBytes: () => Promise<number>;
   readonly volumeBytes: () => Promise<number>;
@@ -48,6 +49,7 @@ export interface NodeExamination {
   readonly nodeId: number;
   readonly version: string;
   readonly timeMs: number;
+  readonly expiryPausedBecause: string;
   readonly openFilesMax: number | undefined;
   readonly disk: {
     readonly directory: string;
@@ -90,6 +92,7 @@ export class DiagnosisService {
       nodeId,
       version,
       timeMs: clock.wallMs(),
+      expiryPausedBecause: this.#context.clockProblem() ?? '',
       openFilesMax: handlesMax,
       disk,
       partitions,

@@ -1,4 +1,4 @@
-import { type Clock, type Compression, type Crc32c, ErrorCode, type Timers } from '@ottla/base';
+import { type Clock, type Compression, type Crc32c, ErrorCode, expiryMs, type Timers } from '@ottla/base';
 import type {
   CoordinatorEffect,
   CoordinatorMachine,
@@ -320,6 +320,6 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
 
   #now(): Moment {
     const { clock } = this.#context;
-    return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
+    return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs(), pausesExpiry: expiryMs(clock) === -Infinity };
   }
 }

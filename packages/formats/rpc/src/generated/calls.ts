@@ -6,6 +6,71 @@ import { readReplicationHello, writeReplicationHello, type ReplicationHello } fr
 
 const noBytes = new Uint8Array(0);
 
+/** The message ReadClockRequest. */
+export interface ReadClockRequest {
+}
+
+/** Encodes and decodes {@link ReadClockRequest}. */
+export const ReadClockRequest: MessageCodec<ReadClockRequest> = {
+  encode: (message) => encodeWith(message, writeReadClockRequest, 0),
+  decode: (bytes) => readReadClockRequest(new ProtoReader(bytes)),
+};
+
+export function writeReadClockRequest(_writer: ProtoWriter, _message: ReadClockRequest): void {
+}
+
+export function readReadClockRequest(reader: ProtoReader): ReadClockRequest {
+  while (reader.more()) {
+    const tag = reader.tag();
+    reader.skip(tag);
+  }
+  return {};
+}
+
+/** The message ReadClockResponse. */
+export interface ReadClockResponse {
+  /** The clock of the machine, in milliseconds since the epoch. */
+  readonly wallMs: number;
+  /** Whether the broker waits after a jump of that clock. */
+  readonly hasJumped: boolean;
+}
+
+/** Encodes and decodes {@link ReadClockResponse}. */
+export const ReadClockResponse: MessageCodec<ReadClockResponse> = {
+  encode: (message) => encodeWith(message, writeReadClockResponse, 0),
+  decode: (bytes) => readReadClockResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeReadClockResponse(writer: ProtoWriter, message: ReadClockResponse): void {
+  if (message.hasJumped) {
+    writer.bool(message.hasJumped);
+    writer.tag(16);
+  }
+  if (message.wallMs !== 0) {
+    writer.int64(message.wallMs);
+    writer.tag(8);
+  }
+}
+
+export function readReadClockResponse(reader: ProtoReader): ReadClockResponse {
+  let wallMs: number = 0;
+  let hasJumped: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        wallMs = reader.int64();
+        break;
+      case 16:
+        hasJumped = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { wallMs, hasJumped };
+}
+
 /** The message CarryRequest. */
 export interface CarryRequest {
   /** Only in the first message. */
@@ -822,5 +887,18 @@ export const peerGroupsService: {
     kind: 'unary',
     request: MeasureLagsRequest,
     response: MeasureLagsResponse,
+  },
+};
+
+/** Carried by `PeerCalls.Carry` too. */
+export const peerClocksService: {
+  /** Each broker compares its clock with those of some others. */
+  readonly readClock: RpcMethod<ReadClockRequest, ReadClockResponse>;
+} = {
+  readClock: {
+    path: '/ottla.peer.v1.PeerClocks/ReadClock',
+    kind: 'unary',
+    request: ReadClockRequest,
+    response: ReadClockResponse,
   },
 };

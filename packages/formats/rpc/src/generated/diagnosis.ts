@@ -272,6 +272,8 @@ export interface ExamineNodeResponse {
   readonly damagedReplicasOmitted: number;
   /** Missing if the node is of version 0.3.0 or earlier. */
   readonly readPath?: ReadPath | undefined;
+  /** Why nothing expires by time on this node; empty if its clock counts as right. */
+  readonly expiryPausedBecause: string;
 }
 
 /** Encodes and decodes {@link ExamineNodeResponse}. */
@@ -281,6 +283,10 @@ export const ExamineNodeResponse: MessageCodec<ExamineNodeResponse> = {
 };
 
 export function writeExamineNodeResponse(writer: ProtoWriter, message: ExamineNodeResponse): void {
+  if (message.expiryPausedBecause !== '') {
+    writer.string(message.expiryPausedBecause);
+    writer.tag(202);
+  }
   if (message.readPath !== undefined) {
     const mark15 = writer.written;
     writeReadPath(writer, message.readPath);
@@ -349,6 +355,7 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
   const damagedReplicas: DamagedReplica[] = [];
   let damagedReplicasOmitted: number = 0;
   let readPath: ReadPath | undefined;
+  let expiryPausedBecause: string = '';
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -402,11 +409,14 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
         reader.leave(outer);
         break;
       }
+      case 202:
+        expiryPausedBecause = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, damagedReplicas, damagedReplicasOmitted, readPath };
+  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, damagedReplicas, damagedReplicasOmitted, readPath, expiryPausedBecause };
 }
 
 /** How Kafka clients without TLS get stored batches. */

@@ -27,9 +27,12 @@ export {
   MeasuredLag,
   PeerCall,
   PeerResult,
+  ReadClockRequest,
+  ReadClockResponse,
   WriteMarkersRequest,
   WriteMarkersResponse,
   peerCallsService,
+  peerClocksService,
   peerGroupsService,
   peerTransactionsService,
 } from './calls.ts';

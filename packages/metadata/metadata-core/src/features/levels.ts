@@ -37,6 +37,7 @@ const capabilities = {
   balancer: { level: 9, words: 'Automatic moves of replicas' },
   remoteStorage: { level: 9, words: 'Tiered storage and backups to a bucket' },
   voterReplacement: { level: 10, words: 'Automatic replacements of dead voters' },
+  clockChecks: { level: 10, words: 'Comparisons of clocks' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -137,7 +137,7 @@ class VirtualMachine implements Machine {
     };
     const { clock, options } = this.#world;
     try {
-      const starting = assembleNode(platform, { settings, directory: '/ottla', watch, onFailure });
+      const starting = assembleNode(platform, { settings, directory: '/ottla', isInMemory: true, watch, onFailure });
       const node = await clock.settle(process.started(starting));
       options.errors.install(node.broker.services);
       return nodeWithStop(this.#describe(node, failed), () => this.#stop(process, node));

@@ -11,9 +11,17 @@ import {
   ottlaVersion,
   type Platform,
 } from '@ottla/base';
-import { type Broker, type BrokerOptions, createBroker, PeerCallServer, ReplicationServer } from '@ottla/broker';
+import {
+  type Broker,
+  type BrokerOptions,
+  brokerSettings,
+  createBroker,
+  NodeClock,
+  PeerCallServer,
+  ReplicationServer,
+} from '@ottla/broker';
 import type { DeletionRule, LogManager } from '@ottla/log';
-import type { BalancerPlanner, BrokerEndpoint, MetadataImage } from '@ottla/metadata-core';
+import { type BalancerPlanner, type BrokerEndpoint, hasCapability, type MetadataImage } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
 import { BehalfServer } from '../http/calls-on-behalf.ts';
@@ -30,6 +38,7 @@ import { logClusterWarnings } from './cluster-warnings.ts';
 import { takeDataDirectory } from './data-directory.ts';
 import { createFirstUser } from './first-user.ts';
 import { type NodeIdentity, takeIdentity } from './identity.ts';
+import { compareWithLastTime, keepLastTime } from './last-time.ts';
 import { openLogs, whyReadsAreCopied } from './logs.ts';
 import {
   joinCluster,
@@ -78,6 +87,8 @@ export interface AssembleOptions {
   readonly tls?: NodeTls | undefined;
   /** Without them, the node accepts no schemas. They are closed when it stops. */
   readonly schemaWorkers?: SchemaThreads | undefined;
+  /** Default: whether the files are volatile. */
+  readonly isInMemory?: boolean;
   /** For simulations with planted bugs. */
   readonly replicationRules?: BrokerOptions['replicationRules'];
   readonly deletionRule?: DeletionRule | undefined;
@@ -97,7 +108,7 @@ export async function assembleNode(platform: Platform, options: AssembleOptions)
         'invalidSettings',
         'TLS needs real connections, which a node with a virtual clock does not have',
       );
-    return await assemble(platform, options, undo);
+    return await assemble({ ...platform, clock: clockOf(platform, options) }, options, undo);
   } catch (error) {
     // The reason for the failed start is more important than an error while closing.
     await undo.run().catch((failure: unknown) => {
@@ -107,6 +118,16 @@ export async function assembleNode(platform: Platform, options: AssembleOptions)
       ? new NodeError('portInUse', error.message, { cause: error })
       : explainedStorageError(error);
   }
+}
+
+/** Records in memory belong to a test, which moves its clock on purpose. A node that is no broker lets nothing expire. */
+function clockOf(
+  { clock, files }: Platform,
+  { settings, isInMemory = files.isVolatile }: AssembleOptions,
+): Platform['clock'] {
+  if (!isBroker(settings)) return clock;
+  const limits = brokerSettings(settings.resolved).clock;
+  return new NodeClock(clock, isInMemory === true ? { ...limits, waitMs: 0 } : limits);
 }
 
 async function assemble(platform: Platform, options: AssembleOptions, undo: Undo): Promise<AssembledNode> {
@@ -149,6 +170,12 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   const metadata = await startedMetadata(platform, { ...options, identity, watch, made }, undo);
   mustHaveNoReplicas(metadata.image(), settings, identity.nodeId);
   if (remoteStorage === undefined && isBroker(settings)) mustNeedNoBucket(metadata.image());
+
+  const { clock } = platform;
+  if (clock instanceof NodeClock && clock.state.limits.waitMs > 0) {
+    await compareWithLastTime({ ...platform, clock }, directory);
+    undo.add(keepLastTime({ ...platform, clock }, directory, () => hasCapability(metadata.image(), 'clockChecks')));
+  }
 
   const nodeId = identity.nodeId as BrokerId;
   const resolved = settings.resolved;

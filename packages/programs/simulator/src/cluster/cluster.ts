@@ -219,6 +219,8 @@ function settingsOf(id: number, swarm: ClusterSwarm): ReadonlyMap<string, string
     ['broker.session.timeout.ms', String(swarm.sessionTimeoutMs)],
     ['broker.heartbeat.interval.ms', '500'],
     ['replica.lag.time.max.ms', String(swarm.replicaLagMs)],
+    // The fault `wall-jump` moves the true time, also for the clients.
+    ['clock.jump.wait.ms', '0'],
     ['offsets.topic.num.partitions', '1'],
     ['group.min.session.timeout.ms', String(groupSessionMs)],
     ['group.consumer.session.timeout.ms', String(groupSessionMs)],

@@ -16,6 +16,7 @@ export function nodeSettingsOf(swarm: Swarm): ReadonlyMap<string, string> {
     ['log.flush.policy', swarm.flushPolicy],
     ['log.journal.bytes', String(swarm.journalBytes)],
     ['num.partitions', String(swarm.partitions)],
+    ['clock.jump.wait.ms', '2000'],
     ['offsets.topic.num.partitions', '1'],
     ['group.min.session.timeout.ms', String(groupSessionMs)],
     ['group.consumer.session.timeout.ms', String(groupSessionMs)],

@@ -28,6 +28,7 @@ export async function checkNode(node: ExaminedNode, tryAddress: TryAddress): Pro
     checkSpace(id, examination),
     checkOpenFiles(id, examination),
     checkPartitions(id, examination),
+    ...checkExpiry(id, examination),
     ...checkReadPath(id, examination),
     ...checkDamage(id, examination),
     ...checkLogins(id, examination),
@@ -45,6 +46,13 @@ async function checkKafkaAddress(
   if (reason === undefined) return fine(check, node, kafkaAddress);
   const remedy = 'Kafka clients get this address from the cluster: set advertised.listeners to one that they can reach';
   return { level: 'problem', check, node, found: `${kafkaAddress}: ${reason}`, remedy };
+}
+
+function checkExpiry(node: number, { expiryPausedBecause }: NodeExamination): readonly Finding[] {
+  if (expiryPausedBecause === undefined) return [];
+  const remedy =
+    'check the clocks of the machines, and correct the wrong one; retention and compaction then continue by themselves';
+  return [{ level: 'warning', check: 'expiry', node, found: `paused: ${expiryPausedBecause}`, remedy }];
 }
 
 /** Copying is slower but correct, so it is no warning. */

@@ -1,4 +1,5 @@
 /** What the steps of one compaction run share, and how they read the log. */
+import { expiryMs } from '@ottla/base';
 import { DECOMPRESSION_LIMITS, keyRowWords, listKeysTask } from '@ottla/record-batch';
 import { isGone } from '../../files/file-pool.ts';
 import { COMPACTION_KEYS_PER_TURN_MAX } from '../../limits.ts';
@@ -39,7 +40,8 @@ export class CompactionRun {
     const { clock, timers } = core.shared.ports;
     this.core = core;
     this.nowMs = clock.wallMs();
-    this.#isStopped = isStopped;
+    // The clock may have jumped since the compactor has chosen this log.
+    this.#isStopped = expiryMs(clock) === -Infinity ? () => true : isStopped;
     this.#turns = new Turns(timers, COMPACTION_KEYS_PER_TURN_MAX);
     this.#truncations = core.status.truncations;
   }
