@@ -214,6 +214,10 @@ test('a new leader that has records which the old one had deleted does not block
   await world.create('t', {});
   await world.write('t', 5);
   await backUp(world);
+  // With another owner, the log tells no follower of the deletion.
+  world
+    .leader('t')
+    .log.belongTo({ topicName: 't', appliesRetention: false, archive: undefined, onStartMoved: () => undefined });
   await world.settle(world.leader('t').log.deleteRecordsBefore(5 as Offset));
   await world.until(() => [...world.image.archives.values()].every(({ manifest }) => manifest === ''));
   await world.killLeader('t');
