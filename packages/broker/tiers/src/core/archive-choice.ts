@@ -1,0 +1,159 @@
+/**
+ * After a take-over, the metadata may be older than the bucket, or another cluster may have written there. This chooses the archive with
+ * which a partition continues. A wrong choice deletes nothing: if tiered records are left out, a mark in the bucket keeps all objects of the
+ * earlier eras.
+ */
+import { assert, type LeaderEpoch } from '@ottla/base';
+import type { PartitionLog } from '@ottla/log';
+import type { ArchivePointer } from '@ottla/metadata-core';
+import type { Manifest, PageEntry, Span } from '../archive/manifest.ts';
+import { epochBefore } from '../rules.ts';
+
+/** An archive that can be read, and the era in which it was written. */
+export interface Candidate {
+  readonly manifest: Manifest;
+  readonly era: number;
+}
+
+/** The content of the partition's folder in the bucket. */
+export interface FoundArchives {
+  /** The committed archive. */
+  readonly own: Candidate | undefined;
+  /** The newest one after it. If `own` is lost, the newest one at all. */
+  readonly other: Candidate | undefined;
+  /** Whether archives of a further era follow `own`. */
+  readonly hasBranches: boolean;
+  /** The segments of the pages that were asked for, by the name of the page. */
+  readonly pages: ReadonlyMap<string, readonly Span[]>;
+}
+
+/** The replica at the moment of the choice. */
+export interface ReplicaState {
+  readonly log: Pick<PartitionLog, 'startOffset' | 'endOffset' | 'epochOfOffset' | 'endOffsetForEpoch'>;
+  readonly pointer: ArchivePointer;
+  /** The start of the partition for clients. */
+  readonly startOffset: number;
+  /** Whether the topic has `remote.storage.enable`. */
+  readonly wantsTiers: boolean;
+  /** False while it waits to lead because it lacks uploaded records. Its log then proves nothing. */
+  readonly isLeader: boolean;
+}
+
+export interface ChosenArchive {
+  readonly kind: 'chosen';
+  /** Undefined: the archive is empty, and the log is uploaded again from `endOffset` on. */
+  readonly candidate: Candidate | undefined;
+  /** The end of a segment of the candidate. Later ones are left out. */
+  readonly endOffset: number;
+  readonly startOffset: number;
+  readonly isTiered: boolean;
+  /** Whether tiered records may be left out. The mark must be in the bucket before the commit. */
+  readonly needsMark: boolean;
+}
+
+export type ArchiveChoice =
+  | ChosenArchive
+  | { readonly kind: 'refused'; readonly reason: string }
+  /** The caller adds this page to `pages`, and asks again with the state of the replica at that time. */
+  | { readonly kind: 'needsPage'; readonly candidate: Candidate; readonly page: PageEntry };
+
+interface Inputs extends FoundArchives, ReplicaState {}
+
+/** Chooses the archive of which more can be used. A leader that lacks records of it fetches them afterwards. */
+export function chooseArchive(found: FoundArchives, replica: ReplicaState): ArchiveChoice {
+  const inputs = { ...found, ...replica };
+  const { log, pointer, wantsTiers } = replica;
+  const candidate = better(inputs);
+  if (candidate === undefined) return partOf(inputs, undefined, 0);
+  const { isTiered, startOffset, endOffset, pages, segments } = candidate.manifest;
+  const hasMore = startOffset < log.startOffset || endOffset > log.endOffset;
+  // The topic was tiered only after the copy of the metadata, so nobody has agreed to the loss of these records.
+  if (isTiered && hasMore && !wantsTiers && !pointer.isTiered) {
+    const reason = `only the bucket has some of the offsets from ${startOffset} to ${endOffset}; set remote.storage.enable=true on the topic again`;
+    return { kind: 'refused', reason };
+  }
+  const usable = usableEnd(inputs, candidate);
+  assert(usable <= endOffset, 'the usable records are in the archive');
+  if (isTiered && wantsTiers && usable === endOffset)
+    return {
+      kind: 'chosen',
+      candidate,
+      endOffset,
+      startOffset,
+      isTiered,
+      needsMark: leavesOutRecords(inputs, candidate, endOffset),
+    };
+  const page = pages.find((one) => one.startOffset < usable && usable < one.endOffset);
+  if (page !== undefined && !found.pages.has(page.name)) return { kind: 'needsPage', candidate, page };
+  const ends = [...pages, ...(found.pages.get(page?.name ?? '') ?? []), ...segments].map((span) => span.endOffset);
+  return partOf(inputs, candidate, Math.max(0, ...ends.filter((end) => end <= usable)));
+}
+
+/** An archive that has only served the backup lacks the older records. Of two equal ones, this cluster's newer one has the right start. */
+function better(inputs: Inputs): Candidate | undefined {
+  const { own, other, pointer } = inputs;
+  if (own === undefined || other === undefined) return own ?? other;
+  if (own.manifest.isTiered && !other.manifest.isTiered) return own;
+  const gain = usableEnd(inputs, other) - usableEnd(inputs, own);
+  return gain > 0 || (gain === 0 && other.era === pointer.era) ? other : own;
+}
+
+/** A log that has other records keeps them, so the archive ends where they differ. The exceptions are for tiered archives. */
+function usableEnd({ log, pointer, wantsTiers, isLeader, own }: Inputs, { manifest, era }: Candidate): number {
+  const { isTiered, firstOffset, endOffset, epochs } = manifest;
+  const agreed = agreedEnd(log, manifest, era === pointer.era);
+  // A later leader of this cluster has replaced the end of the log, which was never committed.
+  const isSuperseded = era === pointer.era && (epochs.at(-1)?.[0] ?? -1) > epochBefore(log, log.endOffset);
+  // Retention has removed the committed archive, and all that the log could be compared with.
+  const isFarAhead = own === undefined && log.endOffset <= firstOffset;
+  const followsLog = isTiered && wantsTiers && (agreed === log.endOffset || isSuperseded || isFarAhead);
+  return followsLog || !isLeader ? endOffset : agreed;
+}
+
+/** Two logs with the same epoch at an offset are equal up to there. Records before the epochs that the log knows count as equal. */
+function agreedEnd(log: ReplicaState['log'], { epochs, endOffset }: Manifest, isOwnEra: boolean): number {
+  const remoteEnd = Math.min(log.startOffset, endOffset);
+  let agreed = epochBefore(log, remoteEnd) < 0 ? remoteEnd : 0;
+  for (const [index, [epoch = -1, start = 0]] of epochs.entries()) {
+    // Two copies of a cluster count their epochs alike: each may have begun an epoch 1, one at offset 10 and the other at 20.
+    const atStart = epochBefore(log, start + 1);
+    const beginsElsewhere = (atStart >= 0 && atStart !== epoch) || epochBefore(log, start) === epoch;
+    if (!isOwnEra && index > 0 && beginsElsewhere) break;
+    const own = log.endOffsetForEpoch(epoch as LeaderEpoch);
+    if (own.leaderEpoch === epoch)
+      agreed = Math.max(agreed, Math.min(own.endOffset, epochs[index + 1]?.[1] ?? endOffset, endOffset));
+  }
+  return agreed;
+}
+
+/** The segments up to `end`, unless they lack the first records of the log, or records that compaction has removed because of later ones. */
+function partOf(inputs: Inputs, candidate: Candidate | undefined, end: number): ChosenArchive {
+  const { log, pointer, startOffset, wantsTiers } = inputs;
+  const { firstOffset = 0, completeOffset = 0, isTiered = pointer.isTiered } = candidate?.manifest ?? {};
+  const isUsable = firstOffset < end && firstOffset <= log.startOffset && (isTiered || completeOffset <= end);
+  const endOffset = isUsable ? end : Math.max(log.startOffset, startOffset);
+  // Whoever switches tiering off has agreed to the deletion.
+  const needsMark = wantsTiers && leavesOutRecords(inputs, undefined, endOffset);
+  return {
+    kind: 'chosen',
+    candidate: isUsable ? candidate : undefined,
+    endOffset,
+    startOffset,
+    isTiered: isTiered && wantsTiers,
+    needsMark,
+  };
+}
+
+/** False only where it is plain that the result has all tiered records that were not deleted. `whole` is the result, if nothing is cut off. */
+function leavesOutRecords(inputs: Inputs, whole: Candidate | undefined, endOffset: number): boolean {
+  const { own, other, hasBranches, pointer, isLeader } = inputs;
+  if (hasBranches || (pointer.isTiered && pointer.manifest !== '' && endOffset < pointer.endOffset)) return true;
+  const isIncluded = (one: Candidate | undefined): boolean => {
+    if (one?.manifest.isTiered !== true || one === whole) return true;
+    if (whole === undefined) return false;
+    // In one era, each archive continues the one before it.
+    if (one === own) return whole.era === pointer.era;
+    return isLeader && usableEnd(inputs, one) === one.manifest.endOffset && one.manifest.endOffset <= endOffset;
+  };
+  return !isIncluded(own) || !isIncluded(other);
+}
