@@ -228,12 +228,6 @@ export const EPOCHS_MAX = 10_000;
 /** Free bytes from which a log accepts appends again after the volume was full. Maintenance checks this. */
 export const SPACE_RESUME_BYTES: number = 1024 * 1024;
 
-/**
- * Milliseconds after which retention reads the records of an expired segment whose timestamps are unknown, as those are that a leader has
- * copied as a follower. A replica that leads only during a restart of another one then reads nothing.
- */
-export const RECORD_TIMES_DELAY_MS = 60_000;
-
 /** Milliseconds between two maintenance runs. */
 export const UPKEEP_INTERVAL_MS = 1000;
 

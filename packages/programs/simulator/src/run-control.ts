@@ -16,6 +16,8 @@ export class RunControl {
   readonly time: VirtualTime = new VirtualTime();
   readonly timeline: Timeline;
   readonly violations: Violation[] = [];
+  /** Called after each event. */
+  onStep: (() => void) | undefined;
   readonly #stopAtFirst: boolean;
 
   constructor({ stopAtFirst = false, keepAll = false }: RunOptions) {
@@ -30,7 +32,8 @@ export class RunControl {
 
   /** Lets time pass, unless the run can end at the first violation. */
   async pass(durationMs: number): Promise<void> {
-    if (await this.time.runUntil(() => this.#isDecided, durationMs)) throw new Error('a violation was found');
+    if (await this.time.runUntil(() => this.#isDecidedAfterStep(), durationMs))
+      throw new Error('a violation was found');
   }
 
   /** Waits for work with a time limit. */
@@ -40,7 +43,7 @@ export class RunControl {
       progress.isDone = true;
     };
     work.then(mark, mark);
-    if (!(await this.time.runUntil(() => progress.isDone || this.#isDecided, limitMs)))
+    if (!(await this.time.runUntil(() => this.#isDecidedAfterStep() || progress.isDone, limitMs)))
       throw new Error(`${what} took longer than ${limitMs} ms`);
     if (!progress.isDone) throw new Error('a violation was found');
     await work;
@@ -60,7 +63,8 @@ export class RunControl {
     return new Promise((resolve) => void this.time.timers.after(delayMs, resolve));
   }
 
-  get #isDecided(): boolean {
+  #isDecidedAfterStep(): boolean {
+    this.onStep?.();
     return this.#stopAtFirst && this.violations.length > 0;
   }
 }

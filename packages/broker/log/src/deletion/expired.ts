@@ -1,5 +1,4 @@
 /** Measures segments against a limit of age and one of size, for `decideStarts`. The oldest segment that stays keeps all later ones. */
-import { RECORD_TIMES_DELAY_MS } from '../limits.ts';
 import type { DeletionFacts, LocalSegment, StoredSegment } from './facts.ts';
 
 /** -1: no limit. */
@@ -34,10 +33,10 @@ export function expiredFiles(
     if (sizeBytes === 0 || endOffset > endOffsetMax) break;
     excessBytes -= sizeBytes;
     const hasTimes = hasCopies || segment.hasRecordTimes || segment.baseOffset >= facts.recordTimesFrom;
-    if (hasTimes && isTooOld(facts, segment, retentionMs)) expired = { endOffset, limit: 'age' };
+    const isOld = isTooOld(facts, segment, retentionMs);
+    if (hasTimes && isOld) expired = { endOffset, limit: 'age' };
     else if (excessBytes >= 0 && segment !== segments.at(-1)) expired = { endOffset, limit: 'size' };
-    else
-      return isTooOld(facts, segment, retentionMs, RECORD_TIMES_DELAY_MS) ? { ...expired, unread: segment } : expired;
+    else return isOld ? { ...expired, unread: segment } : expired;
   }
   return expired;
 }
@@ -62,15 +61,15 @@ export function expiredInBucket(facts: DeletionFacts, startOffset: number, keptO
 }
 
 /**
- * Whether the age of a segment has exceeded the limit for `delayMs`. The age counts from the largest timestamp, or from the last append if
+ * Whether the age of a segment exceeds the limit. The age counts from the largest timestamp, or from the last append if
  * that timestamp is unknown or in the future. Records that arrive with old timestamps, as in a backfill, stay for a while, so that
  * consumers can read them. An append time far in the future is from a wrong clock and keeps nothing.
  */
-function isTooOld({ nowMs, config }: DeletionFacts, segment: StoredSegment, retentionMs: number, delayMs = 0): boolean {
+function isTooOld({ nowMs, config }: DeletionFacts, segment: StoredSegment, retentionMs: number): boolean {
   const { maxTimestampMs, lastAppendMs } = segment;
   const sinceMs = maxTimestampMs >= 0 && maxTimestampMs <= nowMs ? maxTimestampMs : lastAppendMs;
-  if (retentionMs < 0 || nowMs - sinceMs <= retentionMs + delayMs) return false;
-  return Math.abs(nowMs - lastAppendMs) >= Math.min(config.retentionCheckIntervalMs, retentionMs) + delayMs;
+  if (retentionMs < 0 || nowMs - sinceMs <= retentionMs) return false;
+  return Math.abs(nowMs - lastAppendMs) >= Math.min(config.retentionCheckIntervalMs, retentionMs);
 }
 
 /** The bytes of the files that begin at or above an offset. */

@@ -25,6 +25,8 @@ export interface ClusterExtension {
   operate?(options: MembershipOptions, nowMs: () => number): Promise<void>;
   /** Called with each check of the invariants. */
   look?(view: ClusterView): void;
+  /** Called after each event, so it must be cheap. */
+  step?(view: ClusterView): void;
   /** All faults have ended. */
   healed(context: Context): void;
   /** All clients have ended. The final reads follow. */

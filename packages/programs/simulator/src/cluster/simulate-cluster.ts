@@ -118,6 +118,7 @@ class ClusterSimulation {
       history: this.#history,
       report: (violation) => control.report(violation),
     };
+    control.onStep = () => extension?.step?.(this.#view);
     this.#nemesis = new ClusterNemesis({
       cluster: this.#cluster,
       time,

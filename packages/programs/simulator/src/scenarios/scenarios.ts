@@ -1,6 +1,7 @@
 /** All scenarios. The first one is the default. */
 import { balancerScenario } from './balancer-scenario.ts';
 import { clusterScenario } from './cluster-scenario.ts';
+import { deletionScenario } from './deletion-scenario.ts';
 import { metadataScenario } from './metadata-scenario.ts';
 import { nodeScenario } from './node-scenario.ts';
 import { queuesScenario } from './queues-scenario.ts';
@@ -20,6 +21,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   queuesScenario,
   balancerScenario,
   tiersScenario,
+  deletionScenario,
 ];
 
 /** The scenario of this name. */

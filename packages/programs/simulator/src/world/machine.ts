@@ -74,6 +74,8 @@ export type StartResult =
   | { readonly kind: 'died' };
 
 export class Machine {
+  /** The error of its wall clock. */
+  clockSkewMs = 0;
   readonly #options: MachineOptions;
   #disk: VirtualDisk;
   #stores = new VirtualKeyValueStores();
@@ -254,6 +256,7 @@ export class Machine {
         settings: resolveNodeSettings([{ name: 'simulation', texts: new Map(settings) }]),
         directory,
         replicationRules: this.#options.rules ?? this.#options.plant?.rules,
+        deletionRule: this.#options.plant?.deletionRule,
         balancerPlanner: this.#options.plant?.planner,
         // Most reads of Kafka clients are then ranges of files, and some are copies.
         rangeBytesMin: 200,
@@ -279,7 +282,7 @@ export class Machine {
     const timers = life.timers(time.timers);
     const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
     return {
-      clock: time.clock,
+      clock: time.skewedClock(() => this.clockSkewMs),
       timers,
       randomness: drawn,
       files: livingFiles(livingFiles(files, this.#diskResults), life),

@@ -3,6 +3,7 @@
  * bug in the node. The simulation must find each of them.
  */
 import type { BufferPool, ByteNetwork, FileSystem, KeyValueStores, RpcNetwork } from '@ottla/base';
+import type { DeletionRule } from '@ottla/log';
 import type { BalancerPlanner } from '@ottla/metadata-core';
 import type { ReplicationRules } from '@ottla/replication';
 import type { SeededRandomness } from '@ottla/testing';
@@ -20,5 +21,6 @@ export interface Plant {
   readonly bytes?: (bytes: ByteNetwork) => ByteNetwork;
   readonly rpc?: (rpc: RpcNetwork) => RpcNetwork;
   readonly rules?: ReplicationRules;
+  readonly deletionRule?: DeletionRule;
   readonly planner?: BalancerPlanner;
 }

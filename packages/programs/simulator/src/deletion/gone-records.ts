@@ -1,0 +1,122 @@
+/** INV-DEL-3: each acknowledged record that a replica or the bucket has given up had a reason, by the true time and the configs. */
+import { type Offset, releaseAll } from '@ottla/base';
+import type { PartitionLog } from '@ottla/log';
+import { archiveOf, type MetadataImage } from '@ottla/metadata-core';
+import { forEachBatch, readRecords } from '@ottla/record-batch';
+import type { Member } from '../cluster/cluster.ts';
+import type { ClusterView } from '../cluster/invariants/cluster-invariant.ts';
+import { KnownLogs } from '../cluster/replicas.ts';
+import type { Context } from '../workload/surroundings.ts';
+import type { Ledger } from './ledger.ts';
+
+/** The highest offsets that any node has shown for a partition. */
+interface Marks {
+  readonly ledger: Ledger;
+  goneEnd: number;
+  uploadedEnd: number;
+}
+
+interface Watched {
+  readonly member: Member;
+  readonly logs: KnownLogs;
+  archives: MetadataImage['archives'] | undefined;
+}
+
+export class GoneRecords {
+  readonly #context: Context;
+  readonly #view: ClusterView;
+  readonly #marks: readonly Marks[];
+  readonly #watched: readonly Watched[];
+  /** Of compacted logs. One that has shrunk is read. */
+  readonly #sizes = new WeakMap<PartitionLog, number>();
+
+  constructor(ledgers: readonly Ledger[], context: Context, view: ClusterView) {
+    this.#context = context;
+    this.#view = view;
+    this.#marks = ledgers.map((ledger) => ({ ledger, goneEnd: 0, uploadedEnd: 0 }));
+    this.#watched = view.members.map((member) => ({ member, logs: new KnownLogs(member), archives: undefined }));
+  }
+
+  /** Called after each event of the simulation. */
+  step(): void {
+    for (const watched of this.#watched) this.#checkMetadata(watched);
+    for (const { member, logs } of this.#watched) {
+      for (const marks of this.#marks) {
+        const log = logs.get(marks.ledger.key);
+        if (log === undefined) continue;
+        if (log.startOffset > marks.uploadedEnd) this.#gone(marks, log.startOffset, member.host);
+        if (!marks.ledger.isCompacted) continue;
+        if (log.sizeBytes < (this.#sizes.get(log) ?? 0)) void this.#checkCompacted(marks.ledger, log, member.host);
+        this.#sizes.set(log, log.sizeBytes);
+      }
+    }
+  }
+
+  /** Compares all acknowledged records below `endOffset` with the batches that were read from the start on. */
+  compare(ledger: Ledger, batches: readonly Uint8Array[], endOffset: number, where: string): void {
+    const { clock, tools, history } = this.#context;
+    const values = new Map<number, string | null>();
+    for (const bytes of batches)
+      forEachBatch(bytes, (at) => {
+        for (const { offset, value } of readRecords(bytes, at, tools))
+          values.set(offset, value === null ? null : new TextDecoder().decode(value));
+      });
+    const nowMs = clock.wallMs();
+    const goneEnd = this.#marks.find((marks) => marks.ledger === ledger)?.goneEnd ?? 0;
+    for (const [offset, record] of ledger.present) {
+      if (offset >= endOffset || values.get(offset) === record.value) continue;
+      // Its acknowledgement may have arrived after its deletion.
+      if (offset < goneEnd && ledger.reasonToDelete(record, nowMs) !== undefined) continue;
+      if (values.has(offset) || !ledger.mayBeCompacted(record, nowMs)) this.#violate(ledger, offset, where);
+      else history.tally.add('gone by compaction');
+      ledger.present.delete(offset);
+    }
+  }
+
+  #checkMetadata(watched: Watched): void {
+    const image = watched.member.machine.node?.metadata.image();
+    if (image === undefined || image.archives === watched.archives) return;
+    watched.archives = image.archives;
+    for (const marks of this.#marks) {
+      const topicId = image.topicIds.get(marks.ledger.topic);
+      if (topicId === undefined || !marks.ledger.isTiered) continue;
+      const { isTiered, startOffset, endOffset } = archiveOf(image, topicId, 0);
+      if (isTiered) marks.uploadedEnd = Math.max(marks.uploadedEnd, endOffset);
+      this.#gone(marks, startOffset, 'the metadata');
+    }
+  }
+
+  #gone(marks: Marks, endOffset: number, where: string): void {
+    if (endOffset <= marks.goneEnd) return;
+    const { ledger } = marks;
+    const { clock, history } = this.#context;
+    marks.goneEnd = endOffset;
+    for (const [offset, record] of ledger.present) {
+      if (offset >= endOffset) continue;
+      const reason = ledger.reasonToDelete(record, clock.wallMs());
+      if (reason === undefined) this.#violate(ledger, offset, where);
+      else history.tally.add(`gone by ${reason}`);
+      ledger.present.delete(offset);
+    }
+  }
+
+  async #checkCompacted(ledger: Ledger, log: PartitionLog, host: string): Promise<void> {
+    const endOffsetMax = Math.min(log.highWatermark, log.writtenEndOffset) as Offset;
+    const batches: Uint8Array[] = [];
+    let { startOffset } = log;
+    while (startOffset < endOffsetMax) {
+      const read = await log.read({ startOffset, endOffsetMax, bytesMax: 1e6, minOneBatch: true, readAhead: false });
+      if (read.kind !== 'batches' || read.bytes === 0) break;
+      batches.push(...read.chunks.map((chunk) => Uint8Array.from(chunk)));
+      releaseAll(read.bufferRefs);
+      startOffset = read.nextOffset;
+    }
+    this.compare(ledger, batches, startOffset, host);
+  }
+
+  #violate(ledger: Ledger, offset: number, where: string): void {
+    const ageMs = this.#context.clock.wallMs() - (ledger.present.get(offset)?.sentMs ?? 0);
+    const message = `${where} lacks ${ledger.key}@${offset}, which is ${ageMs} ms old, with ${[...ledger.configs].map((pair) => pair.join('=')).join(' ')}`;
+    this.#view.report({ invariant: 'gone-without-reason', message });
+  }
+}

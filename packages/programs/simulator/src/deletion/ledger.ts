@@ -1,0 +1,87 @@
+/** What the clients have written to one partition, and the reasons for which a record may be gone. Its times are the true ones. */
+import { partitionKey } from '../history/history.ts';
+import type { PartitionKey } from '../history/operations.ts';
+
+/** A node with a wrong clock stamps records with the time of the others, which it knows to within a round trip. */
+const stampErrorMs = 500;
+
+export interface SentRecord {
+  readonly key: string;
+  /** Null for a tombstone. */
+  readonly value: string | null;
+  readonly sentMs: number;
+  /** Of its batch. */
+  readonly bytes: number;
+  /** Undefined unless it was acknowledged. */
+  offset?: number;
+  /** Without a response, it may have arrived after later records. */
+  hasResponse?: boolean;
+}
+
+export class Ledger {
+  readonly topic: string;
+  readonly key: PartitionKey;
+  readonly configs: ReadonlyMap<string, string>;
+  readonly sent: SentRecord[] = [];
+  /** The values of the jobs whose handler has run. */
+  readonly finished: Set<string | null> = new Set();
+  /** The highest offset of a DeleteRecords request, whatever its outcome. */
+  requestedStart = 0;
+  /** The acknowledged records that are not known to be below a start, by offset. */
+  readonly present: Map<number, SentRecord> = new Map();
+
+  constructor(topic: string, configs: Readonly<Record<string, string>>) {
+    this.topic = topic;
+    this.key = partitionKey(topic, 0);
+    this.configs = new Map(Object.entries(configs));
+  }
+
+  get isTiered(): boolean {
+    return this.configs.has('remote.storage.enable');
+  }
+
+  get isCompacted(): boolean {
+    return this.configs.has('cleanup.policy');
+  }
+
+  get isQueue(): boolean {
+    return this.configs.has('retention.keep.unfinished');
+  }
+
+  /** Infinity if there is none. */
+  limit(name: string): number {
+    const value = Number(this.configs.get(name) ?? -1);
+    return value < 0 ? Infinity : value;
+  }
+
+  acknowledge(record: SentRecord, offset: number): void {
+    record.offset = offset;
+    this.present.set(offset, record);
+  }
+
+  /** Why a start may be above this record; undefined if it must not be. */
+  reasonToDelete(record: SentRecord, nowMs: number): string | undefined {
+    if ((record.offset ?? Infinity) < this.requestedStart) return 'request';
+    if (this.isQueue && !this.finished.has(record.value)) return undefined;
+    if (nowMs - record.sentMs + stampErrorMs > this.limit('retention.ms')) return 'age';
+    const laterBytes = this.#maybeLater(record).reduce((sum, { bytes }) => sum + bytes, 0);
+    return laterBytes >= this.limit('retention.bytes') ? 'size' : undefined;
+  }
+
+  /** Whether this record may be missing above the start. */
+  mayBeCompacted(record: SentRecord, nowMs: number): boolean {
+    if (!this.isCompacted) return false;
+    const ageMs = nowMs - record.sentMs + stampErrorMs;
+    if (record.value === null && ageMs > this.limit('delete.retention.ms')) return true;
+    return (
+      ageMs > this.limit('min.compaction.lag.ms') && this.#maybeLater(record).some(({ key }) => key === record.key)
+    );
+  }
+
+  #maybeLater(record: SentRecord): SentRecord[] {
+    const own = this.sent.indexOf(record);
+    return this.sent.filter(({ offset, hasResponse }, index) =>
+      offset === undefined ? index > own || hasResponse !== true : offset > (record.offset ?? 0),
+    );
+  }
+}

@@ -1,0 +1,34 @@
+/** Planted bugs in the rules of deletion. */
+import { decideStarts } from '@ottla/log';
+import type { ClusterPlant } from '../cluster/plants/cluster-plant.ts';
+import type { ClusterSwarm } from '../cluster/swarm.ts';
+
+const anyClock = { 'clock.skew.max.ms': String(1000 * 86_400_000), 'clock.jump.wait.ms': '0' };
+
+export const deletionPlants: readonly (ClusterPlant & Pick<ClusterSwarm, 'settings'>)[] = [
+  {
+    name: 'start-from-local-files',
+    mistake: 'after the first upload, a tiered leader takes the start of its files for the start of the partition',
+    swarm: {},
+    deletionRule: (facts) => {
+      const isFirst = facts.config.tiers !== undefined && facts.archive?.startOffset === 0 && facts.localStart > 0;
+      const starts = decideStarts(facts);
+      return isFirst ? { ...starts, metadata: { from: 0, to: facts.localStart, reason: 'size' } } : starts;
+    },
+  },
+  {
+    name: 'follower-uses-own-clock',
+    mistake:
+      'followers apply retention by their own clocks; leaders apply none here, so the loss is that of a follower',
+    swarm: {},
+    settings: anyClock,
+    deletionRule: (facts) => decideStarts({ ...facts, leads: !facts.leads }),
+  },
+  { name: 'unchecked-clock', mistake: 'a node trusts its clock', swarm: {}, settings: anyClock },
+  {
+    name: 'deletes-unfinished-jobs',
+    mistake: 'retention ignores retention.keep.unfinished',
+    swarm: {},
+    deletionRule: (facts) => decideStarts({ ...facts, finishedEnd: Infinity }),
+  },
+];

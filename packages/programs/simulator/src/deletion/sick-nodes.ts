@@ -1,0 +1,47 @@
+/** Faults of nodes that stay alive, or return at once. They run beside the faults of the swarm. */
+import type { MembershipOptions } from '../cluster/membership.ts';
+
+const dayMs = 86_400_000;
+
+/** One clock at a time is wrong. Its node may restart meanwhile, so that it never sees a jump. */
+export async function skewClocks(options: MembershipOptions, isOver: () => boolean): Promise<void> {
+  const { cluster, crashes, history, note, pause } = options;
+  const chance = options.chance.stream('clocks');
+  for (await pause(chance.between(500, 3000)); !isOver(); await pause(chance.between(500, 3000))) {
+    const member = chance.pick(cluster.members);
+    const skewMs = chance.pick([30 * dayMs, 30 * dayMs, 1_200_000, -30 * dayMs, -1_200_000]);
+    note(`the clock of ${member.host} is off by ${skewMs} ms`);
+    history.tally.add(skewMs > 0 ? 'clock ahead' : 'clock behind');
+    member.machine.clockSkewMs = skewMs;
+    if (chance.chance(0.3)) crashes.kill(member, 50);
+    await pause(chance.between(100, 4000));
+    member.machine.clockSkewMs = 0;
+  }
+}
+
+/** One node dies again soon after each start. */
+export async function crashInLoop(options: MembershipOptions, isOver: () => boolean): Promise<void> {
+  const { cluster, crashes, history, pause } = options;
+  const chance = options.chance.stream('crash loop');
+  const member = chance.pick(cluster.members);
+  for (await pause(chance.between(1000, 6000)); !isOver(); await pause(chance.between(1, 1500))) {
+    history.tally.add('crash in a loop');
+    crashes.kill(member, 500);
+    await crashes.restarted(member);
+  }
+}
+
+/** The files that record a start or a checkpoint are written late, so uploads and commits overtake the work of a log. */
+export async function delayCompletions(options: MembershipOptions, isOver: () => boolean): Promise<void> {
+  const { cluster, history, pause } = options;
+  const chance = options.chance.stream('completions');
+  for (; !isOver(); await pause(chance.between(1, 600))) {
+    history.tally.add('delayed completion');
+    chance.pick(cluster.members).machine.disk.faults.add({
+      operation: 'sync',
+      effect: { kind: 'slow', delayMs: chance.between(300, 2500) },
+      on: (path) => path.startsWith('/data/logs/') && path.endsWith('.tmp'),
+      times: chance.between(1, 3),
+    });
+  }
+}

@@ -1,0 +1,184 @@
+/** Topics with each kind of deletion and tiny segments, on nodes with wrong clocks, hung disks and crash loops, while replicas move. */
+import { createSeededRandomness, type SeededRandomness, VirtualObjectStore, type VirtualTime } from '@ottla/testing';
+import { NodeStorage } from '@ottla/tiers';
+import type { Violation } from '../checkers/violation.ts';
+import type { ClusterExtension } from '../cluster/extension.ts';
+import type { ClusterView } from '../cluster/invariants/cluster-invariant.ts';
+import { changeMembership, type MembershipOptions } from '../cluster/membership.ts';
+import { logOn } from '../cluster/replicas.ts';
+import type { ClusterSwarm } from '../cluster/swarm.ts';
+import { clusterRecoverWithinMs, recoveryLookMs } from '../limits.ts';
+import type { RunControl } from '../run-control.ts';
+import { livingStore } from '../tiers/bucket.ts';
+import { Catalog } from '../workload/catalog.ts';
+import type { Clients } from '../workload/clients.ts';
+import { ReplicaAdministrator } from '../workload/replica-administrator.ts';
+import type { Context } from '../workload/surroundings.ts';
+import type { BucketOfProcess } from '../world/machine.ts';
+import { LedgerReader, LedgerWriter } from './clients.ts';
+import { GoneRecords } from './gone-records.ts';
+import { Ledger } from './ledger.ts';
+import { crashInLoop, delayCompletions, skewClocks } from './sick-nodes.ts';
+
+const shortMs = '2000';
+/** Longer than any run, and shorter than the error of a wrong clock. */
+const longMs = '900000';
+
+export class DeletionWorkload implements ClusterExtension {
+  readonly topics: ReadonlyMap<string, number> = new Map();
+  readonly keys: ClusterExtension['keys'];
+  readonly #chance: SeededRandomness;
+  readonly #settings: ClusterSwarm['settings'];
+  readonly #ledgers: readonly Ledger[];
+  #context: Context | undefined;
+  #gone: GoneRecords | undefined;
+  #isHealed = false;
+
+  constructor(seed: number, settings: ClusterSwarm['settings']) {
+    this.#chance = createSeededRandomness(seed).stream('deletion');
+    this.#settings = settings;
+    this.#ledgers = drawLedgers(this.#chance);
+    this.keys = this.#ledgers.map(({ key }) => key);
+  }
+
+  /** Of the other clients, only one producer and one consumer remain. */
+  swarm({ faults }: ClusterSwarm): Partial<ClusterSwarm> {
+    return {
+      // `wall-jump` would move the true time.
+      faults: [...faults.filter((fault) => fault !== 'wall-jump' && fault !== 'hung-disk'), 'hung-disk'],
+      faultEveryMs: this.#chance.pick([1000, 2500, 5000]),
+      safetyMs: this.#chance.between(7000, 11_000),
+      thinkMs: 200,
+      flushPolicy: 'group',
+      partitions: 1,
+      idempotentProducers: 1,
+      plainProducers: 0,
+      sdkProducers: 0,
+      sdkConsumers: 0,
+      administrators: 0,
+      replicaAdministrators: 0,
+      topicRecreators: 0,
+      groupConsumers: 0,
+      classicMembers: 0,
+      assignedMembers: 0,
+      settings: {
+        'default.replication.factor': '3',
+        'min.insync.replicas': '2',
+        'log.retention.check.interval.ms': '500',
+        'remote.segment.bytes': '2048',
+        'remote.upload.interval.ms': '1500',
+        'remote.sweep.interval.ms': '6000',
+        'backup.enable': String(this.#chance.chance(0.3)),
+        'backup.interval.ms': '6000',
+        'clock.skew.max.ms': '2000',
+        'clock.jump.wait.ms': longMs,
+        ...this.#settings,
+      },
+    };
+  }
+
+  bucket(time: VirtualTime): BucketOfProcess {
+    const store = new VirtualObjectStore(time.timers);
+    const chance = this.#chance.stream('bucket');
+    const delayMsMax = chance.pick([5, 100, 400]);
+    store.fate = () => ({
+      fault: !this.#isHealed && this.#context !== undefined && chance.chance(0.03) ? 'losesResponse' : undefined,
+      delayMs: chance.between(1, this.#isHealed || this.#context === undefined ? 5 : delayMsMax),
+    });
+    return (platform, life) => (parts) =>
+      new NodeStorage({ store: livingStore(store, life), platform, cacheBytes: 65_536, requestTimeoutMs: 1000 }, parts);
+  }
+
+  start(clients: Clients, context: Context): void {
+    const moved = new Catalog();
+    this.#context = context;
+    context.history.disturbed = true;
+    context.history.leadersChange = true;
+    for (const ledger of this.#ledgers) {
+      context.catalog.hide(ledger.topic);
+      context.catalog.hide(`dlq.${ledger.topic}`);
+      moved.add(ledger.topic, 1);
+      clients.add(1, ledger.topic, (name) => new LedgerWriter(name, context, ledger));
+    }
+    clients.add(1, 'mover', (name) => new ReplicaAdministrator(name, { ...context, catalog: moved }));
+  }
+
+  async operate(options: MembershipOptions, nowMs: () => number): Promise<void> {
+    const endMs = nowMs() + options.swarm.safetyMs;
+    const drawn = [
+      [skewClocks, 0.85],
+      [crashInLoop, 0.3],
+      [delayCompletions, 0.6],
+    ] as const;
+    const faults = drawn.filter(([, share]) => this.#chance.chance(share));
+    await Promise.all([changeMembership(options), ...faults.map(([fault]) => fault(options, () => nowMs() >= endMs))]);
+  }
+
+  step(view: ClusterView): void {
+    if (this.#context === undefined) return;
+    this.#gone ??= new GoneRecords(this.#ledgers, this.#context, view);
+    this.#gone.step();
+  }
+
+  healed(): void {
+    this.#isHealed = true;
+  }
+
+  /** A node that deleted nothing would pass all other checks. */
+  async settle(control: RunControl, view: ClusterView): Promise<void> {
+    const aging = this.#ledgers.filter((ledger) => !ledger.isQueue && ledger.configs.get('retention.ms') === shortMs);
+    const hasFiles = ({ key }: Ledger): boolean =>
+      view.members.some((member) => (logOn(member, key)?.sizeBytes ?? 0) > 0);
+    const kept = (): Ledger | undefined => aging.find((ledger) => ledger.present.size > 0 || hasFiles(ledger));
+    if (!(await control.until(clusterRecoverWithinMs, recoveryLookMs, () => kept() === undefined)))
+      view.report({
+        invariant: 'expired-records-stay',
+        message: `${kept()?.key} has records long after their retention`,
+      });
+  }
+
+  async readAll(context: Context): Promise<void> {
+    await Promise.all(
+      this.#ledgers.map(async (ledger) => {
+        const reader = new LedgerReader(`final-${ledger.topic}-${context.history.finalReads}`, context, ledger);
+        await reader.run();
+        this.#gone?.compare(ledger, reader.batches, Infinity, 'the final read');
+      }),
+    );
+  }
+
+  check(): readonly Violation[] {
+    return [];
+  }
+}
+
+function drawLedgers(chance: SeededRandomness): Ledger[] {
+  const tiered = { 'remote.storage.enable': 'true', 'local.retention.bytes': '1' };
+  const maybeTiered = (): Record<string, string> => (chance.chance(0.5) ? tiered : {});
+  const topics: Record<string, Record<string, string>> = {
+    endless: tiered,
+    fresh: { ...maybeTiered(), 'retention.ms': longMs },
+    bounded: {
+      ...maybeTiered(),
+      ...chance.pick<Record<string, string>>([{ 'retention.ms': shortMs }, { 'retention.bytes': '4000' }]),
+    },
+    jobs: { ...maybeTiered(), 'retention.ms': shortMs, 'retention.keep.unfinished': 'true' },
+    table: {
+      'cleanup.policy': 'compact',
+      'min.cleanable.dirty.ratio': '0',
+      'min.compaction.lag.ms': chance.pick(['0', '0', longMs]),
+      'delete.retention.ms': chance.pick([shortMs, longMs]),
+    },
+  };
+  return Object.entries(topics).map(
+    ([topic, configs]) =>
+      new Ledger(topic, {
+        'retention.ms': '-1',
+        // A full index ends a segment after a few batches.
+        'segment.index.bytes': '64',
+        'segment.ms': chance.pick(['700', '3000']),
+        'message.timestamp.type': chance.pick(['CreateTime', 'LogAppendTime']),
+        ...configs,
+      }),
+  );
+}
