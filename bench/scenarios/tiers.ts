@@ -231,7 +231,7 @@ async function read({ reader, bootstrapServers, mebibytes }: Stage, topic: strin
 }
 
 async function download(store: ObjectStore, folder: string): Promise<void> {
-  const keys = await store.list(folder);
+  const keys = (await store.list(folder)).map(({ key }) => key);
   if (keys.length === 0) throw new Error(`${folder} has no objects`);
   await forEachParallel(keys, plainDownloads, async (key) => {
     await store.get(key);

@@ -11,6 +11,13 @@ export function storageRegistrations(parts: GrpcListenerParts): RpcRegistration[
     unary(parts, storageService.requestBackupPoint, async ({ services }, caller) => ({
       afterId: await replyOf(services.storage.requestPoint(caller)),
     })),
+    unary(parts, storageService.keepBackupPoint, async ({ services }, caller, { id, name }) => {
+      await replyOf(services.storage.keepPoint(caller, id, name));
+      return {};
+    }),
+    unary(parts, storageService.releaseBackupPoint, async ({ services }, caller, { name }) => ({
+      id: await replyOf(services.storage.releasePoint(caller, name)),
+    })),
     unary(parts, storageService.takeOverBucket, async ({ services }, caller) => ({
       changed: await replyOf(services.storage.takeOver(caller)),
     })),

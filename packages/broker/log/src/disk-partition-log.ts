@@ -109,6 +109,10 @@ export class DiskPartitionLog implements PartitionLog {
   get highWatermark(): Offset {
     return this.#core.offsets.highWatermark as Offset;
   }
+  get compactedOffset(): Offset {
+    return this.#core.marks.compactedOffset as Offset;
+  }
+
   get removedTombstonesEnd(): Offset {
     return this.#core.marks.removedTombstonesEnd as Offset;
   }

@@ -98,6 +98,8 @@ export interface PartitionLog {
    * that ends before it may still have the deleted records, and no longer learns of their deletion.
    */
   readonly removedTombstonesEnd: Offset;
+  /** Compaction has removed each record that has a newer one with its key below this offset. */
+  readonly compactedOffset: Offset;
   /** The size of all current segments in bytes. */
   readonly sizeBytes: number;
   readonly segmentCount: number;

@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import {
   type CancelSignal,
+  type ListedObject,
   messageOf,
   type ObjectRange,
   type ObjectStore,
@@ -56,17 +57,23 @@ export class DirectoryStore implements ObjectStore {
     });
   }
 
-  list(folder: string, after = '', signal?: CancelSignal, progressed?: () => void): Promise<readonly string[]> {
-    const keys: string[] = [];
-    const visit = async (prefix: string): Promise<void> => {
+  list(folder: string, after = '', signal?: CancelSignal, progressed?: () => void): Promise<readonly ListedObject[]> {
+    const objects: ListedObject[] = [];
+    const visit = async (prefix: string, moved: () => void): Promise<void> => {
       const entries = await readdir(join(this.#root, prefix), { withFileTypes: true }).catch(ignoring('ENOENT'));
       for (const key of (entries ?? []).map((one) => prefix + one.name + (one.isDirectory() ? '/' : '')).sort()) {
-        if (keys.length === listedKeysMax) return;
-        if (key.endsWith('/') && (key > after || after.startsWith(key))) await visit(key);
-        else if (key > after) keys.push(key);
+        if (objects.length === listedKeysMax) return;
+        if (key.endsWith('/') && (key > after || after.startsWith(key))) await visit(key, moved);
+        else if (key > after) {
+          const found = await stat(join(this.#root, key)).catch(ignoring('ENOENT'));
+          if (found !== undefined) objects.push({ key, bytes: found.size });
+          moved();
+        }
       }
     };
-    return this.#request('list', folder, { signal, progressed }, () => visit(folder).then(() => keys));
+    return this.#request('list', folder, { signal, progressed }, (_, moved) =>
+      visit(folder, moved).then(() => objects),
+    );
   }
 
   delete(key: string, signal?: CancelSignal, progressed?: () => void): Promise<void> {

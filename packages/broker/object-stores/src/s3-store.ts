@@ -8,7 +8,14 @@ import {
   PutObjectCommand,
   S3Client,
 } from '@aws-sdk/client-s3';
-import { type CancelSignal, type Crc32c, type ObjectRange, type ObjectStore, ObjectStoreError } from '@ottla/base';
+import {
+  type CancelSignal,
+  type Crc32c,
+  type ListedObject,
+  type ObjectRange,
+  type ObjectStore,
+  ObjectStoreError,
+} from '@ottla/base';
 import { listedKeysMax, s3RequestsMax } from './limits.ts';
 import { piecesOf, RequestQueue, type Watch } from './request-queue.ts';
 import { mayRefuseHeader, nameOf, type S3Action, statusOf, storeErrorOf } from './s3-errors.ts';
@@ -115,7 +122,12 @@ export class S3Store implements ObjectStore {
     });
   }
 
-  list(folder: string, after?: string, signal?: CancelSignal, progressed?: () => void): Promise<readonly string[]> {
+  list(
+    folder: string,
+    after?: string,
+    signal?: CancelSignal,
+    progressed?: () => void,
+  ): Promise<readonly ListedObject[]> {
     const { prefix } = this.#options;
     return this.#request('list', folder, { signal, progressed }, async ({ Bucket, Key: Prefix }, moved) => {
       const request = { Bucket, Prefix, StartAfter: after && prefix + after, MaxKeys: listedKeysMax };
@@ -125,7 +137,9 @@ export class S3Store implements ObjectStore {
           new ListObjectsV2Command({ ...request, ContinuationToken }),
           endedBy(signal),
         );
-        const keys = (page.Contents ?? []).flatMap(({ Key }) => Key?.slice(prefix.length) ?? []);
+        const keys = (page.Contents ?? []).flatMap(({ Key, Size: bytes = 0 }) =>
+          Key === undefined ? [] : { key: Key.slice(prefix.length), bytes },
+        );
         ContinuationToken = page.NextContinuationToken;
         if (keys.length > 0 || ContinuationToken === undefined) return keys;
       }

@@ -53,7 +53,7 @@ test('a request that waits for a directory is dropped at its signal', async () =
   await Promise.allSettled(puts);
 
   await expect(puts[2]).rejects.toMatchObject({ code: 'unavailable' });
-  expect(await store.list('t/')).toEqual(['t/a', 't/b', 't/d']);
+  expect((await store.list('t/')).map(({ key }) => key)).toEqual(['t/a', 't/b', 't/d']);
 });
 
 test('a download from S3 that stalls in its body closes its connection at its signal', async () => {

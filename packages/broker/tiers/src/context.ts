@@ -23,6 +23,8 @@ export interface StorageContext extends RemoteStorageParts, StoragePorts {
   readonly uploadTurns: Budget;
   readonly problems: ThrottledLog;
   config(): StorageConfig;
+  /** The nonces of the objects in a partition's folder that the cluster has found missing or damaged. */
+  lostObjects(folder: string): readonly number[] | undefined;
   /** Why this node must not write to the bucket; undefined if it may. */
   whyNotOwner(): string | undefined;
 }

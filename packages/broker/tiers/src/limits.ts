@@ -93,6 +93,21 @@ export const pinMsMax = 30_000;
 /** The backup points that are kept over `backup.retention.ms`, besides the two newest. */
 export const olderPointsMax = 24;
 
+/** Backup points that are kept under a name. A further one is refused. */
+export const namedPointsMax = 100;
+
+/** Attempts to keep or release a point while the coordinator changes the points too. Then the request fails. */
+export const namingAttemptsMax = 8;
+
+/** A smaller download counts as this many bytes of `backup.verify.bytes.per.second`, which so limits the requests too. */
+export const provedChunkBytesMin: number = 64 * 1024;
+
+/** The partitions whose lost objects a claim lists. Further tiered ones are repaired when these no longer have any. */
+export const reportedFoldersMax = 4096;
+
+/** The lost objects of one partition that a claim lists. Its leader finds further missing and short ones itself. */
+export const reportedObjectsPerFolderMax = 16;
+
 /** Deletions of a sweep that are in flight. */
 export const deletionsMax = 8;
 

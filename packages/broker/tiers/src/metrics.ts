@@ -27,8 +27,13 @@ export function declareReadings(
   );
   single(
     'ottla_remote_damaged_partitions',
-    'Partitions in which the last sweep has missed objects. One node of the cluster sweeps.',
+    'Partitions in which sweeps or proofs have found missing or damaged objects. One node of the cluster reports them.',
     damagedPartitions,
+  );
+  single(
+    'ottla_backup_damaged_points',
+    'Backup points with missing or damaged objects.',
+    () => metadata.image().bucket.points.filter(({ damage }) => damage !== undefined).length,
   );
   single('ottla_remote_cache_bytes', 'Memory of downloaded chunks.', () => cache.bytes);
   byTopic(

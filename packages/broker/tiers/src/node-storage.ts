@@ -17,6 +17,7 @@ import type { RemoteStorage, RemoteStorageParts } from '@ottla/services';
 import { segmentShares } from './archive/upload.ts';
 import { Bucket } from './bucket/bucket.ts';
 import { Coordinator, coordinatorOf } from './cluster/coordinator.ts';
+import { keepPoint, releasePoint } from './cluster/named-points.ts';
 import { Ownership } from './cluster/ownership.ts';
 import type { StorageConfig, StorageContext, StoragePorts } from './context.ts';
 import { holdMsMax, ownerCheckMs, uploadedSegmentsMax, uploadingPartitionsMax } from './limits.ts';
@@ -64,6 +65,7 @@ export class NodeStorage implements RemoteStorage {
       uploadTurns: new Budget(uploadingPartitionsMax),
       problems: new ThrottledLog(logger, platform.clock),
       config: () => this.#currentConfig(),
+      lostObjects: (folder) => this.#ownership.damage?.objects?.[folder],
       whyNotOwner: () => this.#ownership.whyNotOwner,
     };
     this.#ownership = new Ownership(this.#context);
@@ -124,7 +126,16 @@ export class NodeStorage implements RemoteStorage {
       ...{ url: bucket.url, backupEnabled: backupEnable, backupIntervalMs, timeMs: clock.wallMs() },
       backupProblem: reports.map(({ own }) => own?.backupProblem ?? '').join(''),
       backupDamage: reports.map(({ own }) => own?.damage ?? '').join(''),
-      points: complete.map(({ id, takenAtMs }) => ({ id, takenAtMs })).reverse(),
+      points: complete
+        .map(({ id, takenAtMs, name = '', provedAtMs = 0, readSinceMs = 0, damage = '' }) => ({
+          id,
+          takenAtMs,
+          name,
+          provedAtMs,
+          readSinceMs,
+          damage,
+        }))
+        .reverse(),
       nodes: reports.map(({ id, own }) => ({
         id,
         problem: own === undefined ? silent : own.problem || own.sweepProblem,
@@ -147,10 +158,15 @@ export class NodeStorage implements RemoteStorage {
   }
 
   takeOver(): Promise<Submitted<boolean>> {
-    return this.#ownership.takeOver().then(
-      (reply) => ({ ok: true, reply }),
-      (error: unknown) => refusal(messageOf(error)),
-    );
+    return submitted(this.#ownership.takeOver());
+  }
+
+  keepPoint(id: number, name: string): Promise<Submitted<void>> {
+    return submitted(keepPoint(this.#context, this.#ownership, id, name));
+  }
+
+  releasePoint(name: string): Promise<Submitted<number>> {
+    return submitted(releasePoint(this.#context, this.#ownership, name));
   }
 
   #tick(): void {
@@ -253,6 +269,13 @@ export class NodeStorage implements RemoteStorage {
     this.#config = { of: image.configs, values: Object.fromEntries(entries) as StorageConfig };
     return this.#config.values;
   }
+}
+
+function submitted<Reply>(work: Promise<Reply>): Promise<Submitted<Reply>> {
+  return work.then(
+    (reply) => ({ ok: true, reply }),
+    (error: unknown) => refusal(messageOf(error)),
+  );
 }
 
 function refusal(sentence: string): Submitted<never> {

@@ -1,4 +1,4 @@
-import { type ObjectRange, type ObjectStore, ObjectStoreError, type Timers } from '@ottla/base';
+import { type ListedObject, type ObjectRange, type ObjectStore, ObjectStoreError, type Timers } from '@ottla/base';
 
 export interface ObjectRequest {
   readonly kind: 'put' | 'get' | 'list' | 'delete';
@@ -53,10 +53,14 @@ export class VirtualObjectStore implements ObjectStore {
     });
   }
 
-  list(folder: string, after = ''): Promise<readonly string[]> {
+  list(folder: string, after = ''): Promise<readonly ListedObject[]> {
     const isNext = (key: string): boolean => key.startsWith(folder) && key > after;
     return this.#request({ kind: 'list', key: folder }, () =>
-      [...this.objects.keys()].filter(isNext).sort().slice(0, keysPerPage),
+      [...this.objects.keys()]
+        .filter(isNext)
+        .sort()
+        .slice(0, keysPerPage)
+        .map((key) => ({ key, bytes: this.objects.get(key)?.length ?? 0 })),
     );
   }
 

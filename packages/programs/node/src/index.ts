@@ -28,5 +28,6 @@ export * from './snapshot/recover-node.ts';
 export * from './snapshot/restore-backup.ts';
 export * from './snapshot/restore-snapshot.ts';
 export { type SnapshotDescription, type SnapshotWriter, snapshotWriter } from './snapshot/snapshot-file.ts';
+export * from './snapshot/verify-backup.ts';
 export * from './start-cluster.ts';
 export * from './start-node.ts';

@@ -1,7 +1,7 @@
 /** The part of the admin client about tiered storage and the backup. */
 import type { Timers } from '@ottla/base';
 import { TimedOutError, wait } from '@ottla/client-core';
-import { storageService } from '@ottla/rpc';
+import { type StoredBackupPoint, storageService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import { backupPollMs, backupProblemMsMax } from './limits.ts';
 
@@ -9,6 +9,14 @@ import { backupPollMs, backupProblemMsMax } from './limits.ts';
 export interface BackupPoint {
   readonly id: number;
   readonly takenAt: Date;
+  /** The name under which it is kept until it is released. */
+  readonly name?: string | undefined;
+  /** When a node last finished reading it, and found it whole. */
+  readonly provedAt?: Date | undefined;
+  /** That proof has read each object after this time. Those that earlier points have too were read for them. */
+  readonly readSince?: Date | undefined;
+  /** One of its objects that is missing or damaged. */
+  readonly damage?: string | undefined;
 }
 
 /** A partition as its leader reports it. */
@@ -79,7 +87,7 @@ export class StorageAdmin {
         ageMs: newest && Math.max(0, found.timeMs - newest.takenAtMs),
         problem: found.backupProblem || undefined,
         damage: found.backupDamage || undefined,
-        points: found.points.map(({ id, takenAtMs }) => ({ id, takenAt: new Date(takenAtMs) })),
+        points: found.points.map(pointOf),
       },
       nodes: found.nodes.map(({ id, problem }) => ({ id, problem: problem || undefined })),
       partitions: found.partitions
@@ -111,6 +119,16 @@ export class StorageAdmin {
     }
   }
 
+  /** Keeps a complete point under a name until it is released, whatever `backup.retention.ms` says. A restore takes the name for the id. */
+  async keepPoint(id: number, name: string): Promise<void> {
+    await this.#call(storageService.keepBackupPoint, { id, name }, `keep point ${id}`);
+  }
+
+  /** Lets a kept point expire like any other. Resolves with its id, or with undefined if no point has this name. */
+  async releasePoint(name: string): Promise<number | undefined> {
+    return (await this.#call(storageService.releaseBackupPoint, { name }, `release the point ${name}`)).id || undefined;
+  }
+
   /**
    * Makes this cluster the owner of its bucket, after its metadata was restored from a copy or its URL was changed. Another cluster that uses
    * the bucket loses its objects. Resolves with false if nothing had to be changed.
@@ -118,4 +136,15 @@ export class StorageAdmin {
   async takeOver(): Promise<boolean> {
     return (await this.#call(storageService.takeOverBucket, {}, 'take the bucket over')).changed;
   }
+}
+
+function pointOf({ id, takenAtMs, name, provedAtMs, readSinceMs, damage }: StoredBackupPoint): BackupPoint {
+  return {
+    id,
+    takenAt: new Date(takenAtMs),
+    name: name || undefined,
+    provedAt: provedAtMs === 0 ? undefined : new Date(provedAtMs),
+    readSince: provedAtMs === 0 ? undefined : new Date(readSinceMs),
+    damage: damage || undefined,
+  };
 }

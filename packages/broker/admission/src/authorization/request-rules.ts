@@ -227,5 +227,7 @@ export const grpcRules: RequestRules = {
   'Diagnosis/ExamineNode': needs('describe cluster'),
   'Storage/DescribeStorage': needs('describe cluster'),
   'Storage/RequestBackupPoint': needs('alter cluster'),
+  'Storage/KeepBackupPoint': needs('alter cluster'),
+  'Storage/ReleaseBackupPoint': needs('alter cluster'),
   'Storage/TakeOverBucket': needs('alter cluster'),
 };

@@ -191,6 +191,8 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(rpc.diagnosisService.examineNode),
     sample(rpc.storageService.describeStorage),
     sample(rpc.storageService.requestBackupPoint),
+    sample(rpc.storageService.keepBackupPoint),
+    sample(rpc.storageService.releaseBackupPoint),
     sample(rpc.storageService.takeOverBucket),
     sample(admin.deleteTopics, { topics }),
   ];

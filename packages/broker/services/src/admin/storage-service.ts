@@ -1,6 +1,6 @@
 import type { Admission } from '@ottla/admission';
 import { ErrorCode, outcome, success } from '@ottla/base';
-import { type Caller, clusterResource } from '@ottla/login';
+import { type AuditFields, type Caller, clusterResource } from '@ottla/login';
 import type { Submitted } from '@ottla/partitions';
 import type { DescribeStorageResponse } from '@ottla/rpc';
 import { audited } from './audited.ts';
@@ -10,6 +10,9 @@ export interface StorageAdministration {
   describe(): Promise<DescribeStorageResponse>;
   /** Asks for a backup point. Points with an id above the reply are taken after this call. */
   requestPoint(): Promise<Submitted<number>>;
+  keepPoint(id: number, name: string): Promise<Submitted<void>>;
+  /** The reply is the id of the point, or 0 if none has this name. */
+  releasePoint(name: string): Promise<Submitted<number>>;
   /** The reply is false if the cluster owns the bucket already. */
   takeOver(): Promise<Submitted<boolean>>;
 }
@@ -49,6 +52,14 @@ export class StorageService {
     return this.#change(caller, 'backup.request', (storage) => storage.requestPoint());
   }
 
+  keepPoint(caller: Caller, id: number, name: string): Promise<Submitted<void>> {
+    return this.#change(caller, 'backup.keep', (storage) => storage.keepPoint(id, name), { point: id, name });
+  }
+
+  releasePoint(caller: Caller, name: string): Promise<Submitted<number>> {
+    return this.#change(caller, 'backup.release', (storage) => storage.releasePoint(name), { name });
+  }
+
   takeOver(caller: Caller): Promise<Submitted<boolean>> {
     return this.#change(caller, 'bucket.take_over', (storage) => storage.takeOver());
   }
@@ -57,6 +68,7 @@ export class StorageService {
     caller: Caller,
     action: string,
     change: (storage: StorageAdministration) => Promise<Submitted<Reply>>,
+    fields: AuditFields = {},
   ): Promise<Submitted<Reply>> {
     const refusal = this.#denial(caller, 'alter');
     if (refusal !== undefined) return refusal;
@@ -66,7 +78,7 @@ export class StorageService {
       return { ok: false, outcome: outcome(ErrorCode.INVALID_REQUEST, sentence) };
     }
     const result = await change(storage);
-    audited(this.#context, caller, { action, outcome: result.ok ? success : result.outcome });
+    audited(this.#context, caller, { action, fields, outcome: result.ok ? success : result.outcome });
     return result;
   }
 

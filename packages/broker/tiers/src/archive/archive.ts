@@ -121,6 +121,19 @@ export class Archive {
   }
 
   /**
+   * The same, for an upload or a new replica, which must not wait for ever for a lost segment. If no transaction is open at its end,
+   * only the sequence numbers of the producers are lost, as after `producer.id.expiration.ms`.
+   */
+  async historyToContinueAt(offset: number): Promise<LogHistory | undefined> {
+    try {
+      return await this.historyAt(offset);
+    } catch (error) {
+      if (!isLost(error) || (await this.segmentAt(offset - 1)).openOffset < offset) throw error;
+      return { epochs: this.manifest.epochs, producers: { hasForgotten: true, producers: [] } };
+    }
+  }
+
+  /**
    * The aborted transactions that overlap a range below the stable offset. Only segments with such a marker are read, however long the
    * transactions were.
    */

@@ -25,6 +25,10 @@ export interface SegmentEntry extends PageEntry {
   readonly uploadedAtMs: number;
 }
 
+export function objectBytesOf({ batchBytes, indexBytes, producerBytes }: SegmentEntry): number {
+  return batchBytes + indexBytes + producerBytes;
+}
+
 export interface ChunkEntry extends Span {
   readonly position: number;
   readonly length: number;
@@ -51,6 +55,8 @@ export interface Manifest {
   readonly isCompacted: boolean;
   /** `PartitionLog.removedTombstonesEnd` when the first segment was read. */
   readonly removedTombstonesEnd: number;
+  /** The lowest `PartitionLog.compactedOffset` of the logs from which the segments were read. Missing counts as 0. */
+  readonly compactedOffset?: number | undefined;
   readonly bytes: number;
   readonly segmentCount: number;
   readonly epochs: LogHistory['epochs'];

@@ -85,7 +85,7 @@ export function lacksTombstones(
 /** If records are missing between the archive and the log, they may have ended any transaction. */
 async function scanAfter(archive: Archive, log: PartitionLog): Promise<HistoryScan> {
   const { endOffset, epochs } = archive.manifest;
-  if (endOffset >= log.startOffset) return new HistoryScan(endOffset, await archive.historyAt(endOffset));
+  if (endOffset >= log.startOffset) return new HistoryScan(endOffset, await archive.historyToContinueAt(endOffset));
   return new HistoryScan(log.startOffset, { epochs, producers: { hasForgotten: true, producers: [] } });
 }
 

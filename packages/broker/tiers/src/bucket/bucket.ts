@@ -1,4 +1,4 @@
-import { type ObjectRange, type ObjectStore, ObjectStoreError, type Platform } from '@ottla/base';
+import { type ListedObject, type ObjectRange, type ObjectStore, ObjectStoreError, type Platform } from '@ottla/base';
 import { cachedDocumentBytesMax, requestMsPerMebibyte, silenceChecks } from '../limits.ts';
 import { layoutVersion } from './layout.ts';
 import { retryPauseMs } from './retry.ts';
@@ -81,6 +81,15 @@ export class Bucket {
     return this.#get(key, range, (bytes) => (this.#ports.crc32c(bytes) === crc ? bytes : undefined));
   }
 
+  /** An object whose checksums are unknown, because its list is lost. */
+  whole(key: string): Promise<Uint8Array> {
+    return this.#get(key, undefined, (bytes) => bytes);
+  }
+
+  checksum(bytes: Uint8Array): number {
+    return this.#ports.crc32c(bytes);
+  }
+
   encode(content: object): Uint8Array {
     const json = JSON.stringify(content);
     const crc = this.#ports.crc32c(new TextEncoder().encode(json));
@@ -88,8 +97,8 @@ export class Bucket {
   }
 
   /** A document that is read once. */
-  async read<Content>(key: string): Promise<Content> {
-    return (await this.#get(key, undefined, (bytes) => this.#decode(key, bytes))).content as Content;
+  async read<Content>(key: string, range?: ObjectRange): Promise<Content> {
+    return (await this.#get(key, range, (bytes) => this.#decode(key, bytes))).content as Content;
   }
 
   /** A document that is used often. Its key is never used for another one. */
@@ -123,8 +132,13 @@ export class Bucket {
 
   /** All keys below a folder, in ascending order. */
   async *keys(folder: string): AsyncGenerator<string> {
-    for (let page: readonly string[] = []; ; yield* page) {
-      const after = page.at(-1);
+    for await (const { key } of this.objects(folder)) yield key;
+  }
+
+  /** The same, with their sizes. */
+  async *objects(folder: string): AsyncGenerator<ListedObject> {
+    for (let page: readonly ListedObject[] = []; ; yield* page) {
+      const after = page.at(-1)?.key;
       page = await this.#request('list', folder, 0, (...watch) => this.#store.list(folder, after, ...watch));
       if (page.length === 0) return;
     }
@@ -161,8 +175,9 @@ export class Bucket {
     if (word !== 'ottla' || Number(crc) !== this.#ports.crc32c(json)) return undefined;
     if (Number(version) === layoutVersion)
       return { content: JSON.parse(new TextDecoder().decode(json)), bytes: bytes.length };
-    const sentence = `${this.url}/${key} has layout ${version}, and this version reads ${layoutVersion}; use the version that wrote it`;
-    throw new ObjectStoreError('refused', sentence);
+    const sentence = `${this.url}/${key} has layout ${version}, and this version reads ${layoutVersion}; unless it is damaged, use the version that wrote it`;
+    // The checksum does not cover this number, and one changed digit in a claim must not stop the backup.
+    throw new ObjectStoreError('damaged', sentence);
   }
 
   #get<Result>(

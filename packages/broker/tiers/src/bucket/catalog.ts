@@ -1,8 +1,8 @@
 /** The objects that are about the whole cluster: claims and backup points. */
 import { ObjectStoreError } from '@ottla/base';
-import type { BucketState } from '@ottla/metadata-core';
+import { type BucketState, hasCapability, type MetadataImage } from '@ottla/metadata-core';
 import { takeOverDistance } from '../limits.ts';
-import type { Bucket } from './bucket.ts';
+import { type Bucket, isLost } from './bucket.ts';
 import { numbered, numberInKey } from './layout.ts';
 
 /** `claims/<number>`. The one with the highest number names the owner of the prefix. */
@@ -14,9 +14,28 @@ export interface Claim {
   readonly nonce: string;
   /** The time at which a running cluster has written it; 0 in the claim of a restore. */
   readonly writtenAtMs: number;
-  /** The finding of the last sweep, which so outlasts the process that has swept. */
+  /** The last finding of the sweeps and proofs, which so outlasts the process that has made it. */
   readonly damage?: Damage | undefined;
+  /** The points that are kept until they are released. */
+  readonly names?: readonly { readonly id: number; readonly name: string }[] | undefined;
+  /** Without it, a restore would silently take an earlier point if the newest one is missing. */
+  readonly newestPointId?: number | undefined;
 }
+
+/** What a bucket says about its owner. */
+export interface Claims {
+  /** The number in the key of the newest claim; 0 if there is none. */
+  readonly newestNumber: number;
+  /** The newest claim that is not damaged. */
+  readonly readable: Claim | undefined;
+  /** It is read only if no claim is readable. */
+  readonly newestPoint?: Point | undefined;
+  /** Whether the bucket has neither claims, nor points, nor objects of partitions. */
+  readonly isUnused: boolean;
+}
+
+/** Nonces by the folder of a partition, and ids under `points/`. */
+export type LostObjects = Readonly<Record<string, readonly number[]>>;
 
 export interface Damage {
   /** The number of partitions that lack objects. */
@@ -24,6 +43,7 @@ export interface Damage {
   readonly sentence: string;
   /** Whether new points lack records too. */
   readonly spoilsPoints: boolean;
+  readonly objects?: LostObjects | undefined;
 }
 
 /** `points/<id>`. It is written last, so each one is complete. */
@@ -59,9 +79,61 @@ export interface PointPartition {
   readonly manifest: string;
 }
 
+export async function readClaims(bucket: Bucket): Promise<Claims> {
+  let numbers = await numbersIn(bucket, 'claims/');
+  if (numbers.length === 0) {
+    const isEmpty = async (folder: string): Promise<boolean> => (await bucket.keys(folder).next()).done === true;
+    if ((await isEmpty('points/')) && (await isEmpty('topics/')))
+      return { newestNumber: 0, readable: undefined, isUnused: true };
+    // Another node may have written the first claim, and then these objects, since the first listing.
+    numbers = await numbersIn(bucket, 'claims/');
+  }
+  const found = { newestNumber: numbers.at(-1) ?? 0, isUnused: false };
+  for (const number of numbers.reverse()) {
+    const readable = await bucket.read<Claim>(`claims/${numbered(number)}`).catch((error: unknown) => {
+      if (!(error instanceof ObjectStoreError) || !isLost(error)) throw error;
+      if (error.code === 'damaged') return undefined;
+      // A sweep has deleted it since the listing, so there is a newer one, which may be another cluster's.
+      throw new ObjectStoreError('unavailable', `the claims on ${bucket.url} have changed meanwhile; try again`, {
+        cause: error,
+      });
+    });
+    if (readable !== undefined) return { ...found, readable };
+  }
+  return { ...found, readable: undefined, newestPoint: (await listPoints(bucket, () => undefined)).at(-1) };
+}
+
+/** For a take-over that is not forced. Throws if the claim is lost, because the old cluster may have written it a moment ago. */
 export async function newestClaim(bucket: Bucket): Promise<Claim | undefined> {
-  const number = (await numbersIn(bucket, 'claims/')).at(-1);
-  return number === undefined ? undefined : bucket.read<Claim>(`claims/${numbered(number)}`);
+  const claims = await readClaims(bucket);
+  const loss = claimLoss(bucket, claims);
+  if (loss === undefined) return claims.readable;
+  throw new ObjectStoreError(
+    'refused',
+    `${loss.reason}. Nothing was changed. Stop all of its nodes and add --force, or leave --take-over out to get a copy`,
+  );
+}
+
+/** Undefined if the newest claim is whole, or the bucket is unused. */
+export function claimLoss(
+  { url }: Bucket,
+  { readable, newestNumber, isUnused }: Claims,
+): { readonly key: string; readonly reason: string } | undefined {
+  if (isUnused || readable?.number === newestNumber) return undefined;
+  const key = `claims/${newestNumber === 0 ? '' : numbered(newestNumber)}`;
+  const state = newestNumber === 0 ? 'has lost its objects' : 'is damaged';
+  return { key, reason: `${url}/${key} ${state}, so a take-over cannot tell whether the old cluster still runs` };
+}
+
+/** Names are written at any feature level: a cluster that was restored from before its upgrade has inherited them. */
+export function pointsInClaim({ points }: BucketState, image: MetadataImage): Pick<Claim, 'names' | 'newestPointId'> {
+  const names = points.flatMap(({ id, name }) => (name === undefined ? [] : { id, name }));
+  return {
+    names: names.length === 0 ? undefined : names,
+    newestPointId: hasCapability(image, 'backupProofs')
+      ? points.findLast(({ isComplete }) => isComplete)?.id
+      : undefined,
+  };
 }
 
 /** Resolves when this claim is the newest. Throws if another cluster was faster. */
@@ -70,7 +142,8 @@ export async function writeClaim(bucket: Bucket, claim: Claim): Promise<void> {
     // It may be this claim, if a response was lost.
     if (!(error instanceof ObjectStoreError) || error.code !== 'alreadyExists') throw error;
   });
-  if ((await newestClaim(bucket))?.nonce !== claim.nonce)
+  const { readable, newestNumber } = await readClaims(bucket);
+  if (newestNumber !== claim.number || readable?.nonce !== claim.nonce)
     throw new ObjectStoreError('refused', `another claim on ${bucket.url} was written at the same time`);
 }
 
@@ -82,13 +155,30 @@ export async function listPoints(
   const points: Point[] = [];
   for (const id of await numbersIn(bucket, 'points/')) {
     try {
-      points.push(await bucket.read<Point>(`points/${numbered(id)}`));
+      points.push(await readPoint(bucket, id));
     } catch (error) {
       if (!(error instanceof ObjectStoreError) || (error.code !== 'notFound' && error.code !== 'damaged')) throw error;
       if (error.code === 'damaged') unreadable(id, error);
     }
   }
   return points;
+}
+
+export function readPoint(bucket: Bucket, id: number): Promise<Point> {
+  return bucket.read(`points/${numbered(id)}`);
+}
+
+/** The encoded records of the metadata. */
+export function readPointRecords(bucket: Bucket, { snapshot, metadataCrc, metadataBytes }: Point): Promise<Uint8Array> {
+  return bucket.get(`snapshots/${snapshot}.metadata`, metadataCrc, { position: 0, length: metadataBytes });
+}
+
+/** Undefined if an object is missing or damaged. */
+export function unlessLost<Result>(reading: Promise<Result>): Promise<Result | undefined> {
+  return reading.catch((error: unknown) => {
+    if (!isLost(error)) throw error;
+    return undefined;
+  });
 }
 
 export function readPointContent(bucket: Bucket, snapshot: string): Promise<PointContent> {
@@ -98,9 +188,16 @@ export function readPointContent(bucket: Bucket, snapshot: string): Promise<Poin
 /** The state of a cluster that takes the bucket over. It keeps all points that are there. */
 export async function stateAfterTakeOver(bucket: Bucket, owner: string, versionBefore: number): Promise<BucketState> {
   const found = await listPoints(bucket, () => undefined);
-  const points = found.map(({ id, takenAtMs, snapshot }) => ({ id, takenAtMs, snapshot, isComplete: true }));
-  const claimed = (await newestClaim(bucket))?.number ?? 0;
-  const version = Math.max(versionBefore, claimed, points.at(-1)?.id ?? 0) + takeOverDistance;
+  const { newestNumber, readable } = await readClaims(bucket);
+  const names = new Map(readable?.names?.map(({ id, name }) => [id, name]));
+  const points = found.map(({ id, takenAtMs, snapshot }) => ({
+    id,
+    takenAtMs,
+    snapshot,
+    isComplete: true,
+    name: names.get(id),
+  }));
+  const version = Math.max(versionBefore, newestNumber, points.at(-1)?.id ?? 0) + takeOverDistance;
   return { version, owner, claim: version, era: version, points };
 }
 

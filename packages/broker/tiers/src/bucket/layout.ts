@@ -45,6 +45,12 @@ export function objectName({ era, leaderEpoch, version }: Stamp, randomHex: stri
   return `${[era, leaderEpoch, version].map(numbered).join('-')}-${randomHex.slice(0, 13)}`;
 }
 
+/** The inverse of `objectName`. */
+export function stampOf(name: string): Stamp {
+  const [era = 0, leaderEpoch = 0, version = 0] = name.split('-', 3).map(Number);
+  return { era, leaderEpoch, version };
+}
+
 /** The random part of a name. A set of these numbers is a fraction of the size of a set of the names. */
 export function nonceOf(name: string): number {
   return Number.parseInt(name.slice(-13), 16);

@@ -1,11 +1,11 @@
-import { type BrokerId, messageOf } from '@ottla/base';
+import { type BrokerId, expiryMs, messageOf } from '@ottla/base';
 import { bucketFeature, hasCapability, isActive, type MetadataImage } from '@ottla/metadata-core';
 import type { StorageContext } from '../context.ts';
+import { keptPoints } from '../core/points.ts';
 import { claimIntervalMs, failurePauseMsMax, failurePauseMsMin } from '../limits.ts';
-import { mendArchives } from './damage.ts';
+import { Inspector } from './inspector.ts';
 import type { Ownership } from './ownership.ts';
-import { sweep } from './sweep.ts';
-import { keptPoints, takePoint } from './take-point.ts';
+import { takePoint } from './take-point.ts';
 
 /** The broker that claims the bucket, takes the points and sweeps. Two may do so for a moment; their commits then refuse each other. */
 export function coordinatorOf({ brokers }: MetadataImage): BrokerId | undefined {
@@ -18,7 +18,8 @@ export function coordinatorOf({ brokers }: MetadataImage): BrokerId | undefined 
 /** The work that one broker does for the cluster. A sweep never begins during a point, but it runs beside the next ones. */
 export class Coordinator {
   #backupProblem: string | undefined;
-  #sweepProblem: string | undefined;
+  /** Each time as the coordinator has its own, because another node may have newer findings in between. */
+  #inspector: Inspector | undefined;
   readonly #context: StorageContext;
   readonly #ownership: Ownership;
   #isBusy = false;
@@ -43,12 +44,12 @@ export class Coordinator {
     return {
       backupProblem:
         (isOn && this.#context.config().backupEnable ? (this.#ownership.whyNotOwner ?? this.#backupProblem) : '') ?? '',
-      sweepProblem: (isOn ? (this.#sweepProblem ?? this.#ownership.damage?.sentence) : '') ?? '',
+      sweepProblem: (isOn ? (this.#inspector?.problem ?? this.#ownership.damage?.sentence) : '') ?? '',
       damage: isOn && this.#ownership.damage?.spoilsPoints === true ? this.#ownership.damage.sentence : '',
     };
   }
 
-  /** The partitions in which the last sweep of this node has missed objects. */
+  /** The partitions with missing or damaged objects. */
   get damagedPartitions(): number {
     return this.#isCoordinator ? (this.#ownership.damage?.partitions ?? 0) : 0;
   }
@@ -66,15 +67,31 @@ export class Coordinator {
     const image = metadata.image();
     const nowMs = clock.monotonicMs();
     const isClaimDue = this.#isClaimDue();
-    if (this.#isBusy || !this.#isCoordinator || !hasCapability(image, 'remoteStorage')) return;
+    if (!this.#isCoordinator || !hasCapability(image, 'remoteStorage')) {
+      this.#inspector = undefined;
+      return;
+    }
+    const inspector = (this.#inspector ??= this.#newInspector());
     const isOwner = this.#ownership.whyNotOwner === undefined;
-    const isSweepDue = !this.#isSweeping && nowMs - this.#sweptAtMs >= this.#context.config().sweepIntervalMs;
-    if (nowMs < this.#retryAtMs) return;
+    if (isOwner) void inspector.proveNext();
+    const maySweep = !this.#isSweeping && expiryMs(clock) > -Infinity;
+    const isSweepDue = maySweep && nowMs - this.#sweptAtMs >= this.#context.config().sweepIntervalMs;
+    if (this.#isBusy || nowMs < this.#retryAtMs) return;
     if (this.#ownership.verdict === 'unclaimed') void this.#run(() => this.#claim().then(() => undefined));
-    else if (isOwner && isSweepDue) void this.#run(() => this.#beginSweep());
+    else if (isOwner && isSweepDue) void this.#run(() => this.#beginSweep(inspector));
     else if (isOwner && (isClaimDue || this.#ownership.hasNewDamage))
       void this.#run(() => this.#claim().then(() => undefined));
     else if (isOwner && this.#isPointDue) void this.#run(() => this.#takePoint());
+    else if (isOwner && inspector.hasFindings) void this.#run(() => this.#claim().then(() => undefined));
+  }
+
+  #newInspector(): Inspector {
+    const inspector: Inspector = new Inspector(this.#context, {
+      ownership: this.#ownership,
+      isCurrent: () => this.#inspector === inspector && this.#isCoordinator,
+      requestPoint: () => void (this.#isPointRequested = true),
+    });
+    return inspector;
   }
 
   #isClaimDue(): boolean {
@@ -125,30 +142,17 @@ export class Coordinator {
 
   #claim(): Promise<MetadataImage> {
     return this.#ownership.claim(({ points }) =>
-      keptPoints(points, this.#context.clock.wallMs(), this.#context.config()),
+      keptPoints(points, expiryMs(this.#context.clock), this.#context.config()).map(
+        (point) => this.#inspector?.withFinding(point) ?? point,
+      ),
     );
   }
 
-  async #beginSweep(): Promise<void> {
-    const { bucket, rules, logger, problems, clock } = this.#context;
+  async #beginSweep(inspector: Inspector): Promise<void> {
     const image = await this.#claim();
     this.#isSweeping = true;
-    this.#sweptAtMs = clock.monotonicMs();
-    const swept = sweep(bucket, image, rules).then(async ({ deleted, unknown, incomplete }) => {
-      logger.info('remote.swept', { deleted, unknown });
-      const { damage, needsPoint } = await mendArchives(this.#context, incomplete);
-      this.#ownership.noteDamage(damage);
-      this.#isPointRequested ||= needsPoint;
-      return undefined;
-    });
-    void swept
-      .catch((error: unknown) => `the sweep has failed: ${messageOf(error)}`)
-      .then((problem) => {
-        this.#isSweeping = false;
-        this.#sweepProblem = problem;
-        const reason = problem ?? this.#ownership.damage?.sentence;
-        if (reason !== undefined && !bucket.isClosed) problems.warn('sweep', 'remote.sweep.problem', { reason });
-      });
+    this.#sweptAtMs = this.#context.clock.monotonicMs();
+    void inspector.sweep(image).then(() => (this.#isSweeping = false));
   }
 
   async #takePoint(): Promise<void> {

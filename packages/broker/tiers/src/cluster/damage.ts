@@ -1,53 +1,114 @@
-/** Follows a sweep that has missed objects. Each later backup point would refer to them too, unless the archive begins again. */
-import { counted, succeeded, type TopicId } from '@ottla/base';
-import { type ArchivePointer, archiveOf, noArchive } from '@ottla/metadata-core';
-import { Archive, type ArchivePlace } from '../archive/archive.ts';
+/** Reads suspect objects again, and finds the points and the archives that need them. */
+import { counted, messageOf, succeeded, type TopicId } from '@ottla/base';
+import { archiveOf, type KeptPoint, noArchive } from '@ottla/metadata-core';
+import { ArchiveCheck } from '../archive/check.ts';
 import { isLost } from '../bucket/bucket.ts';
-import type { Damage } from '../bucket/catalog.ts';
+import { type Damage, type PointPartition, readPoint, readPointContent, readPointRecords } from '../bucket/catalog.ts';
+import { nonceOf, partitionFolder } from '../bucket/layout.ts';
 import type { StorageContext } from '../context.ts';
 import { requestAttemptsMax } from '../limits.ts';
+import { pointsFolder, type Suspects } from './suspects.ts';
 
-interface Mended {
+interface Assessment {
   readonly damage: Damage | undefined;
-  /** Whether an archive has begun again. */
+  /** The first loss of each complete point, by id; undefined if it has none. */
+  readonly points: ReadonlyMap<number, string | undefined>;
+  /** Whether a new point would have records that the newest one lacks. */
   readonly needsPoint: boolean;
 }
 
-/** Empties the incomplete archives of partitions that are not tiered, so that their leaders upload them again. */
-export async function mendArchives(context: StorageContext, folders: readonly string[]): Promise<Mended> {
-  const { bucket, metadata } = context;
-  const [named, lost]: [string[], string[]] = [[], []];
-  let needsPoint = false;
-  for (const folder of folders) {
+/**
+ * Forgets the suspects of each folder in which nothing is lost. A damaged archive that is not tiered is emptied, so that its leader
+ * uploads it again. The leader of a tiered one learns of the loss from the next claim, and replaces what it can.
+ */
+export async function assessDamage(context: StorageContext, suspects: Suspects): Promise<Assessment> {
+  const complete = context.metadata.image().bucket.points.filter(({ isComplete }) => isComplete);
+  const search = new LossSearch(context, suspects);
+  const points = new Map<number, string | undefined>();
+  for (const point of complete)
+    points.set(point.id, suspects.byFolder.size === 0 ? undefined : await search.inPoint(point));
+  let lasting: string | undefined;
+  let hasEmptied = false;
+  for (const folder of [...suspects.byFolder.keys()].filter((one) => one !== pointsFolder)) {
     const [, id, index] = folder.split('/');
-    const [topicId, partition] = [id as TopicId, Number(index)];
-    const name = `partition ${partition} of ${metadata.image().topics.get(topicId)?.name ?? 'a deleted topic'} (${bucket.url}/${folder})`;
-    named.push(name);
-    if (await isComplete({ bucket, folder }, archiveOf(metadata.image(), topicId, partition))) continue;
-    if (await emptyArchive(context, topicId, partition)) needsPoint = true;
-    else lost.push(name);
+    const topicId = id as TopicId;
+    const partition = Number(index);
+    const { manifest, startOffset, firstOffset, endOffset } = archiveOf(context.metadata.image(), topicId, partition);
+    const loss = await search.inPartition({
+      topicId,
+      partition,
+      manifest,
+      startOffset: Math.max(startOffset, firstOffset),
+      endOffset,
+    });
+    if (loss === undefined) continue;
+    if (await emptyArchive(context, topicId, partition)) hasEmptied = true;
+    else lasting ??= loss;
   }
-  if (named.length === 0) return { damage: undefined, needsPoint };
-  const effect =
-    lost.length > 0
-      ? 'all backup points lack these records'
-      : 'earlier backup points lack these records, and new ones are whole';
-  const sentence = `objects of ${counted(named.length, 'partition')} are missing or damaged, such as of ${lost[0] ?? named[0]}; ${effect}; check that no lifecycle rule deletes them`;
-  return { damage: { partitions: named.length, sentence, spoilsPoints: lost.length > 0 }, needsPoint };
+  for (const folder of suspects.byFolder.keys()) if (!search.losses.has(folder)) suspects.byFolder.delete(folder);
+  const needsPoint = hasEmptied || (lasting === undefined && [...points.values()].at(-1) !== undefined);
+  return { damage: damageOf(search.losses, lasting), points, needsPoint };
 }
 
-async function isComplete(place: ArchivePlace, pointer: ArchivePointer): Promise<boolean> {
-  if (pointer.manifest === '') return true;
-  try {
-    const archive = await Archive.open(place, pointer);
-    const missing = new Set([archive.keyOf('manifests', pointer.manifest)]);
-    for (const { name } of archive.manifest.pages) missing.add(archive.keyOf('pages', name));
-    for await (const { name } of archive.segments(0)) missing.add(archive.keyOf('segments', name));
-    for await (const key of place.bucket.keys(place.folder)) missing.delete(key);
-    return missing.size === 0;
-  } catch (error) {
-    if (!isLost(error)) throw error;
-    return false;
+function damageOf(losses: ReadonlyMap<string, string>, lasting: string | undefined): Damage | undefined {
+  const [first] = losses.values();
+  if (first === undefined) return undefined;
+  const partitions = losses.size - Number(losses.has(pointsFolder));
+  const effect =
+    lasting === undefined
+      ? 'earlier backup points lack them, and new ones are whole'
+      : 'new backup points lack these records too, unless the leader still has them and uploads them again';
+  const sentence = `objects of ${partitions === 0 ? 'a backup point' : counted(partitions, 'partition')} are missing or damaged, such as ${lasting ?? first}; ${effect}; check that no lifecycle rule deletes them`;
+  return { partitions, sentence, spoilsPoints: lasting !== undefined };
+}
+
+/** Its methods resolve with the words for the first loss, or with undefined. */
+class LossSearch {
+  /** One loss of each folder that has any. */
+  readonly losses = new Map<string, string>();
+  readonly #context: StorageContext;
+  readonly #suspects: Suspects;
+  readonly #checks = new Map<string, ArchiveCheck>();
+
+  constructor(context: StorageContext, suspects: Suspects) {
+    this.#context = context;
+    this.#suspects = suspects;
+  }
+
+  async inPoint({ id, snapshot }: KeptPoint): Promise<string | undefined> {
+    const { bucket } = this.#context;
+    try {
+      const losses: (string | undefined)[] = [];
+      for (const part of (await readPointContent(bucket, snapshot)).partitions)
+        losses.push(await this.inPartition(part));
+      if (this.#suspects.byFolder.get(pointsFolder)?.has(id) === true)
+        await readPointRecords(bucket, await readPoint(bucket, id));
+      return losses.find((loss) => loss !== undefined);
+    } catch (error) {
+      if (!isLost(error)) throw error;
+      this.#suspects.add(pointsFolder, [id]);
+      this.losses.set(pointsFolder, `the metadata of point ${id} (${messageOf(error)})`);
+      return this.losses.get(pointsFolder);
+    }
+  }
+
+  async inPartition(part: PointPartition): Promise<string | undefined> {
+    const { bucket, metadata } = this.#context;
+    const folder = partitionFolder(part.topicId, part.partition);
+    const nonces = this.#suspects.byFolder.get(folder);
+    if (nonces === undefined || part.manifest === '') return undefined;
+    const reads = (name: string, kind: string): boolean => kind === 'pages' || nonces.has(nonceOf(name));
+    const check = this.#checks.get(folder) ?? new ArchiveCheck({ bucket, folder }, { reads, stopsAtFirstLoss: true });
+    this.#checks.set(folder, check);
+    const [loss] = await check.losses(part.manifest, part);
+    if (loss === undefined) return undefined;
+    // A claim has only the last suspects, and the loss of the committed archive must be among them.
+    nonces.delete(nonceOf(loss.key));
+    nonces.add(nonceOf(loss.key));
+    const topic = metadata.image().topics.get(part.topicId as TopicId)?.name ?? 'a deleted topic';
+    const words = `offsets ${loss.startOffset} to ${loss.endOffset - 1} of partition ${part.partition} of ${topic} (${loss.reason})`;
+    this.losses.set(folder, words);
+    return words;
   }
 }
 

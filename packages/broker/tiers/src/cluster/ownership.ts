@@ -1,9 +1,18 @@
 import { messageOf, ObjectStoreError, randomHex, succeeded } from '@ottla/base';
 import { type BucketState, levelProblem, type MetadataImage } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
-import { type Claim, type Damage, newestClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
+import {
+  type Claim,
+  type Claims,
+  type Damage,
+  pointsInClaim,
+  readClaims,
+  stateAfterTakeOver,
+  writeClaim,
+} from '../bucket/catalog.ts';
 import { probeBucket } from '../bucket/probe.ts';
 import type { StorageContext } from '../context.ts';
+import { judgeOwner } from '../core/owner.ts';
 
 /**
  * Whether this cluster owns the prefix. Each claim is committed to the metadata before it is written to the bucket, and a new one is
@@ -40,7 +49,7 @@ export class Ownership {
     return this.#probeProblem ?? this.#failure ?? this.whyNotOwner;
   }
 
-  /** The finding of the last sweep of the cluster. */
+  /** The last finding of the sweeps and proofs of the cluster. */
   get damage(): Damage | undefined {
     return (this.#swept ?? this.#claim)?.damage;
   }
@@ -51,7 +60,7 @@ export class Ownership {
   }
 
   noteDamage(damage: Damage | undefined): void {
-    this.#swept = damage?.sentence === this.#claim?.damage?.sentence ? undefined : { damage };
+    this.#swept = JSON.stringify(damage) === JSON.stringify(this.#claim?.damage) ? undefined : { damage };
   }
 
   /** Writes, reads and deletes an object. Resolves with what is wrong. */
@@ -66,10 +75,10 @@ export class Ownership {
     const { bucket, metadata } = this.#context;
     if (this.#probeProblem !== undefined) await this.probe();
     try {
-      const claim = await newestClaim(bucket);
+      const claims = await readClaims(bucket);
       this.#failure = undefined;
       if (!(await metadata.caughtUp())) return false;
-      this.#judge(claim, metadata.image());
+      this.#judge(claims, metadata.image());
       return true;
     } catch (error) {
       this.#failure = messageOf(error);
@@ -101,12 +110,10 @@ export class Ownership {
     if (!(await this.check())) throw new Error(this.#failure ?? 'the metadata has no leader');
     if (this.verdict !== 'foreign' && !(await hasBrokenArchive(this.#context))) return false;
     const image = metadata.image();
-    const claim = await newestClaim(bucket);
-    if (claim !== undefined && claim.clusterId !== image.cluster.clusterId) throw new Error(this.#problem);
-    if (
-      claim === undefined &&
-      [...image.archives.values()].some(({ isTiered, manifest }) => isTiered && manifest !== '')
-    )
+    const { readable, newestPoint, isUnused } = await readClaims(bucket);
+    const writer = readable ?? newestPoint;
+    if (writer !== undefined && writer.clusterId !== image.cluster.clusterId) throw new Error(this.#problem);
+    if (isUnused && [...image.archives.values()].some(({ isTiered, manifest }) => isTiered && manifest !== ''))
       throw new Error(
         `${bucket.url} is empty, but tiered topics have records in a bucket; copy the objects there, or switch tiering off for these topics`,
       );
@@ -125,38 +132,40 @@ export class Ownership {
       nonce: randomHex(randomness),
       writtenAtMs: clock.wallMs(),
       damage: this.damage,
+      ...pointsInClaim(after, image),
     };
     await writeClaim(bucket, claim);
     if (this.#swept?.damage === claim.damage) this.#swept = undefined;
-    this.#judge(claim, image);
+    this.#judge({ newestNumber: claim.number, readable: claim, isUnused: false }, image);
     return image;
   }
 
-  #judge(claim: Claim | undefined, image: MetadataImage): void {
-    const { url } = this.#context.bucket;
-    const { owner, claim: number, points } = image.bucket;
-    this.verdict = 'foreign';
-    if (
-      claim === undefined &&
-      points.length === 0 &&
-      [...image.archives.values()].every(({ manifest }) => manifest === '')
-    ) {
-      this.verdict = 'unclaimed';
+  #judge(claims: Claims, image: MetadataImage): void {
+    const {
+      bucket: { url },
+      problems,
+    } = this.#context;
+    const { owner } = image.bucket;
+    const { readable, newestNumber } = claims;
+    const verdict = judgeOwner({
+      url,
+      claims,
+      clusterId: image.cluster.clusterId,
+      state: image.bucket,
+      hasArchives: [...image.archives.values()].some(({ manifest }) => manifest !== ''),
+      wasOwner: this.#claim?.owner === owner,
+    });
+    this.verdict = verdict.kind;
+    if (verdict.kind === 'foreign') this.#problem = verdict.problem;
+    else if (verdict.kind === 'unclaimed')
       this.#problem =
         levelProblem(image, 'remoteStorage')?.message ??
         `${url} is not claimed yet; if this lasts, check that all nodes reach the same storage under this URL`;
-    } else if (claim === undefined)
-      this.#problem = `${url} lacks the objects of this cluster; check that all nodes have the same remote.storage.url, and reach the same storage under it. To begin again there, run "ottla storage take-over --execute"`;
-    else if (claim.clusterId !== image.cluster.clusterId)
-      this.#problem = `${url} belongs to cluster ${claim.clusterId}; give this cluster a prefix of its own in remote.storage.url`;
-    else if (number === 0)
-      this.#problem = `${url} belongs to another cluster with the id ${claim.clusterId}. If that cluster still runs, give this one a prefix of its own. If it is gone forever, use "ottla restore --take-over"`;
-    else if (claim.owner !== owner || claim.number > number)
-      this.#problem = `${url} belongs to another cluster with the same id: a restore has taken it over, or one of the two was started from copies. If this one is to continue, stop the other one for good, and run "ottla storage take-over --execute". Otherwise stop this one`;
     else {
-      this.verdict = 'owner';
       this.#verifiedOwner = owner;
-      if (claim.number >= (this.#claim?.number ?? 0)) this.#claim = claim;
+      if (readable !== undefined && readable.number >= (this.#claim?.number ?? 0)) this.#claim = readable;
+      if (readable?.number !== newestNumber)
+        problems.warn('claim', 'remote.claim.lost', { url, hint: 'the next claim of this cluster replaces it' });
     }
   }
 }

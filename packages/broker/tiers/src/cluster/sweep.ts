@@ -1,30 +1,32 @@
 /**
- * The only code that deletes objects. It works on the metadata as it was at a claim, and deletes what neither a pointer nor a kept point
- * reaches, and no upload in flight can still commit. Whatever it cannot read or does not know stays.
+ * The only code that deletes objects; `core/garbage.ts` decides which. It works on the metadata as it was at a claim, and deletes what
+ * neither a pointer nor a kept point reaches, and no upload in flight can still commit. Whatever it cannot read or does not know stays.
+ * On its way it finds the objects that are missing or too short, and the lists that are damaged.
  */
-import { forEachParallel, type TopicId } from '@ottla/base';
-import { archiveKey, type MetadataImage, wasDeleted } from '@ottla/metadata-core';
-import { Archive } from '../archive/archive.ts';
-import type { PageEntry } from '../archive/manifest.ts';
-import { type Bucket, isLost } from '../bucket/bucket.ts';
-import { readPointContent } from '../bucket/catalog.ts';
-import {
-  nonceOf,
-  numberInKey,
-  type PartitionObject,
-  parseKeptMark,
-  parsePartitionKey,
-  partitionFolder,
-} from '../bucket/layout.ts';
+import { forEachParallel } from '@ottla/base';
+import type { KeptPoint, MetadataImage } from '@ottla/metadata-core';
+import { type Manifest, objectBytesOf, type SegmentEntry } from '../archive/manifest.ts';
+import type { Bucket } from '../bucket/bucket.ts';
+import { readPoint, readPointContent, unlessLost } from '../bucket/catalog.ts';
+import { nonceOf, parseKeptMark, parsePartitionKey, partitionFolder } from '../bucket/layout.ts';
+import { catalogGarbage, fateOf, isDeletedTopic } from '../core/garbage.ts';
 import { deletionsMax } from '../limits.ts';
 import type { TierRules } from '../rules.ts';
+import { pointsFolder, Suspects } from './suspects.ts';
 
-export interface SweepResult {
+interface SweepResult {
   deleted: number;
   /** Objects of partitions about which the metadata says nothing, and those that a take-over has left out. */
   unknown: number;
-  /** The folders of partitions that lack objects, or have damaged lists. */
-  readonly incomplete: string[];
+  readonly suspects: Suspects;
+}
+
+/** What the lists of one partition have. */
+interface Listed {
+  readonly folder: string;
+  /** The least size of each object, by nonce. It becomes 0 when the object is seen with that size. */
+  readonly bytes: Map<number, number>;
+  areWhole: boolean;
 }
 
 export function sweep(bucket: Bucket, image: MetadataImage, rules: TierRules): Promise<SweepResult> {
@@ -35,9 +37,11 @@ class Sweep {
   readonly #bucket: Bucket;
   readonly #image: MetadataImage;
   readonly #rules: TierRules;
-  readonly #result: SweepResult = { deleted: 0, unknown: 0, incomplete: [] };
+  readonly #result: SweepResult = { deleted: 0, unknown: 0, suspects: new Suspects() };
   /** The manifests that must stay, by folder. */
   readonly #roots = new Map<string, Set<string>>();
+  /** False if the list of a point's partitions is lost. That point may need any object. */
+  #knowsAllRoots = true;
   /** The era of the highest `keptMarkKey`, by folder. */
   readonly #keptEras = new Map<string, number>();
   #garbage: string[] = [];
@@ -49,116 +53,115 @@ class Sweep {
   }
 
   async run(): Promise<SweepResult> {
-    const { claim, points } = this.#image.bucket;
-    // A point disappears before its objects do. Points and claims from this claim on are newer than the image.
-    await this.#sweepNumbered('points/', (id) => id < claim && !points.some((point) => point.id === id));
-    await this.#sweepNumbered(
-      'snapshots/',
-      (id, key) => id < claim && !points.some(({ snapshot }) => key.includes(snapshot)),
-    );
-    await this.#sweepNumbered('claims/', (number) => number < claim);
+    // A point disappears before its objects do.
+    await this.#sweepCatalog('points/');
+    const snapshotBytes = await this.#sweepCatalog('snapshots/');
+    await this.#sweepCatalog('claims/');
+    for (const point of this.#image.bucket.points) await this.#keepPoint(point, snapshotBytes);
     for (const [key, { manifest, era }] of this.#image.archives)
       if (era === this.#image.bucket.era) this.#keep(`topics/${key}/`, manifest);
-    for (const { snapshot } of points)
-      for (const { topicId, partition, manifest } of (await readPointContent(this.#bucket, snapshot)).partitions)
-        this.#keep(partitionFolder(topicId, partition), manifest);
     await this.#sweepPartitions();
-    for (const folder of this.#roots.keys()) this.#result.incomplete.push(folder);
+    for (const [folder, manifests] of this.#roots) this.#result.suspects.add(folder, [...manifests].map(nonceOf));
     return this.#result;
+  }
+
+  /** Resolves with the sizes, by key. */
+  async #sweepCatalog(folder: string): Promise<Map<string, number>> {
+    const sizes = new Map<string, number>();
+    for await (const { key, bytes } of this.#bucket.objects(folder)) sizes.set(key, bytes);
+    this.#garbage = catalogGarbage([...sizes.keys()], this.#image.bucket);
+    await this.#deleteGarbage();
+    return sizes;
+  }
+
+  async #keepPoint({ id, snapshot, isComplete }: KeptPoint, sizes: ReadonlyMap<string, number>): Promise<void> {
+    const content = await unlessLost(readPointContent(this.#bucket, snapshot));
+    this.#knowsAllRoots &&= content !== undefined;
+    for (const { topicId, partition, manifest } of content?.partitions ?? [])
+      this.#keep(partitionFolder(topicId, partition), manifest);
+    if (!isComplete) return;
+    const point = content && (await unlessLost(readPoint(this.#bucket, id)));
+    if (point === undefined || (sizes.get(`snapshots/${snapshot}.metadata`) ?? 0) < point.metadataBytes)
+      this.#result.suspects.add(pointsFolder, [id]);
   }
 
   #keep(folder: string, manifest: string): void {
     if (manifest !== '') this.#roots.set(folder, (this.#roots.get(folder) ?? new Set<string>()).add(manifest));
   }
 
-  async #sweepNumbered(folder: string, isGarbage: (number: number, key: string) => boolean): Promise<void> {
-    for await (const key of this.#bucket.keys(folder)) {
-      const number = numberInKey(key);
-      if (number !== undefined && isGarbage(number, key)) this.#garbage.push(key);
-    }
-    await this.#deleteGarbage();
-  }
-
   async #sweepPartitions(): Promise<void> {
-    let current: { readonly folder: string; readonly reached: Set<number> | undefined; seen: number } | undefined;
-    const finish = (): void => {
-      if (current?.reached !== undefined && current.seen < current.reached.size)
-        this.#result.incomplete.push(current.folder);
-    };
-    for await (const key of this.#bucket.keys('topics/')) {
+    let listed: Listed | undefined;
+    for await (const { key, bytes } of this.#bucket.objects('topics/')) {
       const object = parsePartitionKey(key);
       if (object === undefined) {
         this.#noteMark(key);
         continue;
       }
       const folder = partitionFolder(object.topicId, object.partition);
-      if (current?.folder !== folder) {
-        finish();
-        current = { folder, reached: await this.#reached(folder), seen: 0 };
+      if (listed?.folder !== folder) {
+        this.#noteUnseen(listed);
+        listed = await this.#readLists(folder);
       }
-      if (current.reached === undefined) continue;
-      if (current.reached.has(nonceOf(object.name))) current.seen += 1;
-      else if (this.#isAbandoned(object)) {
-        // Manifests go before their segments, because a take-over continues with the newest one that it finds.
-        const last = this.#garbage.at(-1) ?? key;
-        if (this.#garbage.length >= 100 * deletionsMax || last.includes('/manifests/') !== key.includes('/manifests/'))
-          await this.#deleteGarbage();
-        this.#garbage.push(key);
-      }
+      const nonce = nonceOf(object.name);
+      if (bytes >= (listed.bytes.get(nonce) ?? Infinity)) listed.bytes.set(nonce, 0);
+      const reach = {
+        isListed: listed.bytes.has(nonce),
+        areListsWhole: listed.areWhole,
+        keptEra: this.#keptEras.get(folder) ?? 0,
+      };
+      const fate = fateOf(object, reach, this.#image, this.#rules);
+      if (fate === 'unknown') this.#result.unknown += 1;
+      else if (fate === 'goes') await this.#discard(key);
     }
-    finish();
+    this.#noteUnseen(listed);
     await this.#deleteGarbage();
   }
 
   #noteMark(key: string): void {
     const mark = parseKeptMark(key);
     if (mark === undefined) return;
-    if (this.#isDeleted(mark.topicId)) this.#garbage.push(key);
+    if (isDeletedTopic(this.#image, mark.topicId)) this.#garbage.push(key);
     else this.#keptEras.set(mark.folder, mark.era);
   }
 
-  #isDeleted(topicId: TopicId): boolean {
-    return !this.#image.topics.has(topicId) && wasDeleted(this.#image.deletedTopics, topicId);
+  #noteUnseen(listed: Listed | undefined): void {
+    if (listed === undefined) return;
+    for (const [nonce, bytes] of listed.bytes) if (bytes > 0) this.#result.suspects.add(listed.folder, [nonce]);
   }
 
-  #isAbandoned(object: PartitionObject): boolean {
-    const { topics, archives, bucket } = this.#image;
-    const { topicId, partition } = object;
-    if (this.#isDeleted(topicId)) return true;
-    const isKept = object.era < (this.#keptEras.get(partitionFolder(topicId, partition)) ?? 0);
-    const state = topics.get(topicId)?.partitions[partition];
-    const pointer = archives.get(archiveKey(topicId, partition));
-    if (!isKept && state !== undefined && pointer?.era === bucket.era)
-      return this.#rules.isAbandoned(object, {
-        era: bucket.era,
-        leaderEpoch: state.leaderEpoch,
-        version: pointer.version,
-      });
-    this.#result.unknown += 1;
-    return false;
-  }
-
-  /** The nonces of all objects that must stay; undefined if a list is lost. */
-  async #reached(folder: string): Promise<Set<number> | undefined> {
-    const manifests = this.#roots.get(folder) ?? [];
-    this.#roots.delete(folder);
-    const reached = new Set<number>();
-    const wholePages = new Set<string>();
-    try {
-      for (const manifest of manifests) {
-        const archive = await Archive.open({ bucket: this.#bucket, folder }, { manifest, endOffset: 0 });
-        const { pages, firstOffset } = archive.manifest;
-        const isNew = ({ name }: PageEntry): boolean => !wholePages.has(name);
-        for await (const { name } of archive.segments(0, isNew)) reached.add(nonceOf(name));
-        for (const name of [manifest, ...pages.map((page) => page.name)]) reached.add(nonceOf(name));
-        for (const { name, startOffset } of pages) if (startOffset >= firstOffset) wholePages.add(name);
-      }
-      return reached;
-    } catch (error) {
-      if (!isLost(error)) throw error;
-      this.#result.incomplete.push(folder);
-      return undefined;
+  /** The lists are not taken from the cache, which would hide their loss. */
+  async #readLists(folder: string): Promise<Listed> {
+    const listed: Listed = { folder, bytes: new Map(), areWhole: this.#knowsAllRoots };
+    const read = async <Content>(path: string): Promise<Content | undefined> => {
+      const content = await unlessLost(this.#bucket.read<Content>(folder + path));
+      listed.bytes.set(nonceOf(path), content === undefined ? Infinity : 0);
+      listed.areWhole &&= content !== undefined;
+      return content;
+    };
+    const note = (segments: readonly SegmentEntry[] | undefined, firstOffset: number): void => {
+      for (const one of segments ?? [])
+        if (one.endOffset > firstOffset) listed.bytes.set(nonceOf(one.name), objectBytesOf(one));
+    };
+    /** The lowest first offset of the manifests with this page. */
+    const pages = new Map<string, number>();
+    for (const root of this.#roots.get(folder) ?? []) {
+      const manifest = await read<Manifest>(`manifests/${root}`);
+      if (manifest === undefined) continue;
+      for (const { name } of manifest.pages)
+        pages.set(name, Math.min(manifest.firstOffset, pages.get(name) ?? Infinity));
+      note(manifest.segments, manifest.firstOffset);
     }
+    for (const [name, firstOffset] of pages) note(await read<SegmentEntry[]>(`pages/${name}`), firstOffset);
+    this.#roots.delete(folder);
+    return listed;
+  }
+
+  /** Manifests go before their segments, because a take-over continues with the newest one that it finds. */
+  async #discard(key: string): Promise<void> {
+    const last = this.#garbage.at(-1) ?? key;
+    if (this.#garbage.length >= 100 * deletionsMax || last.includes('/manifests/') !== key.includes('/manifests/'))
+      await this.#deleteGarbage();
+    this.#garbage.push(key);
   }
 
   async #deleteGarbage(): Promise<void> {

@@ -6,7 +6,7 @@
  * 2. The leaders upload their partitions up to these ends.
  * 3. The point is committed, which fails if a sweep has begun since step 1. Then it is listed in the bucket.
  */
-import { type BrokerId, randomHex, type TopicId } from '@ottla/base';
+import { type BrokerId, expiryMs, randomHex, type TopicId } from '@ottla/base';
 import {
   archiveKey,
   archiveOf,
@@ -16,7 +16,6 @@ import {
   encodeRecords,
   isActive,
   joinEncodedRecords,
-  type KeptPoint,
   type MetadataImage,
   type MetadataRecord,
   snapshotRecords,
@@ -26,8 +25,9 @@ import {
 import { type PartitionCut, peerBackupService } from '@ottla/rpc';
 import type { Point, PointContent, PointPartition } from '../bucket/catalog.ts';
 import { numbered } from '../bucket/layout.ts';
-import type { StorageConfig, StorageContext } from '../context.ts';
-import { olderPointsMax, pinMsMax } from '../limits.ts';
+import type { StorageContext } from '../context.ts';
+import { beginsPart, keptPoints } from '../core/points.ts';
+import { pinMsMax } from '../limits.ts';
 import { changeBucket, type Ownership } from './ownership.ts';
 
 export interface PointAttempt {
@@ -77,13 +77,13 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   const begun = {
     ...before,
     version: before.version + 1,
-    points: [...keptPoints(before.points, clock.wallMs(), context.config()), kept],
+    points: [...keptPoints(before.points, expiryMs(clock), context.config()), kept],
   };
   await changeBucket(context, before, begun);
   const { clusterId } = image.cluster;
   const { backupIntervalMs: intervalMs, backupRetentionMs } = context.config();
   const previous = begun.points.findLast(({ isComplete }) => isComplete);
-  const lasts = partOf(kept, backupRetentionMs) !== partOf(previous, backupRetentionMs);
+  const lasts = beginsPart(kept, previous, backupRetentionMs);
   const point = {
     ...{ id, takenAtMs, clusterId, position, snapshot, intervalMs },
     ...{ metadataCrc: context.crc32c(records), metadataBytes: records.length },
@@ -96,27 +96,6 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
     points: begun.points.with(-1, { ...kept, isComplete: true }),
   });
   return point;
-}
-
-/**
- * The two newest complete points, and the first one in each part of the retention time. A point that may be listed although its completion
- * was not committed stays until a later one is complete.
- */
-export function keptPoints(points: readonly KeptPoint[], nowMs: number, config: StorageConfig): readonly KeptPoint[] {
-  const { backupEnable, backupRetentionMs } = config;
-  if (!backupEnable && backupRetentionMs === 0) return [];
-  const complete = points.filter(({ isComplete }) => isComplete);
-  const newest = complete.slice(backupEnable ? -2 : -1);
-  const isKept = (point: KeptPoint, index: number): boolean =>
-    newest.includes(point) ||
-    (nowMs - point.takenAtMs < backupRetentionMs &&
-      partOf(point, backupRetentionMs) !== partOf(complete[index - 1], backupRetentionMs));
-  const open = points.filter(({ id }) => id > (newest.at(-1)?.id ?? 0));
-  return [...complete.filter(isKept).slice(-2 * olderPointsMax), ...open.slice(-olderPointsMax)];
-}
-
-function partOf(point: KeptPoint | undefined, retentionMs: number): number {
-  return Math.floor(((point?.takenAtMs ?? -Infinity) * olderPointsMax) / retentionMs);
 }
 
 async function chooseMoment(context: StorageContext, attempt: string): Promise<Moment> {

@@ -1,16 +1,25 @@
-import { messageOf } from '@ottla/base';
+import { expiryMs, messageOf } from '@ottla/base';
+import { hasCapability } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
-import { lacksTombstones, uploadSegments } from '../archive/upload.ts';
+import { lacksTombstones, UploadOutdated, uploadSegments } from '../archive/upload.ts';
 import { isLost } from '../bucket/bucket.ts';
+import { unlessLost } from '../bucket/catalog.ts';
+import { nonceOf } from '../bucket/layout.ts';
 import type { Pin } from '../core/pin.ts';
-import { tinySegmentsMax } from '../limits.ts';
+import { type ArchiveOrigin, dueRound, flushes, keptOffset, type RoundFacts } from '../core/round.ts';
 import { contradicts } from '../rules.ts';
-import type { PartitionArchive } from './partition-archive.ts';
+import { mend } from './mend.ts';
+import type { Change, PartitionArchive } from './partition-archive.ts';
 import { reattach } from './reattach.ts';
+
+interface RoundChange extends Change {
+  /** The config by which the round has chosen the archive that it continues. */
+  readonly wantsTiers: boolean;
+}
 
 /**
  * The leader's work on an archive, in rounds. A round removes deleted segments from the list, uploads new ones and the manifest, and commits
- * the pointer. It deletes no object, and keeps no state for the next round.
+ * the pointer. It deletes no object. `core/round.ts` decides which round is due.
  */
 export class Archiver {
   /** DeleteRecords may be removing the records below it from the log. */
@@ -18,6 +27,10 @@ export class Archiver {
   readonly #of: PartitionArchive;
   /** The pin, while it has no result. */
   readonly #pin: () => Pin | undefined;
+  /** Valid while this manifest is the committed one. */
+  #origin: (ArchiveOrigin & { readonly manifest: string }) | undefined;
+  /** The report of lost objects after which this node last replaced all that it could. */
+  #mendedReport = '';
 
   constructor(of: PartitionArchive, pin: () => Pin | undefined) {
     this.#of = of;
@@ -30,7 +43,10 @@ export class Archiver {
     const { backupEnable, backupIntervalMs } = context.config();
     const pointMs = context.metadata.image().bucket.points.at(-1)?.takenAtMs ?? -Infinity;
     return (
-      wantsTiers || backupEnable || this.#pin() !== undefined || context.clock.wallMs() - pointMs < 2 * backupIntervalMs
+      wantsTiers ||
+      backupEnable ||
+      this.#pin() !== undefined ||
+      expiryMs(context.clock) - pointMs < 2 * backupIntervalMs
     );
   }
 
@@ -42,40 +58,107 @@ export class Archiver {
 
   /** Whether a round has something to do. It is asked often, and needs no request. */
   get isDue(): boolean {
-    const { pointer, context, wantsTiers, log, partition } = this.#of;
-    if (!this.isWanted && pointer.version === 0) return false;
-    if (pointer.era !== context.metadata.image().bucket.era || pointer.isTiered !== wantsTiers) return true;
-    if (!this.isWanted) return pointer.manifest !== '';
-    if (
-      pointer.manifest !== '' &&
-      (pointer.oldestEndOffset <= this.#keptOffset(this.#of.startOffset) || this.#isWasteful)
-    )
-      return true;
-    if (!this.#uploads || partition.highWatermark <= this.pendingOffset) return false;
-    return this.#flushes || log.sizeFrom(this.pendingOffset) >= context.config().segmentBytes;
+    return dueRound(this.#facts()) !== undefined;
   }
 
   async round(): Promise<void> {
     const of = this.#of;
-    const { log, context, partition, wantsTiers, isTiered } = of;
+    const round = dueRound(this.#facts());
+    if (round === 'reattach') return reattach(of);
+    if (of.isTiered && contradicts(of.log, of.pointer))
+      throw new Error('the log contradicts its archive; elect another leader, or restart this node');
+    const change = { ...of.beginChange(), wantsTiers: of.wantsTiers };
+    if (round === 'rewrite') return this.#extend(change, Archive.empty(of.place, 0), true);
+    if (!of.isTiered) return this.#extend(change, await this.#continuedBackup(), false);
+    try {
+      await (round === 'mend' ? this.#mendReported(change) : this.#extendTiered(change));
+    } catch (error) {
+      if (!isLost(error)) throw error;
+      const advice = 'put the object back, or continue without it by "ottla storage take-over"';
+      throw new Error(`${messageOf(error)}; ${advice}`, { cause: error });
+    }
+  }
+
+  #facts(): RoundFacts {
+    const { pointer, context, wantsTiers, log, partition, startOffset, place } = this.#of;
+    const { era, points } = context.metadata.image().bucket;
+    const { pendingOffset, isWanted } = this;
+    const config = context.config();
+    const pin = this.#pin()?.cut;
+    const report = context.lostObjects(place.folder)?.join();
+    return {
+      pointer,
+      era,
+      wantsTiers,
+      isWanted,
+      pin,
+      startOffset,
+      pendingOffset,
+      log,
+      config,
+      uploads: log.settings.tiers?.uploads === true || config.backupEnable || pin !== undefined,
+      hasLostObjects: report !== undefined && report !== this.#mendedReport,
+      pendingBytes: isWanted ? log.sizeFrom(pendingOffset) : 0,
+      highWatermark: partition.highWatermark,
+      isCompacted: log.settings.compacted,
+      origin: this.#origin?.manifest === pointer.manifest ? this.#origin : undefined,
+      newestPointMs: points.at(-1)?.takenAtMs ?? -Infinity,
+      wallMs: context.clock.wallMs(),
+      expiryMs: expiryMs(context.clock),
+    };
+  }
+
+  /** A loss that cannot be mended must not stop the uploads. The coordinator goes on reporting it. */
+  async #mendReported(change: Change): Promise<void> {
+    const reported = this.#of.context.lostObjects(this.#of.place.folder) ?? [];
+    await unlessLost(mend(this.#of, change, reported));
+    this.#mendedReport = reported.join();
+  }
+
+  /** An upload needs the lists, and the producer states in the last segment. */
+  async #extendTiered(change: RoundChange): Promise<void> {
+    let archive: Archive | undefined;
+    try {
+      archive = await this.#of.open();
+      await this.#extend(change, archive, false);
+    } catch (error) {
+      if (!isLost(error)) throw error;
+      const last = archive?.manifest.segments.slice(-1).map(({ name }) => nonceOf(name));
+      if (!(await mend(this.#of, change, last ?? []))) throw error;
+    }
+  }
+
+  async #extend(change: RoundChange, continued: Archive, isRewrite: boolean): Promise<void> {
+    const of = this.#of;
+    const { log, context, partition, isTiered } = of;
     const { clock } = context;
-    const change = of.beginChange();
     const { before, newName } = change;
-    if (before.era !== context.metadata.image().bucket.era) return reattach(of);
-    const flushes = this.#flushes || this.#isWasteful;
-    let archive = await this.#continued();
-    const startOffset = Math.max(of.startOffset, wantsTiers ? this.deletedEnd : 0);
-    const keptOffset = this.#keptOffset(startOffset);
-    archive = await archive.from(keptOffset);
-    if (archive.isEmpty)
-      archive = Archive.empty(of.place, Math.max(keptOffset, log.startOffset), log.removedTombstonesEnd);
+    const facts = this.#facts();
+    const { wantsTiers } = facts;
+    if (wantsTiers !== change.wantsTiers) throw new UploadOutdated('tiering was switched on or off');
+    const startOffset = Math.max(facts.startOffset, wantsTiers ? this.deletedEnd : 0);
+    const kept = keptOffset({ startOffset, pin: facts.pin });
+    let archive = await continued.from(kept);
+    if (archive.isEmpty) archive = Archive.empty(of.place, Math.max(kept, log.startOffset), log.removedTombstonesEnd);
     const trimmed = archive;
     const hasGap = archive.manifest.endOffset < log.startOffset;
-    if (this.isWanted && this.#uploads && partition.highWatermark > log.startOffset) {
-      const { segmentBytes } = context.config();
-      const upload = { log, endOffset: partition.highWatermark, flushes, segmentBytes, newName };
+    const compactedOffset = Math.min(
+      log.compactedOffset,
+      archive.isEmpty ? Infinity : (archive.manifest.compactedOffset ?? 0),
+    );
+    if (facts.isWanted && facts.uploads && partition.highWatermark > log.startOffset) {
+      const { segmentBytes } = facts.config;
+      const upload = {
+        log,
+        endOffset: partition.highWatermark,
+        flushes: isRewrite || flushes(facts),
+        segmentBytes,
+        newName,
+      };
       archive = await uploadSegments(archive, { ...context, ...upload, memory: context.uploadMemory });
     }
+    if (archive !== trimmed && hasCapability(context.metadata.image(), 'backupProofs'))
+      archive = archive.with({ compactedOffset });
     const { firstOffset, endOffset, segmentCount } = archive.manifest;
     const isSame =
       firstOffset === before.firstOffset && endOffset === before.endOffset && segmentCount === before.segments;
@@ -91,57 +174,25 @@ export class Archiver {
     if (hasGap && archive !== trimmed) this.#reportGap(trimmed.manifest.endOffset);
   }
 
-  /** The archive to which the round adds. The backup of a partition that is not tiered can always begin again with the log. */
-  async #continued(): Promise<Archive> {
-    const of = this.#of;
-    const { log, pointer, isTiered, wantsTiers } = of;
-    const fresh = Archive.empty(of.place, 0);
-    if (isTiered && contradicts(log, pointer))
-      throw new Error('the log contradicts its archive; elect another leader, or restart this node');
-    if (
-      !isTiered &&
-      (!this.isWanted || this.#isWasteful || contradicts(log, pointer) || pointer.endOffset < log.startOffset)
-    )
-      return fresh;
-    try {
-      const archive = await of.open();
-      await archive.historyAt(pointer.endOffset);
-      if (isTiered) return archive;
-      return lacksTombstones(archive, log) || (wantsTiers && archive.manifest.isCompacted) ? fresh : archive;
-    } catch (error) {
-      if (!isLost(error)) throw error;
-      if (!isTiered) return fresh;
-      const advice = 'put the object back, or continue without it by "ottla storage take-over"';
-      throw new Error(`${messageOf(error)}; ${advice}`, { cause: error });
-    }
+  /** The archive to which a round adds. The backup of a partition that is not tiered can always begin again with the log. */
+  async #continuedBackup(): Promise<Archive> {
+    const { log, pointer, wantsTiers, place } = this.#of;
+    const isUsable = this.isWanted && !contradicts(log, pointer) && pointer.endOffset >= log.startOffset;
+    const archive = isUsable ? await unlessLost(this.#openBackup()) : undefined;
+    if (archive === undefined || lacksTombstones(archive, log) || (wantsTiers && archive.manifest.isCompacted))
+      return Archive.empty(place, 0);
+    return archive;
   }
 
-  /** Whether a backup has mostly records that compaction has removed, or consists of tiny segments. */
-  get #isWasteful(): boolean {
-    const { pointer, log, wantsTiers, context } = this.#of;
-    if (wantsTiers || this.#pin() !== undefined) return false;
-    const { segmentBytes } = context.config();
-    if (log.settings.compacted && pointer.bytes > 2 * (log.sizeBytes + segmentBytes)) return true;
-    return pointer.segments > tinySegmentsMax && pointer.bytes / pointer.segments < segmentBytes / 256;
-  }
-
-  get #uploads(): boolean {
-    return (
-      this.#of.log.settings.tiers?.uploads === true ||
-      this.#of.context.config().backupEnable ||
-      this.#pin() !== undefined
-    );
-  }
-
-  /** Whether a small segment is due. */
-  get #flushes(): boolean {
-    const { wantsTiers, pointer, context } = this.#of;
-    if ((this.#pin()?.cut.endOffset ?? 0) > this.pendingOffset) return true;
-    return wantsTiers && Math.abs(context.clock.wallMs() - pointer.uploadedAtMs) >= context.config().uploadIntervalMs;
-  }
-
-  #keptOffset(startOffset: number): number {
-    return Math.min(startOffset, this.#pin()?.cut.startOffset ?? Infinity);
+  async #openBackup(): Promise<Archive> {
+    const { manifest, endOffset } = this.#of.pointer;
+    const archive = await this.#of.open();
+    if (archive.isEmpty) return archive;
+    await archive.historyAt(endOffset);
+    const { compactedOffset = 0, removedTombstonesEnd } = archive.manifest;
+    const { uploadedAtMs } = await archive.segmentAt(0);
+    this.#origin = { manifest, compactedOffset, removedTombstonesEnd, uploadedAtMs };
+    return archive;
   }
 
   #reportGap(from: number): void {

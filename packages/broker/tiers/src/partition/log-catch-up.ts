@@ -54,7 +54,7 @@ export class LogCatchUp {
       case 'join': {
         const archive = await of.open();
         const { endOffset } = await archive.segmentAt(log.endOffset - 1);
-        return log.startAt(endOffset as Offset, await archive.historyAt(endOffset));
+        return log.startAt(endOffset as Offset, await archive.historyToContinueAt(endOffset));
       }
       case 'accept':
         this.#acceptedEnd = log.endOffset;

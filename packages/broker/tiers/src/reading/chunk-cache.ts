@@ -106,7 +106,7 @@ export class ChunkCache {
   }
 
   #remove(chunk: Chunk): void {
-    chunk.home.delete(chunk.startOffset);
+    if (chunk.home.get(chunk.startOffset) === chunk) chunk.home.delete(chunk.startOffset);
     if (this.#chunks.delete(chunk)) this.#bytes -= this.#costOf(chunk.length);
   }
 

@@ -98,7 +98,9 @@ export class RemoteReader {
       ]);
       return { batches, aborted };
     };
-    return this.#chunks.get(entry.startOffset) ?? this.#source.cache.load(entry, this.#chunks, download);
+    const known = this.#chunks.get(entry.startOffset);
+    // The replacement of a lost segment may have other chunks.
+    return known?.endOffset === entry.endOffset ? known : this.#source.cache.load(entry, this.#chunks, download);
   }
 
   #serve(chunk: Chunk, { batches }: ChunkContent, request: ReadRequest): ReadBatches {

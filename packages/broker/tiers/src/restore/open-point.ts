@@ -1,6 +1,23 @@
-import { assert } from '@ottla/base';
-import { type MetadataImage, noBroker, resolveTopicConfig } from '@ottla/metadata-core';
-import type { Point, PointContent, PointPartition } from '../bucket/catalog.ts';
+import { assert, messageOf, ObjectStoreError } from '@ottla/base';
+import {
+  decodeRecords,
+  emptyImage,
+  type MetadataImage,
+  noBroker,
+  replayAll,
+  resolveTopicConfig,
+} from '@ottla/metadata-core';
+import { type Bucket, isLost } from '../bucket/bucket.ts';
+import {
+  listPoints,
+  type Point,
+  type PointContent,
+  type PointPartition,
+  readClaims,
+  readPoint,
+  readPointContent,
+  readPointRecords,
+} from '../bucket/catalog.ts';
 
 /** A point with its metadata. */
 export interface OpenPoint extends PointContent {
@@ -19,6 +36,44 @@ export interface OffsetRange {
   readonly partition: number;
   readonly startOffset: number;
   readonly endOffset: number;
+}
+
+/** The point with this id or name, or the newest one. If that is lost, no other is taken in its place: the error names one. */
+export async function openPoint(bucket: Bucket, wanted?: number | string): Promise<OpenPoint> {
+  // The claim is read first, because a sweep may delete its newest point only after later ones are listed.
+  const { names = [], newestPointId = 0 } =
+    (typeof wanted === 'number' ? undefined : (await readClaims(bucket)).readable) ?? {};
+  const damaged: number[] = [];
+  const ids = (await listPoints(bucket, (id) => damaged.push(id))).map(({ id }) => id);
+  const known = [...ids, ...damaged, ...names.map(({ id }) => id), newestPointId].filter((id) => id > 0);
+  const id =
+    typeof wanted === 'string' ? names.find(({ name }) => name === wanted)?.id : (wanted ?? Math.max(...known));
+  if (id === undefined || !known.includes(id)) {
+    const choices = [...ids, ...names.map(({ name }) => name)].join(', ');
+    const advice =
+      ids.length === 0
+        ? 'check the URL, and that the cluster had backup.enable=true'
+        : `for --point, it has ${choices}`;
+    throw new ObjectStoreError(
+      'refused',
+      `${bucket.url} has no backup point${wanted === undefined ? '' : ` ${wanted}`}; ${advice}`,
+    );
+  }
+  try {
+    const point = await readPoint(bucket, id);
+    const image = replayAll(emptyImage, decodeRecords(await readPointRecords(bucket, point)));
+    return { point, image, ...(await readPointContent(bucket, point.snapshot)) };
+  } catch (error) {
+    if (!isLost(error)) throw error;
+    const other = ids.findLast((one) => one < id) ?? ids.find((one) => one > id);
+    const advice =
+      other === undefined
+        ? 'the bucket has no other point'
+        : `or continue with the ${other < id ? 'earlier' : 'later'} --point ${other}`;
+    throw new ObjectStoreError('refused', `point ${id} is lost (${messageOf(error)}); put the object back, ${advice}`, {
+      cause: error,
+    });
+  }
 }
 
 export function partsOf({ image, partitions }: OpenPoint): Part[] {

@@ -10,24 +10,18 @@ import {
   type TopicId,
 } from '@ottla/base';
 import { defaultLogSettings, type LogManager, type LogSettings, type PartitionLog } from '@ottla/log';
-import {
-  type ArchivePointer,
-  archiveKey,
-  type BucketState,
-  decodeRecords,
-  emptyImage,
-  replayAll,
-} from '@ottla/metadata-core';
+import { type ArchivePointer, archiveKey, type BucketState } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
 import { downloadInto } from '../archive/download.ts';
 import { Bucket, isLost, type RetryOptions } from '../bucket/bucket.ts';
-import { listPoints, type Point, readPointContent } from '../bucket/catalog.ts';
+import { listPoints, type Point, readClaims } from '../bucket/catalog.ts';
 import { numbered, objectName, partitionFolder } from '../bucket/layout.ts';
 import type { StoragePorts } from '../context.ts';
 import { restoredPartitionsMax, restoreOutageMsMax } from '../limits.ts';
-import { type OffsetRange, type OpenPoint, type Part, partsOf } from './open-point.ts';
+import { type OffsetRange, type OpenPoint, openPoint, type Part, partsOf } from './open-point.ts';
 import { mustBeSafeToTakeOver, takeOver } from './take-over.ts';
 import { type EndedTransactions, TransactionOutcomes } from './transaction-outcomes.ts';
+import { type Verification, verifyPoint } from './verify.ts';
 
 export interface RestoreOptions {
   /** Whether the new cluster continues in the bucket, so that tiered records stay there. Otherwise the bucket is only read. */
@@ -68,37 +62,20 @@ export class Backup {
   }
 
   /** The oldest first. */
-  points(): Promise<Point[]> {
-    return listPoints(this.#bucket, () => undefined);
+  async points(): Promise<(Point & { readonly name: string | undefined })[]> {
+    const names = (await readClaims(this.#bucket)).readable?.names;
+    const points = await listPoints(this.#bucket, () => undefined);
+    return points.map((point) => ({ ...point, name: names?.find(({ id }) => id === point.id)?.name }));
   }
 
-  /** The newest point, or the one with this id. */
-  async open(id?: number): Promise<OpenPoint> {
-    const bucket = this.#bucket;
-    const damaged: [number, Error][] = [];
-    const points = await listPoints(bucket, (...found) => damaged.push(found));
-    const point = id === undefined ? points.at(-1) : points.find((one) => one.id === id);
-    const [, error] = damaged.findLast(([other]) => (id === undefined ? other > (point?.id ?? 0) : other === id)) ?? [];
-    if (error !== undefined) throw error;
-    if (point === undefined) {
-      const advice =
-        points.length === 0
-          ? 'check the URL, and that the cluster had backup.enable=true'
-          : `it has ${points.map((one) => one.id).join(', ')}`;
-      throw new ObjectStoreError(
-        'refused',
-        `${bucket.url} has no backup point${id === undefined ? '' : ` ${id}`}; ${advice}`,
-      );
-    }
-    const records = await bucket.get(`snapshots/${point.snapshot}.metadata`, point.metadataCrc, {
-      position: 0,
-      length: point.metadataBytes,
-    });
-    return {
-      point,
-      image: replayAll(emptyImage, decodeRecords(records)),
-      ...(await readPointContent(bucket, point.snapshot)),
-    };
+  /** The newest point, or the one with this id or name. */
+  open(point?: number | string): Promise<OpenPoint> {
+    return openPoint(this.#bucket, point);
+  }
+
+  /** Finds the lost objects that a restore would meet. `progressed` gets the bytes that were read, and an estimate of all. */
+  verify(open: OpenPoint, progressed?: (bytes: number, allBytes: number) => void): Promise<Verification> {
+    return verifyPoint(this.#bucket, open, progressed);
   }
 
   /**

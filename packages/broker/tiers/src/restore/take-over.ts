@@ -3,7 +3,7 @@ import { counted, forEachParallel, ObjectStoreError, randomHex } from '@ottla/ba
 import type { BucketState } from '@ottla/metadata-core';
 import { Archive, type ArchivePlace } from '../archive/archive.ts';
 import { type Bucket, isLost } from '../bucket/bucket.ts';
-import { listPoints, newestClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
+import { listPoints, newestClaim, pointsInClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
 import { type PartitionObject, parsePartitionKey, partitionFolder } from '../bucket/layout.ts';
 import type { StoragePorts } from '../context.ts';
 import { restoredPartitionsMax, signOfLifeMs } from '../limits.ts';
@@ -57,7 +57,14 @@ export async function takeOver(taking: Taking): Promise<{ state: BucketState; di
   if (!state.points.some((point) => point.id === id))
     throw new ObjectStoreError('refused', `the old cluster has deleted point ${id} meanwhile; stop all of its nodes`);
   const { claim: number, owner } = state;
-  await writeClaim(bucket, { number, clusterId, owner, nonce: randomHex(randomness), writtenAtMs: 0 });
+  await writeClaim(bucket, {
+    number,
+    clusterId,
+    owner,
+    nonce: randomHex(randomness),
+    writtenAtMs: 0,
+    ...pointsInClaim(state, open.image),
+  });
   return { state, discarded };
 }
 

@@ -157,6 +157,14 @@ export function readDescribeStorageResponse(reader: ProtoReader): DescribeStorag
 export interface StoredBackupPoint {
   readonly id: number;
   readonly takenAtMs: number;
+  /** Empty unless it is kept until it is released. */
+  readonly name: string;
+  /** When a node last finished reading it, and found it whole; 0 if none has. */
+  readonly provedAtMs: number;
+  /** That proof has read each object after this time. Those that earlier points have too were read for them. */
+  readonly readSinceMs: number;
+  /** One of its objects that is missing or damaged. Empty if none is known. */
+  readonly damage: string;
 }
 
 /** Encodes and decodes {@link StoredBackupPoint}. */
@@ -166,6 +174,22 @@ export const StoredBackupPoint: MessageCodec<StoredBackupPoint> = {
 };
 
 export function writeStoredBackupPoint(writer: ProtoWriter, message: StoredBackupPoint): void {
+  if (message.damage !== '') {
+    writer.string(message.damage);
+    writer.tag(50);
+  }
+  if (message.readSinceMs !== 0) {
+    writer.int64(message.readSinceMs);
+    writer.tag(40);
+  }
+  if (message.provedAtMs !== 0) {
+    writer.int64(message.provedAtMs);
+    writer.tag(32);
+  }
+  if (message.name !== '') {
+    writer.string(message.name);
+    writer.tag(26);
+  }
   if (message.takenAtMs !== 0) {
     writer.int64(message.takenAtMs);
     writer.tag(16);
@@ -179,6 +203,10 @@ export function writeStoredBackupPoint(writer: ProtoWriter, message: StoredBacku
 export function readStoredBackupPoint(reader: ProtoReader): StoredBackupPoint {
   let id: number = 0;
   let takenAtMs: number = 0;
+  let name: string = '';
+  let provedAtMs: number = 0;
+  let readSinceMs: number = 0;
+  let damage: string = '';
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -188,11 +216,23 @@ export function readStoredBackupPoint(reader: ProtoReader): StoredBackupPoint {
       case 16:
         takenAtMs = reader.int64();
         break;
+      case 26:
+        name = reader.string();
+        break;
+      case 32:
+        provedAtMs = reader.int64();
+        break;
+      case 40:
+        readSinceMs = reader.int64();
+        break;
+      case 50:
+        damage = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { id, takenAtMs };
+  return { id, takenAtMs, name, provedAtMs, readSinceMs, damage };
 }
 
 /** A broker. */
@@ -428,6 +468,136 @@ export function readRequestBackupPointResponse(reader: ProtoReader): RequestBack
   return { afterId };
 }
 
+/** The message KeepBackupPointRequest. */
+export interface KeepBackupPointRequest {
+  readonly id: number;
+  readonly name: string;
+}
+
+/** Encodes and decodes {@link KeepBackupPointRequest}. */
+export const KeepBackupPointRequest: MessageCodec<KeepBackupPointRequest> = {
+  encode: (message) => encodeWith(message, writeKeepBackupPointRequest, 0),
+  decode: (bytes) => readKeepBackupPointRequest(new ProtoReader(bytes)),
+};
+
+export function writeKeepBackupPointRequest(writer: ProtoWriter, message: KeepBackupPointRequest): void {
+  if (message.name !== '') {
+    writer.string(message.name);
+    writer.tag(18);
+  }
+  if (message.id !== 0) {
+    writer.int64(message.id);
+    writer.tag(8);
+  }
+}
+
+export function readKeepBackupPointRequest(reader: ProtoReader): KeepBackupPointRequest {
+  let id: number = 0;
+  let name: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        id = reader.int64();
+        break;
+      case 18:
+        name = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { id, name };
+}
+
+/** The message KeepBackupPointResponse. */
+export interface KeepBackupPointResponse {
+}
+
+/** Encodes and decodes {@link KeepBackupPointResponse}. */
+export const KeepBackupPointResponse: MessageCodec<KeepBackupPointResponse> = {
+  encode: (message) => encodeWith(message, writeKeepBackupPointResponse, 0),
+  decode: (bytes) => readKeepBackupPointResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeKeepBackupPointResponse(_writer: ProtoWriter, _message: KeepBackupPointResponse): void {
+}
+
+export function readKeepBackupPointResponse(reader: ProtoReader): KeepBackupPointResponse {
+  while (reader.more()) {
+    const tag = reader.tag();
+    reader.skip(tag);
+  }
+  return {};
+}
+
+/** The message ReleaseBackupPointRequest. */
+export interface ReleaseBackupPointRequest {
+  readonly name: string;
+}
+
+/** Encodes and decodes {@link ReleaseBackupPointRequest}. */
+export const ReleaseBackupPointRequest: MessageCodec<ReleaseBackupPointRequest> = {
+  encode: (message) => encodeWith(message, writeReleaseBackupPointRequest, 0),
+  decode: (bytes) => readReleaseBackupPointRequest(new ProtoReader(bytes)),
+};
+
+export function writeReleaseBackupPointRequest(writer: ProtoWriter, message: ReleaseBackupPointRequest): void {
+  if (message.name !== '') {
+    writer.string(message.name);
+    writer.tag(10);
+  }
+}
+
+export function readReleaseBackupPointRequest(reader: ProtoReader): ReleaseBackupPointRequest {
+  let name: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        name = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { name };
+}
+
+/** The message ReleaseBackupPointResponse. */
+export interface ReleaseBackupPointResponse {
+  /** 0 if no point had this name. */
+  readonly id: number;
+}
+
+/** Encodes and decodes {@link ReleaseBackupPointResponse}. */
+export const ReleaseBackupPointResponse: MessageCodec<ReleaseBackupPointResponse> = {
+  encode: (message) => encodeWith(message, writeReleaseBackupPointResponse, 0),
+  decode: (bytes) => readReleaseBackupPointResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeReleaseBackupPointResponse(writer: ProtoWriter, message: ReleaseBackupPointResponse): void {
+  if (message.id !== 0) {
+    writer.int64(message.id);
+    writer.tag(8);
+  }
+}
+
+export function readReleaseBackupPointResponse(reader: ProtoReader): ReleaseBackupPointResponse {
+  let id: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        id = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { id };
+}
+
 /** The message TakeOverBucketRequest. */
 export interface TakeOverBucketRequest {
 }
@@ -488,6 +658,10 @@ export const storageService: {
   readonly describeStorage: RpcMethod<DescribeStorageRequest, DescribeStorageResponse>;
   /** Asks for a backup point, and does not wait for it. */
   readonly requestBackupPoint: RpcMethod<RequestBackupPointRequest, RequestBackupPointResponse>;
+  /** Keeps a point under a name until it is released. */
+  readonly keepBackupPoint: RpcMethod<KeepBackupPointRequest, KeepBackupPointResponse>;
+  /** Removes the name, so that the point expires like any other. */
+  readonly releaseBackupPoint: RpcMethod<ReleaseBackupPointRequest, ReleaseBackupPointResponse>;
   /**
    * Makes this cluster the owner of its bucket, after its metadata was restored from a copy or the URL was changed. Another
    * cluster that uses the bucket stops its uploads, and loses objects.
@@ -505,6 +679,18 @@ export const storageService: {
     kind: 'unary',
     request: RequestBackupPointRequest,
     response: RequestBackupPointResponse,
+  },
+  keepBackupPoint: {
+    path: '/ottla.v1.Storage/KeepBackupPoint',
+    kind: 'unary',
+    request: KeepBackupPointRequest,
+    response: KeepBackupPointResponse,
+  },
+  releaseBackupPoint: {
+    path: '/ottla.v1.Storage/ReleaseBackupPoint',
+    kind: 'unary',
+    request: ReleaseBackupPointRequest,
+    response: ReleaseBackupPointResponse,
   },
   takeOverBucket: {
     path: '/ottla.v1.Storage/TakeOverBucket',

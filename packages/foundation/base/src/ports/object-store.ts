@@ -17,12 +17,22 @@ export interface ObjectStore {
   create(key: string, parts: readonly Uint8Array[], signal?: CancelSignal, progressed?: () => void): Promise<void>;
   /** The object, or the part of a range that it has. That part may be empty. Throws `notFound`. */
   get(key: string, range?: ObjectRange, signal?: CancelSignal, progressed?: () => void): Promise<Uint8Array>;
-  /** Some of the next keys below `folder`, which ends with `/`, in ascending order. Empty if none follows `after`. */
-  list(folder: string, after?: string, signal?: CancelSignal, progressed?: () => void): Promise<readonly string[]>;
+  /** Some of the next objects below `folder`, which ends with `/`, in ascending order. Empty if none follows `after`. */
+  list(
+    folder: string,
+    after?: string,
+    signal?: CancelSignal,
+    progressed?: () => void,
+  ): Promise<readonly ListedObject[]>;
   /** No error if the object is missing. */
   delete(key: string, signal?: CancelSignal, progressed?: () => void): Promise<void>;
   /** Releases the connections. Requests in flight may fail. */
   close(): void;
+}
+
+export interface ListedObject {
+  readonly key: string;
+  readonly bytes: number;
 }
 
 export interface ObjectRange {

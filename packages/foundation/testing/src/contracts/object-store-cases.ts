@@ -9,8 +9,8 @@ const read = async (...[store, ...request]: [ObjectStore, ...Parameters<ObjectSt
 
 async function keysIn(store: ObjectStore, folder: string): Promise<string[]> {
   const keys: string[] = [];
-  for (let page = await store.list(folder); page.length > 0; page = await store.list(folder, page.at(-1)))
-    keys.push(...page);
+  for (let page = await store.list(folder); page.length > 0; page = await store.list(folder, page.at(-1)?.key))
+    keys.push(...page.map(({ key }) => key));
   return keys;
 }
 
@@ -58,10 +58,13 @@ export const objectStoreCases: Readonly<Record<string, (store: ObjectStore) => P
     deepStrictEqual(await keysIn(store, 't/'), inside);
     deepStrictEqual(await keysIn(store, 'u/'), []);
   },
-  'a listing continues after a key that was deleted': async (store) => {
+  'a listing has the sizes, and continues after a key that was deleted': async (store) => {
     for (const key of ['t/1/a', 't/1/b', 't/2/a']) await store.put(key, [bytes(1)]);
     await store.delete('t/1/a');
 
-    deepStrictEqual(await store.list('t/', 't/1/a'), ['t/1/b', 't/2/a']);
+    deepStrictEqual(await store.list('t/', 't/1/a'), [
+      { key: 't/1/b', bytes: 1 },
+      { key: 't/2/a', bytes: 1 },
+    ]);
   },
 };

@@ -40,6 +40,8 @@ export const storageConfigs: {
   readonly backupEnable: BooleanSetting;
   readonly backupIntervalMs: NumberSetting;
   readonly backupRetentionMs: NumberSetting;
+  readonly verifyIntervalMs: NumberSetting;
+  readonly verifyBytesPerSecond: NumberSetting;
 } = {
   segmentBytes: {
     kind: 'int',
@@ -75,6 +77,19 @@ export const storageConfigs: {
       'How long backup points are kept; about 24 of them are spread over this time. The newest one always stays, unless this is 0 and backup.enable is false.',
     ),
     min: 0,
+  },
+  verifyIntervalMs: time(
+    'backup.verify.interval.ms',
+    24 * 60 * minuteMs,
+    'The time after which all objects of the backup are read again, to prove its points. New objects are read after each point.',
+  ),
+  verifyBytesPerSecond: {
+    kind: 'long',
+    name: 'backup.verify.bytes.per.second',
+    documentation: 'The rate at which one node of the cluster reads the backup to prove its points; 0: it does not.',
+    default: 4 * 2 ** 20,
+    min: 0,
+    applies,
   },
 };
 

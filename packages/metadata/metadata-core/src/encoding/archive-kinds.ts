@@ -41,8 +41,15 @@ export const archiveFormats: RecordFormats<'archiveSet' | 'bucketSet'> = {
     number: 51,
     write({ bucket }, fields) {
       fields.number(1, bucket.version).text(2, bucket.owner).number(3, bucket.claim).number(4, bucket.era);
-      for (const { id, takenAtMs, snapshot, isComplete } of bucket.points)
-        fields.nested(5, new FieldWriter().number(1, id).number(2, takenAtMs).text(3, snapshot).flag(4, isComplete));
+      for (const { id, takenAtMs, snapshot, isComplete, name, provedAtMs, readSinceMs, damage } of bucket.points) {
+        const point = new FieldWriter().number(1, id).number(2, takenAtMs).text(3, snapshot).flag(4, isComplete);
+        point
+          .optionalText(5, name)
+          .number(6, provedAtMs ?? 0)
+          .number(7, readSinceMs ?? 0)
+          .optionalText(8, damage);
+        fields.nested(5, point);
+      }
     },
     read: (fields) => ({
       kind: 'bucketSet',
@@ -56,6 +63,10 @@ export const archiveFormats: RecordFormats<'archiveSet' | 'bucketSet'> = {
           takenAtMs: point.number(2),
           snapshot: point.text(3),
           isComplete: point.flag(4),
+          name: point.optionalText(5),
+          provedAtMs: point.number(6) || undefined,
+          readSinceMs: point.number(7) || undefined,
+          damage: point.optionalText(8),
         })),
       },
     }),

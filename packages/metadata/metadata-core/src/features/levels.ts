@@ -38,6 +38,7 @@ const capabilities = {
   remoteStorage: { level: 9, words: 'Tiered storage and backups to a bucket' },
   voterReplacement: { level: 10, words: 'Automatic replacements of dead voters' },
   clockChecks: { level: 10, words: 'Comparisons of clocks' },
+  backupProofs: { level: 10, words: 'Names and proofs of backup points' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -61,6 +61,14 @@ export interface KeptPoint {
   readonly snapshot: string;
   /** Whether the bucket is known to list it, so that a restore finds it. */
   readonly isComplete: boolean;
+  /** A point with a name does not expire. */
+  readonly name?: string | undefined;
+  /** When a node last finished reading it, and found it whole. */
+  readonly provedAtMs?: number | undefined;
+  /** That proof has read each object after this time. Those that earlier points have too were read for them. */
+  readonly readSinceMs?: number | undefined;
+  /** One of its objects that is missing or damaged. */
+  readonly damage?: string | undefined;
 }
 
 /** The cluster's hold on its bucket. */

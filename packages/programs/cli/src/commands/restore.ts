@@ -9,7 +9,7 @@ import {
 } from '@ottla/node';
 import type { Command } from 'commander';
 import { pathOption } from '../input/home-path.ts';
-import { wholeNumber } from '../input/typed-values.ts';
+import { pointIdOrName, wholeNumber } from '../input/typed-values.ts';
 import { noticeInterruption, printJson, printLines, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
@@ -19,7 +19,7 @@ import { print, say } from './client-options.ts';
 interface RestoreFlags {
   readonly dataDir?: string;
   readonly nodes?: readonly number[];
-  readonly point?: number;
+  readonly point?: number | string;
   readonly takeOver?: boolean;
   readonly force?: boolean;
   readonly skipLost?: boolean;
@@ -54,7 +54,7 @@ export function addRestoreCommand(program: Command): void {
       'take over although the old cluster has just used the bucket, or has uploaded tiered records long after the point',
     )
     .option('--skip-lost', 'if objects of a partition are lost, give up its records up to the last of them')
-    .option('--point <id>', 'the backup point; default: the newest', wholeNumber(1))
+    .option('--point <id>', 'the id or the name of the backup point; default: the newest', pointIdOrName)
     .option('--list', 'only list the points')
     .option('--json', 'print JSON for programs')
     .action(restore);
@@ -97,7 +97,10 @@ async function list(location: BackupLocation, json: boolean): Promise<void> {
     print<ListedBackupPoint>({ bootstrapServer: '' }, points, {
       point: ({ id }) => String(id),
       taken: ({ takenAtMs }) => new Date(takenAtMs).toISOString(),
-      'kept until': ({ keptUntilMs }) => (keptUntilMs === 0 ? 'soon' : new Date(keptUntilMs).toISOString()),
+      'kept until': ({ keptUntilMs, name }) => {
+        if (name !== undefined) return `"${name}" is released`;
+        return keptUntilMs === 0 ? 'soon' : new Date(keptUntilMs).toISOString();
+      },
       cluster: ({ clusterId }) => clusterId,
     });
 }

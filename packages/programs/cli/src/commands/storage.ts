@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { notice, printJson, printLines } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
+import { addPointCommands, noticeDelay } from './backup-points.ts';
 import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
 
 export function addStorageCommands(program: Command): void {
@@ -23,9 +24,12 @@ export function addBackupCommands(program: Command): void {
   clientCommand(
     backup
       .command('status')
-      .description('show the age of the newest complete point; fails if that is too old, or lacks records'),
+      .description(
+        'show the points, and when each was proved; fails if the newest is too old, or if it or a kept one is damaged',
+      ),
   ).action(backupStatus);
   clientCommand(backup.command('now').description('take a point, and wait until it is complete')).action(backUp);
+  addPointCommands(backup);
 }
 
 async function describe(flags: ClientFlags): Promise<StorageDescription> {
@@ -89,7 +93,7 @@ async function takeOver(flags: ClientFlags & { readonly execute?: boolean }): Pr
 }
 
 async function backupStatus(flags: ClientFlags): Promise<void> {
-  const { url, backup } = await describe(flags);
+  const { url, backup, nodes } = await describe(flags);
   const { enabled, ageMs, intervalMs, points, problem, damage } = backup;
   if (flags.json === true) printJson({ url, ...backup });
   else {
@@ -102,7 +106,11 @@ async function backupStatus(flags: ClientFlags): Promise<void> {
       print<BackupPoint>(flags, points, {
         point: ({ id }) => String(id),
         taken: ({ takenAt }) => takenAt.toISOString(),
+        'kept as': ({ name }) => name ?? '-',
+        proved: (point) => (point.damage === undefined ? (point.provedAt?.toISOString() ?? 'not yet') : 'DAMAGED'),
+        'all read since': ({ readSince }) => readSince?.toISOString() ?? '-',
       });
+    for (const node of nodes) if (node.problem !== undefined) printLines(`PROBLEM on node ${node.id}: ${node.problem}`);
   }
   if (!enabled)
     throw new Error(
@@ -111,12 +119,15 @@ async function backupStatus(flags: ClientFlags): Promise<void> {
   if ((ageMs ?? Infinity) > 2 * intervalMs)
     throw new Error(`the backup is not current: ${problem ?? 'its uploads are not finished'}`);
   if (damage !== undefined) throw new Error(`the backup is incomplete: ${damage}`);
+  const needed = points.find((one, index) => one.damage !== undefined && (index === 0 || one.name !== undefined));
+  if (needed !== undefined)
+    throw new Error(
+      `point ${needed.name ?? needed.id} lacks ${needed.damage}; put the object back, or ${needed.name === undefined ? 'wait for the next point' : 'release the point'}`,
+    );
   if (problem !== undefined) notice(`the next point is delayed: ${problem}`);
 }
 
 async function backUp(flags: ClientFlags): Promise<void> {
-  const onProblem = (problem: string): void =>
-    notice(`the point is delayed, and is tried for up to a minute: ${problem}`);
-  const point = await withAdmin(flags, (admin) => admin.storage.backUp({ onProblem }));
+  const point = await withAdmin(flags, (admin) => admin.storage.backUp({ onProblem: noticeDelay }));
   say(flags, `point ${point.id} is complete; it has everything up to ${point.takenAt.toISOString()}`, point);
 }

@@ -50,3 +50,8 @@ function atLeast(least: number, value: number | undefined, form: string): number
   if (value !== undefined && value >= least) return value;
   throw new InvalidArgumentError(`it must be ${form} of at least ${least}`);
 }
+
+/** The name of a backup point begins with a letter. */
+export function pointIdOrName(text: string): number | string {
+  return /^[a-z]/i.test(text) ? text : wholeNumber(1)(text);
+}

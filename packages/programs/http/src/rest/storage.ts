@@ -2,7 +2,13 @@
 import type { PartitionStorage } from '@ottla/admin';
 import { flag, integer, list, members, type Operation, type Shape, text } from './operation.ts';
 
-const point: Shape = members({ id: integer(), timeMs: integer() });
+const point: Shape = members({
+  id: integer(),
+  timeMs: integer(),
+  'name?': text('It is kept until it is released.'),
+  'provedAtMs?': integer('When a node last found it whole.'),
+  'damage?': text('One of its objects that is missing or damaged.'),
+});
 
 const sizes = {
   localBytes: integer('On the disk of the leader.'),
@@ -48,7 +54,16 @@ const describeStorage: Operation<{ readonly topic?: string }> = {
     const { url, backup, nodes, partitions } = await c.var.clients.admin.storage.describe();
     return {
       url,
-      backup: { ...backup, points: backup.points.map(({ id, takenAt }) => ({ id, timeMs: takenAt.getTime() })) },
+      backup: {
+        ...backup,
+        points: backup.points.map(({ id, takenAt, name, provedAt, damage }) => ({
+          id,
+          timeMs: takenAt.getTime(),
+          name,
+          provedAtMs: provedAt?.getTime(),
+          damage,
+        })),
+      },
       nodes,
       topics: sumsOf(partitions),
       partitions: partitions

@@ -15,8 +15,8 @@ export interface RestoreBackupOptions extends BackupLocation {
   readonly dataDir: string;
   /** The brokers of the new cluster. The first one gets the directory, and the others copy their replicas when they join. Default: [1]. */
   readonly nodeIds?: readonly number[] | undefined;
-  /** The id of a point. Default: the newest. */
-  readonly point?: number | undefined;
+  /** The id of a point, or the name under which it is kept. Default: the newest. */
+  readonly point?: number | string | undefined;
   /**
    * Makes the new cluster the owner of the bucket, where the records of tiered topics then stay. The old cluster must be gone. Default:
    * false, so the bucket is only read, and all records are copied.
@@ -36,6 +36,8 @@ export interface ListedBackupPoint {
   readonly clusterId: string;
   /** Until when a running cluster keeps it; 0 if only while it is one of the two newest. */
   readonly keptUntilMs: number;
+  /** In a listing: the name under which it is kept beyond that, until it is released. */
+  readonly name?: string | undefined;
 }
 
 export interface RestoredBackup extends ListedBackupPoint {
@@ -68,7 +70,7 @@ export interface RestoredOffsets {
 export function listBackupPoints(location: BackupLocation): Promise<ListedBackupPoint[]> {
   return withBackup(location, async (backup) =>
     (await backup.points())
-      .map(({ id, takenAtMs, clusterId, keptUntilMs }) => ({ id, takenAtMs, clusterId, keptUntilMs }))
+      .map(({ id, takenAtMs, clusterId, keptUntilMs, name }) => ({ id, takenAtMs, clusterId, keptUntilMs, name }))
       .reverse(),
   );
 }

@@ -253,6 +253,8 @@ test('a take-over must be forced while the cluster renews its claim, or has tier
     'backup.enable': 'true',
     'remote.sweep.interval.ms': '3600000',
     'backup.interval.ms': '5000',
+    // A proof would write a claim before the renewal.
+    'backup.verify.bytes.per.second': '0',
   });
   await world.create('t', {});
   await world.write('t', 5);

@@ -142,8 +142,11 @@ test('after the loss of the newest manifest, a take-over continues with the one 
   await world.alter('t', { 'local.retention.ms': '60000' });
   await world.write('t', 30);
   await world.until(() => pointerOf(world).endOffset === 60);
-  const manifests = world.keys('/manifests/').map((key) => [key, world.store.objects.get(key)] as const);
-  await world.restart(() => manifests.map(([key]) => world.store.objects.delete(key)));
+  // With all segments, the leader would build the manifest again by itself.
+  const lost = [...world.keys('/segments/').slice(0, 1), ...world.keys('/manifests/')].map(
+    (key) => [key, world.store.objects.get(key)] as const,
+  );
+  await world.restart(() => lost.map(([key]) => world.store.objects.delete(key)));
   await world.until(() => world.replicas('t').some(({ knowsCommitted }) => knowsCommitted));
   await world.write('t', 5);
   await world.pass(2000);
@@ -152,7 +155,7 @@ test('after the loss of the newest manifest, a take-over continues with the one 
   expect(await world.takeOver()).toBe(true);
   await world.pass(4000);
   expect([await world.problemOf('t'), pointerOf(world).era]).toEqual([expect.stringContaining('no manifest'), 0]);
-  for (const [key, bytes = new Uint8Array()] of manifests.slice(0, -1)) world.store.objects.set(key, bytes);
+  for (const [key, bytes = new Uint8Array()] of lost.slice(0, -1)) world.store.objects.set(key, bytes);
 
   await world.until(() => pointerOf(world).era > 0 && pointerOf(world).endOffset === 65);
   expect(await world.readAll('t')).toEqual(range(0, 65));

@@ -5,11 +5,14 @@ import { type Finding, fine } from './finding.ts';
 
 /** A cluster without a bucket has no finding. */
 export function checkStorage(storage: StorageDescription): readonly Finding[] {
-  return storage.url === '' ? [] : [...checkBucket(storage), ...checkUploads(storage), ...checkBackup(storage)];
+  return storage.url === ''
+    ? []
+    : [...checkBucket(storage), ...checkUploads(storage), ...checkBackup(storage), ...checkPoints(storage)];
 }
 
 function checkBucket({ url, nodes }: StorageDescription): Finding[] {
-  const remedy = 'until this is mended, tiered topics keep their new records on the disks, and the backup grows old';
+  const remedy =
+    'while a node cannot use the bucket, tiered topics keep their new records on the disks, and the backup grows old';
   const findings = nodes.flatMap(({ id, problem }): Finding[] =>
     problem === undefined ? [] : [{ level: 'problem', check: 'bucket', node: id, found: problem, remedy }],
   );
@@ -40,4 +43,13 @@ function checkBackup({ backup: { enabled, ageMs, intervalMs, problem } }: Storag
   return [
     { level, check: 'backup', node: undefined, found: problem === undefined ? age : `${age}: ${problem}`, remedy },
   ];
+}
+
+function checkPoints({ backup: { points } }: StorageDescription): Finding[] {
+  const damaged = points.filter(({ damage }) => damage !== undefined);
+  const [first] = damaged;
+  if (first === undefined) return [];
+  const found = `damage in ${damaged.length} of ${counted(points.length, 'point')}; point ${first.id} lacks ${first.damage}`;
+  const remedy = `"ottla backup verify URL --point ${first.id}" lists its lost objects; put them back if the bucket keeps versions, or use another point`;
+  return [{ level: 'problem', check: 'backup', node: undefined, found, remedy }];
 }

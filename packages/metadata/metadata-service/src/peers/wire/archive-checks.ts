@@ -7,7 +7,7 @@ import type {
   KeptPoint,
   RaiseArchiveStart,
 } from '@ottla/metadata-core';
-import { type Check, fields, flag, integer, list, named, one, text } from './check.ts';
+import { type Check, fields, flag, integer, list, maybe, named, one, text } from './check.ts';
 
 const ofLeader = { topicId: named, partition: integer, brokerId: integer, leaderEpoch: integer };
 
@@ -47,6 +47,17 @@ export const changeBucket: Check<ChangeBucket> = fields<ChangeBucket>({
     owner: text,
     claim: integer,
     era: integer,
-    points: list(fields<KeptPoint>({ id: integer, takenAtMs: integer, snapshot: text, isComplete: flag })),
+    points: list(
+      fields<KeptPoint>({
+        id: integer,
+        takenAtMs: integer,
+        snapshot: text,
+        isComplete: flag,
+        name: maybe(text),
+        provedAtMs: maybe(integer),
+        readSinceMs: maybe(integer),
+        damage: maybe(text),
+      }),
+    ),
   }),
 });

@@ -1,0 +1,113 @@
+/** Reads the objects of one partition, and compares them with their checksums. Nothing comes from a cache. */
+import { forEachParallel, messageOf, ObjectStoreError } from '@ottla/base';
+import { isLost } from '../bucket/bucket.ts';
+import { nonceOf } from '../bucket/layout.ts';
+import type { ArchivePlace } from './archive.ts';
+import type { Manifest, PageEntry, SegmentEntry, SegmentIndex } from './manifest.ts';
+
+interface Offsets {
+  readonly startOffset: number;
+  readonly endOffset: number;
+}
+
+/** A missing or damaged object, or part of a segment, with the offsets that depend on it. */
+export interface Loss extends Offsets {
+  readonly key: string;
+  /** `list`: a manifest or a page. `producers`: the states at the end of a segment, whose records are whole. */
+  readonly part: 'list' | 'records' | 'producers';
+  readonly reason: string;
+}
+
+export interface CheckOptions {
+  /** Whether an object is read. The segments of a page that is not read are skipped too. Default: all are. */
+  readonly reads?: (name: string, kind: 'pages' | 'segments') => boolean;
+  /** The segments that are read at a time. Default: 1. */
+  readonly parallel?: number;
+  readonly stopsAtFirstLoss?: boolean;
+  /** Gets the bytes of each download. The next one waits for it. */
+  readonly downloaded?: (bytes: number) => Promise<void> | undefined;
+}
+
+/** A segment that several manifests share is read once. Errors other than losses are thrown. */
+export class ArchiveCheck {
+  readonly #place: ArchivePlace;
+  readonly #options: CheckOptions;
+  /** The first loss of each segment that was read, by nonce. */
+  readonly #segments = new Map<number, Loss | undefined>();
+
+  constructor(place: ArchivePlace, options: CheckOptions) {
+    this.#place = place;
+    this.#options = options;
+  }
+
+  /** The losses of all lists of a manifest, and of its segments that have these offsets. With the end Infinity, it may have any. */
+  async losses(name: string, wanted: Offsets): Promise<Loss[]> {
+    const { reads = () => true, parallel = 1, stopsAtFirstLoss = false } = this.#options;
+    const losses: Loss[] = [];
+    const isDone = (): boolean => stopsAtFirstLoss && losses.length > 0;
+    const manifest = await this.#list<Manifest>(`manifests/${name}`, wanted, losses);
+    if (manifest === undefined) return losses;
+    const { firstOffset, endOffset } = manifest;
+    if (wanted.endOffset !== Infinity && (firstOffset > wanted.startOffset || endOffset < wanted.endOffset)) {
+      const key = `${this.#place.folder}manifests/${name}`;
+      const reason = `${this.#place.bucket.url}/${key} lists only the offsets from ${firstOffset} to ${endOffset - 1}`;
+      return [{ key, part: 'list', startOffset: wanted.startOffset, endOffset: wanted.endOffset, reason }];
+    }
+    const from = Math.max(wanted.startOffset, manifest.firstOffset);
+    const isWanted = (span: PageEntry): boolean =>
+      span.endOffset > from && span.startOffset < wanted.endOffset && reads(span.name, 'segments');
+    const checkAll = (segments: readonly SegmentEntry[] = []): Promise<void> =>
+      forEachParallel(segments.filter(isWanted), parallel, async (segment) => {
+        if (isDone()) return;
+        const nonce = nonceOf(segment.name);
+        if (!this.#segments.has(nonce)) this.#segments.set(nonce, await this.#firstLoss(segment));
+        const loss = this.#segments.get(nonce);
+        if (loss !== undefined && loss.startOffset < wanted.endOffset) losses.push(loss);
+      });
+    for (const page of manifest.pages)
+      if (!isDone() && reads(page.name, 'pages'))
+        await checkAll(await this.#list<SegmentEntry[]>(`pages/${page.name}`, page, losses));
+    await checkAll(manifest.segments);
+    return losses.sort((left, right) => left.startOffset - right.startOffset);
+  }
+
+  async #list<Content>(
+    path: string,
+    { startOffset, endOffset }: Offsets,
+    losses: Loss[],
+  ): Promise<Content | undefined> {
+    const key = this.#place.folder + path;
+    try {
+      return await this.#place.bucket.read<Content>(key);
+    } catch (error) {
+      if (!isLost(error)) throw error;
+      losses.push({ key, part: 'list', startOffset, endOffset, reason: messageOf(error) });
+      return undefined;
+    }
+  }
+
+  async #firstLoss(segment: SegmentEntry): Promise<Loss | undefined> {
+    const { bucket, folder } = this.#place;
+    const { name, startOffset, endOffset, batchBytes, indexBytes, producerBytes } = segment;
+    const key = `${folder}segments/${name}`;
+    let wholeEnd = startOffset;
+    try {
+      const { chunks } = await bucket.read<SegmentIndex>(key, { position: batchBytes, length: indexBytes });
+      if (chunks[0]?.startOffset !== startOffset || chunks.at(-1)?.endOffset !== endOffset)
+        throw new ObjectStoreError('damaged', `${bucket.url}/${key} has the content of another segment`);
+      for (const chunk of chunks) {
+        await bucket.get(key, chunk.crc, { position: chunk.position, length: chunk.length });
+        await this.#options.downloaded?.(chunk.length);
+        wholeEnd = chunk.endOffset;
+      }
+      await bucket.read(key, { position: batchBytes + indexBytes, length: producerBytes });
+      return undefined;
+    } catch (error) {
+      if (!isLost(error)) throw error;
+      const loss = { key, endOffset, reason: messageOf(error) };
+      return wholeEnd < endOffset
+        ? { ...loss, part: 'records', startOffset: wholeEnd }
+        : { ...loss, part: 'producers', startOffset };
+    }
+  }
+}

@@ -1,0 +1,146 @@
+import { Budget, messageOf } from '@ottla/base';
+import { hasCapability, type KeptPoint, type MetadataImage } from '@ottla/metadata-core';
+import type { StorageContext } from '../context.ts';
+import { failurePauseMsMax } from '../limits.ts';
+import { assessDamage } from './damage.ts';
+import type { Ownership } from './ownership.ts';
+import { ProofCycle } from './proof.ts';
+import { Suspects } from './suspects.ts';
+import { sweep } from './sweep.ts';
+
+type Finding = Pick<KeptPoint, 'provedAtMs' | 'readSinceMs' | 'damage'>;
+
+interface InspectorParts {
+  readonly ownership: Ownership;
+  /** False when another node has become the coordinator. */
+  readonly isCurrent: () => boolean;
+  readonly requestPoint: () => void;
+}
+
+/** Runs the sweeps and the proofs while this node is the coordinator, and collects their findings for its claims. */
+export class Inspector {
+  readonly #context: StorageContext;
+  readonly #parts: InspectorParts;
+  /** An assessment beside a sweep would take the objects that this deletes for lost ones. */
+  readonly #turn = new Budget(1);
+  readonly #suspects = new Suspects();
+  /** By the id of a kept point. */
+  readonly #findings = new Map<number, Finding>();
+  /** With the id of the last point that it has finished. */
+  #proof: { readonly cycle: ProofCycle; lastId: number } | undefined;
+  /** Infinity while a proof runs. */
+  #nextProofAtMs = 0;
+  #sweepProblem: string | undefined;
+  #proofProblem: string | undefined;
+
+  constructor(context: StorageContext, parts: InspectorParts) {
+    this.#context = context;
+    this.#parts = parts;
+  }
+
+  get problem(): string | undefined {
+    return this.#sweepProblem ?? (this.#proves ? this.#proofProblem : undefined);
+  }
+
+  /** Whether the metadata lacks findings. */
+  get hasFindings(): boolean {
+    return this.#context.metadata.image().bucket.points.some((point) => {
+      const { provedAtMs, damage } = this.withFinding(point);
+      return provedAtMs !== point.provedAtMs || damage !== point.damage;
+    });
+  }
+
+  withFinding(point: KeptPoint): KeptPoint {
+    return { ...point, ...this.#findings.get(point.id) };
+  }
+
+  /** Never rejects. */
+  async sweep(image: MetadataImage): Promise<void> {
+    const { bucket, rules, logger } = this.#context;
+    const giveBack = await this.#turn.take(1);
+    try {
+      const { deleted, unknown, suspects } = await sweep(bucket, image, rules);
+      logger.info('remote.swept', { deleted, unknown });
+      await this.#assess(suspects);
+      this.#sweepProblem = undefined;
+    } catch (error) {
+      this.#sweepProblem = `the sweep has failed: ${messageOf(error)}`;
+      this.#warn('remote.sweep.problem', this.#sweepProblem);
+    }
+    giveBack();
+  }
+
+  /** Begins to read the next point, if one is due. Never rejects. */
+  async proveNext(): Promise<void> {
+    const { clock, metadata } = this.#context;
+    if (!this.#proves || clock.monotonicMs() < this.#nextProofAtMs) return;
+    const point = metadata
+      .image()
+      .bucket.points.find(({ id, isComplete }) => isComplete && id > (this.#proof?.lastId ?? 0));
+    if (point === undefined) {
+      if (this.#proof?.cycle.isOver === true) this.#proof = undefined;
+      return;
+    }
+    const proof = (this.#proof ??= { cycle: new ProofCycle(this.#context, () => this.#proves), lastId: 0 });
+    this.#nextProofAtMs = Infinity;
+    try {
+      await this.#prove(proof.cycle, point);
+      proof.lastId = point.id;
+      this.#proofProblem = undefined;
+      this.#nextProofAtMs = 0;
+    } catch (error) {
+      this.#nextProofAtMs = clock.monotonicMs() + failurePauseMsMax;
+      if (!this.#proves) return;
+      this.#proofProblem = `point ${point.id} cannot be proved: ${messageOf(error)}`;
+      this.#warn('backup.proof.failed', this.#proofProblem);
+    }
+  }
+
+  get #storesFindings(): boolean {
+    return hasCapability(this.#context.metadata.image(), 'backupProofs');
+  }
+
+  get #proves(): boolean {
+    return this.#parts.isCurrent() && this.#storesFindings && this.#context.config().verifyBytesPerSecond > 0;
+  }
+
+  async #prove(cycle: ProofCycle, point: KeptPoint): Promise<void> {
+    await cycle.read(point);
+    const giveBack = await this.#turn.take(1);
+    await this.#assess(cycle.suspects).finally(giveBack);
+    const finding = this.#findings.get(point.id);
+    if (finding === undefined || finding.damage !== undefined) return;
+    this.#findings.set(point.id, {
+      ...finding,
+      provedAtMs: this.#context.clock.wallMs(),
+      readSinceMs: cycle.beganAtMs,
+    });
+  }
+
+  /** Takes the suspects out of `found`. Those of the last claim count too, so a new coordinator knows them before it has read everything. */
+  async #assess(found: Suspects): Promise<void> {
+    const { ownership, isCurrent, requestPoint } = this.#parts;
+    for (const [folder, nonces] of [...Object.entries(ownership.damage?.objects ?? {}), ...found.byFolder])
+      this.#suspects.add(folder, nonces);
+    found.byFolder.clear();
+    if (!isCurrent()) return;
+    const { damage, points, needsPoint } = await assessDamage(this.#context, this.#suspects);
+    if (!isCurrent()) return;
+    ownership.noteDamage(damage && { ...damage, objects: this.#storesFindings ? this.#suspects.report() : undefined });
+    if (damage !== undefined) this.#warn('remote.sweep.problem', damage.sentence);
+    if (needsPoint) requestPoint();
+    if (this.#storesFindings) this.#notePoints(points);
+  }
+
+  #notePoints(points: ReadonlyMap<number, string | undefined>): void {
+    for (const id of this.#findings.keys()) if (!points.has(id)) this.#findings.delete(id);
+    for (const [id, damage] of points) {
+      const proof = damage === undefined ? this.#findings.get(id) : { provedAtMs: undefined, readSinceMs: undefined };
+      this.#findings.set(id, { ...proof, damage });
+    }
+  }
+
+  #warn(event: string, reason: string): void {
+    if (!this.#context.bucket.isClosed) this.#context.problems.warn(event, event, { reason });
+  }
+}

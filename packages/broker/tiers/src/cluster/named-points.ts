@@ -1,0 +1,53 @@
+/** Keeps a backup point under a name, and releases it. Any node may do so; a point in progress is then taken again. */
+import { messageOf } from '@ottla/base';
+import { type KeptPoint, levelProblem } from '@ottla/metadata-core';
+import type { StorageContext } from '../context.ts';
+import { namingProblem } from '../core/points.ts';
+import { failurePauseMsMin, namingAttemptsMax } from '../limits.ts';
+import type { Ownership } from './ownership.ts';
+
+/** A repetition would not help. */
+class NamingRefused extends Error {
+  override readonly name = 'NamingRefused';
+}
+
+export function keepPoint(context: StorageContext, ownership: Ownership, id: number, name: string): Promise<void> {
+  return changeNames(context, ownership, (points) => {
+    const problem = levelProblem(context.metadata.image(), 'backupProofs')?.message ?? namingProblem(points, id, name);
+    if (problem !== undefined) throw new NamingRefused(problem);
+    return points.map((point) => (point.id === id ? { ...point, name } : point));
+  });
+}
+
+/** Resolves with the id of the point, or with 0 if none has this name. */
+export async function releasePoint(context: StorageContext, ownership: Ownership, name: string): Promise<number> {
+  let id = 0;
+  await changeNames(context, ownership, (points) => {
+    id ||= points.find((point) => point.name === name)?.id ?? 0;
+    return points.map((point) => (point.id === id ? { ...point, name: undefined } : point));
+  });
+  return id;
+}
+
+/** A restore learns the names from the claims. Two are written, so that a take-over keeps the point also if one of them is lost. */
+async function changeNames(
+  { bucket }: StorageContext,
+  ownership: Ownership,
+  change: (points: readonly KeptPoint[]) => readonly KeptPoint[],
+): Promise<void> {
+  for (let written = 0, failures = 0; written < 2; ) {
+    try {
+      await ownership.claim(({ points }) => change(points));
+      written += 1;
+    } catch (error) {
+      if (error instanceof NamingRefused) throw error;
+      failures += 1;
+      // Without a problem of the bucket, the coordinator has committed a claim or a point at the same time.
+      if (failures === namingAttemptsMax || ownership.problem !== undefined)
+        throw new Error(`the name may be unchanged in the bucket, so repeat the request: ${messageOf(error)}`, {
+          cause: error,
+        });
+      await bucket.pause(failurePauseMsMin);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+/** Decides which backup points stay. The next sweep deletes the others. */
+import { assert } from '@ottla/base';
+import type { KeptPoint } from '@ottla/metadata-core';
+import { namedPointsMax, olderPointsMax } from '../limits.ts';
+
+export interface PointRetention {
+  readonly backupEnable: boolean;
+  readonly backupRetentionMs: number;
+}
+
+/**
+ * The named points, the two newest complete ones, and the first one in each part of the retention time. A point that may be listed
+ * although its completion was not committed stays until a later one is complete. `expiryMs` is -Infinity while the clock is in doubt.
+ */
+export function keptPoints(
+  points: readonly KeptPoint[],
+  expiryMs: number,
+  { backupEnable, backupRetentionMs }: PointRetention,
+): readonly KeptPoint[] {
+  const named = points.filter(({ name }) => name !== undefined);
+  if (!backupEnable && backupRetentionMs === 0) return named;
+  const complete = points.filter(({ isComplete }) => isComplete);
+  const newest = complete.slice(backupEnable ? -2 : -1);
+  const spread = complete.filter(
+    (point, index) =>
+      expiryMs - point.takenAtMs < backupRetentionMs && beginsPart(point, complete[index - 1], backupRetentionMs),
+  );
+  const open = points.filter(({ id }) => id > (newest.at(-1)?.id ?? 0));
+  const kept = new Set([...named, ...newest, ...spread.slice(-2 * olderPointsMax), ...open.slice(-olderPointsMax)]);
+  assert(
+    complete.slice(-1).every((point) => kept.has(point)),
+    'the newest complete point stays',
+  );
+  return points.filter((point) => kept.has(point));
+}
+
+/** Whether a point is the first one in its part of the retention time, and so stays for all of that time. */
+export function beginsPart(point: KeptPoint, previous: KeptPoint | undefined, retentionMs: number): boolean {
+  const partOf = ({ takenAtMs }: KeptPoint): number => Math.floor((takenAtMs * olderPointsMax) / retentionMs);
+  return retentionMs > 0 && (previous === undefined || partOf(point) !== partOf(previous));
+}
+
+/** Why a point cannot be kept under this name; undefined if it can, or is already. */
+export function namingProblem(points: readonly KeptPoint[], id: number, name: string): string | undefined {
+  // `--point` takes an id or a name, so a name is never a number.
+  if (!/^[a-z][\w.-]{0,63}$/i.test(name))
+    return 'the name of a point begins with a letter, and has at most 64 letters, digits, ".", "_" and "-"';
+  const named = points.filter((one) => one.name !== undefined);
+  const other = named.find((one) => one.name === name || one.id === id);
+  if (other?.id === id && other.name === name) return undefined;
+  if (other !== undefined) return `point ${other.id} is already kept as "${other.name}"`;
+  const point = points.find((one) => one.id === id && one.isComplete);
+  if (point === undefined) return `the backup has no point ${id}; "ottla backup status" lists its points`;
+  if (point.damage !== undefined) return `point ${id} is damaged, so choose another one: ${point.damage}`;
+  if (named.length >= namedPointsMax)
+    return `${namedPointsMax} points are kept already; release one with "ottla backup release NAME"`;
+  return undefined;
+}

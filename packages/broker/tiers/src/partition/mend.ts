@@ -1,0 +1,79 @@
+/**
+ * Replaces the lost objects of a tiered partition. Its archive cannot begin again like that of a backup, because it has records that no
+ * log has. A lost list is built again from the segments, and a lost segment is uploaded again if the leader still has its records.
+ */
+import { assert } from '@ottla/base';
+import { Archive } from '../archive/archive.ts';
+import { objectBytesOf, type SegmentEntry } from '../archive/manifest.ts';
+import { relist } from '../archive/relist.ts';
+import { uploadSegments } from '../archive/upload.ts';
+import { unlessLost } from '../bucket/catalog.ts';
+import { nonceOf } from '../bucket/layout.ts';
+import type { Change, PartitionArchive } from './partition-archive.ts';
+
+/** `reported` has the nonces of objects with a wrong checksum; missing and short ones are found here. Resolves with whether it has committed. */
+export async function mend(of: PartitionArchive, change: Change, reported: readonly number[]): Promise<boolean> {
+  const { place, context, partition } = of;
+  const { before } = change;
+  const sizes = new Map<string, number>();
+  for await (const { key, bytes } of place.bucket.objects(place.folder)) sizes.set(key, bytes);
+  const isLost = (path: string, bytes = 1): boolean =>
+    reported.includes(nonceOf(path)) || (sizes.get(place.folder + path) ?? 0) < bytes;
+  // This node may still have lost lists in its cache.
+  const committed = await unlessLost(Archive.open(place, before));
+  const listed = committed && (await unlessLost(withoutPages(committed)));
+  const lists = [
+    `manifests/${before.manifest}`,
+    ...(committed?.manifest.pages ?? []).map(({ name }) => `pages/${name}`),
+  ];
+  const hasLostList = listed === undefined || lists.some((path) => isLost(path));
+  let archive = listed ?? (await relist(place, before, [...sizes.keys()], context.clock.wallMs()));
+  let segments = 0;
+  for (const lost of archive.manifest.segments.filter((one) => isLost(`segments/${one.name}`, objectBytesOf(one)))) {
+    const replaced = await unlessLost(replace(of, change, archive, lost));
+    archive = replaced ?? archive;
+    segments += Number(replaced !== undefined);
+  }
+  if (!hasLostList && segments === 0) return false;
+  assert(archive.manifest.endOffset === before.endOffset, 'a mended archive ends where the committed one does');
+  await change.commit(archive, { isTiered: true, startOffset: before.startOffset, uploadedAtMs: before.uploadedAtMs });
+  context.logger.warn('remote.objects.replaced', {
+    topic: partition.topicName,
+    partition: partition.index,
+    segments,
+    hasLostList,
+  });
+  return true;
+}
+
+async function withoutPages(archive: Archive): Promise<Archive> {
+  const segments: SegmentEntry[] = [];
+  for await (const segment of archive.segments(0)) segments.push(segment);
+  return archive.with({ pages: [], segments });
+}
+
+/** Undefined unless the log has all records of the segment that clients can still read. */
+async function replace(
+  of: PartitionArchive,
+  { newName, before }: Change,
+  archive: Archive,
+  lost: SegmentEntry,
+): Promise<Archive | undefined> {
+  const { log, context, place } = of;
+  const { endOffset, uploadedAtMs } = lost;
+  const from = Math.max(lost.startOffset, before.startOffset);
+  if (from < log.startOffset || from >= endOffset) return undefined;
+  const kept = from > lost.startOffset ? Archive.empty(place, from) : await archive.upTo(from);
+  const { segmentBytes } = context.config();
+  const upload = { ...context, log, endOffset, flushes: true, segmentBytes, newName, memory: context.uploadMemory };
+  // The upload of a tiered archive would skip records that local retention deletes meanwhile. This one must fail then.
+  let head = kept.with({ isTiered: false });
+  while (head.manifest.endOffset < endOffset) head = await uploadSegments(head, upload);
+  assert(head.manifest.endOffset === endOffset, 'a segment ends with a batch of the log');
+  const segments = [
+    ...head.manifest.segments.map((one) => (one.startOffset < from ? one : { ...one, uploadedAtMs })),
+    ...archive.manifest.segments.filter((one) => one.startOffset >= endOffset),
+  ];
+  const bytes = segments.reduce((sum, one) => sum + one.batchBytes, 0);
+  return archive.with({ firstOffset: head.manifest.firstOffset, segments, segmentCount: segments.length, bytes });
+}
