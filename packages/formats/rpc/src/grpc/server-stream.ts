@@ -63,7 +63,8 @@ export class GrpcServerStream implements RpcStream<unknown> {
     }
     call.on('data', (bytes: Buffer) => this.#received(registration.method.request, bytes));
     call.on('end', () => {
-      if (!this.#over) this.#handler?.ended();
+      if (isCutOff(call)) this.#gone('cancelled', 'the client gave up the call, or its connection was lost');
+      else if (!this.#over) this.#handler?.ended();
     });
   }
 
@@ -153,6 +154,15 @@ export class GrpcServerStream implements RpcStream<unknown> {
     if (!this.#finish()) return;
     this.#handler?.failed(new RpcError(code, message));
   }
+}
+
+/**
+ * Node also ends the readable side of an HTTP/2 stream when its socket closes, and the library passes that on as the end of
+ * the requests. After a real end the stream is still open for responses. A test checks these internals of the library.
+ */
+function isCutOff(call: GrpcServerCall): boolean {
+  const stream = (call as unknown as { call?: { stream?: { closed: boolean; destroyed: boolean } } }).call?.stream;
+  return stream !== undefined && (stream.closed || stream.destroyed);
 }
 
 function tooLarge(bytes: number, bytesMax: number): RpcError {
