@@ -177,6 +177,8 @@ export const scheduleRecordBytesMax: number = 8 * 1024;
 export const scheduleIntervalMsMin = 1_000;
 /** Milliseconds until a run that has failed is tried again. */
 export const scheduleRetryMs = 500;
+/** Years in which a cron expression must have a run. A fifth Monday in February can take 40. Above: INVALID_REQUEST. */
+export const cronSearchYearsMax = 41;
 /** Missed runs of a cron expression that are counted. The record of the next run states at most this number. */
 export const missedRunsCountedMax = 100;
 /** Moves of one proposal that a node recognises when a client of version 0.3.0 submits them. Further ones count as placed by hand. */

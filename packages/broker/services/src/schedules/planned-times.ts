@@ -1,5 +1,6 @@
 /** The times of a schedule's runs. Each follows from the planned time before it, never from the moment of a timer. */
 import { missedRunsCountedMax } from '../limits.ts';
+import { firstSecondMs, nextCronMs } from './cron-times.ts';
 
 export interface Times {
   readonly name: string;
@@ -19,14 +20,15 @@ export interface DueRun {
 
 /** The first planned time behind `afterMs`. Throws if the expression is invalid, or has no such time. */
 export async function nextRunMs(times: Times, afterMs: number): Promise<number> {
-  return times.cron === '' ? afterMs + times.everyMs : (await cronFrom(times, afterMs)).next().getTime();
+  return times.cron === '' ? afterMs + times.everyMs : (await parseCron(times))(afterMs);
 }
 
 /** The average over the ten runs after `firstMs`. */
 export async function runsPerSecondOf(times: Times, firstMs: number): Promise<number> {
   if (times.cron === '') return 1_000 / times.everyMs;
-  const runs = await cronFrom(times, firstMs);
-  const lastMs = Math.max(...Array.from({ length: 10 }, () => runs.next().getTime()));
+  const runAfter = await parseCron(times);
+  let lastMs = firstMs;
+  for (let runs = 0; runs < 10; runs += 1) lastMs = runAfter(lastMs);
   return 10_000 / (lastMs - firstMs);
 }
 
@@ -37,24 +39,21 @@ export async function dueRun(times: Times, plannedMs: number, nowMs: number): Pr
     const lastMs = plannedMs + missed * times.everyMs;
     return { plannedMs: lastMs, missed, nextMs: lastMs + times.everyMs };
   }
-  const runs = await cronFrom(times, plannedMs);
+  const runAfter = await parseCron(times);
   let lastMs = plannedMs;
   for (let missed = 0; missed < missedRunsCountedMax; missed += 1) {
-    const nextMs = runs.next().getTime();
+    const nextMs = runAfter(lastMs);
     if (nextMs > nowMs) return { plannedMs: lastMs, missed, nextMs };
     lastMs = nextMs;
   }
-  lastMs = Math.max(lastMs, (await cronFrom(times, nowMs + 1)).prev().getTime());
-  return { plannedMs: lastMs, missed: missedRunsCountedMax, nextMs: await nextRunMs(times, nowMs) };
+  lastMs = firstSecondMs(lastMs, nowMs, (ms) => runAfter(ms) > nowMs);
+  return { plannedMs: lastMs, missed: missedRunsCountedMax, nextMs: runAfter(nowMs) };
 }
 
-interface CronRuns {
-  next(): { getTime(): number };
-  prev(): { getTime(): number };
-}
-
-async function cronFrom({ cron, timeZone, name }: Times, fromMs: number): Promise<CronRuns> {
+/** Resolves with the function that gives the first run behind a time. */
+async function parseCron({ cron, timeZone, name }: Times): Promise<(afterMs: number) => number> {
   const { CronExpressionParser } = await import('cron-parser');
   // With the seed, "H" means the same time on all nodes.
-  return CronExpressionParser.parse(cron, { currentDate: fromMs, tz: timeZone || 'UTC', hashSeed: name });
+  const { fields } = CronExpressionParser.parse(cron, { currentDate: 0, tz: 'UTC', hashSeed: name });
+  return (afterMs) => nextCronMs(fields, timeZone || 'UTC', afterMs);
 }

@@ -159,6 +159,10 @@ function problemOf({ name, cron, timeZone, everyMs, key, value }: Schedule): str
   if (cron === '' && timeZone !== '') return 'A time zone applies only to a cron expression.';
   if (cron !== '' && (cron.length > 500 || !/^@\w+$|^\S+(\s+\S+){4,5}$/.test(cron.trim())))
     return 'A cron expression has five fields, such as "30 2 * * 1-5", or six that begin with the seconds.';
+  const fields = cron.trim().split(/\s+/);
+  // EventBridge demands "?" for one of its days. These are the hour and the month if the seconds come first.
+  if (fields.length === 6 && (fields[2] === '?' || fields[4] === '?'))
+    return `"${cron}" ends with a year as in EventBridge, but six fields begin with the seconds here. Write "${fields.slice(0, 5).join(' ')}", and give weekdays by name, because 1 is Monday here.`;
   if (timeZone !== '' && !isTimeZone(timeZone))
     return `There is no time zone "${timeZone.slice(0, 100)}"; use a name such as Europe/Berlin.`;
   if ((key?.length ?? 0) + (value?.length ?? 0) > scheduleRecordBytesMax)
