@@ -198,6 +198,12 @@ export async function setGroupOffsets(
   const result = await resultOf<readonly ErrorCode[]>((answer) =>
     parts.services.groupOffsets.commit(caller, { ...withoutMembership, offsets: items }, answer),
   );
+  // A share group refuses commits with this code. It has start offsets instead.
+  if (result.ok && result.reply.includes(ErrorCode.GROUP_ID_NOT_FOUND)) {
+    const set = await parts.services.queues.groups.setOffsets(caller, groupId, offsets);
+    const codes = set.ok ? set.reply.map(({ error }) => error) : offsets.map(() => set.outcome.code);
+    return { offsets: resultsOf(parts, caller, { places: offsets, codes, group: ['read', groupId] }) };
+  }
   if (result.ok && result.reply.includes(ErrorCode.NONE))
     parts.admission.audit.changed(caller, 'group.offsets.set', { group: groupId });
   // A group with members refuses a commit without membership like that of an unknown member.

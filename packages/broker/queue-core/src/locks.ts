@@ -20,6 +20,8 @@ export interface Lock {
 export class Locks {
   readonly #byOffset = new Map<number, Lock>();
   readonly #locks = new Set<Lock>();
+  /** The number of records of each holder that has some. Their sum is `size`. */
+  readonly #counts = new Map<Holder, number>();
   /** No lock ends before this time. */
   #firstEndMs = Infinity;
 
@@ -43,6 +45,7 @@ export class Locks {
       this.#locks.add(lock);
     }
     lock.size += 1;
+    this.#count(lock.holder, 1);
     lock.offsets.push(offset);
     this.#byOffset.set(offset, lock);
   }
@@ -52,7 +55,19 @@ export class Locks {
     if (lock === undefined) return;
     this.#byOffset.delete(offset);
     lock.size -= 1;
+    this.#count(lock.holder, -1);
     if (lock.size === 0) this.#locks.delete(lock);
+  }
+
+  countOf(holder: Holder): number {
+    return this.#counts.get(holder) ?? 0;
+  }
+
+  /** The lock lasts its time without a holder. */
+  orphan(lock: Lock): void {
+    this.#count(lock.holder, -lock.size);
+    this.#count(nobody, lock.size);
+    lock.holder = nobody;
   }
 
   heldBy(holder: Holder): Lock[] {
@@ -73,6 +88,12 @@ export class Locks {
       else this.#firstEndMs = Math.min(this.#firstEndMs, lock.untilMs);
     }
     return this.offsetsOf(ended);
+  }
+
+  #count(holder: Holder, change: number): void {
+    const count = this.countOf(holder) + change;
+    if (count === 0) this.#counts.delete(holder);
+    else this.#counts.set(holder, count);
   }
 }
 

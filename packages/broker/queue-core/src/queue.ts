@@ -160,10 +160,18 @@ export class Queue {
     return this.#locks.size < this.rules.locksMax && this.#firstOffset(this.mayBegin) < Infinity;
   }
 
+  /** About the number of known records that could be delivered now. */
+  get readyCount(): number {
+    return this.#records.ready.size + this.#records.retries.size;
+  }
+
+  heldCount(holder: Holder): number {
+    return this.#locks.countOf(holder);
+  }
+
   /** The next read below `endOffset`, which is the end of what the group may see. */
   nextRead(endOffset: number): WantedRead | undefined {
-    const { ready, retries } = this.#records;
-    const wantsNew = this.nextOffset < endOffset && ready.size + retries.size < this.rules.locksMax && !this.isFull;
+    const wantsNew = this.nextOffset < endOffset && this.readyCount < this.rules.locksMax && !this.isFull;
     return this.#intake.nextRead(wantsNew);
   }
 
@@ -226,7 +234,7 @@ export class Queue {
   abandon(holder: Holder, how: 'closed' | 'lost', now: Moment): void {
     const locks = this.#locks.heldBy(holder);
     if (how === 'lost' && keepsLocks(this.rules)) {
-      for (const lock of locks) lock.holder = nobody;
+      for (const lock of locks) this.#locks.orphan(lock);
       return;
     }
     for (const offset of this.#locks.offsetsOf(locks)) {

@@ -10,6 +10,7 @@ import {
 } from '@ottla/client-core';
 import { kafkaErrorOf } from './error-kinds.ts';
 import type { GroupDescription, NewGroupOffset } from './group-types.ts';
+import type { QueueAdmin } from './queue-admin.ts';
 import type { OffsetAnswer, OffsetQuestion, TopicDescription, TopicPartition } from './types.ts';
 
 /** Where a group shall continue. Each new offset is limited to the records that can be read. */
@@ -65,6 +66,7 @@ export class OffsetResetError extends InvalidStateError {
 
 /** The calls of the admin client that a plan needs. */
 interface Source {
+  readonly queues: Pick<QueueAdmin, 'describe'>;
   describeGroups(ids: readonly string[], options: { readonly lag: boolean }): Promise<readonly GroupDescription[]>;
   describeTopics(names: readonly string[], options: { readonly sizes: boolean }): Promise<readonly TopicDescription[]>;
   listOffsets(partitions: readonly TopicPartition[], at: OffsetQuestion): Promise<readonly OffsetAnswer[]>;
@@ -87,14 +89,28 @@ export async function planOffsetReset(
     const advice = `stop ${memberCount === 1 ? 'it' : 'them'} first; nothing was changed`;
     throw new OffsetResetError('hasMembers', `group ${groupId} has ${counted(memberCount, 'member')}: ${advice}`);
   }
-  const committed = (group?.offsets ?? []).filter(({ offset }) => offset >= 0);
+  const current = group?.protocolType === 'share' ? await startOffsetsOf(admin, groupId) : (group?.offsets ?? []);
+  const committed = current.filter(({ offset }) => offset >= 0);
   if (topics.length === 0 && group === undefined)
     throw new OffsetResetError('noGroup', `there is no group ${groupId}; to create it, name its topics`);
-  if (topics.length === 0 && committed.length === 0)
+  // A partition whose state cannot be read has no start offset, and a reset is the remedy for that.
+  const known = group?.protocolType === 'share' ? current : committed;
+  if (topics.length === 0 && known.length === 0)
     throw new OffsetResetError('noOffsets', `group ${groupId} has no committed offsets; name its topics`);
-  const partitions = topics.length === 0 ? committed : await partitionsOf(admin, topics);
+  const partitions = topics.length === 0 ? known : await partitionsOf(admin, topics);
   const offsets = await newOffsets(admin, partitions, byPartition(committed), reset);
   return { groupId, groupExists: group !== undefined, memberCount, offsets };
+}
+
+/** A share group commits no offsets. Its position in a partition is the first unfinished record. */
+async function startOffsetsOf(admin: Source, groupId: string): Promise<readonly NewGroupOffset[]> {
+  const queues = await admin.queues.describe(groupId).catch((error: unknown) => {
+    if (kafkaErrorOf(error) !== 'GROUP_ID_NOT_FOUND') throw error;
+    return [];
+  });
+  return queues.flatMap(({ topic, partitions }) =>
+    partitions.map(({ partition, startOffset }) => ({ topic, partition, offset: startOffset })),
+  );
 }
 
 /** Also checks the argument. */

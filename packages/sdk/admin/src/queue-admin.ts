@@ -14,6 +14,8 @@ export interface QueueCounts {
   readonly delayed: number;
   /** Waiting for an earlier record with their key. */
   readonly blocked: number;
+  /** Offsets from the first record of an open transaction on. They wait for its end, and are in no other count. */
+  readonly uncommitted: number;
   /** Failed for good, and their dead letter is not written yet. */
   readonly dying: number;
   /** Failed for good. They can be redriven. */
@@ -130,6 +132,7 @@ function described({ groupId, topic, workers, paused, deadLetterTopic, partition
     active: sum('active'),
     delayed: sum('delayed'),
     blocked: sum('blocked'),
+    uncommitted: sum('uncommitted'),
     dying: sum('dying'),
     dead: sum('dead'),
     lost: sum('lost'),

@@ -16,12 +16,25 @@ const decoder = new TextDecoder();
 
 /** An attempt that this worker holds. Its handler gets it as the `Job`. */
 export class HeldJob implements Job<unknown, unknown> {
+  /** An own property, so that `{ ...job }` has it. The controller is created at the first use, because most handlers never ask for it. */
+  static readonly #signalProperty: PropertyDescriptor = {
+    enumerable: true,
+    get(this: HeldJob): AbortSignal {
+      this.#controller ??= new AbortController();
+      return this.#controller.signal;
+    },
+  };
+
+  readonly id: string;
   data: unknown;
   key: unknown;
   readonly partition: number;
   readonly offset: number;
   readonly attempt: number;
   readonly isLastAttempt: boolean;
+  readonly timestamp: number;
+  readonly headers: Readonly<Record<string, string>>;
+  declare readonly signal: AbortSignal;
   #controller: AbortController | undefined;
   readonly #lock: JobLock;
 
@@ -30,7 +43,11 @@ export class HeldJob implements Job<unknown, unknown> {
     this.offset = place.offset;
     this.attempt = place.attempt;
     this.isLastAttempt = place.attempt >= place.attemptsMax;
+    this.id = `${place.partition}-${place.offset}`;
+    this.timestamp = lock.record?.timestampMs ?? -1;
+    this.headers = textsOf(lock.record?.headers ?? []);
     this.#lock = lock;
+    Object.defineProperty(this, 'signal', HeldJob.#signalProperty);
   }
 
   /** For the worker. It is no own property, so that a job can be logged and compared. */
@@ -38,29 +55,15 @@ export class HeldJob implements Job<unknown, unknown> {
     return this.#lock;
   }
 
-  get id(): string {
-    return `${this.partition}-${this.offset}`;
-  }
-
-  get timestamp(): number {
-    return this.#lock.record?.timestampMs ?? -1;
-  }
-
-  get headers(): Readonly<Record<string, string>> {
-    const headers = this.#lock.record?.headers ?? [];
-    return Object.fromEntries(headers.map(({ key, value }) => [key, decoder.decode(value ?? undefined)]));
-  }
-
-  /** Created at the first use, because most handlers never ask for it. */
-  get signal(): AbortSignal {
-    this.#controller ??= new AbortController();
-    return this.#controller.signal;
-  }
-
   abort(reason: Error): void {
     this.#controller ??= new AbortController();
     this.#controller.abort(reason);
   }
+}
+
+function textsOf(headers: BatchRecord['headers']): Record<string, string> {
+  if (headers.length === 0) return {};
+  return Object.fromEntries(headers.map(({ key, value }) => [key, decoder.decode(value ?? undefined)]));
 }
 
 /** What the worker knows about the lock of a job. */

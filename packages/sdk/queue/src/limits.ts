@@ -2,8 +2,14 @@
 
 /** Milliseconds by which a job can be delayed. Above: `InvalidOptionError`. */
 export const delayMsMax: number = 366 * 86_400_000;
-/** Milliseconds for which the creation of topic and group is repeated after errors that may pass. Then `add` rejects. */
-export const setUpMsMax = 30_000;
+/** Milliseconds for which `add` and the set-up are repeated after retriable errors, unless `addTimeout` is set. Then they reject. */
+export const addMsDefault = 30_000;
+/** Milliseconds after which a queue whose jobs cannot be sent checks that its topic still exists. */
+export const stalledAddMs = 1_000;
+/** Jobs of a partition that all workers hold at once, unless the group or the nodes set `share.partition.max.record.locks`. Further ones wait. */
+export const activeJobsMax = 100_000;
+/** Milliseconds for which handlers may block the event loop. Then the worker sends its outcomes and renewals before it begins another one. */
+export const blockingMsMax = 100;
 /** Jobs that a worker holds beyond its concurrency. It holds about as many as it begins within `prefetchMs`. */
 export const prefetchedJobsMax = 1_000;
 /** Milliseconds of work that a worker holds in advance. */
@@ -12,15 +18,15 @@ export const prefetchMs = 50;
 export const unbegunMsMax = 250;
 /** Milliseconds between two checks of a worker's locks. */
 export const lockCheckMs = 100;
-/** Milliseconds between two looks at the leaders of the topic: usually, and while a node does not answer. */
-export const leaderCheckMs = { usual: 5_000, troubled: 250 } as const;
+/** Milliseconds between two requests for the leaders of the topic: usually, and while a node does not answer. */
+export const leaderCheckMs = { usual: 5_000, failing: 250 } as const;
 /** Milliseconds without a confirmation after which a node may have lost its partitions. */
 export const confirmationMsMax = 1_000;
 /** Outcomes in one message. Further ones are sent in the next. */
 export const outcomesPerMessageMax = 2_000;
 /** Characters of an error that are sent for the dead letter. */
 export const reasonCharsMax = 1_000;
-/** Milliseconds that `close` waits for running handlers by default, and then for the last confirmations. */
-export const closeMs = { handlers: 30_000, confirmations: 10_000 } as const;
+/** Milliseconds that `close` waits: for handlers by default, for the last confirmations at most, and for these beyond its timeout. */
+export const closeMs = { handlers: 30_000, confirmations: 10_000, grace: 500 } as const;
 /** A lock is renewed when less than this share of it is left. */
 export const renewalShare = 0.6;

@@ -37,6 +37,8 @@ export interface QueueOptions extends ClientOptions {
   readonly group?: string;
   /** For a topic that the queue creates. Any number of workers can share one partition. Default: that of the cluster. */
   readonly partitions?: number;
+  /** How long `add` and `schedule` try while the cluster does not answer. Default: 30 s. */
+  readonly addTimeout?: Duration;
   /** How often a job is tried, from 1 to 255. Default: 5. */
   readonly attempts?: number;
   /** Default: exponential, from 1 s. */
@@ -71,7 +73,7 @@ export interface WorkOptions<Data = unknown, Key = string | null> {
   /** How many handlers run at once. Default: 1. */
   readonly concurrency?: number;
   /** Receives the error of each failed attempt with its job, and problems of the worker without one. Default: a warning in the log. */
-  readonly onError?: (error: unknown, job: Job<Data, Key> | undefined) => void;
+  readonly onError?: (error: unknown, job: Job<Data, Key> | undefined) => unknown;
 }
 
 /** Either `cron` or `every`. */
@@ -96,6 +98,7 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
     ...clientOptionNames.names,
     group: true,
     partitions: true,
+    addTimeout: true,
     attempts: true,
     backoff: true,
     lockDuration: true,
@@ -151,6 +154,15 @@ export function dueMsOf(options: AddOptions<unknown>, nowMs: number): number | u
     throw new InvalidOptionError(`at is ${atMs} ms after 1970, which looks like seconds; multiply it by 1000`);
   if (atMs > nowMs + delayMsMax) throw new InvalidOptionError('at is more than 366 days ahead');
   return Math.max(0, atMs);
+}
+
+/** The headers of a job's record. */
+export function headersOf({ headers }: AddOptions<unknown>, dueMs: number | undefined): [string, string][] {
+  const texts = headers === undefined ? [] : Object.entries(headers);
+  for (const [name, text] of texts)
+    if (typeof text !== 'string') throw new InvalidOptionError(`the header ${name} must be text`);
+  if (dueMs !== undefined) texts.push(['ottla-deliver-at', String(Math.ceil(dueMs))]);
+  return texts;
 }
 
 export function msOf(name: string, duration: Duration, least: number, most: number): number {

@@ -1,29 +1,26 @@
 import { Admin, type QueueDescription, type ScheduleDescription } from '@ottla/admin';
-import { isError } from '@ottla/base';
 import {
   type ClientOptions,
   type ClientPlatform,
-  ClosedError,
   clientOptionNames,
-  type Deserializer,
   InvalidOptionError,
   integerOption,
   listArgument,
   objectArgument,
   platformOf,
-  SerializationError,
-  type Serializer,
   serdes,
   textArgument,
+  timeoutArgument,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
-import { Producer, type ProducerRecord } from '@ottla/producer';
 import type { JobHandler } from './job.ts';
+import type { AnyTopic, JobRecord, QueueTopic } from './job-codec.ts';
+import { JobSender } from './job-sender.ts';
+import { addMsDefault, closeMs } from './limits.ts';
 import {
   type AddOptions,
   checkNames,
   chosenConfigs,
-  dueMsOf,
   msOf,
   type NewJob,
   type QueueOptions,
@@ -34,18 +31,6 @@ import {
 } from './options.ts';
 import { SetUp } from './set-up.ts';
 import { Worker } from './worker.ts';
-
-/** A topic with its serializers, as `defineTopic` returns it. */
-export interface QueueTopic<Data, Key, Received, ReceivedKey> {
-  readonly name: string;
-  readonly key: Serializer<Key> & Deserializer<ReceivedKey>;
-  readonly value: Serializer<Data> & Deserializer<Received>;
-}
-
-type Header = { readonly key: string; readonly value: Uint8Array | null };
-type JobRecord = ProducerRecord<Uint8Array, Uint8Array>;
-
-const encoder = new TextEncoder();
 
 /**
  * Jobs for any number of workers. The topic and its share group are created at the first use.
@@ -61,36 +46,30 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   readonly name: string;
   /** The name of the share group. */
   readonly group: string;
-  readonly #topic: QueueTopic<Data, Key, Received, ReceivedKey>;
+  readonly #topic: AnyTopic;
   readonly #client: ClientOptions;
   readonly #platform: ClientPlatform;
   readonly #admin: Admin;
   readonly #setUp: SetUp;
   readonly #workers = new Set<Worker>();
-  readonly #adding = new Set<Promise<unknown>>();
-  #producer: Producer | undefined;
-  /** Resolves with the time for which the topic keeps a job. */
-  #prepared: Promise<number> | undefined;
+  readonly #sender: JobSender;
   #closing: Promise<void> | undefined;
   #isClosed = false;
-  /** False until serializers have loaded their schemas. */
-  #canSerialize: boolean;
 
   /** With a name, jobs are JSON and keys are text. Throws an `InvalidOptionError`. Connects at the first use. */
   constructor(topic: string | QueueTopic<Data, Key, Received, ReceivedKey>, options: QueueOptions = {}) {
     const plain = { name: topic, key: serdes.string, value: serdes.json };
     // JavaScript can pass anything.
     const isTyped = typeof topic === 'object' && (topic as unknown) !== null;
-    this.#topic = isTyped ? topic : (plain as QueueTopic<Data, Key, Received, ReceivedKey>);
+    this.#topic = (isTyped ? topic : plain) as AnyTopic;
     this.name = textArgument('the name of the queue', this.#topic.name);
-    const { group = this.name, partitions } = objectArgument(
-      'options',
-      options,
-      'an object, for example { attempts: 3 }',
-    );
+    const {
+      group = this.name,
+      partitions,
+      addTimeout = addMsDefault,
+    } = objectArgument('options', options, 'an object, for example { attempts: 3 }');
     this.group = textArgument('group', group);
-    const { key, value } = this.#topic;
-    this.#canSerialize = key.loadToSerialize === undefined && value.loadToSerialize === undefined;
+    const timeoutMs = msOf('addTimeout', addTimeout, 100, 86_400_000);
     if (partitions !== undefined) integerOption('partitions', partitions, 1);
     const chosen = chosenConfigs(options);
     this.#client = Object.fromEntries(Object.entries(options).filter(([name]) => name in clientOptionNames.names));
@@ -106,14 +85,22 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       partitions,
       chosen,
       isClosed,
+      timeoutMs,
+    });
+    this.#sender = new JobSender({
+      client: this.#client,
+      platform: this.#platform,
+      topic: this.#topic,
+      setUp: this.#setUp,
+      timeoutMs,
     });
   }
 
   /** Adds a job. Resolves with its id when it is replicated and on disk. */
   async add(data: Data, options: AddOptions<Key> = {}): Promise<string> {
     objectArgument('options', options, "an object, for example { delay: '5m' }");
-    const { partition, offset } = await this.#send([{ ...options, data }], ([record]) =>
-      (options.transaction ?? this.#sender).send(record as JobRecord),
+    const { partition, offset } = await this.#sender.send([{ ...options, data }], ([record]) =>
+      (options.transaction ?? this.#sender.producer).send(record as JobRecord),
     );
     return `${partition}-${offset}`;
   }
@@ -125,12 +112,12 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
         throw new InvalidOptionError(
           'each job must be an object such as { data, key, delay }; transaction is an option of addMany',
         );
-    await this.#send(jobs, (records) => (options.transaction ?? this.#sender).sendMany(records));
+    await this.#sender.send(jobs, (records) => (options.transaction ?? this.#sender.producer).sendMany(records));
   }
 
   /** Runs the handler for each job that this worker gets, until `close`. It reconnects by itself, and reports problems to `onError`. */
   work(handler: JobHandler<Received, ReceivedKey>, options: WorkOptions<Received, ReceivedKey> = {}): Worker {
-    this.#checkOpen();
+    this.#setUp.checkOpen();
     if (typeof handler !== 'function') throw new InvalidOptionError('work needs a function that takes a job');
     const { concurrency = 1, onError } = objectArgument(
       'options',
@@ -145,7 +132,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       concurrency: integerOption('concurrency', concurrency, 1),
       handler: handler as JobHandler<unknown, unknown>,
       onError: onError as WorkOptions<unknown, unknown>['onError'],
-      setUp: () => this.#setUp.forWorking(),
+      setUp: () => this.#setUp.forWorking(concurrency),
       closed: () => this.#workers.delete(worker),
     });
     this.#workers.add(worker);
@@ -164,22 +151,24 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     );
     checkNames(times, ['cron', 'timeZone', 'every', 'key'], 'a schedule');
     const everyMs = every === undefined ? undefined : msOf('every', every, 1_000, 2 ** 40);
-    return this.#send([{ data, key }], ([record]) => {
-      if ((record?.headers as readonly unknown[]).length > 0)
+    return this.#sender.send([{ data, key }], ([record]) => {
+      if ((record as JobRecord).headers.length > 0)
         throw new InvalidOptionError('a schedule cannot store the headers that the serializer adds');
       const content = { key: record?.key ?? undefined, value: record?.value ?? undefined };
-      return this.#admin.schedules.put({ topic: this.name, name, cron, timeZone, everyMs, ...content });
+      return this.#setUp.retry(() =>
+        this.#admin.schedules.put({ topic: this.name, name, cron, timeZone, everyMs, ...content }),
+      );
     });
   }
 
   /** Deletes a schedule. Resolves with whether it existed. */
   unschedule(name: string): Promise<boolean> {
-    return this.#admin.schedules.delete(this.name, name);
+    return this.#setUp.retry(() => this.#admin.schedules.delete(this.name, name), ['UNKNOWN_TOPIC_OR_PARTITION']);
   }
 
   /** The schedules of this queue, with their next runs. */
   schedules(): Promise<ScheduleDescription[]> {
-    return this.#admin.schedules.list(this.name);
+    return this.#setUp.retry(() => this.#admin.schedules.list(this.name));
   }
 
   /** The numbers of jobs in each state. Rejects before the queue exists. */
@@ -205,9 +194,9 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return this.#admin.queues.redrive(this.group, this.name, jobId);
   }
 
-  /** Closes the workers like `Worker.close`, waits for jobs that are being added, and disconnects. */
-  close(timeoutMs?: number): Promise<void> {
-    this.#closing ??= this.#close(timeoutMs);
+  /** Closes the workers like `Worker.close`, waits within the same time for jobs that are being added, and disconnects. */
+  async close(timeoutMs: number = closeMs.handlers): Promise<void> {
+    this.#closing ??= this.#close(timeoutArgument('timeoutMs', timeoutMs));
     return this.#closing;
   }
 
@@ -216,101 +205,12 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** Handlers that are still running may add jobs. */
-  async #close(timeoutMs: number | undefined): Promise<void> {
+  async #close(timeoutMs: number): Promise<void> {
+    const { clock } = this.#platform;
+    const deadlineMs = clock.monotonicMs() + Math.max(timeoutMs, closeMs.grace);
     await Promise.all([...this.#workers].map((worker) => worker.close(timeoutMs)));
     this.#isClosed = true;
-    await Promise.allSettled(this.#adding);
-    await Promise.all([this.#producer?.close(), this.#admin.close()]);
+    await this.#sender.close(deadlineMs - clock.monotonicMs());
+    await this.#admin.close();
   }
-
-  get #sender(): Producer {
-    this.#producer ??= new Producer({ ...this.#client, allowAutoTopicCreation: false });
-    return this.#producer;
-  }
-
-  #checkOpen(): void {
-    if (this.#isClosed) throw new ClosedError(`queue ${this.name} is closed`);
-  }
-
-  /** Calls reach `send` in their order. */
-  #send<Result>(
-    jobs: readonly NewJob<Data, Key>[],
-    send: (records: readonly JobRecord[]) => Promise<Result>,
-  ): Promise<Result> {
-    this.#checkOpen();
-    const nowMs = this.#platform.clock.wallMs();
-    const dueTimes = jobs.map((job) => dueMsOf(job, nowMs));
-    const delayMs = dueTimes.reduce<number>((most, dueMs = nowMs) => Math.max(most, dueMs - nowMs), 0);
-    const given = [...jobs];
-    const serialize = (): JobRecord[] => given.map((job, index) => this.#recordOf(job, dueTimes[index], nowMs));
-    // The caller may change its objects as soon as this call returns.
-    const records = this.#canSerialize ? serialize() : undefined;
-    this.#prepared ??= this.#prepare();
-    const prepared = this.#prepared;
-    const sending = prepared.then((retentionMs) => {
-      if (delayMs > 0) this.#checkDelay(delayMs, retentionMs);
-      return send(records ?? serialize());
-    });
-    const forget = (): void => void this.#adding.delete(sending);
-    this.#adding.add(sending);
-    sending.then(forget, () => {
-      forget();
-      // The topic may be deleted or changed, so the next call looks at it again.
-      if (this.#prepared === prepared) this.#prepared = undefined;
-    });
-    return sending;
-  }
-
-  async #prepare(): Promise<number> {
-    const { name, key, value } = this.#topic;
-    const retentionMs = await this.#setUp.forAdding();
-    await Promise.all([key.loadToSerialize?.(name, 'key'), value.loadToSerialize?.(name, 'value')]);
-    this.#canSerialize = true;
-    return retentionMs;
-  }
-
-  #checkDelay(delayMs: number, retentionMs: number): void {
-    if (delayMs < retentionMs) return;
-    throw new InvalidOptionError(
-      Number.isNaN(retentionMs)
-        ? `a delay needs the right describeConfigs on topic ${this.name}, to check that the topic keeps the job so long`
-        : `the delay is ${delayMs} ms, and topic ${this.name} deletes records after ${retentionMs} ms; set retention.keep.unfinished=true on the topic`,
-    );
-  }
-
-  #recordOf({ data, key, headers: given }: NewJob<Data, Key>, dueMs: number | undefined, timestamp: number): JobRecord {
-    if (typeof (data as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function')
-      throw new InvalidOptionError('the data of a job is a promise; await it first');
-    const headers: Header[] =
-      given === undefined
-        ? []
-        : Object.entries(given).map(([name, text]) => ({ key: name, value: encoder.encode(textOf(name, text)) }));
-    if (dueMs !== undefined) headers.push({ key: 'ottla-deliver-at', value: encoder.encode(String(Math.ceil(dueMs))) });
-    const topic = this.name;
-    const bytesOf = <Value>(serializer: Serializer<Value>, value: Value, part: 'key' | 'value'): Uint8Array | null =>
-      serializer.serializeWith === undefined
-        ? serializer.serialize(value, topic)
-        : serializer.serializeWith(value, topic, { part, headers });
-    try {
-      const keyBytes = key === undefined || key === null ? null : bytesOf(this.#topic.key, key, 'key');
-      const value = bytesOf(this.#topic.value, data, 'value');
-      return {
-        topic,
-        key: keyBytes,
-        value,
-        headers: headers.map((one) => [one.key, one.value] as const),
-        timestamp: Math.floor(timestamp),
-      };
-    } catch (cause) {
-      throw new SerializationError(
-        `a job for ${topic} cannot be serialized: ${isError(cause) ? cause.message : String(cause)}`,
-        { cause },
-      );
-    }
-  }
-}
-
-function textOf(name: string, value: unknown): string {
-  if (typeof value === 'string') return value;
-  throw new InvalidOptionError(`the header ${name} must be text`);
 }

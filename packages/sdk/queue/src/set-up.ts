@@ -1,8 +1,16 @@
 import type { Admin, ConfigDescription } from '@ottla/admin';
 import { messageOf } from '@ottla/base';
-import { type ClientPlatform, ClosedError, InvalidOptionError, OttlaClientError, wait } from '@ottla/client-core';
-import { setUpMsMax } from './limits.ts';
+import {
+  type ClientPlatform,
+  ClosedError,
+  InvalidOptionError,
+  OttlaClientError,
+  TimedOutError,
+  wait,
+} from '@ottla/client-core';
+import { activeJobsMax } from './limits.ts';
 import { baseConfigs, deadLetterConfig, defaultConfigs, orderConfig } from './options.ts';
+import { within } from './within.ts';
 
 interface SetUpParts {
   readonly admin: Admin;
@@ -13,6 +21,7 @@ interface SetUpParts {
   /** The configs of the group that the options name. */
   readonly chosen: Readonly<Record<string, string>>;
   readonly isClosed: () => boolean;
+  readonly timeoutMs: number;
 }
 
 /** How a topic treats unfinished jobs. */
@@ -20,6 +29,8 @@ interface Keeping {
   readonly retentionMs: number;
   readonly isCompacted?: boolean;
 }
+
+const locksConfig = 'share.partition.max.record.locks';
 
 const hasError = (error: unknown, ...names: readonly string[]): boolean =>
   error instanceof OttlaClientError && names.includes(error.kafkaError ?? '');
@@ -29,15 +40,28 @@ const isDenied = (error: unknown): boolean =>
 /** Creates the topic and the group of a queue if they are missing. If they are as they should be, it only reads. */
 export class SetUp {
   readonly #parts: SetUpParts;
+  #hasWorker = false;
 
   constructor(parts: SetUpParts) {
     this.#parts = parts;
   }
 
+  checkOpen(): void {
+    if (this.#parts.isClosed()) throw new ClosedError(`queue ${this.#parts.topic} is closed`);
+  }
+
+  /** False also if no node answers. */
+  isTopicMissing(): Promise<boolean> {
+    return this.#parts.admin.describeTopics([this.#parts.topic], { sizes: false }).then(
+      () => false,
+      (error: unknown) => hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION'),
+    );
+  }
+
   /** Resolves with the time for which the topic keeps an unfinished job. NaN: the user may not see that. */
   forAdding(): Promise<number> {
     const { admin, topic, group, chosen, platform } = this.#parts;
-    return this.#repeat(async () => {
+    return this.retry(async () => {
       const { retentionMs, isNew, isCompacted } = await this.#ensureTopic();
       if (isCompacted === true)
         throw new InvalidOptionError(
@@ -45,25 +69,27 @@ export class SetUp {
         );
       // The group makes the jobs visible to operators before the first worker runs.
       if (isNew) {
-        const creating = this.#repeat(() =>
+        const creating = this.retry(() =>
           this.#configure(baseConfigs, chosen).then(() => admin.queues.create(group, topic)),
         );
         await creating.catch((error: unknown) =>
           platform.logger.info('queue.group.not_created', { group, reason: messageOf(error) }),
         );
       }
+      if (!this.#hasWorker && Object.keys(chosen).length > 0) await this.#offerChosen();
       return retentionMs;
     });
   }
 
   /** Resolves with the configs that a node must know before it delivers jobs. */
-  forWorking(): Promise<string[]> {
+  forWorking(concurrency: number): Promise<string[]> {
     const { group, chosen } = this.#parts;
-    return this.#repeat(async () => {
+    this.#hasWorker = true;
+    return this.retry(async () => {
       await this.#ensureTopic();
       const defaults = defaultConfigs(group);
       try {
-        await this.#configure(defaults, chosen);
+        await this.#allowConcurrency(concurrency, await this.#configure(defaults, chosen));
         return Object.keys({ ...defaults, ...chosen });
       } catch (error) {
         if (!isDenied(error) || Object.keys(chosen).length > 0) throw error;
@@ -71,6 +97,39 @@ export class SetUp {
         return [...Object.keys(baseConfigs), orderConfig, deadLetterConfig];
       }
     });
+  }
+
+  /** A process that only adds stores the options for which the group has no value. It must not undo those of running workers. */
+  async #offerChosen(): Promise<void> {
+    const { group, chosen, platform } = this.#parts;
+    const hint = 'options of new Queue apply to the whole group; give them to the queue of the workers';
+    const warn = (reason: string): void => platform.logger.warn('queue.option.ignored', { group, reason, hint });
+    try {
+      for (const { name, value, source } of await this.#configure(chosen, {}))
+        if (source === 'group' && name in chosen && (value ?? '') !== chosen[name])
+          warn(`the group has ${name}=${value}, and this process asks for ${chosen[name]}`);
+    } catch (error) {
+      warn(messageOf(error));
+    }
+  }
+
+  /** Kafka's default of 2,000 locks would limit the concurrency of all workers together. */
+  async #allowConcurrency(concurrency: number, configs: readonly ConfigDescription[]): Promise<void> {
+    const { admin, group, platform } = this.#parts;
+    const config = configs.find(({ name }) => name === locksConfig);
+    let jobsMax = Number(config?.value);
+    if (config?.source === 'default') {
+      try {
+        await admin.alterConfigs({ type: 'group', name: group }, [
+          { name: locksConfig, operation: 'set', value: String(activeJobsMax) },
+        ]);
+        jobsMax = activeJobsMax;
+      } catch (error) {
+        if (!isDenied(error)) throw error;
+      }
+    }
+    const hint = `a partition has at most ${jobsMax} active jobs; raise ${locksConfig} of the group, or add partitions`;
+    if (concurrency > jobsMax) platform.logger.warn('queue.concurrency.limited', { group, concurrency, hint });
   }
 
   async #ensureTopic(): Promise<Keeping & { readonly isNew: boolean }> {
@@ -86,10 +145,11 @@ export class SetUp {
     return { retentionMs: Infinity, isNew: true };
   }
 
+  /** Resolves with the configs before the change. */
   async #configure(
     defaults: Readonly<Record<string, string>>,
     chosen: Readonly<Record<string, string>>,
-  ): Promise<void> {
+  ): Promise<readonly ConfigDescription[]> {
     const { admin, group } = this.#parts;
     const resource = { type: 'group', name: group } as const;
     const described = await admin.describeConfigs(resource);
@@ -105,6 +165,7 @@ export class SetUp {
         resource,
         changed.map(([name, value]) => ({ name, operation: 'set', value })),
       );
+    return described;
   }
 
   async #ensureDeadLetterTopic(name: string): Promise<void> {
@@ -115,22 +176,33 @@ export class SetUp {
     });
   }
 
-  /** Another process may create the same topic at the same time. */
-  async #repeat<Result>(step: () => Promise<Result>): Promise<Result> {
-    const { platform, isClosed, topic } = this.#parts;
-    const untilMs = platform.clock.monotonicMs() + setUpMsMax;
+  /** Repeats a step during elections and restarts, and if another process creates the same topic at the same time. */
+  async retry<Result>(step: () => Promise<Result>, finalErrors: readonly string[] = []): Promise<Result> {
+    const { platform, topic, timeoutMs } = this.#parts;
+    const { clock, timers } = platform;
+    const untilMs = clock.monotonicMs() + timeoutMs;
+    let reason = 'no node answers';
+    const late = (): never => {
+      throw new TimedOutError(`queue ${topic} had no success within addTimeout (${timeoutMs} ms): ${reason}`, {
+        outcome: 'unknown',
+      });
+    };
     for (let pauseMs = 50; ; pauseMs = Math.min(2 * pauseMs, 1_000)) {
       try {
-        return await step();
+        return await within(timers, untilMs - clock.monotonicMs(), step(), late);
       } catch (error) {
-        const mayPass =
-          hasError(error, 'TOPIC_ALREADY_EXISTS') || (error instanceof OttlaClientError && error.retriable);
-        if (!mayPass || platform.clock.monotonicMs() >= untilMs) throw error;
+        if (!isRetriable(error) || hasError(error, ...finalErrors) || clock.monotonicMs() + pauseMs >= untilMs)
+          throw error;
+        reason = messageOf(error);
       }
-      if (isClosed()) throw new ClosedError(`queue ${topic} was closed`);
-      await wait(platform.timers, pauseMs);
+      this.checkOpen();
+      await wait(timers, pauseMs);
     }
   }
+}
+
+function isRetriable(error: unknown): boolean {
+  return hasError(error, 'TOPIC_ALREADY_EXISTS') || (error instanceof OttlaClientError && error.retriable);
 }
 
 function keepingOf(configs: readonly ConfigDescription[]): Keeping {

@@ -1,35 +1,37 @@
-import { isError, messageOf, randomUuid, type Timer } from '@ottla/base';
+import { randomUuid, type Timer } from '@ottla/base';
 import {
   type ClientOptions,
   type ClientPlatform,
   ClosedError,
   Connection,
-  type Deserializer,
   InvalidStateError,
   platformOf,
   resolveClientOptions,
   timeoutArgument,
 } from '@ottla/client-core';
+import type { BatchRecord } from '@ottla/record-batch';
 import { WorkVerdict } from '@ottla/rpc';
 import type { HeldJob } from './held-job.ts';
-import { type JobHandler, RejectJobError } from './job.ts';
+import type { JobHandler } from './job.ts';
+import { type AnyTopic, deserialize, loadSchemas } from './job-codec.ts';
+import { LeaderStreams } from './leader-streams.ts';
 import {
   closeMs,
   leaderCheckMs,
   lockCheckMs,
   prefetchedJobsMax,
   prefetchMs,
-  reasonCharsMax,
   renewalShare,
   unbegunMsMax,
 } from './limits.ts';
-import { Links } from './links.ts';
 import type { WorkOptions } from './options.ts';
+import { StartPacer } from './start-pacer.ts';
+import { isRejection, reasonOf } from './thrown.ts';
 import { tracedHandler } from './traced-handler.ts';
 
 interface WorkerParts {
   readonly client: ClientOptions;
-  readonly topic: { readonly name: string; readonly key: Deserializer<unknown>; readonly value: Deserializer<unknown> };
+  readonly topic: AnyTopic;
   readonly group: string;
   readonly concurrency: number;
   readonly handler: JobHandler<unknown, unknown>;
@@ -48,13 +50,14 @@ export class Worker {
   readonly #handler: (job: HeldJob) => unknown;
   readonly #platform: ClientPlatform;
   readonly #connection: Connection;
+  readonly #pacer: StartPacer;
   readonly #running = new Set<HeldJob>();
   /** Jobs that no handler has begun; those from `#next` on. */
   #waiting: HeldJob[] = [];
   #next = 0;
   /** Such jobs whose lock must be renewed first. */
-  #doubtful: HeldJob[] = [];
-  #links: Links | undefined;
+  #awaitingRenewal: HeldJob[] = [];
+  #streams: LeaderStreams | undefined;
   /** The average time of a handler, and the number of jobs that may be held in advance. */
   #handlerMs = 0;
   #prefetch = 0;
@@ -68,12 +71,15 @@ export class Worker {
     this.#handler = tracedHandler(parts);
     this.#platform = platformOf(parts.client);
     this.#connection = new Connection(resolveClientOptions(parts.client), this.#platform);
+    this.#pacer = new StartPacer(this.#platform, (hasBlocked) =>
+      hasBlocked ? this.#checkLocks() : this.#startHandlers(),
+    );
     this.#start();
   }
 
   /**
    * Takes no further jobs, and waits up to `timeoutMs` for running handlers. Default: 30 000. Then it aborts their
-   * signals and releases their jobs, which uses an attempt.
+   * signals and releases their jobs, which uses no attempt. It resolves at most 500 ms later, also if no node answers.
    */
   async close(timeoutMs: number = closeMs.handlers): Promise<void> {
     const ms = timeoutArgument('timeoutMs', timeoutMs);
@@ -87,19 +93,23 @@ export class Worker {
   }
 
   async #close(timeoutMs: number): Promise<void> {
-    const links = this.#links;
-    links?.stop();
+    const streams = this.#streams;
+    const { clock } = this.#platform;
+    const deadlineMs = clock.monotonicMs() + timeoutMs;
+    streams?.stop();
     this.#putBack(Infinity);
     await this.#until(() => this.#running.size === 0, timeoutMs);
     for (const job of this.#running) {
-      this.#finish(job, WorkVerdict.release, 'the worker was closed during the attempt');
+      this.#finish(job, WorkVerdict.putBack);
       job.abort(new ClosedError('the worker was closed, and the job goes to another one'));
     }
-    await this.#until(() => links?.isQuiet !== false, closeMs.confirmations);
-    links?.end();
-    await this.#until(() => links?.isQuiet !== false, leaderCheckMs.usual);
+    const nowMs = clock.monotonicMs();
+    const endMs = nowMs + Math.min(closeMs.confirmations, Math.max(closeMs.grace, deadlineMs - nowMs));
+    await this.#until(() => streams?.isIdle !== false, endMs - nowMs);
+    streams?.end();
+    await this.#until(() => streams?.isIdle !== false, endMs - clock.monotonicMs());
     this.#timer?.cancel();
-    links?.close();
+    streams?.close();
     this.#connection.close();
     this.#parts.closed();
   }
@@ -120,14 +130,20 @@ export class Worker {
     const { setUp, group: groupId, topic } = this.#parts;
     const connect = (requiredConfigs: string[]): void => {
       if (this.#closing !== undefined) return;
-      const start = { groupId, topic: topic.name, memberId: randomUuid(this.#platform.randomness), requiredConfigs };
+      const start = {
+        groupId,
+        topic: topic.name,
+        memberId: randomUuid(this.#platform.randomness),
+        requiredConfigs,
+        keepsLocks: true,
+      };
       this.#timer = undefined;
-      this.#links = new Links(this.#connection, start, {
-        room: () => Math.max(0, this.#parts.concurrency + this.#prefetch - this.#heldCount),
+      this.#streams = new LeaderStreams(this.#connection, start, {
+        credit: () => Math.max(0, this.#parts.concurrency + this.#prefetch - this.#heldCount),
         delivered: (jobs) => this.#take(jobs),
-        doubted: (isAffected) => this.#doubt(isAffected),
-        lost: (job, verdict) => this.#lose(job, verdict),
-        progressed: () => this.#proceed(),
+        locksMayBeLost: (isAffected) => this.#renewLocksOf(isAffected),
+        lost: (job, verdict) => this.#reportLost(job, verdict),
+        progressed: () => this.#startHandlers(),
         problem: (error) => this.#report(error, undefined),
       });
     };
@@ -139,7 +155,7 @@ export class Worker {
   }
 
   get #heldCount(): number {
-    return this.#running.size + this.#waiting.length - this.#next + this.#doubtful.length;
+    return this.#running.size + this.#waiting.length - this.#next + this.#awaitingRenewal.length;
   }
 
   #take(jobs: readonly HeldJob[]): void {
@@ -151,24 +167,25 @@ export class Worker {
       else if (untilMs - receivedMs >= renewalShare * lockMs) this.#waiting.push(job);
       else {
         // The delivery was long on its way, so another worker may have the job by now.
-        this.#doubtful.push(job);
+        this.#awaitingRenewal.push(job);
         this.#renew(job);
       }
       if (fault !== undefined) this.#report(new InvalidStateError(fault), job);
     }
     this.#timer ??= this.#platform.timers.after(lockCheckMs, () => this.#checkLocks());
-    this.#proceed();
+    this.#startHandlers();
   }
 
-  #proceed(): void {
-    if (this.#doubtful.length > 0) {
-      this.#waiting.push(...this.#doubtful.filter(({ lock }) => lock.renewal === 'none'));
-      this.#doubtful = this.#doubtful.filter(({ lock }) => lock.renewal !== 'none' && !lock.isOver);
+  #startHandlers(): void {
+    if (this.#awaitingRenewal.length > 0) {
+      this.#waiting.push(...this.#awaitingRenewal.filter(({ lock }) => lock.renewal === 'none'));
+      this.#awaitingRenewal = this.#awaitingRenewal.filter(({ lock }) => lock.renewal !== 'none' && !lock.isOver);
     }
     if (this.#closing !== undefined) this.#putBack(Infinity);
     while (this.#running.size < this.#parts.concurrency && this.#next < this.#waiting.length) {
-      const job = this.#waiting[this.#next++] as HeldJob;
       const nowMs = this.#platform.clock.monotonicMs();
+      if (!this.#pacer.tryStart(nowMs)) break;
+      const job = this.#waiting[this.#next++] as HeldJob;
       // A handler that blocks the event loop also stops the checks of the locks.
       if (nowMs - job.lock.receivedMs > unbegunMsMax + 2 * lockCheckMs) this.#finish(job, WorkVerdict.putBack);
       else if (!job.lock.isOver) void this.#run(job, nowMs);
@@ -179,15 +196,11 @@ export class Worker {
   async #run(job: HeldJob, beganMs: number): Promise<void> {
     this.#running.add(job);
     try {
-      // A handler that throws at once must not deepen the stack.
-      await this.#load(job);
-      this.#decode(job);
-      await this.#handler(job);
+      await this.#callHandler(job);
       this.#finish(job, WorkVerdict.accept);
     } catch (error) {
       if (!job.lock.isOver) this.#report(error, job);
-      const isFinal = isError(error) && error.name === 'RejectJobError';
-      this.#finish(job, isFinal ? WorkVerdict.reject : WorkVerdict.retry, messageOf(error).slice(0, reasonCharsMax));
+      this.#finish(job, isRejection(error) ? WorkVerdict.reject : WorkVerdict.retry, reasonOf(error));
     }
     this.#running.delete(job);
     this.#handlerMs += (this.#platform.clock.monotonicMs() - beganMs - this.#handlerMs) / 4;
@@ -195,40 +208,25 @@ export class Worker {
     // A crash uses an attempt of each held job, also of those that have not begun.
     const jobsMax = job.attempt === 1 && job.isLastAttempt ? 0 : prefetchedJobsMax;
     this.#prefetch = Math.floor(Math.min(this.#prefetch + 2, jobsMax, soonBegun));
-    this.#links?.flushSoon();
-    this.#proceed();
+    this.#streams?.flushSoon();
+    this.#startHandlers();
   }
 
-  #load({ lock: { record } }: HeldJob): Promise<unknown> | undefined {
-    const { name, key, value } = this.#parts.topic;
-    if (record === undefined || (key.loadToDeserialize ?? value.loadToDeserialize) === undefined) return undefined;
-    const { headers } = record;
-    return Promise.all([
-      key.loadToDeserialize?.(record.key, name, { part: 'key', headers }),
-      value.loadToDeserialize?.(record.value, name, { part: 'value', headers }),
-    ]);
-  }
-
-  /** Bytes that cannot be read now cannot be read in the next attempt either. */
-  #decode(job: HeldJob): void {
+  /** Without schemas the handler begins during this call, so the pacer sees how long it blocks. */
+  async #callHandler(job: HeldJob): Promise<unknown> {
     const { topic } = this.#parts;
-    const { key = null, value = null, headers = [] } = job.lock.record ?? {};
-    const read = (reader: Deserializer<unknown>, bytes: Uint8Array | null, part: 'key' | 'value'): unknown =>
-      reader.deserializeWith === undefined
-        ? reader.deserialize(bytes, topic.name)
-        : reader.deserializeWith(bytes, topic.name, { part, headers });
-    try {
-      job.key = read(topic.key, key, 'key');
-      job.data = read(topic.value, value, 'value');
-    } catch (cause) {
-      throw new RejectJobError(`the job cannot be deserialized: ${messageOf(cause)}`, { cause });
-    }
+    const record = job.lock.record as BatchRecord;
+    const loading = loadSchemas(topic, record);
+    if (loading !== undefined) await loading;
+    job.key = deserialize(topic, 'key', record);
+    job.data = deserialize(topic, 'value', record);
+    return job.lock.isOver ? undefined : this.#handler(job);
   }
 
   #finish(job: HeldJob, verdict: WorkVerdict, reason?: string): void {
     if (job.lock.isOver) return;
     job.lock.isOver = true;
-    this.#links?.say(job, verdict, reason);
+    this.#streams?.send(job, verdict, reason);
   }
 
   /** Returns the jobs that no handler has begun, and that were received before this time. */
@@ -242,33 +240,36 @@ export class Worker {
   #checkLocks(): void {
     const nowMs = this.#platform.clock.monotonicMs();
     this.#putBack(nowMs - unbegunMsMax);
-    for (const job of [...this.#running, ...this.#doubtful]) {
+    for (const job of [...this.#running, ...this.#awaitingRenewal]) {
       const { untilMs, lockMs, renewal, isOver } = job.lock;
       if (isOver) continue;
-      if (nowMs >= untilMs) this.#lose(job, WorkVerdict.renew);
+      if (nowMs >= untilMs) this.#reportLost(job, WorkVerdict.renew);
       else if (renewal === 'none' && untilMs - nowMs < renewalShare * lockMs) this.#renew(job);
     }
-    this.#proceed();
+    this.#startHandlers();
+    this.#timer?.cancel();
     this.#timer =
-      this.#heldCount === 0 ? undefined : this.#platform.timers.after(lockCheckMs, () => this.#checkLocks());
+      this.#heldCount === 0 || this.#connection.isClosed
+        ? undefined
+        : this.#platform.timers.after(lockCheckMs, () => this.#checkLocks());
   }
 
   #renew(job: HeldJob): void {
     job.lock.renewal = 'sent';
-    this.#links?.say(job, WorkVerdict.renew);
+    this.#streams?.send(job, WorkVerdict.renew);
   }
 
-  #doubt(isAffected: (partition: number) => boolean): void {
+  #renewLocksOf(isAffected: (partition: number) => boolean): void {
     const waiting = this.#waiting.slice(this.#next);
-    const doubtful = waiting.filter(({ partition }) => isAffected(partition));
+    const awaitingRenewal = waiting.filter(({ partition }) => isAffected(partition));
     this.#waiting = waiting.filter(({ partition }) => !isAffected(partition));
     this.#next = 0;
-    this.#doubtful.push(...doubtful);
-    for (const job of [...this.#running, ...doubtful])
+    this.#awaitingRenewal.push(...awaitingRenewal);
+    for (const job of [...this.#running, ...awaitingRenewal])
       if (isAffected(job.partition) && !job.lock.isOver && job.lock.renewal === 'none') this.#renew(job);
   }
 
-  #lose(job: HeldJob, verdict: WorkVerdict): void {
+  #reportLost(job: HeldJob, verdict: WorkVerdict): void {
     const isRenewal = verdict === WorkVerdict.renew;
     if (verdict === WorkVerdict.putBack || verdict === WorkVerdict.gap || (isRenewal && job.lock.isOver)) return;
     job.lock.isOver = true;
@@ -285,13 +286,13 @@ export class Worker {
       this.#platform.logger.warn(event, {
         queue: topic.name,
         ...(job && { job: job.id, attempt: job.attempt }),
-        reason: messageOf(logged),
+        reason: reasonOf(logged),
       });
-    try {
-      if (onError === undefined) log(job === undefined ? 'queue.worker.failed' : 'queue.job.failed', error);
-      else onError(error, job);
-    } catch (thrown) {
-      log('queue.on_error.failed', thrown);
-    }
+    if (onError === undefined) log(job === undefined ? 'queue.worker.failed' : 'queue.job.failed', error);
+    // An async function that rejects would otherwise end the process.
+    else
+      new Promise((resolve) => resolve(onError(error, job))).catch((thrown: unknown) =>
+        log('queue.on_error.failed', thrown),
+      );
   }
 }

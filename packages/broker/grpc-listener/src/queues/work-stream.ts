@@ -217,6 +217,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       recordsMax,
       bytesMax: fetchableBytes(this.#parts, this.#caller),
       mayGive,
+      sharesWithIdle: true,
     };
     const taking = pauseMs > 0 ? Promise.resolve(undefined) : session.take(this.#caller, request);
     if (taking === undefined) return;
@@ -307,7 +308,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#heartbeat?.cancel();
     const started = this.#started;
     started?.unfollow();
-    started?.session.close(how);
+    started?.session.close(how === 'closed' && started.keepsLocks === true ? 'lost' : how);
     return started !== undefined && how === 'closed'
       ? this.#parts.services.queues.groups.report(this.#caller, started, true)
       : undefined;

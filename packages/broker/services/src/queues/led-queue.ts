@@ -14,6 +14,7 @@ import { momentOf, pause } from './context.ts';
 import { writeDeadLetters } from './dead-letters.ts';
 import { QueueReport, type ReportHost } from './queue-report.ts';
 import { type LoadedState, loadState } from './queue-store.ts';
+import { QueueWaiters } from './queue-waiters.ts';
 import { scanLog } from './scan-log.ts';
 import { ScannedBatches, type ScannedMemory } from './scanned-batches.ts';
 import { type Loss, StateWriter } from './state-writer.ts';
@@ -24,7 +25,7 @@ export interface QueueHost extends ReportHost {
   readonly closed: (queue: LedQueue) => void;
 }
 
-/** The errors of a load that a repetition does not mend, and what clients are told. */
+/** The errors of a load that are not retried, each with the code for clients. */
 const loadErrors = new Map<ErrorCode, ErrorCode>([
   [ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
   [ErrorCode.INVALID_GROUP_ID, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
@@ -42,8 +43,10 @@ export class LedQueue implements ReadWaiter {
   readonly address: ShareAddress;
   readonly partition: Partition;
   readonly scanned: ScannedBatches;
+  /** Woken when records can be acquired, when the log is read or cannot be read, and when the queue closes. */
+  readonly waiters: QueueWaiters;
   rules: ShareRules;
-  /** Undefined while the state is loaded, and after the end. */
+  /** Defined exactly while the queue is open. */
   core: Queue | undefined;
   /** Why the queue was closed. NONE: another one may be opened at once. */
   closedWith: ErrorCode | undefined;
@@ -53,14 +56,17 @@ export class LedQueue implements ReadWaiter {
   bytesPerOffset = 1_024;
   readonly #host: QueueHost;
   readonly #epoch: LeaderEpoch;
-  readonly #watchers = new Set<() => void>();
   readonly #report: QueueReport;
-  readonly #busy = { turn: false, reads: false, letters: false };
+  /** At most one read of the log and one write of dead letters are in flight. */
+  readonly #inFlight = { read: false, deadLetters: false };
+  #isStepScheduled = false;
+  /** Set together with `core`. */
   #writer: StateWriter | undefined;
   #timer: Timer | undefined;
-  #timerMs = Infinity;
-  #usedMs: number;
-  #logStart = 0;
+  /** When `#timer` fires, on the monotonic clock; Infinity if none is set. */
+  #timerDueMs = Infinity;
+  /** The core has dropped its records below this start offset of the log; -1 while it has more to drop. */
+  #droppedBelow = 0;
   /** The lost records of earlier loads. */
   #lostBefore = 0;
   #loss: Loss = { lostRecords: 0, lostAtMs: 0 };
@@ -78,9 +84,9 @@ export class LedQueue implements ReadWaiter {
     this.rules = shareRulesOf(host, groupId);
     this.#report = new QueueReport(host, { group: groupId, topic: partition.topicName, partition: partition.index });
     this.#epoch = partition.leaderEpoch;
-    this.#usedMs = host.clock.monotonicMs();
+    this.waiters = new QueueWaiters(host.clock);
     partition.watch(this);
-    this.#run(
+    this.#runLogged(
       'queue.load.failed',
       () => this.#load(),
       () => this.close(ErrorCode.KAFKA_STORAGE_ERROR),
@@ -88,7 +94,7 @@ export class LedQueue implements ReadWaiter {
   }
 
   /** Whether the queue has loaded its state, and has read what it needs of the log. */
-  get isSettled(): boolean {
+  get isCaughtUp(): boolean {
     return this.core !== undefined && this.core.nextRead(this.#readEnd) === undefined;
   }
 
@@ -100,42 +106,32 @@ export class LedQueue implements ReadWaiter {
     return this.#loss;
   }
 
-  /** Calls the watcher when records can be acquired, when the queue has settled or cannot read, and at its end. */
-  watch(watcher: () => void): void {
-    this.#watchers.add(watcher);
-  }
-
-  unwatch(watcher: () => void): void {
-    this.#watchers.delete(watcher);
-    this.#usedMs = this.#host.clock.monotonicMs();
-  }
-
   /** The core has changed. Resolves with NONE when that is replicated (INV-QUEUE-1). */
   stored(): Promise<ErrorCode> {
-    this.proceed();
+    this.stepSoon();
     return this.#writer?.stored() ?? Promise.resolve(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
-  /** Does what the core needs, after this turn. */
-  proceed(): void {
-    if (this.#busy.turn) return;
-    this.#busy.turn = true;
+  /** Schedules one step for all changes of this turn of the event loop. */
+  stepSoon(): void {
+    if (this.#isStepScheduled) return;
+    this.#isStepScheduled = true;
     this.#host.timers.soon(() => {
-      this.#busy.turn = false;
+      this.#isStepScheduled = false;
       this.#step();
     });
   }
 
   /**
-   * Ends the records that retention has removed. After `always`, also those that were held at the last call. False if
-   * later turns continue with that.
+   * Drops the records that retention has removed. Held records are skipped, so `force` searches again although the start
+   * of the log has not moved. Returns false if there are too many for one step; the next steps drop the others.
    */
-  followLogStart(always = false): boolean {
+  dropDeletedRecords(force = false): boolean {
     const { startOffset } = this.partition.records;
-    if (this.core === undefined || (!always && startOffset === this.#logStart)) return true;
+    if (this.core === undefined || (!force && startOffset === this.#droppedBelow)) return true;
     const isDone = this.core.dropBelow(startOffset);
-    this.#logStart = isDone ? startOffset : -1;
-    if (!isDone) this.proceed();
+    this.#droppedBelow = isDone ? startOffset : -1;
+    if (!isDone) this.stepSoon();
     return isDone;
   }
 
@@ -150,16 +146,16 @@ export class LedQueue implements ReadWaiter {
     }
     this.rules = rules;
     this.core?.configure(rules);
-    this.proceed();
+    this.stepSoon();
   }
 
   moreBytes(): void {
-    this.proceed();
+    this.stepSoon();
   }
 
   changed(): void {
     const { isLeader, leaderEpoch } = this.partition;
-    if (isLeader && leaderEpoch === this.#epoch) this.proceed();
+    if (isLeader && leaderEpoch === this.#epoch) this.stepSoon();
     else this.close(isLeader ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
@@ -174,7 +170,7 @@ export class LedQueue implements ReadWaiter {
     this.#timer?.cancel();
     this.partition.unwatch(this);
     this.#host.closed(this);
-    // The partition may be in the middle of a step.
+    // The partition calls this while it changes its role, and a woken session would see half of that change.
     this.#host.timers.soon(() => this.#wake());
   }
 
@@ -184,7 +180,7 @@ export class LedQueue implements ReadWaiter {
 
   async #load(): Promise<void> {
     const host = this.#host;
-    // The constructor's caller has not noted this queue yet.
+    // A load that fails at once would unregister this queue before the constructor's caller has registered it.
     await pause(host.timers, 0);
     while (this.closedWith === undefined) {
       const state = this.partition.knowsCommitted ? await loadState(host, this.address, this.#epoch) : undefined;
@@ -249,41 +245,42 @@ export class LedQueue implements ReadWaiter {
   }
 
   get #isIdle(): boolean {
-    return this.#watchers.size === 0 && this.#host.clock.monotonicMs() - this.#usedMs >= queueIdleMsMax;
+    return this.waiters.unusedMs >= queueIdleMsMax;
   }
 
   #step(): void {
     const { core } = this;
     if (core === undefined) return;
     const now = momentOf(this.#host);
-    const mayRead = this.followLogStart();
+    const mayRead = this.dropDeletedRecords();
     core.advance(now);
     this.scanned.expire();
-    const isDying = core.deadLetterIntents(1).length > 0;
+    const needsDeadLetters = core.deadLetterIntents(1).length > 0;
     if (this.#isIdle && !core.isDirty && !core.isBusy) {
       this.close(ErrorCode.NONE);
       return;
     }
-    const { isSettled } = this;
-    if (isSettled) this.readError = ErrorCode.NONE;
-    else if (mayRead) this.#runAlone('reads', 'queue.read.failed', () => this.#read(core));
-    if (isDying) this.#runAlone('letters', 'queue.dead_letters.failed', () => this.#bury(core));
+    const { isCaughtUp } = this;
+    if (isCaughtUp) this.readError = ErrorCode.NONE;
+    else if (mayRead) this.#runExclusive('read', 'queue.read.failed', () => this.#read(core));
+    if (needsDeadLetters)
+      this.#runExclusive('deadLetters', 'queue.dead_letters.failed', () => this.#writeDeadLetters(core));
     this.#writer?.storeSoon();
     this.#report.update(core);
     this.#setTimer(now.monotonicMs, Math.min(core.wakeInMs(now), wallClockCheckMs));
-    if (isSettled || core.mayDeliver || this.readError !== ErrorCode.NONE) this.#wake();
+    if (isCaughtUp || core.mayDeliver || this.readError !== ErrorCode.NONE) this.#wake();
   }
 
   #wake(): void {
-    for (const watcher of [...this.#watchers]) watcher();
+    this.waiters.wake((holder) => this.core?.heldCount(holder) ?? 0);
   }
 
   #setTimer(nowMs: number, inMs: number): void {
-    if (nowMs + inMs >= this.#timerMs) return;
+    if (nowMs + inMs >= this.#timerDueMs) return;
     this.#timer?.cancel();
-    this.#timerMs = nowMs + inMs;
+    this.#timerDueMs = nowMs + inMs;
     this.#timer = this.#host.timers.after(Math.ceil(inMs), () => {
-      this.#timerMs = Infinity;
+      this.#timerDueMs = Infinity;
       this.#step();
     });
   }
@@ -305,11 +302,11 @@ export class LedQueue implements ReadWaiter {
       throw new Error(scan.message);
     }
     this.bytesPerOffset = scan.bytesPerOffset;
-    if (this.followLogStart()) core.admit(scan, momentOf(this.#host));
+    if (this.dropDeletedRecords()) core.admit(scan, momentOf(this.#host));
   }
 
   /** The intent is stored first, so a record with a dead letter is never delivered again by itself. */
-  async #bury(core: Queue): Promise<void> {
+  async #writeDeadLetters(core: Queue): Promise<void> {
     const intents = core.deadLetterIntents(deadLettersAtOnceMax);
     if ((await this.stored()) !== ErrorCode.NONE) return;
     const source = {
@@ -319,25 +316,25 @@ export class LedQueue implements ReadWaiter {
       bytesPerOffset: this.bytesPerOffset,
     };
     core.deadLettersWritten(await writeDeadLetters(this.#host, source, intents), momentOf(this.#host));
-    this.followLogStart(true);
+    this.dropDeletedRecords(true);
     await this.stored();
   }
 
-  #runAlone(kind: 'reads' | 'letters', event: string, work: () => Promise<void>): void {
-    if (this.#busy[kind]) return;
-    this.#busy[kind] = true;
+  #runExclusive(kind: 'read' | 'deadLetters', event: string, work: () => Promise<void>): void {
+    if (this.#inFlight[kind]) return;
+    this.#inFlight[kind] = true;
     const done = (): void => {
-      this.#busy[kind] = false;
-      this.proceed();
+      this.#inFlight[kind] = false;
+      this.stepSoon();
     };
-    this.#run(
+    this.#runLogged(
       event,
       () => work().then(done),
       () => this.#host.timers.after(4 * queueRetryMs, done),
     );
   }
 
-  #run(event: string, work: () => Promise<void>, failed: () => void): void {
+  #runLogged(event: string, work: () => Promise<void>, failed: () => void): void {
     work().catch((error: unknown) => {
       if (this.closedWith === undefined) this.#report.warn(event, { reason: messageOf(error) });
       failed();

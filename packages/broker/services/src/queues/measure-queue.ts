@@ -26,7 +26,7 @@ export function serveMeasures(host: SessionHost): void {
     for (let from = startOffset; from < endOffset; ) {
       await pause(host.timers, 0);
       if (queue.core === undefined) break;
-      if (!queue.followLogStart(true)) continue;
+      if (!queue.dropDeletedRecords(true)) continue;
       const { count, nextOffset } = queue.core.redrive(from, endOffset);
       records += count;
       from = nextOffset;
@@ -41,7 +41,15 @@ export function unmeasured(
   message: string = describeError(code).sentence,
 ): QueuePartition {
   const counts = { ready: 0, active: 0, delayed: 0, blocked: 0, dying: 0, dead: 0, lost: 0, lostAgoMs: 0 };
-  return { ...counts, partition, error: { code, message }, startOffset: -1, oldestReadyMs: 0, full: false };
+  return {
+    ...counts,
+    partition,
+    error: { code, message },
+    uncommitted: 0,
+    startOffset: -1,
+    oldestReadyMs: 0,
+    full: false,
+  };
 }
 
 async function measure(host: SessionHost, address: ShareAddress): Promise<QueuePartition> {
@@ -49,8 +57,8 @@ async function measure(host: SessionHost, address: ShareAddress): Promise<QueueP
   if (typeof queue === 'number') return unmeasured(address.partition, queue);
   const { core, partition, rules } = queue;
   if (core === undefined) return unmeasured(address.partition, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
-  queue.followLogStart();
-  queue.proceed();
+  queue.dropDeletedRecords();
+  queue.stepSoon();
   const { ready, held: active, ...counts } = core.counts;
   const backlog = Math.max(0, partition.readEnd(rules.isolation) - core.nextOffset);
   const firstOffset = Math.min(core.firstReadyOffset, backlog > 0 ? core.nextOffset : Infinity);
@@ -61,6 +69,7 @@ async function measure(host: SessionHost, address: ShareAddress): Promise<QueueP
     startOffset: core.startOffset,
     ready: ready + backlog,
     active,
+    uncommitted: partition.highWatermark - partition.readEnd(rules.isolation),
     lost,
     lostAgoMs: lost === 0 ? 0 : Math.max(0, Math.floor(host.clock.wallMs()) - lostAtMs),
     full: (core.isFull && backlog > 0) || (!core.mayBegin && ready > 0),
@@ -89,12 +98,12 @@ function settled({ timers, clock }: SessionHost, queue: LedQueue, untilMs: numbe
   return new Promise((resolve) => {
     const end = (): void => {
       timer.cancel();
-      queue.unwatch(check);
+      queue.waiters.delete(check);
       resolve();
     };
-    const check = (): void => (queue.isSettled || queue.closedWith !== undefined ? end() : undefined);
+    const check = (): void => (queue.isCaughtUp || queue.closedWith !== undefined ? end() : undefined);
     const timer = timers.after(untilMs - clock.monotonicMs(), end);
-    queue.watch(check);
+    queue.waiters.add(check);
     check();
   });
 }

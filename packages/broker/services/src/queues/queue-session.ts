@@ -38,6 +38,8 @@ export interface TakeRequest {
   readonly bytesMax: number;
   /** Whether the client's quota allows so many bytes. If not, the records stay available. */
   readonly mayGive: (bytes: number) => boolean;
+  /** Whether the ready records are divided among the idle workers. Kafka's consumers get as many as they ask for. */
+  readonly sharesWithIdle?: boolean;
 }
 
 export interface SessionHost extends QueuesContext {
@@ -59,7 +61,7 @@ export class QueueSession {
   readonly #host: SessionHost;
   readonly #holder: Holder;
   readonly #queues = new Map<Partition, LedQueue>();
-  readonly #watcher = (): void => this.changed();
+  readonly #waiter = (): void => this.changed();
   /** Acquisitions that have not left the node yet. */
   readonly #unsent = new Set<Acquisition>();
   #turn = 0;
@@ -106,8 +108,11 @@ export class QueueSession {
       const queue = this.#find(caller, at);
       if ('error' in queue) failures.push({ ...at, ...queue, batches: [], ranges: [] });
       if ('error' in queue || left === 0) continue;
-      queue.followLogStart();
-      const ranges = queue.core?.acquire(this.#holder, left, now) ?? [];
+      queue.dropDeletedRecords();
+      const { core, waiters } = queue;
+      const share = request.sharesWithIdle === true ? waiters.shareOf(this.#waiter, core?.readyCount ?? 0) : left;
+      const ranges = core?.acquire(this.#holder, Math.min(left, share), now) ?? [];
+      waiters.served(this.#waiter, ranges.length > 0);
       if (ranges.length > 0) acquired.push({ queue, ranges, stored: queue.stored() });
       else if (queue.readError !== ErrorCode.NONE)
         failures.push({ ...at, error: queue.readError, batches: [], ranges: [] });
@@ -123,7 +128,7 @@ export class QueueSession {
     for (const queue of this.#queues.values()) {
       const { topicId, partition } = queue.address;
       const own = deliveries.find((one) => one.topicId === topicId && one.partition === partition);
-      this.#say(queue, 'putBack', own?.ranges ?? []);
+      this.#applyVerdict(queue, 'putBack', own?.ranges ?? []);
     }
     releaseAll(bufferRefs);
     this.#host.admission.responseMemory.give(bytes);
@@ -133,11 +138,11 @@ export class QueueSession {
   close(how: 'closed' | 'lost' | 'kept'): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    for (const { queue, ranges } of this.#unsent) this.#say(queue, 'putBack', ranges);
+    for (const { queue, ranges } of this.#unsent) this.#applyVerdict(queue, 'putBack', ranges);
     for (const queue of this.#queues.values()) {
-      queue.unwatch(this.#watcher);
+      queue.waiters.delete(this.#waiter);
       if (how !== 'kept') queue.core?.abandon(this.#holder, how, momentOf(this.#host));
-      queue.proceed();
+      queue.stepSoon();
     }
     this.#queues.clear();
     this.changed();
@@ -158,7 +163,7 @@ export class QueueSession {
     if (this.#isClosed) return { error: ErrorCode.INVALID_RECORD_STATE };
     const queue = this.#host.queueOf(this.groupId, partition);
     this.#queues.set(partition, queue);
-    queue.watch(this.#watcher);
+    queue.waiters.add(this.#waiter, this.#holder);
     // The offsets of the group may have been reset while it had no members. Only a write shows that.
     if (queue.core !== undefined) void queue.stored();
     return queue;
@@ -185,7 +190,7 @@ export class QueueSession {
         queue.core !== undefined &&
         !this.#isClosed &&
         2 * waitedMs < queue.rules.lockMs;
-      if (!isHeld) this.#say(queue, 'putBack', found);
+      if (!isHeld) this.#applyVerdict(queue, 'putBack', found);
       if (isHeld && found.length > 0) deliveries.push({ ...at, error: ErrorCode.NONE, batches, ranges: found });
       else if (error !== ErrorCode.NONE) deliveries.push({ ...at, error, batches: [], ranges: [] });
     }
@@ -208,9 +213,9 @@ export class QueueSession {
       const { queue, ranges } = one;
       const size = { bytesMax, bytesPerOffset: queue.bytesPerOffset, scanned: queue.scanned };
       const read = await readRanges(this.#host, queue.partition, bytesMax > 0 ? ranges : [], size);
-      this.#say(queue, 'gap', read.missing);
-      this.#say(queue, 'putBack', bytesMax > 0 ? read.left : ranges);
-      if (read.left.length > 0) queue.followLogStart(true);
+      this.#applyVerdict(queue, 'gap', read.missing);
+      this.#applyVerdict(queue, 'putBack', bytesMax > 0 ? read.left : ranges);
+      if (read.left.length > 0) queue.dropDeletedRecords(true);
       one.ranges = read.found;
       responseMemory.charge(read.bytes);
       bytesMax -= read.bytes;
@@ -219,9 +224,9 @@ export class QueueSession {
     return reads;
   }
 
-  #say(queue: LedQueue, verdict: Verdict, ranges: readonly AcquiredRange[]): void {
+  #applyVerdict(queue: LedQueue, verdict: Verdict, ranges: readonly AcquiredRange[]): void {
     if (ranges.length === 0) return;
-    queue.proceed();
+    queue.stepSoon();
     const all = ranges.map((range) => ({ ...range, verdict }));
     queue.core?.acknowledge(this.#holder, all, momentOf(this.#host));
   }

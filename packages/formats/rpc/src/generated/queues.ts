@@ -118,6 +118,11 @@ export interface WorkStart {
    * that has just set them gets no record under the defaults.
    */
   readonly requiredConfigs: readonly string[];
+  /**
+   * The end of this stream counts like a lost connection, so the group's rules can keep its records locked. Set it if the
+   * worker sends an outcome for each record: some libraries end their side of a call before they cancel it.
+   */
+  readonly keepsLocks?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link WorkStart}. */
@@ -127,6 +132,10 @@ export const WorkStart: MessageCodec<WorkStart> = {
 };
 
 export function writeWorkStart(writer: ProtoWriter, message: WorkStart): void {
+  if (message.keepsLocks !== undefined) {
+    writer.bool(message.keepsLocks);
+    writer.tag(40);
+  }
   for (let index = message.requiredConfigs.length - 1; index >= 0; index -= 1) {
     writer.string(message.requiredConfigs[index] as string);
     writer.tag(34);
@@ -150,6 +159,7 @@ export function readWorkStart(reader: ProtoReader): WorkStart {
   let topic: string = '';
   let memberId: string = '';
   const requiredConfigs: string[] = [];
+  let keepsLocks: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -166,11 +176,14 @@ export function readWorkStart(reader: ProtoReader): WorkStart {
         reader.element();
         requiredConfigs.push(reader.string());
         break;
+      case 40:
+        keepsLocks = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, topic, memberId, requiredConfigs };
+  return { groupId, topic, memberId, requiredConfigs, keepsLocks };
 }
 
 /** The outcome of successive records. It is valid on any stream to the leader of the partition, also to a new leader. */
@@ -794,6 +807,8 @@ export interface QueuePartition {
   readonly full: boolean;
   /** The time since the last of the `lost` records was counted; 0 if there is none. */
   readonly lostAgoMs: number;
+  /** Offsets from the first record of an open transaction on. They wait for its end, and are in no other count. */
+  readonly uncommitted: number;
 }
 
 /** Encodes and decodes {@link QueuePartition}. */
@@ -803,6 +818,10 @@ export const QueuePartition: MessageCodec<QueuePartition> = {
 };
 
 export function writeQueuePartition(writer: ProtoWriter, message: QueuePartition): void {
+  if (message.uncommitted !== 0) {
+    writer.int64(message.uncommitted);
+    writer.tag(112);
+  }
   if (message.lostAgoMs !== 0) {
     writer.int64(message.lostAgoMs);
     writer.tag(104);
@@ -873,6 +892,7 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
   let oldestReadyMs: number = 0;
   let full: boolean = false;
   let lostAgoMs: number = 0;
+  let uncommitted: number = 0;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -918,11 +938,14 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
       case 104:
         lostAgoMs = reader.int64();
         break;
+      case 112:
+        uncommitted = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full, lostAgoMs };
+  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full, lostAgoMs, uncommitted };
 }
 
 /** The message RedriveRequest. */

@@ -83,12 +83,19 @@ async function remove(names: readonly string[], flags: ClientFlags): Promise<voi
   const deleted: string[] = [];
   await withAdmin(flags, (admin) =>
     forEachName(names, flags, async (name) => {
+      // A consumer group has no queues, and the deletion reports every other problem.
+      const queues = await admin.queues.describe(name).catch(() => []);
       await admin.deleteGroups([name]).catch(async (error: unknown) => {
         throw isMissingGroup(error) ? await missingGroup(admin, name) : error;
       });
       deleted.push(name);
       if (flags.json !== true) say(flags, `deleted group ${name}`, {});
+      for (const { topic } of queues) notice(afterQueueDeletion(name, topic));
     }),
   );
   if (flags.json === true) say(flags, '', { deleted });
+}
+
+function afterQueueDeletion(group: string, topic: string): string {
+  return `topic ${topic} keeps its jobs, and the cluster has forgotten which of them are finished: a new worker of group ${group} runs all of them again. To prevent that, delete them too with "ottla topic delete ${topic}"`;
 }

@@ -2,7 +2,7 @@
 import type { QueueCounts, QueueDescription, QueuePartition } from '@ottla/admin';
 import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
-import { printJson, printLines } from '../output/print.ts';
+import { notice, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
 import { reportFailure } from './each-name.ts';
@@ -78,7 +78,11 @@ async function describe(group: string, flags: ClientFlags): Promise<void> {
 }
 
 function reportUnknown(queues: readonly QueueDescription[], flags: ClientFlags): void {
-  for (const { group, topic, partitions } of queues) {
+  for (const { group, topic, partitions, uncommitted } of queues) {
+    if (uncommitted > 0 && flags.json !== true)
+      notice(
+        `an open transaction holds back ${counted(uncommitted, 'record')} of ${topic}; "ottla transaction list" shows it`,
+      );
     const unknown = partitions.filter(({ error }) => error !== undefined);
     if (unknown.length > 0)
       reportFailure(

@@ -35,7 +35,12 @@ test('a queue is listed, described, paused, redriven and deleted', async () => {
   expect(metrics).toContain('ottla_queue_records{group="mails",topic="mails",partition="0",state="delayed"} 1');
   expect(metrics).toMatch(/^ottla_queue_oldest_ready_seconds\{group="mails",topic="mails",partition="0"\} (?!0$)/m);
   expect((await run('group', 'list')).out).toMatch(/^mails +/m);
-  expect((await run('group', 'delete', 'mails')).code).toBe(0);
+  expect(await run('group', 'reset-offsets', 'mails', '--to', 'latest', '--execute')).toMatchObject({ code: 0 });
+  expect(await queue.describe()).toMatchObject({ ready: 0, delayed: 0, blocked: 0 });
+  expect(await run('group', 'delete', 'mails')).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('runs all of them again'),
+  });
   expect(await run('queue', 'pause', 'mails')).toMatchObject({
     code: 1,
     err: expect.stringContaining('there is no queue with the group mails'),

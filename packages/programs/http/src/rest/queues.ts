@@ -10,6 +10,7 @@ const counts = {
   active: integer('Held by workers.'),
   delayed: integer('Waiting for their time, or for the end of a back-off.'),
   blocked: integer('Waiting for an earlier job with their key.'),
+  uncommitted: integer('Offsets from the first job of an open transaction on. They wait for its end.'),
   dying: integer('Failed for good, and their dead letter is not written yet.'),
   dead: integer('Failed for good. They can be redriven.'),
   lost: integer('Removed from the topic while they were unfinished.'),

@@ -19,6 +19,8 @@ export interface Attempt {
   endedMs: number;
   /** `returned`: the worker has not reported that the acceptance failed. `doubtful`: it has, or could not any more. */
   result: 'running' | 'returned' | 'doubtful' | 'failed';
+  /** The worker has given the job back without using the attempt, so the next one may have the same number. */
+  isUncounted?: boolean;
 }
 
 export class QueueHistory {
@@ -52,7 +54,7 @@ export class QueueHistory {
       byName.set(data.name, [...earlier, one]);
       if (one.beganMs < data.dueMs) violate('early-job', `${textOf(one)}, and was due at ${data.dueMs}`);
       if (attempt > limits.attemptsMax) violate('too-many-attempts', textOf(one));
-      if (earlier.some((other) => other.attempt === attempt))
+      if (earlier.some((other) => other.attempt === attempt && other.isUncounted !== true))
         violate('repeated-attempt', `${textOf(one)}, for the second time`);
       const accepted = earlier.find((other) => other.result === 'returned' && other.attempt < attempt);
       if (accepted !== undefined)

@@ -1,6 +1,6 @@
 /** Clients of `ottla/queue`: they add jobs with keys and delays, work on them and fail, while a schedule adds further ones. */
 import { messageOf, silentLogger } from '@ottla/base';
-import { type Job, Queue, type QueueOptions, RejectJobError } from '@ottla/queue';
+import { type Job, OttlaClientError, Queue, type QueueOptions, RejectJobError } from '@ottla/queue';
 import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
@@ -169,7 +169,10 @@ function work(
     history.attempts.push(one);
     attempts.set(job, one);
     timeline.note(worker, `attempt ${attempt} of ${data.name} (${job.id}, key ${key})`);
-    signal.addEventListener('abort', () => end('failed'));
+    signal.addEventListener('abort', () => {
+      if (signal.reason instanceof OttlaClientError && signal.reason.code === 'closed') one.isUncounted = true;
+      end('failed');
+    });
     await handle().then(
       () => end('returned'),
       (error: unknown) => {

@@ -3,7 +3,7 @@ import type { Connection, ServerAddress } from '@ottla/client-core';
 import { queuesService, type WorkRequest, type WorkResponse, type WorkStart, type WorkVerdict } from '@ottla/rpc';
 import type { HeldJob } from './held-job.ts';
 
-/** What the worker says about successive jobs. */
+/** The verdict of the worker on successive jobs. */
 export interface Outcome {
   readonly jobs: HeldJob[];
   readonly verdict: WorkVerdict;
@@ -12,24 +12,24 @@ export interface Outcome {
   readonly isAlone?: boolean;
 }
 
-export interface LaneEvents {
-  received(lane: Lane, response: WorkResponse): void;
+export interface WorkStreamEvents {
+  received(stream: WorkStream, response: WorkResponse): void;
   /** A code of undefined: the stream has ended, and the outcome may be stored or not. */
-  answered(
+  outcomeSettled(
     outcome: Outcome,
     code: number | undefined,
-    answer: { readonly sentMs: number; readonly lockMs: number },
+    timing: { readonly sentMs: number; readonly lockMs: number },
   ): void;
-  ended(lane: Lane, error: RpcError | undefined): void;
+  ended(stream: WorkStream, error: RpcError | undefined): void;
 }
 
 /** The stream of a worker to one leader. */
-export class Lane {
+export class WorkStream {
   readonly nodeId: number;
   /** The number of jobs that the stream has delivered. */
   received = 0;
   readonly #stream: RpcStream<WorkRequest>;
-  readonly #events: LaneEvents;
+  readonly #events: WorkStreamEvents;
   readonly #nowMs: () => number;
   readonly #unconfirmed: { readonly outcomes: readonly Outcome[]; readonly sentMs: number }[] = [];
   readonly #openedMs: number;
@@ -42,7 +42,7 @@ export class Lane {
     connection: Connection,
     node: { nodeId: number; address: ServerAddress },
     start: WorkStart,
-    events: LaneEvents,
+    events: WorkStreamEvents,
   ) {
     this.nodeId = node.nodeId;
     this.#events = events;
@@ -65,9 +65,9 @@ export class Lane {
   }
 
   /** Sends the outcomes, and allows so many more jobs. After `stops`, a confirmation proves that no further job comes. */
-  send(outcomes: readonly Outcome[], room: number, stops: boolean): void {
+  send(outcomes: readonly Outcome[], credit: number, stops: boolean): void {
     if (this.#state === 'ending' || this.#state === 'over') return;
-    const recordsMax = stops ? 0 : this.received + room;
+    const recordsMax = stops ? 0 : this.received + credit;
     const needsConfirmation = outcomes.length > 0 || (stops && this.#state === 'open');
     if (!needsConfirmation && recordsMax === this.#recordsMax) return;
     if (stops) this.#state = 'stopped';
@@ -105,7 +105,7 @@ export class Lane {
     if (confirmation !== undefined) this.#clockOffsetMs = sentMs - nodeMs;
     else this.#clockOffsetMs ??= this.#openedMs - nodeMs;
     for (const [index, outcome] of outcomes.entries())
-      this.#events.answered(outcome, confirmation?.codes[index], { sentMs, lockMs });
+      this.#events.outcomeSettled(outcome, confirmation?.codes[index], { sentMs, lockMs });
     this.#events.received(this, response);
   }
 
@@ -114,6 +114,6 @@ export class Lane {
     this.#state = 'over';
     this.#events.ended(this, error);
     for (const { outcomes, sentMs } of this.#unconfirmed.splice(0))
-      for (const outcome of outcomes) this.#events.answered(outcome, undefined, { sentMs, lockMs: 0 });
+      for (const outcome of outcomes) this.#events.outcomeSettled(outcome, undefined, { sentMs, lockMs: 0 });
   }
 }

@@ -1,68 +1,29 @@
-/** `ottla/queue` with whole nodes on the virtual clock. */
-import { Admin } from '@ottla/admin';
-import { silentLogger } from '@ottla/base';
+/** Deliveries, retries, delays and schedules. */
 import { Consumer } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
-import { type Job, Queue, type QueueOptions, RejectJobError, serdes } from '@ottla/queue';
 import { defineTopic } from '@ottla/schemas';
 import { afterEach, expect, test } from 'vitest';
-import { startCluster } from '../../src/index.ts';
+import { Queue, RejectJobError, serdes } from '../src/index.ts';
+import {
+  admin,
+  advance,
+  cluster,
+  collect,
+  connection,
+  endOffset,
+  kept,
+  nowMs,
+  queueOf,
+  setConfig,
+  settle,
+  sleep,
+  start,
+  stop,
+} from './virtual-queues.ts';
 
 const dayMs = 86_400_000;
-let cluster: Awaited<ReturnType<typeof startVirtual>>;
-let admin: Admin;
-const clients: { close(timeoutMs?: number): Promise<void> }[] = [];
 
-function startVirtual(brokers: number, settings: Readonly<Record<string, string>>) {
-  return startCluster({ brokers, clock: 'virtual', settings: { 'offsets.topic.num.partitions': '2', ...settings } });
-}
-
-async function start(brokers = 1, settings: Readonly<Record<string, string>> = {}): Promise<void> {
-  cluster = await startVirtual(brokers, settings);
-  admin = kept(new Admin(connection()));
-}
-
-const connection = () => ({
-  bootstrapServers: cluster.grpcBootstrap,
-  platform: cluster.clientPlatform,
-  logger: silentLogger,
-});
-const settle = <Result>(promise: Promise<Result>): Promise<Result> => cluster.clock.settle(promise);
-const advance = (ms: number): Promise<void> => cluster.clock.advance(ms);
-const setConfig = (topic: string, name: string, value: string): Promise<void> =>
-  settle(admin.alterConfigs({ type: 'topic', name: topic }, [{ name, operation: 'set', value }]));
-const endOffset = async (topic: string, partition = 0): Promise<number | undefined> =>
-  (await settle(admin.listOffsets([{ topic, partition }], 'latest')))[0]?.offset;
-const nowMs = (): number => cluster.clientPlatform.clock.wallMs();
-const sleep = (ms: number): Promise<void> =>
-  new Promise((resolve) => void cluster.clientPlatform.timers.after(ms, resolve));
-const queueOf = (options: QueueOptions = {}, name = 'jobs'): Queue<string> =>
-  kept(new Queue<string>(name, { ...connection(), ...options }));
-
-function kept<Client extends (typeof clients)[number]>(client: Client): Client {
-  clients.push(client);
-  return client;
-}
-
-/** Works on the queue, and returns the list of what the handler has seen. */
-function collect(
-  queue: Queue<string>,
-  handle: (job: Job<string>) => unknown = () => undefined,
-  concurrency = 1,
-): string[] {
-  const seen: string[] = [];
-  const handler = (job: Job<string>): unknown => {
-    seen.push(`${job.data}#${job.attempt}`);
-    return handle(job);
-  };
-  queue.work(handler, { concurrency });
-  return seen;
-}
-
-afterEach(async () => {
-  await settle(Promise.all(clients.splice(0).map((client) => client.close(0))));
-  await cluster.stop();
-});
+afterEach(stop);
 
 test('jobs from before the first worker are delivered, once each, to several workers', async () => {
   await start();
@@ -212,7 +173,7 @@ test('jobs do not wait behind a slow one, and close returns those that have not 
   await settle(queue.close(100));
   await advance(2_000);
 
-  expect(second.at(-1)).toBe('100#2');
+  expect(second.at(-1)).toBe('100#1');
 });
 
 test('a job of a transaction exists only after the commit', async () => {
@@ -226,6 +187,7 @@ test('a job of a transaction exists only after the commit', async () => {
     await settle(queue.add(end, { transaction }));
     await advance(500);
     expect(seen).toEqual([]);
+    expect(await settle(queue.describe())).toMatchObject({ ready: 0, uncommitted: 1 });
     await settle(transaction[end]());
   }
   await advance(500);
@@ -436,7 +398,9 @@ test('a deleted topic is created again with its configs', async () => {
   await advance(1_000);
 
   await settle(admin.deleteTopics(['jobs']));
-  await expect(settle(queue.add('refused'))).rejects.toThrow('jobs');
+  const deletedMs = nowMs();
+  await expect(settle(queue.add('refused'))).rejects.toThrow('topic jobs was deleted');
+  expect(nowMs() - deletedMs).toBeLessThan(3_000);
   await settle(queue.add('second', { delay: '8d' }));
   await advance(15_000);
   await cluster.clock.jump(8 * dayMs);
@@ -499,4 +463,17 @@ test('schedules have a limit of runs per second, and one topic gets half of it',
   await expect(put('c', 'more')).rejects.toThrow('A cluster has at most 100 runs');
   await put('a', 's0', '0 0 29 2 *');
   await put('c', 'more', '*/2 * * * * *');
+});
+
+test('a schedule is set while the metadata has no leader, and an expression of EventBridge is refused with advice', async () => {
+  await start(3);
+  const queue = queueOf();
+  await expect(settle(queue.schedule('noon', { cron: '0 12 * * ? *' }, ''))).rejects.toThrow('Write "0 12 * * ?"');
+  for (const index of [0, 1]) await cluster.kill(index);
+
+  const setting = queue.schedule('noon', { cron: '0 12 * * ?' }, '');
+  await advance(15_000);
+  await cluster.restart(0);
+
+  expect((await settle(setting)).toISOString()).toContain('T12:00:00');
 });

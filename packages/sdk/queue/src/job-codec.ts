@@ -1,0 +1,74 @@
+/** The key and the data of a job as the bytes of a record, and back. */
+import { type Deserializer, InvalidOptionError, SerializationError, type Serializer } from '@ottla/client-core';
+import type { ProducerRecord } from '@ottla/producer';
+import type { BatchRecord } from '@ottla/record-batch';
+import { RejectJobError } from './job.ts';
+import { reasonOf } from './thrown.ts';
+
+/** A topic with its serializers, as `defineTopic` returns it. */
+export interface QueueTopic<Data, Key, Received, ReceivedKey> {
+  readonly name: string;
+  readonly key: Serializer<Key> & Deserializer<ReceivedKey>;
+  readonly value: Serializer<Data> & Deserializer<Received>;
+}
+
+export type AnyTopic = QueueTopic<unknown, unknown, unknown, unknown>;
+export type JobRecord = ProducerRecord<Uint8Array, Uint8Array> & {
+  readonly headers: readonly (readonly [string, Uint8Array | null])[];
+};
+type Content = Pick<BatchRecord, 'key' | 'value' | 'headers'>;
+type Header = { readonly key: string; readonly value: Uint8Array | null };
+
+const encoder = new TextEncoder();
+
+export function encodeJob(
+  topic: AnyTopic,
+  { data, key }: { readonly data: unknown; readonly key?: unknown },
+  texts: readonly (readonly [string, string])[],
+  timestampMs: number,
+): JobRecord {
+  if (typeof (data as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function')
+    throw new InvalidOptionError('the data of a job is a promise; await it first');
+  const headers = texts.map(([name, text]): Header => ({ key: name, value: encoder.encode(text) }));
+  try {
+    return {
+      topic: topic.name,
+      key: key === undefined || key === null ? null : serialize(topic, 'key', key, headers),
+      value: serialize(topic, 'value', data, headers),
+      headers: headers.map((one) => [one.key, one.value] as const),
+      timestamp: Math.floor(timestampMs),
+    };
+  } catch (cause) {
+    throw new SerializationError(`a job for ${topic.name} cannot be serialized: ${reasonOf(cause)}`, { cause });
+  }
+}
+
+/** The serializer may add headers. */
+function serialize(topic: AnyTopic, part: 'key' | 'value', value: unknown, headers: Header[]): Uint8Array | null {
+  const serializer = topic[part];
+  return serializer.serializeWith === undefined
+    ? serializer.serialize(value, topic.name)
+    : serializer.serializeWith(value, topic.name, { part, headers });
+}
+
+/** Undefined if the deserializers need no schemas. */
+export function loadSchemas({ name, key, value }: AnyTopic, record: Content): Promise<unknown> | undefined {
+  if ((key.loadToDeserialize ?? value.loadToDeserialize) === undefined) return undefined;
+  const { headers } = record;
+  return Promise.all([
+    key.loadToDeserialize?.(record.key, name, { part: 'key', headers }),
+    value.loadToDeserialize?.(record.value, name, { part: 'value', headers }),
+  ]);
+}
+
+/** Throws a `RejectJobError`, because bytes that cannot be read now cannot be read in the next attempt either. */
+export function deserialize(topic: AnyTopic, part: 'key' | 'value', record: Content): unknown {
+  const reader = topic[part];
+  try {
+    return reader.deserializeWith === undefined
+      ? reader.deserialize(record[part], topic.name)
+      : reader.deserializeWith(record[part], topic.name, { part, headers: record.headers });
+  } catch (cause) {
+    throw new RejectJobError(`the job cannot be deserialized: ${reasonOf(cause)}`, { cause });
+  }
+}

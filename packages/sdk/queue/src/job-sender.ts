@@ -1,0 +1,156 @@
+import type { Timer } from '@ottla/base';
+import {
+  type ClientOptions,
+  type ClientPlatform,
+  ClosedError,
+  InvalidOptionError,
+  RequestFailedError,
+  resolveClientOptions,
+} from '@ottla/client-core';
+import { Producer } from '@ottla/producer';
+import { type AnyTopic, encodeJob, type JobRecord } from './job-codec.ts';
+import { stalledAddMs } from './limits.ts';
+import { dueMsOf, headersOf, type NewJob } from './options.ts';
+import type { SetUp } from './set-up.ts';
+import { within } from './within.ts';
+
+interface SenderParts {
+  readonly client: ClientOptions;
+  readonly platform: ClientPlatform;
+  readonly topic: AnyTopic;
+  readonly setUp: SetUp;
+  readonly timeoutMs: number;
+}
+
+/** Turns jobs into records, and sends them once their topic exists. */
+export class JobSender {
+  readonly #parts: SenderParts;
+  #producer: Producer | undefined;
+  /** Resolves with the time for which the topic keeps a job. */
+  #prepared: Promise<number> | undefined;
+  /** False until serializers have loaded their schemas. */
+  #canSerialize: boolean;
+  /** The number of calls without a result. `#stallTimer` runs while it is above 0. */
+  #pending = 0;
+  #stallTimer: Timer | undefined;
+  /** Set by `close`, and called when no call is pending. */
+  #drained: (() => void) | undefined;
+
+  constructor(parts: SenderParts) {
+    this.#parts = parts;
+    this.#canSerialize =
+      parts.topic.key.loadToSerialize === undefined && parts.topic.value.loadToSerialize === undefined;
+  }
+
+  get producer(): Producer {
+    const { client, timeoutMs } = this.#parts;
+    this.#producer ??= new Producer({
+      ...client,
+      allowAutoTopicCreation: false,
+      maxBlockMs: timeoutMs,
+      deliveryTimeoutMs: timeoutMs,
+      requestTimeoutMs: Math.min(timeoutMs, resolveClientOptions(client).requestTimeoutMs),
+    });
+    return this.#producer;
+  }
+
+  /** Calls reach `write` in their order. */
+  async send<Result>(
+    jobs: readonly NewJob<unknown, unknown>[],
+    write: (records: readonly JobRecord[]) => Promise<Result>,
+  ): Promise<Result> {
+    const { platform, topic, setUp } = this.#parts;
+    setUp.checkOpen();
+    const nowMs = platform.clock.wallMs();
+    let delayMs = 0;
+    const checked = jobs.map((job) => {
+      const dueMs = dueMsOf(job, nowMs);
+      delayMs = Math.max(delayMs, (dueMs ?? nowMs) - nowMs);
+      return { job, headers: headersOf(job, dueMs) };
+    });
+    const encode = (): JobRecord[] => checked.map(({ job, headers }) => encodeJob(topic, job, headers, nowMs));
+    // The caller may change its objects as soon as this call returns.
+    const records = this.#canSerialize ? encode() : undefined;
+    this.#prepared ??= this.#prepare();
+    const prepared = this.#prepared;
+    this.#pending += 1;
+    if (this.#pending === 1) this.#watchForStall();
+    let producer: Producer | undefined;
+    try {
+      const retentionMs = await prepared;
+      if (delayMs > 0) checkDelay(topic.name, delayMs, retentionMs);
+      const writing = write(records ?? encode());
+      producer = this.#producer;
+      return await writing;
+    } catch (error) {
+      // The topic may be deleted or changed, so the next call reads it again.
+      if (this.#prepared === prepared) this.#prepared = undefined;
+      const isReplaced = producer !== undefined && producer !== this.#producer;
+      throw isReplaced && error instanceof ClosedError ? topicDeleted(topic.name) : error;
+    } finally {
+      this.#pending -= 1;
+      if (this.#pending === 0) {
+        this.#stallTimer?.cancel();
+        this.#drained?.();
+      }
+    }
+  }
+
+  /** Waits up to `timeoutMs` for the pending calls, and rejects the others. */
+  async close(timeoutMs: number): Promise<void> {
+    const drained = new Promise<void>((resolve) => {
+      this.#drained = resolve;
+    });
+    if (this.#pending > 0) await within(this.#parts.platform.timers, timeoutMs, drained, () => undefined);
+    // A call that still waits for the set-up must find a closed producer, and not create one.
+    await (this.#pending > 0 ? this.producer : this.#producer)?.close(0);
+  }
+
+  async #prepare(): Promise<number> {
+    const { name, key, value } = this.#parts.topic;
+    const retentionMs = await this.#parts.setUp.forAdding();
+    await Promise.all([key.loadToSerialize?.(name, 'key'), value.loadToSerialize?.(name, 'value')]);
+    this.#canSerialize = true;
+    return retentionMs;
+  }
+
+  #watchForStall(): void {
+    this.#stallTimer?.cancel();
+    this.#stallTimer = this.#parts.platform.timers.after(stalledAddMs, () => void this.#checkTopic());
+  }
+
+  /** A producer retries the batches of a deleted topic for its whole timeout. Closing it rejects them. */
+  async #checkTopic(): Promise<void> {
+    const producer = this.#producer;
+    const isStalled = producer !== undefined && producer.unreachable().length > 0;
+    if (
+      isStalled &&
+      (await this.#parts.setUp.isTopicMissing()) &&
+      producer === this.#producer &&
+      this.#drained === undefined
+    ) {
+      this.#producer = undefined;
+      this.#prepared = undefined;
+      await producer.close(0);
+    }
+    if (this.#pending > 0) this.#watchForStall();
+  }
+}
+
+function topicDeleted(topic: string): Error {
+  return new RequestFailedError(
+    `topic ${topic} was deleted, so the job is not stored; the next add creates the topic again`,
+    {
+      kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION',
+    },
+  );
+}
+
+function checkDelay(topic: string, delayMs: number, retentionMs: number): void {
+  if (delayMs < retentionMs) return;
+  throw new InvalidOptionError(
+    Number.isNaN(retentionMs)
+      ? `a delay needs the right describeConfigs on topic ${topic}, to check that the topic keeps the job so long`
+      : `the delay is ${delayMs} ms, and topic ${topic} deletes records after ${retentionMs} ms; set retention.keep.unfinished=true on the topic`,
+  );
+}

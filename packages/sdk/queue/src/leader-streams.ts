@@ -1,0 +1,261 @@
+import { ErrorCode, errorByCode, type RpcError, type Timer } from '@ottla/base';
+import {
+  type Connection,
+  errorOfItem,
+  errorOfRpc,
+  leaderOf,
+  MetadataView,
+  RequestFailedError,
+} from '@ottla/client-core';
+import { type WorkResponse, type WorkStart, WorkVerdict } from '@ottla/rpc';
+import { type HeldJob, jobsOf, lockEndMs } from './held-job.ts';
+import { confirmationMsMax, leaderCheckMs, lockCheckMs, outcomesPerMessageMax } from './limits.ts';
+import { type Outcome, WorkStream, type WorkStreamEvents } from './work-stream.ts';
+
+/** The calls from the streams to their worker. */
+export interface WorkerEvents {
+  /** How many more jobs the worker can take. */
+  credit(): number;
+  delivered(jobs: readonly HeldJob[]): void;
+  /** A stream or a leader has changed. The jobs of these partitions must be renewed at once. */
+  locksMayBeLost(isAffected: (partition: number) => boolean): void;
+  /** The node has refused an outcome or a renewal, or has not confirmed it within the lock. */
+  lost(job: HeldJob, verdict: WorkVerdict): void;
+  /** A renewal was confirmed, or nothing is in flight any more. */
+  progressed(): void;
+  problem(error: unknown): void;
+}
+
+/**
+ * The streams of a worker to the leaders of its topic. An outcome is repeated, also at another leader, until it is
+ * confirmed or refused, or until the lock of its job is over.
+ */
+export class LeaderStreams implements WorkStreamEvents {
+  readonly #connection: Connection;
+  readonly #metadata: MetadataView;
+  readonly #start: WorkStart;
+  readonly #events: WorkerEvents;
+  readonly #streams = new Map<number, WorkStream>();
+  /** An outcome is here, in `#toRetry`, or in flight on one stream. */
+  #unsent: Outcome[] = [];
+  /** Outcomes that are sent again after a pause. */
+  #toRetry: Outcome[] = [];
+  /** The leader of each partition by the last metadata; -1 if it has none. Each stream goes to one of them. */
+  #leaders: readonly number[] = [];
+  #topicId: string | undefined;
+  /** When the topic was replaced by another one of its name. */
+  #topicReplacedMs = -Infinity;
+  #refreshedMs = -Infinity;
+  /** When `#timer` fires; Infinity if none is set. */
+  #timerDueMs = Infinity;
+  /** Since when streams or metadata requests have failed; Infinity after any response. */
+  #failingSinceMs = Infinity;
+  #needsRefresh = true;
+  #isRefreshing = false;
+  #isFlushScheduled = false;
+  #timer: Timer | undefined;
+  #state: 'open' | 'stopping' | 'ending' | 'closed' = 'open';
+
+  constructor(connection: Connection, start: WorkStart, events: WorkerEvents) {
+    this.#connection = connection;
+    this.#metadata = new MetadataView(connection, { allowAutoCreate: false, maxAgeMs: leaderCheckMs.usual });
+    this.#start = start;
+    this.#events = events;
+    this.#runDueWork();
+  }
+
+  /** Whether all outcomes are confirmed or given up; after `end`, whether all streams have ended. */
+  get isIdle(): boolean {
+    if (this.#state === 'ending') return this.#streams.size === 0;
+    const waits = [...this.#streams.values()].some(({ waitsSinceMs }) => waitsSinceMs < Infinity);
+    return !waits && !this.#isFlushScheduled && this.#unsent.length + this.#toRetry.length === 0;
+  }
+
+  /** Equal outcomes of successive jobs are sent as one range. */
+  send(job: HeldJob, verdict: WorkVerdict, reason = ''): void {
+    const last = this.#unsent[this.#unsent.length - 1];
+    const previous = last?.jobs[last.jobs.length - 1];
+    const follows =
+      previous?.offset === job.offset - 1 && previous.partition === job.partition && previous.attempt === job.attempt;
+    if (follows && last?.verdict === verdict && last.reason === reason && last.isAlone !== true) last.jobs.push(job);
+    else this.#unsent.push({ jobs: [job], verdict, reason });
+    this.flushSoon();
+  }
+
+  /** Sends the outcomes and the credit of this turn. */
+  flushSoon(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    this.#connection.platform.timers.soon(() => this.#flush());
+  }
+
+  /** Asks for no further jobs. */
+  stop(): void {
+    this.#state = 'stopping';
+    this.flushSoon();
+  }
+
+  /** Leaves the group. */
+  end(): void {
+    this.#state = 'ending';
+    for (const stream of [...this.#streams.values()]) stream.end();
+  }
+
+  /** Outcomes without a confirmation are reported as lost. */
+  close(): void {
+    this.#state = 'closed';
+    this.#timer?.cancel();
+    for (const stream of [...this.#streams.values()]) stream.drop();
+    for (const outcome of [...this.#unsent.splice(0), ...this.#toRetry.splice(0)]) this.#reportLost(outcome);
+  }
+
+  received(stream: WorkStream, response: WorkResponse): void {
+    this.#failingSinceMs = Infinity;
+    if (response.leadersChanged) this.#refreshSoon();
+    for (const problem of response.problems) this.#events.problem(errorOfItem(problem, `queue ${this.#start.topic}`));
+    for (const delivery of response.deliveries) {
+      const jobs = jobsOf(response, delivery, stream.lockedAtMs(response), this.#connection.platform);
+      stream.received += jobs.length;
+      this.#events.delivered(jobs);
+    }
+    this.flushSoon();
+  }
+
+  outcomeSettled(
+    outcome: Outcome,
+    code: number | undefined,
+    { sentMs, lockMs }: { sentMs: number; lockMs: number },
+  ): void {
+    const { jobs, verdict } = outcome;
+    if (code === ErrorCode.NONE) {
+      if (verdict !== WorkVerdict.renew) return;
+      for (const { lock } of jobs) Object.assign(lock, { lockMs, untilMs: lockEndMs(sentMs, lockMs), renewal: 'none' });
+    } else if (code === ErrorCode.INVALID_RECORD_STATE) {
+      // The node refuses a whole range if one of its locks has expired, so each job is sent again alone.
+      if (jobs.length === 1) this.#reportLost(outcome);
+      else for (const job of jobs) this.#unsent.push({ ...outcome, jobs: [job], isAlone: true });
+    } else if (verdict !== WorkVerdict.putBack) {
+      // If a job was put back, another worker may hold it with the same attempt. So that is never repeated.
+      this.#toRetry.push(outcome);
+      this.#refreshSoon();
+    }
+  }
+
+  ended(stream: WorkStream, error: RpcError | undefined): void {
+    this.#streams.delete(stream.nodeId);
+    if (this.#state === 'ending' || this.#state === 'closed') {
+      this.#events.progressed();
+      return;
+    }
+    if (error !== undefined) {
+      const isRetriable =
+        error.kafkaCode === undefined ? error.code !== 'unimplemented' : errorByCode(error.kafkaCode)?.retriable;
+      this.#reportFailure(errorOfRpc(error, `work on queue ${this.#start.topic}`), isRetriable === true);
+    }
+    this.#events.locksMayBeLost((partition) => this.#leaders[partition] === stream.nodeId);
+    this.#refreshSoon();
+  }
+
+  get #nowMs(): number {
+    return this.#connection.platform.clock.monotonicMs();
+  }
+
+  /** Restarts and elections are reported only if they last. */
+  #reportFailure(error: unknown, isRetriable: boolean): void {
+    this.#failingSinceMs = Math.min(this.#failingSinceMs, this.#nowMs);
+    if (isRetriable && this.#nowMs - this.#failingSinceMs < leaderCheckMs.usual) return;
+    this.#failingSinceMs = this.#nowMs;
+    this.#refreshedMs = isRetriable ? this.#refreshedMs : this.#nowMs + leaderCheckMs.usual;
+    this.#events.problem(error);
+  }
+
+  #refreshSoon(): void {
+    this.#needsRefresh = true;
+    this.#setTimer(lockCheckMs);
+  }
+
+  #setTimer(ms: number): void {
+    if (this.#state === 'closed' || this.#timerDueMs <= this.#nowMs + ms) return;
+    this.#timer?.cancel();
+    this.#timerDueMs = this.#nowMs + ms;
+    this.#timer = this.#connection.platform.timers.after(ms, () => this.#runDueWork());
+  }
+
+  #runDueWork(): void {
+    this.#timerDueMs = Infinity;
+    const nowMs = this.#nowMs;
+    const isSilent = [...this.#streams.values()].some(({ waitsSinceMs }) => nowMs - waitsSinceMs > confirmationMsMax);
+    const pauseMs = this.#needsRefresh || isSilent ? leaderCheckMs.failing : leaderCheckMs.usual;
+    if (nowMs - this.#refreshedMs >= pauseMs && !this.#isRefreshing) void this.#refreshLeaders();
+    if (this.#toRetry.length > 0) {
+      this.#unsent = [...this.#toRetry.splice(0), ...this.#unsent];
+      this.flushSoon();
+    }
+    this.#setTimer(this.#needsRefresh || !this.isIdle ? lockCheckMs : confirmationMsMax);
+  }
+
+  async #refreshLeaders(): Promise<void> {
+    const { topic } = this.#start;
+    this.#isRefreshing = true;
+    this.#needsRefresh = false;
+    this.#metadata.want([topic]);
+    try {
+      await this.#metadata.refresh();
+      if (this.#state === 'open' || this.#state === 'stopping') this.#followLeaders();
+    } catch (error) {
+      this.#needsRefresh = true;
+      if (this.#state === 'open') this.#reportFailure(error, true);
+    }
+    this.#refreshedMs = Math.max(this.#refreshedMs, this.#nowMs);
+    this.#isRefreshing = false;
+  }
+
+  #followLeaders(): void {
+    const { view } = this.#metadata;
+    const { topic: name } = this.#start;
+    const topic = view.topics.get(name);
+    if (topic === undefined)
+      throw new RequestFailedError(`topic ${name}: ${view.problems.get(name)?.message ?? 'it is unknown'}`);
+    // The offsets of a deleted topic mean nothing in a new one of the same name.
+    if (this.#topicId !== undefined && this.#topicId !== topic.topicId) this.#topicReplacedMs = this.#nowMs;
+    this.#topicId = topic.topicId;
+    const leaders = topic.partitions.map(({ partition }) => leaderOf(view, name, partition));
+    const before = this.#leaders;
+    this.#leaders = leaders.map((leader) => leader?.nodeId ?? -1);
+    this.#needsRefresh ||= this.#leaders.includes(-1);
+    for (const stream of [...this.#streams.values()]) if (!this.#leaders.includes(stream.nodeId)) stream.drop();
+    for (const leader of leaders)
+      if (leader !== undefined && !this.#streams.has(leader.nodeId))
+        this.#streams.set(leader.nodeId, new WorkStream(this.#connection, leader, this.#start, this));
+    this.#events.locksMayBeLost((partition) => before[partition] !== this.#leaders[partition]);
+    this.flushSoon();
+  }
+
+  #flush(): void {
+    this.#isFlushScheduled = false;
+    if (this.#state === 'closed') return;
+    const byStream = new Map<WorkStream | undefined, Outcome[]>();
+    const nowMs = this.#nowMs;
+    for (const outcome of this.#unsent.splice(0, outcomesPerMessageMax)) {
+      const { partition, lock } = outcome.jobs[0] as HeldJob;
+      const stream = this.#streams.get(this.#leaders[partition] ?? -1);
+      const ofStream = byStream.get(stream) ?? [];
+      // A new leader keeps the lock for its whole time.
+      if (nowMs > lock.untilMs + lock.lockMs || lock.receivedMs < this.#topicReplacedMs) this.#reportLost(outcome);
+      else if (outcome.verdict !== WorkVerdict.renew || outcome.jobs.some((job) => !job.lock.isOver))
+        ofStream.push(outcome);
+      byStream.set(stream, ofStream);
+    }
+    for (const outcome of byStream.get(undefined) ?? [])
+      this.outcomeSettled(outcome, undefined, { sentMs: nowMs, lockMs: 0 });
+    const credit = this.#events.credit();
+    for (const stream of [...this.#streams.values()])
+      stream.send(byStream.get(stream) ?? [], credit, this.#state !== 'open');
+    if (this.#unsent.length > 0) this.flushSoon();
+    this.#events.progressed();
+  }
+
+  #reportLost({ jobs, verdict }: Outcome): void {
+    for (const job of jobs) this.#events.lost(job, verdict);
+  }
+}

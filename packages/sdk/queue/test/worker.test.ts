@@ -1,0 +1,151 @@
+/** Workers in everyday trouble: deploys, odd errors, handlers that block, and nodes that are down. */
+import { type Logger, silentLogger } from '@ottla/base';
+import { afterEach, expect, test } from 'vitest';
+import { RejectJobError } from '../src/index.ts';
+import { advance, cluster, collect, nowMs, queueOf, settle, sleep, start, stop } from './virtual-queues.ts';
+
+const jobsOf = (length: number): { data: string }[] => Array.from({ length }, (_, index) => ({ data: String(index) }));
+const forever = (): Promise<void> => new Promise(() => undefined);
+const loggerInto = (events: string[]): Logger => ({ ...silentLogger, warn: (event) => void events.push(event) });
+
+afterEach(stop);
+
+test('idle workers take turns, and share a burst', async () => {
+  await start();
+  const queue = queueOf();
+  const seen = [0, 1, 2, 3].map(() => collect(queue, () => sleep(100), 10));
+  await advance(1_000);
+
+  for (const { data } of jobsOf(100)) await settle(queue.add(data).then(() => sleep(15)));
+  await advance(1_000);
+  expect(seen.map(({ length }) => length)).toEqual([25, 25, 25, 25]);
+  await settle(queue.addMany(jobsOf(8)));
+  await advance(1_000);
+
+  expect(seen.map(({ length }) => length)).toEqual([27, 27, 27, 27]);
+});
+
+test('deploys during a long job use none of its attempts', async () => {
+  await start();
+  await settle(queueOf().add('long'));
+
+  for (let deploy = 0; deploy < 7; deploy += 1) {
+    const queue = queueOf();
+    const seen = collect(queue, forever);
+    await advance(500);
+    await settle(queue.close(100));
+    expect(seen).toEqual(['long#1']);
+  }
+});
+
+test('handlers that block for longer than a lock together run once each', async () => {
+  await start();
+  // Only the worker's clock can move during a handler.
+  let blockedMs = 0;
+  const { clock } = cluster.clientPlatform;
+  const blocking = { wallMs: () => clock.wallMs(), monotonicMs: () => clock.monotonicMs() + blockedMs };
+  const queue = queueOf({ platform: { ...cluster.clientPlatform, clock: blocking } });
+  await settle(queue.addMany(jobsOf(10)));
+  const beganMs = new Set<number>();
+
+  const block = (): void => {
+    beganMs.add(nowMs());
+    blockedMs += 4_000;
+  };
+  const seen = collect(queue, block, 10);
+  await advance(2_000);
+
+  expect(seen).toEqual(jobsOf(10).map(({ data }) => `${data}#1`));
+  expect(beganMs.size).toBe(10);
+});
+
+test('whatever a handler or onError throws fails only that attempt, with a readable cause', async () => {
+  await start();
+  class InvalidAddress extends RejectJobError {
+    override readonly name = 'InvalidAddress';
+  }
+  const circle: Record<string, unknown> = {};
+  circle['self'] = circle;
+  const { proxy, revoke } = Proxy.revocable({}, {});
+  revoke();
+  const cases: [unknown, string][] = [
+    [new InvalidAddress('no street'), '1 no street'],
+    [undefined, '2 undefined was thrown'],
+    [Object.assign(Object.create(null), { status: 503 }), '2 {"status":503}'],
+    [circle, '2 an object with self was thrown'],
+    [proxy, '2 a value without a readable message was thrown'],
+    [Object.assign(new TypeError('x'), { message: 5 }), '2 TypeError'],
+    [new Error('fetch failed', { cause: new Error('ECONNREFUSED') }), '2 fetch failed: ECONNREFUSED'],
+  ];
+  const events: string[] = [];
+  const queue = queueOf({ attempts: 2, backoff: { delay: 0 }, logger: loggerInto(events) });
+  await settle(queue.addMany(jobsOf(cases.length)));
+
+  const fail = (thrown: unknown): never => {
+    throw thrown;
+  };
+  queue.work(({ data }) => fail(cases[Number(data)]?.[0]), { onError: (error) => sleep(1).then(() => fail(error)) });
+  await advance(1_000);
+
+  const letters: string[] = [];
+  collect(queueOf({}, 'dlq.jobs'), ({ data, headers }) => {
+    letters[Number(data)] = `${headers['__dlq.errors.delivery.count']} ${headers['__dlq.errors.message']}`;
+  });
+  await advance(1_000);
+  expect(letters).toEqual(cases.map(([, letter]) => letter));
+  expect(events).toEqual(Array(13).fill('queue.on_error.failed'));
+});
+
+test.each(['kill', 'pause'] as const)('add and close end in time after a %s of the node', async (fault) => {
+  await start();
+  const queue = queueOf({ addTimeout: '5s' });
+  collect(queue, forever);
+  await settle(queue.add('running'));
+  await advance(500);
+  await cluster[fault](0);
+
+  for (const adder of [queue, queueOf({ addTimeout: '5s' })]) {
+    const beganMs = nowMs();
+    await expect(settle(adder.add('refused'))).rejects.toThrow('jobs');
+    expect(nowMs() - beganMs).toBeLessThanOrEqual(6_000);
+  }
+  const adding = queue.add('cut off').catch(() => 'rejected');
+  const closedMs = nowMs();
+  await settle(queue.close(1_000));
+
+  expect(nowMs() - closedMs).toBeLessThan(1_510);
+  expect(await settle(adding)).toBe('rejected');
+  if (fault === 'pause') cluster.resume(0);
+});
+
+test('a copy of a job has its fields, and more than 2,000 jobs run at once', async () => {
+  await start();
+  const queue = queueOf();
+  await settle(queue.addMany(jobsOf(2_500)));
+  const copies: unknown[] = [];
+
+  collect(queue, (job) => sleep(10_000 + copies.push({ ...job })), 3_000);
+  await advance(1_000);
+
+  expect(copies).toHaveLength(2_500);
+  expect(copies[0]).toMatchObject({
+    id: '0-0',
+    headers: {},
+    timestamp: expect.any(Number),
+    signal: { aborted: false },
+  });
+});
+
+test('a process that only adds stores its attempts, or warns if the group has others', async () => {
+  await start();
+  const events: string[] = [];
+  await settle(queueOf().add('first'));
+
+  await settle(queueOf({ attempts: 2, logger: loggerInto(events) }).addMany([]));
+  expect(events).toEqual([]);
+  await settle(queueOf({ attempts: 9, logger: loggerInto(events) }).addMany([]));
+
+  const seen = collect(queueOf(), () => Promise.reject(new Error('no')));
+  await advance(10_000);
+  expect([events, seen]).toEqual([['queue.option.ignored'], ['first#1', 'first#2']]);
+});
