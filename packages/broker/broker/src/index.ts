@@ -1,4 +1,11 @@
-export { connectionsAllowed, grpcRules, kafkaRules, nodeCaller, type RequestRules } from '@ottla/admission';
+export {
+  authorizerSettings,
+  connectionsAllowed,
+  grpcRules,
+  kafkaRules,
+  nodeCaller,
+  type RequestRules,
+} from '@ottla/admission';
 export { authenticated, behindListener, grpcListener, withCaller } from '@ottla/grpc-listener';
 export { servedApis } from '@ottla/kafka-listener';
 export {

@@ -2,6 +2,7 @@ import type { Budget, Platform, ThrottledLog } from '@ottla/base';
 import type { storageConfigs } from '@ottla/metadata-core';
 import type { RemoteStorageParts } from '@ottla/services';
 import type { Bucket } from './bucket/bucket.ts';
+import type { PointSecurity } from './bucket/catalog.ts';
 import type { ChunkCache } from './reading/chunk-cache.ts';
 import type { TierRules } from './rules.ts';
 
@@ -17,6 +18,7 @@ export type StorageConfig = {
 /** What the parts of one node share. */
 export interface StorageContext extends RemoteStorageParts, StoragePorts {
   readonly bucket: Bucket;
+  readonly security?: PointSecurity | undefined;
   readonly rules: TierRules;
   readonly cache: ChunkCache;
   readonly uploadMemory: Budget;

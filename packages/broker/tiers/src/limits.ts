@@ -114,5 +114,11 @@ export const deletionsMax = 8;
 /** Partitions that a restore copies at a time. */
 export const restoredPartitionsMax = 8;
 
+/** The chunks that a restore downloads at a time, over all partitions. After an interruption they are downloaded again. */
+export const restoredChunksMax = 16;
+
+/** The partitions with lost objects that the error of a restore names. All of them were named when they were found. */
+export const namedLossesMax = 10;
+
 /** The chunks of one partition that are downloaded at a time when a log is filled from the bucket. */
 export const copiedChunksMax = 8;

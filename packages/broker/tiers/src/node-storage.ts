@@ -31,6 +31,8 @@ export interface NodeStorageOptions {
   readonly platform: StoragePorts;
   readonly cacheBytes: number;
   readonly requestTimeoutMs: number;
+  /** For the points that this node takes. */
+  readonly security?: StorageContext['security'];
   /** Default: `tierRules`. */
   readonly rules?: TierRules | undefined;
 }
@@ -49,7 +51,7 @@ export class NodeStorage implements RemoteStorage {
   #timer: Timer | undefined;
 
   constructor(
-    { store, platform, cacheBytes, requestTimeoutMs, rules = tierRules }: NodeStorageOptions,
+    { store, platform, cacheBytes, requestTimeoutMs, security, rules = tierRules }: NodeStorageOptions,
     parts: RemoteStorageParts,
   ) {
     const logger = platform.logger.child({ component: 'storage' });
@@ -58,6 +60,7 @@ export class NodeStorage implements RemoteStorage {
       ...parts,
       logger,
       rules,
+      security,
       randomness: platform.randomness.stream('storage'),
       bucket: new Bucket(store, platform, requestTimeoutMs),
       cache: new ChunkCache(cacheBytes, platform),

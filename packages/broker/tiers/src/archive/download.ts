@@ -11,39 +11,68 @@ export interface Download {
   /** The end of a batch. */
   readonly endOffset: number;
   readonly clock: Clock;
+  /** The chunks to download at a time. Default: `copiedChunksMax`. */
+  readonly chunksAhead?: () => number;
   /** Gets the batches of each append. */
   readonly copied?: (batches: Uint8Array) => void;
 }
 
 /** Replaces the content of the log by this range, with the epochs and producers of the batches before it. It is synced then. */
 export async function downloadInto(log: PartitionLog, archive: Archive, download: Download): Promise<void> {
-  const { startOffset, endOffset, clock } = download;
+  const { startOffset } = download;
   await log.startAt(startOffset as Offset, await archive.historyAt(startOffset));
-  const ahead: Promise<Uint8Array>[] = [];
-  const appendNext = async (): Promise<void> => {
-    const chunk = (await ahead.shift()) ?? new Uint8Array(0);
-    let length = 0;
+  await continueDownload(log, archive, download);
+}
+
+/** Appends the batches after the end of the log, which has the earlier ones. If an object fails, the log has all batches before it. */
+export async function continueDownload(
+  log: PartitionLog,
+  archive: Archive,
+  download: Omit<Download, 'startOffset'>,
+): Promise<void> {
+  const { endOffset, clock } = download;
+  for await (const chunk of chunksOf(archive, { ...download, startOffset: log.endOffset })) {
+    let from = 0;
+    let to = 0;
     forEachBatch(chunk, (at, size) => {
-      if (batchEndOffset(chunk, at) <= endOffset) length = at + size;
+      if (batchEndOffset(chunk, at) <= log.endOffset) from = at + size;
+      if (batchEndOffset(chunk, at) <= endOffset) to = at + size;
     });
-    if (length === 0) return;
-    const batches = chunk.subarray(0, length);
+    if (to <= from) continue;
+    const batches = chunk.subarray(from, to);
     const outcome = log.append(batches, { origin: 'replica', leaderEpoch: -1 as LeaderEpoch, nowMs: clock.wallMs() });
     if (outcome.kind === 'refused') throw new Error(outcome.message);
     download.copied?.(batches);
-    if (log.pendingBytes >= copiedChunksMax * length) await log.sync();
-  };
-  if (startOffset < endOffset)
-    for await (const [segment, chunk] of archive.chunks(startOffset)) {
-      const batches = archive.batches(segment, chunk);
-      // Its error is thrown when its turn comes.
-      batches.catch(() => undefined);
-      if (ahead.push(batches) === copiedChunksMax) await appendNext();
-      if (chunk.endOffset >= endOffset) break;
-    }
-  while (ahead.length > 0) await appendNext();
+    if (log.pendingBytes >= aheadOf(download) * batches.length) await log.sync();
+  }
   await log.sync();
   if (log.endOffset !== endOffset)
     throw new Error(`the copy of ${archive.place.folder} ends at offset ${log.endOffset} instead of ${endOffset}`);
   log.noteHighWatermark(endOffset as Offset);
+}
+
+/** The chunks of the range in order, downloaded ahead. Each error is thrown when its turn comes. */
+async function* chunksOf(archive: Archive, download: Download): AsyncGenerator<Uint8Array> {
+  const { startOffset, endOffset } = download;
+  const entries = archive.chunks(startOffset);
+  const ahead: Promise<Uint8Array>[] = [];
+  for (let isListed = startOffset >= endOffset; ; ) {
+    while (!isListed && ahead.length < aheadOf(download)) {
+      const entry = entries.next();
+      const batches = entry.then((next) => (next.done === true ? new Uint8Array(0) : archive.batches(...next.value)));
+      batches.catch(() => undefined);
+      ahead.push(batches);
+      isListed = await entry.then(
+        (next) => next.done === true || next.value[1].endOffset >= endOffset,
+        () => true,
+      );
+    }
+    const first = ahead.shift();
+    if (first === undefined) return;
+    yield await first;
+  }
+}
+
+function aheadOf({ chunksAhead }: Pick<Download, 'chunksAhead'>): number {
+  return chunksAhead?.() ?? copiedChunksMax;
 }

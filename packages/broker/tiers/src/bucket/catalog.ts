@@ -68,6 +68,16 @@ export interface PointContent {
   readonly partitions: readonly PointPartition[];
   /** The defaults about retention that belonged to single nodes, and so are not in the restored metadata. */
   readonly defaults: readonly (readonly [name: string, value: string])[];
+  /** Version 0.4.0 neither writes nor reads it. */
+  readonly security?: PointSecurity | undefined;
+}
+
+/** How the node that has taken a point protected its records. */
+export interface PointSecurity {
+  /** Names such as `tls`, `login` and `acls`. */
+  readonly protections: readonly string[];
+  /** The settings behind them, without secrets. */
+  readonly settings: readonly (readonly [name: string, value: string])[];
 }
 
 export interface PointPartition {

@@ -68,6 +68,7 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   const content: PointContent = {
     partitions: await collect(attempt, name, cuts, renewClaim),
     defaults: retentionDefaults(context, image),
+    security: context.security,
   };
   const records = await encoded(context, image);
   await bucket.put(`snapshots/${snapshot}.metadata`, [records]);

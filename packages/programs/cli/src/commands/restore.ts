@@ -10,7 +10,7 @@ import {
 import type { Command } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { pointIdOrName, wholeNumber } from '../input/typed-values.ts';
-import { noticeInterruption, printJson, printLines, progressOutput } from '../output/print.ts';
+import { notice, noticeInterruption, printJson, printLines, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
 import { bucketLocation } from './bucket-location.ts';
@@ -37,7 +37,7 @@ export function addRestoreCommand(program: Command): void {
     )
     .option(
       '--data-dir <directory>',
-      'the data directory to create; it must be empty or absent',
+      'the data directory to create; it must be empty or absent, or have an unfinished restore to continue',
       pathOption('--data-dir'),
     )
     .option(
@@ -65,17 +65,12 @@ async function restore(url: string, flags: RestoreFlags): Promise<void> {
   const location = bucketLocation(url);
   if (flags.list === true) return list(location, json);
   if (dataDir === undefined) throw new UsageError('give --data-dir for the new node, or --list to see the points');
-  const output = progressOutput();
-  let shownMs = performance.now();
-  const onProgress = (bytes: number, allBytes: number): void => {
-    if (performance.now() - shownMs < (output.isTerminal ? 250 : 10_000)) return;
-    shownMs = performance.now();
-    output.write(`copied ${sizeText(bytes)} of ${sizeText(allBytes)}${output.isTerminal ? '   \r' : '\n'}`);
-  };
-  process.once('SIGINT', () => {
-    noticeInterruption(`${dataDir} is incomplete; repeat the command`);
-    process.exit(130);
-  });
+  // As the first process of a container, it would ignore SIGTERM without a handler.
+  for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143 }))
+    process.once(signal, () => {
+      noticeInterruption(`${dataDir} is incomplete; repeat the command to continue`);
+      process.exit(code);
+    });
   const restored = await restoreBackup({
     ...location,
     dataDir,
@@ -84,9 +79,28 @@ async function restore(url: string, flags: RestoreFlags): Promise<void> {
     takeOver,
     force,
     skipLost,
-    onProgress,
+    onProgress: progressPrinter(),
+    onNotice: notice,
   });
   say({ bootstrapServer: '', json }, report(restored, { dataDir, url, nodes }), { ...restored, dataDir });
+}
+
+/** The rate counts from the first call, which has the bytes of an unfinished restore. */
+function progressPrinter(): (bytes: number, allBytes: number) => void {
+  const output = progressOutput();
+  let first: { readonly bytes: number; readonly atMs: number } | undefined;
+  let shownMs = performance.now();
+  return (bytes, allBytes) => {
+    const nowMs = performance.now();
+    first ??= { bytes, atMs: nowMs };
+    if (bytes === first.bytes || nowMs - shownMs < (output.isTerminal ? 250 : 10_000)) return;
+    shownMs = nowMs;
+    const perSecond = Math.ceil((1000 * (bytes - first.bytes)) / (nowMs - first.atMs));
+    const seconds = Math.ceil((allBytes - bytes) / perSecond);
+    const left = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+    const line = `copied ${sizeText(bytes)} of ${sizeText(allBytes)}, ${sizeText(perSecond)}/s, about ${left} left`;
+    output.write(`${line}${output.isTerminal ? '     \r' : '\n'}`);
+  };
 }
 
 async function list(location: BackupLocation, json: boolean): Promise<void> {
@@ -116,9 +130,12 @@ function report(
   const others = nodes.slice(1);
   const flags = [`--data-dir ${dataDir}`, ...(tookOver ? [`--remote-storage-url '${url}' --backup-enable true`] : [])];
   if (others.length > 0) flags.push(`--metadata-nodes ${nodeId}@HOST:PEER_PORT`);
+  if (restored.security.protections.length > 0) flags.push('--config SECURITY_SETTINGS');
+  const resumed =
+    restored.resumedBytes === 0 ? '' : ` after ${sizeText(restored.resumedBytes)} of an unfinished restore`;
   return [
     `${dataDir} has cluster ${clusterId} as it was at ${new Date(takenAtMs).toISOString()} (point ${id}); everything later is lost`,
-    `${counted(topics, 'topic')}, ${counted(partitions.length, 'partition')}, ${sizeText(restored.copiedBytes)} copied`,
+    `${counted(topics, 'topic')}, ${counted(partitions.length, 'partition')}, ${sizeText(restored.copiedBytes)} copied${resumed}`,
     `transactions in progress: ${restored.committedTransactions} committed, ${restored.abortedTransactions} aborted`,
     ...restored.skipped.map(
       (one) => `LOST: offsets ${one.startOffset} to ${one.endOffset - 1} of partition ${one.partition} of ${one.topic}`,
@@ -136,6 +153,28 @@ function report(
     others.length === 0
       ? 'each partition has one replica'
       : `the partitions get their other replicas when these nodes join with empty directories: ${others.join(', ')}`,
+    ...securityLines(restored),
     `restart all clients, and run: ottla start ${flags.join(' ')}`,
+  ];
+}
+
+function securityLines({ security, nodeId }: RestoredBackup): string[] {
+  const { protections, isRecorded, acls } = security;
+  const settings = Object.entries(security.settings).map((pair) => `  ${pair.join('=')}`);
+  if (protections.length === 0 && (isRecorded || acls === 0)) return [];
+  if (protections.length === 0)
+    return [
+      `SECURITY: the old nodes had no TLS and no logins, but ${counted(acls, 'ACL')}. A point of version 0.4.0 does not say whether ACLs were enforced; set super.users if they were`,
+    ];
+  return [
+    `SECURITY: the old nodes had ${protections.join(', ')}`,
+    ...settings,
+    ...(isRecorded
+      ? []
+      : [
+          'that is concluded from listeners and ACLs: a point of version 0.4.0 does not have super.users or ssl.client.auth',
+        ]),
+    `users and ACLs are restored, but settings and certificates are not. SECURITY_SETTINGS is the file of the old nodes, or DIR/node.yaml after "ottla security init DIR --node ${nodeId}"; the old passwords stay valid`,
+    'with less protection the node starts only with --set restore.allow.open=true',
   ];
 }

@@ -37,7 +37,7 @@ import { advertisable, openClientListeners } from './client-listeners.ts';
 import { logClusterWarnings } from './cluster-warnings.ts';
 import { takeDataDirectory } from './data-directory.ts';
 import { createFirstUser } from './first-user.ts';
-import { type NodeIdentity, takeIdentity } from './identity.ts';
+import { amendIdentity, type NodeIdentity, takeIdentity } from './identity.ts';
 import { compareWithLastTime, keepLastTime } from './last-time.ts';
 import { openLogs, whyReadsAreCopied } from './logs.ts';
 import {
@@ -50,6 +50,7 @@ import {
   startMetadata,
 } from './metadata.ts';
 import { explainedStorageError, mustNeedNoBucket, remoteStorageOf } from './remote-storage.ts';
+import { checkRestoredSecurity } from './restored-security.ts';
 import { StartWatch } from './start-watch.ts';
 import { syncTimes } from './sync-times.ts';
 import { Undo } from './undo.ts';
@@ -135,12 +136,13 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   const watch = options.watch ?? new StartWatch(platform);
   const lock = options.lock ?? (await takeDataDirectory(platform.files, directory));
   undo.add(() => lock.release());
-  const remoteStorage = options.remoteStorage ?? (await remoteStorageOf(platform, settings.resolved));
+  const remoteStorage = options.remoteStorage ?? (await remoteStorageOf(platform, settings));
   const wanted = { nodeId: settings.nodeId, clusterId: settings.clusterId };
   const hasOthers = settings.initialVoters.size > 0;
   const prepare = (): Promise<void> =>
     hasOthers ? createKnownDirectoriesFile(platform.files, directory) : Promise.resolve();
   const identity = await takeIdentity(platform.files, platform.randomness, directory, wanted, prepare);
+  const hasOldProtections = checkRestoredSecurity(platform, settings, identity);
   const memory = hasOthers ? await openKnownDirectoriesFile(platform.files, directory) : undefined;
   logClusterWarnings(platform.logger, settings, identity);
   measureCertificate(platform.metrics, options.tls);
@@ -225,6 +227,8 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   const endpoints = [...clients.endpoints, peerEndpoint(settings, nodeId, peer.address.port)];
   if (isBroker(settings)) await watch.waitFor(() => 'the broker is not registered', register(broker, endpoints));
   undo.add(() => broker.prepareStop());
+  // From its first complete start on, a restored node follows its settings like any other.
+  if (hasOldProtections) await amendIdentity(platform.files, directory, { protections: undefined });
   const parts = {
     identity,
     broker,

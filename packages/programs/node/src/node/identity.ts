@@ -18,6 +18,8 @@ export interface NodeIdentity {
   readonly initialised: boolean;
   /** The committed entry at which the node has joined a running cluster (`RaftOptions.joinedAt`). */
   readonly joinedAt?: Place | undefined;
+  /** The protections of the cluster from which the directory was restored, until a start has had them all. */
+  readonly protections?: readonly string[] | undefined;
 }
 
 /** The identity in the settings; undefined accepts the identity of the directory. */
@@ -26,6 +28,8 @@ export interface WantedIdentity {
   readonly clusterId: string | undefined;
   /** Whether the caller is the restore from a bucket that has filled the directory. */
   readonly endsRestore?: boolean;
+  /** For the identity of a restored directory. */
+  readonly protections?: readonly string[] | undefined;
 }
 
 /** The folder in which a restore from a bucket builds the logs and the metadata. */
@@ -62,6 +66,7 @@ export async function takeIdentity(
     clusterId: wanted.clusterId ?? randomId(randomness),
     directoryId: randomId(randomness),
     initialised: false,
+    ...(wanted.protections !== undefined && { protections: wanted.protections }),
   };
   await prepare();
   await writeIdentity(files, directory, made);
@@ -73,11 +78,11 @@ export async function markInitialised(files: FileSystem, directory: string, iden
   if (!identity.initialised) await amendIdentity(files, directory, { initialised: true });
 }
 
-/** Changes what a directory with an identity records about its metadata log. */
+/** Changes what a directory with an identity records beside its ids. */
 export async function amendIdentity(
   files: FileSystem,
   directory: string,
-  change: Partial<Pick<NodeIdentity, 'initialised' | 'joinedAt'>>,
+  change: Partial<Pick<NodeIdentity, 'initialised' | 'joinedAt' | 'protections'>>,
 ): Promise<void> {
   const identity = await readIdentity(files, directory);
   assert(identity !== undefined, 'a directory has an identity before it has a metadata log');
@@ -117,10 +122,20 @@ function parseIdentity(text: string): NodeIdentity | undefined {
     return undefined;
   }
   if (typeof value !== 'object' || value === null) return undefined;
-  const { version, nodeId, clusterId, directoryId, initialised, joinedAt } = value as Record<string, unknown>;
+  const { version, nodeId, clusterId, directoryId, initialised, joinedAt, protections } = value as Record<
+    string,
+    unknown
+  >;
   if (version !== formatVersion || !Number.isSafeInteger(nodeId)) return undefined;
   if (typeof clusterId !== 'string' || typeof directoryId !== 'string') return undefined;
-  const identity = { nodeId: nodeId as number, clusterId, directoryId, initialised: initialised === true };
+  if (protections !== undefined && !Array.isArray(protections)) return undefined;
+  const identity = {
+    nodeId: nodeId as number,
+    clusterId,
+    directoryId,
+    initialised: initialised === true,
+    ...(protections !== undefined && { protections: protections.map(String) }),
+  };
   if (joinedAt === undefined) return identity;
   return isPlace(joinedAt) ? { ...identity, joinedAt } : undefined;
 }

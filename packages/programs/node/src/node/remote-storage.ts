@@ -3,6 +3,8 @@ import { type ObjectStore, ObjectStoreError, type Platform, type ResolvedSetting
 import type { BrokerOptions } from '@ottla/broker';
 import { type MetadataImage, resourceOfKey, storageConfigs, topicConfigDeclarations } from '@ottla/metadata-core';
 import { NodeError } from '../node-error.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
+import { securityOfNode } from '../settings/protections.ts';
 import { storageSettings } from '../settings/storage-settings.ts';
 
 /** Sends no request. Throws an `ObjectStoreError` if the settings are invalid. */
@@ -21,8 +23,9 @@ export async function openStore(
 
 export async function remoteStorageOf(
   platform: Platform,
-  resolved: ResolvedSettings,
+  settings: NodeSettings,
 ): Promise<BrokerOptions['remoteStorage']> {
+  const { resolved } = settings;
   if (settingValue(resolved, storageSettings.url) === '') {
     if (!settingValue(resolved, storageConfigs.backupEnable)) return undefined;
     throw new NodeError('invalidSettings', 'backup.enable needs a bucket; set remote.storage.url too');
@@ -30,7 +33,8 @@ export async function remoteStorageOf(
   const [store, { NodeStorage }] = await Promise.all([openStore(resolved, platform), import('@ottla/tiers')]);
   const cacheBytes = settingValue(resolved, storageSettings.cacheBytes);
   const requestTimeoutMs = settingValue(resolved, storageSettings.requestTimeoutMs);
-  return (parts) => new NodeStorage({ store, platform, cacheBytes, requestTimeoutMs }, parts);
+  const security = securityOfNode(settings);
+  return (parts) => new NodeStorage({ store, platform, cacheBytes, requestTimeoutMs, security }, parts);
 }
 
 /** A broker without the bucket would tell consumers that the older records of a tiered topic are deleted, and stop all backup points. */

@@ -1,5 +1,11 @@
 /** The settings of a node's bucket. What can change at run time is in the broker configs. */
-import { type NumberSetting, type ResolvedSettings, type StringSetting, settingValue } from '@ottla/base';
+import {
+  type BooleanSetting,
+  type NumberSetting,
+  type ResolvedSettings,
+  type StringSetting,
+  settingValue,
+} from '@ottla/base';
 
 const text = { kind: 'string', default: '', applies: 'restart' } as const;
 
@@ -9,6 +15,7 @@ export const storageSettings: {
   readonly secretAccessKey: StringSetting;
   readonly cacheBytes: NumberSetting;
   readonly requestTimeoutMs: NumberSetting;
+  readonly allowOpen: BooleanSetting;
 } = {
   url: {
     ...text,
@@ -43,6 +50,14 @@ export const storageSettings: {
       'How long a request to the bucket may move no bytes before it is repeated. An upload gets a further second for each MiB. `ottla restore` reads the variable too.',
     default: 15_000,
     min: 100,
+    applies: 'restart',
+  },
+  allowOpen: {
+    kind: 'boolean',
+    name: 'restore.allow.open',
+    documentation:
+      'Lets a node from `ottla restore` start without the TLS, logins or enforced ACLs that the old cluster had. Anyone who reaches it may then read all records.',
+    default: false,
     applies: 'restart',
   },
 };

@@ -27,6 +27,15 @@ export interface BackupLocation {
   readonly onRetry?: ((error: Error, waitedMs: number) => void) | undefined;
 }
 
+const otherPoint = '; try another point, which "ottla restore URL --list" shows';
+
+/** The other errors have their advice already. */
+const advices: Partial<Record<ObjectStoreError['code'], string>> = {
+  notFound: otherPoint,
+  damaged: otherPoint,
+  unavailable: '; check the URL and the server, and repeat the command. A restore continues where it has stopped',
+};
+
 /** Throws a `NodeError`. */
 export async function withBackup<Result>(
   location: BackupLocation,
@@ -48,8 +57,7 @@ export async function withBackup<Result>(
     return await work(backup, platform);
   } catch (error) {
     if (error instanceof NodeError) throw error;
-    const isLost = error instanceof ObjectStoreError && (error.code === 'notFound' || error.code === 'damaged');
-    const advice = isLost ? '; try another point, which "ottla restore URL --list" shows' : '';
+    const advice = error instanceof ObjectStoreError ? (advices[error.code] ?? '') : '';
     throw new NodeError('snapshot', `the backup cannot be restored: ${messageOf(error)}${advice}`, { cause: error });
   } finally {
     clearInterval(alive);

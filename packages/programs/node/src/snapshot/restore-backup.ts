@@ -1,21 +1,23 @@
 /** Creates the data directory of a node from the backup in a bucket. */
 import { resolve } from 'node:path';
-import type { BrokerId, FileSystem, Platform } from '@ottla/base';
+import type { BrokerId, Platform } from '@ottla/base';
 import { openLogManager } from '@ottla/log';
 import { ConfigResourceType, configOf, type MetadataImage, topicConfigDeclarations } from '@ottla/metadata-core';
 import { foundRestoredLog } from '@ottla/metadata-service';
-import type { Backup } from '@ottla/tiers';
+import type { Backup, OpenPoint, PointSecurity } from '@ottla/tiers';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { markInitialised, takeIdentity, unfinishedRestoreName } from '../node/identity.ts';
 import { NodeError } from '../node-error.ts';
+import { protectionTitles, securityInMetadata } from '../settings/protections.ts';
 import { type BackupLocation, withBackup } from './backup-location.ts';
+import { beginRestore } from './unfinished-restore.ts';
 
 export interface RestoreBackupOptions extends BackupLocation {
-  /** Must be empty or absent. */
+  /** Must be empty or absent, or have an unfinished restore, which is then continued. */
   readonly dataDir: string;
   /** The brokers of the new cluster. The first one gets the directory, and the others copy their replicas when they join. Default: [1]. */
   readonly nodeIds?: readonly number[] | undefined;
-  /** The id of a point, or the name under which it is kept. Default: the newest. */
+  /** The id of a point, or the name under which it is kept. Default: the newest, or that of an unfinished copy in the directory. */
   readonly point?: number | string | undefined;
   /**
    * Makes the new cluster the owner of the bucket, where the records of tiered topics then stay. The old cluster must be gone. Default:
@@ -28,6 +30,8 @@ export interface RestoreBackupOptions extends BackupLocation {
   readonly skipLost?: boolean | undefined;
   /** Gets the bytes that were copied so far, and an estimate of all. */
   readonly onProgress?: ((bytes: number, allBytes: number) => void) | undefined;
+  /** Gets a sentence for each lost object, and one about an unfinished restore in the directory. */
+  readonly onNotice?: ((sentence: string) => void) | undefined;
 }
 
 export interface ListedBackupPoint {
@@ -44,6 +48,9 @@ export interface RestoredBackup extends ListedBackupPoint {
   readonly nodeId: number;
   readonly tookOver: boolean;
   readonly copiedBytes: number;
+  /** The bytes that an unfinished restore had copied before. They are not in `copiedBytes`. */
+  readonly resumedBytes: number;
+  readonly security: RestoredSecurity;
   /** The transactions that were in progress at the point, by the outcome that they got. */
   readonly committedTransactions: number;
   readonly abortedTransactions: number;
@@ -57,6 +64,18 @@ export interface RestoredBackup extends ListedBackupPoint {
   readonly skipped: readonly RestoredOffsets[];
   /** The tiered offsets after the point, which the new owner deletes from the bucket. */
   readonly discarded: readonly RestoredOffsets[];
+}
+
+/** How the old nodes protected their records. */
+export interface RestoredSecurity {
+  /** Such as `TLS`. The restored node does not start without them, unless it has `restore.allow.open`. */
+  readonly protections: readonly string[];
+  /** The settings behind them, without secrets and files. */
+  readonly settings: Readonly<Record<string, string>>;
+  /** False for a point of version 0.4.0, which shows only the protocols of the listeners, and not whether ACLs were enforced. */
+  readonly isRecorded: boolean;
+  /** The number of restored ACLs. */
+  readonly acls: number;
 }
 
 export interface RestoredOffsets {
@@ -75,7 +94,7 @@ export function listBackupPoints(location: BackupLocation): Promise<ListedBackup
   );
 }
 
-/** The node has the old cluster id. Throws a `NodeError`. A restore that has failed or was interrupted can be repeated. */
+/** The node has the old cluster id. Throws a `NodeError`. A restore that has failed or was interrupted continues when it is repeated. */
 export function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
   return withBackup(options, async (backup, platform) => {
     const directory = resolve(options.dataDir);
@@ -102,6 +121,7 @@ async function restoreInto(
     skipLost: skipsLost,
     nodeIds = [1],
     onProgress: progressed,
+    onNotice: noticed,
   } = options;
   const [nodeId] = nodeIds;
   if (
@@ -110,22 +130,20 @@ async function restoreInto(
     !nodeIds.every((id) => Number.isInteger(id) && id >= 0)
   )
     throw new NodeError('invalidSettings', 'name each node of the new cluster once, by its id');
-  await mustBeEmpty(files, directory);
   const unfinished = `${directory}/${unfinishedRestoreName}`;
-  await files.makeDirectory(unfinished);
-  await files.syncDirectory(directory);
-  for (const name of ['logs', 'metadata']) await files.removeDirectory(`${unfinished}/${name}`);
   const { restoredImage, restoredLogSettings } = await import('@ottla/tiers');
-  const open = await backup.open(options.point);
+  const open = await beginRestore(files, directory, backup, options);
+  const { protections } = securityOf(open);
   const { id, takenAtMs, clusterId, position, keptUntilMs } = open.point;
   const logs = await openLogManager({
     ports: platform,
     directory: `${unfinished}/logs`,
     settingsOf: () => restoredLogSettings,
   });
+  const resumedBytes = logs.sizeBytes;
   const freeBytes = await files.freeBytes(directory);
   const restored = await backup
-    .restore(open, logs, { takesOver, isForced, skipsLost, freeBytes, progressed })
+    .restore(open, logs, { takesOver, isForced, skipsLost, freeBytes, progressed, noticed })
     .finally(() => logs.close());
   const amend = (sole: MetadataImage): MetadataImage =>
     restoredImage(sole, open, restored, nodeIds as readonly BrokerId[]);
@@ -151,7 +169,7 @@ async function restoreInto(
     files,
     platform.randomness,
     directory,
-    { nodeId, clusterId, endsRestore: true },
+    { nodeId, clusterId, endsRestore: true, protections: protections.length > 0 ? protections : undefined },
     async () => {
       for (const name of ['logs', 'metadata']) await files.rename(`${unfinished}/${name}`, `${directory}/${name}`);
       await files.syncDirectory(directory);
@@ -168,6 +186,8 @@ async function restoreInto(
     ...{ id, takenAtMs, clusterId, keptUntilMs, nodeId, tookOver: takesOver, copiedBytes: restored.bytes },
     ...{ committedTransactions: restored.committed, abortedTransactions: restored.aborted },
     ...{ skipped: restored.skipped, discarded: restored.discarded },
+    resumedBytes,
+    security: securityReport(open),
     tieredTopics: [...names.values()].filter(isTiered).sort(),
     defaults: Object.fromEntries(open.defaults),
     partitions: open.partitions.map(({ topicId, partition, startOffset, endOffset }) => ({
@@ -179,15 +199,16 @@ async function restoreInto(
   };
 }
 
-/** Removes what an interrupted restore has left. */
-async function mustBeEmpty(files: FileSystem, directory: string): Promise<void> {
-  const has = async (name: string): Promise<boolean> => (await files.stat(`${directory}/${name}`)) !== undefined;
-  if ((await has(unfinishedRestoreName)) && !(await has('node.json')))
-    for (const name of ['logs', 'metadata']) await files.removeDirectory(`${directory}/${name}`);
-  for (const name of ['node.json', 'logs', 'metadata'])
-    if (await has(name))
-      throw new NodeError(
-        'foreignDirectory',
-        `the directory ${directory} has ${name} already, and nothing was changed; restore into an empty one`,
-      );
+function securityOf({ security, image }: OpenPoint): PointSecurity {
+  return security ?? securityInMetadata(image);
+}
+
+function securityReport(open: OpenPoint): RestoredSecurity {
+  const { protections, settings } = securityOf(open);
+  return {
+    protections: protectionTitles(protections),
+    settings: Object.fromEntries(settings),
+    isRecorded: open.security !== undefined,
+    acls: open.image.acls.size,
+  };
 }
