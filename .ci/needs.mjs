@@ -51,6 +51,7 @@ const needs = {
   'kafka-connect': { debian: java, install: fetched('kafka-connect') },
   'new-postgres': { install: fetched('new-postgres') },
   mongodb: { install: fetched('mongodb') },
+  minio: { install: fetched('minio') },
   seaweedfs: { install: fetched('seaweedfs') },
   releases: { install: fetched('releases') },
   // The Go clients need a newer Go than Debian's.

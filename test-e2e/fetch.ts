@@ -5,6 +5,7 @@
 
 import { findVersion, releases } from './lib/earlier-version.ts';
 import { findKafka, findKafkaConnect, findKafkaStreams } from './lib/kafka-distribution.ts';
+import { findMinio } from './lib/minio.ts';
 import { findRdKafka } from './lib/node-rdkafka.ts';
 import { findNewPostgres } from './lib/postgres.ts';
 import { type Found, findPython } from './lib/requirements.ts';
@@ -19,6 +20,7 @@ const finders: Readonly<Record<string, readonly (() => Promise<Found<string>>)[]
   'new-postgres': [findNewPostgres],
   'node-rdkafka': [() => findRdKafka(true, console.log)],
   mongodb: [findMongodb],
+  minio: [findMinio],
   seaweedfs: [findSeaweedFs],
   releases: releases.map((release) => () => findVersion(release.commit)),
 };

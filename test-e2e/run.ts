@@ -52,6 +52,7 @@ import { runPythonGrpc } from './suites/python-grpc.ts';
 import { runReleased } from './suites/released.ts';
 import { runReleasedConnectors } from './suites/released-connectors.ts';
 import { runReplication } from './suites/replication.ts';
+import { runRestore } from './suites/restore.ts';
 import { runRoles } from './suites/roles.ts';
 import { runRunbook } from './suites/runbook.ts';
 import { runSchemas } from './suites/schemas.ts';
@@ -123,6 +124,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'kafka-streams': runKafkaStreams,
   'kafka-connect': runKafkaConnect,
   tiers: () => runTiers(sized(5120, 64)),
+  restore: runRestore,
   'connect-s3': () => onNode(({ grpc }) => runConnectS3(grpc, sized(30)), shortSessionFlags),
   'connect-files': () => onNode(runConnectFiles, shortSessionFlags),
   flink: runFlink,

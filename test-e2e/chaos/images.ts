@@ -16,11 +16,15 @@ export async function findImage(): Promise<Found<string>> {
   const engine = await getContainerRuntimeClient().catch(() => undefined);
   if (engine === undefined) return { missing: 'no Docker engine runs on this machine' };
   const given = process.env['OTTLA_E2E_IMAGE'];
-  if (given !== undefined) return { found: given };
+  return given === undefined ? buildImage(built) : { found: given };
+}
+
+/** Builds the image under this name, with further flags of `docker build`. */
+export async function buildImage(name: string, ...flags: readonly string[]): Promise<Found<string>> {
   const isOffline = (await runToEnd(['docker', 'image', 'inspect', offlineBase])).code === 0;
   const base = isOffline ? ['--network', 'host', '--build-arg', `BASE_IMAGE=${offlineBase}`] : [];
-  const command = ['docker', 'build', ...base, '-f', 'deploy/docker/Dockerfile', '-t', built, '.'];
+  const command = ['docker', 'build', ...base, ...flags, '-f', 'deploy/docker/Dockerfile', '-t', name, '.'];
   const { code, stdout, stderr } = await runToEnd(command, { timeoutMs: buildMsMax });
-  if (code === 0) return { found: built };
+  if (code === 0) return { found: name };
   return { missing: `the image could not be built: ${(stdout + stderr).trim().slice(-500)}` };
 }

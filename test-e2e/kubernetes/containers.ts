@@ -1,7 +1,7 @@
 /** Runs pods as containers of a Docker engine on this machine, in a network of their own. */
 import { randomBytes } from 'node:crypto';
 import type { Server } from 'node:net';
-import { type Finished, runToEnd } from '../lib/processes.ts';
+import { type Finished, root, runToEnd } from '../lib/processes.ts';
 import { forward } from './forward.ts';
 import { HostNames } from './host-names.ts';
 import type { ContainerPlan, ContainerRuntime, RunningContainer } from './runtime.ts';
@@ -27,6 +27,7 @@ export class DockerRuntime implements ContainerRuntime {
   readonly #folder: string;
   readonly #containers = new Set<string>();
   #image = '';
+  #relayFlags: readonly string[] = [];
   /** The last number of the address of the newest pod. Lower ones are for init containers. */
   #lastAddress = 9;
   readonly #names = new HostNames();
@@ -82,6 +83,21 @@ export class DockerRuntime implements ContainerRuntime {
     };
   }
 
+  /** Containers that start from now on find this loopback port of the machine on their own loopback. Returns the function that ends this. */
+  async relay(port: number): Promise<() => void> {
+    const forwarded = await forward(this.#gateway, 0, () => ({ host: '127.0.0.1', port }));
+    const target = { host: this.#gateway, port: forwarded.port };
+    this.#relayFlags = [
+      `--mount=type=bind,source=${root}test-e2e/kubernetes/loopback-relay.mjs,target=/relay.mjs,readonly`,
+      '--env=NODE_OPTIONS=--import=/relay.mjs',
+      `--env=E2E_RELAY=${JSON.stringify({ port, target })}`,
+    ];
+    return () => {
+      this.#relayFlags = [];
+      forwarded.server.close();
+    };
+  }
+
   addressOf(hostName: string): string | undefined {
     return this.#names.addressOf(hostName);
   }
@@ -107,6 +123,7 @@ export class DockerRuntime implements ContainerRuntime {
     return [
       // Kubernetes ignores that of the image.
       '--no-healthcheck',
+      ...this.#relayFlags,
       ...['--network', this.#network, '--hostname', pod, '--add-host', `${apiServerName}:${this.#gateway}`],
       ...['--user', `${user.id}:${user.group}`, '--group-add', String(user.supplementaryGroup)],
       ...['--memory', String(memoryBytes), '--memory-swap', String(memoryBytes)],

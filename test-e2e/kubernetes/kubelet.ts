@@ -1,7 +1,7 @@
 /**
  * Runs the pods that the scheduler has placed on the machines of the suite, as a kubelet does: volumes, init containers,
  * probes, status, `preStop`, SIGTERM and the grace period. It restarts nothing: a container that ends by itself, or whose
- * liveness probe fails, is a problem.
+ * liveness probe fails, is a problem. Only the pod of a Job may end.
  */
 import { join } from 'node:path';
 import { type Finished, sleep, waitUntil } from '../lib/processes.ts';
@@ -98,14 +98,29 @@ export class Kubelet {
       const machine = this.#machines.find((one) => one.name === pod.spec.nodeName);
       if (machine === undefined) throw new Error(`${name} is on the unknown machine ${pod.spec.nodeName}`);
       const local = { pod, machine, container: undefined, isReady: false, isStopping: false };
-      this.#pods.set(uid, local);
-      this.#run(local).catch(fail);
+      if (pod.spec.restartPolicy === 'Never') this.#runJob(local).catch(fail);
+      else {
+        this.#pods.set(uid, local);
+        this.#run(local).catch(fail);
+      }
     } else if (deletionTimestamp !== undefined && !known.isStopping) {
       known.isStopping = true;
       const others = [...this.#pods.values()].filter((one) => one !== known && !one.isReady);
       this.stops.push({ name, waitingFor: others.map((one) => one.pod.metadata.name) });
       this.#stop(known, pod.metadata.deletionGracePeriodSeconds ?? 0).catch(fail);
     }
+  }
+
+  /** The API server deletes a pod that has ended without the help of its kubelet. */
+  async #runJob(local: LocalPod): Promise<void> {
+    const { spec, metadata } = local.pod;
+    this.#ended.add(metadata.uid);
+    const { code, stdout, stderr } = await this.#runtime.runToEnd(await this.#planOf(local, spec.containers[0], []));
+    await this.#api.patch(`${pods}/${metadata.name}/status`, {
+      status: { phase: code === 0 ? 'Succeeded' : 'Failed' },
+    });
+    if (code !== 0) throw new Error(`it ended with ${code}: ${stdout}${stderr}`);
+    console.log(stdout.trimEnd().replace(/^/gm, `  ${metadata.name}: `));
   }
 
   async #run(local: LocalPod): Promise<void> {

@@ -16,6 +16,13 @@ import type { ContainerRuntime } from './runtime.ts';
 
 const rolloutSeconds = 600;
 
+interface OverlayChanges {
+  /** As `VARIABLE=value`. */
+  readonly settings?: readonly string[];
+  /** A step without which the pods do not get ready. */
+  readonly whenApplied?: () => Promise<void>;
+}
+
 export class KubernetesCluster {
   readonly plane: ControlPlane;
   readonly runtime: ContainerRuntime;
@@ -51,12 +58,14 @@ export class KubernetesCluster {
     overlay: Overlay,
     image: Image,
     use: (clients: Clients) => Promise<readonly string[]>,
+    { settings, whenApplied }: OverlayChanges = {},
   ): Promise<readonly string[]> {
-    const path = overlayWith(this.#folder, overlay, image);
+    const path = overlayWith(this.#folder, overlay, image, settings);
     try {
       await apply(this.plane, path);
       const services = await this.plane.api.list<Service>(`${namespacePath}/services`);
       this.#ports.push(...(await openNodePorts(services, this.machines, this.kubelet)));
+      await whenApplied?.();
       await this.rolledOut();
       const problems = await use(new Clients(this.kubelet, this.runtime, this.machines));
       await remove(this.plane, path);

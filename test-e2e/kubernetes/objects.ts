@@ -73,6 +73,7 @@ export interface Pod {
   readonly metadata: ObjectMeta & { readonly labels: Labels };
   readonly spec: {
     readonly nodeName?: string;
+    readonly restartPolicy: string;
     readonly hostname: string;
     readonly subdomain: string;
     readonly serviceAccountName: string;

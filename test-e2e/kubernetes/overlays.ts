@@ -17,8 +17,13 @@ export interface Image {
   readonly tag: string;
 }
 
-/** Writes a folder for `kubectl apply -k` that has an overlay with another image. */
-export function overlayWith(folder: string, overlay: Overlay, { name, tag }: Image): string {
+/** Writes a folder for `kubectl apply -k` that has an overlay with another image, and with settings as `VARIABLE=value`. */
+export function overlayWith(
+  folder: string,
+  overlay: Overlay,
+  { name, tag }: Image,
+  settings?: readonly string[],
+): string {
   const own = join(folder, `${overlay}-${tag}`);
   mkdirSync(own, { recursive: true });
   const content = {
@@ -26,6 +31,7 @@ export function overlayWith(folder: string, overlay: Overlay, { name, tag }: Ima
     kind: 'Kustomization',
     resources: [relative(own, `${root}deploy/kubernetes/overlays/${overlay}`)],
     images: [{ name: 'ottla', newName: name, newTag: tag }],
+    configMapGenerator: settings && [{ name: 'ottla', namespace, behavior: 'merge', literals: settings }],
   };
   writeFileSync(join(own, 'kustomization.yaml'), JSON.stringify(content));
   return own;

@@ -53,6 +53,8 @@ export class SeaweedFs {
 
   /** Resolves when the bucket takes objects. */
   static async started(program: string): Promise<SeaweedFs> {
+    // Child processes inherit it.
+    process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
     const port = await freePort();
     const store = new SeaweedFs(port);
     try {

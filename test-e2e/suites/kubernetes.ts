@@ -6,18 +6,19 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { acceptanceProblems } from '../kubernetes/acceptance.ts';
-import { docker } from '../kubernetes/containers.ts';
+import { DockerRuntime, docker } from '../kubernetes/containers.ts';
 import { ControlPlane } from '../kubernetes/control-plane.ts';
 import { KubernetesCluster } from '../kubernetes/kubernetes-cluster.ts';
 import { overlays } from '../kubernetes/overlays.ts';
 import { namespace } from '../kubernetes/pod-files.ts';
 import { runProduction } from '../kubernetes/production.ts';
 import { findControlPlane } from '../kubernetes/programs.ts';
+import { runRestoreJob } from '../kubernetes/restore.ts';
 import { runSecureOverlay } from '../kubernetes/secure.ts';
 import { serviceMonitorDefinition } from '../kubernetes/service-monitor.ts';
 import { runSmall } from '../kubernetes/small.ts';
 import { type Found, orFail } from '../lib/requirements.ts';
-import { chosenVariants } from '../lib/settings.ts';
+import { chosenVariants, isChosen } from '../lib/settings.ts';
 
 /** Returns the problems. */
 export async function runKubernetes(): Promise<string[]> {
@@ -26,14 +27,16 @@ export async function runKubernetes(): Promise<string[]> {
     console.log(`SKIPPED kubernetes: ${programs.missing}`);
     return [];
   }
+  const image = await imageOfPods();
   const folder = mkdtempSync(join(tmpdir(), 'ottla-kubernetes-'));
   try {
     const plane = await ControlPlane.started(programs.found, folder);
     try {
       await prepare(plane);
       const problems: string[] = [];
-      for (const overlay of overlays) problems.push(...(await acceptanceProblems(plane, folder, overlay)));
-      return [...problems, ...(await runningProblems(plane, folder))];
+      if (isChosen('acceptance'))
+        for (const overlay of overlays) problems.push(...(await acceptanceProblems(plane, folder, overlay)));
+      return [...problems, ...(await runningProblems(plane, folder, image))];
     } finally {
       await plane.close();
     }
@@ -52,8 +55,7 @@ async function prepare({ api }: ControlPlane): Promise<void> {
   await api.post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', serviceMonitorDefinition);
 }
 
-async function runningProblems(plane: ControlPlane, folder: string): Promise<readonly string[]> {
-  const image = await imageOfPods();
+async function runningProblems(plane: ControlPlane, folder: string, image: Found<string>): Promise<readonly string[]> {
   const hasImage = 'found' in image;
   // The same image with two tags, for a rolling update.
   const images = [
@@ -65,15 +67,28 @@ async function runningProblems(plane: ControlPlane, folder: string): Promise<rea
   console.log(`  the pods run as ${cluster.runtime.title}${hasImage ? '' : `, because ${image.missing}`}`);
   try {
     const problems = [
-      ...(await runSmall(cluster, images)),
-      ...(await runSecureOverlay(cluster, images[0], folder)),
-      ...(await runProduction(cluster, images[0])),
+      ...(isChosen('small') ? await runSmall(cluster, images) : []),
+      ...(isChosen('secure') ? await runSecureOverlay(cluster, images[0], folder) : []),
+      ...(isChosen('production') ? await runProduction(cluster, images[0]) : []),
+      ...(isChosen('restore') ? await restoreProblems(cluster) : []),
     ];
     return [...problems, ...cluster.kubelet.problems];
   } finally {
     await cluster.close();
     if (hasImage) await docker('rmi', ...images.map(({ name, tag }) => `${name}:${tag}`));
   }
+}
+
+/** It has an image of its own, because the usual one lacks the client for S3. */
+async function restoreProblems(cluster: KubernetesCluster): Promise<readonly string[]> {
+  if (!(cluster.runtime instanceof DockerRuntime)) {
+    console.log('  restore: left out, because it tests the image');
+    return [];
+  }
+  const { buildImage } = await import('../chaos/images.ts');
+  const image = { name: 'ottla-e2e', tag: 'drivers' };
+  const built = await buildImage(`${image.name}:${image.tag}`, '--build-arg', 'CONNECT_DRIVERS=true');
+  return 'missing' in built ? [built.missing] : runRestoreJob(cluster, cluster.runtime, image);
 }
 
 /** With `processes` in the filter, the suite looks for no Docker engine. */

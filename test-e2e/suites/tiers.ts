@@ -1,7 +1,8 @@
 /** Tiered storage and the backup against SeaweedFS, behind a proxy that adds 30 ms to each request. */
-import { objectStoreCases } from '../../packages/foundation/testing/src/contracts/object-store-cases.ts';
+
 import { findSeaweedFs, SeaweedFs } from '../lib/seaweedfs.ts';
 import { isChosen } from '../lib/settings.ts';
+import { checkStoreContract } from '../lib/store-contract.ts';
 import { checkDisaster } from '../tiers/disaster.ts';
 import { DistantBucket } from '../tiers/distant-bucket.ts';
 import { checkVolume } from '../tiers/volume.ts';
@@ -16,7 +17,7 @@ export async function runTiers(mebibytes: number): Promise<string[]> {
   const server = await SeaweedFs.started(weed.found);
   const bucket = await DistantBucket.before(server, 30);
   const cases = {
-    contract: () => checkContract(bucket),
+    contract: () => checkStoreContract((prefix) => bucket.open(prefix)),
     volume: () => checkVolume(bucket, mebibytes),
     disaster: () => checkDisaster(bucket),
   };
@@ -32,13 +33,4 @@ export async function runTiers(mebibytes: number): Promise<string[]> {
     await server.close();
   }
   return problems;
-}
-
-async function checkContract(bucket: DistantBucket): Promise<void> {
-  for (const [index, [name, check]] of Object.entries(objectStoreCases).entries()) {
-    const store = await bucket.open(`contract-${index}`);
-    await check(store)
-      .catch((error: unknown) => Promise.reject(new Error(`${name}: ${String(error)}`)))
-      .finally(() => store.close());
-  }
 }

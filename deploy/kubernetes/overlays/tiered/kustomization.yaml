@@ -2,6 +2,8 @@
 # The image must be built with CONNECT_DRIVERS=true. Unless the pods have a role, put the keys into the Secret ottla:
 #   kubectl -n ottla create secret generic ottla \
 #     --from-literal=OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID=… --from-literal=OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY=…
+# For a server with a private CA, add &ca-file=/etc/ottla-bucket/ca.pem to the URL:
+#   kubectl -n ottla create configmap ottla-bucket --from-file=ca.pem
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: ottla
@@ -21,3 +23,17 @@ patches:
         value:
           requests: { cpu: 500m, memory: 3Gi }
           limits: { memory: 3Gi }
+  - patch: |
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: { name: ottla }
+      spec:
+        template:
+          spec:
+            containers:
+              - name: ottla
+                volumeMounts:
+                  - { name: bucket, mountPath: /etc/ottla-bucket, readOnly: true }
+            volumes:
+              - name: bucket
+                configMap: { name: ottla-bucket, optional: true }

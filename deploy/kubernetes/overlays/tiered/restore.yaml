@@ -12,7 +12,12 @@ apiVersion: batch/v1
 kind: Job
 metadata: { name: ottla-restore, namespace: ottla }
 spec:
+  # A refusal needs your decision. After an eviction, the next pod continues the download.
   backoffLimit: 0
+  podFailurePolicy:
+    rules:
+      - action: Ignore
+        onPodConditions: [{ type: DisruptionTarget, status: 'True' }]
   template:
     spec:
       restartPolicy: Never
@@ -38,8 +43,15 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
+          # As for a node, because the restore opens all logs.
+          resources:
+            requests: { cpu: 500m, memory: 3Gi }
+            limits: { memory: 3Gi }
           volumeMounts:
+            - { name: bucket, mountPath: /etc/ottla-bucket, readOnly: true }
             - { name: data, mountPath: /var/lib/ottla }
       volumes:
         - name: data
           persistentVolumeClaim: { claimName: data-ottla-0 }
+        - name: bucket
+          configMap: { name: ottla-bucket, optional: true }

@@ -1,4 +1,4 @@
-/** The responses in which providers differ, from a scripted server. The suite `tiers` has real servers. */
+/** The responses in which providers differ, from a scripted server. The suites `tiers` and `restore` have real servers. */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,0 +1,95 @@
+/** The overlay `tiered` backs up to S3, is destroyed, and comes back with the restore Job, by the steps of docs/operations/backup.md. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findMinio, Minio } from '../lib/minio.ts';
+import { root, waitUntil } from '../lib/processes.ts';
+import type { Clients } from './clients.ts';
+import type { DockerRuntime } from './containers.ts';
+import type { KubernetesCluster } from './kubernetes-cluster.ts';
+import type { Image } from './overlays.ts';
+import { namespace } from './pod-files.ts';
+
+const waitMsMax = 600_000;
+
+/** The image must have the client for S3. Returns the problems. */
+export async function runRestoreJob(
+  cluster: KubernetesCluster,
+  runtime: DockerRuntime,
+  image: Image,
+): Promise<readonly string[]> {
+  const program = await findMinio();
+  if ('missing' in program) {
+    console.log(`SKIPPED restore: ${program.missing}`);
+    return [];
+  }
+  const minio = await Minio.started(program.found);
+  const endRelay = await runtime.relay(minio.port);
+  try {
+    return (await problemsWith(minio, cluster, image)).map((problem) => `restore: ${problem}`);
+  } finally {
+    endRelay();
+    await minio.close();
+  }
+}
+
+async function problemsWith(minio: Minio, cluster: KubernetesCluster, image: Image): Promise<string[]> {
+  const literals = Object.entries(minio.env).map((pair) => `--from-literal=${pair.join('=')}`);
+  await kubectl(cluster, 'create', 'secret', 'generic', 'ottla', ...literals);
+  await kubectl(cluster, 'create', 'configmap', 'ottla-bucket', `--from-file=ca.pem=${minio.caFile}`);
+  const url = minio.url('ottla').replace(minio.caFile, '/etc/ottla-bucket/ca.pem');
+  const settings = [`OTTLA_REMOTE_STORAGE_URL=${url}`];
+  /** They remember what they have written to the first cluster. */
+  let clients: Clients | undefined;
+  const writeAndBackUp = async (fresh: Clients): Promise<string[]> => {
+    clients ??= fresh;
+    const problems = await clients.problems();
+    console.log(`  restore: ${(await cluster.ottla('backup', 'now')).trim()}`);
+    return problems;
+  };
+  const before = await cluster.with('tiered', image, writeAndBackUp, { settings });
+  await runJob(cluster, join(minio.folder, 'restore.yaml'), url, image);
+  const after = await cluster.with('tiered', image, writeAndBackUp, {
+    settings: [...settings, 'OTTLA_METADATA_NODES=10@ottla-0.ottla-nodes:9094'],
+    whenApplied: () => addMembers(cluster),
+  });
+  return [...before, ...after];
+}
+
+async function runJob(cluster: KubernetesCluster, path: string, url: string, { name, tag }: Image): Promise<void> {
+  const manifest = readFileSync(`${root}deploy/kubernetes/overlays/tiered/restore.yaml`, 'utf8')
+    .replace(/- s3:.*/, () => `- ${url}`)
+    .replace('image: ottla', `image: ${name}:${tag}`)
+    // The old cluster has used the bucket a moment ago.
+    .replace(/( +)- --take-over\n/, '$&$1- --force\n');
+  writeFileSync(path, manifest);
+  await kubectl(cluster, 'apply', '--warnings-as-errors', '-f', path);
+  await until(cluster, 'the Job has succeeded', async () => {
+    const job = `/apis/batch/v1/namespaces/${namespace}/jobs/ottla-restore`;
+    const { status } = await cluster.plane.api.get<{ readonly status: { readonly succeeded?: number } }>(job);
+    return status.succeeded === 1;
+  });
+  await kubectl(cluster, 'delete', 'job', 'ottla-restore');
+}
+
+async function addMembers(cluster: KubernetesCluster): Promise<void> {
+  await until(cluster, 'three pods run, and the first is ready', () => {
+    const pods = cluster.kubelet.running();
+    return pods.length === 3 && pods.some(({ isReady }) => isReady);
+  });
+  await cluster.ottla('cluster', 'members', 'add', '11@ottla-1.ottla-nodes:9094', '12@ottla-2.ottla-nodes:9094');
+}
+
+function until(
+  { kubelet }: KubernetesCluster,
+  sentence: string,
+  condition: () => Promise<boolean> | boolean,
+): Promise<void> {
+  return waitUntil(sentence, waitMsMax, () => {
+    if (kubelet.problems.length > 0) throw new Error(kubelet.problems.join('; '));
+    return condition();
+  });
+}
+
+function kubectl({ plane }: KubernetesCluster, ...parameters: readonly string[]): Promise<string> {
+  return plane.mustKubectl('--namespace', namespace, ...parameters);
+}
