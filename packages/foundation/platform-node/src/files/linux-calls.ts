@@ -24,7 +24,8 @@ export interface LinuxCalls {
   keepAccessTime(file: number): void;
 }
 
-type Call = (...parameters: (number | Uint8Array | Uint32Array)[]) => number;
+/** A variadic parameter takes two arguments: the name of its type, and its value. */
+type Call = (...parameters: (string | number | Uint8Array | Uint32Array)[]) => number;
 type CallInPool = (...parameters: [...number[], (error: Error | null, result: number) => void]) => void;
 
 /** The parts of the package that are used. */
@@ -58,6 +59,8 @@ const pagesMax = 4096;
 
 /** The calls, or the reason why this process has none. */
 export const linuxCalls: () => LinuxCalls | string = lazily(() => {
+  // For programs without the settings of a node, such as `ottla restore` and stream applications.
+  if (process.env['OTTLA_NATIVE_CALLS_ENABLE']?.toLowerCase() === 'false') return 'OTTLA_NATIVE_CALLS_ENABLE is false';
   if (process.platform !== 'linux' || !processors.includes(process.arch))
     return `sendfile is used only on Linux with ${processors.join(' or ')}`;
   try {
@@ -78,7 +81,7 @@ function bind(koffi: Koffi): LinuxCalls | string {
   const sendfile = libc.func('long sendfile(int, int, void *, size_t)');
   const setsockopt = libc.func('int setsockopt(int, int, int, const void *, unsigned int)');
   const fstatfs = libc.func('int fstatfs(int, void *)');
-  const fcntl = libc.func('int fcntl(int, int, long)');
+  const fcntl = libc.func('int fcntl(int, int, ...)');
   const pageBytes = libc.func('int getpagesize()')();
   const noPath = new Uint8Array(1);
   const status = new Uint32Array(statxAt.end);
@@ -124,6 +127,6 @@ function bind(koffi: Koffi): LinuxCalls | string {
       setsockopt(socket, tcpLevel, tcpCork, flag, flag.byteLength);
     },
     // Only the owner of the file may do that. For others, the access time is updated as usual.
-    keepAccessTime: (file) => void fcntl(file, setFlags, noAccessTime),
+    keepAccessTime: (file) => void fcntl(file, setFlags, 'int', noAccessTime),
   };
 }

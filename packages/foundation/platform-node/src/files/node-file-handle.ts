@@ -19,6 +19,8 @@ export interface WriteWay {
   readonly syncsWrites: boolean;
   /** Undefined if each write is handed over alone. */
   readonly gathered: GatheredWrites | undefined;
+  /** Without them, the file has no `pages`. */
+  readonly allowsNativeCalls: boolean;
 }
 
 /**
@@ -44,6 +46,7 @@ export class NodeFileHandle implements FileHandle {
   }
 
   get pages(): NodeFilePages | undefined {
+    if (!this.way.allowsNativeCalls) return undefined;
     const calls = linuxCalls();
     if (typeof calls !== 'string' && this.closing === undefined)
       this.openPages ??= new NodeFilePages(calls, this.descriptor);

@@ -37,7 +37,12 @@ export function createNodeFileSystem(
   system: string = process.platform,
   gathered: GatheredWrites | undefined = calls === nodeSystemCalls ? gatheredWrites : undefined,
 ): FileSystem {
-  return new NodeFileSystem(calls, system, gathered);
+  return new NodeFileSystem(calls, system, gathered, true);
+}
+
+/** A file port that uses only Node's own functions, and never loads `koffi`. */
+export function createFileSystemWithoutNativeCalls(): FileSystem {
+  return new NodeFileSystem(nodeSystemCalls, process.platform, undefined, false);
 }
 
 class NodeFileSystem implements FileSystem {
@@ -45,8 +50,10 @@ class NodeFileSystem implements FileSystem {
   private readonly calls: SystemCalls;
   private readonly system: string;
   private readonly gathered: GatheredWrites | undefined;
+  private readonly allowsNativeCalls: boolean;
 
-  constructor(calls: SystemCalls, system: string, gathered: GatheredWrites | undefined) {
+  constructor(calls: SystemCalls, system: string, gathered: GatheredWrites | undefined, allowsNativeCalls: boolean) {
+    this.allowsNativeCalls = allowsNativeCalls;
     this.gathered = gathered;
     this.calls = calls;
     this.system = system;
@@ -55,7 +62,7 @@ class NodeFileSystem implements FileSystem {
   }
 
   whyNoPages(directory: string): Promise<string | undefined> {
-    return whyNoPages(directory);
+    return this.allowsNativeCalls ? whyNoPages(directory) : Promise.resolve('native.calls.enable is false');
   }
 
   async open(path: string, mode: FileMode): Promise<FileHandle> {
@@ -65,7 +72,11 @@ class NodeFileSystem implements FileSystem {
     const descriptor = await this.calls.open(path, flags).catch(explainFileError('open', path));
     // A write that waits for the disk would hold up the others of its list.
     const gathered = mode === 'synced' ? undefined : this.gathered;
-    return new NodeFileHandle(this.calls, path, descriptor, { syncsWrites, gathered });
+    return new NodeFileHandle(this.calls, path, descriptor, {
+      syncsWrites,
+      gathered,
+      allowsNativeCalls: this.allowsNativeCalls,
+    });
   }
 
   async readFile(path: string): Promise<Uint8Array> {

@@ -39,7 +39,8 @@ export function createWriteList(): WriteList | undefined {
 
 class LinuxWriteList implements WriteList {
   readonly #koffi: Koffi;
-  readonly #syscall: ReturnType<ReturnType<Koffi['load']>['func']>;
+  readonly #syscall: (call: number, ...parameters: number[]) => number;
+  readonly #syscallForPool: ReturnType<ReturnType<Koffi['load']>['func']>;
   readonly #numbers = process.arch === 'x64' ? callNumbers.x64 : callNumbers.arm64;
   /** The memory of an `ArrayBuffer` does not move. */
   readonly #addresses = new WeakMap<ArrayBufferLike, number>();
@@ -54,12 +55,18 @@ class LinuxWriteList implements WriteList {
 
   constructor(koffi: Koffi) {
     this.#koffi = koffi;
-    this.#syscall = koffi.load('libc.so.6').func('long syscall(long, long, long, long, long, long)');
+    const libc = koffi.load('libc.so.6');
+    const syscall = libc.func('long syscall(long, ...)');
+    this.#syscall = (call, ...parameters) => syscall(call, ...parameters.flatMap((value) => ['long', value]));
+    // koffi cannot call a variadic function in the thread pool, and libc has no other function for `io_submit`. On Linux, x64 and arm64
+    // pass variadic integers in the same registers as fixed ones. x64 also needs the number of vector arguments in `al`, which koffi sets
+    // in every call. Check this before you add a processor to `callNumbers`.
+    this.#syscallForPool = libc.func('long syscall(long, long, long, long, long, long)');
   }
 
   open(): boolean {
     const context = new Uint32Array(2);
-    if (this.#syscall(this.#numbers.setup, writeListWritesMax, this.#addressOf(context), 0, 0, 0) !== 0) return false;
+    if (this.#syscall(this.#numbers.setup, writeListWritesMax, this.#addressOf(context)) !== 0) return false;
     this.#context = (context[0] ?? 0) + (context[1] ?? 0) * 2 ** 32;
     const first = this.#addressOf(this.#requests);
     for (let index = 0; index < writeListWritesMax; index += 1)
@@ -121,7 +128,9 @@ class LinuxWriteList implements WriteList {
   }
 
   #inPool(call: number, parameters: readonly [number, number, number], ended: (result: number) => void): void {
-    this.#syscall.async(call, this.#context, ...parameters, 0, (error, result) => ended(error === null ? result : -1));
+    this.#syscallForPool.async(call, this.#context, ...parameters, 0, (error, result) =>
+      ended(error === null ? result : -1),
+    );
   }
 
   #addressOf({ buffer, byteOffset }: ArrayBufferView): number {
