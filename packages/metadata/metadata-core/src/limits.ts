@@ -193,6 +193,9 @@ export const reportedLogsMax = 20_000;
 export const reportIntervalsMax = 3;
 /** Intervals after a broker has come or gone in which only urgent moves begin, because others may follow it. */
 export const settleIntervals = 2;
+
+/** The share of `balancer.broker.away.ms` for which a broker must serve without a break. Then its earlier absences no longer count. */
+export const recoveryShareOfAwayTime: number = 1 / 3;
 /** Intervals in which a copy has not grown. Then its move is cancelled, unless it is a repair that has no other target. */
 export const stuckIntervals = 10;
 /** Intervals after that in which its target gets only replicas that no other broker can take. Its restart ends them. */

@@ -6,6 +6,7 @@ import type { BrokerId, TopicId } from '@ottla/base';
 import type { BrokerChange } from '../delta.ts';
 import { avoidedIntervals, peakWindowMs, reportIntervalsMax, settleIntervals, stuckIntervals } from '../limits.ts';
 import { isActive } from '../state/broker.ts';
+import { Absences } from './absences.ts';
 import type { BalancerMove, DiskReport } from './balancer-access.ts';
 
 /** A report, prepared for look-ups. */
@@ -20,7 +21,7 @@ export interface KnownDisk extends Omit<DiskReport, 'topics'> {
 
 /** The observations at one moment. */
 export interface Observed {
-  /** For a broker that is not active: since when, in milliseconds. */
+  /** For a broker that is not active: for how long, in milliseconds. See `Absences`. */
   readonly awayMsOf: (id: BrokerId) => number;
   /** Whether no broker has come or gone for some time. */
   readonly isSettled: boolean;
@@ -46,7 +47,7 @@ type MoveName = Pick<BalancerMove, 'topic' | 'partition' | 'toId'>;
 
 export class Observations {
   readonly #startMs: number;
-  readonly #awaySinceMs = new Map<BrokerId, number>();
+  readonly #absences = new Absences();
   readonly #disks = new Map<BrokerId, KnownDisk>();
   #progress: ReadonlyMap<string, { readonly copiedBytes: number; readonly sinceMs: number }> = new Map();
   readonly #stuckMs = new Map<BrokerId, number>();
@@ -60,20 +61,18 @@ export class Observations {
     this.#peaks = { sinceMs: nowMs, current: new Map(), previous: new Map() };
   }
 
-  /** An absence ends only when the broker is active. So one that registers again and again, and never serves, becomes lost. */
-  brokersChanged(changes: readonly BrokerChange[], nowMs: number): void {
+  /** `lostAfterMs` is the value of `balancer.broker.away.ms`. */
+  brokersChanged(changes: readonly BrokerChange[], nowMs: number, lostAfterMs: number): void {
+    this.#absences.brokersChanged(changes, nowMs, lostAfterMs);
     for (const { id, before, after } of changes) {
       if (isActive(before) !== isActive(after)) this.#changedMs = nowMs;
       const hasRegistered = after !== undefined && after.epoch !== before?.epoch;
       if (hasRegistered || after === undefined) for (const known of [this.#disks, this.#stuckMs]) known.delete(id);
-      if (isActive(after)) this.#awaySinceMs.delete(id);
-      else if (isActive(before) || !this.#awaySinceMs.has(id)) this.#awaySinceMs.set(id, nowMs);
     }
   }
 
-  /** A node that catches up sees many changes as one. A broker that is out of service before and after them may have served meanwhile. */
-  mayHaveServed(ids: Iterable<BrokerId>, nowMs: number): void {
-    for (const id of ids) this.#awaySinceMs.set(id, nowMs);
+  mayHaveServed(ids: Iterable<BrokerId>): void {
+    this.#absences.mayHaveServed(ids);
   }
 
   /** Yields the number of logs that it has read. The report counts when the last step has ended. */
@@ -119,12 +118,13 @@ export class Observations {
   }
 
   at(nowMs: number, intervalMs: number): Observed {
-    const [awaySinceMs, progress, startMs] = [new Map(this.#awaySinceMs), this.#progress, this.#startMs];
+    const awayMs = this.#absences.awayMs(nowMs);
+    const progress = this.#progress;
     const [stuckMs, { current, previous }] = [new Map(this.#stuckMs), this.#peaks];
     const isFresh = ({ receivedMs }: KnownDisk): boolean => nowMs - receivedMs <= reportIntervalsMax * intervalMs;
     return {
-      awayMsOf: (id) => nowMs - (awaySinceMs.get(id) ?? startMs),
-      isSettled: nowMs - this.#changedMs >= settleIntervals * intervalMs,
+      awayMsOf: (id) => awayMs.get(id) ?? nowMs - this.#startMs,
+      isSettled: nowMs - this.#changedMs >= settleIntervals * intervalMs && !this.#absences.hasCrashLoop(nowMs),
       disks: new Map([...this.#disks].filter(([, disk]) => isFresh(disk))),
       isStuck: (move) => nowMs - (progress.get(keyOf(move))?.sinceMs ?? nowMs) >= stuckIntervals * intervalMs,
       wasStuck: (id) => nowMs - (stuckMs.get(id) ?? Number.NEGATIVE_INFINITY) < avoidedIntervals * intervalMs,

@@ -34,11 +34,43 @@ test('the replicas of a broker are replaced after 15 minutes, and not before', (
   expect(world.statesOf('t')).toMatchObject([{ replicas: [1, 2, 4], isr: [1, 2, 4] }]);
 });
 
-test('a broker that returns in between begins its time anew', () => {
+test('the absences of a broker in a crash loop add up, and it gets no replicas back until it stays', () => {
+  const world = new World(4);
+  world.place('t', [
+    [1, 2, 3],
+    [2, 3, 1],
+    [3, 1, 2],
+    [1, 3, 2],
+  ]);
+  for (let crashes = 0; crashes < 3; crashes += 1) {
+    world.fence(3);
+    world.pass(4 * minute);
+    world.fence(3, false);
+    world.pass(10_000);
+  }
+  world.fence(3);
+
+  world.pass(2 * minute);
+  expect(world.round().summary).toContain('its replicas are replaced in 60 s');
+  world.pass(minute);
+  world.rest();
+  expect(world.statesOf('t').flatMap(({ replicas }) => replicas)).not.toContain(3);
+
+  world.fence(3, false);
+  world.pass(4 * minute);
+  world.round();
+  expect(world.moving).toEqual([]);
+  world.pass(minute);
+  world.round();
+  expect(world.moving).not.toEqual([]);
+});
+
+test('a broker that serves for five minutes in between begins its time anew', () => {
   const world = fourBrokers();
   world.fence(3);
   world.pass(14 * minute);
   world.fence(3, false);
+  world.pass(5 * minute);
   world.fence(3);
 
   world.pass(14 * minute);

@@ -43,14 +43,14 @@ export class World {
 
   run<Command extends MetadataCommand>(command: Command): ReplyTo<Command> {
     const { image, reply } = run(this.image, command);
-    this.observations.brokersChanged(deltaBetween(this.image, image).brokers, this.nowMs);
+    this.observations.brokersChanged(deltaBetween(this.image, image).brokers, this.nowMs, 15 * minute);
     this.image = image;
     return reply;
   }
 
   restartLeader(): void {
     this.observations = new Observations(this.nowMs);
-    this.observations.brokersChanged(deltaBetween(emptyImage, this.image).brokers, this.nowMs);
+    this.observations.brokersChanged(deltaBetween(emptyImage, this.image).brokers, this.nowMs, 15 * minute);
   }
 
   addTopic(

@@ -95,7 +95,7 @@ export class Balancer implements BalancerAccess {
 
   /** Called when the stored metadata is replayed. */
   start(): void {
-    this.#options.committed.onServed = (ids) => this.#observations.mayHaveServed(ids, this.#nowMs());
+    this.#options.committed.onServed = (ids) => this.#observations.mayHaveServed(ids);
     this.#options.committed.subscribe((delta) => this.#follow(delta));
   }
 
@@ -148,7 +148,7 @@ export class Balancer implements BalancerAccess {
   }
 
   #follow({ brokers, partitions, configs }: MetadataDelta): void {
-    this.#observations.brokersChanged(brokers, this.#nowMs());
+    this.#observations.brokersChanged(brokers, this.#nowMs(), this.#settings().awayMs);
     const term = this.#term;
     if (term === undefined) return;
     const hasMoveEnded = partitions.some(

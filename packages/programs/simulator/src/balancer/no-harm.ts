@@ -24,6 +24,8 @@ export class NoHarm implements ClusterInvariant {
   /** A node that is starting can already lead the metadata, but shows no image. So a change may be as old as the last look without one. */
   #allSeenMs = 0;
   readonly #awaySinceMs = new Map<BrokerId, number>();
+  /** The last return of each broker. Its absences add up if it fails again soon. */
+  readonly #returns = new Map<BrokerId, { readonly atMs: number; readonly awayMs: number }>();
   /** Brokers that have been out of service for the whole time once. A plan may reach the log long after it was made. */
   readonly #lost = new Set<BrokerId>();
   /** The moves that have never had to wait for a broker. The others do not count for the limit. */
@@ -47,8 +49,15 @@ export class NoHarm implements ClusterInvariant {
     this.#position = metadata.position();
     const { brokers, partitions } = deltaBetween(before, image);
     for (const { id, after } of brokers) {
-      if (isActive(after)) this.#awaySinceMs.delete(id);
-      else if (!this.#awaySinceMs.has(id)) this.#awaySinceMs.set(id, earliestMs);
+      const sinceMs = this.#awaySinceMs.get(id);
+      if (isActive(after)) {
+        if (sinceMs !== undefined) this.#returns.set(id, { atMs: nowMs, awayMs: nowMs - sinceMs });
+        this.#awaySinceMs.delete(id);
+      } else if (sinceMs === undefined) {
+        const last = this.#returns.get(id);
+        const wasShort = last !== undefined && earliestMs - last.atMs < awayMs / 2;
+        this.#awaySinceMs.set(id, earliestMs - (wasShort ? last.awayMs : 0));
+      }
     }
     for (const change of partitions) this.#check(change, before, view);
     for (const [key, { leader, reassignment }] of this.#copying)
