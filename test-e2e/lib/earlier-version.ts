@@ -10,6 +10,7 @@ export const releases = [
   { commit: 'bbe44b6b', level: 1, replicates: false, hasConnect: false },
   { commit: 'b5347022', level: 4, replicates: true, hasConnect: false },
   { commit: 'cf3e4661', level: 6, replicates: true, hasConnect: true },
+  { commit: '82a4cde7', level: 9, replicates: true, hasConnect: true },
 ] as const;
 
 /** The file of the command `ottla`, which loads `dist/main.js`. */

@@ -2,6 +2,7 @@
 # check.sh: opens what earlier releases stored with the build of this repository, and compares everything that a user stored.
 # One line a directory; exit 1 when anything differs. `check.sh --write VERSION` makes the directories of a new format version.
 # The variables FORMAT and KIND choose directories, as in `FORMAT=3 KIND=streams check.sh`.
+# OTTLA_E2E_SIZE=small leaves out the kind `clean`: the nodes of `cluster` have stopped cleanly too.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 write=; [ "${1:-}" = --write ] && write=$2
@@ -33,11 +34,13 @@ await_ports() {
   done
 }
 start_kind() { # start_kind KIND DIR
+  local bucket=()
+  [ ! -d "$2/bucket" ] || bucket=(--remote-storage-url "file://$2/bucket" --backup-enable true --set log.retention.check.interval.ms=1000)
   if [ "$1" = cluster ]; then
     await_ports
-    for i in 1 2 3; do start "$2/n$i" --node-id $i --cluster-id released --metadata-nodes $members --peer-port "39${i}94"; done
+    for i in 1 2 3; do start "$2/n$i" --node-id $i --cluster-id released --metadata-nodes $members --peer-port "39${i}94" "${bucket[@]}"; done
     ready "$2"/n1 "$2"/n2 "$2"/n3
-  else start "$2/n1" --peer-port 0; ready "$2"/n1; fi
+  else start "$2/n1" --peer-port 0 "${bucket[@]}"; ready "$2"/n1; fi
 }
 stop() { # stop SIGNAL
   for p in "${pids[@]}"; do kill "-$1" "$p" 2>/dev/null || true; done
@@ -49,6 +52,14 @@ grpc() { echo "127.0.0.1:$(port "$1/n1" grpc)"; }
 apps() { # apps STEP DIR
   node "$here/apps.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")" "http://127.0.0.1:$(port "$2/n1" http)" "$2/apps"
 }
+jobs_of() { # jobs_of STEP DIR
+  node "$here/jobs.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")"
+}
+restored() { # restored DIR: a node that is made from the bucket alone continues too
+  node "$project/packages/programs/cli/bin/ottla.js" restore "file://$1/bucket" --data-dir "$1/copy/n1" >"$1/restore.log" 2>&1 ||
+    { tail -n 2 "$1/restore.log" >&2; return 1; }
+  start_kind node "$1/copy" && jobs_of continue "$1/copy" && stop TERM
+}
 contents() { # contents KIND DIR: prints what must equal the stored JSON
   if [ "$1" = streams ]; then node "$here/streams.mjs" continue "$(grpc "$2")" "$2/state"; else node "$here/read.mjs" "$(grpc "$2")"; fi
 }
@@ -58,12 +69,14 @@ if [ -n "$write" ]; then
   for kind in ${KIND:-clean killed cluster streams}; do
     dir=$work/$kind; mkdir -p "$dir"/n1
     [ "$kind" != cluster ] || mkdir "$dir"/n2 "$dir"/n3
+    [ "$kind" = streams ] || mkdir "$dir"/bucket
     start_kind "$kind" "$dir"
     if [ "$kind" = streams ]; then node "$here/streams.mjs" write "$(grpc "$dir")" "$dir/state"
     else
       node "$here/write.mjs" "$(grpc "$dir")" "$([ "$kind" = cluster ] && echo 3 || echo 1)"
       contents "$kind" "$dir" >"$here/$write/$kind.json"
       apps write "$dir"
+      jobs_of write "$dir"
     fi
     [ "$kind" = killed ] && stop KILL || stop TERM
     (cd "$dir" && tar --sort=name --exclude=ports.json -cJf "$here/$write/$kind.tar.xz" -- */)
@@ -77,12 +90,14 @@ failed=0
 check() { # check ARCHIVE [FOLDER]: without this folder of the archive
   local kind name dir; kind=$(basename "$1" .tar.xz); name="$(basename "$(dirname "$1")")/$kind${2:+ without $2}"; dir=$(mktemp -d -p "$work")
   tar -C "$dir" ${2:+--exclude="$2"} -xJf "$1"
-  if start_kind "$kind" "$dir" && contents "$kind" "$dir" >"$dir.json" && diff -U 2 "${1%.tar.xz}.json" "$dir.json" >"$dir.diff" &&
-    { [ ! -d "$dir/apps" ] || apps continue "$dir"; }; then echo "$name: whole"
+  if { [ ! -d "$dir/bucket" ] || restored "$dir"; } &&
+    start_kind "$kind" "$dir" && contents "$kind" "$dir" >"$dir.json" && diff -U 2 "${1%.tar.xz}.json" "$dir.json" >"$dir.diff" &&
+    { [ ! -d "$dir/apps" ] || apps continue "$dir"; } && { [ ! -d "$dir/bucket" ] || jobs_of continue "$dir"; }; then echo "$name: whole"
   else echo "$name: DIFFERS"; head -n 30 "$dir.diff" 2>/dev/null || true; failed=1; fi
   stop TERM
 }
 for archive in "$here"/${FORMAT:-*}/${KIND:-*}.tar.xz; do
+  [[ ${OTTLA_E2E_SIZE:-} != small || $archive != */clean.tar.xz ]] || continue
   check "$archive"
   # The stores are then restored from their changelogs.
   [[ $archive != */streams.tar.xz ]] || check "$archive" state

@@ -12,16 +12,16 @@ import { findVersion, releases } from '../lib/earlier-version.ts';
 import { type RunningNode, startNodeProcess } from '../lib/node-process.ts';
 import { waitUntil } from '../lib/processes.ts';
 import { skip } from '../lib/requirements.ts';
-import { isChosen } from '../lib/settings.ts';
+import { isChosen, isSmall } from '../lib/settings.ts';
 import { type Flow, type Stage, systems } from '../released/connector-flows.ts';
 import { mustEqual } from '../runbook/healthy.ts';
 
 const arrivalMsMax = 120_000;
 
-/** Returns the problems. */
+/** Returns the problems. A small run starts only from the last release. */
 export async function runReleasedConnectors(): Promise<string[]> {
   const problems: string[] = [];
-  for (const { commit } of releases.filter(({ hasConnect }) => hasConnect)) {
+  for (const { commit } of releases.filter(({ hasConnect }) => hasConnect).slice(isSmall ? -1 : 0)) {
     const release = await findVersion(commit);
     if ('missing' in release) {
       skip(release.missing);

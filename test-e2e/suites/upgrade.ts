@@ -2,14 +2,15 @@
  * Three nodes of each release are stopped one after another and started with the current version, the metadata leader
  * last. One node also returns to the release, as in an upgrade that is cancelled. `ottla cluster upgrade --execute` names
  * exactly the nodes that lack the current feature level, and succeeds when none does. If the release replicates partitions, clients write
- * and a group reads all the time. With the last release, a replica of an upgraded node is damaged while older nodes run, and is
- * deleted by hand as `doctor` advises.
+ * and a group reads all the time. With the last release, all nodes return to it once, and it refuses their data after the level
+ * is raised. With the last release that repairs no replicas, one is damaged while older nodes run, and is deleted as `doctor` advises.
  */
 import { messageOf } from '@ottla/base';
-import { metadataLevel } from '@ottla/metadata-core';
+import { levelOf, metadataLevel } from '@ottla/metadata-core';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { ReplicatedLoad } from '../cluster/replicated-load.ts';
 import { findVersion, releases } from '../lib/earlier-version.ts';
+import { program as currentProgram } from '../lib/node-process.ts';
 import { runToEnd } from '../lib/processes.ts';
 import { skip } from '../lib/requirements.ts';
 import { isChosen, isSmall } from '../lib/settings.ts';
@@ -60,16 +61,18 @@ async function upgradeFrom(release: Release): Promise<readonly string[]> {
     const problems = (await load?.finish()) ?? [];
     for (const topic of ['before', 'between']) {
       const alter = ['topic', 'alter', topic, '--replication-factor', '3'];
-      if (release.isLast && topic === 'between') await runWith(release.program, cluster, alter);
+      if (release.level >= levelOf('journal') && topic === 'between') await runWith(release.program, cluster, alter);
       else await cluster.mustCli(...alter);
       mustEqual(`the records of ${topic}`, await read(cluster, topic), ['one', 'two']);
     }
     const { manualPartitions } = await withAdmin(cluster, (admin) => admin.balancer.status());
     mustEqual('the partitions that count as placed by hand', manualPartitions, 0);
     const advice = (await cluster.cli('doctor')).stdout.includes('ottla cluster balancer mode balance');
-    mustEqual('whether doctor asks for the mode of the balancer', advice, true);
+    mustEqual('whether doctor asks for the mode of the balancer', advice, release.level < levelOf('balancer'));
     await cluster.mustCli('cluster', 'balancer', 'mode', 'balance');
     await mustBeHealthy(cluster);
+    await mustOptInToVoterReplacement(cluster, release);
+    if (release.isLast && release.level < metadataLevel) await mustBeRefusedBy(release, cluster);
     return problems;
   } finally {
     await cluster.close();
@@ -86,7 +89,7 @@ async function replaceNodes(cluster: RealCluster, release: Release, load: Replic
   };
   const leader = await cluster.leader();
   const [first, second] = cluster.members.filter((member) => member !== leader) as [Member, Member];
-  const damaged = release.isLast ? new DamagedReplica(cluster, first) : undefined;
+  const damaged = release.level === levelOf('replicaRepairs') - 1 ? new DamagedReplica(cluster, first) : undefined;
   await damaged?.create();
   await restartWith(undefined, first);
   await damaged?.damage();
@@ -104,6 +107,31 @@ async function replaceNodes(cluster: RealCluster, release: Release, load: Replic
     return code === 0 ? [] : [stderr];
   });
   await restartWith(undefined, first);
+  if (!release.isLast) return;
+  await writeWith(currentProgram, cluster, 'newer');
+  for (const member of cluster.members) await restartWith(release.program, member);
+  mustEqual('the records of the current version, served by the release', await read(cluster, 'newer'), ['one', 'two']);
+  console.log('  all nodes have returned to the release');
+  for (const member of cluster.members) await restartWith(undefined, member);
+}
+
+async function mustOptInToVoterReplacement(cluster: RealCluster, { level }: Release): Promise<void> {
+  const setting = 'metadata.voter.replacement.enable';
+  const configs = await withAdmin(cluster, (admin) => admin.describeConfigs({ type: 'broker', name: '1' }));
+  mustEqual(setting, configs.find(({ name }) => name === setting)?.value, String(level >= levelOf('voterReplacement')));
+  await cluster.mustCli('config', 'set', 'broker', 'all', `${setting}=true`);
+}
+
+/** The release does not start with data of a higher level, and leaves it intact. */
+async function mustBeRefusedBy({ program }: Release, cluster: RealCluster): Promise<void> {
+  const [member] = cluster.members as [Member];
+  await cluster.stop(member);
+  member.program = program;
+  const refusal = await cluster.start(member).then(() => 'it has started', messageOf);
+  if (!/(later|newer) version/.test(refusal)) throw new Error(`the release must refuse the raised level: ${refusal}`);
+  member.program = undefined;
+  await cluster.start(member);
+  await mustBeHealthy(cluster);
 }
 
 /** The command raises no level. It fails and names this node, unless its release has the current level. */
