@@ -47,6 +47,7 @@ import { runLogins } from './suites/logins.ts';
 import { runMirrorMaker } from './suites/mirror-maker.ts';
 import { runMongodb } from './suites/mongodb.ts';
 import { runMoves } from './suites/moves.ts';
+import { runPeers } from './suites/peers.ts';
 import { runPostgresOffsets } from './suites/postgres-offsets.ts';
 import { runPythonGrpc } from './suites/python-grpc.ts';
 import { runReleased } from './suites/released.ts';
@@ -96,7 +97,8 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'share-go': () => onNode((listeners) => runFranzGo(listeners, sized(100_000, 5_000))),
   'queue-crashes': () => runQueueCrashes(sized(6, 1)),
   'queue-delays': () => runDelays(sized(5_000_000, 100_000)),
-  'mirror-maker': () => onNode(runMirrorMaker),
+  peers: runPeers,
+  'mirror-maker': runMirrorMaker,
   groups: () => onNode(runGroups, groupFlags),
   logins: runLogins,
   console: async () => ifFound(await findProgram('chromium', 'chromium'), runConsole),

@@ -83,6 +83,13 @@ groups:
         annotations:
           summary: 'Registered brokers that are not active: {{ $value }}.'
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaPeerPortUnreachable
+        expr: ottla_peer_port_reachable == 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: No other node reaches the peer port of {{ $labels.instance }}.
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaBrokerNotReady
         expr: ottla_broker_ready == 0
         for: 1m

@@ -51,6 +51,11 @@ export class Cut {
     }
   }
 
+  /** Like a new rule of a firewall that tracks connections: the open ones go on. */
+  cutNew(): void {
+    this.#isCutFor = () => true;
+  }
+
   /** The connections that were cut are closed, and new ones work. */
   heal(): void {
     this.#isCutFor = () => false;

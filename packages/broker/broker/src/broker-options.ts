@@ -67,6 +67,8 @@ export interface BrokerOptions {
   readonly openPorts?: readonly string[];
   /** Whether batches are sent by `sendfile`, or else why not, for `ottla doctor`. */
   readonly readPath?: { readonly usesSendfile: boolean; readonly reason: string };
+  /** Connects to the peer port of each other node, for `ottla doctor`. */
+  readonly probePeers?: () => Promise<readonly { readonly nodeId: number; readonly fault: string }[]>;
   /** The version of the program, as clients see it. */
   readonly version: string;
 }

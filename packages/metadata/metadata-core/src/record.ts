@@ -48,6 +48,8 @@ export interface ClusterInitialised {
   readonly clusterId: string;
   readonly metadataLevel: number;
   readonly balancesByDefault?: true;
+  /** Set if a version that replaces dead voters has created the cluster. */
+  readonly replacesVotersByDefault?: true;
 }
 
 /** Adds or replaces a broker registration. */

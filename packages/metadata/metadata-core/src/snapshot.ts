@@ -20,9 +20,15 @@ import { requestRecords } from './state/request-names.ts';
  * in parts.
  */
 export function* snapshotRecords(image: MetadataImage): IterableIterator<MetadataRecord> {
-  const { clusterId, metadataLevel, balancesByDefault } = image.cluster;
+  const { clusterId, metadataLevel, balancesByDefault, replacesVotersByDefault } = image.cluster;
   if (clusterId !== '')
-    yield { kind: 'clusterInitialised', clusterId, metadataLevel, ...(balancesByDefault && { balancesByDefault }) };
+    yield {
+      kind: 'clusterInitialised',
+      clusterId,
+      metadataLevel,
+      ...(balancesByDefault && { balancesByDefault }),
+      ...(replacesVotersByDefault && { replacesVotersByDefault }),
+    };
   yield* brokerRecords(image);
   // Earlier versions ignore the deletion of an unknown topic, so these records need no level.
   for (const topicId of deletedIds(image.deletedTopics)) yield { kind: 'topicDeleted', topicId };

@@ -9,6 +9,7 @@ export * from './measuring/coordination-metrics.ts';
 export * from './measuring/quorum-metrics.ts';
 export * from './measuring/timed-stores.ts';
 export * from './probes/introduction-server.ts';
+export * from './probes/peer-checks.ts';
 export type { FoundMember } from './probes/query-members.ts';
 export * from './probes/quorum-join.ts';
 export * from './probes/removal-check.ts';

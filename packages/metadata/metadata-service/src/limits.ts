@@ -203,3 +203,24 @@ export const balancerStepsPerTurn = 2_000;
 export const balancerFollowUpMs = 500;
 /** Milliseconds for which the status of the balancer is reused while the metadata stays the same. */
 export const balancerStatusMs = 1_000;
+
+/** Milliseconds between two looks of the leader for a lost voter. */
+export const voterCheckMs = 1_000;
+
+/** Milliseconds between two searches for the successor of a lost voter. Each search probes all learners. */
+export const voterSearchMsMax = 10_000;
+
+/** Milliseconds of silence from which a member neither gets a vote nor counts for the majority that a replacement needs. */
+export const successorSilenceMsMax = 500;
+
+/** Committed entries that such a member may lack. */
+export const successorLagEntriesMax = 100;
+
+/** Milliseconds for a new connection to a peer port and its response. Then the port counts as not reached. */
+export const peerProbeMsMax = 2_000;
+
+/** Milliseconds between two checks whether other nodes reach the own peer port. */
+export const peerCheckMs = 3_000;
+
+/** Failed checks in a row after which the node is not ready. A single one may have met a pause of the process. */
+export const peerCheckFailuresMax = 3;

@@ -13,11 +13,13 @@ import {
   type Platform,
   type SettingSource,
   type SettingValue,
+  settingValue,
   silentLogger,
   type Timers,
 } from '@ottla/base';
 import type { ClientProtocol } from '@ottla/broker';
 import {
+  createFileSystemWithoutNativeCalls,
   createMemoryFileSystem,
   createMemoryKeyValueStores,
   createNodePlatform,
@@ -162,7 +164,7 @@ async function startMeasured(
   metrics: PrometheusMetrics,
   tls: NodeTls | undefined,
 ): Promise<Node> {
-  const own = platformFor(choice, metrics);
+  const own = platformFor(settings, choice, metrics);
   const wrapped = choice.process?.wrap(own) ?? own;
   const platform = tls === undefined ? wrapped : { ...wrapped, rpc: tls.withPeerChannels(wrapped.rpc) };
   const directory = choice.memory === false ? resolve(settings.dataDir) : '/ottla';
@@ -198,6 +200,7 @@ async function startMeasured(
     };
     state.node = await assembleNode(platform, { settings, directory, lock, onFailure, watch, tls, schemaWorkers });
     state.node.broker.keepHistory();
+    if (settings.initialVoters.size > 0) state.node.peerChecks.begin();
     state.api = new HttpApi(state.node, platform, settings);
     choice.process?.assembled(state.node);
     return await handleOf(state.node, { platform, settings, directory, failed, metrics, state, http, tls });
@@ -260,6 +263,7 @@ function notReadyBecause({ watch, node, isStopping }: NodeState, { roles }: Node
   if (node === undefined) return watch.waitingFor;
   const removed = node.removedBecause();
   if (removed !== undefined) return removed;
+  if (node.peerChecks.unreachableBecause !== undefined) return node.peerChecks.unreachableBecause;
   if (roles.includes('broker')) return node.broker.notReadyBecause;
   return node.metadata.quorum.local().leaderId >= 0 ? undefined : 'no leader of the metadata is known';
 }
@@ -267,6 +271,7 @@ function notReadyBecause({ watch, node, isStopping }: NodeState, { roles }: Node
 /** A broker that is not fenced leads its partitions, also while the metadata has no leader. */
 function isServing({ node, isStopping }: NodeState): boolean {
   if (isStopping || node === undefined || node.removedBecause() !== undefined) return false;
+  if (node.peerChecks.unreachableBecause !== undefined) return false;
   return node.metadata.image().brokers.get(node.identity.nodeId as BrokerId)?.fenced === false;
 }
 
@@ -335,8 +340,15 @@ async function stop(
   logger.info('node.stopped');
 }
 
-function platformFor({ memory, logger, aroundTimers }: PlatformChoice, metrics: Metrics): Platform {
-  const overrides = aroundTimers === undefined ? {} : { timers: aroundTimers(nodeTimers) };
+function platformFor(
+  { resolved }: NodeSettings,
+  { memory, logger, aroundTimers }: PlatformChoice,
+  metrics: Metrics,
+): Platform {
+  const overrides = {
+    ...(aroundTimers === undefined ? {} : { timers: aroundTimers(nodeTimers) }),
+    ...(settingValue(resolved, nodeSettings.nativeCalls) ? {} : { files: createFileSystemWithoutNativeCalls() }),
+  };
   const common = { rpc: createGrpcNetwork, logger, metrics, overrides };
   if (memory === false) return createNodePlatform({ ...common, workerEntry });
   return { ...createNodePlatform(common), ...(memory === true ? createMemoryDisk() : memory) };

@@ -75,6 +75,7 @@ function examinationOf(
     ...(openPorts.length === 0 ? {} : { openPorts }),
     ...(response.expiryPausedBecause === '' ? {} : { expiryPausedBecause: response.expiryPausedBecause }),
     ...(readPath === undefined ? {} : { readPath }),
+    ...(response.peers.length === 0 ? {} : { peers: response.peers }),
     ...(damagedReplicas.length === 0 ? {} : { damagedReplicas, damagedReplicasOmitted }),
     kafkaAddress:
       kafka === undefined ? undefined : addressText({ ...kafka, host: kafka.host === '' ? call.host : kafka.host }),

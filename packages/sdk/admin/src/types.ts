@@ -283,6 +283,8 @@ export interface NodeExamination {
   readonly openPorts?: readonly string[];
   /** Whether Kafka clients without TLS get stored batches by `sendfile`, or else why not. Missing for a node before 0.4.0. */
   readonly readPath?: { readonly usesSendfile: boolean; readonly reason: string };
+  /** The other members; `fault` is empty if the node reaches their peer port. Missing for a single node, and before 0.5.0. */
+  readonly peers?: readonly { readonly nodeId: number; readonly fault: string }[];
   readonly disk: {
     readonly directory: string;
     /** -1 if unknown. */

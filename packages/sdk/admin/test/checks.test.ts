@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { checkCluster } from '../src/doctor/check-cluster.ts';
 import { checkNode } from '../src/doctor/check-node.ts';
+import { checkPeers } from '../src/doctor/check-peers.ts';
 import { checkUsers } from '../src/doctor/check-users.ts';
 import type { ExaminedNode, NodeExamination } from '../src/index.ts';
 
@@ -73,4 +74,23 @@ it('names some of many users who may have two passwords, and counts the others',
   const [finding] = checkUsers(Array.from({ length: 5_000 }, (_, index) => `user-${index}`));
 
   expect(finding?.found).toMatch(/ for user-0, .*, user-49 and 4950 more$/);
+});
+
+it('a peer port is named with the nodes that do not reach it', () => {
+  const findingsWith = (isCut: (from: number, to: number) => boolean, fencedIds: number[] = []): string[] => {
+    const nodes = [1, 2, 3].map((id) => {
+      const peers = [1, 2, 3, 4]
+        .filter((to) => to !== id)
+        .map((to) => ({ nodeId: to, fault: isCut(id, to) ? 'refused' : '' }));
+      return { ...nodeWith({ peers }), id };
+    });
+    const brokers = fencedIds.map((id) => ({ id, epoch: 1, fenced: true, shuttingDown: false, rack: undefined }));
+    return checkPeers({ brokers }, nodes).map(({ level, node, found }) => `${level} ${node ?? '-'} ${found}`);
+  };
+
+  expect(findingsWith(() => false)).toEqual(['ok - 9 of 9 connections work']);
+  expect(findingsWith((_, to) => to === 3)).toEqual(['problem 3 not reached from nodes 1, 2: refused']);
+  expect(findingsWith((from, to) => from === 2 && to === 4)).toEqual(['problem 4 not reached from node 2: refused']);
+  expect(findingsWith((_, to) => to === 4)).toEqual(['warning 4 not reached from nodes 1, 2, 3: refused']);
+  expect(findingsWith((_, to) => to === 4, [4])).toEqual(['ok - 6 of 6 connections work']);
 });

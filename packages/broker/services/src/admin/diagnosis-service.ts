@@ -32,6 +32,7 @@ export interface DiagnosisContext {
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
   readonly openPorts?: readonly string[];
   readonly readPath?: NodeExamination['readPath'];
+  readonly probePeers?: () => Promise<NodeExamination['peers']>;
   readonly cluster: ClusterService;
   readonly logManager: Pick<LogManager, 'logs' | 'offline' | 'setAsideLogs'>;
   /** Undefined if the broker does not replicate. */
@@ -62,6 +63,8 @@ export interface NodeExamination {
   readonly kafka: Partial<NetworkAddress> | undefined;
   readonly openPorts: readonly string[];
   readonly readPath: { readonly usesSendfile: boolean; readonly reason: string } | undefined;
+  /** The other members. `fault` is empty if this node reaches their peer port. */
+  readonly peers: readonly { readonly nodeId: number; readonly fault: string }[];
   readonly damagedReplicas: readonly (Omit<DamagedReplica, 'topicId'> & { readonly topic: string })[];
   readonly damagedReplicasOmitted: number;
 }
@@ -81,7 +84,7 @@ export class DiagnosisService {
     const { admission, metadata, version, clock, handlesMax, cluster, openPorts = [] } = this.#context;
     const refusal = admission.refusal(caller, 'describe', clusterResource);
     if (refusal !== undefined) return refusal;
-    const disk = await this.#disk();
+    const [disk, peers = []] = await Promise.all([this.#disk(), this.#context.probePeers?.()]);
     const { nodeId } = metadata.quorum.local();
     const options = { includeFenced: true, through: caller.through };
     const self = cluster.describe('kafka', options).nodes.find(({ id }) => id === nodeId);
@@ -99,6 +102,7 @@ export class DiagnosisService {
       kafka,
       openPorts,
       readPath,
+      peers,
       ...this.#damage(caller),
     };
   }

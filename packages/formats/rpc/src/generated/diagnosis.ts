@@ -274,6 +274,8 @@ export interface ExamineNodeResponse {
   readonly readPath?: ReadPath | undefined;
   /** Why nothing expires by time on this node; empty if its clock counts as right. */
   readonly expiryPausedBecause: string;
+  /** The result of a new connection to the peer port of each other member. Empty if the node is of version 0.4.0 or earlier. */
+  readonly peers: readonly PeerProbe[];
 }
 
 /** Encodes and decodes {@link ExamineNodeResponse}. */
@@ -283,6 +285,12 @@ export const ExamineNodeResponse: MessageCodec<ExamineNodeResponse> = {
 };
 
 export function writeExamineNodeResponse(writer: ProtoWriter, message: ExamineNodeResponse): void {
+  for (let index = message.peers.length - 1; index >= 0; index -= 1) {
+    const mark31 = writer.written;
+    writePeerProbe(writer, message.peers[index] as PeerProbe);
+    writer.lengthSince(mark31);
+    writer.tag(250);
+  }
   if (message.expiryPausedBecause !== '') {
     writer.string(message.expiryPausedBecause);
     writer.tag(202);
@@ -356,6 +364,7 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
   let damagedReplicasOmitted: number = 0;
   let readPath: ReadPath | undefined;
   let expiryPausedBecause: string = '';
+  const peers: PeerProbe[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -412,11 +421,61 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
       case 202:
         expiryPausedBecause = reader.string();
         break;
+      case 250: {
+        const outer = reader.enter();
+        reader.element();
+        peers.push(readPeerProbe(reader));
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, damagedReplicas, damagedReplicasOmitted, readPath, expiryPausedBecause };
+  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, damagedReplicas, damagedReplicasOmitted, readPath, expiryPausedBecause, peers };
+}
+
+/** The message PeerProbe. */
+export interface PeerProbe {
+  readonly nodeId: number;
+  /** Why that node was not reached. Empty if it was. */
+  readonly fault: string;
+}
+
+/** Encodes and decodes {@link PeerProbe}. */
+export const PeerProbe: MessageCodec<PeerProbe> = {
+  encode: (message) => encodeWith(message, writePeerProbe, 0),
+  decode: (bytes) => readPeerProbe(new ProtoReader(bytes)),
+};
+
+export function writePeerProbe(writer: ProtoWriter, message: PeerProbe): void {
+  if (message.fault !== '') {
+    writer.string(message.fault);
+    writer.tag(18);
+  }
+  if (message.nodeId !== 0) {
+    writer.int32(message.nodeId);
+    writer.tag(8);
+  }
+}
+
+export function readPeerProbe(reader: ProtoReader): PeerProbe {
+  let nodeId: number = 0;
+  let fault: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        nodeId = reader.int32();
+        break;
+      case 18:
+        fault = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { nodeId, fault };
 }
 
 /** How Kafka clients without TLS get stored batches. */

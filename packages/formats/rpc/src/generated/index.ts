@@ -47,6 +47,8 @@ export {
   IntroduceRequest,
   IntroduceResponse,
   PeerStanding,
+  ProbeBackRequest,
+  ProbeBackResponse,
   introductionService,
 } from './introduction.ts';
 export {
@@ -275,6 +277,7 @@ export {
   KafkaAddress,
   LogDisk,
   PartitionHealth,
+  PeerProbe,
   ReadPath,
   TopicRecords,
   diagnosisService,

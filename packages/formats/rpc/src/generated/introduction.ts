@@ -25,6 +25,83 @@ function knownPeerStanding(value: number): PeerStanding {
   return value >= 0 && value <= 5 ? (value as PeerStanding) : PeerStanding.unrecognized;
 }
 
+/** The message ProbeBackRequest. */
+export interface ProbeBackRequest {
+  readonly clusterId: string;
+  /** The caller. */
+  readonly nodeId: number;
+}
+
+/** Encodes and decodes {@link ProbeBackRequest}. */
+export const ProbeBackRequest: MessageCodec<ProbeBackRequest> = {
+  encode: (message) => encodeWith(message, writeProbeBackRequest, 0),
+  decode: (bytes) => readProbeBackRequest(new ProtoReader(bytes)),
+};
+
+export function writeProbeBackRequest(writer: ProtoWriter, message: ProbeBackRequest): void {
+  if (message.nodeId !== 0) {
+    writer.int64(message.nodeId);
+    writer.tag(16);
+  }
+  if (message.clusterId !== '') {
+    writer.string(message.clusterId);
+    writer.tag(10);
+  }
+}
+
+export function readProbeBackRequest(reader: ProtoReader): ProbeBackRequest {
+  let clusterId: string = '';
+  let nodeId: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        clusterId = reader.string();
+        break;
+      case 16:
+        nodeId = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { clusterId, nodeId };
+}
+
+/** The message ProbeBackResponse. */
+export interface ProbeBackResponse {
+  /** Why the caller was not reached, as part of a sentence. Empty if it was. */
+  readonly fault: string;
+}
+
+/** Encodes and decodes {@link ProbeBackResponse}. */
+export const ProbeBackResponse: MessageCodec<ProbeBackResponse> = {
+  encode: (message) => encodeWith(message, writeProbeBackResponse, 0),
+  decode: (bytes) => readProbeBackResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeProbeBackResponse(writer: ProtoWriter, message: ProbeBackResponse): void {
+  if (message.fault !== '') {
+    writer.string(message.fault);
+    writer.tag(10);
+  }
+}
+
+export function readProbeBackResponse(reader: ProtoReader): ProbeBackResponse {
+  let fault: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        fault = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { fault };
+}
+
 /** The message IntroduceRequest. */
 export interface IntroduceRequest {
 }
@@ -217,11 +294,19 @@ export function readIntroduceResponse(reader: ProtoReader): IntroduceResponse {
 export const introductionService: {
   /** Needs no authentication: the public gRPC port gives the same data to every client. */
   readonly introduce: RpcMethod<IntroduceRequest, IntroduceResponse>;
+  /** Opens a new connection to the peer port of the caller, at the address in the metadata of this node. From feature level 10 on. */
+  readonly probeBack: RpcMethod<ProbeBackRequest, ProbeBackResponse>;
 } = {
   introduce: {
     path: '/ottla.peer.v1.Introduction/Introduce',
     kind: 'unary',
     request: IntroduceRequest,
     response: IntroduceResponse,
+  },
+  probeBack: {
+    path: '/ottla.peer.v1.Introduction/ProbeBack',
+    kind: 'unary',
+    request: ProbeBackRequest,
+    response: ProbeBackResponse,
   },
 };

@@ -16,7 +16,13 @@ export function planInitialiseCluster(image: MetadataImage, command: InitialiseC
       ErrorCode.INCONSISTENT_CLUSTER_ID,
       `This is the metadata of cluster ${present}, not of ${clusterId}; start the node on the directory of its own cluster.`,
     );
-  const record = { kind: 'clusterInitialised', clusterId, metadataLevel, balancesByDefault: true } as const;
+  const record = {
+    kind: 'clusterInitialised',
+    clusterId,
+    metadataLevel,
+    balancesByDefault: true,
+    replacesVotersByDefault: true,
+  } as const;
   return { records: [record], reply: { outcome: success } };
 }
 

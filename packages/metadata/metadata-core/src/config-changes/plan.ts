@@ -16,6 +16,7 @@ import { groupConfigConflict, groupNameProblem } from '../configs/check-group-co
 import { storageConfigProblem } from '../configs/check-storage.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
 import { shareConfigProblem } from '../configs/share-configs.ts';
+import { voterConfigProblem } from '../configs/voter-configs.ts';
 import { levelProblem } from '../features/levels.ts';
 import { HeapBudget } from '../heap-budget.ts';
 import { configOf, type MetadataImage } from '../image.ts';
@@ -106,6 +107,7 @@ function planResources<Item extends NamedResource>(
     const conflict = worked.ok
       ? (configConflict(named.resource.type, worked.values) ??
         balancerConfigProblem(image, named.resource, worked.values) ??
+        voterConfigProblem(image, named.resource, worked.values) ??
         schemaConfigProblem(image, worked.values) ??
         storageConfigProblem(image, named.resource, worked.values, work.context.node) ??
         shareConfigProblem(image, worked.values))

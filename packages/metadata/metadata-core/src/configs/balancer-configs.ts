@@ -11,6 +11,7 @@ import {
 import type { ClusterState } from '../features/cluster.ts';
 import { levelProblem } from '../features/levels.ts';
 import { type ConfigResource, ConfigResourceType } from '../state/config-resource.ts';
+import { voterConfigs } from './voter-configs.ts';
 
 export type BalancerMode = 'off' | 'repair' | 'balance';
 
@@ -103,11 +104,13 @@ export const balancerConfigs: BalancerConfigs = {
   },
 };
 
-/** The declaration with its default in this cluster. An upgrade must not begin to move replicas. */
+/** The declaration with its default in this cluster. An upgrade must not begin to move replicas or votes. */
 export function inCluster<Declaration extends SettingDeclaration>(
   declaration: Declaration,
-  { balancesByDefault }: ClusterState,
+  { balancesByDefault, replacesVotersByDefault }: ClusterState,
 ): Declaration {
+  if (declaration.name === voterConfigs.replacement.name)
+    return { ...declaration, default: replacesVotersByDefault === true };
   const isOff = declaration.name === balancerConfigs.mode.name && balancesByDefault !== true;
   return isOff ? { ...declaration, default: 'off' } : declaration;
 }

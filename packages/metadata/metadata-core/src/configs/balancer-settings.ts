@@ -1,8 +1,10 @@
-/** The values of the balancer's configs in effect. */
+/** The values of the balancer's configs, and of those for voters, in effect. */
 import type { NumberSetting } from '@ottla/base';
+import { hasCapability } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { type BalancerMode, balancerConfigs, inCluster } from './balancer-configs.ts';
 import { brokerConfigValue, isBrokerConfigSet, type NodeDefaults } from './effective-config.ts';
+import { voterConfigs } from './voter-configs.ts';
 
 /** See `balancerConfigs`. */
 export interface BalancerSettings {
@@ -31,4 +33,12 @@ export function balancerSettings(image: MetadataImage, node: NodeDefaults): Bala
     bytesPerSecond: number(balancerConfigs.bytesPerSecond),
     intervalMs: number(balancerConfigs.intervalMs),
   };
+}
+
+/** The silence after which a voter is replaced; undefined if this cluster replaces none. */
+export function voterAwayMs(image: MetadataImage, node: NodeDefaults): number | undefined {
+  const isEnabled = brokerConfigValue(image, node, inCluster(voterConfigs.replacement, image.cluster));
+  return isEnabled && hasCapability(image, 'voterReplacement')
+    ? brokerConfigValue(image, node, voterConfigs.awayMs)
+    : undefined;
 }

@@ -8,6 +8,7 @@ import { cordonedLogDirs } from './cordon-config.ts';
 import { storageConfigs } from './storage-configs.ts';
 import { throttledRates } from './throttle-configs.ts';
 import { topicConfigDeclarations } from './topic-configs.ts';
+import { voterConfigs } from './voter-configs.ts';
 
 /**
  * A broker config that is the default of a topic config. One unit of its value is `factor` units of the topic config.
@@ -133,6 +134,7 @@ export const brokerConfigsOfNodes: readonly SettingDeclaration[] = [
   ...(Object.values(clusterConfigDeclarations) as SettingDeclaration[]),
   ...Object.values(throttledRates),
   ...(Object.values(balancerConfigs) as SettingDeclaration[]),
+  ...Object.values(voterConfigs),
   ...Object.values(storageConfigs),
 ];
 

@@ -26,14 +26,16 @@ export const recordFormats: RecordFormats<RecordKind> = {
   ...archiveFormats,
   clusterInitialised: {
     number: 1,
-    write({ clusterId, metadataLevel, balancesByDefault = false }, fields) {
+    write({ clusterId, metadataLevel, balancesByDefault = false, replacesVotersByDefault }, fields) {
       fields.text(1, clusterId).number(2, metadataLevel).flag(3, balancesByDefault);
+      if (replacesVotersByDefault) fields.flag(4, true);
     },
     read: (fields) => ({
       kind: 'clusterInitialised',
       clusterId: fields.text(1),
       metadataLevel: fields.number(2),
       ...(fields.flag(3) ? { balancesByDefault: true } : {}),
+      ...(fields.flag(4) ? { replacesVotersByDefault: true } : {}),
     }),
   },
   brokerRegistered: {

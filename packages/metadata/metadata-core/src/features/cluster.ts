@@ -11,6 +11,8 @@ export interface ClusterState {
   readonly wasFirstUserDeleted?: true;
   /** Set if a version with the balancer has created the cluster. */
   readonly balancesByDefault?: true;
+  /** Set if a version that replaces dead voters has created the cluster. */
+  readonly replacesVotersByDefault?: true;
 }
 
 /** The state before the initialisation. */

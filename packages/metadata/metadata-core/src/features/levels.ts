@@ -39,6 +39,7 @@ const capabilities = {
   voterReplacement: { level: 10, words: 'Automatic replacements of dead voters' },
   clockChecks: { level: 10, words: 'Comparisons of clocks' },
   backupProofs: { level: 10, words: 'Names and proofs of backup points' },
+  peerChecks: { level: 10, words: 'Checks of the peer port for readiness' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

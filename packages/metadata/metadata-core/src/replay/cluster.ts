@@ -7,8 +7,16 @@ import type { MetadataImage } from '../image.ts';
 import type { ClusterInitialised, ProducerIdsReserved } from '../record.ts';
 
 export function replayCluster(image: MetadataImage, record: ClusterInitialised): MetadataImage {
-  const { clusterId, metadataLevel, balancesByDefault } = record;
-  return { ...image, cluster: { clusterId, metadataLevel, ...(balancesByDefault && { balancesByDefault }) } };
+  const { clusterId, metadataLevel, balancesByDefault, replacesVotersByDefault } = record;
+  return {
+    ...image,
+    cluster: {
+      clusterId,
+      metadataLevel,
+      ...(balancesByDefault && { balancesByDefault }),
+      ...(replacesVotersByDefault && { replacesVotersByDefault }),
+    },
+  };
 }
 
 /**

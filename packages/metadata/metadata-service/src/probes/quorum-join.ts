@@ -21,6 +21,8 @@ export interface QuorumJoinOptions {
   readonly member: () => LogMember | undefined;
   /** Possible addresses of members, in addition to those in the membership. */
   readonly addresses: readonly string[];
+  /** A standby joins in the same way, but keeps a vote that it has got. Default: false. */
+  readonly isStandby?: boolean;
 }
 
 export class QuorumJoin {
@@ -80,13 +82,16 @@ export class QuorumJoin {
   async #check(): Promise<boolean> {
     const status = this.#options.member()?.status();
     if (status === undefined) return false;
-    if (isLearnerAt(status, this.#options.address)) {
+    const { address: own, isStandby = false } = this.#options;
+    if (isLearnerAt(status, own) || (isStandby && status.membership.voters.includes(status.id))) {
       this.#fault = undefined;
       return true;
     }
     const { clusterId, platform, addresses } = this.#options;
     const known = [...status.membership.labels].filter(([id]) => id !== status.id).map(([, address]) => address);
     const { members, faults } = await queryMembers(platform.rpc, clusterId, [...new Set([...addresses, ...known])]);
+    // Its own log may lack the entry that made it a voter.
+    if (isStandby && members.some(({ voters }) => voters.includes(status.id))) return false;
     const isNew = membersOf(status.membership).length === 0;
     this.#fault = members.length === 0 ? faults.join('; ') : await this.join(members, isNew);
     return false;

@@ -8,6 +8,7 @@
  *                              `--a member does, noteMemberContact(), or close()--> refused
  *
  * A node that is only a broker never votes. It may come back with an empty disk, and joins again before it starts its log.
+ * So does a standby. Any other learner, such as a replaced voter, is refused: nobody has checked that its replicas exist elsewhere.
  */
 import type { RpcNetwork, Timer, Timers } from '@ottla/base';
 import type { LogIndex, Place, Term } from '@ottla/raft-core';
@@ -68,11 +69,11 @@ export class WipedDiskCheck {
     }
   }
 
-  /** For an initial voter that the others refuse: asks once. Resolves with the entry at which it joins, if its id is no voter now. */
+  /** For an initial voter that the others refuse: asks once. Resolves with the entry at which it joins, if its id is no member now. */
   async removedAt(): Promise<Place | undefined> {
     const { addresses, nodeId, clusterId, platform } = this.#options;
     const { members } = await queryMembers(platform.rpc, clusterId, addresses);
-    return members.some(({ voters }) => voters.includes(nodeId)) ? undefined : latestCommit(members);
+    return members.some((found) => found.members.includes(nodeId)) ? undefined : latestCommit(members);
   }
 
   /** Called when a Raft message arrives: its sender considers this node a member. A learner may have lost its disk. */
@@ -98,7 +99,7 @@ export class WipedDiskCheck {
   async #look(): Promise<boolean> {
     const { addresses, nodeId, clusterId, platform, join } = this.#options;
     const { members, faults } = await queryMembers(platform.rpc, clusterId, addresses);
-    const knowing = members.find(({ voters }) => voters.includes(nodeId));
+    const knowing = members.find((found) => (join === undefined ? found.members : found.voters).includes(nodeId));
     if (knowing !== undefined) throw wipedVoterError(nodeId, knowing.nodeId);
     this.#faults = faults;
     if (!members.some(isSettled)) return false;

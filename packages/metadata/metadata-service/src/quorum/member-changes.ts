@@ -52,6 +52,10 @@ export class MemberChanges {
     this.#options = options;
   }
 
+  get isInProgress(): boolean {
+    return this.#inProgress !== undefined;
+  }
+
   async change(change: MemberChange): Promise<ProtocolOutcome> {
     const { leading, peers, nodeId } = this.#options;
     const mistake = leading() === undefined ? notLeading : mistakeOf(change);

@@ -3,6 +3,7 @@ import {
   type BrokerId,
   type Clock,
   ErrorCode,
+  type Logger,
   outcome,
   type ProtocolOutcome,
   RpcError,
@@ -14,6 +15,7 @@ import type {
   LocalQuorum,
   MemberChange,
   MetadataImage,
+  NodeDefaults,
   QuorumAccess,
   QuorumDescription,
   SnapshotTaken,
@@ -26,13 +28,15 @@ import { probePeer } from '../probes/probe-peer.ts';
 import { describeQuorum, localQuorum } from './describe-quorum.ts';
 import { admitLearner } from './learner-admission.ts';
 import { MemberChanges } from './member-changes.ts';
+import { VoterReplacer } from './voter-replacer.ts';
 
 export interface OwnQuorumOptions {
   readonly nodeId: number;
+  readonly node: NodeDefaults;
   /** The addresses of the other nodes, and that of this one (`host:port`); undefined for a single-node cluster. */
   readonly peers: { readonly clusterId: string; readonly rpc: RpcNetwork; readonly address: string } | undefined;
   readonly log: ReplicatedLog;
-  readonly platform: { readonly timers: Timers; readonly clock: Clock };
+  readonly platform: { readonly timers: Timers; readonly clock: Clock; readonly logger: Logger };
   readonly takeSnapshot: () => Promise<SnapshotTaken>;
   readonly image: () => MetadataImage;
   /** Removes the registration of a broker. */
@@ -40,12 +44,17 @@ export interface OwnQuorumOptions {
 }
 
 export class OwnQuorum implements QuorumAccess {
+  /** Undefined for a single node. */
+  readonly replacer: VoterReplacer | undefined;
   readonly #options: OwnQuorumOptions;
   readonly #changes: MemberChanges;
 
   constructor(options: OwnQuorumOptions) {
     this.#options = options;
     this.#changes = new MemberChanges({ ...options, leading: () => this.#leading() });
+    const { peers } = options;
+    const idleLeader = (): LogMember | undefined => (this.#changes.isInProgress ? undefined : this.#leading());
+    this.replacer = peers && new VoterReplacer({ ...options, peers, idleLeader });
   }
 
   local(): LocalQuorum {

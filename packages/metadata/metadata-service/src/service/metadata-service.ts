@@ -137,10 +137,9 @@ export class MetadataService implements MetadataAccess {
       afterBytes: options.snapshotAfterBytes ?? snapshotAfterBytes,
     });
     const own = new OwnQuorum({
+      ...options,
       nodeId: node.brokerId,
       peers,
-      log,
-      platform,
       takeSnapshot: () => this.#snapshots.take(),
       image: () => this.image(),
       unregister: (brokerId) => this.#unregister(brokerId),
@@ -359,6 +358,7 @@ export class MetadataService implements MetadataAccess {
     this.#sessions.begin();
     this.#elector.begin();
     this.balancer.begin();
+    this.#own.replacer?.begin();
     this.#unfollow = this.#committed.follow((delta) => {
       this.#sessions.follow(delta);
       this.#elector.follow(delta);
@@ -370,6 +370,7 @@ export class MetadataService implements MetadataAccess {
     this.#sessions.end();
     this.#elector.end();
     this.balancer.end();
+    this.#own.replacer?.end();
   }
 
   #fail(error: unknown): void {

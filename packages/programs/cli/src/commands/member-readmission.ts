@@ -26,12 +26,15 @@ export async function readmit(flags: ReadmitFlags, id: number, given: string | u
   const address = given ?? member?.address;
   if (address === undefined)
     throw new UsageError(`node ${id} is no member, so its address is unknown; write ${id}@<host>:<peer port>`);
-  if (member?.role === 'voter' && (await responds(flags, id, endMs)))
+  // A learner with contact is the node with its new directory. One without is a voter that the cluster has replaced.
+  const hasContact = member !== undefined && (await responds(flags, id, endMs));
+  if (member?.role === 'voter' && hasContact)
     return `node ${id} votes and responds, so it needs no readmission; nothing was changed`;
   await withAdmin(flags, async (admin) => {
-    if (member?.role !== 'learner') await refuseLoss(admin, id, flags.force === true);
+    if (!hasContact) await refuseLoss(admin, id, flags.force === true);
     const options = { timeoutMs: endMs - performance.now(), showsProgress: false };
-    if (member?.role === 'voter') await changeUntilDone(admin, { add: [], remove: [id] }, options);
+    if (member !== undefined && member.role !== 'outgoing' && !hasContact)
+      await changeUntilDone(admin, { add: [], remove: [id] }, options);
     const resume = `\`ottla cluster members readmit ${id}@${address}\` continues`;
     notify(flags, `node ${id} has no vote now; waiting until it runs with an empty data directory (${resume})`);
     await addWhenStarted(admin, { id, address }, { flags, endMs, resume });

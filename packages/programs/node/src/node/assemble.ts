@@ -22,7 +22,7 @@ import {
 } from '@ottla/broker';
 import type { DeletionRule, LogManager } from '@ottla/log';
 import { type BalancerPlanner, type BrokerEndpoint, hasCapability, type MetadataImage } from '@ottla/metadata-core';
-import type { MetadataService } from '@ottla/metadata-service';
+import type { MetadataService, PeerChecks } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
 import { BehalfServer } from '../http/calls-on-behalf.ts';
 import { stopGraceMs } from '../limits.ts';
@@ -60,6 +60,7 @@ export interface AssembledNode {
   readonly identity: NodeIdentity;
   readonly broker: Broker;
   readonly metadata: MetadataService;
+  readonly peerChecks: PeerChecks;
   readonly logs: LogManager;
   readonly behalf: BehalfServer;
   /** The inter-broker listener. Undefined if the node is no broker. */
@@ -216,6 +217,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     usedBytes: platform.files.occupiedBytes?.bind(platform.files, directory),
     measureSyncs: () => syncTimes(platform.files, platform.clock, directory),
     openPorts: openPorts(settings),
+    probePeers: () => made.peerChecks.probeAll(),
     readPath: { usesSendfile, reason: reason ?? '' },
     version: ottlaVersion,
   });
@@ -233,6 +235,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     identity,
     broker,
     metadata,
+    peerChecks: made.peerChecks,
     logs,
     behalf,
     kafka: clients.kafka,
@@ -265,6 +268,7 @@ async function startedMetadata(
   undo.add(() => {
     removalCheck?.stop();
     join?.stop();
+    made.peerChecks.stop();
     return Promise.resolve();
   });
   const joined = joinCluster(service, { directory, identity }, { platform, watch });

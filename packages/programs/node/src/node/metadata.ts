@@ -7,6 +7,7 @@ import {
   declareCoordinationMetrics,
   MetadataLogError,
   MetadataService,
+  PeerChecks,
   type QuorumJoin,
   type QuorumLog,
   QuorumMetrics,
@@ -63,8 +64,9 @@ export interface NodeMetadata {
   readonly wipedDiskCheck: WipedDiskCheck | undefined;
   /** The check whether this node was removed; undefined in a quorum of one. */
   readonly removalCheck: RemovalCheck | undefined;
-  /** Joins the quorum as a learner; undefined if this node has the role `metadata`. */
+  /** Joins the quorum as a learner; undefined if this node has the role `metadata` and is no standby. */
   readonly join: QuorumJoin | undefined;
+  readonly peerChecks: PeerChecks;
   readonly self: NodeAmongOthers;
   /** The services for the peer port. */
   readonly registrations: readonly RpcRegistration[];
@@ -101,8 +103,13 @@ export function makeMetadata(platform: Platform, options: MetadataOptions): Node
   );
   const { nodeId, clusterId } = identity;
   const self = { nodeId, clusterId, address: peers?.address ?? '', initialVoters, onlyBroker: join !== undefined };
-  const registrations = [...quorum.registrations, ...service.registrations];
-  return { service, log, bootstrap, wipedDiskCheck, removalCheck, join, self, registrations };
+  const peerChecks = new PeerChecks({ clusterId, nodeId, platform, log, image: () => service.image() });
+  const registrations = [
+    ...quorum.registrations,
+    ...service.registrations,
+    ...(peers === undefined ? [] : [peerChecks.registration]),
+  ];
+  return { service, log, bootstrap, wipedDiskCheck, removalCheck, join, peerChecks, self, registrations };
 }
 
 /**

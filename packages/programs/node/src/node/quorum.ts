@@ -1,5 +1,5 @@
 /** Creates the metadata log of a node: for a quorum of one, or for a member of a quorum of several nodes. */
-import { hostAndPort, type Platform, type RpcRegistration } from '@ottla/base';
+import { hostAndPort, type Platform, type RpcRegistration, settingValue } from '@ottla/base';
 import { brokerSettings } from '@ottla/broker';
 import {
   type FoundMember,
@@ -15,7 +15,7 @@ import {
 import { emptyMembership, membershipOf, type NodeId, type Place, type RaftLimits } from '@ottla/raft-core';
 import { Bootstrap, type InitialVoter, type KnownDirectories, RpcPeerTransport } from '@ottla/raft-node';
 import { peerHost } from '../settings/client-listeners.ts';
-import type { NodeSettings } from '../settings/node-settings.ts';
+import { type NodeSettings, nodeSettings } from '../settings/node-settings.ts';
 import { bootstrapGate } from './bootstrap-gate.ts';
 import type { NodeIdentity } from './identity.ts';
 
@@ -30,7 +30,7 @@ export interface NodeQuorum {
   readonly wipedDiskCheck: WipedDiskCheck | undefined;
   /** The check whether this node was removed. */
   readonly removalCheck: RemovalCheck | undefined;
-  /** Joins the quorum as a learner. Undefined if this node has the role `metadata`. */
+  /** Joins the quorum as a learner. Undefined if this node has the role `metadata` and is no standby. */
   readonly join: QuorumJoin | undefined;
   /** The services for the peer port. */
   readonly registrations: readonly RpcRegistration[];
@@ -101,7 +101,11 @@ function memberQuorum(
   const member = (): LogMember | undefined => log.member;
   const addresses = [...labels.values()];
   const onlyBroker = !settings.roles.includes('metadata');
-  const join = onlyBroker ? new QuorumJoin({ clusterId, nodeId, address, platform, member, addresses }) : undefined;
+  const isStandby = settingValue(settings.resolved, nodeSettings.metadataStandby);
+  const join =
+    onlyBroker || isStandby
+      ? new QuorumJoin({ clusterId, nodeId, address, platform, member, addresses, isStandby })
+      : undefined;
   const joins = join === undefined ? {} : { join: (members: readonly FoundMember[]) => join.join(members, true) };
   const wipedDiskCheck = new WipedDiskCheck({ clusterId, nodeId, platform, addresses, ...joins });
   const { gate, joinedAt } = bootstrapGate({ bootstrap, wipedDiskCheck, identity, initialVoters, rememberJoin });

@@ -1,11 +1,13 @@
 /** Contradictions in the settings of a node that belongs to a cluster. */
+import { settingValue } from '@ottla/base';
 import { isWildcard, peerHost } from './client-listeners.ts';
-import type { NodeSettings } from './node-settings.ts';
+import { type NodeSettings, nodeSettings } from './node-settings.ts';
 
 /** Returns one sentence for each problem. */
 export function clusterProblems(settings: NodeSettings): readonly string[] {
   return [
     ...roleProblems(settings),
+    ...standbyProblems(settings),
     ...identityProblems(settings),
     ...addressProblems(settings),
     ...listenerProblems(settings),
@@ -29,6 +31,17 @@ function roleProblems({ roles, initialVoters, nodeId, clusterId }: NodeSettings)
       'roles is set to "broker", so this node joins a cluster: set node.id to an unused id, and cluster.id to the id of that cluster.',
     );
   return problems;
+}
+
+function standbyProblems({ roles, initialVoters, nodeId, clusterId, resolved }: NodeSettings): readonly string[] {
+  if (!settingValue(resolved, nodeSettings.metadataStandby)) return [];
+  if (!roles.includes('metadata'))
+    return ['metadata.standby is true, but a node that is only a broker never votes: add metadata to its roles.'];
+  if (nodeId !== undefined && clusterId !== undefined && initialVoters.size > 0 && !initialVoters.has(nodeId))
+    return [];
+  return [
+    'metadata.standby is true, so this node joins a running cluster: set node.id and cluster.id, and name only other nodes in metadata.nodes.',
+  ];
 }
 
 function identityProblems({ initialVoters, clusterId, nodeId }: NodeSettings): readonly string[] {

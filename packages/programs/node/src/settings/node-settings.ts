@@ -3,7 +3,14 @@
  * There is one declaration each. The names of flags and environment variables follow from the setting's name
  * (`kafka.port`, `--kafka-port`, `OTTLA_KAFKA_PORT`).
  */
-import type { EnumSetting, ListSetting, NumberSetting, ResolvedSettings, StringSetting } from '@ottla/base';
+import type {
+  BooleanSetting,
+  EnumSetting,
+  ListSetting,
+  NumberSetting,
+  ResolvedSettings,
+  StringSetting,
+} from '@ottla/base';
 import type { BrokerSettings } from '@ottla/broker';
 import type { ClientListeners } from './client-listeners.ts';
 import { type HttpSettingDeclarations, httpSettings } from './http-settings.ts';
@@ -117,6 +124,24 @@ const metadataNodes: ListSetting = {
   applies: 'restart',
 };
 
+const metadataStandby: BooleanSetting = {
+  name: 'metadata.standby',
+  documentation:
+    'Whether this node joins its cluster by itself, without a vote, and gets the vote of a voter that is lost. It needs the role `metadata`, and must not be in its own `metadata.nodes`.',
+  kind: 'boolean',
+  default: false,
+  applies: 'restart',
+};
+
+const nativeCalls: BooleanSetting = {
+  name: 'native.calls.enable',
+  documentation:
+    'Whether the node makes system calls that Node.js lacks, such as `sendfile` and `io_submit`, through the package `koffi`. Without them, it never loads that package, and needs more processor time.',
+  kind: 'boolean',
+  default: true,
+  applies: 'restart',
+};
+
 const host: StringSetting = {
   name: 'host',
   documentation: 'The address that all listeners listen on.',
@@ -145,6 +170,8 @@ export interface NodeSettingDeclarations extends HttpSettingDeclarations, Listen
   readonly clusterGeneration: NumberSetting;
   readonly roles: ListSetting<'metadata' | 'broker'>;
   readonly metadataNodes: ListSetting;
+  readonly metadataStandby: BooleanSetting;
+  readonly nativeCalls: BooleanSetting;
   readonly host: StringSetting;
   readonly kafkaPort: NumberSetting;
   readonly grpcPort: NumberSetting;
@@ -161,6 +188,7 @@ export const nodeSettings: NodeSettingDeclarations = {
   clusterGeneration,
   roles,
   metadataNodes,
+  metadataStandby,
   host,
   kafkaPort: port('kafka.port', 9092, 'The port of the Kafka wire protocol.'),
   grpcPort: port('grpc.port', 9093, 'The port of the public gRPC API.'),
@@ -168,6 +196,7 @@ export const nodeSettings: NodeSettingDeclarations = {
   httpPort: port('http.port', 9095, 'The port of probes, metrics, the Schema Registry and the REST API.'),
   ...httpSettings,
   ...listenerSettings,
+  nativeCalls,
   logLevel,
 };
 

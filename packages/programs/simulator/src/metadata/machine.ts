@@ -214,7 +214,10 @@ export class MetadataMachine {
       log,
       platform,
       peers: { clusterId, rpc, address: addressOf(id) },
-      node: { brokerId: id as BrokerId, texts: new Map() },
+      node: {
+        brokerId: id as BrokerId,
+        texts: new Map(swarm.standbys === undefined ? [] : [['metadata.voter.away.ms', '2000']]),
+      },
       onFailure: (error) => {
         this.failures += 1;
         this.#options.note(`n${id} fails: ${error.message}`);

@@ -27,11 +27,13 @@ import { MetadataNemesis } from './nemesis.ts';
 import { topicMaker, watcher } from './other-clients.ts';
 import type { MetadataPlant } from './plant.ts';
 import { locks, sessionClient } from './session-client.ts';
+import { Standbys, withStandbys } from './standbys.ts';
 import { drawMetadataSwarm, type MetadataSwarm } from './swarm.ts';
 
 export interface MetadataSimulationOptions {
   readonly seed: number;
   readonly plant?: MetadataPlant | undefined;
+  readonly hasStandbys?: boolean;
   readonly keepAll?: boolean;
   readonly stopAtFirst?: boolean;
 }
@@ -44,6 +46,7 @@ export interface MetadataSimulationResult {
   readonly answered: number;
   readonly nodes: number;
   readonly lives: number;
+  readonly replacedVoters: number;
   readonly faults: readonly string[];
   readonly timeline: Timeline;
 }
@@ -63,6 +66,7 @@ class MetadataSimulation {
   readonly #violations: Violation[] = [];
   readonly #served = new Set<string>();
   readonly #context: ClientContext;
+  readonly #standbys: Standbys;
   readonly #states = equalStates((invariant, message) => this.#report(invariant, message));
   readonly #clients: Promise<void>[] = [];
   readonly #names: string[] = [];
@@ -76,7 +80,8 @@ class MetadataSimulation {
     const time = this.#time;
     const chance = createSeededRandomness(seed).stream('metadata');
     this.#timeline = new Timeline(() => time.elapsedMs, { keepAll: options.keepAll === true });
-    this.#swarm = { ...drawMetadataSwarm(chance.stream('swarm')), ...plant?.swarm };
+    const swarm = { ...drawMetadataSwarm(chance.stream('swarm')), ...plant?.swarm };
+    this.#swarm = options.hasStandbys === true ? withStandbys(swarm, chance.stream('standbys')) : swarm;
     const report = (invariant: string, message: string): void => this.#report(invariant, message);
     const note = (what: string): void => this.#timeline.note('cluster', what);
     // Each call returns a different time, so that calls within one event have an order too.
@@ -119,6 +124,7 @@ class MetadataSimulation {
       isOver: () => this.#isOver,
       served: (client) => void this.#served.add(client),
     };
+    this.#standbys = new Standbys(this.#context);
     this.#begin = () => this.#startClients(chance);
   }
 
@@ -141,6 +147,7 @@ class MetadataSimulation {
       answered: this.#recorder.answered,
       nodes: this.#cluster.machines.size,
       lives: this.#lives,
+      replacedVoters: this.#standbys.replacements,
       faults: this.#swarm.faults,
       timeline: this.#timeline,
     };
@@ -148,11 +155,14 @@ class MetadataSimulation {
 
   async #play(): Promise<void> {
     await this.#within('start', metadataStartWithinMs, this.#startAll());
+    const { standbys = 0 } = this.#swarm;
+    if (standbys > 0) await this.#within('standbys', metadataStartWithinMs, this.#standbys.add(standbys));
     this.#begin();
     void this.#takeSnapshots();
     const fault = this.#nemesis.run();
     await this.#time.advance(this.#swarm.safetyMs);
     await this.#within('heal', metadataRecoverWithinMs, Promise.all([this.#nemesis.heal(), fault]));
+    if (standbys > 0) await this.#within('replacement', metadataRecoverWithinMs, this.#standbys.loseVoters(standbys));
     this.#served.clear();
     const isServed = await this.#until(() => this.#names.every((name) => this.#served.has(name)));
     if (!isServed)
@@ -232,6 +242,7 @@ class MetadataSimulation {
     service.subscribe((delta, image, position) => {
       const published = { node, life, position, image, delta };
       this.#states(published);
+      if (this.#options.hasStandbys === true) this.#standbys.check(machine);
       tokens.published(published);
       sessions.published(published);
       revisions.published(published);

@@ -25,6 +25,8 @@ export type MetadataFault = (typeof metadataFaults)[number];
 
 export interface MetadataSwarm {
   readonly initialVoters: number;
+  /** Learners that may get a vote. Default: none. */
+  readonly standbys?: number;
   readonly faults: readonly MetadataFault[];
   readonly faultEveryMs: number;
   readonly safetyMs: number;

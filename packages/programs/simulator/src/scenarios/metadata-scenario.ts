@@ -22,3 +22,19 @@ export const metadataScenario: Scenario = {
     };
   },
 };
+
+/** The same with standbys, which take the votes of nodes that are down or cut off. */
+export const votersScenario: Scenario = {
+  name: 'voters',
+  plants: [],
+  run: async (seed, { stopAtFirst = false, keepAll = false }) => {
+    const { timeline, hash, violations, ...figures } = await simulateMetadata({
+      seed,
+      stopAtFirst,
+      keepAll,
+      hasStandbys: true,
+    });
+    const summary = `${figures.nodes} nodes, ${figures.replacedVoters} voters replaced, ${figures.answered} calls answered`;
+    return { seed, hash, violations, figures, summary, lines: (count) => timeline.last(count) };
+  },
+};

@@ -2,7 +2,7 @@
 import { balancerScenario } from './balancer-scenario.ts';
 import { clusterScenario } from './cluster-scenario.ts';
 import { deletionScenario } from './deletion-scenario.ts';
-import { metadataScenario } from './metadata-scenario.ts';
+import { metadataScenario, votersScenario } from './metadata-scenario.ts';
 import { nodeScenario } from './node-scenario.ts';
 import { queuesScenario } from './queues-scenario.ts';
 import { raftScenario } from './raft-scenario.ts';
@@ -15,6 +15,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   nodeScenario,
   raftScenario,
   metadataScenario,
+  votersScenario,
   clusterScenario,
   transactionsScenario,
   schemasScenario,

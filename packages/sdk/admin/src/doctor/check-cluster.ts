@@ -69,7 +69,11 @@ function checkBrokers({ brokers, quorum }: ClusterHealth, replaced: readonly num
   const spare = fenced.filter((id) => isMember(id) && replaced.includes(id));
   const removed = fenced.filter((id) => !isMember(id));
   return [
-    ...problemOf(`out of service: ${down.join(', ')}`, down, startThem),
+    ...problemOf(
+      `out of service: ${down.join(', ')}`,
+      down,
+      quorum === undefined || down.some(isVoter) ? startThem : startLearners,
+    ),
     ...problemOf(`registered, but no members of this cluster: ${removed.join(', ')}`, removed, unregisterThem),
     ...problemOf(
       `out of service, and without replicas: ${spare.join(', ')}`,
@@ -81,8 +85,10 @@ function checkBrokers({ brokers, quorum }: ClusterHealth, replaced: readonly num
 
 const startThem = (id: string): string =>
   `start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
+const startLearners = (id: string): string =>
+  `start them; /readyz on their HTTP ports has the reason. If one is gone for good, run "ottla cluster remove ${id} --execute"`;
 const replaceVoter = (id: string): string =>
-  `the balancer replaces no voter. Start node ${id}, or if it is gone for good, replace it by a new node: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
+  `no standby has taken its vote (metadata.standby, metadata.voter.replacement.enable). Start node ${id}, or if it is gone for good, replace it by a new node: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
 const removeThem = (id: string): string =>
   `no partition depends on them. Start them, or if one is gone for good, run "ottla cluster remove ${id} --execute"`;
 const unregisterThem = (id: string): string =>

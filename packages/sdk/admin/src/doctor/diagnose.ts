@@ -9,6 +9,7 @@ import { checkBalancer, replacedBrokers, withRepairs } from './check-balancer.ts
 import { checkCluster } from './check-cluster.ts';
 import { checkLeaders } from './check-leaders.ts';
 import { checkNode, type TryAddress } from './check-node.ts';
+import { checkPeers } from './check-peers.ts';
 import { checkQueues } from './check-queues.ts';
 import { type BrokerConfigs, checkReplication } from './check-replication.ts';
 import { checkStorage } from './check-storage.ts';
@@ -52,6 +53,7 @@ export async function diagnose(
   const transactions = await admin.transactions.listBlocking().then(checkTransactions, () => []);
   const findings = [
     ...checkCluster(health, nodes, replacedBrokers(balancer)),
+    ...checkPeers(health, nodes),
     ...checkLeaders(health, topics),
     ...replication,
     ...(balancer === undefined ? [] : checkBalancer(balancer)),

@@ -1,0 +1,40 @@
+/** The configs for the replacement of dead voters. They apply to the whole cluster. */
+import { type BooleanSetting, ErrorCode, type NumberSetting, outcome, type ProtocolOutcome } from '@ottla/base';
+import type { ClusterState } from '../features/cluster.ts';
+import { levelProblem } from '../features/levels.ts';
+import { type ConfigResource, ConfigResourceType } from '../state/config-resource.ts';
+
+export const voterConfigs: { readonly replacement: BooleanSetting; readonly awayMs: NumberSetting } = {
+  replacement: {
+    kind: 'boolean',
+    name: 'metadata.voter.replacement.enable',
+    documentation:
+      'Whether a learner with the role `metadata` gets the vote of a lost voter, which becomes a learner. In a cluster that was created before version 0.5.0, the default is false.',
+    default: true,
+    applies: 'dynamic',
+  },
+  awayMs: {
+    kind: 'duration',
+    name: 'metadata.voter.away.ms',
+    documentation: 'A voter counts as lost when the metadata leader has had no contact with it for this time.',
+    default: 300_000,
+    min: 2000,
+    boundReason: 'a number without a unit is in milliseconds; 5m is 5 minutes',
+    applies: 'dynamic',
+  },
+};
+
+/** A value for one broker would apply only while that broker leads the metadata, and a leader of an earlier version would ignore any. */
+export function voterConfigProblem(
+  image: { readonly cluster: ClusterState },
+  resource: ConfigResource,
+  values: ReadonlyMap<string, string>,
+): ProtocolOutcome | undefined {
+  const name = Object.values(voterConfigs).find((config) => values.has(config.name))?.name;
+  if (resource.type !== ConfigResourceType.broker || name === undefined) return undefined;
+  if (resource.name === '') return levelProblem(image, 'voterReplacement');
+  return outcome(
+    ErrorCode.INVALID_CONFIG,
+    `${name} applies to the whole cluster; set it with "ottla config set broker all ${name}=${values.get(name)}".`,
+  );
+}

@@ -1,0 +1,185 @@
+/**
+ * Checks the peer ports, each time with a new connection: a firewall or an expired certificate spares the open ones. `probeAll` is for
+ * `ottla doctor`. For its readiness, a node asks the others to connect to it, because its own connections, and so its session, work
+ * also if nobody reaches it.
+ *
+ * A node counts as reachable until others report the opposite. So no start waits for this check, and the last running node stays ready.
+ */
+import {
+  type BrokerId,
+  hostAndPort,
+  type Platform,
+  type RpcChannel,
+  RpcError,
+  type RpcRegistration,
+  type Timer,
+} from '@ottla/base';
+import { hasCapability, type MetadataImage } from '@ottla/metadata-core';
+import { peerPlaceOf, unreachedText } from '@ottla/raft-node';
+import { introductionService, serveUnary } from '@ottla/rpc';
+import { introductionBytesMax, peerCheckFailuresMax, peerCheckMs, peerProbeMsMax } from '../limits.ts';
+import type { ReplicatedLog } from '../log/replicated-log.ts';
+
+interface PeerChecksOptions {
+  readonly clusterId: string;
+  readonly nodeId: number;
+  readonly platform: Pick<Platform, 'rpc' | 'timers' | 'logger' | 'metrics'>;
+  readonly log: Pick<ReplicatedLog, 'member'>;
+  readonly image: () => MetadataImage;
+}
+
+interface Peer {
+  readonly nodeId: number;
+  readonly address: string;
+}
+
+/** The result of a connection between this node and another one. */
+interface PeerProbe {
+  readonly nodeId: number;
+  /** Part of a sentence; empty after a success. */
+  readonly fault: string;
+}
+
+export class PeerChecks {
+  /** The service for the peer port. */
+  readonly registration: RpcRegistration;
+  readonly #options: PeerChecksOptions;
+  /** Those with a call in flight. */
+  readonly #channels = new Set<RpcChannel>();
+  /** Callers at the same time share their connections. */
+  #probing: Promise<readonly PeerProbe[]> | undefined;
+  #timer: Timer | undefined;
+  #isStopped = false;
+  #checks = 0;
+  /** In a row. `#unreachableBecause` is set if and only if there are at least `peerCheckFailuresMax`. */
+  #failures = 0;
+  #unreachableBecause: string | undefined;
+
+  constructor(options: PeerChecksOptions) {
+    this.#options = options;
+    this.registration = serveUnary(introductionService.probeBack, async ({ clusterId, nodeId }) => {
+      const caller = this.#peers().find((peer) => peer.nodeId === nodeId && clusterId === options.clusterId);
+      const probe = caller && (await this.#probe(caller));
+      if (probe === undefined || this.#isStopped)
+        throw new RpcError('failedPrecondition', `This node does not know node ${nodeId} as a member, or is stopping.`);
+      return { fault: probe.fault };
+    });
+    options.platform.metrics.reading(
+      {
+        name: 'ottla_peer_port_reachable',
+        help: '0 if all other nodes that respond fail to connect to the peer port of this node, otherwise 1. /readyz has the reason.',
+      },
+      (report) => report(Number(this.#unreachableBecause === undefined)),
+    );
+  }
+
+  /** Why this node is not ready, as part of a sentence. */
+  get unreachableBecause(): string | undefined {
+    return this.#unreachableBecause;
+  }
+
+  /** Connects to each other member. */
+  probeAll(): Promise<readonly PeerProbe[]> {
+    this.#probing ??= Promise.all(this.#peers().map((peer) => this.#probe(peer))).finally(() => {
+      this.#probing = undefined;
+    });
+    return this.#probing;
+  }
+
+  /** Starts the periodic check of the own port. */
+  begin(): void {
+    this.#timer = this.#options.platform.timers.after(peerCheckMs, () => {
+      void this.#askOthers().then((reports) => {
+        if (this.#isStopped) return;
+        this.#judge(reports);
+        this.begin();
+      });
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+    for (const channel of this.#channels) channel.close();
+  }
+
+  /** One success is enough, so the nodes of a healthy cluster ask one other each, in turns. */
+  async #askOthers(): Promise<readonly PeerProbe[]> {
+    const { image, nodeId } = this.#options;
+    if (!hasCapability(image(), 'peerChecks')) return [];
+    const peers = this.#peers();
+    this.#checks += 1;
+    const first = this.#failures === 0 ? peers[(nodeId + this.#checks) % peers.length] : undefined;
+    const report = first && (await this.#ask(first));
+    if (report?.fault === '') return [report];
+    return (await Promise.all(peers.map((peer) => this.#ask(peer)))).filter((one) => one !== undefined);
+  }
+
+  #judge(reports: readonly PeerProbe[]): void {
+    const { logger } = this.#options.platform;
+    const [first] = reports;
+    if (first === undefined || reports.some(({ fault }) => fault === '')) {
+      if (this.#unreachableBecause !== undefined) logger.info('peer.port_reachable');
+      this.#failures = 0;
+      this.#unreachableBecause = undefined;
+      return;
+    }
+    this.#failures += 1;
+    if (this.#failures < peerCheckFailuresMax) return;
+    this.#unreachableBecause = `no other node reaches the peer port of this node (node ${first.nodeId}: ${first.fault}); check firewalls, and its address in advertised.host or metadata.nodes`;
+    if (this.#failures === peerCheckFailuresMax)
+      logger.warn('peer.port_unreachable', { reason: this.#unreachableBecause });
+  }
+
+  /** Undefined if that node does not respond, which says nothing about the own port. */
+  async #ask(peer: Peer): Promise<PeerProbe | undefined> {
+    const { clusterId, nodeId } = this.#options;
+    const response = await this.#call(peer, (channel) =>
+      channel.unary(introductionService.probeBack, { clusterId, nodeId }, { deadlineMs: 2 * peerProbeMsMax }),
+    );
+    return typeof response === 'string' ? undefined : { nodeId: peer.nodeId, fault: response.fault };
+  }
+
+  async #probe(peer: Peer): Promise<PeerProbe> {
+    const { nodeId, address } = peer;
+    const found = await this.#call(peer, (channel) =>
+      channel.unary(introductionService.introduce, {}, { deadlineMs: peerProbeMsMax }),
+    );
+    if (typeof found === 'string') return { nodeId, fault: found };
+    if (found.clusterId !== this.#options.clusterId)
+      return { nodeId, fault: `the node at ${address} belongs to another cluster` };
+    return { nodeId, fault: found.nodeId === nodeId ? '' : `${address} is the address of node ${found.nodeId}` };
+  }
+
+  /** Returns the response, or the fault as text. */
+  async #call<Response>(
+    { address }: Peer,
+    call: (channel: RpcChannel) => Promise<Response>,
+  ): Promise<Response | string> {
+    const place = peerPlaceOf(address);
+    if (place === undefined) return `"${address}" is no address`;
+    if (this.#isStopped) return 'the connecting node is stopping';
+    const channel = this.#options.platform.rpc.channel({ ...place, messageBytesMax: introductionBytesMax });
+    this.#channels.add(channel);
+    try {
+      return await call(channel);
+    } catch (error) {
+      if (!(error instanceof RpcError)) throw error;
+      return unreachedText(error, address);
+    } finally {
+      this.#channels.delete(channel);
+      channel.close();
+    }
+  }
+
+  /** Followers connect to the address that a broker has registered. That can be wrong although the one in the membership is right. */
+  #peers(): readonly Peer[] {
+    const { log, image, nodeId: own } = this.#options;
+    const labels = [...(log.member?.status().membership.labels ?? [])].filter(([id]) => id !== own);
+    return labels.map(([nodeId, label]) => {
+      const broker = image().brokers.get(nodeId as number as BrokerId);
+      const endpoint = broker?.fenced === false ? broker.endpoints.find(({ name }) => name === 'peer') : undefined;
+      return { nodeId, address: endpoint?.host ? hostAndPort(endpoint.host, endpoint.port) : label };
+    });
+  }
+}

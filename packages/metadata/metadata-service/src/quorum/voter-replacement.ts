@@ -1,0 +1,76 @@
+/**
+ * Decides which learner gets the vote of a lost voter. Pure.
+ *
+ * The exchange is one joint change (Raft §6), so a wrong suspicion is harmless, and a leader in a minority commits nothing. The rules
+ * here protect the availability: a leader uses a membership as soon as it has appended it, so both majorities must be there.
+ *
+ * INV-VOTER-1: a replacement keeps all members and the number of voters.
+ */
+import { assert, type BrokerId } from '@ottla/base';
+import type { MetadataImage } from '@ottla/metadata-core';
+import { isJoint, type MembershipTarget, type NodeId, type RaftStatus } from '@ottla/raft-core';
+import { type IntroduceResponse, PeerStanding } from '@ottla/rpc';
+import { successorLagEntriesMax, successorSilenceMsMax } from '../limits.ts';
+
+export interface ReplacementInput {
+  /** Of the leader. Silence counts in its ticks, so neither a wrong clock nor a pause of the leader adds to it. */
+  readonly status: RaftStatus;
+  readonly tickMs: number;
+  readonly awayMs: number;
+  readonly image: Pick<MetadataImage, 'brokers' | 'cluster'>;
+}
+
+interface Replacement {
+  readonly lost: NodeId;
+  readonly successor: NodeId;
+  readonly target: MembershipTarget;
+}
+
+/** Undefined if none is lost, or if the members must not change now. */
+export function lostVoter(input: ReplacementInput): NodeId | undefined {
+  const { status, tickMs, awayMs } = input;
+  const { membership, followers } = status;
+  if (!status.isMembershipCommitted || isJoint(membership)) return undefined;
+  if (membership.voters.filter((id) => keepsUp(input, id)).length * 2 <= membership.voters.length) return undefined;
+  return followers.find(
+    ({ id, ticksSinceContact }) => membership.voters.includes(id) && ticksSinceContact * tickMs >= awayMs,
+  )?.id;
+}
+
+/** Whether a member responds, and has nearly the whole log on its disk. */
+export function keepsUp({ status, tickMs }: ReplacementInput, id: NodeId): boolean {
+  if (id === status.id) return true;
+  const follower = status.followers.find((one) => one.id === id);
+  if (follower === undefined || follower.ticksSinceContact * tickMs >= successorSilenceMsMax) return false;
+  return follower.match > 0 && follower.match + successorLagEntriesMax >= status.commit;
+}
+
+/** `learners` are fresh responses, because only a node itself knows its roles. A successor on a rack with few voters is preferred. */
+export function planReplacement(
+  input: ReplacementInput,
+  learners: readonly IntroduceResponse[],
+): Replacement | undefined {
+  const lost = lostVoter(input);
+  if (lost === undefined) return undefined;
+  const { membership } = input.status;
+  const staying = membership.voters.filter((id) => id !== lost);
+  const rackOf = (id: number): string | undefined => input.image.brokers.get(id as BrokerId)?.rack;
+  const votersBeside = (id: NodeId): number => staying.filter((voter) => rackOf(voter) === rackOf(id)).length;
+  const [successor] = membership.learners
+    .filter((id) => keepsUp(input, id) && learners.some((found) => found.nodeId === id && mayVote(input, found)))
+    .sort((one, other) => votersBeside(one) - votersBeside(other));
+  if (successor === undefined) return undefined;
+  const target = {
+    voters: [...staying, successor],
+    learners: [...membership.learners.filter((id) => id !== successor), lost],
+  };
+  assert(new Set(target.voters).size === membership.voters.length, 'a replacement keeps the number of voters');
+  assert(target.learners.length === membership.learners.length, 'a replacement removes no member');
+  return { lost, successor, target };
+}
+
+/** A learner that has just lost its disk is no `member` by its own log, although the leader still has its former position. */
+function mayVote({ image, status }: ReplacementInput, found: IntroduceResponse): boolean {
+  if (found.clusterId !== image.cluster.clusterId || found.onlyBroker) return false;
+  return found.standing === PeerStanding.member && found.commitTerm === status.term;
+}
