@@ -45,6 +45,7 @@ const loadingPatches = [
 /** Long searches, which `npm run verify` runs instead of `npm test`: over seeds, planted bugs, models, crash points and leaks. */
 const searches = [
   'packages/programs/simulator/test/**/simulation.test.ts',
+  'packages/programs/simulator/test/tiers/{verify,erasure}.test.ts',
   'packages/metadata/raft-simulation/test/**/*.test.ts',
   'packages/metadata/raft-node/test/*/swarm.test.ts',
   'packages/broker/coordinators/test/consumer-model.test.ts',
@@ -57,7 +58,7 @@ const searches = [
   'packages/sdk/consumer/test/{model,groups/rebalance}.property.test.ts',
   'packages/programs/simulator/test/checkers/linearizability/property.test.ts',
   'packages/programs/node/test/cluster/replicated-histories.test.ts',
-  'packages/programs/cli/test/{embedding,embedded-clusters}.test.ts',
+  'packages/programs/cli/test/{backup-points,embedding,embedded-clusters}.test.ts',
   'packages/sdk/streams/test/recovery.test.ts',
   'examples/streams/secured.test.ts',
 ];

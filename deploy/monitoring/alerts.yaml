@@ -247,10 +247,10 @@ groups:
           summary: Requests of {{ $labels.instance }} to the bucket fail, so tiered topics fill its disk.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaBucketDamaged
-        expr: max(ottla_remote_damaged_partitions) > 0
+        expr: max(ottla_remote_damaged_partitions) > 0 or max(ottla_backup_damaged_points) > 0
         labels: { severity: critical }
         annotations:
-          summary: Objects of {{ $value }} partitions are missing in the bucket.
+          summary: Objects in the bucket are missing or damaged.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaBackupOld
         expr: max(ottla_backup_age_seconds / ottla_backup_interval_seconds) > 2

@@ -59,7 +59,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Tiered storage and backup': {
     'broker/tiers':
-      'requestAttemptsMax throttledMsMax restoreOutageMsMax cachedDocumentBytesMax chunkBytesMax chunksAheadMax uploadedSegmentsMax uploadingPartitionsMax holdMsMax deletionDelayMsMax olderPointsMax',
+      'requestAttemptsMax throttledMsMax restoreOutageMsMax cachedDocumentBytesMax chunkBytesMax chunksAheadMax uploadedSegmentsMax uploadingPartitionsMax holdMsMax deletionDelayMsMax olderPointsMax namedPointsMax provedChunkBytesMin',
   },
   'Queues and schedules': {
     'broker/services':

@@ -4,7 +4,7 @@ import type { StorageContext } from '../context.ts';
 import { keptPoints } from '../core/points.ts';
 import { claimIntervalMs, failurePauseMsMax, failurePauseMsMin } from '../limits.ts';
 import { Inspector } from './inspector.ts';
-import type { Ownership } from './ownership.ts';
+import { changeBucket, type Ownership } from './ownership.ts';
 import { takePoint } from './take-point.ts';
 
 /** The broker that claims the bucket, takes the points and sweeps. Two may do so for a moment; their commits then refuse each other. */
@@ -29,7 +29,7 @@ export class Coordinator {
   #retryAtMs = 0;
   #pointMs = 0;
   /** A copy of a running cluster waits longer for its first claim than the original for its next one. */
-  #claimed: { readonly number: number; readonly nextAtMs: number } | undefined;
+  #claimed: { readonly number: number; readonly nextAtMs: number; readonly isFirst: boolean } | undefined;
   /** Or when the process began, so that a copy which has won the claim is noticed before it deletes anything. */
   #sweptAtMs: number;
 
@@ -79,10 +79,18 @@ export class Coordinator {
     if (this.#isBusy || nowMs < this.#retryAtMs) return;
     if (this.#ownership.verdict === 'unclaimed') void this.#run(() => this.#claim().then(() => undefined));
     else if (isOwner && isSweepDue) void this.#run(() => this.#beginSweep(inspector));
-    else if (isOwner && (isClaimDue || this.#ownership.hasNewDamage))
+    else if (isOwner && (isClaimDue || (this.#ownership.hasNewDamage && this.#claimed?.isFirst === false)))
       void this.#run(() => this.#claim().then(() => undefined));
     else if (isOwner && this.#isPointDue) void this.#run(() => this.#takePoint());
-    else if (isOwner && inspector.hasFindings) void this.#run(() => this.#claim().then(() => undefined));
+    else if (isOwner && inspector.hasFindings) void this.#run(() => this.#storeFindings(inspector));
+  }
+
+  /** The claim also tells a restore the id of the newest point. The first claim of a process waits for its time, in case this is a copy. */
+  async #storeFindings(inspector: Inspector): Promise<void> {
+    const before = this.#context.metadata.image().bucket;
+    const points = before.points.map((point) => inspector.withFinding(point));
+    if (this.#claimed?.isFirst === false) await this.#claim();
+    else await changeBucket(this.#context, before, { ...before, version: before.version + 1, points });
   }
 
   #newInspector(): Inspector {
@@ -98,7 +106,11 @@ export class Coordinator {
     const { claim: number } = this.#context.metadata.image().bucket;
     const nowMs = this.#context.clock.monotonicMs();
     if (this.#claimed?.number !== number)
-      this.#claimed = { number, nextAtMs: nowMs + claimIntervalMs * (this.#claimed ? 1 : 2) };
+      this.#claimed = {
+        number,
+        isFirst: this.#claimed === undefined,
+        nextAtMs: nowMs + claimIntervalMs * (this.#claimed ? 1 : 2),
+      };
     return nowMs >= this.#claimed.nextAtMs;
   }
 

@@ -39,7 +39,7 @@ export class Inspector {
   }
 
   get problem(): string | undefined {
-    return this.#sweepProblem ?? (this.#proves ? this.#proofProblem : undefined);
+    return this.#sweepProblem ?? (this.#proves() ? this.#proofProblem : undefined);
   }
 
   /** Whether the metadata lacks findings. */
@@ -73,7 +73,7 @@ export class Inspector {
   /** Begins to read the next point, if one is due. Never rejects. */
   async proveNext(): Promise<void> {
     const { clock, metadata } = this.#context;
-    if (!this.#proves || clock.monotonicMs() < this.#nextProofAtMs) return;
+    if (!this.#proves() || clock.monotonicMs() < this.#nextProofAtMs) return;
     const point = metadata
       .image()
       .bucket.points.find(({ id, isComplete }) => isComplete && id > (this.#proof?.lastId ?? 0));
@@ -81,7 +81,7 @@ export class Inspector {
       if (this.#proof?.cycle.isOver === true) this.#proof = undefined;
       return;
     }
-    const proof = (this.#proof ??= { cycle: new ProofCycle(this.#context, () => this.#proves), lastId: 0 });
+    const proof = (this.#proof ??= { cycle: new ProofCycle(this.#context, () => this.#proves()), lastId: 0 });
     this.#nextProofAtMs = Infinity;
     try {
       await this.#prove(proof.cycle, point);
@@ -90,7 +90,7 @@ export class Inspector {
       this.#nextProofAtMs = 0;
     } catch (error) {
       this.#nextProofAtMs = clock.monotonicMs() + failurePauseMsMax;
-      if (!this.#proves) return;
+      if (!this.#proves()) return;
       this.#proofProblem = `point ${point.id} cannot be proved: ${messageOf(error)}`;
       this.#warn('backup.proof.failed', this.#proofProblem);
     }
@@ -100,7 +100,7 @@ export class Inspector {
     return hasCapability(this.#context.metadata.image(), 'backupProofs');
   }
 
-  get #proves(): boolean {
+  #proves(): boolean {
     return this.#parts.isCurrent() && this.#storesFindings && this.#context.config().verifyBytesPerSecond > 0;
   }
 

@@ -20,7 +20,13 @@ interface Backup {
   readonly intervalMs: number;
   readonly ageMs?: number;
   readonly problem?: string;
-  readonly points: readonly { readonly id: number; readonly timeMs: number }[];
+  readonly points: readonly {
+    readonly id: number;
+    readonly timeMs: number;
+    readonly name?: string;
+    readonly provedAtMs?: number;
+    readonly damage?: string;
+  }[];
 }
 
 interface Storage {
@@ -142,11 +148,18 @@ function Points({ points }: Backup): ReactNode {
         keyOf={({ id }) => id}
         columns={[
           ['ID', ({ id }) => id],
-          ['Time (UTC)', ({ timeMs }) => time(timeMs), 'wide'],
+          ['Time (UTC)', ({ timeMs }) => time(timeMs)],
+          ['Kept as', ({ name }) => name ?? ''],
+          ['Proved (UTC)', proofText, 'wide'],
         ]}
       />
     </Card>
   );
+}
+
+function proofText({ provedAtMs, damage }: Backup['points'][number]): ReactNode {
+  if (damage !== undefined) return `Damaged: it lacks ${damage}`;
+  return provedAtMs === undefined ? 'not yet' : time(provedAtMs);
 }
 
 /** The view of a topic. */

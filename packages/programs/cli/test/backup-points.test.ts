@@ -1,0 +1,134 @@
+/** The commands about points, and erasure, with a real node and a directory as its bucket. */
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { Admin } from '@ottla/admin';
+import { systemCodeOf } from '@ottla/base';
+import { startNode } from '@ottla/node';
+import { Producer } from '@ottla/producer';
+import { Queue } from '@ottla/queue';
+import { jsonTopic, Streams, Topology } from '@ottla/streams';
+import { expect, onTestFinished, test } from 'vitest';
+import { ottla } from './typed.ts';
+
+interface Site {
+  readonly root: string;
+  readonly url: string;
+  readonly bootstrapServers: string;
+  readonly producer: Producer;
+  readonly run: typeof ottla;
+}
+
+const slowly = { interval: 200 };
+
+async function started(settings: Record<string, number> = {}): Promise<Site> {
+  const root = mkdtempSync(join(tmpdir(), 'ottla-points-'));
+  mkdirSync(join(root, 'bucket'));
+  const url = pathToFileURL(join(root, 'bucket')).href;
+  const backup = { 'remote.storage.url': url, 'backup.enable': true, 'remote.sweep.interval.ms': 2000 };
+  const node = await startNode({ dataDir: join(root, 'node'), settings: { ...backup, ...settings } });
+  const bootstrapServers = node.grpcBootstrap;
+  const producer = new Producer({ bootstrapServers, compressionType: 'none' });
+  onTestFinished(async () => {
+    await producer.close();
+    await node.stop();
+    rmSync(root, { recursive: true });
+  });
+  return {
+    root,
+    url,
+    bootstrapServers,
+    producer,
+    run: (...args) => ottla(...args, '--bootstrap-server', bootstrapServers),
+  };
+}
+
+/** A file that vanishes during the search counts too, because it may have been renamed. */
+function filesWith(text: string, folder: string): string[] {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    try {
+      if (entry.isDirectory()) return filesWith(text, path);
+      return entry.isFile() && readFileSync(path).includes(text) ? [path] : [];
+    } catch (error) {
+      if (systemCodeOf(error) !== 'ENOENT') throw error;
+      return [path];
+    }
+  });
+}
+
+test('a kept point is proved, and verify, status and doctor name its damage', async () => {
+  const { root, url, producer, run } = await started();
+  await producer.send({ topic: 'orders', value: 'two apples' });
+  expect(await run('backup', 'keep', 'audit')).toMatchObject({ code: 0 });
+  await expect.poll(async () => (await run('backup', 'status')).out, slowly).toMatch(/audit +\d{4}-/);
+  expect(await run('backup', 'verify')).toMatchObject({ code: 0, out: expect.stringContaining('can be restored') });
+  expect((await ottla('restore', url, '--list')).out).toContain('"audit" is released');
+  expect(await run('backup', 'keep', 'audit')).toMatchObject({ code: 1, err: expect.stringContaining('already kept') });
+
+  truncateSync(filesWith('two apples', join(root, 'bucket/topics'))[0] ?? '');
+
+  const verified = await run('backup', 'verify', url, '--point', 'audit');
+  expect(verified).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('LOST: offsets 0 to 0'),
+    err: expect.stringContaining('--skip-lost'),
+  });
+  expect(
+    await ottla('restore', url, '--point', 'audit', '--skip-lost', '--data-dir', join(root, 'copy')),
+  ).toMatchObject({ code: 0 });
+  await expect.poll(async () => (await run('backup', 'status')).err, slowly).toContain('point audit lacks');
+  expect(await run('doctor')).toMatchObject({ code: 1, out: expect.stringContaining('ottla backup verify') });
+  expect(JSON.parse((await run('backup', 'verify', '--json')).out)).toMatchObject({ restorable: true, lost: [] });
+  expect([(await run('backup', 'release', 'audit')).code, (await run('backup', 'release', 'audit')).code]).toEqual([
+    0, 1,
+  ]);
+  expect(await run('backup', 'status')).toMatchObject({ code: 0 });
+});
+
+test('a value leaves a stream store, a queue, its dead letters and their backup by the steps of the page on erasure', async () => {
+  const { root, bootstrapServers, producer, run } = await started({
+    'backup.interval.ms': 1000,
+    'backup.retention.ms': 2000,
+    'log.segment.delete.delay.ms': 0,
+    'log.journal.bytes': 0,
+    'offsets.topic.num.partitions': 1,
+    'transaction.state.log.num.partitions': 1,
+  });
+  const stateDirectory = join(root, 'state');
+  const storeAfter = async (key: string, value: string | null): Promise<unknown[]> => {
+    const written = await producer.send({ topic: 'users', key, value });
+    const topology = new Topology();
+    const users = topology.stream(jsonTopic<string>('users')).toTable('profiles');
+    const streams = new Streams(topology, { applicationId: 'shop', bootstrapServers, stateDirectory });
+    await streams.start();
+    await streams.waitFor(written);
+    const entries = [...streams.view(users).range()];
+    await streams.close();
+    return entries;
+  };
+  await run('topic', 'create', 'users', '--partitions', '1', '--config', 'cleanup.policy=compact');
+  await run('topic', 'create', 'mails', '--partitions', '1');
+  await storeAfter('ann', '"secret address"');
+  const queue = new Queue<string>('mails', { bootstrapServers, attempts: 1 });
+  await queue.add('secret text', { key: 'secret key' });
+  queue.work(() => Promise.reject(new Error('secret error')), { onError: () => undefined });
+  await expect.poll(() => filesWith('__dlq.errors.cause', join(root, 'bucket/topics')), slowly).not.toEqual([]);
+  await queue.close();
+  for (const place of ['node', 'state', 'bucket'])
+    expect(filesWith('secret address', join(root, place))).not.toEqual([]);
+
+  expect(await run('config', 'set', 'broker', 'all', 'log.cleaner.max.compaction.lag.ms=1s')).toMatchObject({
+    code: 0,
+  });
+  await storeAfter('ann', null);
+  const admin = new Admin({ bootstrapServers });
+  for (const topic of ['mails', 'dlq.mails']) await admin.deleteRecords({ topic, partition: 0 }, -1);
+  await admin.close();
+  await expect.poll(() => filesWith('secret ', join(root, 'node')), slowly).toEqual([]);
+  rmSync(stateDirectory, { recursive: true });
+
+  expect(await storeAfter('bob', '"stays"')).toEqual([['bob', 'stays']]);
+  await expect.poll(() => filesWith('secret ', root), slowly).toEqual([]);
+});
