@@ -128,7 +128,8 @@ async function mustBeRefusedBy({ program }: Release, cluster: RealCluster): Prom
   await cluster.stop(member);
   member.program = program;
   const refusal = await cluster.start(member).then(() => 'it has started', messageOf);
-  if (!/(later|newer) version|metadata\.version/.test(refusal)) throw new Error(`the release must refuse the raised level: ${refusal}`);
+  if (!/(later|newer) version|metadata\.version/.test(refusal))
+    throw new Error(`the release must refuse the raised level: ${refusal}`);
   member.program = undefined;
   await cluster.start(member);
   await mustBeHealthy(cluster);
