@@ -1,7 +1,7 @@
 /** Opens the object store that a URL names. */
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { type Crc32c, messageOf, type ObjectStore, ObjectStoreError, systemCodeOf } from '@ottla/base';
+import { type Crc32c, messageOf, type ObjectStore, ObjectStoreError, s3ClientFor, systemCodeOf } from '@ottla/base';
 import { DirectoryStore } from './directory-store.ts';
 import type { S3Parameters } from './s3-store.ts';
 
@@ -15,9 +15,6 @@ export interface StoreOptions {
 }
 
 const parameterNames = ['region', 'endpoint', 'ca-file', 'kms-key', 'conditional-writes'];
-
-/** Versions from 2027 on need Node 22. The date also holds back the packages that the client depends on. */
-const sdkForNode20 = '@aws-sdk/client-s3@3.1194.0 --before 2027-01-01';
 
 const forms =
   'write file:///directory, s3://bucket/prefix?region=NAME or s3://bucket/prefix?endpoint=https://host:port';
@@ -42,7 +39,7 @@ export async function openObjectStore(options: StoreOptions): Promise<ObjectStor
     throw invalid('set both remote.storage.access.key.id and remote.storage.secret.access.key, or none of them');
   const { S3Store } = await import('./s3-store.ts').catch((error: unknown) => {
     if (!systemCodeOf(error).endsWith('MODULE_NOT_FOUND')) throw error;
-    const sdk = Number.parseInt(process.versions.node, 10) < 22 ? sdkForNode20 : '@aws-sdk/client-s3';
+    const sdk = s3ClientFor(process.versions.node);
     throw invalid(`an s3:// URL needs one more package; run "npm install ${sdk}" (${messageOf(error)})`);
   });
   const folders = url.pathname.split('/').filter((folder) => folder !== '');

@@ -175,6 +175,7 @@ export class S3Store implements ObjectStore {
           ...(kmsKey !== undefined && { ServerSideEncryption: 'aws:kms', SSEKMSKeyId: kmsKey }),
           IfNoneMatch,
         });
+        if (IfNoneMatch !== undefined) closeConnectionAfter(command);
         await this.#client.send(command, endedBy(watch.signal));
         this.#checksum = checksum;
       };
@@ -199,6 +200,17 @@ export class S3Store implements ObjectStore {
       throw storeErrorOf(cause, action, `${this.url}/${key}${endpoint === undefined ? '' : ` at ${endpoint}`}`);
     }
   }
+}
+
+/** MinIO drops the connection after a 412 without saying so, and the next request on it would fail. */
+function closeConnectionAfter(command: PutObjectCommand): void {
+  command.middlewareStack.add(
+    (next) => (call) => {
+      (call.request as { readonly headers: Record<string, string> }).headers['connection'] = 'close';
+      return next(call);
+    },
+    { step: 'build' },
+  );
 }
 
 function md5Of(parts: readonly Uint8Array[]): string {

@@ -1,4 +1,5 @@
 export * from './assert.ts';
+export * from './aws-sdk.ts';
 export * from './budget.ts';
 export * from './decimal.ts';
 export * from './errors/compression-error.ts';
